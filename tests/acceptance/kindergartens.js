@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { findBarriers, require } from "../client/portal/chromium.js";
-import { toXlsx } from "../client/portal/registers.js";
+import { makeIin, toXlsx } from "../client/portal/registers.js";
 import { press, wordsOf } from "./department.js";
 import { appoint, fill, goTo, openPhone, settle, town } from "./story.js";
 
-const { kindergartens, sheet, closing, fault, answer } = wordsOf("kindergartens");
+const { kindergartens, sheet, closing, fault, answer, grounds } = wordsOf("kindergartens");
 const COUNT = Number(process.env.KEZEK_KINDERGARTENS ?? 420);
 const DISTRICTS = ["Алматинский район", "Есильский район", "Сарыаркинский район"];
 const TITLES = ["Балдәурен", "Ақбота", "Еркетай", "Нұрбөбек", "Шұғыла", "Жұлдыз", "Балбөбек"];
@@ -216,6 +216,53 @@ test("the department's details keep the keys that the form does not have", async
   await press(first, kindergartens.save);
   await first.locator(".foot", { hasText: /7187/ }).waitFor();
   assert.deepEqual(await lastDetails(), { name: { ru: "Экибастуз" }, later: 1, phone: "+7 7187 00-00-00", birth_years: { from: 2021, to: 2026 } });
+});
+
+test("the department edits its grounds and objections, up to the size of an entry", async () => {
+  await press(first, kindergartens.department);
+  await first.fill("#objections_where", "Әкімдік, 12");
+  await first.fill("#objections_days", "30");
+  await press(first, grounds.edit);
+  await first.getByRole("button", { name: grounds.remove }).last().click();
+  await press(first, grounds.add);
+  await press(first, kindergartens.save);
+  await first.locator(".summary", { hasText: fault.ground }).waitFor();
+  await first.fill('[id="grounds.6-name"]', "Пожарный");
+  await first.getByRole("button", { name: `${kindergartens.translate} : ${grounds.name}` }).click();
+  await first.fill('[id="grounds.6-name-en"]', "Firefighter");
+  await first.selectOption('[id="grounds.6-category"]', "out_of_turn");
+  const fillOthers = async (text) => {
+    for (const id of ["department", "address", "hours", "district", "region"]) await first.fill(`#${id}`, text);
+    await press(first, kindergartens.save);
+  };
+  await fillOthers("ә".repeat(300));
+  await first.locator(".summary", { hasText: fault.size }).waitFor();
+  await fillOthers("");
+  await first.getByText(kindergartens.department_saved).waitFor();
+  const stored = await lastDetails();
+  assert.deepEqual(stored.objections, { where: "Әкімдік, 12", days: 30 });
+  assert.deepEqual(stored.grounds.slice(-2), [{ id: "teacher", category: "first_priority" }, { category: "out_of_turn", name: { ru: "Пожарный", en: "Firefighter" } }]);
+});
+
+test("an import knows these grounds and names a child without a number, and closing it protects the deadlines", async () => {
+  const { register } = wordsOf("register");
+  const rows = [[makeIin(2022, 901), "пожарный"], ["229999100016", "педагог"], ["000000000000", ""], ["909999100012", ""]];
+  const lines = rows.map(([iin, ground], i) => `${i + 1};Үлгі Бала;${iin};01.01.2022;0${i + 1}.03.2023;${ground}`);
+  const buffer = Buffer.from(["№;ФИО;ИИН;Дата рождения;Дата подачи;Льгота", ...lines].join("\n"));
+  for (const language of ["kk", "ru", "en"]) {
+    await goTo(first, `/${language}/staff/register?territory=1`);
+    await first.setInputFiles("#file", { name: "register.csv", mimeType: "text/csv", buffer });
+    await first.selectOption("[id^=whose]", "child");
+    await first.getByText(fill(wordsOf("layout", language).reconciled.unidentified, { n: 1 })).waitFor();
+    await look(first, `register-${language}`);
+  }
+  const index = await town.index();
+  for (const name of [register.compare, fill(register.bring, { n: 3 }), register.close]) await press(first, name);
+  await first.getByText(register.close_protects).waitFor();
+  await press(first, register.close_yes);
+  await first.getByText("the register is closed").waitFor();
+  assert.deepEqual((await entriesAfter(index, "application")).map(({ category }) => category).sort(), ["first_priority", "general", "out_of_turn"]);
+  assert.equal((await entriesAfter(index, "policy"))[0].protect_deadlines, true);
 });
 
 test("every part is accessible in each language", async () => {

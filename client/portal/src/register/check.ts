@@ -9,6 +9,7 @@ import type { Sheet } from "./grid";
 import { Asker } from "./layout/asking";
 import { ChildReader } from "./layout/children";
 import { TableColumns } from "./layout/columns";
+import type { OwnGround } from "./layout/grounds";
 import { findMarks, type Marked } from "./layout/marks";
 import { giveOrder } from "./layout/order";
 import { findStandings } from "./layout/standings";
@@ -43,14 +44,14 @@ function assertAccounted({ children, faults, adults, found }: Checked, lines: Li
 }
 
 /** An open question counts as if its mark meant nothing, so the result must not be imported until all are answered. EARLIER are the
- * answers about other files. */
-export function check(surveyed: Survey, answers: Answers, today: string, earlier: Answers = {}): Checked {
+ * answers about other files. GROUNDS is the territory's own list, if it has one. */
+export function check(surveyed: Survey, answers: Answers, today: string, earlier: Answers = {}, grounds?: OwnGround[]): Checked {
   const { lines, columns, marks, mentions, sheets } = surveyed;
   const asker = new Asker(answers, earlier);
   const readings = new Map(columns.map((one) => [one.table, one.read(hasChildren(one.table) ? asker : new Asker({}))]));
   const asked = new Map([...readings].filter(([table]) => hasChildren(table)));
   const reader = new ChildReader(readings, asker, today);
-  const applicants = reader.readAll(lines, findStandings(lines, marks, asked, asker));
+  const applicants = reader.readAll(lines, findStandings(lines, marks, asked, asker, grounds));
   const doubts = giveOrder(applicants, asker);
 
   const strays = mentions
@@ -64,6 +65,7 @@ export function check(surveyed: Survey, answers: Answers, today: string, earlier
     children: applicants.map(({ child }) => child),
     gone: reader.gone.sort(byPosition),
     faults: [...reader.faults, ...strays].sort(byPosition),
+    unidentified: reader.unidentified,
     questions,
     unused: [...[...asked.values()].flatMap(({ unused }) => unused), ...surveyed.unused],
     found: surveyed.found + reader.unscanned,

@@ -12,6 +12,7 @@ import { save } from "../data/files";
 import { Button, Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { Select } from "../parts/select";
+import { getsProtection } from "../settings/protection";
 import type { Actor } from "../staff/answers";
 import { policyOf } from "../staff/policy";
 import { PublicAddress, useSite } from "../staff/publicAddress";
@@ -131,10 +132,12 @@ function Close({ counts, ledger, session, actor, town }: Omit<DoneProps, "childr
   const [isClosed, setClosed] = useState(ledger.isClosed);
   const { problem, withCurrent } = useCurrent(town, session);
   const writing = useWriting(session, actor);
+  const isProtecting = getsProtection(town.settings, ledger.rules);
 
   async function close() {
     await withCurrent(async ({ settings }) => {
-      const policy = policyOf(town.territory, settings, { register_closed: true });
+      const protection = isProtecting && getsProtection(settings, ledger.rules) && { protect_deadlines: true };
+      const policy = policyOf(town.territory, settings, { register_closed: true, ...protection });
       if (await writing.send("policies", policy, { seen: settings })) setClosed(true);
     });
     setAsking(false);
@@ -151,6 +154,7 @@ function Close({ counts, ledger, session, actor, town }: Omit<DoneProps, "childr
           <p>{t(register.close_present, { n: counts.present })}</p>
           {counts.left > 0 && <p class="bold">{t(register.close_left, { n: counts.left })}</p>}
           <p>{register.close_for_ever}</p>
+          {isProtecting && <p>{register.close_protects}</p>}
         </Confirm>
       ) : (
         <>

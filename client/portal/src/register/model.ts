@@ -35,8 +35,16 @@ export interface Gone extends Position {
   kind: Kind;
 }
 
+/** A child for which the file has no identity number. A clerk enters it by another document. */
+export interface Unidentified extends Position {
+  name: string;
+  /** The day of the application. */
+  day?: string;
+}
+
 export type Wrong =
   | "no_iin"
+  | "placeholder"
   | "wrong_iin"
   | "short_iin"
   | "adult_iin"
@@ -99,11 +107,12 @@ export type Mark = "value" | "remark" | "note" | "section" | "postscript" | "she
  *     column   what a column without a role is: the USES
  *     order    whether 05/03 begins with the "day" or the "month"
  *     born     whether the "column" or the "iin" has the right year of birth
+ *     whose    whether a number that looks like an adult's is that of the row's "child" or of an "adult"
  *     twice    which category counts when the rows of one child differ: categories
  *     state    whether a child "waits", "attends" or has "left" when its rows or marks disagree
  *     within   whether the "time" or the "number" orders the children of one day when they disagree
  */
-export type About = Mark | "role" | "column" | "order" | "born" | "twice" | "state" | "within";
+export type About = Mark | "role" | "column" | "order" | "born" | "whose" | "twice" | "state" | "within";
 
 export interface Question {
   about: About;
@@ -162,6 +171,8 @@ export interface Checked {
   /** Each of these is also in `faults`, as `left`. */
   gone: Gone[];
   faults: Fault[];
+  /** Each of these is also in `faults`. */
+  unidentified: Unidentified[];
   questions: Question[];
   unused: Unused[];
   /** The identity numbers in the file, each counted once for each row that has it. It equals the sum of `adults`, the children,

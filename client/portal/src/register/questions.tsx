@@ -23,6 +23,7 @@ const OPTIONS: Partial<Record<Question["about"], Record<string, string>>> = {
   column: usage,
   order: { day: register.order_day, month: register.order_month },
   born: { column: register.differs_column, iin: register.differs_iin },
+  whose: { child: asking.of_child, adult: asking.of_adult },
   twice: category,
   state: { waits: asking.waits, attends: meaning.attends, left: meaning.left },
   within: { time: asking.by_time, number: asking.by_number },

@@ -4,7 +4,7 @@
 import type { Kind, Kindergarten, Territory } from "../data/answers";
 import { ask, type Question } from "../data/ask";
 import type { Config } from "../data/config";
-import { isAdult, readIin } from "../data/iin";
+import { readIin } from "../data/iin";
 import type { Schemas } from "../data/schemas";
 import { hashCode } from "../data/secret";
 import type { Actor } from "../staff/answers";
@@ -134,7 +134,7 @@ async function compareChildren(children: Child[], pseudonyms: Map<string, string
  * only if there is such an application. A child whose row is left out is not missing. */
 async function compareOthers(others: Known[], checked: Checked, pseudonyms: Map<string, string>, job: Job): Promise<Pick<Comparison, "gone" | "missing">> {
   if (others.length === 0) return { gone: [], missing: [] };
-  const leftOut = checked.faults.flatMap(({ wrong, iin = "" }) => (wrong !== "twice" && wrong !== "left" && readIin(iin) && !isAdult(iin) ? iin : []));
+  const leftOut = checked.faults.flatMap(({ wrong, iin = "" }) => (!["twice", "left", "adult_iin"].includes(wrong) && readIin(iin) ? iin : []));
   await findPseudonyms([...checked.gone.map(({ iin }) => iin), ...leftOut], pseudonyms, job);
   const goneRows = new Map(checked.gone.map((gone) => [`${pseudonyms.get(gone.iin)} ${gone.kind}`, gone]));
   const mentioned = new Set(leftOut.map((iin) => pseudonyms.get(iin)));
@@ -161,5 +161,5 @@ export async function compare(checked: Checked, job: Job): Promise<Ledger> {
   ]);
   const isClosed = settings.register_closed;
   const numbers = new Map(missing.length > 0 ? [...pseudonyms].map(([iin, child]) => [child, iin]) : []);
-  return { children, gone, missing, now, hasAttendance: rules >= ATTENDANCE_RULES, kindergartens, isClosed, numbers };
+  return { children, gone, missing, now, rules, hasAttendance: rules >= ATTENDANCE_RULES, kindergartens, isClosed, numbers };
 }

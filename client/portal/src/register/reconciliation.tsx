@@ -12,6 +12,7 @@ import { Button } from "../parts/button";
 import { fullDate } from "../words/dates";
 import { begin, count, t } from "../words/say";
 import { columnName, Counted, Reasons, rowName, rowsName, SaveFaults, shorten } from "./faults";
+import { Listing } from "./ledger/listing";
 import type { Checked, Unused } from "./model";
 import { sheetOf } from "./sheet";
 import { type QueueTotals, totalsOf } from "./totals";
@@ -42,6 +43,12 @@ function Numbers({ checked }: { checked: Checked }): JSX.Element {
       {faults.length > 0 && <SaveFaults faults={faults} />}
     </section>
   );
+}
+
+function WithoutNumber({ checked, settings }: { checked: Checked; settings: Settings }): JSX.Element {
+  const lines = checked.unidentified.map((row) => ({ row, text: row.day ? t(reconciled.applied_on, { date: fullDate(row.day) }) : reconciled.undated }));
+  const how = `${reconciled.unidentified_how} ${settings.register_closed ? reconciled.date_when_closed : reconciled.date_while_open}`;
+  return <Listing title={reconciled.unidentified} how={how} lines={lines} file="kezek-without-number.csv" />;
 }
 
 function Totals({ queues }: { queues: QueueTotals[] }): JSX.Element {
@@ -145,6 +152,7 @@ export function Reconciliation({ checked, settings }: { checked: Checked; settin
   return (
     <>
       <Numbers checked={checked} />
+      <WithoutNumber checked={checked} settings={settings} />
       {queues.length > 0 && <Totals queues={queues} />}
       <First queues={queues} checked={checked} settings={settings} />
       <UnusedContent unused={checked.unused} />

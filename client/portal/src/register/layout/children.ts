@@ -2,9 +2,9 @@
 /** Makes children of the lines. Each line becomes exactly one child or one fault, and each further identity number in it becomes
  * a fault or is counted as an adult's. */
 import type { Category } from "../../data/answers";
-import { birthOf, isAdult } from "../../data/iin";
+import { birthOf, isPlaceholder } from "../../data/iin";
 import { birthYears } from "../../data/years";
-import type { Child, Fault, Gone, Role, Wrong } from "../model";
+import type { Child, Fault, Gone, Role, Unidentified, Wrong } from "../model";
 import { type Asker, keyOf } from "./asking";
 import type { Reading } from "./columns";
 import { type Order, orderOf, readDate, readTime } from "./days";
@@ -34,9 +34,14 @@ type Entry = Row & Partial<Applicant>;
 const DIFFERING_MAX = 3;
 const OLDEST = "2000-01-01";
 
+/** Whether TEXT is a made-up number, whose zeros Excel may have dropped, or the number of another document. */
+const standsInForNumber = (text: string): boolean =>
+  /^0+$/.test(text) || (/^\d{12}$/.test(text) ? isPlaceholder(text) : hasLetters(text.replace(/\d[eе]\+?\d/i, "")) && text.replace(/\D/g, "").length < 10);
+
 export class ChildReader {
   readonly faults: Fault[] = [];
   readonly gone: Gone[] = [];
+  readonly unidentified: Unidentified[] = [];
   adults = 0;
   /** Identity numbers that the scan did not count: garbled ones, and those that a merged row takes from the row above. */
   unscanned = 0;
@@ -104,9 +109,28 @@ export class ChildReader {
   }
 
   private checkNumber({ number, iin, line }: Row): Wrong | undefined {
+    if (iin !== undefined && standsInForNumber(iin)) return "placeholder";
     if (!number) return iin === undefined ? "no_iin" : /^\d([.,]\d+)?e\+?\d+$/i.test(iin) ? "short_iin" : "wrong_iin";
     if (number.form !== "valid") return number.form === "short" ? "short_iin" : "wrong_iin";
-    return isAdult(number.text) || line.table.numbered.size === 0 ? "adult_iin" : undefined;
+    return line.table.numbered.size === 0 ? "adult_iin" : undefined;
+  }
+
+  /** A parent's number may have been typed for the child's, so the user decides if the row has a child's date of birth. */
+  private belongsToAdult(row: Row): boolean {
+    if (!row.number!.isAdult) return false;
+    const { line, name, iin } = row;
+    const born = this.readBorn(row);
+    if (!born || born > this.today || born < String(this.oldest)) return true;
+    const key = keyOf("whose", line.sheet, line.id);
+    return this.asker.ask({ about: "whose", key, text: `${name} ${iin}`.trim(), rows: [line], options: ["child", "adult"], group: "whose" }) !== "child";
+  }
+
+  /** A row without any date may be a label, and one with several numbers in its cell does not lack a number. */
+  private noteUnidentified(row: Row): void {
+    const { line, name } = row;
+    const day = this.dayOf(this.cell(row, "applied"));
+    const hasSeveral = row.iin === undefined && /\d/.test(this.cell(row, "iin"));
+    if ((day || /\d/.test(this.cell(row, "born"))) && !hasSeveral) this.unidentified.push({ sheet: line.sheet, row: line.row, name, day });
   }
 
   /** Returns the day of birth, or the year alone. */
@@ -116,7 +140,7 @@ export class ChildReader {
     const born = /^20\d\d( ?г\.?| ?ж\.?)?$/.test(text) ? text.slice(0, 4) : this.dayOf(text);
     if (!born || born.startsWith(`20${row.iin!.slice(0, 2)}`)) return born;
     const { date } = birthOf(row.iin!);
-    if (!date) return born;
+    if (!date || row.number!.isAdult) return born;
     const answer = this.asker.ask({ about: "born", key: "born", text: `${text} · ${row.iin}`, rows: [row.line], options: ["column", "iin"] });
     return answer === "iin" ? date : born;
   }
@@ -151,8 +175,9 @@ export class ChildReader {
   /** Returns undefined if the row is left out; its fault is then noted. */
   private readEntry(row: Row): Entry | undefined {
     const { state } = row.standing;
-    const wrong = this.checkNumber(row);
     if (state === "skip") return this.note(row, "skipped");
+    const wrong = this.checkNumber(row) ?? (this.belongsToAdult(row) ? "adult_iin" : undefined);
+    if (state !== "left" && (wrong === "no_iin" || wrong === "placeholder")) this.noteUnidentified(row);
     if (wrong) return this.note(row, state === "left" ? "left" : wrong);
     if (state === "left") return row;
     const read = this.readChild(row);

@@ -11,6 +11,7 @@ import { type Look, plainSheet, type Sheet } from "../grid";
 import type { Answers, Checked, Question } from "../model";
 import { keepAnswers, recallAnswers } from "../remembered";
 import { totalsOf } from "../totals";
+import type { OwnGround } from "./grounds";
 
 const TODAY = "2026-11-24T10:00:00+05:00";
 const HEADINGS = "№;ФИО;ИИН;Дата рождения;Дата подачи";
@@ -315,4 +316,46 @@ test("children of one day with the same № on different sheets get different ti
   const row = (number: number, n: number): string => child(n).replace(/^\d/, String(number)).replace(/0\d\.03/, "01.03");
   const checked = answerAll([sheetOf("Север", HEADINGS, row(1, 1), row(2, 2)), sheetOf("Юг", HEADINGS, row(1, 3), row(5, 4))], { sheet: "general" });
   assert.deepEqual(checked.children.map(({ name, order }) => `${name} ${order}`), ["А 1", "Б 3", "В 2", "Г 5"]);
+});
+
+/** Returns the guess for a privilege's TEXT, or the suggestion after a question mark. */
+function proposalFor(text: string, grounds?: OwnGround[], heading = "Льгота"): string {
+  const { questions } = check(survey([sheetOf("", `${HEADINGS};${heading}`, child(1, text), child(2))], TODAY), {}, TODAY, {}, grounds);
+  const { guess, suggestion = "" } = questions.find((question) => question.text === text)!;
+  return guess ?? `?${suggestion}`;
+}
+
+test("teachers and medical workers have priority, and similar words do not", () => {
+  for (const text of ["мать педагог", "дети педагогических работников", "мед. работник", "ребёнок медика", "анасы мұғалім", "медицина қызметкері", "teacher"]) {
+    assert.equal(proposalFor(text), "first_priority", text);
+  }
+  for (const text of ["медицинская справка", "медико-педагогическая", "ул. Учительская", "не педагог"]) assert.equal(proposalFor(text), "?", text);
+});
+
+test("a territory's own grounds are understood, and the built-in ones that it changed are asked about", () => {
+  const grounds: OwnGround[] = [
+    { id: "large", category: "first_priority", names: [] },
+    { id: "teacher", category: "out_of_turn", names: [] },
+    { category: "out_of_turn", names: ["Өрт сөндіруші", "Пожарный (ДЧС)"] },
+  ];
+  const texts = ["өрт сөндіруші", "пожарный ДЧС", "отец пожарный, ДЧС", "не пожарный ДЧС", "пожарный ДЧС, выбыл", "многодетная", "педагог", "медработник", "первоочередное"];
+  const expected = ["out_of_turn", "out_of_turn", "?out_of_turn", "?", "?left", "first_priority", "?out_of_turn", "?", "first_priority"];
+  assert.deepEqual(texts.map((text) => proposalFor(text, grounds)), expected);
+  assert.equal(proposalFor("да", grounds, "Дети педагогов"), "?out_of_turn");
+});
+
+test("no digit of a valid number excludes a child", () => {
+  assert.deepEqual(standingsOf(checkRows(HEADINGS, child(1).replace(IINS[1], withCheckDigit("22010130001")!))), ["А general"]);
+  const rows = [HEADINGS, child(1).replace(IINS[1], ADULT), child(2)];
+  assert.deepEqual(openOf(checkRows(...rows)), [`whose А ${ADULT}: 1`]);
+  assert.deepEqual(answerRows(rows, { whose: "child" }).children.map(({ birth_year }) => birth_year), [2022, 2022]);
+  assert.deepEqual(wrongsOf(answerRows(rows, { whose: "adult" })), ["1 adult_iin"]);
+});
+
+test("children without a number, or with a placeholder, are listed with their dates", () => {
+  const cells = ["", "000000000000", "0", "123456789013", "123456789013", "AB 1234567"];
+  const checked = checkRows(HEADINGS, child(1), ...cells.map((text, i) => child(i + 2).replace(IINS[i + 2], text)));
+  assert.deepEqual(standingsOf(checked), ["А general"]);
+  assert.deepEqual(checked.faults.map(({ wrong }) => wrong), ["no_iin", ...Array<string>(5).fill("placeholder")]);
+  assert.deepEqual(checked.unidentified.map(({ day }) => day), cells.map((_, i) => `2023-03-0${i + 2}`));
 });

@@ -7,7 +7,7 @@ export interface Found {
   text: string;
   /** `short`: Excel kept only the first digits. `wrong`: the check digit fails, or a leading zero is lost. */
   form: "valid" | "short" | "wrong";
-  /** The number belongs to an adult or an organisation. */
+  /** The number looks like an adult's or an organisation's. The law does not promise that, so the user can overrule it. */
   isAdult: boolean;
   /** The cell's column, or -1 for a note. */
   column: number;
@@ -26,7 +26,7 @@ function classify(text: string, column: number, year: number): Found {
   const digits = isShort ? text.replace(/[eе].*|\D/gi, "").padEnd(12, "0") : text.padStart(12, "0");
   const form = isShort ? "short" : readIin(text) ? "valid" : "wrong";
   const born = 2000 + Number(digits.slice(0, 2));
-  return { text, form, isAdult: isAdult(digits) || born <= year - ADULT_AGE || (isShort && born > year), column };
+  return { text, form, isAdult: born <= year - ADULT_AGE || (born > year && (isShort || isAdult(digits))), column };
 }
 
 /** The date at its start distinguishes such a number from a telephone number. */

@@ -3,6 +3,7 @@
 import type { Category, Kind } from "../../data/answers";
 import { type Asker, keyOf } from "./asking";
 import type { Reading } from "./columns";
+import { type OwnGround, withGrounds } from "./grounds";
 import type { Marked } from "./marks";
 import type { Line, Table } from "./tables";
 import { isNothing, kindergartenIn } from "./vocabulary";
@@ -37,7 +38,7 @@ function stateOf(line: Line, { state, attends, left }: Standing, asker: Asker): 
 }
 
 /** Returns the standings by the lines' ids. MARKS are those outside the cells. */
-export function findStandings(lines: Line[], marks: Marked[], readings: Map<Table, Reading>, asker: Asker): Standing[] {
+export function findStandings(lines: Line[], marks: Marked[], readings: Map<Table, Reading>, asker: Asker, grounds?: OwnGround[]): Standing[] {
   const standings = lines.map((): Standing => ({ state: "waits", category: "general", kind: "ordinary", kindergarten: "" }));
   // A struck-out value has a question of its own.
   const isCovered = ({ about, columns = [], rows }: Marked): boolean =>
@@ -53,7 +54,7 @@ export function findStandings(lines: Line[], marks: Marked[], readings: Map<Tabl
   }
   for (const { textOf, ...mark } of [...[...readings.values()].flatMap((reading) => reading.marks), ...marks.filter((one) => !isCovered(one))]) {
     if (mark.follows && (asker.questions.get(mark.follows)?.answer ?? "general") === "general") continue;
-    const answer = asker.ask(mark) ?? "general";
+    const answer = asker.ask(grounds ? withGrounds(mark, grounds) : mark) ?? "general";
     if (answer === "general") continue;
     const meanings = answer.split(" ");
     for (const line of mark.rows) {

@@ -24,9 +24,19 @@ const NAME = /ф\.? *и\.? *о|т\. ?а\. ?.|(^| )таә|фамили|(^| )(им
 const PHONE = /телефон|(^|[^а-я])тел([^а-я]|$)|phone|моб([^и]|ильн|$)|сотов|байланыс|.ялы/;
 const PRIVILEGE = /льгот|же.ілді[кг]|привилег|приоритет|privilege|benefit|priority|категор|санат|categor/;
 const KINDERGARTEN = /детск\S* сад|(^|[^а-я])(сад|д\/с|ддо|доу|ясли)([^а-я]|$)|детсад|балаба.ша|б.бекжай|дошкольн|kindergarten|nursery/;
-const OUT_OF_TURN = /военносл|специальн.. гос|сотрудник.* сго|фельдъегер|.скери|арнаулы мемл|military|вне ?очеред|кезектен тыс|out of turn/;
-const FIRST_PRIORITY =
-  /многодет|инвалид|сирот|без попечения|особы\S* (\S+ )?потреб|к.п ?балал|м.гедек|жетім|.ам.орлы.ынсыз|ерекше .аже|large famil|disab|orphan|special needs|первоочеред|бірінші кезек|first priority/;
+/** The built-in grounds of privilege by their ids. The "медико-педагогическая" commission is neither of the last two. */
+const GROUNDS = {
+  service: /военносл|специальн.. гос|сотрудник.* сго|фельдъегер|.скери|арнаулы мемл|military/,
+  large: /многодет|к.п ?балал|large famil/,
+  disability: /инвалид|м.гедек|disab/,
+  orphan: /сирот|без попечения|жетім|.ам.орлы.ынсыз|orphan/,
+  needs: /особы\S* (\S+ )?потреб|ерекше .аже|special needs/,
+  teacher: /педагог(?!и[чк])|пед(агогическ\S*|\.)? ?работник|учител(?!ьск|ев)|м[ұ?][ғ?]алім|teacher/,
+  medical: /мед(ицинск\S*|\.)? ?работник|медик(а|и|ов)?(?![а-я])|медсестр|мед(ицина\S*|\.)? ?.ызметкер|(medical|health) worker/,
+};
+const { service: SERVICE, ...OTHER_GROUNDS } = GROUNDS;
+const OUT_OF_TURN = new RegExp(anyOf(SERVICE, /вне ?очеред|кезектен тыс|out of turn/));
+const FIRST_PRIORITY = new RegExp(anyOf(...Object.values(OTHER_GROUNDS), /первоочеред|бірінші кезек|first priority/));
 const CORRECTIONAL = /коррекц|специальн|особы\S* (\S+ )?потреб|арнайы|т.зету|correctional|special/;
 const ATTENDS = /зачисл|направлен|посеща|путевк|устроен|.абылдан|жолдама|барады|enrol|attend|referr/;
 const LEFT = /выбы[лвт]|снят|отказ|уеха|перееха|исключ|отчисл|архив|аннулир|шы.арыл|шы..ан|шы.ты|кетті|кеткен|бас тарт|к.шіп|withdr|(^| )left|moved|removed|archive/;
@@ -107,6 +117,10 @@ const ANY_SIGN = new RegExp(anyOf(...SIGNS.map(([, pattern]) => pattern)), "i");
 /** Whether TEXT has a word that could affect the queue. */
 export const hasSign = (text: string): boolean => ANY_SIGN.test(text);
 
+/** Returns the ids of the built-in grounds that TEXT names. */
+export const builtInGroundsIn = (text: string): string[] => Object.entries(GROUNDS).flatMap(([id, pattern]) => (pattern.test(plainOf(text)) ? id : []));
+
+export const isDenied = (text: string): boolean => DENIED.test(plainOf(text));
 export const isNothing = (text: string): boolean => NOTHING.test(plainOf(text));
 
 /** Returns the likely meaning of a title, a note or any other TEXT. */

@@ -10,12 +10,10 @@ import { Confirm } from "../../parts/confirm";
 import { fullDate } from "../../words/dates";
 import { count, t } from "../../words/say";
 import type { Ledger } from "../queue";
-import { type Correction, type Subject, SUBJECTS } from "./differences";
+import { type Correction, lowersCategory, type Subject, SUBJECTS } from "./differences";
 import { type Known, localDay } from "./known";
 import { type Line, Listing, nameOf, Paged, saveLines } from "./listing";
 import { idOf, isPicked, pickAll, type Picks } from "./picks";
-
-const CALLING_ORDER = ["out_of_turn", "first_priority", "general"];
 
 /** Returns the old value, the new value and the effect on the child. */
 function describe({ subject, known, wanted, kindergarten }: Correction, { now, kindergartens }: Ledger): [string, string, string] {
@@ -29,8 +27,7 @@ function describe({ subject, known, wanted, kindergarten }: Correction, { now, k
   if (subject === "queue") return [queueOf(known), queueOf(wanted), effect.queue];
   if (subject === "returns") return [standing, listed.waiting, known.attends ? effect.loses_place : effect.returns];
   if (subject === "attends") return [standing, kindergarten ? attending(kindergarten) : words.has_place, known.state === "enrolled" ? effect.moves : effect.attends];
-  const isHigher = CALLING_ORDER.indexOf(wanted.category) < CALLING_ORDER.indexOf(known.category);
-  return [categories[known.category], categories[wanted.category], isHigher ? effect.higher : effect.lower];
+  return [categories[known.category], categories[wanted.category], lowersCategory(known, wanted) ? effect.lower : effect.higher];
 }
 
 const childOf = ({ known, wanted, gone }: Correction, { numbers }: Ledger): Omit<Line, "text"> => ({

@@ -15,8 +15,9 @@ export type Subject = (typeof SUBJECTS)[number];
  * of the queue may know nothing. */
 export type Doubt = "changed" | "entered" | "offered" | "absent" | "ended" | "placed";
 
-/** Why the rules would refuse a correction. */
-export type Obstacle = "called" | "referred" | "paused" | "enrolled" | "transfer" | "rules";
+/** Why the rules would refuse a correction. `cancels`: it ends a call or a referral (R57), which needs a reason for the family and
+ * is therefore done at the desk. */
+export type Obstacle = "cancels" | "called" | "referred" | "paused" | "enrolled" | "transfer" | "rules";
 
 export interface Correction {
   subject: Subject;
@@ -38,12 +39,17 @@ export interface Comparison {
   /** The live or attending applications of earlier imports that the file does not mention. */
   missing: Known[];
   now: string;
+  /** The version of the rules. */
+  rules: number;
   /** Whether the rules can record a child's place, which needs version 5. */
   hasAttendance: boolean;
 }
 
 /** Returns the kindergarten that the file means for a child with a place, or undefined while that is not known. */
 export type KindergartenOf = (child: Compared) => number | undefined;
+
+const CANCEL_RULES = 6;
+const CALLING_ORDER = ["out_of_turn", "first_priority", "general"];
 
 const FACTS: Record<Subject, Fact> = {
   date: "date",
@@ -75,6 +81,11 @@ function obstacleOf(subject: Subject, { state, in_transfer, changed }: Known): O
   if (state === "called") return subject === "category" ? undefined : state;
   return state === "referred" || state === "enrolled" ? state : undefined;
 }
+
+export const lowersCategory = (known: Known, wanted: Compared): boolean => CALLING_ORDER.indexOf(wanted.category) > CALLING_ORDER.indexOf(known.category);
+
+const cancels = (subject: Subject, known: Known, wanted: Compared): boolean =>
+  (known.state === "called" || known.state === "referred") && (subject === "queue" || (subject === "category" && lowersCategory(known, wanted)));
 
 const correctionOf = (subject: Subject, known: Known, isImported: boolean): Correction => ({
   subject,
@@ -129,6 +140,7 @@ export function findCorrections(comparison: Comparison, kindergartenOf: Kinderga
     const kindergarten = attends === undefined ? undefined : kindergartenOf(wanted);
     const found = subjectsOf({ ...wanted, known }, comparison, misordered.has(wanted), kindergarten).map((subject) => ({
       ...correctionOf(subject, known, isImported),
+      ...(comparison.rules >= CANCEL_RULES && cancels(subject, known, wanted) && { obstacle: "cancels" as const }),
       wanted,
       kindergarten,
     }));

@@ -50,11 +50,12 @@ export function Paged<T>({ items, children: draw }: { items: T[]; children: (ite
 }
 
 /** A section of LINES under the heading TITLE, which has their number as {n}. */
-export function Listing({ title, lines, file }: { title: string; lines: Line[]; file: string }): JSX.Element | null {
+export function Listing({ title, lines, file, how }: { title: string; lines: Line[]; file: string; how?: string }): JSX.Element | null {
   if (lines.length === 0) return null;
   return (
     <section>
       <h2>{t(title, { n: lines.length })}</h2>
+      {how && <p class="notice">{how}</p>}
       <Paged items={lines}>
         {(line, i) => (
           <p key={i} class="note">
