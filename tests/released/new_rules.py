@@ -1,11 +1,11 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""A released cluster with a year of data is upgraded under load and moves to version 5, while released clients watch.
+"""A released cluster with a year of data is upgraded under load to today's rules, while released clients watch.
 
     new_rules.py --towns 10
 
-The released programs import the year, so they confirm each of its results. Nothing of record format 4 may be appended
-before the last node is upgraded. Afterwards the test writes every entry type of that format.
+The released programs import the year, so they confirm each of its results. Nothing of a newer record format may be
+appended before the last node is upgraded. Afterwards the test writes every addition of versions 5 and 6.
 """
 from __future__ import annotations
 
@@ -22,18 +22,19 @@ import subprocess
 import sys
 from typing import Any
 
-from released import BUILDS, IS_FIRST_RELEASE, THEN, cluster
+from released import BUILDS, IS_FIRST_RELEASE, RULES, THEN, TODAYS_RULES, cluster
 
 import agreement
 import attack
 from attack import demand
 
 RATE = 500
-OLD_RULES = 3 if IS_FIRST_RELEASE else 4
-NEW_TYPES = {"attend", "leave", "transfer", "postpone", "identify", "local_calendar", "details"}
+EXIT_USAGE = 2
+TYPES_OF_RULES_5 = {"attend", "leave", "transfer", "postpone", "identify", "local_calendar", "details"}
 EVIDENCE = ("--evidence", "ee" * 16)
 TOWN, HERE, THERE = 2, 200, 201
 """A town of kezek-year, and two of its kindergartens."""
+ZONE = datetime.timezone(datetime.timedelta(hours=5))
 PATIENCE_S = 10 * cluster.PATIENCE_S
 
 
@@ -44,12 +45,18 @@ def run(build: str, name: str, *words: object, code: int = 0, text: str = "") ->
     return done
 
 
-def is_format_4(entry: dict[str, Any]) -> bool:
-    return entry["type"] in NEW_TYPES or "transfers" in entry
+def rules_of(entry: dict[str, Any]) -> int:
+    """Returns the first version of the rules whose programs can read the entry."""
+    if entry["type"] == "renew" or entry.get("cancel") or "protect_deadlines" in entry:
+        return 6
+    if entry["type"] in TYPES_OF_RULES_5 or "transfers" in entry:
+        return 5
+    return 4 if entry["type"] == "wish" or "by_wishes" in entry else 3
 
 
-def is_format_3(entry: dict[str, Any]) -> bool:
-    return entry["type"] == "wish" or "by_wishes" in entry
+def cancellations(corrected: int, reclassified: int) -> list[tuple[object, ...]]:
+    return [("correct", corrected, "--birth-year", 2024, "--kind", "correctional", "--cancel"),
+            ("reclassify", reclassified, "--category", "general", *EVIDENCE, "--cancel")]
 
 
 class Background:
@@ -83,7 +90,7 @@ class Upgrade:
 
     def start_released_cluster(self, towns: int, seed: int) -> None:
         lines = self.year.with_suffix(".jsonl")
-        lines.write_text(run("now", "kezek-year", OLD_RULES, towns, seed).stdout)
+        lines.write_text(run("now", "kezek-year", RULES, towns, seed).stdout)
         run("then", "kezek-audit", "import", "--from", lines, "--data", self.year)
         for node in self.nodes:
             run("then", "kezek", "snapshot", "restore", self.year, "--data", node.directory, "--cluster", node.roster,
@@ -109,7 +116,8 @@ class Upgrade:
 
     def check_new_queries_on_released_nodes(self) -> None:
         at = ("--endpoints", self.nodes.endpoints)
-        for words in ("children", HERE), ("details", "show", TOWN):
+        demand(self.kezek("territory", "show", TOWN)["protect_deadlines"] is False, "deadlines seem protected")
+        for words in [("children", HERE), ("details", "show", TOWN)] if RULES < 5 else []:
             said = run("now", "kezek", *words, *at, code=3).stderr
             demand("runs an older version" in said, said)
         said = run("now", "kezek", "kindergarten", "set", THERE + 1, "--open", "false", *at).stderr
@@ -117,12 +125,20 @@ class Upgrade:
 
     def check_old_rules(self) -> None:
         versions = [node.metrics()["kezek_rules_version"] for node in self.nodes]
-        demand(versions == [OLD_RULES] * 3, f"the rules changed before the last upgrade: {versions}")
+        demand(versions == [RULES] * 3, f"the rules changed before the last upgrade: {versions}")
         self.kezek("policy", "set", TOWN, "--stop-list-days", 1)
-        for words in ("leave", 1), ("policy", "set", TOWN, "--transfers", "false"):
+        number = self.apply(2024)
+        self.kezek("correct", number, "--birth-year", 2025, "--kind", "correctional")
+        self.kezek("reclassify", number, "--category", "out_of_turn", *EVIDENCE)
+        additions = [("renew", number, *EVIDENCE), ("policy", "set", TOWN, "--protect-deadlines", "true"),
+                     *cancellations(number, number)]
+        if RULES < 5:
+            additions += [("leave", 1), ("policy", "set", TOWN, "--transfers", "false")]
+        for words in additions:
             done = subprocess.run([BUILDS["now"] / "bin/kezek", *map(str, words), "--timeout", "3", "--endpoints",
                                    self.nodes.endpoints], capture_output=True, text=True, timeout=PATIENCE_S)
-            demand(done.returncode != 0 and not done.stdout, f"{words} got a result: {done.stdout}")
+            demand(done.returncode not in (0, EXIT_USAGE) and not done.stdout, f"it was not refused: {done}")
+            self.figures.setdefault("refusals", {})[done.stderr.splitlines()[-1]] = done.returncode
 
     def upgrade(self, node: cluster.Node) -> None:
         """Restarts the node with today's program, which finds the state image that the released one has saved."""
@@ -142,14 +158,19 @@ class Upgrade:
         self.kezek("attend", number, kindergarten, *EVIDENCE)
         return number
 
-    def apply(self) -> int:
-        """Adds a child to a queue that has neither free places nor other children."""
+    def apply(self, birth_year: int = 2021, category: str = "general") -> int:
+        """Adds a child to a queue that the year has not used."""
         self.children += 1
-        return int(self.kezek("apply", "--territory", TOWN, "--birth-year", 2021, "--kind", "correctional",
-                              "--category", "general", "--child", f"ff{self.children:030x}")["index"])
+        return int(self.kezek("apply", "--territory", TOWN, "--birth-year", birth_year, "--kind", "correctional",
+                              "--category", category, *EVIDENCE, "--child", f"ff{self.children:030x}")["index"])
 
-    def write_new_entries(self) -> None:
-        """Writes every new entry type. The released `kezek` reads a child in a transfer, and changes the policy."""
+    def query_with_both(self, *words: object) -> Any:
+        old, new = self.kezek(*words, build="then"), self.kezek(*words)
+        demand(all(new[name] == old[name] for name in old.keys() - {"as_of"}), f"{old} is not a part of {new}")
+        return new
+
+    def write_entries_of_rules_5(self) -> None:
+        """The released `kezek` reads a child in a transfer, and changes the policy."""
         self.kezek("policy", "set", TOWN, "--by-wishes", "true", "--transfers", "true")
         self.kezek("policy", "set", TOWN, "--stop-list-days", 2, build="then")
         demand(self.kezek("territory", "show", TOWN)["transfers"], "a released policy turned transfers off")
@@ -161,8 +182,7 @@ class Upgrade:
         now = datetime.date.today()
         self.kezek("postpone", waiting, now + datetime.timedelta(days=100))
         for number in first, waiting:
-            old, new = self.kezek("show", number, build="then"), self.kezek("show", number)
-            demand(all(new[name] == old[name] for name in old.keys() - {"as_of"}), f"{old} is not a part of {new}")
+            self.query_with_both("show", number)
         self.kezek("enrol", second, build="then")
         demand(self.kezek("show", first)["attends"] == THERE, "the transfer was not completed")
         self.kezek("leave", first)
@@ -170,15 +190,50 @@ class Upgrade:
         self.kezek("local-calendar", "set", TOWN, now + datetime.timedelta(days=3), "--working", "false")
         self.kezek("details", "set", TOWN, "-", text='{"note":"' + "x" * (3072 - 11) + '"}')
 
+    def skip_to(self, day: datetime.date, hour: int) -> None:
+        instant = datetime.datetime.combine(day, datetime.time(hour), ZONE).isoformat()
+        self.nodes.stop()
+        self.nodes.start("--demo-clock", f"{instant},1,{datetime.datetime.now(ZONE).isoformat(timespec='seconds')}")
+        self.nodes.wait_ready(PATIENCE_S)
+
+    def write_entries_of_rules_6(self) -> None:
+        """Of three referrals, two are cancelled, and one lapses and is renewed. The released `kezek` reads them."""
+        numbers = late, corrected, reclassified = [self.apply(2023, "first_priority") for _ in range(3)]
+        for number in numbers:
+            self.kezek("wish", number, HERE)
+        self.kezek("vacancy", "--kindergarten", HERE, "--birth-year", 2023, "--kind", "correctional", "--places", 3)
+        today = datetime.datetime.now(ZONE).date()
+        self.skip_to(today + datetime.timedelta(days=1), 19)
+        cluster.wait_for(lambda: any(row["kind"] == "correctional" for row in self.kezek("bulletins", TOWN)) or
+                         self.kezek("show", late)["state"] == "referred", what="the publication")
+        self.skip_to(today + datetime.timedelta(days=2), 8)
+        cluster.wait_for(lambda: self.kezek("show", reclassified)["state"] == "referred", what="the referrals")
+        for words in cancellations(corrected, reclassified):
+            self.kezek(*words)
+            demand(self.query_with_both("show", words[1])["state"] == "waiting", f"{words} cancelled nothing")
+        self.skip_to(today + datetime.timedelta(days=14), 8)
+        cluster.wait_for(lambda: self.kezek("show", late)["state"] != "referred", what="the lapse")
+        self.kezek("renew", late, *EVIDENCE)
+        demand(self.query_with_both("show", late)["state"] == "referred", "the lapse was not undone")
+        self.kezek("enrol", late, build="then")
+
+        self.kezek("policy", "set", TOWN, "--protect-deadlines", "true")
+        for days, build in enumerate(BUILDS, 3):
+            self.kezek("policy", "set", TOWN, "--stop-list-days", days, build=build)
+            demand(self.query_with_both("territory", "show", TOWN)["protect_deadlines"], f"{build} lost the setting")
+        self.kezek("correct", corrected, "--birth-year", 2025, "--kind", "correctional")
+
     def check_released_clients(self, entries: list[dict[str, Any]], version_index: int) -> None:
-        new = [entry for entry in entries if is_format_4(entry)]
-        demand({entry["type"] for entry in new} == NEW_TYPES | {"policy"}, "an entry type was not written")
-        demand(new[0]["index"] > version_index, f"{new[0]} was appended before version 5")
-        expected = [[str(entry["index"]), "?" if is_format_4(entry) or IS_FIRST_RELEASE and is_format_3(entry)
-                     else entry["type"], entry.get("result", "ok")] for entry in entries]
+        demand({entry["type"] for entry in entries} >= TYPES_OF_RULES_5, "an entry type was not written")
+        newest = [entry["type"] for entry in entries if rules_of(entry) == 6]
+        demand(newest == ["correct", "reclassify", "renew", "policy"], f"the entries that need rules 6 are {newest}")
+        new = [entry for entry in entries if rules_of(entry) > RULES]
+        demand(new[0]["index"] > version_index, f"{new[0]} was appended under the old rules")
+        expected = [[str(entry["index"]), "?" if rules_of(entry) > RULES else entry["type"], entry.get("result", "ok")]
+                    for entry in entries]
         printed = [line.split()[:3] for line in self.example.output.read_text().splitlines()[:len(entries)]]
         demand(printed == expected, "the released library did not deliver every entry once")
-        self.figures |= {"entries_watched": len(printed), "of_format_4": len(new)}
+        self.figures |= {"entries_watched": len(printed), "of_newer_formats": len(new)}
 
         # These two were written to stop at an entry that they cannot read.
         self.figures["released_kezek_watch"] = said = self.watch.last_words()
@@ -210,11 +265,12 @@ def upgrade(options: argparse.Namespace, draw: random.Random, figures: dict[str,
             for node in draw.sample(nodes.nodes, 3):
                 test.check_old_rules()
                 test.upgrade(node)
-            cluster.wait_for(lambda: all(node.metrics()["kezek_rules_version"] == 5 for node in nodes))
-            test.write_new_entries()
+            cluster.wait_for(lambda: all(node.metrics()["kezek_rules_version"] == TODAYS_RULES for node in nodes))
+            test.write_entries_of_rules_5()
             load.stop()
         figures |= {"acknowledged": load.acknowledged, "unknown": load.unknown}
         demand(load.unknown == 0, f"the outcome of {load.unknown} commands stayed unknown")
+        test.write_entries_of_rules_6()
         last = agreement.wait_equal(nodes)
         test.wait_for_example(last)
         test.follow.last_words()
@@ -222,11 +278,11 @@ def upgrade(options: argparse.Namespace, draw: random.Random, figures: dict[str,
 
         export = agreement.check(nodes, load.answers, families_change_their_mind=True)[0]
         entries = [json.loads(line) for line in export.read_text().splitlines()[:last]]
-        version_index = next(entry["index"] for entry in entries if entry.get("rules") == 5)
+        version_index = next(entry["index"] for entry in entries if entry.get("rules") == TODAYS_RULES)
         test.check_released_clients(entries, version_index)
         test.check_earlier_entries(version_index - 1)
         run("now", "kezek-audit", "verify", "--data", nodes[1].directory)
-        figures["version_5_at"] = version_index
+        figures["new_rules_at"] = version_index
 
 
 if __name__ == "__main__":

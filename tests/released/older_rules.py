@@ -1,12 +1,12 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Today's gateway serves a cluster at version 4 of the rules, and offers version 5 as soon as the cluster has it."""
+"""Today's gateway serves a cluster at version 4 of the rules, and offers the later commands after its upgrade."""
 from __future__ import annotations
 
 import json
 import unittest
 
-from released import cluster
+from released import TODAYS_RULES, cluster
 from stored_data import INSTANT, use_programs
 
 import office
@@ -29,7 +29,8 @@ class OlderRules(unittest.TestCase):
         return dict(self.administrator.read("/api/v1/territories")[1]["territories"][0]["settings"])
 
     def set_policy(self, **changes: object) -> office.Response:
-        others = {name: value for name, value in self.settings().items() if name != "transfers"}
+        newer = ("transfers", "protect_deadlines")
+        others = {name: value for name, value in self.settings().items() if name not in newer}
         return self.administrator.write("/api/v1/policies", "policy", territory=1, **others | changes)
 
     def write_new_commands(self) -> list[office.Response]:
@@ -76,7 +77,7 @@ class OlderRules(unittest.TestCase):
 
         town.nodes[1].program = cluster.PROGRAM
         town.nodes[1].restart().wait_ready()
-        town.wait_for(lambda: town.get("/api/v1/config")[1]["rules"] == 5 and town.state() == b"ready\n")
+        town.wait_for(lambda: town.get("/api/v1/config")[1]["rules"] == TODAYS_RULES and town.state() == b"ready\n")
         self.assertEqual([status for status, _ in self.write_new_commands()], [200] * 9)
 
 

@@ -20,6 +20,9 @@ IS_FIRST_RELEASE = COMMIT == "9111fb5"
 """That release has older rules, no write-ahead log and no notifications."""
 HAS_RULES_5 = COMMIT not in ("9111fb5", "623385f")
 """These releases also know witnesses and the fingerprint of the pseudonym keys."""
+RULES = 5 if HAS_RULES_5 else 3 if IS_FIRST_RELEASE else 4
+"""The version of the rules that the release knows."""
+TODAYS_RULES = 6
 
 _built = subprocess.run([ROOT / "ops/released", COMMIT], capture_output=True, text=True)
 if _built.returncode != 0:

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import unittest
 
-from released import BUILDS, HAS_RULES_5, IS_FIRST_RELEASE, ROOT, cluster
+from released import BUILDS, HAS_RULES_5, IS_FIRST_RELEASE, ROOT, TODAYS_RULES, cluster
 
 sys.path.append(str(ROOT / "tests/client/gateway"))
 
@@ -80,10 +80,11 @@ class StoredData(unittest.TestCase):
         self.town.wait_for(lambda: b"the pseudonym keys are missing" in self.town.state())
         self.assertFalse(keys.exists())
 
-    @unittest.skipUnless(HAS_RULES_5, "earlier releases cannot follow today's rules")
+    @unittest.skipUnless(HAS_RULES_5, "earlier pseudonym servers do not work with today's gateway")
     def test_the_gateway_and_the_pseudonym_server_can_be_downgraded_and_upgraded_separately(self) -> None:
-        self.upgrade()
-        for child, (keys, gateway) in enumerate((("now", "then"), ("then", "then"), ("then", "now")), 2):
+        """The node keeps the released program, because no released gateway follows today's rules."""
+        steps = ("now", "now"), ("now", "then"), ("then", "then"), ("then", "now")
+        for child, (keys, gateway) in enumerate(steps, 2):
             self.town.stop("gateway")
             self.town.stop("keys")
             use_programs(keys)
@@ -191,11 +192,10 @@ class StoredData(unittest.TestCase):
         number = self.apply(2, portal.Code(), 201)["application"]
         self.assertEqual(self.town.get(f"/api/v1/applications/{number}")[1]["position"], 1)
 
-    @unittest.skipIf(HAS_RULES_5, "it knows today's rules")
     def test_the_released_gateway_stops_at_new_rules_and_todays_continues_its_mirror(self) -> None:
         self.node.program = str(BUILDS["now"] / "bin/kezekd")
         self.node.restart().wait_ready()
-        self.town.wait_for(lambda: b"begins rules 5" in self.town.state())
+        self.town.wait_for(lambda: b"begins rules %d" % TODAYS_RULES in self.town.state())
         self.assertEqual(self.read_as_family(self.path)["position"], 1)
         self.assertIn("use a later version", self.apply(2, portal.Code(), 503)["detail"])
         self.upgrade()
