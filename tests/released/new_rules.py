@@ -29,7 +29,6 @@ import attack
 from attack import demand
 
 RATE = 500
-EXIT_USAGE = 2
 TYPES_OF_RULES_5 = {"attend", "leave", "transfer", "postpone", "identify", "local_calendar", "details"}
 EVIDENCE = ("--evidence", "ee" * 16)
 TOWN, HERE, THERE = 2, 200, 201
@@ -137,7 +136,8 @@ class Upgrade:
         for words in additions:
             done = subprocess.run([BUILDS["now"] / "bin/kezek", *map(str, words), "--timeout", "3", "--endpoints",
                                    self.nodes.endpoints], capture_output=True, text=True, timeout=PATIENCE_S)
-            demand(done.returncode not in (0, EXIT_USAGE) and not done.stdout, f"it was not refused: {done}")
+            is_refused = done.returncode == 3 or "upgrade the nodes first" in done.stderr
+            demand(is_refused and not done.stdout, f"it was not refused: {done}")
             self.figures.setdefault("refusals", {})[done.stderr.splitlines()[-1]] = done.returncode
 
     def upgrade(self, node: cluster.Node) -> None:
@@ -149,6 +149,8 @@ class Upgrade:
         node.program = cluster.PROGRAM
         node.start().wait_ready(PATIENCE_S)
         attack.wait_progress(self.nodes)
+        if not node.is_leader():  # An upgraded leader must refuse the additions too.
+            run("now", "kezek", "leader", "move", node.number, "--timeout", 60, "--endpoints", self.nodes.endpoints)
         said = [line for line in node.log()[before:].splitlines() if re.search(r"\bimage_(opened|refused)", line)]
         demand(said and not re.search("damage|corrupt|another ledger", " ".join(said)), f"a false alarm: {said}")
         self.figures["image"] = said[0][said[0].index("image_"):]
@@ -237,7 +239,7 @@ class Upgrade:
 
         # These two were written to stop at an entry that they cannot read.
         self.figures["released_kezek_watch"] = said = self.watch.last_words()
-        demand("later format" in said and self.watch.output.read_text().count("\n") == new[0]["index"] - 1, said)
+        demand("format than" in said and self.watch.output.read_text().count("\n") == new[0]["index"] - 1, said)
         self.figures["released_mirror"] = said = self.follow.last_words()
         demand("rules" in said and "damage" not in said, said)
 

@@ -93,6 +93,7 @@ static void add_town(struct country *country, uint32_t town)
     (void)kz_machine_territory(country->machine, town, &territory, &policy.policy);
     policy.policy.by_wishes = KZ_SETTING_ON;
     policy.policy.transfers = KZ_SETTING_OMITTED;
+    policy.policy.protect_deadlines = KZ_SETTING_OMITTED;
     append(country, policy);
 }
 

@@ -112,6 +112,7 @@ static void enable_wishes(struct village *village)
     append(village, (struct kz_entry){.type = KZ_VERSION_ENTRY, .version = {.rules = 4}});
     (void)kz_machine_territory(village->machine, TERRITORY, &territory, &entry.policy);
     entry.policy.by_wishes = KZ_SETTING_ON;
+    entry.policy.protect_deadlines = KZ_SETTING_OMITTED;
     append(village, entry);
 }
 
