@@ -174,6 +174,7 @@ void kz_change_feed_add_entry(struct kz_change_feed *feed, const struct kz_mirro
 void kz_change_feed_start(struct kz_change_feed *feed)
 {
     const struct kz_machine *machine = kz_mirror_machine(feed->mirror);
+    const struct kz_view view = {.machine = machine, .now = kz_machine_time(machine)};
     struct kz_subscription *subscription = NULL;
     struct kz_situation situation;
     struct kz_queue_view queue;
@@ -182,8 +183,7 @@ void kz_change_feed_start(struct kz_change_feed *feed)
     feed->has_started = true;
     for (uint32_t at = 0; (subscription = kz_subscription_store_next(feed->store, &at)) != NULL;) {
         if (subscription->notified.index == 0 &&
-            kz_situation_read(machine, kz_machine_time(machine), subscription->application,
-                              &situation)) {
+            kz_situation_read(&view, subscription->application, &situation)) {
             kz_notified_upgrade(&subscription->notified, &situation, subscription->sent_at);
             /* Version 1 also gave up when the mail server refused the sender. */
             if (subscription->outcome == KZ_OUTCOME_FAILED) subscription->notified.turn = 0;

@@ -4,6 +4,9 @@
 #include "client/notifier/dispatcher.h"
 
 #include "client/common/process/logger.h"
+#include "client/gateway/views/applications/ending.h"
+#include "client/notifier/content/cause.h"
+#include "client/notifier/store/decisions.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 
@@ -71,6 +74,7 @@ struct kz_dispatcher {
     /* True if a write to the subscription store failed. Sending pauses until it succeeds again. */
     bool has_store_error;
     struct kz_error store_error;
+    uint64_t next_warning_ms; /* For decisions that cannot be read. */
     bool is_stopping;
     unsigned open_handles;
     uint64_t unlogged[KZ_DELIVERY_END]; /* The attempts since the last summary in the log. */
@@ -164,6 +168,17 @@ static void erase(struct notification_job *job, struct kz_subscription *subscrip
     finish(job, NULL);
 }
 
+static bool read_situation(const struct kz_dispatcher *dispatcher, const struct kz_machine *machine,
+                           int64_t now, uint64_t application, struct kz_situation *out_situation)
+{
+    const struct kz_view view = {.machine = machine,
+                                 .now = now,
+                                 .changes = dispatcher->options.changes,
+                                 .log = dispatcher->options.log};
+
+    return kz_situation_read(&view, application, out_situation);
+}
+
 void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
                                  struct kz_subscription *subscription)
 {
@@ -172,7 +187,8 @@ void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
     const struct kz_machine *machine =
         dispatcher->options.current_state(dispatcher->options.context, &now);
 
-    if (machine != NULL && kz_situation_read(machine, now, subscription->application, &situation))
+    if (machine != NULL &&
+        read_situation(dispatcher, machine, now, subscription->application, &situation))
         subscription->notified = kz_notified_all(&situation);
 }
 
@@ -252,6 +268,47 @@ static bool is_behind(const struct kz_machine *machine, const struct kz_subscrip
                               kz_machine_time(machine));
 }
 
+static void warn_unreadable(struct kz_dispatcher *dispatcher, const struct kz_error *error)
+{
+    uint64_t now_ms = uv_now(dispatcher->options.loop);
+
+    if (now_ms < dispatcher->next_warning_ms) return;
+    dispatcher->next_warning_ms = now_ms + WARNING_MS;
+    kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error->text);
+}
+
+/* Adds the cause of DUE to SITUATION, and finds out whether staff ended the application quietly.
+ * Returns false if that is not known yet. */
+static bool read_cause(struct kz_dispatcher *dispatcher, enum kz_notification due,
+                       struct kz_situation *situation, bool *out_is_quiet)
+{
+    const struct kz_application_view *application = &situation->application;
+    const struct kz_step *ending = NULL;
+    struct kz_decisions decisions;
+    struct kz_error error;
+
+    *out_is_quiet = false;
+    if (due == KZ_NOTIFICATION_NONE || due == KZ_NOTIFICATION_LOST || !situation->exists)
+        return true;
+    enum kz_status status =
+        kz_decisions_read(kz_subscription_store_database(dispatcher->options.store),
+                          &situation->view, application->number, &decisions, &error);
+    if (status != KZ_OK) {
+        if (status != KZ_NOT_FOUND) warn_unreadable(dispatcher, &error);
+        return false;
+    }
+    situation->cause = kz_cause_find(situation->view.changes, application, due);
+    if (decisions.count > 0) ending = kz_ending_step(&situation->view, application);
+    for (size_t i = 0; i < decisions.count; i++) {
+        const struct kz_decision *decision = &decisions.items[i];
+        if (situation->cause != NULL && situation->cause->index == decision->index)
+            situation->has_reason = true;
+        if (ending != NULL && ending->index == decision->index)
+            *out_is_quiet = kz_decision_is_quiet(decision);
+    }
+    return true;
+}
+
 /* Returns the subscription of JOB if a notification can be sent to it now. JOB's report and
  * OUT_SITUATION then describe it. Otherwise returns NULL, and JOB is finished or waits. */
 static struct kz_subscription *examine(struct notification_job *job,
@@ -267,19 +324,24 @@ static struct kz_subscription *examine(struct notification_job *job,
         return NULL;
     }
     if (is_behind(machine, subscription) ||
-        !kz_situation_read(machine, now, subscription->application, out_situation)) {
+        !read_situation(dispatcher, machine, now, subscription->application, out_situation)) {
         push(&dispatcher->waiting, job);
         return NULL;
     }
     enum kz_notification due = find_due(dispatcher, subscription, out_situation, now);
     bool is_just_requested =
         due == KZ_NOTIFICATION_CONFIRM && now - subscription->requested_at < HOUR_MS;
+    bool is_quiet = false;
+    bool is_cause_known = read_cause(dispatcher, due, out_situation, &is_quiet);
 
     job->daytime = is_just_requested ? 0 : next_daytime(&out_situation->local);
-    if (has_expired(subscription, now)) {
+    if (is_quiet || has_expired(subscription, now)) {
         erase(job, subscription);
     } else if (due == KZ_NOTIFICATION_NONE) {
         finish(job, subscription);
+    } else if (!is_cause_known) {
+        set_backlog(job, job->daytime == 0);
+        push(&dispatcher->waiting, job);
     } else if (job->daytime != 0) {
         set_backlog(job, false);
         job->failures = 0; /* A failure in the morning raises the alert again. */

@@ -11,6 +11,7 @@
  * 3. The text is written at each attempt, from the current state. A retry is never out of date.
  * 4. Each channel has its own queue, so a slow channel delays no other.
  * 5. Nothing is sent while `current_state` returns NULL, or at night.
+ * 6. Nothing is sent about an application that staff ended quietly (store/decisions.h).
  */
 #ifndef KZ_NOTIFIER_DISPATCHER_H
 #define KZ_NOTIFIER_DISPATCHER_H
@@ -25,6 +26,9 @@ struct kz_dispatcher_options {
     uv_loop_t *loop;
     struct kz_subscription_store *store;
     struct kz_details_directory *directory; /* The kindergartens' addresses. */
+    /* The mirror's change index and ledger. */
+    const struct kz_change_index *changes;
+    struct kz_log *log;
     struct kz_sender senders[KZ_CHANNEL_END];
     const char *portal; /* The portal's public URL, without a trailing slash. */
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL

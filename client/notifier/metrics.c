@@ -75,7 +75,7 @@ void kz_notifier_metrics_write(const struct kz_dispatcher *dispatcher,
                                char out[KZ_IPC_RESPONSE_SIZE])
 {
     const struct kz_dispatcher_metrics metrics = kz_dispatcher_metrics(dispatcher);
-    char text[KZ_IPC_RESPONSE_SIZE / 2];
+    char text[8192]; /* Released gateways accept a response of twice this size. */
     FILE *file = fmemopen(text, sizeof text, "w");
 
     KZ_ASSERT(file != NULL);

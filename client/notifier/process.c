@@ -254,6 +254,8 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
         .loop = &process->loop,
         .store = process->store,
         .directory = process->directory,
+        .changes = kz_mirror_changes(process->mirror),
+        .log = kz_mirror_log(process->mirror),
         .portal = process->options->portal,
         .current_state = current_state,
         .context = process,
@@ -267,6 +269,7 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
         kz_change_feed_create(&process->loop, process->mirror, process->store, process->dispatcher);
     process->requests = (struct kz_request_handler){
         .database = kz_subscription_store_database(process->store),
+        .log = kz_mirror_log(process->mirror),
         .store = process->store,
         .dispatcher = process->dispatcher,
         .push = process->push,
@@ -277,8 +280,10 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
     };
     for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
         process->requests.has_channel[channel] = dispatcher_options.senders[channel].send != NULL;
-    process->retention = (struct kz_retention){
-        .database = process->requests.database, .current_state = current_state, .context = process};
+    process->retention = (struct kz_retention){.database = process->requests.database,
+                                               .log = kz_mirror_log(process->mirror),
+                                               .current_state = current_state,
+                                               .context = process};
     kz_retention_open(&process->retention, &process->loop);
     return KZ_OK;
 }

@@ -36,6 +36,21 @@ class MixedVersions(SigningCase):
                 self.assertEqual(status, 200, (gateway, answer))
                 self.assertEqual(self.look(self.clerk, family), (200, SHOWN))
 
+    def test_a_released_store_gets_reasons_and_keeps_them_through_a_downgrade(self):
+        self.run_versions("then", "then")
+        family = self.join()
+        self.post(family, "/contact", SHOWN)
+        self.run_versions("now", "now")
+        path = f"/api/v1/applications/{family.number}"
+        command, request = self.clerk.command("rest", application=family.number)
+        self.assertEqual(self.staff(self.clerk, f"{path}/decisions", {"request": request, "reason": "Abroad"})[0], 200)
+        self.run_versions("now", "then")
+        self.assertEqual(self.staff(self.clerk, f"{path}/decisions")[0], 503)
+        self.assertEqual(self.town.post(f"{path}/rest", command, key=request)[0], 200)
+        self.run_versions("now", "now")
+        self.assertEqual(self.staff(self.clerk, f"{path}/decisions")[1]["decisions"][0]["reason"], "Abroad")
+        self.assertEqual(self.look(self.clerk, family), (200, SHOWN))
+
     @unittest.skipUnless(COMMIT == "58186e3", "later releases do not store such recipients")
     def test_refused_recipients_stay_stored_and_get_nothing(self):
         self.messenger.use_program("failing", 1)

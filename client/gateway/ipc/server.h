@@ -10,7 +10,7 @@
 #include <uv.h>
 
 /* The size of a buffer for one response, including the newline and the terminating zero. */
-#define KZ_IPC_RESPONSE_SIZE 16384
+#define KZ_IPC_RESPONSE_SIZE 65536
 
 /* The notifier has a second socket, whose path has this suffix. It responds to an empty line with
  * the name of its hung disk in a sentence, or with an empty line if the disk answers. */

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides when contacts and the staff log are deleted. */
+/* Decides when contacts, the staff log and the reasons for decisions are deleted. */
 #include "client/notifier/contacts/retention.h"
 
 #include "client/common/process/logger.h"
 #include "client/notifier/contacts/contact_store.h"
 #include "client/notifier/contacts/staff_log.h"
+#include "client/notifier/store/decisions.h"
 
 #define TICK_MS  1000
 #define SWEEP_MS INT64_C(86400000)
@@ -24,13 +25,15 @@ static void on_tick(uv_timer_t *timer)
     struct kz_error error;
     int64_t now = 0;
     const struct kz_machine *machine = retention->current_state(retention->context, &now);
+    const struct kz_view view = {.machine = machine, .now = now, .log = retention->log};
 
     /* An I/O error may have undone a deletion that was not synced yet. */
     if (kz_database_io_errors(database) != retention->io_errors) retention->swept_at = 0;
     if (machine == NULL || now - retention->swept_at < SWEEP_MS) return;
     retention->io_errors = kz_database_io_errors(database);
     if (kz_contact_delete_obsolete(database, machine, 1, INT64_MAX, &error) != KZ_OK ||
-        kz_staff_log_expire(database, now, &error) != KZ_OK) {
+        kz_staff_log_expire(database, now, &error) != KZ_OK ||
+        kz_decisions_expire(database, &view, &error) != KZ_OK) {
         note_failure(retention, &error);
         return;
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Deletes contacts as soon as they are obsolete, and the staff log as it expires.
+/* Deletes contacts as soon as they are obsolete, and the staff log and reasons as they expire.
  *
  * An entry that ends an application or replaces its code deletes the contact at once. A sweep over
  * all contacts catches everything else. It runs at startup, once a day, and after a failure. */
@@ -11,9 +11,12 @@
 
 #include <uv.h>
 
-/* The owner sets the first three fields and zeroes the others. */
+struct kz_log;
+
+/* The owner sets the first four fields and zeroes the others. */
 struct kz_retention {
     struct kz_database *database;
+    struct kz_log *log; /* The mirror's ledger. */
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
      * while the mirror is behind the cluster. */
     const struct kz_machine *(*current_state)(void *context, int64_t *out_now);

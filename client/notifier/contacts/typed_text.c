@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The validation and normalization of names and telephone numbers. */
+/* The validation and normalization of names, telephone numbers and reasons. */
 #include "client/notifier/contacts/typed_text.h"
 
 #include "statemachine/base/utf8.h"
@@ -104,20 +104,34 @@ static bool is_invisible(const char *text)
     return false;
 }
 
-bool kz_name_normalize(const char *text, char out[static KZ_NAME_SIZE])
+/* Copies TEXT to OUT without the BLANKS at its ends. No other control character is allowed. */
+static bool normalize(const char *text, const char *blanks, unsigned characters_max, char *out)
 {
     unsigned characters = 0;
 
-    text += strspn(text, " ");
+    text += strspn(text, blanks);
     size_t size = strlen(text);
-    while (size > 0 && text[size - 1] == ' ')
+    while (size > 0 && strchr(blanks, text[size - 1]) != NULL)
         size--;
-    if (!kz_utf8_is_printable(text, size)) return false;
+    for (size_t i = 0, word = 0; i < size; i += word + 1) {
+        word = strcspn(text + i, blanks);
+        if (!kz_utf8_is_printable(text + i, word)) return false;
+    }
     for (size_t i = 0; i < size; i++) {
         if ((text[i] & 0xc0) == 0x80) continue;
-        if (++characters > KZ_NAME_CHARACTERS_MAX || is_invisible(text + i)) return false;
+        if (++characters > characters_max || is_invisible(text + i)) return false;
     }
     memcpy(out, text, size);
     out[size] = '\0';
     return true;
+}
+
+bool kz_name_normalize(const char *text, char out[static KZ_NAME_SIZE])
+{
+    return normalize(text, " ", KZ_NAME_CHARACTERS_MAX, out);
+}
+
+bool kz_reason_normalize(const char *text, char out[static KZ_REASON_SIZE])
+{
+    return normalize(text, " \t\r\n", KZ_REASON_CHARACTERS_MAX, out) && out[0] != '\0';
 }

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The validation and normalization of the names and telephone numbers that people type. */
+/* The validation and normalization of the names, telephone numbers and reasons that people type. */
 #ifndef KZ_NOTIFIER_CONTACTS_TYPED_TEXT_H
 #define KZ_NOTIFIER_CONTACTS_TYPED_TEXT_H
+
+#include "client/notifier/store/decisions.h"
 
 #include <stdbool.h>
 
@@ -24,5 +26,9 @@ bool kz_phone_is_meant(const char *text);
  * Returns false if the name is not valid UTF-8, has more than KZ_NAME_CHARACTERS_MAX characters, or
  * has a control character, a line separator, or a character that changes the direction of text. */
 bool kz_name_normalize(const char *text, char out[static KZ_NAME_SIZE]);
+
+/* Does the same for the reason of a decision, which has 1 to KZ_REASON_CHARACTERS_MAX characters
+ * and may contain tabs and line breaks. */
+bool kz_reason_normalize(const char *text, char out[static KZ_REASON_SIZE]);
 
 #endif

@@ -2,6 +2,7 @@
 /* Compares an application with what its family knows, and finds the notification that is due. */
 #include "client/notifier/content/due_notification.h"
 
+#include "client/gateway/views/applications/last_step.h"
 #include "client/notifier/content/transitions.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
@@ -27,6 +28,9 @@ static const enum kz_notification events[] = {
     KZ_NOTIFICATION_UNDONE,
     KZ_NOTIFICATION_TURN_MISSED,
     KZ_NOTIFICATION_LAPSED,
+    KZ_NOTIFICATION_RENEWED,
+    KZ_NOTIFICATION_TURN_CANCELLED,
+    KZ_NOTIFICATION_REFERRAL_CANCELLED,
     KZ_NOTIFICATION_DECLINED,
     KZ_NOTIFICATION_REVOKED,
     KZ_NOTIFICATION_OWED,
@@ -77,11 +81,11 @@ static uint32_t kindergarten_of(const struct kz_application_view *application)
     return application->destination != 0 ? application->destination : application->attends;
 }
 
-bool kz_situation_read(const struct kz_machine *machine, int64_t now, uint64_t application,
+bool kz_situation_read(const struct kz_view *view, uint64_t application,
                        struct kz_situation *out_situation)
 {
-    const struct kz_view view = {.machine = machine, .now = now};
-    struct kz_situation situation = {.machine = machine, .application = {.number = application}};
+    const struct kz_machine *machine = view->machine;
+    struct kz_situation situation = {.view = *view, .application = {.number = application}};
     const uint32_t *wishes = situation.application.wishes;
     struct kz_kindergarten_fields wish;
 
@@ -91,7 +95,7 @@ bool kz_situation_read(const struct kz_machine *machine, int64_t now, uint64_t a
     situation.exists = kz_machine_application(machine, application, &situation.application);
     uint32_t territory = situation.exists ? situation.application.queue.territory
                                           : situation.local.territory.territory;
-    if (!kz_local_read(&view, territory, &situation.local)) return false;
+    if (!kz_local_read(view, territory, &situation.local)) return false;
     for (unsigned i = 0; i < KZ_WISHES_MAX; i++)
         if (kz_machine_kindergarten(machine, wishes[i], &wish) && !wish.open)
             situation.closed_wishes |= 1U << i;
@@ -148,8 +152,8 @@ struct kz_notified_state kz_notified_all(const struct kz_situation *situation)
     const struct kz_application_view *application = &situation->application;
 
     return (struct kz_notified_state){
-        .index = kz_machine_applied(situation->machine),
-        .time = kz_machine_time(situation->machine),
+        .index = kz_machine_applied(situation->view.machine),
+        .time = kz_machine_time(situation->view.machine),
         .turn = kz_application_turn(application),
         .deadline = application->last_day,
         .last_day = is_last_day_near(situation) ? application->last_day : 0,
@@ -162,10 +166,10 @@ struct kz_notified_state kz_notified_all(const struct kz_situation *situation)
 void kz_notified_upgrade(struct kz_notified_state *notified, const struct kz_situation *situation,
                          int64_t sent_at)
 {
-    int64_t last = kz_machine_time(situation->machine);
+    int64_t last = kz_machine_time(situation->view.machine);
     int64_t since = sent_at > last - UPGRADE_WINDOW_MS ? sent_at : last - UPGRADE_WINDOW_MS;
 
-    notified->index = since < last ? 1 : kz_machine_applied(situation->machine);
+    notified->index = since < last ? 1 : kz_machine_applied(situation->view.machine);
     notified->time = since < last ? since : last;
     notified->deadline = situation->application.last_day;
     notified->list = list_of(&situation->application);
@@ -202,8 +206,11 @@ uint64_t kz_notified_add_step(struct kz_notified_state *notified, const struct k
     }
     for (size_t i = 0; i < sizeof events / sizeof events[0]; i++) {
         if (events[i] != row->notification) continue;
-        notified->pending |= BIT(row->notification);
-        return BIT(row->notification);
+        /* A new category is news even if the same step cancels a turn or a referral. */
+        uint64_t added = BIT(row->notification) |
+                         (step->type == KZ_RECLASSIFY ? BIT(KZ_NOTIFICATION_CATEGORY) : 0);
+        notified->pending |= added;
+        return added;
     }
     return 0;
 }
@@ -229,14 +236,37 @@ void kz_notified_add_own_list(struct kz_notified_state *notified,
     if (notified->list != list_of(application)) replace_list(notified, list_of(application));
 }
 
+static bool is_lapse_or_renewal(const struct kz_step *step, const void *context)
+{
+    const struct kz_transition_row *row = kz_transition_of_step(step);
+
+    (void)context;
+    return step->type == KZ_RENEW || (row != NULL && row->notification == KZ_NOTIFICATION_LAPSED);
+}
+
+/* Drops an unsent lapse that was undone, and an unsent renewal that a referral has overtaken. */
+static void refresh_lapse(struct kz_notified_state *notified, const struct kz_situation *situation)
+{
+    const struct kz_application_view *application = &situation->application;
+
+    if ((notified->pending & (BIT(KZ_NOTIFICATION_LAPSED) | BIT(KZ_NOTIFICATION_RENEWED))) == 0)
+        return;
+    const struct kz_step *last =
+        kz_last_step_find(situation->view.changes, application, is_lapse_or_renewal, NULL);
+    bool is_undone = last != NULL && last->type == KZ_RENEW;
+    if (is_undone) notified->pending &= ~BIT(KZ_NOTIFICATION_LAPSED);
+    if (!is_undone || application->state == KZ_REFERRED)
+        notified->pending &= ~BIT(KZ_NOTIFICATION_RENEWED);
+}
+
 /* Moves NOTIFIED to the last entry, and drops what is no longer true. */
 static void refresh(struct kz_notified_state *notified, const struct kz_situation *situation)
 {
     const struct kz_application_view *application = &situation->application;
     uint16_t years = years_of(situation);
 
-    notified->index = kz_machine_applied(situation->machine);
-    notified->time = kz_machine_time(situation->machine);
+    notified->index = kz_machine_applied(situation->view.machine);
+    notified->time = kz_machine_time(situation->view.machine);
     notified->pending &= ~ENDINGS; /* The application has wishes again, or was reinstated. */
     /* Every entry that ends a turn is an event. Without one, a restore has removed the turn. */
     if (notified->turn != 0 && kz_application_turn(application) == 0 && notified->pending == 0)
@@ -248,6 +278,7 @@ static void refresh(struct kz_notified_state *notified, const struct kz_situatio
              (BIT(KZ_NOTIFICATION_DECLINED) | BIT(KZ_NOTIFICATION_TRANSFER_DECLINED))) == 0)
             notified->pending |= BIT(KZ_NOTIFICATION_LIST_CHANGED);
     }
+    refresh_lapse(notified, situation);
     if (application->state != KZ_RESTING) notified->pending &= ~BIT(KZ_NOTIFICATION_RESTING);
     if (application->state != KZ_WAITING)
         notified->pending &= ~(BIT(KZ_NOTIFICATION_BACK) | BIT(KZ_NOTIFICATION_PASSED_OVER));
@@ -279,7 +310,7 @@ static enum kz_notification find_final(const struct kz_situation *situation,
     bool is_switched_off = memcmp(code_hash, zeros, sizeof zeros) == 0;
     uint8_t code[KZ_ID_SIZE];
 
-    if (!kz_machine_secret(situation->machine, application->number, code))
+    if (!kz_machine_secret(situation->view.machine, application->number, code))
         return KZ_NOTIFICATION_LOST;
     /* After a restore, the number can belong to a later application of another family. */
     if (!is_switched_off && memcmp(code_hash, code, sizeof code) != 0)
@@ -288,6 +319,17 @@ static enum kz_notification find_final(const struct kz_situation *situation,
     if (application->state == KZ_WITHDRAWN) return KZ_NOTIFICATION_WITHDRAWN;
     if (kz_application_has_ended(application)) return find_ending(application, notified);
     return is_switched_off ? KZ_NOTIFICATION_SWITCHED_OFF : KZ_NOTIFICATION_NONE;
+}
+
+/* Returns true if the territory's `morning` is due and not applied yet, as just after an outage. */
+static bool is_morning_due(const struct kz_situation *situation)
+{
+    struct kz_entry due[2];
+    uint32_t count =
+        kz_machine_due_in(situation->view.machine, situation->application.queue.territory,
+                          situation->view.now, due, 2);
+
+    return (count > 0 && due[0].type == KZ_MORNING) || (count > 1 && due[1].type == KZ_MORNING);
 }
 
 static enum kz_notification find_condition(const struct kz_situation *situation,
@@ -313,6 +355,20 @@ static enum kz_notification find_condition(const struct kz_situation *situation,
     return years_of(situation) > notified->years ? KZ_NOTIFICATION_YEAR : KZ_NOTIFICATION_NONE;
 }
 
+/* Returns true if CONDITION names a last day that today's `morning` may still move (R55). That
+ * entry leads to another check. */
+static bool is_premature(enum kz_notification condition, const struct kz_situation *situation)
+{
+    const struct kz_local *local = &situation->local;
+
+    if (condition == KZ_NOTIFICATION_NONE || kz_application_turn(&situation->application) == 0 ||
+        local->policy.protect_deadlines != KZ_SETTING_ON)
+        return false;
+    if (local->minutes < local->policy.morning)
+        return situation->application.last_day <= local->date;
+    return is_morning_due(situation);
+}
+
 enum kz_notification kz_notification_find(const struct kz_situation *situation,
                                           const uint8_t code_hash[static KZ_ID_SIZE],
                                           struct kz_notified_state *notified)
@@ -323,7 +379,8 @@ enum kz_notification kz_notification_find(const struct kz_situation *situation,
     refresh(notified, situation);
     for (size_t i = 0; i < sizeof events / sizeof events[0]; i++)
         if ((notified->pending & BIT(events[i])) != 0) return events[i];
-    return find_condition(situation, notified);
+    enum kz_notification condition = find_condition(situation, notified);
+    return is_premature(condition, situation) ? KZ_NOTIFICATION_NONE : condition;
 }
 
 bool kz_notification_is_final(enum kz_notification notification)

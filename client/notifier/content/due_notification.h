@@ -18,7 +18,7 @@
 
 /* An application as its family would see it now. It is valid until the next entry is applied. */
 struct kz_situation {
-    const struct kz_machine *machine;
+    struct kz_view view;
     /* False if the ledger has no such application, because it was restored from an older backup.
      * Then only `application.number` is set, and `local` describes the first territory. */
     bool exists;
@@ -28,6 +28,10 @@ struct kz_situation {
     /* The kindergarten of the referral, the destination of the transfer, or else the one that the
      * child attends. Its number is 0 if there is none. */
     struct kz_kindergarten_fields kindergarten;
+    /* The dispatcher sets these two for the notification that is due: the result of
+     * kz_cause_find(), and whether staff have given a reason for that entry. */
+    const struct kz_step *cause;
+    bool has_reason;
 };
 
 /* Returns true if APPLICATION waits for nothing: it is withdrawn, or it is enrolled and has neither
@@ -42,9 +46,9 @@ bool kz_application_owes_documents(const struct kz_application_view *application
  * day, or 0 if there is none. All three are called its turn here. */
 uint64_t kz_application_turn(const struct kz_application_view *application);
 
-/* Reads the situation of APPLICATION at the time NOW. Returns false if the ledger has no territory
+/* Reads the situation of APPLICATION in VIEW. Returns false if the ledger has no territory
  * or has not reached the application's entry. */
-bool kz_situation_read(const struct kz_machine *machine, int64_t now, uint64_t application,
+bool kz_situation_read(const struct kz_view *view, uint64_t application,
                        struct kz_situation *out_situation);
 
 /* Returns the record of a family that knows SITUATION, because it is looking at its page. */
@@ -60,7 +64,7 @@ void kz_notified_upgrade(struct kz_notified_state *notified, const struct kz_sit
  * because indexes are used again after the ledger is restored from a backup. */
 bool kz_notified_covers(const struct kz_notified_state *notified, uint64_t index, int64_t time);
 
-/* Notes STEP, unless NOTIFIED covers it. Returns the bit of the event that it added, or 0. */
+/* Notes STEP, unless NOTIFIED covers it. Returns the bits of the events that it added, or 0. */
 uint64_t kz_notified_add_step(struct kz_notified_state *notified, const struct kz_step *step);
 
 /* Notes that later children got places while the family waited. A family is told this once for each

@@ -45,6 +45,9 @@ const char *kz_notification_name(enum kz_notification notification)
         [KZ_NOTIFICATION_TRANSFER_COMPLETED] = "transfer_completed",
         [KZ_NOTIFICATION_TRANSFER_LAPSED] = "transfer_lapsed",
         [KZ_NOTIFICATION_TRANSFER_STOPPED] = "transfer_stopped",
+        [KZ_NOTIFICATION_RENEWED] = "renewed",
+        [KZ_NOTIFICATION_TURN_CANCELLED] = "turn_cancelled",
+        [KZ_NOTIFICATION_REFERRAL_CANCELLED] = "referral_cancelled",
     };
 
     KZ_ASSERT(notification < KZ_NOTIFICATION_END);

@@ -3,7 +3,8 @@
  * message catalogue. A text is named after its notification. If it depends on the application's
  * state, the catalogue also has NAME_STATE, such as `lapsed_resting`, or NAME_PHASE for a phase
  * within a state, such as `resting_postponed`. If a reorganization ended the application, the final
- * notification has the text of that reason instead, such as `moved`. */
+ * notification has the text of that reason instead, such as `moved`. Each of these can have a
+ * variant for the entry that caused it: TEXT_on_TYPE or TEXT_by_AUTHOR. */
 #include "client/notifier/content/templates.h"
 
 #include "client/gateway/views/applications/ending.h"
@@ -25,16 +26,22 @@
 /* The characters in one part of a text message that is not plain ASCII. */
 #define SMS_UNICODE_MAX 70
 
+#define BIT(name) KZ_NOTIFICATION_BIT(KZ_NOTIFICATION_##name)
+
 static const char *const languages[] = {"kk", "ru", "en"};
 
 /* The notification that is being written, and the values of its placeholders. */
 struct draft {
     enum kz_notification notification;
     const char *name; /* The name of its texts in the catalogue. */
+    bool is_reorganization;
     const struct kz_situation *situation;
     const struct kz_catalogue *catalogue;
     /* The details of the kindergarten, or NULL if the message does not ask for documents. */
     const json_t *details;
+    /* The details of the territory, or NULL if the message does not say where to object. */
+    const json_t *department;
+    char objection_days[8];
     char title[256];
     char number[24];
     char position[16];
@@ -55,13 +62,14 @@ static void format(const struct draft *draft, const char *group, const char *nam
                    char out[static PARAGRAPH_SIZE])
 {
     const struct kz_placeholder values[] = {
-        {"title", draft->title},       {"number", draft->number},
-        {"n", draft->position},        {"date", draft->date},
-        {"applied", draft->applied},   {"year", draft->year},
-        {"kind", draft->kind},         {"category", draft->category},
-        {"town", draft->town},         {"kindergarten", draft->kindergarten},
-        {"closed", draft->closed},     {"until", draft->until},
-        {"new_town", draft->new_town}, {"successor", draft->successor},
+        {"title", draft->title},         {"number", draft->number},
+        {"n", draft->position},          {"date", draft->date},
+        {"applied", draft->applied},     {"year", draft->year},
+        {"kind", draft->kind},           {"category", draft->category},
+        {"town", draft->town},           {"kindergarten", draft->kindergarten},
+        {"closed", draft->closed},       {"until", draft->until},
+        {"new_town", draft->new_town},   {"successor", draft->successor},
+        {"days", draft->objection_days},
     };
     kz_catalogue_format(draft->catalogue, group, name, values, sizeof values / sizeof values[0],
                         out, PARAGRAPH_SIZE);
@@ -93,6 +101,58 @@ static bool has_text(const struct draft *draft, const char *group, const char *n
     return json_object_get(kz_catalogue_group(draft->catalogue, group), name) != NULL;
 }
 
+static enum kz_author author_of(const struct draft *draft)
+{
+    return draft->situation->cause == NULL ? KZ_AUTHOR_UNKNOWN : draft->situation->cause->author;
+}
+
+/* Returns true if every text of the notification names the department, which alone can cause it. */
+static bool names_department(const struct draft *draft)
+{
+    const uint64_t set = BIT(CATEGORY) | BIT(QUEUE) | BIT(DATE) | BIT(IDENTITY) | BIT(ATTENDING) |
+                         BIT(RENEWED) | BIT(TURN_CANCELLED) | BIT(REFERRAL_CANCELLED);
+
+    return (KZ_NOTIFICATION_BIT(draft->notification) & set) != 0 || draft->is_reorganization;
+}
+
+/* Returns true if staff did something that may have cost the family a place or a position. */
+static bool is_adverse(const struct draft *draft)
+{
+    const uint64_t set = BIT(WITHDRAWN) | BIT(LEFT) | BIT(DECLINED) | BIT(REVOKED) | BIT(OWED) |
+                         BIT(RESTING) | BIT(CATEGORY) | BIT(QUEUE) | BIT(DATE) | BIT(ATTENDING) |
+                         BIT(TURN_CANCELLED) | BIT(REFERRAL_CANCELLED) | BIT(TRANSFER_DECLINED) |
+                         BIT(TRANSFER_CANCELLED) | BIT(TRANSFER_STOPPED);
+
+    return (KZ_NOTIFICATION_BIT(draft->notification) & set) != 0 &&
+           (author_of(draft) == KZ_AUTHOR_DEPARTMENT || author_of(draft) == KZ_AUTHOR_KINDERGARTEN);
+}
+
+/* Formats the text NAME of GROUP so that it says who acted: as its variant for the cause, or else
+ * with a further sentence. A text message has no room for that sentence. */
+static void format_with_author(const struct draft *draft, const char *group, const char *name,
+                               char out[static PARAGRAPH_SIZE])
+{
+    char variant[128];
+    char sentence[PARAGRAPH_SIZE];
+
+    format(draft, group, name, out);
+    if (author_of(draft) == KZ_AUTHOR_UNKNOWN) return;
+    const char *author = kz_enum_name(&kz_author_names, author_of(draft));
+    (void)snprintf(variant, sizeof variant, "%s_on_%s", name,
+                   kz_enum_name(&kz_entry_type_names, draft->situation->cause->type));
+    if (!has_text(draft, group, variant))
+        (void)snprintf(variant, sizeof variant, "%s_by_%s", name, author);
+    if (has_text(draft, group, variant)) {
+        format(draft, group, variant, out);
+    } else if (strcmp(group, "sms") != 0 && !names_department(draft)) {
+        size_t size = strlen(out);
+        (void)snprintf(variant, sizeof variant, "by_%s", author);
+        format(draft, "mail", variant, sentence);
+        int added = snprintf(out + size, PARAGRAPH_SIZE - size, " %s", sentence);
+        KZ_ASSERT(added > 0 && size + (size_t)added < PARAGRAPH_SIZE);
+    }
+}
+
 /* Formats the text of the notification in GROUP, preferring the one for the application's phase,
  * and then the one for its state. */
 static void format_news(const struct draft *draft, const char *group,
@@ -104,7 +164,7 @@ static void format_news(const struct draft *draft, const char *group,
     (void)snprintf(specific, sizeof specific, "%s_%s", name, phase_name(draft));
     if (!has_text(draft, group, specific))
         (void)snprintf(specific, sizeof specific, "%s_%s", name, state_name(draft));
-    format(draft, group, has_text(draft, group, specific) ? specific : name, out);
+    format_with_author(draft, group, has_text(draft, group, specific) ? specific : name, out);
 }
 
 /* Returns true if the text of the notification leaves open what the family should do now. */
@@ -117,6 +177,7 @@ static bool needs_advice(const struct draft *draft)
     case KZ_NOTIFICATION_PLACE:
     case KZ_NOTIFICATION_TRANSFER:
     case KZ_NOTIFICATION_LAST_DAY:
+    case KZ_NOTIFICATION_RENEWED:
     case KZ_NOTIFICATION_DEADLINE: return true;
     case KZ_NOTIFICATION_CONFIRM: return false;
     case KZ_NOTIFICATION_YEAR:
@@ -175,7 +236,8 @@ static void read_names(struct draft *draft)
     append_name(draft->kindergarten, situation->kindergarten.name);
     for (unsigned i = 0; i < KZ_WISHES_MAX; i++) {
         if ((situation->closed_wishes & (1U << i)) == 0 ||
-            !kz_machine_kindergarten(situation->machine, situation->application.wishes[i], &wish))
+            !kz_machine_kindergarten(situation->view.machine, situation->application.wishes[i],
+                                     &wish))
             continue;
         if (draft->closed[0] != '\0') append_name(draft->closed, (struct kz_text){", ", 2});
         append_name(draft->closed, wish.name);
@@ -184,14 +246,10 @@ static void read_names(struct draft *draft)
 
 /* Chooses the texts of the notification. A family must not read that its child left the queue or
  * the kindergarten if the department moved the child, or closed its birth year. */
-static void choose_texts(struct draft *draft, struct kz_details_directory *directory,
-                         const char *language)
+static void choose_texts(struct draft *draft, const char *language)
 {
     const struct kz_situation *situation = draft->situation;
-    const struct kz_view view = {.machine = situation->machine,
-                                 .now = kz_machine_time(situation->machine),
-                                 .language = language,
-                                 .directory = directory};
+    struct kz_view view = situation->view;
     struct kz_territory_fields town;
     struct kz_policy_fields policy;
 
@@ -199,9 +257,11 @@ static void choose_texts(struct draft *draft, struct kz_details_directory *direc
     if (draft->notification != KZ_NOTIFICATION_WITHDRAWN &&
         draft->notification != KZ_NOTIFICATION_LEFT)
         return;
+    view.language = language;
     struct kz_ending ending = kz_ending_find(&view, &situation->application);
-    if (ending.reason != KZ_ENDING_NONE) draft->name = kz_ending_name(ending.reason);
-    if (!kz_machine_territory(situation->machine, ending.territory, &town, &policy)) return;
+    draft->is_reorganization = ending.reason != KZ_ENDING_NONE;
+    if (draft->is_reorganization) draft->name = kz_ending_name(ending.reason);
+    if (!kz_machine_territory(situation->view.machine, ending.territory, &town, &policy)) return;
     append_name(draft->new_town, town.name);
     if (ending.has_same_code) {
         (void)snprintf(draft->successor, sizeof draft->successor, "%" PRIu64, ending.successor);
@@ -264,6 +324,26 @@ static void write_documents(const struct draft *draft, FILE *out)
     (void)fputc('\n', out);
 }
 
+/* Writes the paragraph that says where the family can object, and how soon. */
+static void write_objection(const struct draft *draft, FILE *out)
+{
+    static const char *const contacts[] = {"department", "address", "phone"};
+    const json_t *objections = json_object_get(draft->department, "objections");
+    const char *where = json_string_value(json_object_get(objections, "where"));
+    char text[PARAGRAPH_SIZE];
+
+    format(draft, "mail", where != NULL ? "object_at" : "object", text);
+    (void)fprintf(out, "%s\n", text);
+    if (where != NULL) (void)fprintf(out, "%s\n", where);
+    for (size_t i = 0; where == NULL && i < sizeof contacts / sizeof contacts[0]; i++) {
+        const char *value = json_string_value(json_object_get(draft->department, contacts[i]));
+        if (value != NULL && strlen(value) <= DETAIL_SIZE_MAX) (void)fprintf(out, "%s\n", value);
+    }
+    format(draft, "mail", "object_days", text);
+    if (json_object_get(objections, "days") != NULL) (void)fprintf(out, "%s\n", text);
+    (void)fputc('\n', out);
+}
+
 static void write_mail(const struct draft *draft, const char *portal, const char *token,
                        struct kz_notification_text *message)
 {
@@ -280,6 +360,9 @@ static void write_mail(const struct draft *draft, const char *portal, const char
         format_advice(draft, text);
         if (text[0] != '\0') (void)fprintf(out, "%s\n\n", text);
         if (draft->details != NULL) write_documents(draft, out);
+        format(draft, "mail", "reason", text);
+        if (draft->situation->has_reason) (void)fprintf(out, "%s\n\n", text);
+        if (draft->department != NULL) write_objection(draft, out);
         format(draft, "mail", "page", text);
         (void)fprintf(out, "%s\n", text);
     }
@@ -308,7 +391,7 @@ static void write_push(const struct draft *draft, struct kz_notification_text *m
     char advice[PARAGRAPH_SIZE];
 
     if (has_text(draft, "push", name)) {
-        format(draft, "push", name, news);
+        format_with_author(draft, "push", name, news);
     } else {
         format_paragraph(draft, news);
     }
@@ -375,13 +458,22 @@ void kz_notification_text_write(const struct kz_subscription *to, enum kz_notifi
     bool is_confirmation = notification == KZ_NOTIFICATION_CONFIRM;
     char token[2 * KZ_ID_SIZE + 1];
 
-    choose_texts(&draft, directory, languages[to->language]);
+    choose_texts(&draft, languages[to->language]);
     read_values(&draft);
-    if (needs_advice(&draft) && kz_application_owes_documents(&situation->application) &&
-        !is_place_closed(&draft))
-        draft.details =
-            kz_directory_find(directory, situation->machine, situation->application.queue.territory,
-                              situation->kindergarten.kindergarten, languages[to->language]);
+    if (is_adverse(&draft)) {
+        draft.department =
+            kz_directory_find(directory, situation->view.machine,
+                              situation->application.queue.territory, 0, languages[to->language]);
+        const json_t *days =
+            json_object_get(json_object_get(draft.department, "objections"), "days");
+        (void)snprintf(draft.objection_days, sizeof draft.objection_days, "%u",
+                       (unsigned)(uint16_t)json_integer_value(days));
+    } else if (needs_advice(&draft) && kz_application_owes_documents(&situation->application) &&
+               !is_place_closed(&draft)) {
+        draft.details = kz_directory_find(
+            directory, situation->view.machine, situation->application.queue.territory,
+            situation->kindergarten.kindergarten, languages[to->language]);
+    }
     (void)kz_hex_write(to->token, KZ_ID_SIZE, token);
     message->to = to;
     message->summary[0] = message->unsubscribe[0] = '\0';

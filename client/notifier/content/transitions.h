@@ -31,7 +31,8 @@ extern const struct kz_transition_row kz_transitions[];
 extern const size_t kz_transition_count;
 
 /* Returns the row for STEP, or NULL if the step is not a transition: it changes only the queue's
- * ratio or the application's outlook, or is the first half of a move to another queue or date. */
+ * ratio or the application's outlook, or is the first half of a move to another queue or date and
+ * cancels nothing. */
 const struct kz_transition_row *kz_transition_of_step(const struct kz_step *step);
 
 #endif

@@ -6,6 +6,7 @@
 #include "client/gateway/base/jws.h"
 #include "client/gateway/ipc/notifier_line.h"
 #include "client/notifier/requests/contacts.h"
+#include "client/notifier/requests/decisions.h"
 #include "client/notifier/requests/reminders.h"
 #include "client/notifier/requests/responses.h"
 #include "client/notifier/requests/subscriptions.h"
@@ -56,6 +57,9 @@ static const struct notifier_action actions[] = {
      "addresses/status"},
     {"look", kz_request_look, CLERK | HEAD, KZ_HTTP_POST, "applications", "addresses/look"},
     {"remind", kz_request_remind, CLERK | HEAD, KZ_HTTP_POST, "applications", "addresses/remind"},
+    {"decisions", kz_request_list_decisions, FAMILY | CLERK, KZ_HTTP_GET, "applications",
+     "decisions"},
+    {"decide", kz_request_add_decision, CLERK, KZ_HTTP_POST, "applications", "decisions"},
     {"import", kz_request_import_contacts, TERRITORY_ADMINISTRATOR, KZ_HTTP_POST, "territories",
      "contacts"},
     {"unreached", kz_request_list_unreached, TERRITORY_CLERK, KZ_HTTP_GET, "territories",
@@ -165,9 +169,7 @@ static json_t *run(struct kz_notifier_request *request, const struct notifier_ac
 
     /* An older state would not know a new application, and would still accept a revoked key. */
     if (machine == NULL || (json_int_t)kz_machine_applied(machine) < index)
-        return json_pack("{ss ss sb}", "problem", "busy", "detail",
-                         "the notifier is not ready, or is behind the cluster; try again later",
-                         "behind", 1);
+        return kz_request_behind();
     if ((action->callers & (TERRITORY_ADMINISTRATOR | ACTOR_ADMINISTRATOR | TERRITORY_CLERK)) ==
             0 &&
         kz_machine_application(machine, request->number, &request->application)) {
@@ -185,6 +187,7 @@ static json_t *handle(const struct kz_request_handler *handler, const char *line
         .handler = handler,
         .line = line,
         .json = json,
+        .view = {.log = handler->log},
         .number = (uint64_t)json_integer_value(json_object_get(json, "application")),
     };
 

@@ -24,6 +24,13 @@ json_t *kz_request_too_many(const char *detail, int64_t retry_ms)
                      (json_int_t)retry_ms);
 }
 
+json_t *kz_request_behind(void)
+{
+    return json_pack("{ss ss sb}", "problem", "busy", "detail",
+                     "the notifier is not ready, or is behind the cluster; try again later",
+                     "behind", 1);
+}
+
 json_t *kz_request_failure(const struct kz_error *error)
 {
     kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error->text);

@@ -14,6 +14,7 @@ struct kz_rate_limit;
 /* The parts of the notifier that requests use. */
 struct kz_request_handler {
     struct kz_database *database;
+    struct kz_log *log; /* The mirror's ledger. */
     struct kz_subscription_store *store;
     struct kz_dispatcher *dispatcher;
     const struct kz_push *push; /* The Web Push channel, or NULL if it is disabled. */
@@ -50,6 +51,9 @@ json_t *kz_request_problem(const char *code, const char *detail);
 
 /* Returns the error response `too_many` for a daily limit that ends in RETRY_MS. */
 json_t *kz_request_too_many(const char *detail, int64_t retry_ms);
+
+/* Returns the error response after which the gateway sends the request again. */
+json_t *kz_request_behind(void);
 
 /* Logs that the database failed with ERROR, and returns the error response `busy`. */
 json_t *kz_request_failure(const struct kz_error *error);

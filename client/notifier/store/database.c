@@ -18,7 +18,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#define STATEMENTS_MAX 64
+#define STATEMENTS_MAX 80
 #define SQL_SIZE_MAX   256
 #define CHECKSUM_SIZE  8
 /* After a VACUUM, the next one waits for one call of kz_database_maintain() per this many pages.

@@ -32,6 +32,7 @@ struct store_file {
     enum file_kind kind;
     uint8_t *bytes; /* The content of a version 1 file, or NULL. */
     size_t size;
+    bool lacks_additions; /* See KZ_SCHEMA_FIRST_ADDITION. */
 };
 
 static enum kz_status refuse(const struct store_file *file, const char *reason,
@@ -145,6 +146,24 @@ static enum kz_status put_store_id(struct kz_database *database, struct kz_error
     return kz_database_put(database, "counters", row, 2, error);
 }
 
+static enum kz_status create_objects(struct kz_database *database, size_t first,
+                                     struct kz_error *error)
+{
+    enum kz_status status = KZ_OK;
+
+    for (size_t i = first; status == KZ_OK && kz_database_schema[i].sql != NULL; i++)
+        status = kz_database_execute(database, kz_database_schema[i].sql, NULL, NULL, error);
+    return status;
+}
+
+static enum kz_status create_additions(struct kz_database *database, struct kz_error *error)
+{
+    enum kz_status status = kz_database_begin(database, KZ_COMMIT_DURABLE, error);
+
+    if (status == KZ_OK) status = create_objects(database, KZ_SCHEMA_FIRST_ADDITION, error);
+    return kz_database_end(database, status, error);
+}
+
 /* Builds in memory the database that replaces a missing or version 1 FILE. */
 static enum kz_status build(const struct store_file *file, kz_database_import_fn *import,
                             struct kz_database **out_database, uint32_t *out_damaged,
@@ -158,8 +177,7 @@ static enum kz_status build(const struct store_file *file, kz_database_import_fn
     status = kz_database_begin(database, KZ_COMMIT_UNSYNCED, error);
     (void)snprintf(sql, sizeof sql, "PRAGMA user_version = %d", KZ_DATABASE_VERSION);
     if (status == KZ_OK) status = kz_database_execute(database, sql, NULL, NULL, error);
-    for (size_t i = 0; status == KZ_OK && kz_database_schema[i].sql != NULL; i++)
-        status = kz_database_execute(database, kz_database_schema[i].sql, NULL, NULL, error);
+    if (status == KZ_OK) status = create_objects(database, 0, error);
     if (status == KZ_OK)
         status = file->kind == FILE_MISSING
                      ? put_store_id(database, error)
@@ -241,7 +259,7 @@ static void match_object(void *context, const struct kz_sql_value *columns)
             *missing &= ~(UINT64_C(1) << i);
 }
 
-static enum kz_status verify_structure(const struct store_file *file, struct kz_database *database,
+static enum kz_status verify_structure(struct store_file *file, struct kz_database *database,
                                        struct kz_error *error)
 {
     int64_t version = 0;
@@ -256,9 +274,12 @@ static enum kz_status verify_structure(const struct store_file *file, struct kz_
                             file->path);
     for (size_t i = 0; kz_database_schema[i].sql != NULL; i++)
         missing |= UINT64_C(1) << i;
+    const uint64_t additions = missing & (UINT64_MAX << KZ_SCHEMA_FIRST_ADDITION);
     if (status == KZ_OK)
         status = kz_database_execute(database, "SELECT sql FROM sqlite_schema", match_object,
                                      &missing, error);
+    file->lacks_additions = missing == additions;
+    if (file->lacks_additions) missing = 0;
     if (status == KZ_OK && (version != KZ_DATABASE_VERSION || missing != 0)) return KZ_CORRUPT;
     return status == KZ_OK ? kz_database_check_structure(database, error) : status;
 }
@@ -294,13 +315,14 @@ static enum kz_status scan_table(struct kz_database *database, const char *table
     return status;
 }
 
-static enum kz_status scan_tables(struct kz_database *database, bool deletes, uint32_t *damaged,
-                                  struct kz_error *error)
+static enum kz_status scan_tables(const struct store_file *file, struct kz_database *database,
+                                  bool deletes, uint32_t *damaged, struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
 
     for (size_t i = 0; status == KZ_OK && kz_database_schema[i].sql != NULL; i++)
-        if (kz_database_schema[i].table != NULL)
+        if (kz_database_schema[i].table != NULL &&
+            (i < KZ_SCHEMA_FIRST_ADDITION || !file->lacks_additions))
             status = scan_table(database, kz_database_schema[i].table, deletes, damaged, error);
     return status;
 }
@@ -314,12 +336,12 @@ static enum kz_status drop_damaged_rows(const struct store_file *file, struct kz
     name_damaged_copy(file->directory, path);
     enum kz_status status = kz_database_copy(database, path, error);
     if (status == KZ_OK) status = kz_database_begin(database, KZ_COMMIT_DURABLE, error);
-    if (status == KZ_OK) status = scan_tables(database, true, &damaged, error);
+    if (status == KZ_OK) status = scan_tables(file, database, true, &damaged, error);
     if (damaged > 0) report_damage(file, damaged, path);
     return kz_database_end(database, status, error);
 }
 
-static enum kz_status connect_and_verify(const struct store_file *file, bool is_read_only,
+static enum kz_status connect_and_verify(struct store_file *file, bool is_read_only,
                                          struct kz_database **out_database, struct kz_error *error)
 {
     struct kz_database *database = NULL;
@@ -327,13 +349,15 @@ static enum kz_status connect_and_verify(const struct store_file *file, bool is_
     enum kz_status status = kz_database_connect(file->path, is_read_only, &database, error);
 
     if (status == KZ_OK) status = verify_structure(file, database, error);
-    if (status == KZ_OK) status = scan_tables(database, false, &damaged, error);
+    if (status == KZ_OK) status = scan_tables(file, database, false, &damaged, error);
     /* A copy that SQLite's own tools made may have a rollback journal. */
     if (status == KZ_OK && !is_read_only)
         status = kz_database_execute(database, "PRAGMA journal_mode = WAL", NULL, NULL, error);
     if (status == KZ_OK && damaged > 0 && is_read_only) report_damage(file, damaged, file->path);
     if (status == KZ_OK && damaged > 0 && !is_read_only)
         status = drop_damaged_rows(file, database, error);
+    if (status == KZ_OK && file->lacks_additions && !is_read_only)
+        status = create_additions(database, error);
     if (status == KZ_OK) {
         *out_database = database;
         return KZ_OK;

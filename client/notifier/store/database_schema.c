@@ -31,5 +31,11 @@ const struct kz_schema_object kz_database_schema[] = {
     {NULL, "CREATE INDEX looks_by_actor ON looks (actor)"},
     {"reminders", "CREATE TABLE reminders (application INTEGER PRIMARY KEY, referral INTEGER, "
                   "at INTEGER, checksum BLOB)"},
+    /* The stored fields of struct kz_decision. */
+    [KZ_SCHEMA_FIRST_ADDITION] =
+        {"decisions", "CREATE TABLE decisions (id INTEGER PRIMARY KEY, application INTEGER, "
+                      "request BLOB, actor INTEGER, reason TEXT, wants_quiet INTEGER, "
+                      "stored_at INTEGER, checksum BLOB)"},
+    {NULL, "CREATE INDEX decisions_by_application ON decisions (application)"},
     {NULL, NULL},
 };

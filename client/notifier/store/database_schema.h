@@ -4,8 +4,13 @@
 #define KZ_NOTIFIER_STORE_DATABASE_SCHEMA_H
 
 /* The version of the store, which the database has as its user_version. Version 1 was not a
- * database (store_v1.h). A change to a released schema needs a new version and a migration. */
+ * database (store_v1.h). A change to a released table needs a new version and a migration. */
 #define KZ_DATABASE_VERSION 2
+
+/* The objects of kz_database_schema from this position on are missing from the stores of earlier
+ * releases, and are created when such a store is opened. Those releases ignore them, so the version
+ * is the same and an operator can go back. */
+#define KZ_SCHEMA_FIRST_ADDITION 7
 
 /* The rows of the table `counters`. Each may be missing. */
 enum kz_counter_id {

@@ -98,14 +98,37 @@ class Reorganising(unittest.TestCase):
         for reader, expected in (self.administrator, [copy, own, None]), (local, [copy, None, None]):
             self.assertEqual([row["moved_to"] for row in reader.read(path)[1]["applications"]], expected)
         self.set_details(VILLAGE, {})
-        self.assertEqual([self.ending(moved), self.ending(in_both)], [successor, None])
+        self.assertEqual([self.ending(moved), self.ending(in_both)], [successor, {"reason": "moved", "territory": TOWN}])
+
+    def test_no_other_withdrawal_becomes_a_move(self) -> None:
+        code = portal.Code()
+        own, early, alone = (self.enter(VILLAGE, child * 16, code) for child in ("b1", "b2", "b3"))
+        self.enter(TOWN, "b1" * 16, code)
+        self.enter(TOWN, "b2" * 16, portal.Code())
+        self.ending_after_withdrawal(early)
+        self.set_details(VILLAGE, {"closed": {"merged_into": TOWN}})
+        self.addCleanup(self.set_details, VILLAGE, {})
+        self.assertEqual(self.town.post(f"/api/v1/applications/{own}/withdraw", {}, code)[0], 200)
+        self.ending_after_withdrawal(alone)
+        self.enter(TOWN, "b3" * 16, portal.Code())
+        self.assertEqual([self.ending(number) for number in (own, early, alone)], [None] * 3)
 
     def test_only_a_closed_year_of_school_age_is_the_reason_for_a_withdrawal(self) -> None:
         old, young = (self.enter(TOWN, f"{year}" * 8, portal.Code(), year) for year in (2020, 2021))
-        self.assertEqual([self.ending_after_withdrawal(old), self.ending_after_withdrawal(young)], [None, None])
+        code = portal.Code()
+        early, own, removed = (self.enter(TOWN, child * 16, code, 2020) for child in ("c1", "c2", "c3"))
+        self.set_details(TOWN, {"phone": "55-01"})
+        self.assertIsNone(self.ending_after_withdrawal(early))
         self.set_details(TOWN, {"birth_years": {"from": 2022, "to": 2199}})
-        self.assertEqual([self.ending(old), self.ending(young)], [{"reason": "school_age"}, None])
+        self.assertEqual([self.ending_after_withdrawal(old), self.ending_after_withdrawal(young)],
+                         [{"reason": "school_age"}, None])
+        self.assertEqual(self.town.post(f"/api/v1/applications/{own}/withdraw", {}, code)[0], 200)
+        clerk = office.Member(self.town, 14, "clerk", TOWN)
+        self.assertEqual(clerk.write(f"/api/v1/applications/{removed}/withdraw", "withdraw", application=removed)[0], 200)
+        self.assertEqual([self.ending(number) for number in (early, own, removed)], [None] * 3)
         self.assertIn("from 2022 to 2026", self.apply(TOWN, 2021, 4)[1]["title"])
+        self.set_details(TOWN, {})
+        self.town.wait_for(lambda: self.ending(old) == {"reason": "school_age"})
 
     def test_the_listing_is_paged_and_filtered_by_territory_and_year(self) -> None:
         rows = [{"type": "application", "request": secrets.token_hex(16), "territory": territory, "birth_year": year,

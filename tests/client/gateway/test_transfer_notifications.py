@@ -111,6 +111,7 @@ class TransferNotifications(unittest.TestCase):
         self.read(first, "transfer_cancelled")
         self.assertIn("keeps its present place. Your list remains", self.read(third, "transfer_cancelled"))
         self.assertEqual(self.as_head(head, third, "look")[0], 403)
+        self.assertNotIn("secret code", self.read(third, "transfer_cancelled"), "another family declined")
         town.wait_for(lambda: self.stored() == {first[0], third[0]})
 
         town.act(second, "wish", kindergartens=[3])
@@ -128,6 +129,31 @@ class TransferNotifications(unittest.TestCase):
         self.read(first, "transfer_completed")
         self.assertNotIn("last_day", dict(self.inbox(third)))
         town.wait_for(lambda: not self.stored())
+
+    @unittest.skipIf("KZ_SHORT" in os.environ, "the long suite runs it")
+    def test_after_an_outage_and_a_renewal_families_learn_their_last_day(self) -> None:
+        town = self.town
+        town.write("policy", "set", 1, "--protect-deadlines", "true")
+        referred = town.join(3)
+        town.offer(1, 3)
+        town.go_to("2026-11-24", 18)
+        town.go_to("2026-11-25", 7)
+        pair = self.mover(1, [2], "en"), self.mover(2, [1], "en")
+        first = [(referred, "place"), (pair[0], "transfer"), (pair[1], "transfer")]
+        for family, name in first:
+            town.read(family, name)
+        town.go_to("2026-12-03", 9)
+        for family, name in first:
+            self.assertRegex(town.read(family, "deadline"), "(?s)out of service.*last day is 10\u00a0December")
+            self.assertEqual(town.names(family), [name, "deadline"])
+
+        town.stop("messages")
+        town.write("policy", "set", 1, "--protect-deadlines", "false")
+        town.go_to("2026-12-11", 7)
+        town.write("renew", referred[0], "--evidence", EVIDENCE)
+        town.start_mailing()
+        town.wait_for(lambda: "department renewed" in town.read(referred, "place"))
+        self.assertNotIn("lapsed", town.names(referred))
 
     @unittest.skipIf("KZ_SHORT" in os.environ, "the long suite runs it")
     def test_after_downtime_each_family_learns_why_it_no_longer_waits(self) -> None:

@@ -21,3 +21,8 @@ foreach(name recipients signed_bodies)
     set_tests_properties(notifier_${name} PROPERTIES ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
 endforeach()
+add_test(NAME notifier_decisions COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_decisions.py Decisions)
+add_test(NAME notifier_decisions_lifetime COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_decisions.py Lifetime Retention)
+set_tests_properties(notifier_decisions notifier_decisions_lifetime PROPERTIES ENVIRONMENT
+    "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
+kz_long_only(notifier_decisions_lifetime)

@@ -4,6 +4,7 @@
 #include "tests/statemachine/base/testing.h"
 
 #include "client/notifier/dispatcher.h"
+#include "client/replay/history/change_index.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <stdlib.h>
@@ -12,6 +13,7 @@
 static char directory[64];
 static uv_loop_t loop;
 static struct town town;
+static struct kz_change_index changes = {.file = -1};
 static struct kz_subscription_store *store;
 static struct kz_details_directory *details;
 static struct kz_dispatcher *dispatcher;
@@ -56,6 +58,7 @@ static void apply(struct kz_entry entry)
 
     assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
     assert_true(kz_steps_read(&steps, town.machine, &entry));
+    assert_int_equal(kz_change_index_add(&changes, steps.items, steps.count, NULL), KZ_OK);
     for (uint32_t i = 0; i < steps.count; i++)
         if (steps.items[i].application == family)
             address->recurred |= kz_notified_add_step(&address->notified, &steps.items[i]);
@@ -118,6 +121,7 @@ static int set_up(void **state)
     struct kz_entry secret = town_entry(KZ_SECRET);
     struct kz_dispatcher_options options = {
         .loop = &loop,
+        .changes = &changes,
         .senders = {[KZ_CHANNEL_MAIL] = {.send = send_mail, .in_flight_max = 4}},
         .portal = "https://kezek.example.kz",
         .current_state = current_state,
@@ -160,6 +164,7 @@ static int tear_down(void **state)
     kz_directory_destroy(details);
     kz_subscription_store_close(store);
     town_destroy(&town);
+    kz_change_index_close(&changes);
     (void)snprintf(path, sizeof path, "%s/lock", directory);
     (void)unlink(path);
     (void)snprintf(path, sizeof path, "%s/addresses", directory);
@@ -404,7 +409,8 @@ static void a_rest_that_version_1_kept_silent_about_is_sent_after_the_upgrade(vo
     apply_to_family(KZ_REST);
     pass_time(100, 9);
     address->notified = (struct kz_notified_state){.index = 0};
-    assert_true(kz_situation_read(town.machine, town.time, family, &situation));
+    assert_true(kz_situation_read(&(struct kz_view){.machine = town.machine, .now = town.time},
+                                  family, &situation));
     kz_notified_upgrade(&address->notified, &situation, 0);
     assert_non_null(strstr(check(), "on a break"));
     assert_int_equal(attempts, 1);
@@ -453,6 +459,123 @@ static void a_channel_that_fails_through_the_night_is_failing_again_in_the_morni
     assert_true(metrics().is_failing);
 }
 
+/* ---- Outages and mistakes (R55 to R57) ---- */
+
+/* Gives the family a referral whose last day is Tuesday, 1 December, which is day 8. */
+static void refer(void)
+{
+    struct kz_entry claim = town_entry(KZ_CLAIM);
+
+    call(0);
+    claim.claim = (struct kz_claim_fields){family, 1};
+    apply(claim);
+    (void)check();
+    attempts = 0;
+}
+
+static void protect_deadlines(void)
+{
+    struct kz_entry entry = town_entry(KZ_POLICY);
+    struct kz_territory_fields territory;
+
+    assert_true(kz_machine_territory(town.machine, 1, &territory, &entry.policy));
+    entry.policy.protect_deadlines = KZ_SETTING_ON;
+    apply(entry);
+}
+
+static void renew(void)
+{
+    struct kz_entry entry = town_entry(KZ_RENEW);
+
+    entry.renew = (struct kz_renew_fields){family, {1}};
+    apply(entry);
+}
+
+static void after_an_outage_a_referred_family_is_told_only_its_new_last_day(void **state)
+{
+    (void)state;
+    refer();
+    pass_time(7, 7);
+    protect_deadlines();
+    town_set_hour(&town, 8, 9);
+    assert_string_equal(check(), "");
+    pass_time(8, 9);
+    assert_non_null(strstr(check(), "was out of service"));
+    assert_non_null(strstr(accepted, "The last day is 2\u00a0December"));
+    assert_int_equal(attempts, 1);
+}
+
+static void after_an_outage_a_called_family_is_told_its_new_last_day(void **state)
+{
+    (void)state;
+    call(0);
+    (void)check();
+    protect_deadlines();
+    pass_time(4, 9);
+    assert_non_null(strstr(check(), "Your last day has moved"));
+    assert_non_null(strstr(accepted, "The last day is 1\u00a0December"));
+    assert_int_equal(attempts, 2);
+}
+
+static void an_unsent_lapse_is_dropped_when_the_place_is_returned(void **state)
+{
+    (void)state;
+    refer();
+    pass_time(9, 7);
+    renew();
+    assert_non_null(strstr(check(), "Please bring the documents"));
+    assert_int_equal(attempts, 1);
+}
+
+static void a_renewal_without_the_place_says_what_the_family_gets(void **state)
+{
+    (void)state;
+    refer();
+    pass_time(9, 7);
+    pass_time(10, 7);
+    renew();
+    assert_non_null(strstr(check(), "could not be returned"));
+    assert_non_null(strstr(accepted, "among the first to be called"));
+    assert_int_equal(attempts, 1);
+}
+
+static void a_lapse_after_a_renewal_is_sent(void **state)
+{
+    (void)state;
+    refer();
+    pass_time(9, 7);
+    renew();
+    pass_time(30, 7);
+    assert_non_null(strstr(check(), "no longer held for you. This happened automatically"));
+    assert_int_equal(attempts, 1);
+}
+
+static void a_correction_reports_the_cancelled_referral_and_the_new_queue(void **state)
+{
+    struct kz_entry entry = town_entry(KZ_CORRECT);
+    (void)state;
+    refer();
+    entry.correct = (struct kz_correct_fields){family, 2022, KZ_ORDINARY, true};
+    apply(entry);
+    assert_non_null(strstr(check(), "so it was cancelled. Please do not bring documents"));
+    assert_non_null(strstr(accepted, "The birth year is now 2022"));
+    assert_int_equal(attempts, 2);
+}
+
+static void the_author_is_found_in_an_earlier_queue(void **state)
+{
+    struct kz_entry entry = town_entry(KZ_CORRECT);
+    (void)state;
+    refer();
+    pass_time(9, 7);
+    for (uint16_t i = 1; i <= 3; i++) {
+        entry.correct =
+            (struct kz_correct_fields){family, (uint16_t)(2021 + i % 2), KZ_ORDINARY, false};
+        apply(entry);
+    }
+    assert_non_null(strstr(check(), "no longer held for you. This happened automatically"));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -479,6 +602,13 @@ int main(void)
         TEST(a_referral_that_a_restore_removed_is_reported),
         TEST(a_channel_that_fails_through_the_night_is_failing_again_in_the_morning),
         TEST(a_rest_that_version_1_kept_silent_about_is_sent_after_the_upgrade),
+        TEST(after_an_outage_a_referred_family_is_told_only_its_new_last_day),
+        TEST(after_an_outage_a_called_family_is_told_its_new_last_day),
+        TEST(an_unsent_lapse_is_dropped_when_the_place_is_returned),
+        TEST(a_renewal_without_the_place_says_what_the_family_gets),
+        TEST(a_lapse_after_a_renewal_is_sent),
+        TEST(a_correction_reports_the_cancelled_referral_and_the_new_queue),
+        TEST(the_author_is_found_in_an_earlier_queue),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -108,6 +108,31 @@ static void a_kill_loses_no_write_and_a_power_cut_no_durable_write(void **state)
     }
 }
 
+static void a_crash_while_a_released_store_gets_its_additions_loses_nothing(void **state)
+{
+    (void)state;
+    write_version_1();
+    struct kz_subscription_store *store = store_open(store_directory);
+    uint64_t hash = store_hash(store);
+    assert_int_equal(kz_database_execute(kz_subscription_store_database(store),
+                                         "DROP TABLE decisions", NULL, NULL, NULL),
+                     KZ_OK);
+    kz_subscription_store_close(store);
+    assert_int_equal(kz_subscription_store_check(store_directory, NULL), KZ_OK);
+
+    crash_count = 0;
+    faulty_disk_start(store_directory, crash_in_every_way);
+    store = store_open(store_directory);
+    assert_int_equal(kz_database_execute(kz_subscription_store_database(store),
+                                         "SELECT * FROM decisions", NULL, NULL, NULL),
+                     KZ_OK);
+    kz_subscription_store_close(store);
+    faulty_disk_stop();
+    assert_true(crash_count > 10);
+    for (unsigned i = 0; i < crash_count; i++)
+        assert_int_equal(recover(crash_directory(i)), hash);
+}
+
 /* ---- Failures ---- */
 
 static struct {
@@ -196,6 +221,9 @@ int main(void)
         TEST(one_io_error_at_any_call_loses_nothing),
         TEST(a_disk_that_fills_at_any_call_loses_nothing),
         TEST(a_full_disk_is_reported_until_there_is_space),
+        cmocka_unit_test_setup_teardown(
+            a_crash_while_a_released_store_gets_its_additions_loses_nothing, store_setup,
+            store_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,6 +3,7 @@
  * with the table of transitions. Every notification on the way is written in all languages. */
 #include "tests/statemachine/base/testing.h"
 
+#include "client/notifier/content/cause.h"
 #include "client/notifier/content/templates.h"
 #include "client/notifier/content/transitions.h"
 #include "tests/statemachine/rules/town.h"
@@ -28,11 +29,12 @@ struct family {
 static struct town town;
 static struct family families[FAMILIES];
 static struct kz_steps steps;
+static struct kz_change_index changes = {.file = -1};
 static struct kz_catalogue *catalogues[KZ_SUBSCRIPTION_LANGUAGES];
 static struct kz_details_directory *directory;
 static bool is_row_reached[ROWS_MAX];
-static uint32_t
-    written[KZ_NOTIFICATION_END]; /* For each notification, the phases it was seen in. */
+/* For each notification and type of its cause, the phases that it was seen in. */
+static uint32_t written[KZ_NOTIFICATION_END][KZ_ENTRY_TYPE_END];
 static uint64_t seed;
 static uint32_t transfer_quarters; /* How many of four policies switch transfers on. */
 
@@ -45,8 +47,21 @@ static uint32_t below(uint32_t limit)
 static struct kz_situation situation_of(const struct family *family)
 {
     struct kz_situation situation;
-    assert_true(kz_situation_read(town.machine, town.time, family->application, &situation));
+    const struct kz_view view = {.machine = town.machine, .now = town.time, .changes = &changes};
+    assert_true(kz_situation_read(&view, family->application, &situation));
     return situation;
+}
+
+static void index_steps(const struct kz_entry *entry)
+{
+    assert_true(kz_steps_read(&steps, town.machine, entry));
+    assert_int_equal(kz_change_index_add(&changes, steps.items, steps.count, NULL), KZ_OK);
+}
+
+static void destroy_town(void)
+{
+    town_destroy(&town);
+    kz_change_index_close(&changes);
 }
 
 /* ---- The texts ---- */
@@ -59,21 +74,19 @@ static size_t count_characters(const char *text)
     return count;
 }
 
-static void check_texts(enum kz_notification notification, struct kz_situation situation)
+static void check_languages(enum kz_notification notification, struct kz_situation situation)
 {
     static struct kz_notification_text text;
-    const struct kz_application_view *application = &situation.application;
-    bool is_moving = application->destination != 0;
-    uint32_t phase = application->confirmed ? 2 : is_moving || application->until != 0;
-    uint32_t state = 1U << (phase * KZ_APPLICATION_STATE_END + application->state);
     bool has_day = notification == KZ_NOTIFICATION_TURN || notification == KZ_NOTIFICATION_PLACE ||
                    notification == KZ_NOTIFICATION_LAST_DAY ||
                    notification == KZ_NOTIFICATION_DEADLINE ||
                    notification == KZ_NOTIFICATION_TRANSFER;
 
-    if ((written[notification] & state) != 0) return;
-    written[notification] |= state;
-    situation.application.number = 123456;
+    char link[32];
+    /* The limits hold for a number of six digits. */
+    size_t missing = strlen(".kz/n/123456") - (size_t)snprintf(link, sizeof link, ".kz/n/%" PRIu64,
+                                                               situation.application.number);
+
     for (uint8_t language = 0; language < KZ_SUBSCRIPTION_LANGUAGES; language++) {
         struct kz_subscription to = {.language = language, .channel = KZ_CHANNEL_PROGRAM};
         const struct kz_catalogue *catalogue = catalogues[language];
@@ -81,8 +94,13 @@ static void check_texts(enum kz_notification notification, struct kz_situation s
         kz_notification_text_write(&to, notification, &situation, directory, catalogue, PORTAL,
                                    &text);
         size_t count = count_characters(text.short_text);
-        assert_in_range(count, 40, count == strlen(text.short_text) ? 160 : 70);
-        assert_non_null(strstr(text.short_text, ".kz/n/123456"));
+        bool is_ascii = count == strlen(text.short_text);
+        if (!is_ascii && strstr(text.short_text, "https://") != NULL) {
+            assert_in_range(count, 40, 70);
+            count -= strlen("https://");
+        }
+        assert_in_range(count + missing, 40, is_ascii ? 160 : 70);
+        assert_non_null(strstr(text.short_text, link));
         if (has_day && (situation.application.state == KZ_CALLED || situation.kindergarten.open))
             assert_true(strcspn(text.short_text, "0123") < strcspn(text.short_text, "/"));
 
@@ -96,12 +114,32 @@ static void check_texts(enum kz_notification notification, struct kz_situation s
         to.channel = KZ_CHANNEL_MAIL;
         kz_notification_text_write(&to, notification, &situation, directory, catalogue, PORTAL,
                                    &text);
-        assert_non_null(strstr(text.summary, "123456"));
-        assert_non_null(strstr(text.long_text, "/n/123456\n"));
+        assert_non_null(strstr(text.summary, strrchr(link, '/') + 1));
+        assert_non_null(strstr(text.long_text, strchr(link, '/')));
         assert_int_equal(text.unsubscribe[0] == '\0', kz_notification_is_final(notification));
         if (has_day) assert_non_null(strstr(text.long_text, "202"));
         assert_null(strchr(text.long_text, '{'));
     }
+}
+
+static void check_texts(enum kz_notification notification, struct kz_situation situation)
+{
+    const struct kz_application_view *application = &situation.application;
+    const struct kz_step *found = kz_cause_find(&changes, application, notification);
+    struct kz_step cause = found != NULL ? *found : (struct kz_step){0};
+    bool is_moving = application->destination != 0;
+    uint32_t phase =
+        application->confirmed ? 2 : is_moving || application->until != 0 || application->owed;
+    uint32_t state = 1U << (phase * KZ_APPLICATION_STATE_END + application->state);
+
+    /* Everything is delivered at once here, so an earlier entry cannot be the cause. */
+    if (found != NULL && found->index != kz_machine_applied(town.machine))
+        fail_msg("%s is attributed to an earlier entry", kz_notification_name(notification));
+    if ((written[notification][cause.type] & state) != 0) return;
+    written[notification][cause.type] |= state;
+    situation.cause = found != NULL ? &cause : NULL;
+    for (cause.author = KZ_AUTHOR_UNKNOWN; cause.author <= KZ_AUTHOR_RULES; cause.author++)
+        check_languages(notification, situation);
 }
 
 /* ---- Comparing an entry's effect with the table ---- */
@@ -145,8 +183,8 @@ static uint64_t note_steps(struct family *family, bool *out_has_moved)
         bool is_change = step->state_before != step->state_after ||
                          step->set_before != step->set_after ||
                          kz_step_attendance_event(step) != KZ_ATTENDANCE_UNCHANGED;
-        if (step->application != family->application || step->state_after == KZ_NOT_HERE) continue;
-        if (row == NULL && is_change)
+        if (step->application != family->application) continue;
+        if (row == NULL && is_change && step->state_after != KZ_NOT_HERE)
             fail_msg("the table lacks entry type %u from state %u to %u", step->type,
                      step->state_before, step->state_after);
         if (row == NULL) continue;
@@ -202,7 +240,7 @@ static void check_family(struct family *family, const struct kz_entry *entry)
 static void apply(struct kz_entry entry)
 {
     if (town_apply(&town, entry) != KZ_RESULT_OK) return;
-    assert_true(kz_steps_read(&steps, town.machine, &entry));
+    index_steps(&entry);
     for (unsigned i = 0; i < FAMILIES; i++)
         if (families[i].application != 0) check_family(&families[i], &entry);
 }
@@ -236,6 +274,7 @@ static struct kz_entry entry_of_territory(enum kz_entry_type type)
         entry.policy.by_wishes = entry.policy.transfers == KZ_SETTING_ON || below(2) == 0
                                      ? KZ_SETTING_ON
                                      : KZ_SETTING_OFF;
+        entry.policy.protect_deadlines = below(2) == 0 ? KZ_SETTING_ON : KZ_SETTING_OFF;
         entry.policy.stop_list_days = (int32_t)below(2);
         entry.policy.unused_limit = 1 + (int32_t)below(3);
         entry.policy.access_days = entry.policy.referral_days = 2;
@@ -261,12 +300,14 @@ static struct kz_entry random_entry(enum kz_entry_type type)
 
     switch (type) {
     case KZ_RECLASSIFY:
-        entry.reclassify = (struct kz_reclassify_fields){number, (uint8_t)below(3), {1}};
+        entry.reclassify =
+            (struct kz_reclassify_fields){number, (uint8_t)below(3), {1}, below(2) == 0};
         break;
     case KZ_CORRECT:
-        entry.correct =
-            (struct kz_correct_fields){number, below(4) == 0 ? 2022 : 2021, KZ_ORDINARY};
+        entry.correct = (struct kz_correct_fields){number, below(4) == 0 ? 2022 : 2021, KZ_ORDINARY,
+                                                   below(2) == 0};
         break;
+    case KZ_RENEW: entry.renew = (struct kz_renew_fields){number, {1}}; break;
     case KZ_CLAIM: entry.claim = (struct kz_claim_fields){number, kindergarten}; break;
     case KZ_SECRET:
         entry.secret = (struct kz_secret_fields){number, {1, (uint8_t)below(256)}};
@@ -342,6 +383,7 @@ static void walk(uint64_t first_seed, bool with_transfers)
     for (unsigned i = 0; i < FAMILIES; i++)
         join(&families[i]);
     for (int half_day = 1; half_day < 200; half_day++) {
+        if (half_day % 2 == 1 && below(12) == 0) half_day += 3; /* An outage. */
         town_set_hour(&town, half_day / 2, half_day % 2 == 0 ? 7 : 18);
         apply_what_is_due();
         if (with_transfers) {
@@ -356,7 +398,7 @@ static void walk(uint64_t first_seed, bool with_transfers)
             apply_what_is_due();
         }
     }
-    town_destroy(&town);
+    destroy_town();
 }
 
 /* Enrols the child of a pair's member through another application (R42). Random entries hardly ever
@@ -398,7 +440,7 @@ static void walk_superseded_member(void)
     entry = town_entry(KZ_ENROL);
     entry.application_only.application = again;
     apply(entry);
-    town_destroy(&town);
+    destroy_town();
 }
 
 /* ---- The tests ---- */
@@ -441,10 +483,12 @@ static const char *mail_about_withdrawal(uint64_t old)
     const struct kz_subscription to = {.language = 2, .channel = KZ_CHANNEL_MAIL};
     struct kz_entry entry = town_entry(KZ_WITHDRAW);
 
+    entry.actor = 1;
     entry.application_only.application = old;
     assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
+    index_steps(&entry);
     const struct kz_situation situation = situation_of(&(struct family){.application = old});
-    written[KZ_NOTIFICATION_WITHDRAWN] = 0;
+    written[KZ_NOTIFICATION_WITHDRAWN][KZ_WITHDRAW] = 0;
     check_texts(KZ_NOTIFICATION_WITHDRAWN, situation);
     kz_notification_text_write(&to, KZ_NOTIFICATION_WITHDRAWN, &situation, directory, catalogues[2],
                                PORTAL, &text);
@@ -456,6 +500,7 @@ static uint64_t add_child(uint32_t territory, uint16_t birth_year, uint8_t child
 {
     struct kz_entry entry = town_entry(KZ_APPLICATION);
 
+    entry.actor = 1;
     entry.application = (struct kz_application_fields){
         .territory = territory, .birth_year = birth_year, .child = {child}, .secret_hash = {code}};
     assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
@@ -468,7 +513,7 @@ static void a_reorganization_is_not_reported_as_a_withdrawal(void **state)
     static const char details[] =
         "{\"closed\":{\"merged_into\":2},\"birth_years\":{\"from\":2021,\"to\":2026}}";
     struct kz_entry entries[] = {town_entry(KZ_VERSION_ENTRY), town_entry(KZ_TERRITORY),
-                                 town_entry(KZ_DETAILS)};
+                                 town_entry(KZ_DETAILS), town_entry(KZ_ACTOR)};
     char expected[64];
     (void)state;
 
@@ -479,6 +524,8 @@ static void a_reorganization_is_not_reported_as_a_withdrawal(void **state)
     entries[0].version.rules = kz_rules_known();
     entries[1].territory = (struct kz_territory_fields){2, {"City", 4}, 0};
     entries[2].details = (struct kz_details_fields){1, 0, {details, sizeof details - 1}};
+    entries[3].actor_entry =
+        (struct kz_actor_fields){.number = 1, .role = KZ_ADMINISTRATOR, .key_hash = {1}};
     for (size_t i = 0; i < sizeof entries / sizeof entries[0]; i++)
         assert_int_equal(town_apply(&town, entries[i]), KZ_RESULT_OK);
 
@@ -491,7 +538,7 @@ static void a_reorganization_is_not_reported_as_a_withdrawal(void **state)
     assert_non_null(strstr(mail_about_withdrawal(add_child(1, 2020, 3, 3)), "school age"));
     assert_non_null(strstr(mail_about_withdrawal(add_child(1, 2021, 4, 4)), "was withdrawn"));
 
-    town_destroy(&town);
+    destroy_town();
     kz_directory_destroy(directory);
     for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         kz_catalogue_close(catalogues[i]);

@@ -88,6 +88,8 @@ struct kz_view kz_call_view(const struct kz_call *call)
         .now = kz_cluster_clock_now(gateway->clock, kz_machine_time(machine)),
         .language = kz_languages[call->language],
         .directory = gateway->directory,
+        .changes = kz_mirror_changes(gateway->mirror),
+        .log = kz_mirror_log(gateway->mirror),
     };
 }
 

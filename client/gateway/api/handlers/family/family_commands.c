@@ -22,7 +22,7 @@ static uint64_t follow_move(const struct kz_call *call, uint64_t number)
     struct kz_application_view application;
 
     if (!kz_machine_application(view.machine, number, &application)) return number;
-    struct kz_ending ending = kz_ending_find(&view, &application);
+    struct kz_ending ending = kz_ending_find_move(&view, &application);
     return ending.has_same_code ? ending.successor : number;
 }
 

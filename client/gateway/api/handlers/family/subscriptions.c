@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handlers for families' notification addresses, names and telephone numbers. Each request is
- * forwarded to the notifier, which stores that data and authorizes the request itself (see
- * client/notifier/requests/handler.h). The gateway keeps none of it. */
+/* Handlers for families' notification addresses, names and telephone numbers, and for the reasons
+ * of decisions. Each request is forwarded to the notifier, which stores that data and authorizes
+ * the request itself (see client/notifier/requests/handler.h). The gateway keeps none of it. */
 #include "client/gateway/api/call/budget.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/base/jws.h"
@@ -46,6 +46,9 @@ static void relay(struct kz_call *call, json_t *response)
     if (response == NULL) {
         problem.code = "busy";
         problem.detail = "the notifier does not respond";
+    } else if (problem.detail != NULL && strncmp(problem.detail, "do: ", 4) == 0) {
+        problem.code = "busy";
+        problem.detail = "the notifier is older than the gateway; the operator must upgrade it";
     }
     if (problem.code == NULL) {
         kz_budget_spend(call, KZ_LIMIT_CONTACT_CHANGES);
@@ -141,7 +144,11 @@ static void forward(struct kz_call *call, const char *action)
  * routes to the gateway with the notifier, so the answer is true for the whole portal. */
 void kz_get_addresses_offered(struct kz_call *call)
 {
-    kz_reply(call, 200, json_pack("{sb}", "notifications", call->gateway->notifier != NULL));
+    bool has_notifier = call->gateway->notifier != NULL;
+
+    kz_reply(call, 200,
+             json_pack("{sb so}", "notifications", has_notifier, "reason_days",
+                       has_notifier ? json_integer(KZ_REASON_DAYS) : json_null()));
 }
 
 void kz_get_addresses(struct kz_call *call)
@@ -221,4 +228,16 @@ void kz_post_look(struct kz_call *call)
 void kz_get_looks(struct kz_call *call)
 {
     forward(call, "looks");
+}
+
+/* ---- Reasons for decisions ---- */
+
+void kz_get_decisions(struct kz_call *call)
+{
+    forward(call, "decisions");
+}
+
+void kz_post_decision(struct kz_call *call)
+{
+    forward(call, "decide");
 }

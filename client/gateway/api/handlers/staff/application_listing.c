@@ -66,7 +66,7 @@ static json_t *describe_current(const struct kz_machine *machine,
 static json_t *describe_ended(const struct kz_call *call, const struct kz_view *view,
                               const struct kz_application_view *application)
 {
-    struct kz_ending ending = kz_ending_find(view, application);
+    struct kz_ending ending = kz_ending_find_move(view, application);
     bool may_see = ending.has_same_code || kz_auth_has_role(call, KZ_CLERK, ending.territory, 0);
 
     return json_pack("{so}", "moved_to", number_or_null(may_see ? ending.successor : 0));

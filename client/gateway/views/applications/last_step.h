@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the entry that last did something to an application, in the queue change index. */
+#ifndef KZ_VIEWS_LAST_STEP_H
+#define KZ_VIEWS_LAST_STEP_H
+
+#include "client/replay/history/change_index.h"
+
+typedef bool kz_step_filter(const struct kz_step *step, const void *context);
+
+/* Returns the newest step of APPLICATION that MATCHES accepts, or NULL. It is valid until the next
+ * entry is applied. The cost is linear in the number of later steps in the application's queues. */
+const struct kz_step *kz_last_step_find(const struct kz_change_index *changes,
+                                        const struct kz_application_view *application,
+                                        kz_step_filter *matches, const void *context);
+
+#endif

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the entry that caused a notification. It is read from the mirror when the message is
+ * written, so its author is known after any downtime. */
+#ifndef KZ_NOTIFIER_CONTENT_CAUSE_H
+#define KZ_NOTIFIER_CONTENT_CAUSE_H
+
+#include "client/gateway/views/applications/last_step.h"
+#include "client/notifier/content/notification.h"
+
+/* Returns the newest step of APPLICATION that led to NOTIFICATION. Returns NULL if the notification
+ * has no such step, like a reminder, or if the step is the act of another member of a transfer. */
+const struct kz_step *kz_cause_find(const struct kz_change_index *changes,
+                                    const struct kz_application_view *application,
+                                    enum kz_notification notification);
+
+#endif

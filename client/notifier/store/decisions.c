@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads, writes and deletes the rows of the table `decisions`, and finds their entries. */
+#include "client/notifier/store/decisions.h"
+
+#include "log/log.h"
+#include "statemachine/base/infallible_allocation.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { ID, APPLICATION, REQUEST, ACTOR, REASON, WANTS_QUIET, STORED_AT, COLUMNS };
+
+bool kz_decision_is_quiet(const struct kz_decision *decision)
+{
+    return decision->wants_quiet && (decision->type == KZ_WITHDRAW || decision->type == KZ_LEAVE);
+}
+
+enum kz_status kz_decision_resolve(struct kz_decision *decision, const struct kz_view *view,
+                                   struct kz_error *error)
+{
+    enum kz_result result = KZ_RESULT_OK;
+    struct kz_batch *batch = NULL;
+    struct kz_entry entry;
+    uint64_t index = 0;
+    uint32_t size = 0;
+
+    if (!kz_machine_request(view->machine, decision->request, kz_machine_time(view->machine),
+                            &index, &result) ||
+        result != KZ_RESULT_OK)
+        return KZ_OK;
+    enum kz_status status = kz_log_read(view->log, index, 1, SIZE_MAX, &batch, error);
+    if (status != KZ_OK) return status;
+    const uint8_t *record = kz_batch_record(batch, 0, &size);
+    if (kz_record_decode(record, size, &entry) != KZ_OK) {
+        status =
+            kz_error_set(error, KZ_CORRUPT, "the mirror's entry %" PRIu64 " is damaged", index);
+    } else if (entry.actor == decision->actor &&
+               kz_record_application(&entry) == decision->application) {
+        decision->index = index;
+        decision->time = entry.time;
+        decision->type = entry.type;
+    }
+    kz_batch_release(batch);
+    return status;
+}
+
+/* ---- Reading ---- */
+
+static void decode(const struct kz_sql_value *columns, struct kz_decision *out)
+{
+    *out = (struct kz_decision){
+        .id = columns[ID].integer,
+        .application = (uint64_t)columns[APPLICATION].integer,
+        .actor = (uint32_t)columns[ACTOR].integer,
+        .wants_quiet = columns[WANTS_QUIET].integer != 0,
+        .stored_at = columns[STORED_AT].integer,
+    };
+    if (columns[REQUEST].size == KZ_ID_SIZE)
+        memcpy(out->request, columns[REQUEST].bytes, KZ_ID_SIZE);
+    if (columns[REASON].type == KZ_SQL_TEXT)
+        (void)snprintf(out->reason, sizeof out->reason, "%s", (const char *)columns[REASON].bytes);
+}
+
+static void on_decision(void *context, const struct kz_sql_value *columns)
+{
+    struct kz_decisions *list = context;
+
+    if (list->count < KZ_DECISIONS_MAX) decode(columns, &list->items[list->count++]);
+}
+
+static int compare_newest_first(const void *a, const void *b)
+{
+    const struct kz_decision *one = a;
+    const struct kz_decision *other = b;
+
+    return (one->index < other->index) - (one->index > other->index);
+}
+
+enum kz_status kz_decisions_read(struct kz_database *database, const struct kz_view *view,
+                                 uint64_t application, struct kz_decisions *out,
+                                 struct kz_error *error)
+{
+    out->count = 0;
+    enum kz_status status =
+        kz_database_select(database, "SELECT * FROM decisions WHERE application = ?",
+                           &KZ_SQL_INTEGER_OF(application), 1, on_decision, out, error);
+
+    for (size_t i = 0; i < out->count && status == KZ_OK; i++)
+        status = kz_decision_resolve(&out->items[i], view, error);
+    qsort(out->items, out->count, sizeof out->items[0], compare_newest_first);
+    return status;
+}
+
+/* ---- Writing ---- */
+
+static void on_highest_id(void *context, const struct kz_sql_value *columns)
+{
+    *(uint64_t *)context = (uint64_t)columns[0].integer + 1;
+}
+
+enum kz_status kz_decision_write(struct kz_database *database, const struct kz_decision *decision,
+                                 struct kz_error *error)
+{
+    uint64_t id = (uint64_t)decision->id;
+    enum kz_status status = kz_database_begin(database, KZ_COMMIT_DURABLE, error);
+
+    if (status == KZ_OK && id == 0)
+        status = kz_database_execute(database, "SELECT max(id) FROM decisions", on_highest_id, &id,
+                                     error);
+    const struct kz_sql_value columns[COLUMNS] = {
+        [ID] = KZ_SQL_INTEGER_OF(id),
+        [APPLICATION] = KZ_SQL_INTEGER_OF(decision->application),
+        [REQUEST] = KZ_SQL_BLOB_OF(decision->request, KZ_ID_SIZE),
+        [ACTOR] = KZ_SQL_INTEGER_OF(decision->actor),
+        [REASON] = KZ_SQL_TEXT_OF(decision->reason),
+        [WANTS_QUIET] = KZ_SQL_INTEGER_OF(decision->wants_quiet),
+        [STORED_AT] = KZ_SQL_INTEGER_OF(decision->stored_at),
+    };
+    if (status == KZ_OK) status = kz_database_put(database, "decisions", columns, COLUMNS, error);
+    return kz_database_end(database, status, error);
+}
+
+/* ---- Expiry ---- */
+
+struct expired_decisions {
+    const struct kz_view *view;
+    int64_t *ids;
+    size_t count;
+};
+
+static void on_candidate(void *context, const struct kz_sql_value *columns)
+{
+    struct expired_decisions *found = context;
+    struct kz_decision decision;
+    struct kz_error error;
+
+    decode(columns, &decision);
+    /* If the entry cannot be read, the reason stays until its request id has expired. */
+    if (kz_decision_resolve(&decision, found->view, &error) != KZ_OK || decision.index != 0) return;
+    found->ids = kz_alloc_resize(found->ids, (found->count + 1) * sizeof *found->ids);
+    found->ids[found->count++] = decision.id;
+}
+
+enum kz_status kz_decisions_expire(struct kz_database *database, const struct kz_view *view,
+                                   struct kz_error *error)
+{
+    struct expired_decisions found = {.view = view};
+    enum kz_status status = kz_database_begin(database, KZ_COMMIT_UNSYNCED, error);
+
+    if (status == KZ_OK)
+        status = kz_database_select(database, "SELECT * FROM decisions WHERE stored_at <= ?",
+                                    &KZ_SQL_INTEGER_OF(view->now - KZ_DECISION_WAIT_MS), 1,
+                                    on_candidate, &found, error);
+    for (size_t i = 0; i < found.count && status == KZ_OK; i++)
+        status = kz_database_delete(database, "DELETE FROM decisions WHERE id = ?",
+                                    &KZ_SQL_INTEGER_OF(found.ids[i]), 1, error);
+    free(found.ids);
+    return kz_database_end(database, status, error);
+}
