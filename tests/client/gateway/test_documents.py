@@ -96,6 +96,9 @@ class Documents(unittest.TestCase):
         self.assertEqual(self.found(iin=placeholders[0]), [number])
         self.assertEqual(self.administrator.read(PSEUDONYMS, {"iin": placeholders})[1]["child"], [child, None, None])
         self.assertEqual(refusal(self.apply(iin=placeholders[0])), (400, "placeholder"))
+        signed = self.clerk.write(APPLICATIONS, "application", {"iin": placeholders[0]}, **QUEUE, category="general",
+                                  child=child)
+        self.assertEqual(refusal(signed), (400, "placeholder"))
 
     def test_digits_that_suggest_an_adult_exclude_nobody(self) -> None:
         self.assertEqual(self.apply(iin="859999300003")[0], 201)

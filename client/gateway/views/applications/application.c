@@ -160,13 +160,20 @@ static char *put_proven(char *out, const struct kz_local *local,
     return end_object(out, brace);
 }
 
-/* Writes the member `ending`, if the department ended the application in a reorganization. */
+/* Writes `ended_by`, and also `ending` if the department ended the application in a reorganization.
+ */
 static char *put_ending(char *out, const struct kz_view *view,
-                        const struct kz_application_view *application)
+                        const struct kz_application_view *application, enum kz_audience audience)
 {
     struct kz_ending ending = kz_ending_find(view, application);
+    bool has_left = application->state == KZ_ENROLLED && application->attends == 0;
     char *brace;
 
+    /* Whether an enrolled child still attends is private. */
+    if (application->state == KZ_WITHDRAWN || (has_left && audience >= KZ_ITS_FAMILY))
+        out = ending.author == KZ_AUTHOR_UNKNOWN
+                  ? put_null(out, "ended_by")
+                  : put_string(out, "ended_by", kz_enum_name(&kz_author_names, ending.author));
     if (ending.reason == KZ_ENDING_NONE) return out;
     out = begin_object(out, "ending", &brace);
     out = put_string(out, "reason", kz_ending_name(ending.reason));
@@ -351,7 +358,7 @@ size_t kz_view_application(const struct kz_view *view, const struct kz_local *lo
     next = put_instant(next, "next_morning", local, local->next_morning);
     next = put_bool(next, "halted", local->policy.halted == KZ_SETTING_ON);
     next = put_proven(next, local, history);
-    next = put_ending(next, view, application);
+    next = put_ending(next, view, application, audience);
     if (audience != KZ_ANYBODY) next = put_family(next, view, application, history, audience);
     next = end_object(next, out);
     *next = '\0';

@@ -328,7 +328,13 @@ static const char *read_form(const struct kz_call *call, struct kezek_command *c
 void kz_post_application(struct kz_call *call)
 {
     struct kezek_command command = {sizeof command, .type = "application"};
+    const char *iin = json_string_value(json_object_get(call->body, "iin"));
 
+    /* The desk sends the number beside its signed record. */
+    if (iin != NULL && kz_iin_is_placeholder(iin) && !kz_call_is_in_ledger(call)) {
+        kz_child_lookup_refuse_placeholder(call);
+        return;
+    }
     if (call->command != NULL) {
         submit_signed(call);
         return;
@@ -336,9 +342,6 @@ void kz_post_application(struct kz_call *call)
     const char *failure = read_form(call, &command);
     if (failure != NULL) {
         kz_reply_error(call, "invalid", failure);
-    } else if (kz_iin_is_placeholder(json_string_value(json_object_get(call->body, "iin"))) &&
-               !kz_call_is_in_ledger(call)) {
-        kz_child_lookup_refuse_placeholder(call);
     } else if (!refuse_if_territory_is_closed(call, command.territory) &&
                !refuse_if_year_is_closed(call, &command)) {
         kz_child_lookup(call, check_and_submit);
