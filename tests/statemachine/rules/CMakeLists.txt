@@ -25,6 +25,12 @@ add_test(NAME rules_property_transfers_long
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --transfers --seeds 30
         --reach-all)
 set_tests_properties(rules_property_transfers_long PROPERTIES LABELS release)
+add_test(NAME rules_property_renewals
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --renewals --seeds 1)
+add_test(NAME rules_property_renewals_long
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --renewals --seeds 40
+        --reach-all)
+set_tests_properties(rules_property_renewals_long PROPERTIES LABELS release)
 add_test(NAME rules_model
     COMMAND python3 -m unittest test_model test_model_refusals
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

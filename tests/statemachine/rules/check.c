@@ -227,6 +227,29 @@ static const char *check_plans(const struct kz_machine *machine)
     return wishes == wanted ? NULL : "places are wanted by others than those who wait";
 }
 
+/* Checks state.h's invariant 7, and the states in which a lapse can be remembered (R56). */
+static const char *check_lapses(const struct kz_machine *machine)
+{
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < machine->applications.used; slot++) {
+        const struct kz_application *application = kz_application_at(machine, slot);
+        if ((application->flags & KZ_FLAG_HAS_LAPSE) == 0) continue;
+        if (machine->rules < KZ_RULES_WITH_RENEWAL) return "a lapse is recorded before version 6";
+        uint32_t found = kz_lapse_find(machine, slot);
+        if (found == KZ_NO_SLOT) return "the record of a lapse is missing";
+        count++;
+
+        const struct kz_lapse *lapse = kz_lapse_at(machine, found);
+        if (lapse->is_undone) continue;
+        if (kz_is_in(application, KZ_IN(KZ_REFERRED) | KZ_IN_ENDED))
+            return "a referred or ended application remembers a lapse";
+        if (lapse->date > kz_queue_territory(machine, application->queue)->last_morning)
+            return "a lapse is later than its territory's last morning";
+    }
+    bool is_complete = count == machine->lapses.count && count == machine->lapse_index.count;
+    return is_complete ? NULL : "a lapse belongs to no application";
+}
+
 /* Aborts in kz_ranked_check() if a set is damaged. */
 static void check_trees(const struct kz_machine *machine)
 {
@@ -294,6 +317,7 @@ const char *kz_check(const struct kz_machine *machine)
     const char *wrong = check_digest(machine);
     if (wrong == NULL) wrong = check_sets(machine);
     if (wrong == NULL) wrong = check_plans(machine);
+    if (wrong == NULL) wrong = check_lapses(machine);
     if (wrong == NULL) wrong = check_actors(machine);
     if (wrong == NULL) wrong = check_positions(machine);
     if (wrong == NULL) wrong = check_open(machine);

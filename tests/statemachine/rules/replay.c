@@ -2,10 +2,11 @@
 /* Reads a ledger as JSON lines on standard input, applies each, prints each result.
  *
  *   kz_replay [--positions-at I]… [--positions-each] [--digest-each] [--due-each] [--check]
- *             [--attendance] [--try-due] [--compare]
+ *             [--attendance] [--deadlines] [--try-due] [--compare]
  *
  * --positions-…  after that entry (each entry) the positions as CSV, then an empty line
  * --attendance   with the positions, before the empty line, the attendance as CSV
+ * --deadlines    likewise, the last day, referral and lapse of each live application
  * --digest-each  the digest beside each result
  * --due-each     after each result one line: `due`, and what kz_machine_due names at that time
  * --try-due      after every fourth entry opens the machine once more from an image of it, applies
@@ -37,6 +38,7 @@ struct options {
     int positions_at_count;
     bool positions_each;
     bool attendance;
+    bool deadlines;
     bool digest_each;
     bool due_each;
     bool try_due;
@@ -52,6 +54,8 @@ static bool parse_options(int count, char **arguments, struct options *options)
             options->positions_each = true;
         else if (strcmp(name, "--attendance") == 0)
             options->attendance = true;
+        else if (strcmp(name, "--deadlines") == 0)
+            options->deadlines = true;
         else if (strcmp(name, "--digest-each") == 0)
             options->digest_each = true;
         else if (strcmp(name, "--due-each") == 0)
@@ -114,6 +118,11 @@ static void print_positions(const struct kz_machine *machine)
     free(views);
 }
 
+static const char *bool_name(bool value)
+{
+    return value ? "true" : "false";
+}
+
 static void print_attending(const struct kz_application_view *view)
 {
     char last_day[KZ_DATE_TEXT_SIZE] = "";
@@ -123,7 +132,7 @@ static void print_attending(const struct kz_application_view *view)
         printf("%s%" PRIu32, i > 0 ? " " : "", view->wishes[i]);
     if (view->last_day != 0) kz_date_format(view->last_day, last_day);
     printf(",%" PRIu64 ",%" PRIu32 ",%s,%s\n", view->transfer, view->destination,
-           view->confirmed ? "true" : "false", last_day);
+           bool_name(view->confirmed), last_day);
 }
 
 static void print_attendance(const struct kz_machine *machine)
@@ -135,6 +144,35 @@ static void print_attendance(const struct kz_machine *machine)
          number = kz_machine_next_application(machine, number))
         if (kz_machine_application(machine, number, &view) && view.attends != 0)
             print_attending(&view);
+}
+
+static void print_deadline(const struct kz_machine *machine, const struct kz_application_view *view)
+{
+    char last_day[KZ_DATE_TEXT_SIZE] = "";
+    char renew_until[KZ_DATE_TEXT_SIZE] = "";
+    struct kz_lapse_view lapse;
+    bool has_lapse = kz_machine_lapse(machine, view->number, &lapse);
+
+    if (view->last_day != 0) kz_date_format(view->last_day, last_day);
+    if (has_lapse) kz_date_format(lapse.last_day, renew_until);
+    printf("%" PRIu64 ",%s,%u,%s,%" PRIu64 ",%" PRIu32 ",%s,%s,%s,%s,%s\n", view->number, last_day,
+           view->unused, bool_name(view->owed), view->referral, view->kindergarten,
+           bool_name(view->by_grant), bool_name(view->extended),
+           bool_name(kz_machine_was_renewed(machine, view->number)), renew_until,
+           has_lapse ? kz_enum_name(&kz_renewal_names, lapse.outcome) : "");
+}
+
+static void print_deadlines(const struct kz_machine *machine)
+{
+    struct kz_application_view view;
+
+    puts("application,deadline,unused,owed,referral,referred_to,by_grant,extended,renewed,"
+         "renew_until,renewal");
+    for (uint64_t number = kz_machine_next_application(machine, 0); number != 0;
+         number = kz_machine_next_application(machine, number))
+        if (kz_machine_application(machine, number, &view) && view.state != KZ_ENROLLED &&
+            view.state != KZ_WITHDRAWN)
+            print_deadline(machine, &view);
 }
 
 static void print_due(const struct kz_machine *machine, int64_t time)
@@ -250,6 +288,7 @@ static int replay_line(struct kz_machine *machine, const struct options *options
     if (wants_positions(options, index)) {
         print_positions(machine);
         if (options->attendance) print_attendance(machine);
+        if (options->deadlines) print_deadlines(machine);
         puts("");
     }
     const char *wrong =

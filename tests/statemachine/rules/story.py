@@ -16,6 +16,9 @@ A line is a command, with the result that it is to have (`ok` when none is writt
     state A called                an application's state
     attends A 1                   a column of the attendance, or nothing if A does not attend; likewise `wishes A 2 3`,
                                   `destination A 2`, `confirmed A true` and `last_day A 2026-11-30`
+    deadline A 2026-11-30         the last day of A's call, referral or pause; likewise the other columns of
+                                  model/deadlines.py, such as `unused A 1`, `owed A true` and `renewal A referred`
+    nights 2                      the evening of territory 1 and its next morning, that many times
 
 What is written less is queue 1 2021 ordinary: `application general` is `application 1 2021 ordinary general`, `vacancy 2
 5` is `vacancy 2 2021 ordinary 5`, `order A` is `order 1 2021 ordinary: A`. Any field is also written as name=value; and
@@ -24,6 +27,7 @@ by=ACTOR, request=WORD. `policy 1 general=1` keeps what was set before. A # begi
 
 from __future__ import annotations
 
+import csv
 import datetime
 import hashlib
 import itertools
@@ -32,7 +36,7 @@ import re
 import subprocess
 import sys
 
-from model.attendance import HEADER
+from model import attendance, deadlines
 from model.story import POLICY
 
 ZONE_MINUTES = 300
@@ -76,10 +80,13 @@ FIELDS = {
     "identify": "application child",
     "local_calendar": "territory date working",
     "details": "territory kindergarten content",
+    "renew": "application",
 }
 TOWN = ("territory 1", "kindergarten 1 1", "kindergarten 2 1")
 CITY = (*TOWN, "kindergarten 3 1", "kindergarten 4 1", "version 5", "policy 1 by_wishes=true transfers=true")
-COLUMNS = HEADER.split(",")
+HEADERS = (attendance.HEADER, deadlines.HEADER)
+COLUMNS = {name: header for header in HEADERS for name in header.split(",") if name not in FIELDS}
+"""The columns that a line can assert, each with the header of its table."""
 WORDS = {"true": True, "false": False, "working": True, "off": False}
 CLOCK = ("publish", "morning", "grant", "transfer", "barrier", "version", "membership")
 
@@ -115,11 +122,15 @@ class Story:
         words = words[2:] if label else words
         if not words:
             return
-        if words[0] in ("order", "state", "attends", "wishes", "destination", "confirmed", "last_day"):
+        if words[0] in ("order", "state", *COLUMNS):
             self.claims.append((number, len(self.entries), words[0], words[1:]))
         elif words[0] in ("town", "city"):
             for setting in TOWN if words[0] == "town" else CITY:
                 self.add(number, None, setting.split(), "ok")
+        elif words[0] == "nights":
+            for _ in range(int(words[1])):
+                self.read_line(number, "18:00 publish 1")
+                self.read_line(number, f"{self.now.date() + datetime.timedelta(days=1)} 07:00 morning 1")
         elif words[0] == "mover":
             self.add(number, label, ["application", "general"], "ok")
             self.add(number, None, ["attend", label, words[1]], "ok")
@@ -166,6 +177,7 @@ class Story:
             "redate": {"evidence": "1" * 32},
             "attend": {"evidence": "1" * 32},
             "identify": {"evidence": "1" * 32},
+            "renew": {"evidence": "1" * 32},
             "transfer": {"partner": 0, "second_partner": 0},
             "details": {"content": ""},
         }.get(kind, {})
@@ -196,7 +208,7 @@ class Story:
             entry["applied_at"] = self.time(datetime.datetime.fromisoformat(word))
         elif name in ("application", "bulletin", "twin", "partner", "second_partner"):
             entry[name] = self.labels.get(word) or int(word)
-        elif name in ("working", "open", "register_closed", "by_wishes", "halted", "transfers"):
+        elif name in ("working", "open", "register_closed", "by_wishes", "halted", "transfers", "protect_deadlines", "cancel"):
             entry[name] = WORDS[word]
         else:
             entry[name] = int(word) if re.fullmatch(r"-?\d+", word) else word
@@ -210,7 +222,7 @@ class Story:
     def run(self, program: str) -> str | None:
         """Plays it. Returns the first difference, or None."""
         lines = "".join(json.dumps(entry) + "\n" for entry in self.entries)
-        arguments = [program, "--positions-each", "--attendance", "--check", "--try-due"]
+        arguments = [program, "--positions-each", "--attendance", "--deadlines", "--check", "--try-due"]
         done = subprocess.run(arguments, input=lines, capture_output=True, text=True, check=False)
         blocks = [block.split("\n") for block in done.stdout.split("\n\n")[:-1]]
         for number, entry, claim, words in self.claims:
@@ -224,10 +236,11 @@ class Story:
     def judge(self, claim: str, words: list[str], block: list[str]) -> tuple[str, str]:
         """What a claim says, and what is so."""
         names = {str(index): label for label, index in self.labels.items()}
-        rows = [row.split(",") for row in block[2 : block.index(HEADER)]]
+        rows = [row.split(",") for row in block[2 : block.index(attendance.HEADER)]]
         if claim in COLUMNS:
-            attending = [row.split(",") for row in block[block.index(HEADER) + 1 :]]
-            values = {names.get(row[0]): row[COLUMNS.index(claim)] for row in attending}
+            header = COLUMNS[claim]
+            lines = itertools.takewhile(lambda line: line not in HEADERS, block[block.index(header) + 1 :])
+            values = {names.get(row["application"]): row[claim] for row in csv.DictReader([header, *lines])}
             return " ".join(words[1:]), values.get(words[0], "")
         if claim == "result":
             return words[0], block[0]

@@ -160,6 +160,52 @@ static void the_digests_of_a_version_never_change(void **state)
     town_destroy(&town);
 }
 
+static void run_clock(struct town *town, int days, int hour)
+{
+    town_set_hour(town, days, hour);
+    (void)town_do_what_is_due(town);
+}
+
+/* Covers a remembered lapse, an undone one, the setting, and a morning that counted as lost. */
+static void the_digest_of_version_6_never_changes_and_survives_an_image(void **state)
+{
+    (void)state;
+    known = KZ_RULES_WITH_RENEWAL;
+    struct town town = town_create();
+    assert_int_equal(begin_rules(&town, known), KZ_OK);
+    uint64_t first = town_application(&town, KZ_GENERAL);
+    uint64_t second = town_application(&town, KZ_FIRST_PRIORITY);
+    town_vacancy(&town, 2, 2);
+    run_clock(&town, 0, 18);
+    run_clock(&town, 1, 7);
+    assert_int_equal(town_claim(&town, first, 2), KZ_RESULT_OK);
+    assert_int_equal(town_claim(&town, second, 2), KZ_RESULT_OK);
+    run_clock(&town, 10, 7);
+
+    struct kz_entry renew = town_entry(KZ_RENEW);
+    renew.renew = (struct kz_renew_fields){first, {1}};
+    assert_int_equal(town_apply(&town, renew), KZ_RESULT_OK);
+    struct kz_territory_fields territory;
+    struct kz_entry policy = town_entry(KZ_POLICY);
+    assert_true(kz_machine_territory(town.machine, 1, &territory, &policy.policy));
+    policy.policy.protect_deadlines = KZ_SETTING_ON;
+    assert_int_equal(town_apply(&town, policy), KZ_RESULT_OK);
+    run_clock(&town, 11, 13);
+    assert_digest(&town, "5c255f5e8af93e1968875325ea2fada0");
+
+    struct kz_clone clone = {0};
+    struct town opened = town;
+    kz_clone_save(&clone, town.machine, TOWN_SEED);
+    assert_int_equal(kz_clone_open(&clone, &opened.machine), KZ_OK);
+    assert_digest(&opened, "5c255f5e8af93e1968875325ea2fada0");
+    assert_true(kz_machine_was_renewed(opened.machine, first));
+    renew.renew.application = second;
+    assert_int_equal(town_apply(&opened, renew), KZ_RESULT_OK);
+    town_destroy(&opened);
+    kz_clone_finish(&clone);
+    town_destroy(&town);
+}
+
 static void a_new_secret_takes_the_old_ones_place(void **state)
 {
     (void)state;
@@ -211,6 +257,7 @@ int main(void)
         cmocka_unit_test(the_digest_tells_the_version_from_the_second_on),
         cmocka_unit_test(secrets_are_told_and_count_in_the_digest_from_version_2_on),
         cmocka_unit_test(the_digests_of_a_version_never_change),
+        cmocka_unit_test(the_digest_of_version_6_never_changes_and_survives_an_image),
         cmocka_unit_test(a_new_secret_takes_the_old_ones_place),
         cmocka_unit_test(an_image_keeps_the_version),
     };

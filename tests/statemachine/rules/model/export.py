@@ -12,7 +12,8 @@ from .entries import CATEGORIES, CLUSTER, FIELDS, SINCE, Entry
 NEWEST_RULES = max(SINCE.values())
 CLUSTER_FIELDS = {"version": ("rules",), "checkpoint": ("at", "queues", "positions")}
 POLICY_SWITCHES = ("by_wishes", "halted", "transfers", "protect_deadlines")
-OPTIONAL = {"application": ("applied_at",), "policy": POLICY_SWITCHES, "correct": ("cancel",), "reclassify": ("cancel",)}
+OPTIONAL = {"application": ("applied_at",), "policy": POLICY_SWITCHES,
+            "correct": ("cancel",), "reclassify": ("cancel",)}
 FLAGS = {"working", "open", "register_closed", "cancel", *POLICY_SWITCHES}
 TEXTS = {"type", "request", "result", "name", "content", "evening", "morning", "date", "last_day", "until", "evidence",
          "child", "secret_hash", "key_hash", "positions"}

@@ -119,7 +119,8 @@ def outage_events(before: State, entry: Entry, moves: list[tuple[Period, bool]])
         "the first minute that is late": moves and minutes_late == 0,
         "exactly 366 dates": moves and len(lost) == LOST_DATES_MAX,
         "a late morning is beyond the limit": moves and today in lost[LOST_DATES_MAX:],
-        "only days off are lost": moves and lost and not any(map(before.calendar_of(entry["territory"]).is_working_day, lost)),
+        "only days off are lost":
+            moves and lost and not any(map(before.calendar_of(entry["territory"]).is_working_day, lost)),
         "a moved last day passes all the same": any(moved and p.last_day and p.last_day < today for p, moved in moves),
     }
     yield from (name for name, holds in conditions.items() if holds)
@@ -154,7 +155,7 @@ def renewal_events(before: State, was: Application, lapse: Lapse, after: State) 
         "a reported place": now.referral and before.reported != after.reported,
         "a published place": now.referral and before.reported == after.reported,
         "no place is left": entitled and is_latest and not now.referral,
-        "a later morning": entitled and not is_latest and before.reported.get((lapse.kindergarten, *lapse.queue[1:])),
+        "a later morning": entitled and not is_latest and before.reported.get(lapse.place()),
         "another queue": lapse.by_grant and was.queue() != lapse.queue,
         "a lower category": lapse.by_grant and is_lower(was.category, lapse.category),
         "a higher category": lapse.by_grant and is_lower(lapse.category, was.category),

@@ -12,7 +12,7 @@ from .localtime import DAY_MS, ONE_DAY, instant, local_date
 from .outage import LOST_DATES_MAX, first_late_minute
 from .places import free_places
 from .proposals import place_fields
-from .renewal import DAYS_MAX
+from .renewal import last_day_to_renew
 from .setting import Proposal, random_hex
 from .state import LIVE, Application
 from .transfer_history import TransferHistory
@@ -96,7 +96,7 @@ class RenewalHistory(TransferHistory):
 
     def plan_claim(self) -> None:
         fields = self.proposer.claim_by_grant() if self.random.random() < 0.8 else self.proposer.claim_open()
-        if fields and (self.model.state.applications[fields["application"]].lapse is None or self.random.random() < 0.2):
+        if fields and (not self.model.state.applications[fields["application"]].lapse or self.random.random() < 0.2):
             self.to_do.append(("claim", fields))
 
     def plan_night(self) -> None:
@@ -129,7 +129,7 @@ class RenewalHistory(TransferHistory):
             return
         if application.lapse and self.random.random() < 0.1:
             offset = self.model.state.territories[application.territory].utc_offset_minutes
-            end = instant(application.lapse.date + (DAYS_MAX + 1) * ONE_DAY, 0, offset)
+            end = instant(last_day_to_renew(application.lapse) + ONE_DAY, 0, offset)
             self.time = max(self.time, end - self.random.choice((0, 1)))
         mistakes: list[Entry] = [{}, {"evidence": NO_EVIDENCE}, {"application": 1}]
         self.ask("renew", self.with_evidence(application) | self.random.choices(mistakes, (20, 1, 1))[0])
@@ -143,7 +143,9 @@ class RenewalHistory(TransferHistory):
         if application is None or application.lapse is None:
             return
         named: Entry = {"application": application.number}
-        place = (application.lapse.kindergarten, application.birth_year, application.kind)
+        place = application.lapse.place()
+        if application.grant:  # Without the places of its bulletin, the application is owed a call (R20).
+            place = (max(application.grant.bulletin.places), application.birth_year, application.kind)
         until = local_date(self.time, 0) + 3 * ONE_DAY
         changes: list[list[Proposal]] = [
             [("ready", named)],

@@ -108,6 +108,10 @@ class Lapse:
     category: str
     by_grant: bool
 
+    def place(self) -> Place:
+        """Returns the place that the referral held."""
+        return (self.kindergarten, self.queue[1], self.queue[2])
+
 
 @dataclass
 class Transfer:
