@@ -5,7 +5,8 @@ kz_library(kz_test_sim
     LINKS kz_core kz_hashing)
 
 kz_program(kezek-sim
-    attack.c beyond.c checks.c families.c faults.c harm.c kezek_sim.c liveness.c movers.c shrink.c steward.c verdict.c
+    attack.c beyond.c checks.c families.c faults.c harm.c kezek_sim.c liveness.c movers.c renewals.c shrink.c steward.c
+    verdict.c
     LINKS kz_test_sim kz_process)
 
 # kz_simulation(NAME arguments of tests/simulation/run)
@@ -38,4 +39,6 @@ kz_simulation_mode(beyond 20)
 kz_simulation_mode(far 12)
 kz_simulation_mode(transfers 32)
 kz_simulation_mode(lasting 24)
+kz_simulation_mode(renewals 24)
+set_tests_properties(sim_renewals PROPERTIES FAIL_REGULAR_EXPRESSION "(^|[^0-9])0 (renewals|cancellations|outages)")
 set_tests_properties(sim_transfers PROPERTIES FAIL_REGULAR_EXPRESSION "(^|[^0-9])0 (singles|pairs)")

@@ -252,7 +252,7 @@ void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict)
     options.journal = open_journal(plan);
     kz_sim_init(&attack.sim, &options);
     kz_checks_init(&attack.checks, &attack.sim, attack.harm.is_out);
-    kz_families_init(&attack.families, &attack.sim, plan->mode == KZ_MODE_TRANSFERS);
+    kz_families_init(&attack.families, &attack.sim, plan->mode);
     if (plan->mode == KZ_MODE_LASTING) { /* These runs are long, so their traffic is light. */
         attack.families.every_ms = 300;
         attack.families.query_every_ms = 300;

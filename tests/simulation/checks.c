@@ -5,6 +5,7 @@
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/base/xxh3_hash.h"
+#include "statemachine/record/schema.h"
 #include "tests/simulation/verdict.h"
 
 #include <inttypes.h>
@@ -104,6 +105,18 @@ static bool is_by_wishes(const struct kz_checks *checks)
            view.policy.by_wishes == KZ_SETTING_ON;
 }
 
+static int32_t latest_referral_day(const struct kz_checks *checks)
+{
+    struct kz_application_view view;
+    int32_t latest = 0;
+    for (uint64_t number = kz_machine_next_application(checks->machine, 0); number != 0;
+         number = kz_machine_next_application(checks->machine, number)) {
+        kz_machine_application(checks->machine, number, &view);
+        if (view.state == KZ_REFERRED && view.last_day > latest) latest = view.last_day;
+    }
+    return latest;
+}
+
 static void replay(struct kz_checks *checks, uint64_t index, const struct kz_entry *entry,
                    struct kz_committed *committed)
 {
@@ -112,6 +125,7 @@ static void replay(struct kz_checks *checks, uint64_t index, const struct kz_ent
     uint64_t next = entry->type == KZ_GRANT ? next_in_turn(checks, entry) : 0;
     kz_machine_application(checks->machine, kz_record_application(entry), &was);
     bool was_single = is_single(checks, was.number);
+    int32_t last_day = entry->type == KZ_MORNING ? latest_referral_day(checks) : 0;
     if (kz_machine_apply(checks->machine, index, entry, &outcome) != KZ_OK)
         kz_broken("entry %" PRIu64 " can not be applied", index);
 
@@ -120,6 +134,10 @@ static void replay(struct kz_checks *checks, uint64_t index, const struct kz_ent
     if (outcome.result == KZ_RESULT_OK) {
         if (entry->type == KZ_GRANT && !is_by_wishes(checks)) judge_grant(index, entry, next);
         count_places(checks, entry, &was, was_single);
+        kz_verdict->renewals += entry->type == KZ_RENEW;
+        kz_verdict->cancellations +=
+            kz_entry_cancels(entry) && (was.bulletin != 0 || was.referral != 0);
+        kz_verdict->outages += last_day != 0 && latest_referral_day(checks) > last_day;
     }
     committed->result = (uint8_t)outcome.result;
     committed->first = outcome.first_index;

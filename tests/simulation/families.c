@@ -6,6 +6,7 @@
 #include "log/merkle/sha256.h"
 #include "statemachine/base/bytes.h"
 #include "tests/simulation/movers.h"
+#include "tests/simulation/renewals.h"
 #include "tests/simulation/sim_keys.h"
 #include "tests/simulation/verdict.h"
 
@@ -79,6 +80,7 @@ static void set_up_city(struct kz_families *families)
                                                      .unused_limit = 2};
     families->policy = policy->entry.policy;
     families->policy.by_wishes = families->policy.transfers = KZ_SETTING_ON;
+    if (families->with_renewals) families->policy.referral_days = 1;
     for (uint32_t number = 1; number <= KZ_KINDERGARTENS; number++)
         add_kindergarten(families, number);
     if (!families->with_actors) return;
@@ -186,8 +188,8 @@ static void want_to_move(struct kz_families *families)
     uint64_t application = movers[chance(families, count)];
     struct kz_errand *errand = add_errand(families, KZ_WISH, 0);
     if (errand == NULL) return;
-    uint32_t actor =
-        kz_draw_mover_command(families->sim, application, &families->policy, &errand->entry);
+    uint32_t actor = (families->with_renewals ? kz_draw_renewal_command : kz_draw_mover_command)(
+        families->sim, application, &families->policy, &errand->entry);
     if (families->with_actors) errand->entry.actor = actor;
 }
 
@@ -531,11 +533,14 @@ uint32_t kz_families_unsettled(const struct kz_families *families)
     return KZ_ERRANDS_MAX;
 }
 
-void kz_families_init(struct kz_families *families, struct kz_sim *sim, bool with_transfers)
+void kz_families_init(struct kz_families *families, struct kz_sim *sim, enum kz_attack_mode mode)
 {
+    bool with_transfers = mode == KZ_MODE_TRANSFERS || mode == KZ_MODE_RENEWALS;
     *families = (struct kz_families){.sim = sim, .with_transfers = with_transfers};
+    families->with_renewals = mode == KZ_MODE_RENEWALS;
     families->query_every_ms = 6;
     families->every_ms = with_transfers ? 25 : 10 + (uint32_t)chance(families, 60);
+    if (families->with_renewals) families->every_ms = 45; /* The errands must last for the run. */
     families->with_actors = chance(families, 2) == 0;
     set_up_city(families);
     families->city_count = families->count;

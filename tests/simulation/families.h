@@ -8,6 +8,7 @@
 #ifndef KZ_TEST_FAMILIES_H
 #define KZ_TEST_FAMILIES_H
 
+#include "tests/simulation/faults.h"
 #include "tests/simulation/sim.h"
 
 #define KZ_CLIENTS       6
@@ -69,6 +70,7 @@ struct kz_families {
     uint32_t query_every_ms; /* about, between two queries of one client */
     bool with_actors;
     bool with_transfers;
+    bool with_renewals;             /* implies with_transfers, but draws other commands */
     struct kz_policy_fields policy; /* the one that switches transfers on */
     bool probing;                   /* all that could harm has ended: no client crashes any more */
     bool closing;                   /* nothing new; all is settled */
@@ -76,7 +78,7 @@ struct kz_families {
     uint64_t answers;
 };
 
-void kz_families_init(struct kz_families *families, struct kz_sim *sim, bool with_transfers);
+void kz_families_init(struct kz_families *families, struct kz_sim *sim, enum kz_attack_mode mode);
 void kz_families_finish(struct kz_families *families);
 /* One millisecond of their doings. */
 void kz_families_run(struct kz_families *families);

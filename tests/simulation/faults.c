@@ -57,8 +57,8 @@ static const struct {
     [KZ_FAULT_WALLED] = {"walled", NODE, LONG_MS, 16000},
 };
 
-static const char *const mode_names[KZ_MODE_END] = {"ordinary", "hostile",   "beyond", "members",
-                                                    "far",      "transfers", "lasting"};
+static const char *const mode_names[KZ_MODE_END] = {"ordinary", "hostile",   "beyond",  "members",
+                                                    "far",      "transfers", "lasting", "renewals"};
 
 const char *kz_fault_name(enum kz_fault_kind kind)
 {
@@ -150,6 +150,7 @@ static void draw_faults(struct kz_plan *plan, uint64_t *chance)
         if (plan->mode == KZ_MODE_FAR && loses) on = false;    /* the others may hear of it late */
         if (kind == KZ_FAULT_PLACE && plan->mode != KZ_MODE_FAR) on = false;
         if (kind == KZ_FAULT_NIGHT && plan->options.demo_rate > 0) on = false;
+        if (plan->mode == KZ_MODE_RENEWALS) often *= 4; /* A lapse needs days without an outage. */
         for (uint64_t at = 300; on;) {
             at += 1 + draw(chance, 2 * often);
             if (at >= plan->run_ms) break;
@@ -217,9 +218,10 @@ static void set_options(struct kz_plan *plan, uint64_t *chance)
         plan->options.demo_rate = 0;
         plan->run_ms = 28000;
     }
-    if (plan->mode == KZ_MODE_TRANSFERS) { /* Places need days to open, and transfers to lapse. */
+    if (plan->mode == KZ_MODE_TRANSFERS || plan->mode == KZ_MODE_RENEWALS) {
+        /* Places need days to open, and referrals and transfers to lapse. */
         plan->options.demo_rate = 30000;
-        plan->run_ms = 15000;
+        plan->run_ms = plan->mode == KZ_MODE_RENEWALS ? 24000 : 15000;
     }
 }
 

@@ -71,6 +71,7 @@ enum kz_attack_mode {
     KZ_MODE_FAR,       /* in cities whose distances change */
     KZ_MODE_TRANSFERS, /* enrolled children move to other kindergartens (movers.h) */
     KZ_MODE_LASTING,   /* a few faults last, and the cluster must work meanwhile (liveness.h) */
+    KZ_MODE_RENEWALS,  /* referrals lapse, and are renewed or cancelled (renewals.h) */
     KZ_MODE_END,
 };
 

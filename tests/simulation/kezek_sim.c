@@ -79,7 +79,7 @@ static int run_seeds(const struct options *options)
     uint64_t virtual_ms = 0;
     uint64_t entries = 0;
     uint64_t slowest_ms = 0;
-    uint64_t transfers[3] = {0};
+    struct kz_verdict total = {0};
     for (uint64_t i = 0; i < options->seeds; i++) {
         struct kz_plan plan;
         struct kz_verdict verdict;
@@ -88,7 +88,10 @@ static int run_seeds(const struct options *options)
         virtual_ms += verdict.at_ms;
         entries += verdict.entries;
         for (int kind = 0; kind < 3; kind++)
-            transfers[kind] += verdict.transfers[kind];
+            total.transfers[kind] += verdict.transfers[kind];
+        total.renewals += verdict.renewals;
+        total.cancellations += verdict.cancellations;
+        total.outages += verdict.outages;
         if (verdict.recover_ms > slowest_ms) slowest_ms = verdict.recover_ms;
         if (options->hashes) tell(&plan, &verdict);
         int code = verdict.passed ? 0 : break_down(options, &plan, &verdict);
@@ -101,9 +104,12 @@ static int run_seeds(const struct options *options)
            " ms\n",
            options->seeds, options->from, kz_mode_name(options->mode), virtual_ms / 1000, entries,
            (double)options->seeds / (took > 0 ? took : 1), slowest_ms);
+    if (options->mode == KZ_MODE_RENEWALS)
+        printf("%" PRIu64 " renewals, %" PRIu64 " cancellations, %" PRIu64 " outages\n",
+               total.renewals, total.cancellations, total.outages);
     if (options->mode != KZ_MODE_TRANSFERS) return 0;
-    printf("%" PRIu64 " singles, %" PRIu64 " pairs, %" PRIu64 " rings\n", transfers[0],
-           transfers[1], transfers[2]);
+    printf("%" PRIu64 " singles, %" PRIu64 " pairs, %" PRIu64 " rings\n", total.transfers[0],
+           total.transfers[1], total.transfers[2]);
     return 0;
 }
 
@@ -175,7 +181,8 @@ static void init_parser(struct kz_option_parser *parser, struct options *out)
          .help = "Kind of simulation: `ordinary`, `hostile` (connections also reorder their data), "
                  "`beyond` (an entry is corrupted on every node), `members` (the membership "
                  "changes), `far` (the nodes are in distant cities), `transfers` (enrolled "
-                 "children move) or `lasting` (a few faults persist)"},
+                 "children move), `renewals` (referrals lapse and are renewed) or `lasting` (a few "
+                 "faults persist)"},
         {"--out", kz_option_text, &out->out, .value_name = "FILE",
          .help = "File to which a failed seed's minimized list of faults is written (default: "
                  "sim-SEED.faults)"},
