@@ -32,6 +32,8 @@ kz_long_only(cluster_disk_full cluster_hostile_portal cluster_map_full cluster_s
 kz_cluster_test(cluster_agreement test_agreement.py)
 kz_cluster_test(cluster_guide test_guide.py)
 kz_cluster_test(cluster_names test_names.py)
+kz_cluster_test(cluster_outage test_outage.py)
+kz_long_only(cluster_outage)
 kz_cluster_test(cluster_port_locks test_port_locks.py)
 kz_cluster_test(cluster_wishes test_wishes.py)
 if(TARGET kezek-failing-calls)

@@ -60,7 +60,9 @@ RECORDS: dict[str, tuple[int, list[tuple[str, object]]]] = {
     "calendar": (3, [("date", "i"), ("working", "?")]),
     "local_calendar": (37, [("territory", "I"), ("date", "i"), ("working", "?")]),
     "details": (38, [("territory", "I"), ("kindergarten", "I"), ("content", "text")]),
+    "renew": (39, [("application", "Q"), ("evidence", "hex16")]),
 }
+SETTINGS = ("by_wishes", "halted", "transfers", "protect_deadlines")
 
 
 def encode(command: dict) -> bytes:
@@ -69,10 +71,13 @@ def encode(command: dict) -> bytes:
     flags = int(command["type"] == "application" and "applied_at" in command)
     version = 4 if number >= RECORDS["attend"][0] else 3 if number >= RECORDS["wish"][0] else 1
     settings = b""  # Those that later formats added to a policy: 0 is omitted, 1 is off and 2 is on.
-    if command["type"] == "policy" and command.keys() & {"by_wishes", "halted", "transfers"}:
-        version = 4 if "transfers" in command else 3
-        names = ("by_wishes", "halted", "transfers")[:version - 1]
-        settings = bytes(1 + command[name] if name in command else 0 for name in names)
+    if command["type"] == "policy" and command.keys() & SETTINGS:
+        version = 5 if "protect_deadlines" in command else 4 if "transfers" in command else 3
+        settings = bytes(1 + command[name] if name in command else 0 for name in SETTINGS[:version - 1])
+    if command.get("cancel"):
+        version, fields = 5, [*fields, ("cancel", "?")]
+    if command["type"] == "renew":
+        version = 5
     out = struct.pack("<BBHq16sI", version, number, flags, 0, bytes.fromhex(command["request"]), command.get("actor", 0))
     for name, form in fields:
         if form == "text":

@@ -4,8 +4,8 @@
 
     linearizability.py --rounds 300 --operations 1000
 
-Each round is a new cluster on a clock that runs 20,000 times as fast, so that its some two days hold an evening and two
-mornings; clients apply, claim the same few places, take back, ask. Nodes are killed, paused, and, where there are network
+Each round is a new cluster on a clock that runs 30,000 times as fast, so that referrals lapse within its three
+days; clients apply, claim the same few places, take back, ask. Nodes are killed, paused, and, where there are network
 namespaces, cut off while they lead and still serve clients. At the end the ledger is exported, and
 tests/linearizability/checker.py says whether what the clients saw fits it.
 """
@@ -32,12 +32,12 @@ from recorder import checker
 
 CLIENTS = 8
 DAY_BEGINS = "2026-12-01T17:30:00+05:00"
-RATE = 20_000
+RATE = 30_000
 HISTORY_S = 9.0
 CHECK_S = 60.0
 POLICY = {"type": "policy", "territory": 1, "evening": "18:00", "morning": "07:00", "first_priority": 1, "general": 3,
           "access_days": 1, "access_unit": "calendar", "referral_days": 1, "stop_list_days": 0, "unused_limit": 2,
-          "register_closed": False}
+          "register_closed": False, "protect_deadlines": True}
 
 
 class Faults(threading.Thread):
@@ -124,7 +124,7 @@ def keep(directory: pathlib.Path, history: list[dict], ledger: list[dict]) -> No
 def judge_all(options: argparse.Namespace, draw: random.Random, figures: dict) -> None:
     """The attack."""
     figures |= {"histories": 0, "operations": 0, "answered_writes": 0, "unknown": 0, "reads": 0, "claims_ok": 0, "grants": 0,
-                "kills": 0, "pauses": 0, "cuts": 0, "check_s_max": 0.0}
+                "kills": 0, "pauses": 0, "cuts": 0, "renewals": 0, "cancellations": 0, "check_s_max": 0.0}
     with contextlib.ExitStack() as stack:
         wire = None
         try:
@@ -163,6 +163,8 @@ def count(figures: dict, history: list[dict], ledger: list[dict]) -> None:
     figures["unknown"] += sum(write["fate"] == "unknown" for write in writes)
     figures["reads"] += len(history) - len(writes)
     figures["claims_ok"] += sum(entry["type"] == "claim" and entry["result"] == "ok" for entry in ledger)
+    figures["renewals"] += sum(entry["type"] == "renew" and entry["result"] == "ok" for entry in ledger)
+    figures["cancellations"] += sum(entry.get("cancel", False) and entry["result"] == "ok" for entry in ledger)
     figures["grants"] += sum(entry["type"] == "grant" and entry["result"] == "ok" for entry in ledger)
 
 

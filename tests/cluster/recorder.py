@@ -29,7 +29,7 @@ PAUSE_S = 0.02
 
 # Fields of a write, with how often they are drawn; each draws from the client what it needs.
 WRITES = {"application": 24, "claim": 30, "withdraw": 3, "reclassify": 6, "decline": 8, "enrol": 5, "ready": 2, "reinstate": 3,
-          "vacancy": 8, "retract": 3}
+          "vacancy": 8, "retract": 3, "correct": 3, "renew": 8}
 READS = {"application": 10, "positions": 4, "queue": 5, "places": 5, "request": 3}
 READ_SHARES = (0.05, 0.75)
 """Clients write or read in turn by their number: who waits for a write sees nothing of a leader that was cut off."""
@@ -99,6 +99,12 @@ class Client(threading.Thread):
             command["kindergarten"] = place["kindergarten"]
         if kind == "reclassify":
             command["category"] = draw.choice(client.CATEGORIES)
+        if kind == "correct":
+            command |= {"birth_year": place["birth_year"], "kind": "ordinary"}
+        if kind in ("reclassify", "correct") and draw.random() < 0.5:
+            command["cancel"] = True
+        if kind == "renew":
+            command["evidence"] = "11" * 16
         return command
 
     def draw_read(self) -> tuple[str, object]:
