@@ -125,6 +125,8 @@ test("an ending that is quiet, or may be, gets no advice, but still leads to the
       assert.doesNotMatch(await textOf(page), /again|mistake|restore|object|Join|көшті/);
       assert.equal(await page.getAttribute(".next a", "href"), `/en${DECISION}`);
     }
+    await page.show(`/en/receipt/${NUMBER}`);
+    assert.doesNotMatch(await textOf(page), /priority|reminder/);
   }, WITH_CODE);
 });
 

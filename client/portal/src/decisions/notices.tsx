@@ -94,7 +94,7 @@ export function LapseNotice({ application, territory }: NoticeProps): VNode | nu
   if (!lapse) return null;
   const outcomes = { referred: undoable.referred, owed: undoable.owed, called: undoable.gone, waiting: undoable.gone };
   return (
-    <section class="notice prose" id="lapse">
+    <section class="card prose" id="lapse">
       <h2>{undoable.title}</h2>
       <p>{t(undoable.until, { date: fullDate(lapse.last_day) })}</p>
       <p>{outcomes[lapse.outcome]}</p>

@@ -15,11 +15,15 @@ import type { Reasons } from "./reasons";
 /** What was decided, by whom, when and why. */
 export function Statement({ decision, reasons }: { decision: Decision; reasons: Reasons }): VNode {
   const { date, move, effects, reason } = decision;
+  const [heading, ...others] = effects.map(causeOf);
   return (
     <>
-      <h2>{effects.map(causeOf).join(". ")}</h2>
-      <p>
-        {authors[move.author!]} · <span class="whole">{fullDate(date)}</span>
+      <h2>{heading}</h2>
+      {others.length > 0 && <p>{others.join(". ")}.</p>}
+      <p class="quiet">
+        {authors[move.author!]}
+        <br />
+        {fullDate(date)}
       </p>
       <h3>{decided.reason}</h3>
       {reason ? <p class="verbatim">{reason.reason}</p> : <MissingReason {...reasons} />}

@@ -196,7 +196,7 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
           <Confirmed number={number} onDone={setConfirmed} />
           {problem && <Old application={application} problem={problem} again={again} />}
           <div class={state === "called" ? "sides" : "sides long"}>
-            <Head application={application} territory={town} changes={changes}>
+            <Head application={application} territory={town} changes={changes} notice={forms && child && <forms.LapseNotice application={application} territory={town} />}>
               {forms && state === "enrolled" && <forms.Attendance {...{ application, family, changes }} />}
             </Head>
             <NextStep territory={town} {...{ application, child, isWrongCode, family, changes, again }} />
@@ -212,7 +212,6 @@ function Known({ application, town, child, isWrongCode, problem, changes, most, 
         </section>
       )}
       {forms === null && !(hasTelling && family.hasNotifications) && <NotLoaded />}
-      {forms && child && <forms.LapseNotice application={application} territory={town} />}
       {forms && child && changes && decisionCount > 0 && <forms.RecentDecisions key={decisionCount} territory={town} {...{ application, child, changes }} />}
       {forms && family.hasList && <forms.Wishes {...family} {...{ application, byWishes }} />}
       {forms && isAttending && <forms.TransferList {...{ application, town, family }} />}
@@ -239,12 +238,14 @@ interface HeadProps {
   application: Application;
   territory?: Territory;
   changes?: Changes;
+  /** Urgent news, which comes before the next step. */
+  notice: ComponentChildren;
   /** It replaces the heading of a child that is neither waiting nor called. */
   children: ComponentChildren;
 }
 
 /** What is so. */
-function Head({ application, territory, changes, children }: HeadProps) {
+function Head({ application, territory, changes, notice, children }: HeadProps) {
   const { state } = application;
   return (
     <div>
@@ -254,6 +255,7 @@ function Head({ application, territory, changes, children }: HeadProps) {
       {state !== "waiting" && state !== "called" && (children || <h1 class="word">{standingOf(application)}</h1>)}
       {state === "withdrawn" && application.ended_by && <p>{authors[application.ended_by]}</p>}
       {state === "resting" && changes && <LastMove days={changes.days.slice(0, 1)} now={application.as_of} isOwn />}
+      {notice}
     </div>
   );
 }

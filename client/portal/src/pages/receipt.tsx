@@ -83,6 +83,7 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
       ]
     : [];
   const hasMovedOn = !!value && value.state !== "waiting";
+  const hasEnded = value?.state === "enrolled" || value?.state === "withdrawn";
   const page = `/${language}/n/${number}`;
   const link = `${location.origin}${page}#c=${code}`;
   const save = () => {
@@ -152,7 +153,7 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
       <section class="screen">
         <Name child={child} />
       </section>
-      {value?.category === "general" && (department || place) && (
+      {!hasEnded && value?.category === "general" && (department || place) && (
         <section class="screen">
           <h2>{apply.first}</h2>
           <p>{t(receipt.where, { place: [department, address(place)].filter(Boolean).join(", ") })}</p>
@@ -175,9 +176,11 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
         </Confirm>
       ) : (
         <div class="rows open screen">
-          <Way icon="calendar" onClick={() => saveReminder(number, code)}>
-            {position.reminder}
-          </Way>
+          {!hasEnded && (
+            <Way icon="calendar" onClick={() => saveReminder(number, code)}>
+              {position.reminder}
+            </Way>
+          )}
           <Way icon="phone" onClick={() => forget(true)}>
             {receipt.forget}
           </Way>

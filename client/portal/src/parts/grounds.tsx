@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A territory's grounds of privilege, each with its category and its document. */
 import type { VNode } from "preact";
-import { category as categories } from "words";
 import { privileges } from "words/families";
 
 import type { Contacts } from "../data/answers";
 import { groundsOf } from "../data/grounds";
-import { begin } from "../words/say";
 
 export function Grounds({ contacts }: { contacts?: Contacts }): VNode {
   const grounds = groundsOf(contacts);
@@ -16,7 +14,7 @@ export function Grounds({ contacts }: { contacts?: Contacts }): VNode {
       {grounds.map(({ category, name, document }, i) => (
         <li key={i}>
           <h3>{name}</h3>
-          <p class="quiet">{begin(categories[category])}</p>
+          <p class="quiet">{privileges[category]}</p>
           <p>{document ?? privileges.ask_document}</p>
         </li>
       ))}
