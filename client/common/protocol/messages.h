@@ -45,7 +45,7 @@ enum kz_message_type {
  * - In a WATCH, the hash of the entry before the first requested one.
  *
  * Version 3 adds the queries CHILDREN and DETAILS, version 4 adds KZ_REASON_TERRITORY, and version
- * 5 adds the query NODES. */
+ * 5 adds the query NODES and a territory's `protect_deadlines`. */
 #define KZ_PROTOCOL_VERSION              5
 #define KZ_VERSION_WITH_TERRITORY_REASON 4
 #define KZ_VERSION_WITH_NODES            5

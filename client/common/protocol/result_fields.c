@@ -162,7 +162,7 @@ static const struct kz_item_field territory_fields[] = {
     POLICY(SETTING, by_wishes, 2),
     POLICY(SETTING, halted, 2),
     POLICY(SETTING, transfers, 2),
-    POLICY(SETTING, protect_deadlines, 2),
+    POLICY(SETTING, protect_deadlines, 5),
 };
 
 #define KINDERGARTEN(field_type, member, ...) \
@@ -259,7 +259,7 @@ static bool is_sized(uint32_t version)
 
 static bool is_encoded(const struct kz_item_field *row, uint32_t version)
 {
-    return row->field.since == 1 || is_sized(version);
+    return row->field.since == 1 || row->field.since <= version;
 }
 
 void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version, const void *view)

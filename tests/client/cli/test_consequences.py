@@ -63,6 +63,33 @@ class Consequences(unittest.TestCase):
             key = self.kezek("key", "show", who=who).stdout.strip()
             self.kezek("actor", "set", number, "--role", role, *scope, "--key-hash", key)
 
+    def show(self, number: int, *names: str) -> list:
+        application = self.query("show", number)
+        return [application[name] for name in names]
+
+    def refused(self, because: str, *words: object) -> None:
+        self.assertIn(because, self.kezek(*words, code=1).stderr)
+
+    def test_a_referred_child_is_corrected_in_one_step_and_keeps_its_list(self) -> None:
+        child = self.family(1, 2, 3)
+        self.kezek("reclassify", child, "first_priority")
+        self.refer(child, 3)
+        referral = self.show(child, "referral")
+        self.refused("add --cancel", "reclassify", child, "general")
+        self.refused("only with a lower category", "reclassify", child, "out_of_turn", "--cancel")
+        for option in (), ("--cancel", "false"), ("--cancel=false",):
+            self.refused("add --cancel", "correct", child, 2022, "ordinary", *option)
+        self.refused("must change", "correct", child, 2021, "ordinary", "--cancel", "true")
+        self.assertEqual(self.show(child, "referral"), referral)
+
+        self.kezek("correct", "--cancel", child, 2022, "ordinary")
+        self.assertEqual(self.show(child, "state", "birth_year", "wishes", "unused"), ["waiting", 2022, [1, 2, 3], 0])
+        self.assertEqual(sum(row["free_places"] for row in self.query("places", 1)), 3)
+
+        self.refused("kezek help renew", "enrol", child)
+        self.refused("no lapse that can be undone", "renew", child, "--evidence", "ee" * 16)
+        self.refused("must not be all zeros", "renew", child, "--evidence", "00" * 16)
+
     def test_a_closure_reports_what_it_affects_on_standard_error(self) -> None:
         referred = self.family(1)
         self.refer(referred, 3)

@@ -53,7 +53,8 @@ static void a_page_of_territories_says_where_the_next_begins(void **state)
     uint64_t tag = ask_for(KEZEK_ASK_TERRITORIES, 2, territories);
     struct kz_writer *writer = begin_page(KZ_QUERY_TERRITORIES, 7, 2);
     struct kz_territory_view view = {
-        {1, {"Astana", 6}, 300}, {1, 1080, 420, 1, 3, 4, KZ_CALENDAR_DAYS, 5, 6, 7, true, 0, 0, 0}};
+        {1, {"Astana", 6}, 300},
+        {1, 1080, 420, 1, 3, 4, KZ_CALENDAR_DAYS, 5, 6, 7, true, 0, 0, 0, 0}};
     say_item(KZ_ITEM_TERRITORY, writer, &view);
     view.territory = (struct kz_territory_fields){2, {"Oral", 4}, 300};
     say_item(KZ_ITEM_TERRITORY, writer, &view);

@@ -24,8 +24,8 @@ struct kz_entry entry_of(enum kz_entry_type type)
         entry.territory = (struct kz_territory_fields){CITY, {"Shahar", 6}, 300};
         break;
     case KZ_POLICY:
-        entry.policy = (struct kz_policy_fields){CITY, 1080, 420, 1,     3, 3, KZ_WORKING,
-                                                 5,    0,    3,   false, 0, 0, 0};
+        entry.policy = (struct kz_policy_fields){CITY, 1080, 420,   1, 3, 3, KZ_WORKING, 5,
+                                                 0,    3,    false, 0, 0, 0, 0};
         break;
     case KZ_CALENDAR: entry.calendar = (struct kz_calendar_fields){20700, true}; break;
     case KZ_KINDERGARTEN:

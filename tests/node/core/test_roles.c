@@ -38,7 +38,7 @@ static const struct {
     {KZ_IDENTIFY, A, false},        {KZ_LOCAL_CALENDAR, A, false},
     {KZ_DETAILS, A | K, false},     {KZ_TWIN, A | C, false},
     {KZ_EXTEND, A | C, false},      {KZ_REVOKE, A | C, false},
-    {KZ_REDATE, A, false},
+    {KZ_REDATE, A, false},          {KZ_RENEW, A | C, false},
 };
 
 static void the_table_has_every_type_that_a_client_can_submit(void **state)

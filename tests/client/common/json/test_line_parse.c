@@ -137,7 +137,7 @@ static const struct refusal of_the_line[] = {
      "reclassify, correct, withdraw, reinstate, claim, decline, ready, vacancy, retract, enrol, "
      "publish, morning, grant, membership, barrier, digest, version, secret, rest, checkpoint, "
      "wish, twin, extend, revoke, redate, attend, leave, transfer, postpone, identify, "
-     "local_calendar, details"},
+     "local_calendar, details, renew"},
     {"{\"type\":\"barrier\"}", "\"time\" is missing"},
     {"{\"type\":\"barrier\",\"time\":null}",
      "\"time\": null is not a whole number from 0 to 9223372036854775807"},

@@ -126,7 +126,7 @@ static void version_1_has_the_bytes_of_the_first_release(void **state)
     expect_first(KZ_ITEM_TERRITORY,
                  &(struct kz_territory_view){{5, {"Shahar", 6}, -300},
                                              {5, 1, 2, 3, 4, 6, 1, 7, 8, 9, true, KZ_SETTING_ON,
-                                              KZ_SETTING_ON, KZ_SETTING_ON}},
+                                              KZ_SETTING_ON, KZ_SETTING_ON, KZ_SETTING_ON}},
                  "05000000d4feffff0100000002000000030000000400000006000000010700000008000000090000"
                  "00010600536861686172");
     expect_first(KZ_ITEM_KINDERGARTEN, &garden, "070000000300000001070042616c6170616e");
@@ -136,6 +136,24 @@ static void version_1_has_the_bytes_of_the_first_release(void **state)
 }
 
 /* ---- Version 2, which has room for later fields ---- */
+
+static void a_field_is_sent_only_to_a_client_that_knows_it(void **state)
+{
+    const struct kz_territory_view view = {{5, {"Shahar", 6}, 0},
+                                           {.protect_deadlines = KZ_SETTING_ON}};
+    (void)state;
+    for (uint32_t version = 2; version <= 5; version++) {
+        uint8_t bytes[128];
+        struct kz_territory_view read = {0};
+        struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+        kz_item_write(&writer, KZ_ITEM_TERRITORY, version, &view);
+        struct kz_reader reader = kz_reader_init(bytes, kz_writer_size(&writer));
+        kz_item_read(&reader, KZ_ITEM_TERRITORY, 5, &read);
+        assert_true(kz_reader_done(&reader));
+        assert_int_equal(read.policy.protect_deadlines,
+                         version == 5 ? KZ_SETTING_ON : KZ_SETTING_OMITTED);
+    }
+}
 
 static void a_later_field_is_passed_over(void **state)
 {
@@ -282,6 +300,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_thing_comes_back),
         cmocka_unit_test(version_1_has_the_bytes_of_the_first_release),
+        cmocka_unit_test(a_field_is_sent_only_to_a_client_that_knows_it),
         cmocka_unit_test(a_later_field_is_passed_over),
         cmocka_unit_test(a_field_that_an_older_node_lacks_is_zero),
         cmocka_unit_test(impossible_values_fail_their_reader),

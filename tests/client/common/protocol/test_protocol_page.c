@@ -24,7 +24,9 @@ static void print_table(FILE *page)
         (void)fprintf(page, "| %s | ", table->name);
         for (unsigned i = 0; i < table->count; i++) {
             const struct kz_item_field *it = &table->fields[i];
-            if (i > 0) (void)fputs(it->field.since == since ? ", " : "; in version 2 also ", page);
+            if (i > 0 && it->field.since == since) (void)fputs(", ", page);
+            if (i > 0 && it->field.since != since)
+                (void)fprintf(page, "; in version %u also ", it->field.since);
             since = it->field.since;
             print_field(page, it);
         }
