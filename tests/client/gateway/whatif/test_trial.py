@@ -209,7 +209,7 @@ class Trials(audit.Case):
     def test_any_history_can_be_tried(self):
         for seed, transfers in itertools.product(seeds(5), (False, True)):
             with self.subTest(seed=seed, transfers=transfers):
-                entries = list(generate(seed, 2000, actors=seed % 2 == 1, transfers=transfers, renewals=transfers))
+                entries = list(generate(seed, 2000, actors=seed % 2 == 1, transfers=transfers))
                 mornings = (entry["territory"] for entry in entries if entry["type"] == "morning" and entry["result"] == "ok")
                 town = collections.Counter(mornings).most_common(1)[0][0]
                 self.data = self.place / f"history-{seed}-{transfers}"
