@@ -303,7 +303,7 @@ static bool explain_late_act(const struct kezek_command *command,
                              char out[static REFUSAL_TEXT_SIZE])
 {
     if (strcmp(command->type, "enrol") != 0 && strcmp(command->type, "extend") != 0) return false;
-    if (child->referral != 0 || strcmp(child->state, "enrolled") == 0 ||
+    if (strcmp(child->state, "referred") == 0 || strcmp(child->state, "enrolled") == 0 ||
         strcmp(child->state, "withdrawn") == 0)
         return false;
     (void)snprintf(out, REFUSAL_TEXT_SIZE,

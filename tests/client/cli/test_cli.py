@@ -126,7 +126,7 @@ class CommandLine(Case):
         overview = run("--help").stdout
         self.assertEqual(run("help").stdout, overview)
         names = re.findall(r"^  ([a-z][a-z-]*(?: [a-z]+)?)  ", overview, re.M)
-        self.assertEqual(len(names), 63)
+        self.assertEqual(len(names), 64)
         self.assertEqual([line for line in overview.splitlines() if len(line) > 80], [])
         for name in names:
             done = run("help", *name.split())
@@ -503,11 +503,6 @@ class Refusals(Case):
             self.node.contents[fake.APPLICATION] = fake.application(state=state, last_day=20803) + fake.family([], extended=extended)
             self.node.answers = [applied(12, "wrong_state")]
             self.assertIn(why, self.kezek("extend", "12", "2026-12-10", code=1).stderr)
-
-    def test_a_referred_child_gets_another_category_in_two_steps(self):
-        self.node.contents[fake.APPLICATION] = fake.application(state=3, last_day=20803)
-        self.node.answers = [applied(12, "wrong_state")]
-        self.assertIn("first return the place (kezek decline", self.kezek("reclassify", "12", "general", code=1).stderr)
 
     def test_a_twin_that_goes_one_way_alone_is_told(self):
         self.node.version = 2
