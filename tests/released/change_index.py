@@ -37,6 +37,9 @@ class ChangeIndex(unittest.TestCase):
             return [move["cause"] for day in days for move in day["moves"]]
 
         self.assertEqual(causes_after_a_restart(now, "causes=2"), ["own_joined", "own_new_code", "own_rested"])
+        self.assertNotRegex((town.directory / "gateway.log").read_text(), "damage|corrupt|trail")
+        days = town.get(f"/api/v1/applications/{number}/changes?causes=3", Authorization=f"Receipt {code.digits}")[1]
+        self.assertEqual(days["days"][0]["moves"][0]["author"], "family")
         self.assertEqual(causes_after_a_restart(now, "from=all"), ["own_joined", "own_resting"])
         self.assertEqual(causes_after_a_restart(then, "from=all"), ["own_joined", "own_resting"])
 

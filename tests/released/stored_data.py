@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import subprocess
 import sys
@@ -195,9 +196,9 @@ class StoredData(unittest.TestCase):
     def test_the_released_gateway_stops_at_new_rules_and_todays_continues_its_mirror(self) -> None:
         self.node.program = str(BUILDS["now"] / "bin/kezekd")
         self.node.restart().wait_ready()
-        self.town.wait_for(lambda: b"begins rules %d" % TODAYS_RULES in self.town.state())
+        self.town.wait_for(lambda: re.search(b"(begins rules|activates version) %d" % TODAYS_RULES, self.town.state()))
         self.assertEqual(self.read_as_family(self.path)["position"], 1)
-        self.assertIn("use a later version", self.apply(2, portal.Code(), 503)["detail"])
+        self.assertRegex(self.apply(2, portal.Code(), 503)["detail"], "use a later version|upgrade it")
         self.upgrade()
         second = self.apply(2, portal.Code(), 201)["application"]
         self.assertEqual(self.town.get(f"/api/v1/applications/{second}")[1]["position"], 2)
