@@ -209,7 +209,7 @@ test("the register is not closed while children are missing, and the question co
     assert.match(await textOf(page), /әлі енгізілмеген балалар: 3/);
     await press(page, "Кезекке енгізу: 3");
     await press(page, "Тізілімді жабу");
-    assert.match(await textOf(page), /не орны бар балалар: 5\. Бұл файлдың қатесі бар жолдары: 1\./);
+    assert.match(await textOf(page), /не орны бар балалар: 5\. Бұл файлдың қатесі бар не ЖСН-і жоқ жолдары: 1\./);
 
     await page.route("**/api/v1/territories/1", (route) => route.fulfill({ status: 503, json: { type: "unavailable", title: "Қате 503." } }));
     await press(page, "Біржола жабу");
