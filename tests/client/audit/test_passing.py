@@ -210,8 +210,9 @@ class Authors(Pair):
         self.add(CLERK, "rest", self.first)
         self.add(PORTAL, "ready", self.first)
         self.call(self.first)
-        for application in self.first, self.second:
-            self.assertEqual(self.authors(application), [["clerk 12"], ["clerk 12"], ["portal 12"], ["portal 14"], []])
+        for application, call in (self.first, ["by the rules"]), (self.second, []):
+            self.assertEqual(self.authors(application),
+                             [["clerk 12"], ["clerk 12"], ["portal 12"], ["portal 14"], call])
         self.assertEqual(self.authors(self.second, "--by", "day"),
                          [["clerk 12", "portal 12"], ["clerk 12", "portal 14"], []])
 

@@ -86,10 +86,6 @@ static void compare_territory(struct kz_phrase sides[static 2], uint32_t number)
                                                  kz_policy_values_of(&policies[1])};
     for (unsigned i = 0; i < KZ_POLICY_VALUE_COUNT; i++) {
         const struct kz_field *field = kz_policy_values_field(i);
-        /* The journal of an earlier ledger stays as released versions wrote it. */
-        if (i == KZ_POLICY_VALUE_PROTECT_DEADLINES &&
-            kz_machine_rules(sides[1].machine) < KZ_RULES_WITH_RENEWAL)
-            continue;
         compare(&object, field->name, kz_entry_fields_format(field), settings[0].values[i],
                 settings[1].values[i]);
     }

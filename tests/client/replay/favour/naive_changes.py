@@ -132,6 +132,8 @@ class Changes:
                     cause = self.diverting_act(subject, value[1])
                 if (entry["type"], name) == ("morning", "state") and earlier[0] in ("called", "referred"):
                     cause, earlier = self.lapse_act(self.state.applications[subject], earlier)
+                    if earlier[0] == "waiting":
+                        self.stacks[subject, name].clear()
                 if name == "state" and value[0] in ("called", "referred"):
                     self.shortened[subject] = self.shortening_act(self.state.applications[subject])
                 self.record(self.stacks[subject, name], cause, earlier, value)

@@ -50,7 +50,8 @@ class Renewals(Town):
         self.assertRegex(self.output("explain", self.first), r"\[by the rules\]\n.*renewed.*\[clerk 3\]\n")
         released, full = (json.loads(self.output("explain", self.first, "-o", name, "--from", entry, "--to", entry))
                           for name in ("json", "json-all"))
-        self.assertEqual((released["cause"], full["cause"], full["acted"]), ("own_claimed", "own_renewed", "department"))
+        self.assertEqual((released["cause"], full["cause"], full["acted"]),
+                         ("own_claimed", "own_renewed", "department"))
         self.assertIn("clerk 3: Lapse of a referral undone",
                       self.output("explain", self.second, "--passed-by", self.first))
 
