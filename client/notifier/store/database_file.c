@@ -321,8 +321,8 @@ static enum kz_status scan_tables(const struct store_file *file, struct kz_datab
     enum kz_status status = KZ_OK;
 
     for (size_t i = 0; status == KZ_OK && kz_database_schema[i].sql != NULL; i++)
-        if (kz_database_schema[i].table != NULL &&
-            (i < KZ_SCHEMA_FIRST_ADDITION || !file->lacks_additions))
+        if ((i < KZ_SCHEMA_FIRST_ADDITION || !file->lacks_additions) &&
+            kz_database_schema[i].table != NULL)
             status = scan_table(database, kz_database_schema[i].table, deletes, damaged, error);
     return status;
 }

@@ -98,7 +98,8 @@ class Reorganising(unittest.TestCase):
         for reader, expected in (self.administrator, [copy, own, None]), (local, [copy, None, None]):
             self.assertEqual([row["moved_to"] for row in reader.read(path)[1]["applications"]], expected)
         self.set_details(VILLAGE, {})
-        self.assertEqual([self.ending(moved), self.ending(in_both)], [successor, {"reason": "moved", "territory": TOWN}])
+        self.assertEqual([self.ending(moved), self.ending(in_both)],
+                         [successor, {"reason": "moved", "territory": TOWN}])
 
     def test_no_other_withdrawal_becomes_a_move(self) -> None:
         code = portal.Code()
@@ -124,7 +125,8 @@ class Reorganising(unittest.TestCase):
                          [{"reason": "school_age"}, None])
         self.assertEqual(self.town.post(f"/api/v1/applications/{own}/withdraw", {}, code)[0], 200)
         clerk = office.Member(self.town, 14, "clerk", TOWN)
-        self.assertEqual(clerk.write(f"/api/v1/applications/{removed}/withdraw", "withdraw", application=removed)[0], 200)
+        status, _ = clerk.write(f"/api/v1/applications/{removed}/withdraw", "withdraw", application=removed)
+        self.assertEqual(status, 200)
         self.assertEqual([self.ending(number) for number in (early, own, removed)], [None] * 3)
         self.assertIn("from 2022 to 2026", self.apply(TOWN, 2021, 4)[1]["title"])
         self.set_details(TOWN, {})

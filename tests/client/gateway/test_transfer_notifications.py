@@ -138,7 +138,9 @@ class TransferNotifications(unittest.TestCase):
         town.offer(1, 3)
         town.go_to("2026-11-24", 18)
         town.go_to("2026-11-25", 7)
+        self.halt(True)
         pair = self.mover(1, [2], "en"), self.mover(2, [1], "en")
+        self.halt(False)
         first = [(referred, "place"), (pair[0], "transfer"), (pair[1], "transfer")]
         for family, name in first:
             town.read(family, name)
