@@ -23,9 +23,11 @@ static bool leads_to(const struct kz_step *step, const void *context)
     }
 }
 
-static bool has_step(const struct kz_application_view *application,
-                     enum kz_notification notification)
+static bool has_cause(const struct kz_application_view *application,
+                      enum kz_notification notification)
 {
+    /* Only the rules call a family. Saying so would push the last day off a locked screen. */
+    if (notification == KZ_NOTIFICATION_TURN) return false;
     /* The last day of a turn belongs to its bulletin, and moves without a step. */
     if (notification == KZ_NOTIFICATION_DEADLINE) return application->state != KZ_CALLED;
     for (size_t i = 0; i < kz_transition_count; i++)
@@ -40,7 +42,7 @@ const struct kz_step *kz_cause_find(const struct kz_change_index *changes,
                                     const struct kz_application_view *application,
                                     enum kz_notification notification)
 {
-    if (!has_step(application, notification)) return NULL;
+    if (!has_cause(application, notification)) return NULL;
     const struct kz_step *step = kz_last_step_find(changes, application, leads_to, &notification);
     return step == NULL || kz_step_attendance_event(step) == KZ_TRANSFER_CANCELLED ? NULL : step;
 }

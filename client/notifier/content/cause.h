@@ -8,7 +8,7 @@
 #include "client/notifier/content/notification.h"
 
 /* Returns the newest step of APPLICATION that led to NOTIFICATION. Returns NULL if the notification
- * has no such step, like a reminder, or if the step is the act of another member of a transfer. */
+ * names no author, like a reminder, or if the step is the act of another member of a transfer. */
 const struct kz_step *kz_cause_find(const struct kz_change_index *changes,
                                     const struct kz_application_view *application,
                                     enum kz_notification notification);
