@@ -41,16 +41,16 @@ enum type {
 };
 
 static const char *const requirements[] = {
-    [TEXT] = "must be a text of 1 to 300 characters without control characters, < or >, or an "
-             "object with such a text for at least one of kk, ru and en",
-    [URL] = "must be a web address of at most 300 characters that begins with https:// or "
-            "http://, or an object with such an address for at least one of kk, ru and en",
+    [TEXT] = ("must be a text of 1 to 300 characters without control characters, < or >, or an "
+              "object with such a text for at least one of kk, ru and en"),
+    [URL] = ("must be a web address of at most 300 characters that begins with https:// or "
+             "http://, or an object with such an address for at least one of kk, ru and en"),
     [LANGUAGE] = "must be kk, ru or en",
     [LANGUAGES] = "must be an array of kk, ru and en, without repetitions",
     [KIND] = "must be ordinary or correctional",
     [BIRTH_YEAR] = "must be a year between 2000 and 2199",
-    [BIRTH_YEARS] = "must be an object whose from and to are years between 2000 and 2199, with "
-                    "from not after to",
+    [BIRTH_YEARS] = ("must be an object whose from and to are years between 2000 and 2199, with "
+                     "from not after to"),
     [CAPACITY] = "must be a number between 1 and 999",
     [GROUPS] = "must be an array of at most 40 objects, each with a name",
     [CLOSURE] = "must be an object that is empty, or whose merged_into is a territory number",

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import hmac
-import json
 import secrets
 import socket
 import threading
@@ -84,7 +83,7 @@ class Documents(unittest.TestCase):
         body = {"document": [DOCUMENT["document"]]}
         headers = device.Partner(self.town.directory / "gateway/kezek/key").introduce("POST", PSEUDONYMS, body=body)
         for more in {}, {"Authorization": f"Staff {headers['Kezek-Partner']}"}:
-            self.assertIn("only staff", json.loads(self.town.ask("POST", PSEUDONYMS, body, headers | more)[2])["detail"])
+            self.assertIn(b"only staff", self.town.ask("POST", PSEUDONYMS, body, headers | more)[2])
 
     def test_a_placeholder_is_refused_unless_it_finds_a_stored_application(self) -> None:
         placeholders = ["000000000000", "111111111110", "123456789013"]

@@ -61,14 +61,15 @@ class Case(unittest.TestCase):
     def read(self, number: int, path: str = "") -> typing.Any:
         return self.clerk.read(f"/api/v1/applications/{number}{path}")[1]
 
-    def write(self, action: str, number: int, who: office.Member | None = None, more: dict[str, typing.Any] | None = None,
-              /, **fields: object) -> office.Response:
+    def write(self, action: str, number: int, who: office.Member | None = None,
+              more: dict[str, typing.Any] | None = None, /, **fields: object) -> office.Response:
         return (who or self.clerk).write(f"/api/v1/applications/{number}/{action}", action, more, application=number,
                                          **{"evidence": EVIDENCE} | fields)
 
     def moves(self, number: int, causes: int = 3) -> list[tuple[str, str]]:
         """Returns the causes and authors of the latest day."""
-        return [(move["cause"], move["author"]) for move in self.read(number, f"/changes?causes={causes}")["days"][0]["moves"]]
+        return [(move["cause"], move["author"])
+                for move in self.read(number, f"/changes?causes={causes}")["days"][0]["moves"]]
 
     def listed_for_head(self, number: int) -> list[str]:
         """Returns the last day of the referral, or how it ended."""
@@ -89,7 +90,8 @@ class Mistakes(Case):
 
         self.assertEqual(self.write("renew", number)[1]["state"], "referred")
         family = self.read(number)["family"]
-        self.assertEqual((family["lapse"], family["renewed"], self.listed_for_head(number)), (None, True, ["2026-11-26"]))
+        self.assertEqual((family["lapse"], family["renewed"]), (None, True))
+        self.assertEqual(self.listed_for_head(number), ["2026-11-26"])
         self.assertEqual(self.moves(number)[-1], ("own_renewed", "department"))
         self.assertEqual(self.moves(number, 2)[-1], ("own_claimed", "department"))
         self.assertEqual(refusal(self.write("enrol", number, self.head, {"document": "UZ 765"})), (409, "other_child"))
@@ -118,7 +120,8 @@ class Mistakes(Case):
 
     def test_the_list_has_the_lapses_that_were_not_undone(self) -> None:
         rows = self.clerk.read(LAPSES)[1]["applications"]
-        self.assertEqual(rows[0], {"application": self.lapsed[0], "birth_year": 2016, "state": "paused", "lapse": LAPSE})
+        self.assertEqual(rows[0],
+                         {"application": self.lapsed[0], "birth_year": 2016, "state": "paused", "lapse": LAPSE})
         self.assertEqual([row["application"] for row in rows], self.lapsed)
 
     def test_a_correction_ends_a_referral_only_with_cancel(self) -> None:
@@ -166,8 +169,9 @@ class Outage(Case):
         self.assertEqual(refusal(self.write("renew", lapsed)), (409, "no_lapse"))
 
         self.town.set_clock("2026-12-04T09:00:00+05:00")
-        self.town.wait_for(lambda: self.read(number)["family"]["last_day"] == "2026-12-09")  # 11 working days were lost.
-        self.assertEqual((self.listed_for_head(number), self.moves(number)), (["2026-12-09"], [("own_outage", "rules")]))
+        self.town.wait_for(lambda: self.read(number)["family"]["last_day"] == "2026-12-09")  # Moved by 11 working days.
+        self.assertEqual(self.listed_for_head(number), ["2026-12-09"])
+        self.assertEqual(self.moves(number), [("own_outage", "rules")])
         self.assertEqual(self.clerk.read("/api/v1/territories/1/work")[1]["applications"], [])
         reminder = self.town.ask("GET", f"/api/v1/applications/{number}/reminder.ics", None,
                                  {"Authorization": f"Receipt {self.code.digits}"})[2]
