@@ -97,12 +97,12 @@ def check_deadlines(machine: Machine) -> Finding:
     exposed = [row["territory"] for row in territories if not row["protect_deadlines"]]
     if not exposed:
         return Finding("ok", "every territory extends families' deadlines after an outage of the cluster")
-    advice = [machine.on_first(f"{cluster.typed_command()} policy set {number} --protect-deadlines true")
+    advice = [f"{cluster.typed_command()} policy set {number} --protect-deadlines true"
               for number in exposed[:TERRITORIES_SHOWN]]
     if len(exposed) > TERRITORIES_SHOWN:
         advice.append("`kezek territory list -o json` shows the others.")
     return Finding("-", f"families can lose places in an outage in {len(exposed)} of {len(territories)} territories",
-                   ["Recommended, once all nodes are upgraded and the department agrees:", *advice])
+                   ["Recommended once all nodes are upgraded, with an administrator's key:", *advice])
 
 
 def check_reads(machine: Machine) -> Finding:
