@@ -118,7 +118,7 @@ class Comparison(unittest.TestCase):
             self.assert_same(["explain", child["application"], "--data", "ledger", "-o", "json-all", *language])
             queue = ["--data", "ledger", "--territory", favour["territory"], "--birth-year", child["birth_year"],
                      "--kind", child["kind"]]
-            moments = favour["entries"][0]["index"] - 1, child["index"]
+            moments = min(favour["entries"][0]["index"], child["index"]) - 1, child["index"]
             views = json.loads(self.page.run("queue", *queue, "--at", moments[0], "--then", moments[1]).out)
             for index, view in zip(moments, views, strict=True):
                 lines = self.native("positions", *queue, "--at", index)[1].splitlines()[1:]

@@ -18,6 +18,7 @@ sys.path[:0] = [str(TESTS / "client/audit"), str(TESTS / "statemachine/rules")]
 import audit  # noqa: E402
 from model.explanation import Move, explain  # noqa: E402
 from model.histories import generate  # noqa: E402
+from model.renewal_stories import every_cause_of_version_6  # noqa: E402
 from model.stories import every_cause, worked_example  # noqa: E402
 from model.story import Told  # noqa: E402
 from model.transfer_stories import every_cause_of_version_5  # noqa: E402
@@ -28,9 +29,12 @@ SEEDS = range(1, 6)
 OF_REFERRALS_THAT_LAPSE = {"lapsed", "pause_over", "own_lapsed", "own_paused", "own_pause_over"}
 # The JSON output has only the causes that released versions printed. The table has all.
 RELEASED = {"own_rested": "own_resting", "own_on_hold": "own_resting", "own_postponed": "own_resting",
-            "rest_over": "pause_over", "own_rest_over": "own_pause_over", "attended": "withdrew", "own_attended": "own_enrolled"}
+            "rest_over": "pause_over", "own_rest_over": "own_pause_over", "attended": "withdrew", "own_attended": "own_enrolled",
+            "renewed": "reinstated", "own_renewed": "own_claimed", "own_lapse_undone_owed": "own_owed",
+            "own_lapse_undone": "own_reinstated"}
 NOTES = {"own_extended", "own_last_day_moved", "own_joined_twin", "own_parted_twin", "own_wished", "own_wishes_removed",
          "own_new_code", "own_start_date_set", "own_identified", "own_place_recorded", "own_left", "own_enrolled_elsewhere",
+         "own_outage", "own_call_cancelled", "own_referral_cancelled",
          *(cause for cause in WORDS["en"]["cause"] if cause.startswith("own_transfer_"))}
 
 
@@ -103,6 +107,12 @@ class Explanations(audit.Case):
                 self.data = self.place / str(seed)
                 self.compare(list(generate(seed, 400, actors=seed % 2 == 1, transfers=True)))
 
+    def test_random_ledgers_with_renewals_are_explained_as_by_the_model(self) -> None:
+        for seed in SEEDS[::2]:
+            with self.subTest(seed=seed):
+                self.data = self.place / str(seed)
+                self.compare(list(generate(seed, 400, actors=seed % 4 == 1, renewals=True)))
+
     def test_the_worked_example_of_the_rules(self):
         story = worked_example()
         number = dict(zip("ABCDEFGH", (entry["index"] for entry in story.entries if entry["type"] == "application")))
@@ -136,6 +146,8 @@ class Explanations(audit.Case):
 
     def test_each_cause_has_its_sentence(self):
         causes = self.compare(every_cause().entries)
+        self.data = self.place / "version-6"
+        causes |= self.compare(every_cause_of_version_6().entries)
         self.data = self.place / "version-5"
         self.assertEqual(causes | self.compare(every_cause_of_version_5().entries), set(WORDS["en"]["cause"]))
 
@@ -171,7 +183,8 @@ class Explanations(audit.Case):
             words = "explain", "--data", self.data, "--application", number
             dates = [row[12:22] for row in self.expect(0, *words).out.splitlines()[1:]]
             expected = list(rows_by_day(moves, dates))
-            self.assertEqual(self.expect(0, *words, "--by", "day").out.splitlines()[1:], expected, f"application {number}")
+            found = self.expect(0, *words, "--by", "day").out.replace(" [by the rules]", "")
+            self.assertEqual(found.splitlines()[1:], expected, f"application {number}")
             put_together += len(moves) - len(expected)
         self.assertGreater(put_together, 50)
 
