@@ -36,12 +36,21 @@ function titles(file) {
   return Object.fromEntries(names.map((name) => [name.replace(/_title$/, ""), message[name]]));
 }
 
+/** Groups of the heaviest pages. No code may enumerate their keys. */
+const TREE_SHAKEN = ["apply", "button", "demo", "form", "frame", "network", "position", "refused", "state", "turn", "wait"];
+
+/** From a namespace import, esbuild bundles only the sentences that are used. That does not help a file that computes a key. */
+const bindingOf = (source, group, name) => (TREE_SHAKEN.includes(group) && !source.includes(`${name}[`) ? `* as ${name}` : name);
+
 /** Imports each group of a catalogue as a module of its own. esbuild puts a module into one chunk, so otherwise a page
  * would load at once the sentences of the code that it loads later. */
 const importGroups = (source) =>
   source.replace(/^import \{([^}]+)\} from "words((?:\/\w+)?)";/gm, (_, names, folder) =>
-    [...names.matchAll(/(\w+)(?: as (\w+))?/g)].map(([, name, as = name]) => `import ${as} from "group:${folder}#${name}";`).join(" "),
+    [...names.matchAll(/(\w+)(?: as (\w+))?/g)].map(([, name, as = name]) => `import ${bindingOf(source, name, as)} from "group:${folder}#${name}";`).join(" "),
   );
+
+/** Lets esbuild omit from a browser's script what a page shows only when the build renders it. */
+const forPlatform = (source, platform) => (platform === "node" ? source : source.replaceAll('typeof document === "undefined"', "false"));
 
 /** An esbuild plugin. */
 export const spoken = (language) => ({
@@ -49,7 +58,7 @@ export const spoken = (language) => ({
   setup(build) {
     const words = (folder) => fileURLToPath(new URL(`../common/i18n${folder}/${language}.json`, import.meta.url));
     build.onLoad({ filter: /\.tsx?$/ }, async ({ path }) => ({
-      contents: importGroups(await readFile(path, "utf8")),
+      contents: importGroups(forPlatform(await readFile(path, "utf8"), build.initialOptions.platform)),
       loader: path.endsWith("x") ? "tsx" : "ts",
     }));
     build.onResolve({ filter: /^group:/ }, ({ path }) => ({ path: path.slice("group:".length), namespace: "group" }));

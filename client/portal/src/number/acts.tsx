@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
 import { useState } from "preact/hooks";
-import { act, button, network, position } from "words";
+import { button, network, position } from "words";
 import { standing } from "words/families";
 
 import type { Application } from "../data/answers";
@@ -9,18 +9,12 @@ import type { Child } from "../data/children";
 import { saveReminder } from "../data/files";
 import { type Sending, useSending } from "../data/sending";
 import { Way } from "../parts/button";
-import { Confirm } from "../parts/confirm";
+import { NotLoaded } from "../parts/failed";
 import { useShare } from "../parts/share";
 import { placesOf } from "../places/address";
 import { t } from "../words/say";
+import type { Asking } from "./actQuestion";
 import { useForms } from "./family";
-
-type Asking = "rest" | "withdraw";
-
-const QUESTIONS = {
-  rest: [act.rest, act.rest_how, button.rest],
-  withdraw: [act.leave, act.leave_how, button.leave],
-};
 
 interface ActsProps {
   application: Application;
@@ -50,20 +44,11 @@ export function Acts({ application, child, byWishes, proof, again }: ActsProps) 
   const sending = useSending(`act.${number}`, again, again);
   const isInQueue = state === "waiting" || state === "called";
   const hasEnded = state === "enrolled" || state === "withdrawn";
-  const forms = useForms(isInQueue && application.family?.until !== undefined);
+  const mayPostpone = isInQueue && application.family?.until !== undefined;
+  const forms = useForms(mayPostpone || !!asking);
 
-  if (asking && child) {
-    const [question, text, name] = QUESTIONS[asking];
-    const confirm = () => {
-      ask(undefined);
-      sending.send(`applications/${number}/${asking}`, {}, child.code);
-    };
-    return (
-      <Confirm question={question} act={name} onYes={confirm} onNo={() => ask(undefined)}>
-        {text}
-      </Confirm>
-    );
-  }
+  if (asking && child && forms) return <forms.ActQuestion {...{ asking, child, sending }} onClose={() => ask(undefined)} />;
+  if (asking && forms === null) return <NotLoaded />;
   return (
     <section>
       <Outcome sending={sending} />

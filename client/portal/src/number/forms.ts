@@ -7,6 +7,7 @@ export { Attendance } from "../transfer/attendance";
 export { TransferList } from "../transfer/list";
 export { TransferStep } from "../transfer/step";
 export { Wishes } from "../wishes/wishes";
+export { ActQuestion } from "./actQuestion";
 export { Ended } from "./ended";
 export { NotBefore, RestUntil } from "./notBefore";
 export { Referral } from "./referral";

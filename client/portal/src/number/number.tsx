@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
 import { position, state } from "words";
-import { standing } from "words/families";
 
 import type { Application, Changes } from "../data/answers";
 import { Icon } from "../parts/icons";
 import { dayMonth, hour } from "../words/dates";
 import { count, t } from "../words/say";
 import { isSetback, LastMove, linesOf } from "./moves";
+import { standingOf } from "./standing";
 
 /** The queue that an application is in: town, birth year, group. While it waits, it leads to the place in the order. Below it
  * is the application's number: the large one is its place. */
 export function QueueLine({ application, town }: { application: Application; town: string }) {
   const { application: number, territory, birth_year: year, kind } = application;
-  const name = t(position[kind], { town, year: String(year) });
+  const name = t(kind === "ordinary" ? position.ordinary : position.correctional, { town, year: String(year) });
   const order = `/${language}/queue/${territory}/${year}/${kind}?application=${number}`;
   return (
     <p class="queue">
@@ -22,12 +22,6 @@ export function QueueLine({ application, town }: { application: Application; tow
       {position.number}: {number}
     </p>
   );
-}
-
-/** Says in one sentence how things stand. */
-export function standingOf(application: Application): string {
-  if (application.state !== "waiting") return standing[application.state];
-  return application.position === 1 ? position.first : t(standing.ahead, { n: application.position - 1 });
 }
 
 /** The one large thing: the number, how it changed, and when that was so. */

@@ -11,7 +11,7 @@ import type { Problem } from "../data/ask";
 import { type Child, childOf, keepChild, takeCode, useChild } from "../data/children";
 import { saveReminder } from "../data/files";
 import { useTerritory } from "../data/territories";
-import { standingOf } from "../number/number";
+import { standingOf } from "../number/standing";
 import { Button, Way } from "../parts/button";
 import { CodeDigits } from "../parts/code";
 import { Confirm } from "../parts/confirm";

@@ -12,7 +12,7 @@ import type { Child } from "../data/children";
 import { useFragment } from "../data/fragment";
 import { Checklist, type StepName, stepsOf } from "../number/checklist";
 import { useFamily, useForms } from "../number/family";
-import { standingOf } from "../number/number";
+import { standingOf } from "../number/standing";
 import { findListTask } from "../number/progress";
 import { Button } from "../parts/button";
 import { NotLoaded } from "../parts/failed";

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+/** An application's state in one sentence. It is a module of its own, so that the receipt loads no texts of the history. */
+import { position } from "words";
+import { standing } from "words/families";
+
+import type { Application } from "../data/answers";
+import { t } from "../words/say";
+
+export function standingOf(application: Application): string {
+  if (application.state !== "waiting") return standing[application.state];
+  return application.position === 1 ? position.first : t(standing.ahead, { n: application.position - 1 });
+}
