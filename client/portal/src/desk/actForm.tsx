@@ -11,9 +11,10 @@ import { Button } from "../parts/button";
 import { Errors, useErrors } from "../parts/errors";
 import { Refused } from "../staff/refused";
 import { Changed } from "./changed";
-import { Then } from "./consequence";
+import { paragraphs, Then } from "./consequence";
 import { Seen } from "./fields";
 import type { FormProps } from "./form";
+import { type Adverse, type Decided, useReason } from "./reason";
 import { changedOf } from "./ring";
 
 interface ActFormProps {
@@ -21,6 +22,8 @@ interface ActFormProps {
   /** The applications that the act changes, if there are more than one. */
   sharing?: Application[];
   title: string;
+  /** Set if the act takes something from the family. The form then asks for a reason. */
+  adverse?: Adverse;
   /** What is wrong at present, by the id of the field. It is shown when the clerk tries to write. */
   wrong?: Record<string, string | false | undefined>;
   then: ComponentChildren;
@@ -34,22 +37,27 @@ interface ActFormProps {
   isWaiting?: boolean;
   /** Replaces the usual label of the button that writes. */
   label?: string;
-  onWrite: () => Promise<void>;
+  onWrite: (decided: Decided) => Promise<void>;
   children: (errorOf: (id: string) => string | undefined) => ComponentChildren;
 }
 
-export function ActForm({ form, sharing, title, wrong, then, seen, problem, better, isWaiting, label = desk.write, onWrite, children }: ActFormProps) {
+export function ActForm({ form, sharing, title, adverse, wrong, then, seen, problem, better, isWaiting, label = desk.write, onWrite, children }: ActFormProps) {
   const { application, town, writing, onClose } = form;
   const [isSeen, setSeen] = useState(false);
   const heading = useRef<HTMLHeadingElement>(null);
-  const mistakes = Object.entries({ ...wrong, seen: !isSeen && desk.seen_missing });
+  const reason = useReason(form, adverse);
+  const mistakes = Object.entries({ ...wrong, reason: reason.wrong, seen: !isSeen && desk.seen_missing });
   const { errors, errorOf, isRight } = useErrors(mistakes.flatMap(([id, text]) => (text ? { id, text } : [])));
 
   useLayoutEffect(() => heading.current?.focus(), []);
 
   function submit(event: Event): void {
     event.preventDefault();
-    if (!isWaiting && isRight()) writing.once(onWrite);
+    if (isWaiting || !isRight()) return;
+    writing.once(async () => {
+      const decided = await reason.decide();
+      if (decided) await onWrite(decided);
+    });
   }
 
   const changed = changedOf(sharing ?? [application], writing);
@@ -61,11 +69,20 @@ export function ActForm({ form, sharing, title, wrong, then, seen, problem, bett
       </h3>
       <Errors errors={errors} />
       {children(errorOf)}
-      <Then>{then}</Then>
+      {reason.fields?.(errorOf("reason"))}
+      <Then>
+        {then}
+        {paragraphs(reason.sentences)}
+      </Then>
       <Seen text={seen} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
       <Refused problem={problem ?? writing.problem} town={town} better={better} />
+      {reason.failure && (
+        <p class="error note" role="alert">
+          {reason.failure}
+        </p>
+      )}
       <Button filled disabled={writing.isBusy || isWaiting}>
-        {label}
+        {reason.label ?? label}
       </Button>
       <Button disabled={writing.isBusy} onClick={() => onClose()}>
         {button.cancel}

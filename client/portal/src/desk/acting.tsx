@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "preact/hooks";
-import { category as categories } from "words";
 import { attending as words } from "words/desk";
 import { desk } from "words/staff";
 
@@ -17,13 +16,12 @@ import { fullDate } from "../words/dates";
 import { byName } from "../words/names";
 import { t } from "../words/say";
 import { ActForm } from "./actForm";
-import { type Act, besidesOf, commandOf, extendedDays, type Filled, type OwnForm, postponedDays } from "./acts";
+import { type Act, commandOf, extendedDays, type OwnForm, postponedDays, seenOf } from "./acts";
 import { becameOf, Consequence, moving, paragraphs, useTold } from "./consequence";
 import { readDay } from "./day";
-import { markOf, NO_EVIDENCE } from "./evidence";
-import { CategoryChoice, Paper, QueueChoice, textOf } from "./fields";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
+import type { Adverse, Decided } from "./reason";
 
 /** Returns: why the family can not have until that day. */
 function whyNotUntil(day: string | undefined, { first, last }: { first: string; last: string }): string | undefined {
@@ -40,60 +38,46 @@ const DATED: Partial<Record<Act, { label: string; days: typeof extendedDays; the
   postpone: { label: words.until, days: postponedDays, then: words.until_then },
 };
 
-/** Returns: whether ACT leads to another number, or to one. */
-function moves(act: Act, application: Application, { category, birth_year, kind }: Filled): boolean {
-  if (act === "reclassify") return application.state !== "called" && category !== application.category;
-  if (act === "correct") return birth_year !== application.birth_year || kind !== application.kind;
-  return act === "ready" || act === "reinstate";
-}
+const ADVERSE: Partial<Record<Act, Adverse>> = { withdraw: "ending", leave: "ending", decline: "change", rest: "change", postpone: "change" };
 
 /** One act: what it needs, what the clerk has seen, and one button. */
 export function Acting({ act, ...form }: FormProps & { act: Exclude<Act, OwnForm> }) {
   const { application, settings, hasNotifier, writing, onDone } = form;
-  const [filled, setFilled] = useState<Filled>({ ...application, kindergarten: 0, evidence: NO_EVIDENCE, secret_hash: "", day: "" });
+  const [kindergarten, setKindergarten] = useState<number>();
   const [typed, setTyped] = useState("");
-  const [paper, setPaper] = useState("");
-  const fill = (part: Partial<Filled>) => setFilled({ ...filled, ...part });
-  const needsPaper = act === "reclassify" && filled.category !== "general";
   const day = readDay(typed);
-  const told = useTold(moves(act, application, filled) ? moving(application, filled, filled.category) : undefined);
+  const told = useTold(act === "ready" || act === "reinstate" ? moving(application, application, application.category) : undefined);
   const kindergartens = useKindergartens(application.territory);
-  const changesQueue = act === "correct" && moves(act, application, filled);
   const dated = DATED[act];
   const wrongDay = dated && whyNotUntil(day, dated.days(application));
 
-  async function write() {
-    const mark = needsPaper ? await markOf(textOf(paper, categories[filled.category], application.as_of)) : undefined;
+  async function write({ request, ...decided }: Decided) {
     const code = act === "secret" ? drawCode() : undefined;
     const secret_hash = code ? await hashCode(code) : "";
-    const whole = { ...filled, evidence: mark?.evidence ?? NO_EVIDENCE, secret_hash, day: day ?? "" };
     const number = application.application;
-    const command = commandOf(act, number, whole);
-    const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/${act}`, command, besidesOf(act, application));
-    if (answer) onDone({ application: number, code, isReplaced: act === "secret", mark, became: told.joining && becameOf(application, answer.position) });
+    const command = commandOf(act, number, { kindergarten: kindergarten ?? 0, secret_hash, day: day ?? "" });
+    const besides = act === "claim" || act === "ready" ? {} : seenOf(application); // Neither can cost the family anything.
+    const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/${act}`, command, besides, request);
+    if (answer) onDone({ ...decided, application: number, code, isReplaced: act === "secret", became: told.joining && becameOf(application, answer.position) });
   }
 
   return (
     <ActForm
       form={form}
       title={desk[act]}
-      wrong={{ paper: needsPaper && !paper.trim() && desk.paper_missing, garden: act === "claim" && !filled.kindergarten && desk.choose_kindergarten, date: wrongDay }}
+      adverse={ADVERSE[act]}
+      wrong={{ garden: act === "claim" && !kindergarten && desk.choose_kindergarten, date: wrongDay }}
       then={[
         dated && day && !wrongDay && <p class="bold">{t(dated.then, { date: fullDate(day) })}</p>,
-        paragraphs(outcomeOf(act, { application, settings, kindergartens, hasNotifier, changesQueue })),
+        paragraphs(outcomeOf(act, { application, settings, kindergartens, hasNotifier })),
         (told.joining || told.problem) && <Consequence application={application} told={told} />,
       ]}
-      seen={SEEN[act] ?? (needsPaper ? desk.seen_privilege : desk.seen_child)}
+      seen={SEEN[act] ?? desk.seen_child}
       onWrite={write}
     >
       {(errorOf) => (
         <>
-          {act === "reclassify" && <CategoryChoice value={filled.category} onChange={(category) => fill({ category })} />}
-          {needsPaper && <Paper value={paper} onInput={setPaper} error={errorOf("paper")} />}
-          {act === "correct" && <QueueChoice value={filled} now={application.as_of} onChange={fill} />}
-          {act === "claim" && (
-            <Gardens application={application} kindergartens={kindergartens} value={filled.kindergarten || undefined} onChange={(kindergarten) => fill({ kindergarten })} />
-          )}
+          {act === "claim" && <Gardens application={application} kindergartens={kindergartens} value={kindergarten} onChange={setKindergarten} />}
           {dated && <Field id="date" label={dated.label} hint={desk.date_form} value={typed} onInput={setTyped} error={errorOf("date")} maxLength={30} />}
         </>
       )}

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests that the desk offers the actions of version 5 where the rules accept them, and says why it does not elsewhere. */
+/** Tests that the desk offers the actions of versions 5 and 6 where the rules accept them, and says why it does not elsewhere. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
@@ -7,6 +7,7 @@ import { unavailable } from "words/desk";
 
 import type { Application, Settings, State } from "../data/answers";
 import { type Act, actsOf, whyUnavailable } from "./acts";
+import { effectOf, type Facts } from "./correction";
 
 const TESTED: Act[] = ["attend", "postpone", "identify", "transfer_wish", "leave", "extend", "transfer_decline", "revoke", "secret", "reinstate", "contact"];
 const ON = { transfers: true } as Settings;
@@ -51,4 +52,19 @@ test("a clerk corrects no identity, and version 4 has none of these actions", ()
   assert.ok(!actsOf(child("waiting"), "clerk", 5, true, ON).includes("identify"));
   assert.deepEqual(whyUnavailable(child("waiting"), "clerk", ON), [unavailable.identify]);
   assert.deepEqual(actsOf(child("waiting"), "administrator", 4, false, ON).filter((act) => TESTED.includes(act)), ["secret"]);
+});
+
+test("a correction cancels only what the clerk sees, only for a wrong fact, and only from version 6", () => {
+  const facts: Facts = { category: "first_priority", birth_year: 2022, kind: "ordinary" };
+  function effect(state: State, change: Partial<Facts>, rules = 6, owed = false): string {
+    const { cancels, isRefused, isAdverse } = effectOf(change.category ? "reclassify" : "correct", { ...child(state), ...facts, owed }, { ...facts, ...change }, rules);
+    return isRefused ? "refused" : cancels ? "cancels" : isAdverse ? "adverse" : "harmless";
+  }
+  const inStates = (change: Partial<Facts>, rules?: number): string[] => (["waiting", "called", "referred"] as const).map((state) => effect(state, change, rules));
+  for (const change of [{ birth_year: 2021 }, { kind: "correctional" }, { category: "general" }] as const) assert.deepEqual(inStates(change), ["adverse", "cancels", "cancels"]);
+  assert.deepEqual(inStates({}), ["harmless", "refused", "refused"]);
+  assert.deepEqual(inStates({ category: "out_of_turn" }), ["harmless", "harmless", "refused"]);
+  assert.deepEqual(inStates({ category: "general" }, 5), ["adverse", "adverse", "refused"]);
+  assert.equal(effect("waiting", { category: "general" }, 6, true), "cancels");
+  assert.deepEqual([5, 6].map((rules) => actsOf(child("referred"), "clerk", rules, true).includes("correct")), [false, true]);
 });

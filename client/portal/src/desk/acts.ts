@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What staff may do to an application (docs/reference/rules.md, R15 to R18b, R35 to R38, R43 to R52). */
+/** What staff may do to an application (docs/reference/rules.md, R15 to R18b, R35 to R38, R43 to R52, R56, R57). */
 import { unavailable } from "words/desk";
 import { desk } from "words/staff";
 
-import type { Application, Category, Kind, Settings, State } from "../data/answers";
+import type { Application, Settings, State } from "../data/answers";
 import type { Command } from "../record/record";
 import type { Role } from "../staff/answers";
 import { addDays, fullDate } from "../words/dates";
@@ -11,6 +11,7 @@ import { t } from "../words/say";
 import { isAttending, isLive, isReachable, takesWishes, wishesOf } from "./related";
 
 export type Act =
+  | "renew"
   | "reclassify"
   | "correct"
   | "claim"
@@ -64,6 +65,9 @@ function addedInVersion5(application: Application): Act[] {
   return isLive(application) ? ["identify"] : [];
 }
 
+/** The corrections that a state allows only with `cancel`, from version 6 of the rules. */
+export const CANCELLING: Partial<Record<State, Act[]>> = { called: ["correct"], referred: ["correct", "reclassify"] };
+
 /** Returns the reasons why actions of version 5 of the rules are not offered. */
 export function whyUnavailable(application: Application, role: Role, settings?: Settings): string[] {
   const { state, family } = application;
@@ -107,6 +111,8 @@ export const isRedated = (state: State): boolean => Boolean(ADDED[state]?.includ
 export function actsOf(application: Application, role: Role, rules: number, hasNotifier: boolean, settings?: Settings): Act[] {
   const { state, family } = application;
   const isOffered: Partial<Record<Act, boolean>> = {
+    renew: Boolean(family?.lapse),
+    reclassify: state !== "referred" || application.category !== "general",
     part: Boolean(family?.twins?.length),
     extend: !whyNoMoreTime(application),
     redate: role === "administrator",
@@ -118,16 +124,10 @@ export function actsOf(application: Application, role: Role, rules: number, hasN
     transfer_wish: settings?.transfers !== false || wishesOf(application).length > 0,
   };
   const older = [...ACTS[state], ...((rules >= 4 && ADDED[state]) || [])];
-  const newer = rules >= 5 ? addedInVersion5(application) : [];
-  const acts: Act[] = state === "enrolled" ? [...newer, ...older, "contact"] : ["wish", ...older, ...newer, "contact"];
+  const newer = [...((rules >= 6 && CANCELLING[state]) || []), ...(rules >= 5 ? addedInVersion5(application) : [])];
+  const acts: Act[] = state === "enrolled" ? [...newer, ...older, "contact"] : ["renew", "wish", ...older, ...newer, "contact"];
   return acts.filter((act) => isOffered[act] ?? true);
 }
-
-/** What a state does not allow at once, with the act that makes it possible: a false privilege shows when the papers come. */
-export const STEPS: Partial<Record<State, string[]>> = {
-  called: [desk.two_steps_called],
-  referred: [desk.two_steps, desk.two_steps_correct],
-};
 
 /** Why the list of wishes cannot be changed in a state (R31). */
 export const LIST_LOCKED: Partial<Record<State, string>> = {
@@ -137,26 +137,18 @@ export const LIST_LOCKED: Partial<Record<State, string>> = {
 };
 
 /** What the clerk fills in. An act takes what it needs. */
-export interface Filled {
-  category: Category;
-  birth_year: number;
-  kind: Kind;
+interface Filled {
   kindergarten: number;
-  evidence: string;
   secret_hash: string;
   /** The last day of an extension, or the end of a rest. */
   day: string;
 }
 
 /** The acts that have a form of their own. */
-export type OwnForm = "twin" | "part" | "redate" | "wish" | "contact" | "revoke" | "attend" | "identify" | "transfer_wish" | "transfer_decline";
+export type OwnForm = "renew" | "reclassify" | "correct" | "twin" | "part" | "redate" | "wish" | "contact" | "revoke" | "attend" | "identify" | "transfer_wish" | "transfer_decline";
 
 export function commandOf(type: Exclude<Act, OwnForm>, application: number, filled: Filled): Command {
   switch (type) {
-    case "reclassify":
-      return { type, application, category: filled.category, evidence: filled.evidence };
-    case "correct":
-      return { type, application, birth_year: filled.birth_year, kind: filled.kind };
     case "claim":
       return { type, application, kindergarten: filled.kindergarten };
     case "secret":
@@ -171,14 +163,10 @@ export function commandOf(type: Exclude<Act, OwnForm>, application: number, fill
 }
 
 /** What the clerk sees of an application. If it is something else by now, nothing is written. */
-export const seenOf = ({ state, category, birth_year, kind, applied_at, family }: Application) => ({
+export const seenOf = ({ state, category, birth_year, kind, applied_at, last_day, family }: Application) => ({
   seen: {
-    ...{ state, category, birth_year, kind, applied_at },
+    ...{ state, category, birth_year, kind, applied_at, last_day },
     ...{ referral: family?.referral, extended: family?.extended, twins: family?.twins },
-    ...{ attends: family?.attends, transfer: family?.transfer, until: family?.until },
+    ...{ attends: family?.attends, transfer: family?.transfer, until: family?.until, lapse: family?.lapse },
   },
 });
-
-/** What goes with the command. Families' acts are judged by the rules alone. */
-export const besidesOf = (type: Act, application: Application): object =>
-  ["claim", "decline", "ready", "rest", "withdraw"].includes(type) ? {} : seenOf(application);

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Writes the list of wishes and saves the contact that came with a new application. The application and its slip exist
- * already, so a failure here loses neither, and the clerk can try again. */
+/** Saves what follows an act: the list of wishes and the contact of a new application, and reasons that could not be stored
+ * beforehand. The act and its slip exist already, so a failure here loses neither, and the clerk can try again. */
 import { useEffect, useState } from "preact/hooks";
 import { button, network } from "words";
-import { contact as words, list as listWords } from "words/desk";
+import { contact as words, deciding, list as listWords } from "words/desk";
 
 import type { Contact } from "../data/answers";
 import type { Problem } from "../data/ask";
+import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
 import type { Actor } from "../staff/answers";
 import { Again, refusalOf } from "../staff/refused";
@@ -14,6 +15,7 @@ import type { Session } from "../staff/session";
 import { useWriting } from "../staff/writing";
 import { saveContact } from "./contact";
 import type { Printed } from "./form";
+import { saveReason } from "./reason";
 import { wishCommand } from "./wishFields";
 
 interface AdditionsProps {
@@ -24,11 +26,12 @@ interface AdditionsProps {
   onAdded: (change: Partial<Printed>) => void;
 }
 
-export function Additions({ printed: { application, unsentList, unsentContact }, ...props }: AdditionsProps) {
+export function Additions({ printed: { application, unsentList, unsentContact, unsentReasons = [] }, ...props }: AdditionsProps) {
   return (
     <>
       {unsentList && <AddList application={application} list={unsentList} {...props} />}
       {unsentContact && <AddContact application={application} contact={unsentContact} {...props} />}
+      {unsentReasons.length > 0 && <AddReasons key={unsentReasons.length} application={application} reasons={unsentReasons} {...props} />}
     </>
   );
 }
@@ -53,6 +56,18 @@ function AddContact({ application, contact, session, onAdded }: AddProps & { con
   }
   useEffect(save, []);
   return <Outcome failure={words.not_saved_with_application} problem={problem} again={save} />;
+}
+
+function AddReasons({ application, reasons, session, onAdded }: AddProps & { reasons: Schemas["NewDecision"][] }) {
+  const [problem, setProblem] = useState<Problem>();
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => {
+    let isCurrent = true;
+    setProblem(undefined);
+    Promise.all(reasons.map((reason) => saveReason(application, reason, session))).then(() => isCurrent && onAdded({ unsentReasons: undefined }), setProblem);
+    return () => void (isCurrent = false);
+  }, [attempt]);
+  return <Outcome failure={deciding.unsent} problem={problem} again={() => setAttempt(attempt + 1)} />;
 }
 
 function Outcome({ failure, problem, again }: { failure: string; problem?: Problem; again: () => void }) {

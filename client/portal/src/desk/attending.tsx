@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The form that records a place that a child got before Kezek or outside the queue (R43). */
+/** The form that records a place that a child got before Kezek or outside the queue (R43). The entry takes no free
+ * place, so the form guards against recording the place that the child's own referral has returned. */
 import { useMemo, useState } from "preact/hooks";
 import { attended, attending as words } from "words/desk";
 import { desk } from "words/staff";
 
+import { useAsk } from "../data/ask";
 import { useKindergartens } from "../data/kindergartens";
+import { Checkbox } from "../parts/checkbox";
 import { Failed } from "../parts/failed";
+import type { OwnKindergarten } from "../staff/answers";
 import { LongSelect } from "../staff/longSelect";
 import { byName } from "../words/names";
 import { t } from "../words/say";
@@ -16,29 +20,44 @@ import { markOf } from "./evidence";
 import { Paper, textOf } from "./fields";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
+import type { Decided } from "./reason";
 import { isLive } from "./related";
 
 export function Attending(form: FormProps) {
-  const { application, settings, hasNotifier, writing, onDone } = form;
+  const { application, session, settings, hasNotifier, writing, onDone } = form;
   const kindergartens = useKindergartens(application.territory);
   const [kindergarten, setKindergarten] = useState<number>();
   const [paper, setPaper] = useState("");
   const open = useMemo(() => kindergartens.all.filter((one) => one.open).sort((a, b) => byName(a.name, b.name)), [kindergartens.value]);
   const name = kindergarten ? kindergartens.nameOf(kindergarten) : undefined;
+  const needsCheck = kindergarten !== undefined && isLive(application);
+  const asked = useAsk<OwnKindergarten>(needsCheck ? `kindergartens/${kindergarten}` : null, { authorize: session.authorize });
+  const own = asked.value?.kindergarten === kindergarten ? asked.value : undefined;
+  const lapse = application.family?.lapse;
+  const mustRenew = lapse?.outcome === "referred" && lapse.kindergarten === kindergarten && t(words.renew_instead, { renew: desk.renew });
+  const wasReturned = !mustRenew && own?.ended.some((ended) => ended.application === application.application && ended.how !== "revoked");
+  /** The kindergarten whose head has confirmed that there is room. */
+  const [confirmed, setConfirmed] = useState<number>();
 
-  async function write(): Promise<void> {
+  async function write({ request, ...decided }: Decided): Promise<void> {
     const number = application.application;
     const mark = await markOf(textOf(paper, `${attended.attends}: ${name}`, application.as_of));
     const command = { type: "attend", application: number, kindergarten: kindergarten!, evidence: mark.evidence } as const;
-    if (await writing.send(`applications/${number}/attend`, command, seenOf(application))) onDone({ application: number, mark, hasList: true });
+    if (await writing.send(`applications/${number}/attend`, command, seenOf(application), request)) onDone({ ...decided, application: number, mark, hasList: true });
   }
   return (
     <ActForm
       form={form}
       title={desk.attend}
-      wrong={{ garden: !kindergarten && desk.choose_kindergarten, paper: !paper.trim() && desk.paper_missing }}
+      adverse={isLive(application) ? "change" : undefined}
+      wrong={{
+        garden: kindergarten ? mustRenew : desk.choose_kindergarten,
+        room: wasReturned && confirmed !== kindergarten && words.room_missing,
+        paper: !paper.trim() && desk.paper_missing,
+      }}
       then={paragraphs([
         name && t(words.attends, { name }),
+        needsCheck && words.retract,
         isLive(application) && words.leaves_queue,
         settings?.transfers && words.may_wish,
         ...outcomeOf("attend", { application, settings, kindergartens, hasNotifier }),
@@ -46,6 +65,7 @@ export function Attending(form: FormProps) {
       ])}
       seen={words.seen_place}
       better={{ duplicate: words.attends_twice }}
+      isWaiting={needsCheck && !own}
       onWrite={write}
     >
       {(errorOf) => (
@@ -57,8 +77,15 @@ export function Attending(form: FormProps) {
             value={kindergarten}
             options={open.map((one) => ({ value: one.kindergarten, label: [one.name, one.address].filter(Boolean).join(" · ") }))}
             onChange={setKindergarten}
-            error={errorOf("garden")}
+            error={mustRenew || errorOf("garden")}
           />
+          {!own && <Failed {...asked} />}
+          {wasReturned && (
+            <>
+              <p class="notice note">{words.returned}</p>
+              <Checkbox id="room" label={words.room} isChecked={confirmed === kindergarten} onChange={(isTicked) => setConfirmed(isTicked ? kindergarten : undefined)} error={errorOf("room")} />
+            </>
+          )}
           <Paper label={words.place_paper} value={paper} onInput={setPaper} error={errorOf("paper")} />
         </>
       )}

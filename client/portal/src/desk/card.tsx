@@ -2,15 +2,14 @@
 import { language } from "calendar";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { category, ending, kind, listed } from "words";
-import { attended } from "words/desk";
+import { attended, unavailable } from "words/desk";
 import { desk } from "words/staff";
 
-import type { Application, Changes, Settings, Territory } from "../data/answers";
+import type { Application, Settings, Territory } from "../data/answers";
 import { useAsk } from "../data/ask";
-import { useNotifications, useRules } from "../data/config";
+import { useNotifier, useRules } from "../data/config";
 import type { Schemas } from "../data/schemas";
 import { fullName, useTerritory } from "../data/territories";
-import { Moves } from "../number/moves";
 import { Way } from "../parts/button";
 import { type Fact, Facts } from "../parts/facts";
 import type { IconName } from "../parts/icons";
@@ -20,7 +19,7 @@ import type { Session } from "../staff/session";
 import type { Writing } from "../staff/writing";
 import { dayWeekday, fullDate } from "../words/dates";
 import { begin, count, t } from "../words/say";
-import { type Act, actsOf, isRedated, LIST_LOCKED, STEPS, whyNoMoreTime, whyUnavailable } from "./acts";
+import { type Act, actsOf, CANCELLING, isRedated, LIST_LOCKED, whyNoMoreTime, whyUnavailable } from "./acts";
 import { appliedOn } from "./applied";
 import type { Printed } from "./form";
 import { type Loaded, WithForms } from "./later";
@@ -29,6 +28,7 @@ import { isAttending, isLive, isReachable, wishesOf } from "./related";
 import { TransferList, WishList } from "./wishList";
 
 const ICONS: Record<Act, IconName> = {
+  renew: "undo",
   reclassify: "up",
   correct: "copy",
   claim: "check",
@@ -73,7 +73,9 @@ const townName = (town?: Territory): string => (town ? fullName(town.name, town.
 
 /** All that a clerk sees of an application, what can be done to it, and its history. */
 export function Card({ application, born, session, actor, writing, forms, revision, onPrinted, onChanged, onOpen }: CardProps) {
-  const hasNotifier = useNotifications();
+  const { exists } = useNotifier();
+  const hasNotifier = exists === true;
+  const rules = useRules();
   const [act, setAct] = useState<Act>();
   const town = useTerritory(application.territory).value;
   const isOurs = actor.territory === 0 || actor.territory === application.territory;
@@ -98,7 +100,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
         <section class="screen">
           <h2>{desk.acts}</h2>
           {!act ? (
-            <Acts application={application} role={actor.role} settings={town?.settings} hasNotifier={hasNotifier} onChoose={setAct} />
+            <Acts application={application} role={actor.role} rules={rules} settings={town?.settings} hasNotifier={hasNotifier} onChoose={setAct} />
           ) : (
             <WithForms forms={forms}>
               {({ Form }) => (
@@ -111,7 +113,10 @@ export function Card({ application, born, session, actor, writing, forms, revisi
                   actor={actor}
                   town={town?.name}
                   settings={town?.settings}
+                  contacts={town?.contacts}
+                  rules={rules}
                   hasNotifier={hasNotifier}
+                  lacksNotifier={exists === false}
                   writing={writing}
                   onDone={done}
                   onClose={close}
@@ -131,7 +136,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
           <Reach key={revision} session={session} application={application.application} now={application.as_of} isReferred={application.state === "referred" || application.family?.transfer?.confirmed === false} />
         </section>
       )}
-      <History key={application.index} application={application} session={session} />
+      {forms && "History" in forms && <forms.History key={revision} application={application} session={session} isOurs={isOurs} />}
       <div class="rows open screen">
         <Way icon="info" href={`/${language}/n/${application.application}`} detail={desk.explain_how}>
           {desk.explain}
@@ -144,17 +149,18 @@ export function Card({ application, born, session, actor, writing, forms, revisi
 interface ActsProps {
   application: Application;
   role: Role;
+  rules: number;
   settings?: Settings;
   hasNotifier: boolean;
   onChoose: (act: Act) => void;
 }
 
-function Acts({ application, role, settings, hasNotifier, onChoose }: ActsProps) {
-  const rules = useRules();
+function Acts({ application, role, rules, settings, hasNotifier, onChoose }: ActsProps) {
   const { state } = application;
   const acts = actsOf(application, role, rules, hasNotifier, settings);
   const notes = [
-    ...(STEPS[state] ?? []),
+    rules > 0 && rules < 6 && CANCELLING[state] && unavailable.cancel,
+    application.family?.renewed && isLive(application) && unavailable.renewed,
     application.family?.wishes && LIST_LOCKED[state],
     ...(rules >= 4 ? [state === "referred" && whyNoMoreTime(application), isRedated(state) && role !== "administrator" && desk.redate_who] : []),
     ...(rules >= 5 ? whyUnavailable(application, role, settings) : []),
@@ -182,7 +188,7 @@ interface KnownProps {
 function Known({ application, town, onOpen }: KnownProps) {
   const { territory, family } = application;
   const gardens = useAsk<Schemas["Kindergartens"]>(
-    family?.kindergarten || family?.attends ? `territories/${territory}/kindergartens` : null,
+    family?.kindergarten || family?.attends || family?.lapse ? `territories/${territory}/kindergartens` : null,
   ).value?.kindergartens;
   const nameOf = (number?: number | null) => {
     const garden = gardens?.find(({ kindergarten }) => kindergarten === number);
@@ -204,6 +210,8 @@ function Known({ application, town, onOpen }: KnownProps) {
     [attended.documents, transfer && (transfer.confirmed ? attended.confirmed : attended.unconfirmed)],
     [attended.until, family?.until && fullDate(family.until)],
     [desk.last_day, last && dayWeekday(last)],
+    [desk.lapsed, family?.lapse && [nameOf(family.lapse.kindergarten), fullDate(family.lapse.date)].filter(Boolean).join(" · ")],
+    [desk.renew_until, family?.lapse && fullDate(family.lapse.last_day)],
     [desk.unused, family?.unused],
     [desk.twins, family?.twins?.length && family.twins.map((twin) => <Twin key={twin} number={twin} onOpen={onOpen} />)],
   ];
@@ -224,18 +232,3 @@ const Twin = ({ number, onOpen }: { number: number; onOpen: (application: number
     {number}
   </button>
 );
-
-/** Staff's own question is answered with what was just written. */
-function History({ application: { application, as_of }, session }: { application: Application; session: Session }) {
-  const { value } = useAsk<Changes>(`applications/${application}/changes?from=all&causes=2`, { authorize: session.authorize });
-  const days = (value?.days ?? [])
-    .map((day) => ({ ...day, moves: day.moves.filter(({ cause }) => cause.startsWith("own_")) }))
-    .filter(({ moves }) => moves.length > 0);
-  if (days.length === 0) return null;
-  return (
-    <section class="screen">
-      <h2>{desk.history}</h2>
-      <Moves days={days} most={Infinity} now={as_of} />
-    </section>
-  );
-}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { category, kind, listed } from "words";
-import { attended } from "words/desk";
+import { attended, renewal_outcome as outcomes } from "words/desk";
 import { desk } from "words/staff";
 
 import type { Application } from "../data/answers";
@@ -23,7 +23,8 @@ const LINES: Line[] = [
 const MORE: Line[] = [
   [desk.applied, ({ applied_at }) => appliedOn(applied_at)],
   [desk.referral_number, ({ family }) => String(family?.referral ?? "–")],
-  [desk.last_day, ({ family }) => dateOrDash((family?.transfer ?? family)?.last_day)],
+  [desk.last_day, ({ family, last_day }) => dateOrDash((family?.transfer ?? family)?.last_day ?? last_day)],
+  [desk.renew, ({ family }) => (family?.lapse ? outcomes[family.lapse.outcome] : "–")],
   [attended.documents, ({ family }) => (!family?.transfer ? "–" : family.transfer.confirmed ? attended.confirmed : attended.unconfirmed)],
   [attended.until, ({ family }) => dateOrDash(family?.until)],
   [desk.twins, ({ family }) => family?.twins?.join(", ") || "–"],

@@ -46,7 +46,7 @@ export function readHour(text: string): string | undefined {
 }
 
 /** When a child was born: the day that its number tells, if it fits the year of its queue; else that year. */
-export function bornOn(iin: string, year: number = birthOf(iin).year): string {
-  const birth = birthOf(iin);
-  return birth.date && birth.year === year ? birth.date : String(year);
+export function bornOn(iin: string | undefined, year?: number): string {
+  const birth = iin ? birthOf(iin) : undefined;
+  return birth?.date && birth.year === year ? birth.date : String(year ?? "");
 }

@@ -1,26 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The questions that more than one of the desk's forms ask. */
 import { category as categories } from "words";
+import { correction } from "words/desk";
 import { desk, kindergarten as words } from "words/staff";
 
-import type { Category, Kind } from "../data/answers";
+import type { Category, Contacts, Kind } from "../data/answers";
+import { groundsOf } from "../data/grounds";
 import { birthYears } from "../data/years";
+import { Checkbox } from "../parts/checkbox";
 import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
 import { begin } from "../words/say";
+import { CATEGORIES } from "./related";
 
-const CATEGORIES: Category[] = ["general", "first_priority", "out_of_turn"];
+interface CategoryChoiceProps {
+  value: Category;
+  /** The territory's details. No grounds are shown until they have been read. */
+  contacts?: Contacts;
+  onChange: (category: Category) => void;
+  error?: string;
+}
 
-export function CategoryChoice({ value, onChange }: { value: Category; onChange: (category: Category) => void }) {
+export function CategoryChoice({ contacts, ...choice }: CategoryChoiceProps) {
+  const grounds = contacts ? groundsOf(contacts).filter(({ category }) => category === choice.value) : [];
   return (
-    <Choice
-      id="category"
-      label={desk.category}
-      value={value}
-      options={CATEGORIES.map((option) => ({ value: option, label: begin(categories[option]) }))}
-      onChange={onChange}
-      rows
-    />
+    <>
+      <Choice id="category" label={desk.category} options={CATEGORIES.map((option) => ({ value: option, label: begin(categories[option]) }))} {...choice} rows />
+      {grounds.length > 0 && (
+        <div id="grounds" class="note">
+          <p class="bold">{correction.grounds}</p>
+          <ul class="rows ended">
+            {grounds.map(({ name, document }, i) => (
+              <li key={i}>
+                {name}
+                {document && <p class="quiet">{document}</p>}
+              </li>
+            ))}
+          </ul>
+        </div>
+      )}
+    </>
   );
 }
 
@@ -88,24 +107,4 @@ interface SeenProps {
   error?: string;
 }
 
-export function Seen({ text, value, onChange, error }: SeenProps) {
-  return (
-    <div class="tick">
-      {error && (
-        <p class="error" id="seen-error">
-          {error}
-        </p>
-      )}
-      <label>
-        <input
-          id="seen"
-          type="checkbox"
-          checked={value}
-          onChange={({ currentTarget }) => onChange(currentTarget.checked)}
-          aria-describedby={error ? "seen-error" : undefined}
-        />
-        <span>{text}</span>
-      </label>
-    </div>
-  );
-}
+export const Seen = ({ text, value, ...rest }: SeenProps) => <Checkbox id="seen" label={text} isChecked={value} {...rest} />;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the forms of the acts get, and what they leave behind. */
-import type { Application, Contact, Settings } from "../data/answers";
+import type { Application, Contact, Contacts, Settings } from "../data/answers";
+import type { Schemas } from "../data/schemas";
 import type { Actor } from "../staff/answers";
 import type { Session } from "../staff/session";
 import type { Writing } from "../staff/writing";
@@ -30,6 +31,12 @@ export interface Printed {
   /** What came with a new application and is not written yet. */
   unsentList?: number[];
   unsentContact?: Contact;
+  /** The reasons for acts that were written while the notifier was unavailable. */
+  unsentReasons?: Schemas["NewDecision"][];
+  /** The family gets no notification of the act, or a late one. */
+  mustInform?: boolean;
+  /** The application is new, so a parent signs the consent. */
+  needsConsent?: boolean;
 }
 
 export interface FormProps {
@@ -40,7 +47,12 @@ export interface FormProps {
   actor: Actor;
   town?: string;
   settings?: Settings;
+  contacts?: Contacts;
+  /** The active version of the rules. */
+  rules: number;
+  /** Both are false until it is known whether the town has a notifier. */
   hasNotifier: boolean;
+  lacksNotifier: boolean;
   writing: Writing;
   onDone: (printed: Printed) => void;
   /** `again`: somebody else changed the application meanwhile. */

@@ -1,22 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The forms of the acts. The desk loads them when it shows an application. */
+/** The forms of the acts, and the history. The desk loads them when it shows an application. */
 import { Acting } from "./acting";
 import type { Act } from "./acts";
 import { Attending } from "./attending";
 import { ContactForm } from "./contact";
+import { Correcting } from "./correcting";
 import type { FormProps } from "./form";
 import { Identifying } from "./identifying";
 import { Parting } from "./parting";
 import { Redating } from "./redating";
+import { Renewing } from "./renewing";
 import { Revoking } from "./revoking";
 import { Together } from "./together";
 import { TransferDeclining, TransferWishing } from "./transferring";
 import { Wishing } from "./wishing";
 
 export { Additions } from "./additions";
+export { History } from "./history";
 export { NewApplication } from "./new";
 
 export function Form({ act, ...props }: FormProps & { act: Act }) {
+  if (act === "correct" || act === "reclassify") return <Correcting act={act} {...props} />;
+  if (act === "renew") return <Renewing {...props} />;
   if (act === "wish") return <Wishing {...props} />;
   if (act === "contact") return <ContactForm {...props} />;
   if (act === "revoke") return <Revoking {...props} />;

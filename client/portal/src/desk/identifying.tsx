@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The form in which an administrator corrects the identity number of an application's child (R52). */
+/** The form in which an administrator adds or corrects the identity number of an application's child (R52). */
 import { useState } from "preact/hooks";
 import { identity as words } from "words/desk";
-import { desk } from "words/staff";
+import { desk, other_document as otherDocument } from "words/staff";
 
 import { ask, Problem } from "../data/ask";
-import { birthOf, isAdult, readIin } from "../data/iin";
-import { Field } from "../parts/field";
+import { birthOf, isAdult, isPlaceholder } from "../data/iin";
+import { Checkbox } from "../parts/checkbox";
 import type { Found } from "../staff/answers";
+import { IdentityField, readIdentity, type Typed } from "../staff/identity";
 import { t } from "../words/say";
 import { ActForm } from "./actForm";
 import { seenOf } from "./acts";
@@ -18,11 +19,15 @@ import type { FormProps } from "./form";
 
 export function Identifying(form: FormProps) {
   const { application, session, writing, onDone } = form;
-  const [typed, setTyped] = useState("");
+  const [typed, setTyped] = useState<Typed>({ text: "" });
+  const [isChild, setChild] = useState(false);
   const [paper, setPaper] = useState("");
   const [problem, setProblem] = useState<Problem>();
-  const iin = readIin(typed);
-  const birth = iin && !isAdult(iin) ? birthOf(iin) : undefined;
+  const identity = readIdentity(typed);
+  const iin = identity?.iin;
+  const seemsAdult = iin !== undefined && isAdult(iin);
+  const unreadable = typed.isDocument ? otherDocument.wrong : desk.wrong_number;
+  const birth = iin && !seemsAdult ? birthOf(iin) : undefined;
   const isOtherYear = birth?.date !== undefined && birth.year !== application.birth_year;
 
   /** Only the gateway can turn an identity number into a pseudonym, so the form searches for the number first. */
@@ -31,7 +36,7 @@ export function Identifying(form: FormProps) {
     let found: Found;
     setProblem(undefined);
     try {
-      found = await ask<Found>("applications/search", { body: { iin }, authorize: session.authorize });
+      found = await ask<Found>("applications/search", { body: identity, authorize: session.authorize });
     } catch (error) {
       if (!(error instanceof Problem)) throw error;
       return setProblem(error);
@@ -41,8 +46,9 @@ export function Identifying(form: FormProps) {
     const command = { type: "identify", application: number, child: found.child, evidence: mark.evidence } as const;
     if (await writing.send(`applications/${number}/identify`, command, seenOf(application))) onDone({ application: number, mark, isIdentified: true });
   }
-  function change(text: string): void {
-    setTyped(text);
+  function change(next: Typed): void {
+    setTyped(next);
+    setChild(false);
     setProblem(undefined);
     writing.forget();
   }
@@ -50,7 +56,11 @@ export function Identifying(form: FormProps) {
     <ActForm
       form={form}
       title={desk.identify}
-      wrong={{ iin: iin ? isAdult(iin) && words.adult : desk.wrong_number, paper: !paper.trim() && desk.paper_missing }}
+      wrong={{
+        iin: identity ? iin && isPlaceholder(iin) && otherDocument.placeholder : unreadable,
+        child: seemsAdult && !isChild && words.adult,
+        paper: !paper.trim() && desk.paper_missing,
+      }}
       then={paragraphs([words.kept, words.public, isOtherYear && t(words.other_year, { born: String(birth.year), year: String(application.birth_year) })])}
       seen={words.seen}
       problem={problem}
@@ -59,7 +69,8 @@ export function Identifying(form: FormProps) {
     >
       {(errorOf) => (
         <>
-          <Field id="iin" label={words.iin} value={typed} onInput={change} error={errorOf("iin")} digits />
+          <IdentityField id="iin" label={words.iin} value={typed} onChange={change} error={errorOf("iin")} />
+          {seemsAdult && <Checkbox id="child" label={words.is_child} isChecked={isChild} onChange={setChild} error={errorOf("child")} />}
           <Paper label={words.paper} value={paper} onInput={setPaper} error={errorOf("paper")} />
         </>
       )}

@@ -2,23 +2,25 @@
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { button, category as categories } from "words";
-import { contact as contactWords, outcome } from "words/desk";
+import { contact as contactWords, identity as identityWords, outcome } from "words/desk";
 import { desk, staff, then } from "words/staff";
 
 import type { Category, Territory } from "../data/answers";
 import type { Asked } from "../data/ask";
 import { useNotifications, useRules } from "../data/config";
-import { birthOf } from "../data/iin";
+import { birthOf, isAdult } from "../data/iin";
 import { useKindergartens } from "../data/kindergartens";
 import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
 import type { Towns } from "../data/territories";
 import { birthYears } from "../data/years";
 import { Button } from "../parts/button";
+import { Checkbox } from "../parts/checkbox";
 import { Errors, useErrors } from "../parts/errors";
 import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
 import { TownChooser } from "../parts/towns";
+import type { Identity } from "../staff/identity";
 import { Refused } from "../staff/refused";
 import type { Writing } from "../staff/writing";
 import { fullDate } from "../words/dates";
@@ -33,7 +35,7 @@ import type { Printed } from "./form";
 import { WishFields } from "./wishFields";
 
 interface NewProps {
-  iin: string;
+  identity: Identity;
   /** The child's pseudonym, for the record. */
   child: string;
   towns: Towns;
@@ -95,8 +97,11 @@ interface FormProps extends Omit<NewProps, "towns" | "territory" | "town" | "onT
   choice: ComponentChildren;
 }
 
-function Form({ iin, child, town, isLoading, choice, writing, onDone, onClose }: FormProps) {
-  const [queue, setQueue] = useState<Queue>({ birth_year: birthYears(town.now).find((year) => year === birthOf(iin).year), kind: "ordinary" });
+function Form({ identity, child, town, isLoading, choice, writing, onDone, onClose }: FormProps) {
+  const { iin } = identity;
+  const seemsAdult = iin !== undefined && isAdult(iin);
+  const [isChild, setChild] = useState(false);
+  const [queue, setQueue] = useState<Queue>({ birth_year: birthYears(town.now).find((year) => iin && year === birthOf(iin).year), kind: "ordinary" });
   const [category, setCategory] = useState<Category>("general");
   const [paper, setPaper] = useState("");
   const [date, setDate] = useState("");
@@ -112,6 +117,7 @@ function Form({ iin, child, town, isLoading, choice, writing, onDone, onClose }:
   const day = readDay(typed);
   const wrongDay = typed ? whyNot(day, bornOn(iin, queue.birth_year), town.now) : undefined;
   const { errors, errorOf, isRight } = useErrors([
+    ...(seemsAdult && !isChild ? [{ id: "child", text: identityWords.adult }] : []),
     ...(queue.birth_year ? [] : [{ id: "year", text: desk.choose_year }]),
     ...(needsPaper && !paper.trim() ? [{ id: "paper", text: desk.paper_missing }] : []),
     ...(wrongDay ? [{ id: "date", text: wrongDay }] : []),
@@ -139,18 +145,20 @@ function Form({ iin, child, town, isLoading, choice, writing, onDone, onClose }:
       secret_hash: await hashCode(code),
       applied_at: day ? timeOf(day, town.now) : undefined,
     } as const;
-    const entered = await writing.send<Schemas["Entered"]>("applications", command, { iin });
+    const entered = await writing.send<Schemas["Entered"]>("applications", command, identity);
     if (!entered) return;
-    onDone({ application: entered.application, code, mark, unsentList: list.length > 0 ? list : undefined, unsentContact: hasContact ? contact : undefined });
+    onDone({ application: entered.application, code, mark, needsConsent: true, unsentList: list.length > 0 ? list : undefined, unsentContact: hasContact ? contact : undefined });
   }
 
   return (
     <form class="card edged" onSubmit={submit} noValidate>
       <h2>{desk.new}</h2>
       <Errors errors={errors} />
+      {identity.document && <p class="notice note">{t(identityWords.by_document, { document: identity.document })}</p>}
+      {seemsAdult && <Checkbox id="child" label={identityWords.is_child} isChecked={isChild} onChange={setChild} error={errorOf("child")} />}
       {choice}
       <QueueChoice value={queue} now={town.now} onChange={(part) => setQueue({ ...queue, ...part })} error={errorOf("year")} />
-      <CategoryChoice value={category} onChange={setCategory} />
+      <CategoryChoice value={category} contacts={town.contacts} onChange={setCategory} />
       {needsPaper && <Paper value={paper} onInput={setPaper} error={errorOf("paper")} />}
       {!town.settings.register_closed && (
         <Field id="date" label={desk.earlier} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />

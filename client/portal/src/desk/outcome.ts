@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Says what follows from an act under the territory's settings (docs/reference/rules.md, R15 to R18b, R24, R27, R37, R44 to R51). */
+/** Says what follows from an act under the territory's settings (docs/reference/rules.md, R15 to R18b, R24, R27, R37, R44 to R51, R57). */
 import { outcome } from "words/desk";
 import { desk, then } from "words/staff";
 
@@ -18,6 +18,8 @@ export interface Circumstances {
   hasNotifier: boolean;
   /** The act moves the application to another queue. */
   changesQueue?: boolean;
+  /** The correction sets `cancel`. */
+  cancels?: boolean;
   /** The family declines a transfer and wants no other one. */
   stops?: boolean;
 }
@@ -101,9 +103,17 @@ function revoke(circumstances: Circumstances): Sentences {
   return [application.family?.by_grant ? desk.revoke_first : desk.revoke_again, list.length > 0 && outcome.list_stays, ...prospects(list, circumstances)];
 }
 
+function cancel(circumstances: Circumstances): Sentences {
+  const { application } = circumstances;
+  const list = wishesOf(application);
+  if (application.state === "waiting") return [outcome.not_first];
+  return [outcome.not_declined, returnedPlace(circumstances), list.length > 0 && outcome.list_stays, ...prospects(list, circumstances)];
+}
+
 function correct(circumstances: Circumstances): Sentences {
-  const { application, changesQueue } = circumstances;
+  const { application, changesQueue, cancels } = circumstances;
   return [
+    ...(cancels ? cancel(circumstances) : []),
     application.owed && outcome.not_first,
     changesQueue && twinsSentence(outcome.twins_part, application),
     ...(changesQueue && application.state === "waiting" ? prospects(wishesOf(application), circumstances) : []),
@@ -138,9 +148,11 @@ function reinstate(circumstances: Circumstances): Sentences {
 const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>> = {
   claim: () => [then.claim],
   ready: (circumstances) => [then.ready, untilDropped(circumstances.application), ...prospects(wishesOf(circumstances.application), circumstances)],
-  secret: ({ application, hasNotifier }) => [then.secret, ...(hasNotifier && isReachable(application) ? [outcome.addresses_erased, outcome.add_again] : [])],
+  secret: ({ application, hasNotifier }) => [then.secret, ...(hasNotifier && isReachable(application) ? [outcome.addresses_erased, outcome.last_notification, outcome.add_again] : [])],
   extend: ({ application: { family } }) => [family?.transfer?.single === false && outcome.extend_all],
   attend: ({ application, hasNotifier }) => [hasNotifier && isReachable(application) && outcome.addresses_erased],
+  reclassify: (circumstances) => (circumstances.cancels ? cancel(circumstances) : []),
+  renew: (circumstances) => (circumstances.application.family?.lapse?.outcome === "referred" ? [] : prospects(wishesOf(circumstances.application), circumstances)),
   transfer_decline: declineTransfer,
   correct,
   decline,
@@ -153,7 +165,7 @@ const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>
 };
 
 /** A family may expect these acts to apply to its twins too. */
-const FOR_ONE_CHILD: Act[] = ["claim", "decline", "ready", "rest", "revoke", "withdraw", "extend", "reclassify", "postpone", "attend"];
+const FOR_ONE_CHILD: Act[] = ["claim", "decline", "ready", "rest", "revoke", "withdraw", "extend", "reclassify", "postpone", "attend", "renew"];
 
 export function outcomeOf(act: Act, circumstances: Circumstances): string[] {
   const sentences = [...(OUTCOMES[act]?.(circumstances) ?? []), FOR_ONE_CHILD.includes(act) && twinsSentence(outcome.only_this_child, circumstances.application)];

@@ -5,7 +5,7 @@ import type { Printed } from "./form";
 
 export const marksOf = ({ mark, earlierMarks = [] }: Printed): Mark[] => (mark ? [mark, ...earlierMarks] : earlierMarks);
 
-/** A code and the salt of a mark exist only on their slips, and an unsent list or contact only on this page, so NEXT inherits
+/** A code and the salt of a mark exist only on their slips, and an unsent list, contact or reason only on this page, so NEXT inherits
  * them. An unsent list or contact is dropped if NEXT set that part itself, because sending it would undo the newer act. */
 export function carryOver(last: Printed | undefined, next: Printed): Printed {
   if (last?.application !== next.application) return next;
@@ -13,6 +13,8 @@ export function carryOver(last: Printed | undefined, next: Printed): Printed {
   return {
     ...(code && !next.code ? { hasContact, ...next, code, isReplaced } : next),
     earlierMarks: marksOf(last),
+    needsConsent: last.needsConsent,
+    unsentReasons: [...(last.unsentReasons ?? []), ...(next.unsentReasons ?? [])],
     unsentList: next.hasList ? undefined : last.unsentList,
     unsentContact: next.hasContact === undefined ? last.unsentContact : undefined,
   };

@@ -14,6 +14,7 @@ import { readDay, readHour } from "./day";
 import { markOf } from "./evidence";
 import { Paper, textOf } from "./fields";
 import type { FormProps } from "./form";
+import type { Decided } from "./reason";
 
 /** Returns: why HOUR, as somebody typed it, is none of DAY's that has been; nothing when it is, or need not be known. */
 function whyNotHour(hour: string, day: string | undefined, now: string): string | undefined {
@@ -40,18 +41,19 @@ export function Redating(form: FormProps) {
   const told = useTold(applied_at === undefined ? undefined : moving(application, application, category, applied_at));
   const asRead = day ? [fullDate(day), at].filter(Boolean).join(", ") : "";
 
-  async function write(): Promise<void> {
+  async function write({ request, ...decided }: Decided): Promise<void> {
     const number = application.application;
     const mark = await markOf(textOf(paper, t(desk.date, { date: asRead }), now));
     const command = { type: "redate", application: number, applied_at: applied_at!, evidence: mark.evidence } as const;
-    const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/redate`, command, seenOf(application));
-    if (answer) onDone({ application: number, mark, became: becameOf(application, answer.position) });
+    const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/redate`, command, seenOf(application), request);
+    if (answer) onDone({ ...decided, application: number, mark, became: becameOf(application, answer.position) });
   }
 
   return (
     <ActForm
       form={form}
       title={desk.redate}
+      adverse={applied_at !== undefined && applied_at > Date.parse(application.applied_at) ? "change" : undefined}
       wrong={{ date: wrongDay, hour: wrongHour, paper: !paper.trim() && desk.paper_missing }}
       then={
         applied_at !== undefined && (

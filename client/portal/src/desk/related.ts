@@ -2,9 +2,14 @@
 /** Says what an application's state allows, and reads its twins. */
 import { useEffect, useState } from "preact/hooks";
 
-import type { Application } from "../data/answers";
+import type { Application, Category } from "../data/answers";
 import { ask, type Problem } from "../data/ask";
 import type { Session } from "../staff/session";
+
+/** From the lowest to the highest. */
+export const CATEGORIES: Category[] = ["general", "first_priority", "out_of_turn"];
+
+export const isLower = (category: Category, than: Category): boolean => CATEGORIES.indexOf(category) < CATEGORIES.indexOf(than);
 
 export const isLive = ({ state }: Application) => state !== "enrolled" && state !== "withdrawn";
 

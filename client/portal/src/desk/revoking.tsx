@@ -18,6 +18,7 @@ import { seenOf } from "./acts";
 import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
+import type { Decided } from "./reason";
 import { destinationOf, wishesOf } from "./related";
 import { type Step, useSteps } from "./steps";
 import { Unfinished } from "./unfinished";
@@ -73,7 +74,7 @@ export function Revoking(form: FormProps) {
   const free = own ? freeIn(own, application) : 0;
 
   /** Reads the places and the referral again, so that nothing is written that the form did not announce. */
-  async function revoke() {
+  async function revoke({ request, ...decided }: Decided) {
     const number = application.application;
     setProblem(undefined);
     let now: OwnKindergarten;
@@ -89,8 +90,8 @@ export function Revoking(form: FormProps) {
     const transfer = application.family?.transfer;
     const isSameTransfer = (row: Arriving) => row.application === number && row.last_day === transfer?.last_day && row.confirmed === transfer.confirmed;
     const isReferred = transfer ? now.arriving?.some(isSameTransfer) : now.referred.some(({ referral }) => referral === application.family?.referral);
-    const last: Step = { name: transfer ? step.revoke_transfer : step.revoke, path: `applications/${number}/revoke`, command: { type: "revoke", application: number }, besides: seenOf(application) };
-    await write({ steps: administrator && isReferred ? [...retractions(now, application), last] : [last], printed: { application: number } });
+    const last: Step = { name: transfer ? step.revoke_transfer : step.revoke, path: `applications/${number}/revoke`, command: { type: "revoke", application: number }, besides: seenOf(application), request };
+    await write({ steps: administrator && isReferred ? [...retractions(now, application), last] : [last], printed: { ...decided, application: number } });
   }
 
   if (unfinished) return <Unfinished progress={unfinished} writing={writing} onFinish={write} onDone={onDone} />;
@@ -98,6 +99,7 @@ export function Revoking(form: FormProps) {
     <ActForm
       form={{ ...form, writing, onClose: () => onClose(Boolean(writing.problem)) }}
       title={desk.revoke}
+      adverse="change"
       then={own && paragraphs([...warningsOf(own, application, Boolean(administrator), settings?.by_wishes), ...outcomeOf("revoke", { application, settings, kindergartens, hasNotifier })])}
       seen={free > 0 ? phantom.seen : desk.seen_revoke}
       problem={problem}

@@ -17,7 +17,7 @@ import { Qr } from "../parts/qr";
 import { PublicAddress, useSite } from "../staff/publicAddress";
 import { fullDate } from "../words/dates";
 import { count, t } from "../words/say";
-import type { Mark } from "./evidence";
+import { FileSlip } from "./fileSlip";
 import type { Printed } from "./form";
 import { marksOf } from "./printed";
 import { isAttending, isReachable, wishesOf } from "./related";
@@ -37,8 +37,9 @@ export function Slips({ printed, application }: SlipsProps) {
   return (
     <section class="slips">
       {isForFamily && <FamilySlip {...printed} known={application} site={site} />}
+      {printed.needsConsent && application && <ConsentSlip application={application} site={site} />}
       {marksOf(printed).map((mark) => (
-        <FileSlip key={mark.evidence} number={number} mark={mark} />
+        <FileSlip key={mark.evidence} numbers={[number]} mark={mark} />
       ))}
       {isForFamily && <PublicAddress site={site} onChange={setSite} />}
       <Button filled icon="print" onClick={() => print()}>
@@ -96,15 +97,13 @@ const Note = ({ text }: { text: string }) => (
   </p>
 );
 
-const FileSlip = ({ number, mark }: { number: number; mark: Mark }) => (
-  <div class="card slip edged">
-    <p>{desk.file_slip}</p>
-    <p class="application">{number}</p>
-    <p>{mark.text}</p>
-    <hr />
-    <p class="quiet">{desk.mark}</p>
-    <p class="hex">{mark.evidence}</p>
-    <p class="quiet">{desk.salt}</p>
-    <p class="hex">{mark.salt}</p>
+/** The department keeps the signed consent, so it is not on the slip that has the family's code. */
+const ConsentSlip = ({ application: { application, territory }, site }: { application: Application; site: Site }) => (
+  <div class="card slip edged long" id="consent">
+    <p>
+      {desk.number}: {application}
+    </p>
+    <Note text={t(desk.consent, { address: `${site.name}/${language}/privacy/${territory}` })} />
+    <p class="signature quiet">{desk.signature}</p>
   </div>
 );

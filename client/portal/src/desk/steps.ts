@@ -13,6 +13,8 @@ export interface Step {
   command: Command;
   /** The other members of the request's body. */
   besides?: object;
+  /** The request id, if a reason refers to it. */
+  request?: string;
 }
 
 /** An act of which only the first `written` steps are in the ledger. */
@@ -31,8 +33,8 @@ export function useSteps(writing: Writing, onDone: (printed: Printed) => void) {
     const wishPath = `applications/${printed.application}/wish`;
     const printedAfter = (count: number) => ({ ...printed, hasList: steps.slice(0, count).some(({ path }) => path === wishPath) });
     for (let next = written; next < steps.length; next++) {
-      const { path, command, besides } = steps[next];
-      if (await writing.send(path, command, besides)) continue;
+      const { path, command, besides, request } = steps[next];
+      if (await writing.send(path, command, besides, request)) continue;
       if (next > 0) setUnfinished({ steps, printed: printedAfter(next), written: next });
       return;
     }

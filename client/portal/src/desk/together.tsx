@@ -31,7 +31,7 @@ const queueOf = ({ birth_year, kind: its }: Application) => `${birth_year} · ${
 /** Finds the child that somebody typed in FIRST's queue. Returns: why there is none, if so. */
 async function findBeside(first: Application, typed: string, session: Session): Promise<Application | string> {
   try {
-    const result = await search(typed, session);
+    const result = await search({ text: typed }, session);
     if (!result) return desk.wrong_number;
     const { territory } = first;
     const found = result.applications.find((one) => one.territory === territory && queueOf(one) === queueOf(first) && isLive(one));

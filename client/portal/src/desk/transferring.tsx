@@ -14,6 +14,7 @@ import { seenOf } from "./acts";
 import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
+import type { Decided } from "./reason";
 import { wishesOf } from "./related";
 import { wishCommand, WishFields } from "./wishFields";
 
@@ -39,7 +40,7 @@ export function TransferWishing(form: FormProps) {
       wrong={{ wishes: list.join() === known.join() && lists.unchanged }}
       then={paragraphs(
         list.length === 0 && known.length > 0
-          ? [words.no_list, hasNotifier && outcome.addresses_erased]
+          ? [words.no_list, ...(hasNotifier ? [outcome.addresses_erased, outcome.last_notification] : [])]
           : [words.safe, list.length > 0 && prospects, known.length > 0 && words.to_end, settings?.halted && words.halted],
       )}
       seen={desk.seen_child}
@@ -58,16 +59,17 @@ export function TransferDeclining(form: FormProps) {
   const stops = !hasOtherWishes || after === "stop";
 
   /** The empty list travels in the same request, or the clock could begin another transfer between the two entries. */
-  async function write(): Promise<void> {
+  async function write({ request, ...decided }: Decided): Promise<void> {
     const number = application.application;
     const author = { actor: actor.number, cluster: session.cluster, request: newKey(), now: Date.now() + session.ahead };
     const stop = after === "stop" ? await signCommand(session.key, wishCommand(number, []), author) : undefined;
-    if (await writing.send(`applications/${number}/decline`, { type: "decline", application: number }, { ...seenOf(application), stop })) onDone({ application: number });
+    if (await writing.send(`applications/${number}/decline`, { type: "decline", application: number }, { ...seenOf(application), stop }, request)) onDone({ ...decided, application: number });
   }
   return (
     <ActForm
       form={form}
       title={desk.transfer_decline}
+      adverse="change"
       wrong={{ after: hasOtherWishes && !after && words.choose_after }}
       then={paragraphs(outcomeOf("transfer_decline", { application, settings, kindergartens, hasNotifier, stops }))}
       seen={desk.seen_child}

@@ -9,13 +9,14 @@ import type { State, Territory } from "../data/answers";
 import { keep, recall } from "../data/store";
 import { lastSchoolYear } from "../data/years";
 import { Button } from "../parts/button";
+import { Checkbox } from "../parts/checkbox";
 import { Choice } from "../parts/choice";
 import { Confirm } from "../parts/confirm";
 import { Field } from "../parts/field";
 import { begin, t } from "../words/say";
 import { type Closing, isClosed, readKept, yearsAfter } from "./closing";
 import { groupBy, type Listed, queueKey } from "./listing";
-import { Points, queueName, saveSheet, Table, Tick } from "./parts";
+import { Points, queueName, saveSheet, Table } from "./parts";
 
 const STATES: State[] = ["waiting", "resting", "paused", "called", "referred", "enrolled"];
 const stateName = (state: State): string => (state === "enrolled" ? words.attending : begin(listed[state]));
@@ -67,14 +68,8 @@ export function ClosingForm({ town, all, haveDetails, onClose }: FormProps): JSX
       {chosen.length > 0 && (
         <section>
           <h2>{words.who_stays}</h2>
-          <Tick id="special" value={typed.keepsSpecial} onChange={(keepsSpecial) => change({ keepsSpecial })}>
-            {words.keep_special}
-          </Tick>
-          {chosen.some(({ attends }) => attends) && (
-            <Tick id="attending" value={!typed.includesAttending} onChange={(keeps) => change({ includesAttending: !keeps })}>
-              {words.keep_attending}
-            </Tick>
-          )}
+          <Checkbox id="special" label={words.keep_special} isChecked={typed.keepsSpecial} onChange={(keepsSpecial) => change({ keepsSpecial })} />
+          {chosen.some(({ attends }) => attends) && <Checkbox id="attending" label={words.keep_attending} isChecked={!typed.includesAttending} onChange={(keeps) => change({ includesAttending: !keeps })} />}
           <Field
             id="kept"
             label={words.kept}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The parts that the pages of both reorganizations use. */
 import { language } from "calendar";
-import type { ComponentChildren, JSX } from "preact";
+import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { kind as kinds } from "words";
 import { reorganising as words } from "words/reorganising";
@@ -89,17 +89,6 @@ export function Table({ head, rows }: { head: string[]; rows: Cell[][] }): JSX.E
           ))}
         </tbody>
       </table>
-    </div>
-  );
-}
-
-export function Tick({ id, value, onChange, children }: { id: string; value: boolean; onChange: (value: boolean) => void; children: ComponentChildren }): JSX.Element {
-  return (
-    <div class="tick">
-      <label>
-        <input id={id} type="checkbox" checked={value} onChange={({ currentTarget }) => onChange(currentTarget.checked)} />
-        <span>{children}</span>
-      </label>
     </div>
   );
 }

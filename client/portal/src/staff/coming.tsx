@@ -14,6 +14,7 @@ import { t } from "../words/say";
 import type { Arriving, OwnKindergarten, Referred } from "./answers";
 import { EndedRows } from "./ended";
 import { Enrolment } from "./enrolment";
+import type { Identity } from "./identity";
 import { Reach } from "./reach";
 import { queueName } from "./report";
 import { type Matches, Search } from "./search";
@@ -79,9 +80,9 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
     setDone("");
     setOpen(opened?.application === application && opened.part === part ? { application: 0, part } : { application, part });
   }
-  async function enrol(child: Expected, iin: string) {
+  async function enrol(child: Expected, identity: Identity) {
     const { application } = child;
-    const written = await writing.send<Schemas["Changed"]>(`applications/${application}/enrol`, { type: "enrol", application }, { iin });
+    const written = await writing.send<Schemas["Changed"]>(`applications/${application}/enrol`, { type: "enrol", application }, identity);
     if (!written) return isArriving(child) ? onChange() : undefined; // The transfer may have ended.
     showMatches(undefined);
     setSearchKey(searchKey + 1);
@@ -105,7 +106,7 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
         {isTransfer && <p class="quiet remark">{isConfirmed ? arrival.waits : arrival.transfer}</p>}
         {part === "reach" && <Reach session={session} application={application} now={own.now} isReferred={!isConfirmed} />}
         {part === "enrolment" && (!isConfirmed || writing.isBusy) && (
-          <Enrolment year={birth_year} iin={matches?.iin} isTransfer={isTransfer} town={town} writing={writing} onEnrol={(iin) => writing.once(() => enrol(child, iin))} />
+          <Enrolment year={birth_year} iin={matches?.iin} isTransfer={isTransfer} town={town} writing={writing} onEnrol={(identity) => writing.once(() => enrol(child, identity))} />
         )}
       </li>
     );
@@ -121,7 +122,7 @@ export function Coming({ session, own, town, writing, onChange }: ComingProps) {
       {referred.length === 0 && !matches && <p class="quiet">{kindergarten.nobody}</p>}
       <div class="screen">
         <Days referred={shown} now={own.now} row={row} />
-        {endedMatches.length > 0 && <EndedRows ended={endedMatches} now={own.now} />}
+        {endedMatches.length > 0 && <EndedRows ended={endedMatches} own={own} />}
         {(matches || shown.length < referred.length) && <Button onClick={showAll}>{kindergarten.all}</Button>}
       </div>
       {referred.length > 0 && (

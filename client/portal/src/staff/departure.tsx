@@ -69,6 +69,7 @@ export function Departure({ child, own, town, writing, onClose }: DepartureProps
         <b>{say(words.application)}</b> <span class="quiet whole">{queueName(child)}</span>
       </p>
       {!hasLeft && <p class="note">{words.left_how}</p>}
+      {!hasLeft && <p class="quiet note">{words.left_told}</p>}
       {!hasLeft && own.open && (
         <Choice
           id="place"

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The form in which the head of a kindergarten enrols a child by the identity number on its birth certificate. */
+/** The form in which the head of a kindergarten enrols a child by its identity number, or by the document with which it was entered. */
 import { useState } from "preact/hooks";
-import { arrival, kindergarten } from "words/staff";
+import { arrival, kindergarten, other_document as otherDocument } from "words/staff";
 
-import { birthOf, isAdult, readIin } from "../data/iin";
+import { birthOf, isAdult } from "../data/iin";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
-import { Field } from "../parts/field";
 import { t } from "../words/say";
+import { type Identity, IdentityField, readIdentity, type Typed } from "./identity";
 import { Again, refusalOf } from "./refused";
 import type { Writing } from "./writing";
 
@@ -20,7 +20,7 @@ interface EnrolmentProps {
   isTransfer: boolean;
   town?: string;
   writing: Writing;
-  onEnrol: (iin: string) => void;
+  onEnrol: (identity: Identity) => void;
 }
 
 /** Returns what to ask if IIN does not point to YEAR. An identity number need not contain the date of birth, so only
@@ -33,33 +33,34 @@ function doubtOf(iin: string, year: number): string | undefined {
 }
 
 export function Enrolment({ year, iin: found = "", isTransfer, town, writing, onEnrol }: EnrolmentProps) {
-  const [typed, setTyped] = useState(found);
+  const [typed, setTyped] = useState<Typed>({ text: found });
   const [isWrong, setWrong] = useState(false);
   const [doubt, setDoubt] = useState<string>();
   const { problem } = writing;
-  const refusal = problem && refusalOf(problem, town, { other_child: kindergarten.other_child });
-  const iin = readIin(typed);
+  const refusal = problem && refusalOf(problem, town, { other_child: typed.isDocument ? otherDocument.other_child : kindergarten.other_child });
+  const identity = readIdentity(typed);
+  const unreadable = typed.isDocument ? otherDocument.wrong : kindergarten.wrong_iin;
 
   function submit(event: Event) {
     event.preventDefault();
-    setWrong(!iin);
+    setWrong(!identity);
     writing.forget();
-    if (!iin) return;
-    const question = doubtOf(iin, year);
+    if (!identity) return;
+    const question = identity.iin && doubtOf(identity.iin, year);
     setDoubt(question);
-    if (!question) onEnrol(iin);
+    if (!question) onEnrol(identity);
   }
-  function change(text: string) {
-    setTyped(text);
+  function change(next: Typed) {
+    setTyped(next);
     setDoubt(undefined);
   }
   function insist() {
     setDoubt(undefined);
-    onEnrol(iin!);
+    onEnrol(identity!);
   }
   return (
     <form class="opened screen" onSubmit={submit}>
-      <Field id="iin" label={kindergarten.iin} value={typed} onInput={change} error={isWrong ? kindergarten.wrong_iin : refusal} digits focused />
+      <IdentityField id="iin" label={kindergarten.iin} value={typed} onChange={change} error={isWrong ? unreadable : refusal} focused />
       {isTransfer && <p class="notice">{arrival.how}</p>}
       <Again problem={problem} />
       {doubt ? (

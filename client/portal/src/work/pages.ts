@@ -16,7 +16,9 @@ export interface Read<T> {
   problem?: Problem;
 }
 
-async function readAll<T extends WorkPage>(path: string, { authorize }: Session): Promise<T[]> {
+type Paged = Pick<WorkPage, "next">;
+
+export async function readAll<T extends Paged>(path: string, { authorize }: Session): Promise<T[]> {
   const pages: T[] = [];
   for (let cursor: number | null = 0; cursor !== null; cursor = pages[pages.length - 1].next) {
     pages.push(await ask<T>(`${path}?cursor=${cursor}`, { authorize }));
@@ -25,7 +27,7 @@ async function readAll<T extends WorkPage>(path: string, { authorize }: Session)
 }
 
 /** Reads all pages of PATH, and again whenever ROUND changes. If one page fails, there is no value at all. */
-export function usePages<T extends WorkPage>(path: string, session: Session, round: number): Read<T> {
+export function usePages<T extends Paged = WorkPage>(path: string, session: Session, round: number): Read<T> {
   const [read, setRead] = useState<Read<T>>({});
   useEffect(() => {
     let isCurrent = true;

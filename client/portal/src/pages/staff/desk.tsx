@@ -2,10 +2,10 @@
 /** For clerks and administrators: find a child, see its application and history, act, print. */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { kind, listed } from "words";
-import { allow, desk } from "words/staff";
+import { allow, desk, other_document as otherDocument } from "words/staff";
 
 import { Problem } from "../../data/ask";
-import { isAdult } from "../../data/iin";
+import { isPlaceholder } from "../../data/iin";
 import { readNumber } from "../../data/number";
 import { fullName, useTerritory, useTowns } from "../../data/territories";
 import { Card } from "../../desk/card";
@@ -16,10 +16,10 @@ import { carryOver, marksOf } from "../../desk/printed";
 import { type Result, search } from "../../desk/search";
 import { Slips } from "../../desk/slips";
 import { Button, Way } from "../../parts/button";
-import { Field } from "../../parts/field";
 import { Frame } from "../../parts/frame";
 import type { Actor } from "../../staff/answers";
 import { Gate } from "../../staff/gate";
+import { IdentityField, type Typed } from "../../staff/identity";
 import { actorIn } from "../../staff/scope";
 import type { Session } from "../../staff/session";
 import { useServedTowns } from "../../staff/towns";
@@ -39,9 +39,11 @@ export function Page() {
 /** Longer numbers are identity numbers that lack a digit. */
 const DIGITS_MAX = 9;
 
+const byNumber = (application: number): Typed => ({ text: String(application) });
+
 /** FIRST is the actor that the link named. A device that serves several territories uses another one where FIRST has no rights. */
 function Desk({ session, first }: { session: Session; first: Actor }) {
-  const [typed, setTyped] = useState("");
+  const [typed, setTyped] = useState<Typed>({ text: "" });
   const [result, setResult] = useState<Result>();
   const [chosen, choose] = useState<number>();
   const [isNew, setNew] = useState(false);
@@ -64,24 +66,26 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
   const actor = actorIn([first], "clerk", territory) ?? actorIn(session.actors, "clerk", territory) ?? first;
   const writing = useWriting(session, actor);
 
-  async function find(text: string, keepChosen?: number) {
+  async function find(wanted: Typed, keepChosen?: number) {
     const turn = ++searches.current;
     setError("");
     try {
-      const found = await search(text, session);
+      const found = await search(wanted, session);
       if (turn !== searches.current) return;
       setResult(found);
       setRevision((last) => last + 1);
-      if (!found) setError(desk.wrong_number);
+      if (!found) setError(wanted.isDocument ? otherDocument.wrong : desk.wrong_number);
       choose(keepChosen ?? (found?.applications.length === 1 ? found.applications[0].application : undefined));
     } catch (reason) {
       if (!(reason instanceof Problem)) throw reason;
       if (turn !== searches.current) return;
       setResult(undefined);
-      const isLong = text.replace(/\D/g, "").length > DIGITS_MAX;
+      const isLong = wanted.text.replace(/\D/g, "").length > DIGITS_MAX;
+      if (reason.more.reason === "placeholder") return setError(otherDocument.placeholder);
       setError(reason.status !== 404 ? reason.title : isLong ? desk.wrong_number : desk.unknown);
     }
   }
+  const findAgain = (application: number) => find(result?.identity ? result.typed : byNumber(application), application);
   function submit(event: Event) {
     event.preventDefault();
     setPrinted(undefined);
@@ -92,19 +96,20 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
     setPrinted((last) => carryOver(last, what));
     setNew(false);
     scrollTo(0, 0);
-    if (what.isIdentified) setTyped(String(what.application));
-    find((!what.isIdentified && result?.iin) || String(what.application), what.application);
+    if (!what.isIdentified) return void findAgain(what.application);
+    setTyped(byNumber(what.application));
+    find(byNumber(what.application));
   }
   function added(application: number, change: Partial<Printed>) {
     setPrinted((last) => (last?.application === application ? { ...last, ...change } : last));
-    if (current.current === application) find(result?.iin ?? String(application), application);
+    if (current.current === application) findAgain(application);
   }
 
   function open(application: number) {
     setPrinted(undefined);
-    setTyped(String(application));
+    setTyped(byNumber(application));
     scrollTo(0, 0);
-    find(String(application));
+    find(byNumber(application));
   }
   useEffect(() => {
     const linked = readNumber(new URLSearchParams(location.search).get("application") ?? "");
@@ -117,11 +122,12 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
         <div class="screen">
           <p class="quiet">{place}</p>
           <h1>{desk.title}</h1>
-          <form class="asking" onSubmit={submit}>
-            <Field id="find" label={desk.find} value={typed} onInput={setTyped} error={error} digits />
-            <Button filled={!result} disabled={writing.isBusy}>
-              {desk.search}
-            </Button>
+          <form onSubmit={submit}>
+            <IdentityField id="find" label={desk.find} value={typed} onChange={setTyped} error={error}>
+              <Button filled={!result} disabled={writing.isBusy}>
+                {desk.search}
+              </Button>
+            </IdentityField>
           </form>
         </div>
       }
@@ -132,7 +138,8 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
             {printed.outcome ?? desk.written}
           </p>
           {printed.became && <p class="screen">{printed.became}</p>}
-          {(printed.unsentList || printed.unsentContact) && (
+          {printed.mustInform && <p class="bold screen">{desk.must_inform}</p>}
+          {(printed.unsentList || printed.unsentContact || printed.unsentReasons) && (
             <WithForms forms={forms}>
               {({ Additions }) => <Additions printed={printed} session={session} actor={actor} onAdded={(change) => added(printed.application, change)} />}
             </WithForms>
@@ -148,26 +155,26 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
         <Card
           key={shown.application}
           application={shown}
-          born={result?.iin ? bornOn(result.iin, shown.birth_year) : String(shown.birth_year)}
+          born={bornOn(result?.identity?.iin, shown.birth_year)}
           session={session}
           actor={actor}
           writing={writing}
           forms={forms}
           revision={revision}
           onPrinted={finish}
-          onChanged={() => find(result?.iin ?? String(shown.application), shown.application)}
+          onChanged={() => findAgain(shown.application)}
           onOpen={open}
         />
       )}
-      {result?.iin && result.child && towns.few?.length !== 0 && !printed && (
+      {result?.identity && result.child && towns.few?.length !== 0 && !printed && (
         <section class="screen">
-          {isAdult(result.iin) ? (
-            <p>{desk.adult}</p>
+          {result.identity.iin && isPlaceholder(result.identity.iin) ? (
+            <p>{otherDocument.placeholder}</p>
           ) : isNew ? (
             <WithForms forms={forms}>
               {({ NewApplication }) => (
                 <NewApplication
-                  iin={result.iin!}
+                  identity={result.identity!}
                   child={result.child!}
                   towns={towns}
                   territory={newTerritory}

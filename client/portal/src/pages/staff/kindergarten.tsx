@@ -91,7 +91,7 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
       }
     >
       <Coming session={session} own={own} town={town?.name} writing={enrolling} onChange={asked.again} />
-      <EndedReferrals ended={own.ended} now={own.now} />
+      <EndedReferrals own={own} />
       <Places own={own} town={town?.name} writing={taking} onChange={setWritten} />
       <Wishing own={own} />
       <Attendance session={session} own={own} town={town?.name} writing={leaving} onChange={asked.again} />

@@ -7,6 +7,7 @@ import { desk } from "words/staff";
 import { work as words, work_action as actions } from "words/work";
 
 import { useKindergartens } from "../../data/kindergartens";
+import type { Schemas } from "../../data/schemas";
 import { isSchoolAge } from "../../data/years";
 import { Button, Way } from "../../parts/button";
 import { Facts } from "../../parts/facts";
@@ -15,7 +16,9 @@ import { type Scope, staffPage, TerritoryGate } from "../../staff/territoryGate"
 import { dayMonth } from "../../words/dates";
 import { count, t } from "../../words/say";
 import { Items } from "../../work/items";
+import { type Lapsed, Lapses } from "../../work/lapses";
 import { itemsOf, type LedgerPage, type Read, usePages, type WorkPage } from "../../work/pages";
+import { Renewals } from "../../work/renewals";
 
 export const title = words.title;
 
@@ -33,15 +36,24 @@ function WorkList(scope: Scope): JSX.Element {
   const { pages, problem } = usePages<LedgerPage>(`territories/${territory}/work`, scope.session, round);
   const unreached = usePages(`territories/${territory}/contacts/unreached`, scope.session, round);
   const irregular = usePages(`territories/${territory}/work/irregular`, scope.session, round);
+  const lapses = usePages<Schemas["Lapses"]>(`territories/${territory}/work/lapses`, scope.session, round);
+  const [undoing, setUndoing] = useState<Lapsed[]>();
   const { nameOf } = useKindergartens(territory);
   const again = (): void => setRound(round + 1);
   const common = { now, nameOf };
 
+  function closeRenewals(): void {
+    setUndoing(undefined);
+    again();
+  }
+
+  if (undoing) return <Renewals rows={undoing} scope={scope} onClose={closeRenewals} />;
   if (!pages) return problem ? <Failed problem={problem} again={again} /> : <p role="status">{network.loading}</p>;
   const dueBy = dayMonth(pages[0].due_by, now);
   return (
     <>
       <Items id="deadline" title={words.deadline} how={t(words.deadline_how, { date: dueBy })} items={itemsOf(pages, "deadline")} {...common} />
+      <Lapses read={lapses} again={again} nameOf={nameOf} onUndo={setUndoing} />
       {unreached.pages ? (
         <Items id="unreached" title={words.unreached} how={words.unreached_how} items={itemsOf(unreached.pages, "failed", "trying", "no_address")} {...common} />
       ) : (

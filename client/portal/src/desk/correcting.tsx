@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The form that corrects a birth year and kind (R15a) or a category (R15), and cancels what the wrong fact obtained (R57). */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { category as categories } from "words";
+import { correction as words } from "words/desk";
+import { desk } from "words/staff";
+
+import { useKindergartens } from "../data/kindergartens";
+import type { Schemas } from "../data/schemas";
+import { t } from "../words/say";
+import { ActForm } from "./actForm";
+import { seenOf } from "./acts";
+import { becameOf, Consequence, moving, paragraphs, useTold } from "./consequence";
+import { type Correction, effectOf, type Facts } from "./correction";
+import { markOf, NO_EVIDENCE } from "./evidence";
+import { CategoryChoice, Paper, QueueChoice, textOf } from "./fields";
+import type { FormProps } from "./form";
+import { outcomeOf } from "./outcome";
+import type { Decided } from "./reason";
+
+export function Correcting({ act, ...form }: FormProps & { act: Correction }): JSX.Element {
+  const { application, settings, contacts, rules, hasNotifier, writing, onDone } = form;
+  const { application: number, state, family } = application;
+  const [facts, setFacts] = useState<Facts>(application);
+  const [paper, setPaper] = useState("");
+  const kindergartens = useKindergartens(application.territory);
+  const { category, birth_year, kind } = facts;
+  const { changesQueue, isAdverse, cancels, isRefused } = effectOf(act, application, facts, rules);
+  const needsPaper = act === "reclassify" && category !== "general";
+  const hasOffer = state === "called" || state === "referred";
+  const moves = hasOffer ? cancels : changesQueue || category !== application.category;
+  const told = useTold(moves ? moving(application, facts, category) : undefined);
+
+  async function write({ request, ...decided }: Decided): Promise<void> {
+    const mark = needsPaper ? await markOf(textOf(paper, categories[category], application.as_of)) : undefined;
+    const fields = act === "correct" ? { type: act, birth_year, kind } : { type: act, category, evidence: mark?.evidence ?? NO_EVIDENCE };
+    const command = { ...fields, application: number, cancel: cancels || undefined };
+    const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/${act}`, command, seenOf(application), request);
+    if (answer) onDone({ ...decided, application: number, mark, became: told.joining && becameOf(application, answer.position) });
+  }
+
+  return (
+    <ActForm
+      form={form}
+      title={desk[act]}
+      adverse={isAdverse ? "change" : undefined}
+      wrong={{
+        year: isRefused && act === "correct" && words.same_queue,
+        category: isRefused && act === "reclassify" && words.not_lower,
+        paper: needsPaper && !paper.trim() && desk.paper_missing,
+      }}
+      then={[
+        paragraphs(outcomeOf(act, { application, settings, kindergartens, hasNotifier, changesQueue, cancels })),
+        (told.joining || told.problem) && <Consequence application={application} told={told} />,
+      ]}
+      seen={needsPaper ? desk.seen_privilege : desk.seen_child}
+      label={hasOffer && cancels ? words[`write_${state}`] : undefined}
+      onWrite={write}
+    >
+      {(errorOf) => (
+        <>
+          {hasOffer && rules >= 6 && <p class="notice note bold">{t(words[`${act}_${state}`], { name: kindergartens.nameOf(family?.kindergarten ?? 0) })}</p>}
+          {act === "correct" ? (
+            <QueueChoice value={facts} now={application.as_of} onChange={(part) => setFacts({ ...facts, ...part })} error={errorOf("year")} />
+          ) : (
+            <CategoryChoice value={category} contacts={contacts} onChange={(next) => setFacts({ ...facts, category: next })} error={errorOf("category")} />
+          )}
+          {needsPaper && <Paper value={paper} onInput={setPaper} error={errorOf("paper")} />}
+        </>
+      )}
+    </ActForm>
+  );
+}
