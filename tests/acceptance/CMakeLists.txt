@@ -20,6 +20,7 @@ foreach(name
         desk
         kindergartens
         ledger_download
+        mistakes
         overview
         heads
         reach

@@ -42,6 +42,7 @@ async function openForm(page, application, act) {
 }
 
 async function confirm(page, outcome = desk.written) {
+  if (await page.isVisible("#reason")) await page.fill("#reason", "The family asked for it.");
   await page.check("#seen");
   await page.locator("form.card .filled").click();
   await sees(page, outcome);

@@ -35,6 +35,7 @@ async function openForm(page, application, act) {
 }
 
 async function confirm(page) {
+  if (await page.isVisible("#reason")) await page.fill("#reason", "The family asked for it.");
   await page.check("#seen");
   await page.locator("form.card .filled").click();
   await page.getByText(desk.written).waitFor();

@@ -30,6 +30,8 @@ async function joinByKeyboard(page, iin) {
   await page.keyboard.press("Enter");
   await page.locator(".answers").waitFor();
   await look();
+  await tabTo(page, "#consent");
+  await page.keyboard.press("Space");
   await tabTo(page, ".sending button");
   return seen;
 }

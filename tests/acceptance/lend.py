@@ -30,19 +30,23 @@ OWN_TYPES = "barrier", "checkpoint"
 
 
 class Town(portal.Town):
-    def start_gateway(self, says: bytes = b"ready") -> None:
-        """Also starts the notifier, unless it is running. It shares the gateway's key, so the ledger has no actor for it."""
+    def start_notifier(self) -> None:
+        """The notifier shares the gateway's key, so the ledger has no actor for it."""
         socket, program, log = (self.directory / name for name in ("messages.socket", "text-messages", "messages.log"))
+        program.write_text('#!/bin/sh\ncat >>"$0.jsonl"\n')
+        program.chmod(0o700)
+        log.write_text("")
+        self.start("messages", "messages", "--messages", socket, "--endpoints", self.nodes.endpoints, "--key",
+                   self.directory / "gateway/kezek/key", "--data", self.directory / "messages-copy", "--addresses",
+                   self.directory / "addresses", "--portal", f"http://127.0.0.1:{self.port}", "--program", program)
+        self.wait_for(lambda: " ready" in log.read_text())
+
+    def start_gateway(self, says: bytes = b"ready") -> None:
+        """Also starts the notifier, unless it is running."""
         if "messages" not in self.processes:
-            program.write_text('#!/bin/sh\ncat >>"$0.jsonl"\n')
-            program.chmod(0o700)
-            log.write_text("")
-            self.start("messages", "messages", "--messages", socket, "--endpoints", self.nodes.endpoints, "--key",
-                       self.directory / "gateway/kezek/key", "--data", self.directory / "messages-copy", "--addresses",
-                       self.directory / "addresses", "--portal", f"http://127.0.0.1:{self.port}", "--program", program)
-            self.wait_for(lambda: " ready" in log.read_text())
+            self.start_notifier()
         if "--messages" not in self.options:
-            self.options += ["--messages", socket]
+            self.options += ["--messages", self.directory / "messages.socket"]
         super().start_gateway(says)
 
     def texts(self, count: int) -> list[dict]:

@@ -40,6 +40,7 @@ test("an administrator gives the child the date that a paper proves, and reads w
     await page.getByRole("button", { name: desk.redate }).click();
     await page.fill("#date", "20.09.2023");
     await page.fill("#paper", "№ 77");
+    await page.fill("#reason", "Құжатта кейінгі күн көрсетілген.");
     await settle(page); // What the act would do appears above the box.
     await page.locator("#seen").check();
     const told = (await page.locator("#then .bold").innerText()).replace(/\s/g, " ");

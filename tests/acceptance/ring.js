@@ -61,6 +61,7 @@ async function apply(page, language, iin) {
   await page.keyboard.press("Enter");
   await page.locator("#kind").waitFor();
   await page.locator(".filled").click();
+  await page.check("#consent");
   await page.locator(".sending button").click();
 }
 

@@ -55,6 +55,7 @@ class MainPath(unittest.TestCase):
         family.submit("#iin", IIN)
         family.read(selector="#kind")
         family.press(say("button.continue"))
+        family.press("", "#consent")
         family.press(say("button.send"), ".sending button")
         self.assertRegex("".join(family.read(selector=".digits").split()), r"\d{40}")
         return int(family.read(selector=".application"))

@@ -78,8 +78,10 @@ test("a clerk keeps or withdraws the applications that a partner entered regardl
     ]) {
       await rowOf(number).click();
       await press(page, action);
+      if (action === desk.withdraw) await page.fill("#reason", "The town took no applications.");
       await page.getByText(desk.seen_child).click();
-      await Promise.all([page.waitForResponse((response) => response.request().method() === "POST" && response.ok()), press(page, desk.write)]);
+      await press(page, desk.write);
+      await page.getByText(desk.written).waitFor();
       await goTo(page, "/en/staff/work");
     }
     await reloadUntil(page.locator("#irregular h2", { hasText: /:\s1$/ }));

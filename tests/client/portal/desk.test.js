@@ -86,6 +86,7 @@ async function open(page, act, text) {
 }
 
 async function submit(page) {
+  if (await page.isVisible("#reason")) await page.fill("#reason", "The family asked for it.");
   await page.check("#seen");
   await page.click("form.card .filled");
   await settle(page);

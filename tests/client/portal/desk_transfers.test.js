@@ -40,6 +40,7 @@ function makeTown(application, { role = "clerk" } = {}) {
     territories: { index: 1, territories: [{ ...territory, settings: { ...territory.settings, by_wishes: true, transfers: true } }] },
     [`applications/${NUMBER}`]: application,
     "applications/search": { child: PSEUDONYM, applications: [] },
+    "kindergartens/2": { ...own, kindergarten: 2 },
     "kindergartens/3": {
       ...own,
       places: [{ birth_year: 2022, kind: "ordinary", state: "open", free: 2, last_day: null }],
@@ -127,6 +128,7 @@ test("a list for a transfer omits the child's own kindergarten and its twin, and
 
     await open(page, desk.leave);
     await sees(page, outcome.place_not_freed);
+    await sees(page, wordsOf("en").deciding.no_notifier);
     state.refused = { status: 412, body: { type: "changed", title: "?", status: 412, now: member() } };
     await submit(page);
     assert.match(await page.innerText(".summary"), /Transfer to\s+–\s+Айгөлек/);

@@ -55,6 +55,8 @@ export const office = (actors, more = {}) =>
     "applications/search": { child: "b1946ac92492d2347c6235b4d2611184", applications: [found] },
     "kindergartens/3": own,
     [`applications/${NUMBER}/correct`]: { application: NUMBER, state: "waiting", position: 40, index: 211960 },
+    [`applications/${NUMBER}/decisions`]: ({ method }) => (method === "POST" ? {} : { decisions: [] }),
+    "territories/1/work/lapses": { applications: [], next: null },
     ...more,
   });
 

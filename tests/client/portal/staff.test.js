@@ -202,7 +202,7 @@ test("a clerk whose application changed meanwhile sees both versions, and writes
     assert.match(await row.innerText(), /Жеңілдігі жоқ\s+Бірінші кезектегі/);
   });
   const { applied_at } = found;
-  assert.deepEqual(seen, [{ state: "waiting", category: "general", birth_year: 2022, kind: "ordinary", applied_at, referral: null }]);
+  assert.deepEqual(seen, [{ state: "waiting", category: "general", birth_year: 2022, kind: "ordinary", applied_at, last_day: null, referral: null }]);
 });
 
 test("an administrator compares the digits that the new device shows, and allows it", async () => {
@@ -391,12 +391,16 @@ test("the day of an old application is read back in words, with the number that 
   assert.equal(sent[0].readBigInt64LE(sent[0].length - 8), BigInt(Date.parse("2022-05-05T00:00:00+05:00")));
 });
 
-test("a parent's identity number begins no application", async () => {
+test("an identity number that looks like an adult's needs a confirmation", async () => {
   await work("/kk/staff/desk", office(clerk, search()), async (page) => {
     await find(page, "229999100016");
     await page.getByText("Көктал: бұл бала кезекте тұрған жоқ").waitFor();
-    await page.getByText("Бұл — ересек адамның ЖСН-і.").waitFor();
-    assert.equal(await page.getByRole("button", { name: "Жаңа өтініш" }).count(), 0);
+    await page.getByRole("button", { name: "Жаңа өтініш" }).click();
+    await page.check("#seen");
+    await page.click("form.card .filled");
+    await page.locator("#child-error").waitFor();
+    await page.check("#child");
+    await page.locator(".summary").waitFor({ state: "detached" });
   });
 });
 
@@ -466,7 +470,7 @@ test("a family without a phone gets paper that says all", async () => {
     for (const part of ["Айгөлек", "Бәйтерек көшесі, 3", "2026 ж. 1 желтоқсан", "туу туралы куәлігі", String(NUMBER)]) {
       assert.ok(paper.replace(/\s+/g, " ").includes(part), `${part}: ${paper}`);
     }
-    await page.getByText("Санатын өзгерту үшін алдымен жолдаманы қайтарыңыз.").waitFor(); // A false privilege.
+    await page.getByText("Серверлер ереженің 6-нұсқасына көшкенше").waitFor(); // A false privilege.
   });
 });
 
