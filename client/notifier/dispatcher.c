@@ -277,10 +277,10 @@ static void warn_unreadable(struct kz_dispatcher *dispatcher, const struct kz_er
     kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error->text);
 }
 
-/* Adds the cause of DUE to SITUATION, and finds out whether staff ended the application quietly.
- * Returns false if that is not known yet. */
-static bool read_cause(struct kz_dispatcher *dispatcher, enum kz_notification due,
-                       struct kz_situation *situation, bool *out_is_quiet)
+/* Adds the cause of DUE to SITUATION, and finds out whether staff ended the application quietly, or
+ * a transfer since SUBSCRIPTION was added. Returns false if that is not known yet. */
+static bool read_cause(struct kz_dispatcher *dispatcher, const struct kz_subscription *subscription,
+                       enum kz_notification due, struct kz_situation *situation, bool *out_is_quiet)
 {
     const struct kz_application_view *application = &situation->application;
     const struct kz_step *ending = NULL;
@@ -303,8 +303,10 @@ static bool read_cause(struct kz_dispatcher *dispatcher, enum kz_notification du
         const struct kz_decision *decision = &decisions.items[i];
         if (situation->cause != NULL && situation->cause->index == decision->index)
             situation->has_reason = true;
-        if (ending != NULL && ending->index == decision->index)
-            *out_is_quiet = kz_decision_is_quiet(decision);
+        bool applies = decision->type == KZ_DECLINE
+                           ? subscription->requested_at <= decision->stored_at
+                           : ending != NULL && ending->index == decision->index;
+        *out_is_quiet |= applies && decision->is_quiet;
     }
     return true;
 }
@@ -332,7 +334,7 @@ static struct kz_subscription *examine(struct notification_job *job,
     bool is_just_requested =
         due == KZ_NOTIFICATION_CONFIRM && now - subscription->requested_at < HOUR_MS;
     bool is_quiet = false;
-    bool is_cause_known = read_cause(dispatcher, due, out_situation, &is_quiet);
+    bool is_cause_known = read_cause(dispatcher, subscription, due, out_situation, &is_quiet);
 
     job->daytime = is_just_requested ? 0 : next_daytime(&out_situation->local);
     if (is_quiet || has_expired(subscription, now)) {

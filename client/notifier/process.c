@@ -269,6 +269,7 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
         kz_change_feed_create(&process->loop, process->mirror, process->store, process->dispatcher);
     process->requests = (struct kz_request_handler){
         .database = kz_subscription_store_database(process->store),
+        .changes = kz_mirror_changes(process->mirror),
         .log = kz_mirror_log(process->mirror),
         .store = process->store,
         .dispatcher = process->dispatcher,

@@ -26,8 +26,7 @@ static json_t *describe(const struct kz_local *local, const struct kz_decision *
     return json_pack("{sI ss so ss sb so}", "index", (json_int_t)decision->index, "type",
                      kz_enum_name(&kz_entry_type_names, decision->type), "time",
                      kz_json_instant(local, decision->time), "reason", decision->reason, "quiet",
-                     kz_decision_is_quiet(decision), "kept_until",
-                     kz_json_date(date + KZ_REASON_DAYS));
+                     decision->is_quiet, "kept_until", kz_json_date(date + KZ_REASON_DAYS));
 }
 
 json_t *kz_request_list_decisions(const struct kz_notifier_request *request)

@@ -187,7 +187,7 @@ static json_t *handle(const struct kz_request_handler *handler, const char *line
         .handler = handler,
         .line = line,
         .json = json,
-        .view = {.log = handler->log},
+        .view = {.changes = handler->changes, .log = handler->log},
         .number = (uint64_t)json_integer_value(json_object_get(json, "application")),
     };
 

@@ -14,6 +14,7 @@ struct kz_rate_limit;
 /* The parts of the notifier that requests use. */
 struct kz_request_handler {
     struct kz_database *database;
+    const struct kz_change_index *changes;
     struct kz_log *log; /* The mirror's ledger. */
     struct kz_subscription_store *store;
     struct kz_dispatcher *dispatcher;

@@ -2,6 +2,7 @@
 /* Reads, writes and deletes the rows of the table `decisions`, and finds their entries. */
 #include "client/notifier/store/decisions.h"
 
+#include "client/replay/history/change_index.h"
 #include "log/log.h"
 #include "statemachine/base/infallible_allocation.h"
 
@@ -11,9 +12,13 @@
 
 enum { ID, APPLICATION, REQUEST, ACTOR, REASON, WANTS_QUIET, STORED_AT, COLUMNS };
 
-bool kz_decision_is_quiet(const struct kz_decision *decision)
+/* A child cannot leave during a transfer (R44), so the decline of a transfer can be quiet too. */
+static bool may_be_quiet(const struct kz_view *view, const struct kz_decision *decision)
 {
-    return decision->wants_quiet && (decision->type == KZ_WITHDRAW || decision->type == KZ_LEAVE);
+    if (decision->type == KZ_WITHDRAW || decision->type == KZ_LEAVE) return true;
+    const struct kz_step *step =
+        kz_change_index_step(view->changes, decision->index, decision->application);
+    return step != NULL && kz_step_attendance_event(step) == KZ_TRANSFER_DECLINED;
 }
 
 enum kz_status kz_decision_resolve(struct kz_decision *decision, const struct kz_view *view,
@@ -86,8 +91,12 @@ enum kz_status kz_decisions_read(struct kz_database *database, const struct kz_v
         kz_database_select(database, "SELECT * FROM decisions WHERE application = ?",
                            &KZ_SQL_INTEGER_OF(application), 1, on_decision, out, error);
 
-    for (size_t i = 0; i < out->count && status == KZ_OK; i++)
-        status = kz_decision_resolve(&out->items[i], view, error);
+    for (size_t i = 0; i < out->count && status == KZ_OK; i++) {
+        struct kz_decision *decision = &out->items[i];
+        status = kz_decision_resolve(decision, view, error);
+        decision->is_quiet =
+            decision->index != 0 && decision->wants_quiet && may_be_quiet(view, decision);
+    }
     qsort(out->items, out->count, sizeof out->items[0], compare_newest_first);
     return status;
 }

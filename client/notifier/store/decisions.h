@@ -34,15 +34,15 @@ struct kz_decision {
     uint64_t index;
     int64_t time;
     enum kz_entry_type type;
+    /* True if the entry ended an application or a transfer without a notification. Only
+     * kz_decisions_read() sets it. */
+    bool is_quiet;
 };
 
 struct kz_decisions {
     struct kz_decision items[KZ_DECISIONS_MAX];
     size_t count;
 };
-
-/* Returns true if DECISION counts, and ended its application without a notification. */
-bool kz_decision_is_quiet(const struct kz_decision *decision);
 
 /* Fills in the entry of DECISION if it counts in the ledger of VIEW. */
 enum kz_status kz_decision_resolve(struct kz_decision *decision, const struct kz_view *view,

@@ -156,6 +156,27 @@ class Lifetime(DeskCase):
         town.wait_for(lambda: self.rows("subscriptions", family) == 0)
         self.assertEqual(town.names(family), [])
 
+    def test_a_transfer_can_be_declined_quietly_and_only_its_partner_is_notified(self) -> None:
+        town, quiet, partner = self.town, self.town.apply(), self.town.apply()
+        town.write("policy", "set", 1, "--by-wishes", "true", "--transfers", "true")
+        for family, here, wanted in (quiet, 1, 2), (partner, 2, 1):
+            self.clerk.write(path_of(family, "attend"), "attend", application=family[0], kindergarten=here,
+                             evidence="1" * 32)
+            town.act(family, "wish", kindergartens=[wanted])
+            town.subscribe("mail", f"{family[0]}@example.kz", family, language="en")
+            town.confirm(town.read(family, "confirm"))
+        town.read(quiet, "transfer")
+        self.assertEqual(self.act(quiet, "decline", self.explain(quiet, quiet=True)), 200)
+        town.read(partner, "transfer_cancelled")
+        town.wait_for(lambda: self.rows("subscriptions", quiet) == 0)
+        self.assertEqual(town.names(quiet), ["transfer"])
+        self.assertTrue(self.listed(quiet)[0]["quiet"])
+
+        sent = len(town.inbox(quiet))
+        town.act(quiet, "wish", kindergartens=[2])
+        town.subscribe("mail", f"{quiet[0]}@example.kz", quiet, language="en")
+        town.wait_for(lambda: len(town.inbox(quiet)) > sent)
+
     def test_all_thirty_of_the_longest_reasons_are_listed(self) -> None:
         family, longest = self.town.apply(), "\U0001f600" * 500
         for kind in ("rest", "ready") * 15:
