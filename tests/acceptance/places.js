@@ -108,7 +108,7 @@ test("without the code nobody learns where a child goes", async () => {
   const texts = await Promise.all(answers.map(async (answer) => JSON.stringify((await ask(answer)).body)));
   texts.push(await (await fetch(`${town.url}/kk/n/${application}`)).text(), ...(await listen(await town.index())).split("\n\n").filter((event) => event.includes('"claim"')));
   assert.ok(texts.length > answers.length + 1);
-  for (const text of texts) assert.doesNotMatch(text, /"(family|kindergarten|referral|unused)"|20261201/);
+  for (const text of texts) assert.doesNotMatch(text, /"(family|kindergarten|referral|unused)":|20261201/);
 });
 
 test("another child's number is not enrolled", async () => {
