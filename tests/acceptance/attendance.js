@@ -138,9 +138,11 @@ test("the head confirms, the clerk declines for good, and the head learns that t
   await openForm(clerk, first, desk.transfer_decline);
   await sees(clerk, attended.slip_confirmed);
   await clerk.getByLabel(attending.stop).check();
+  await clerk.check("#quiet");
   const before = await town.index();
   await confirm(clerk);
   assert.deepEqual(await typesSince(before), ["decline", "wish"]);
+  await sees(clerk.locator("#reasons"), "Nothing was sent");
 
   await head.reload();
   await sees(head, fill(arrival.cancelled, { application: first }));

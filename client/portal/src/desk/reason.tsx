@@ -57,13 +57,14 @@ export function saveReason(application: number, body: Schemas["NewDecision"], { 
 /** ADVERSE is undefined while the action, as it is filled in, takes nothing from the family. */
 export function useReason({ application, session, writing, lacksNotifier }: FormProps, adverse?: Adverse): Reason {
   const [typed, setTyped] = useState("");
-  const [quiet, setQuiet] = useState(false);
+  const [wantsQuiet, setQuiet] = useState(false);
   const [problem, setProblem] = useState<Problem>();
   const mayHaveAddress = adverse && !lacksNotifier && isReachable(application);
   const status = useAsk<ReachStatus>(mayHaveAddress ? `applications/${application.application}/addresses/status` : null, { authorize: session.authorize }).value;
   if (!adverse) return { sentences: [], decide: async () => ({}) };
   if (lacksNotifier) return { sentences: [words.no_notifier], decide: async () => ({ mustInform: true }) };
 
+  const quiet = wantsQuiet && adverse === "ending";
   const reason = typed.replace(/[\s\p{Cc}]+/gu, " ").trim();
   const hasAddress = mayHaveAddress && status?.addresses.some(({ confirmed }) => confirmed);
   const isDown = problem !== undefined && !REFUSALS.includes(problem.status);

@@ -69,7 +69,7 @@ export function TransferDeclining(form: FormProps) {
     <ActForm
       form={form}
       title={desk.transfer_decline}
-      adverse="change"
+      adverse={stops ? "ending" : "change"}
       wrong={{ after: hasOtherWishes && !after && words.choose_after }}
       then={paragraphs(outcomeOf("transfer_decline", { application, settings, kindergartens, hasNotifier, stops }))}
       seen={desk.seen_child}
