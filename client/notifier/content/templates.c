@@ -344,6 +344,15 @@ static void write_objection(const struct draft *draft, FILE *out)
     (void)fputc('\n', out);
 }
 
+static bool is_undoable(const struct draft *draft)
+{
+    const struct kz_situation *situation = draft->situation;
+    struct kz_lapse_view lapse;
+
+    return draft->notification == KZ_NOTIFICATION_LAPSED &&
+           kz_view_find_lapse(&situation->view, situation->application.number, &lapse);
+}
+
 static void write_mail(const struct draft *draft, const char *portal, const char *token,
                        struct kz_notification_text *message)
 {
@@ -360,6 +369,8 @@ static void write_mail(const struct draft *draft, const char *portal, const char
         format_advice(draft, text);
         if (text[0] != '\0') (void)fprintf(out, "%s\n\n", text);
         if (draft->details != NULL) write_documents(draft, out);
+        format(draft, "mail", "undoable", text);
+        if (is_undoable(draft)) (void)fprintf(out, "%s\n\n", text);
         format(draft, "mail", "reason", text);
         if (draft->situation->has_reason) (void)fprintf(out, "%s\n\n", text);
         if (draft->department != NULL) write_objection(draft, out);

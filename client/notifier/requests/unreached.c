@@ -14,7 +14,7 @@
 #define ROWS_MAX     100
 #define ROW_SIZE_MAX 160 /* A row as compact JSON. */
 
-static_assert(ROWS_MAX * ROW_SIZE_MAX + 100 < KZ_IPC_RESPONSE_SIZE, "a page must fit a response");
+static_assert(ROWS_MAX * ROW_SIZE_MAX + 100 < 16384, "a page must fit a released gateway's buffer");
 
 /* Returns why the family of REQUEST's application is not reached, or NULL if it is. */
 static const char *reason_of(const struct kz_notifier_request *request)

@@ -9,7 +9,11 @@
 
 #include <string.h>
 
+#define IMPORT_MS INT64_C(600000)
+
 struct kz_explainer {
+    /* Until this time, a `rest` with the family's code may be part of an import. */
+    int64_t importing_until;
     uint64_t application;
     int64_t applied_at;
     /* The values that determine positions in the application's queue: how many applications wait in
@@ -229,11 +233,24 @@ static void add_cancellation(struct kz_explainer *explainer, const struct kz_ste
     add(explainer, cause, (struct kz_move){.cause = cause, .author = step->author});
 }
 
+/* An import rests a child with the family's code, directly after it enters the child. The entry's
+ * actor is then the portal although no family acted, so such a rest gets no author. */
+static enum kz_author take_author(struct kz_explainer *explainer, const struct kz_step *step)
+{
+    bool is_uncertain = step->type == KZ_REST && step->author == KZ_AUTHOR_FAMILY &&
+                        step->time < explainer->importing_until;
+    bool is_entered = step->type == KZ_APPLICATION && step->author == KZ_AUTHOR_DEPARTMENT;
+
+    explainer->importing_until =
+        is_entered && step->time < INT64_MAX - IMPORT_MS ? step->time + IMPORT_MS : 0;
+    return is_uncertain ? KZ_AUTHOR_UNKNOWN : step->author;
+}
+
 static void add_own_step(struct kz_explainer *explainer, const struct kz_step *step,
                          struct kz_move move)
 {
     add_cancellation(explainer, step);
-    move.author = step->author;
+    move.author = take_author(explainer, step);
     explainer->set = step->set_after;
     if (step->state_before == KZ_NOT_HERE) move.before = explainer->position_before;
     explainer->position_before = 0;

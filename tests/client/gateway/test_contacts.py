@@ -126,7 +126,7 @@ class Contacts(TownCase):
     def test_the_gateway_says_that_it_has_a_notifier(self):
         self.assertIs(self.town.get("/api/v1/config")[1]["notifications"], True)
         self.assertEqual(self.town.get("/api/v1/applications/1/addresses/offered"),
-                         (200, {"notifications": True, "reason_days": 400}))
+                         (200, {"notifications": True}))
 
     def test_a_head_sees_the_contact_only_while_the_child_is_referred_there(self):
         family, other_head = self.join(), self.appoint("kindergarten", 1, 2)

@@ -74,8 +74,8 @@ class Case(unittest.TestCase):
     def listed_for_head(self, number: int) -> list[str]:
         """Returns the last day of the referral, or how it ended."""
         lists = self.head.read("/api/v1/kindergartens/1")[1]
-        return [row.get("how") or row["last_day"] for row in lists["referred"] + lists["ended"]
-                if row["application"] == number]
+        return ["cancelled" if row.get("cancelled") else row.get("how") or row["last_day"]
+                for row in lists["referred"] + lists["ended"] if row["application"] == number]
 
 
 class Mistakes(Case):

@@ -45,6 +45,7 @@ class Notifications(unittest.TestCase):
 
         town.go_to("2026-12-05", 7)
         self.assertIn("until you press “We are ready”", town.read(lapsed, "lapsed"))
+        self.assertIn("It can undo this once", town.read(lapsed, "lapsed"))
         town.go_to("2027-12-25", 7)
         self.assertIn("until you press “We are ready”", town.read(lapsed, "year"))
         self.assertEqual(town.names(lapsed), ["place", "deadline", "lapsed", "year"])

@@ -78,6 +78,8 @@ class Register(unittest.TestCase):
 
         self.assertEqual(enter_resting(2023, portal.Code())[0], 400)
         resting, waiting = enter_resting(2023)[1]["application"], self.enter(birth_year=2023)
+        moves = self.town.get(f"/api/v1/applications/{resting}/changes?causes=3")[1]["days"][0]["moves"]
+        self.assertEqual([move["author"] for move in moves], ["department", None])
         self.town.write("vacancy", "--kindergarten", 1, "--birth-year", 2023, "--kind", "ordinary", "--places", 1)
         self.town.set_clock("2026-11-23T18:00:05+05:00")
         self.town.wait_for(lambda: self.town.get("/api/v1/bulletins?territory=1")[1].get("lists"))

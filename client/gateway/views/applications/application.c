@@ -165,12 +165,13 @@ static char *put_proven(char *out, const struct kz_local *local,
 static char *put_ending(char *out, const struct kz_view *view,
                         const struct kz_application_view *application, enum kz_audience audience)
 {
-    struct kz_ending ending = kz_ending_find(view, application);
     bool has_left = application->state == KZ_ENROLLED && application->attends == 0;
     char *brace;
 
+    if (application->state != KZ_WITHDRAWN && !has_left) return out;
+    struct kz_ending ending = kz_ending_find(view, application);
     /* Whether an enrolled child still attends is private. */
-    if (application->state == KZ_WITHDRAWN || (has_left && audience >= KZ_ITS_FAMILY))
+    if (!has_left || audience >= KZ_ITS_FAMILY)
         out = ending.author == KZ_AUTHOR_UNKNOWN
                   ? put_null(out, "ended_by")
                   : put_string(out, "ended_by", kz_enum_name(&kz_author_names, ending.author));

@@ -82,11 +82,11 @@ static const char *how_of(const struct kz_step *end)
 {
     switch (end->type) {
     case KZ_MORNING: return "lapsed";
+    case KZ_CORRECT: /* Released pages know no other value for a place that was returned. */
+    case KZ_RECLASSIFY:
     case KZ_DECLINE: return "declined";
     case KZ_REVOKE: return "revoked";
     case KZ_WITHDRAW: return "withdrawn";
-    case KZ_CORRECT:
-    case KZ_RECLASSIFY: return "cancelled";
     default: return NULL;
     }
 }
@@ -109,10 +109,12 @@ static void add_item(const struct listed_referral *referral, int32_t today, json
     }
     int32_t date = kz_date_at(end->time, end->utc_offset_minutes, &minutes);
     if (how_of(end) == NULL || today - date >= ENDED_DAYS) return;
-    (void)json_array_append_new(ended, json_pack("{sI si ss ss so}", "application",
+    bool is_cancelled = end->type == KZ_CORRECT || end->type == KZ_RECLASSIFY;
+    (void)json_array_append_new(ended, json_pack("{sI si ss ss so so*}", "application",
                                                  (json_int_t)begin->application, "birth_year",
                                                  (int)begin->birth_year, "kind", kind, "how",
-                                                 how_of(end), "date", kz_json_date(date)));
+                                                 how_of(end), "date", kz_json_date(date),
+                                                 "cancelled", is_cancelled ? json_true() : NULL));
 }
 
 json_t *kz_view_referrals(const struct kz_view *view, const struct kz_change_index *changes,

@@ -43,3 +43,8 @@ test("a declined transfer gets a reason only if the match is certain", () => {
   const indexes = (...stored: number[]) => findDecisions(twice, stored.map((index) => reason(index, "decline"))).map(({ index }) => index);
   assert.deepEqual([indexes(9, 5), indexes(5)], [[9, 5], [undefined, undefined]]);
 });
+
+test("the place or the rest with which a child was imported is not announced", () => {
+  const count = (author: Move["author"], stored: Reason[]) => selectRecent(findDecisions(history(move("own_joined", 4, { author }), move("own_attended", 5)), stored), DATE).length;
+  assert.deepEqual([count("department", []), count("department", [reason(5, "attend")]), count("family", [])], [0, 1, 1]);
+});

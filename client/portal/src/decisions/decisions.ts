@@ -14,6 +14,8 @@ export interface Decision {
   /** Everything that the entry did to this application, in order. */
   effects: Move[];
   reason?: Reason;
+  /** Whether staff also entered the application on that day, as an import or a move does. */
+  isOnEntry: boolean;
 }
 
 /** A live application's page shows a decision for at least this long. */
@@ -23,6 +25,7 @@ const SHOWN_DAYS_MIN = 30;
 export function findDecisions({ days }: Pick<Changes, "days">, reasons: Reason[] = []): Decision[] {
   return days.flatMap(({ date, moves }) => {
     const ownAt = (index: number) => moves.filter((move) => move.first_index === index && move.cause.startsWith("own_"));
+    const isOnEntry = moves.some(({ cause, author }) => cause === "own_joined" && author === "department");
     const findUnindexed = (move: Move, type: DecisionType) => {
       const peers = moves.filter((other) => other.cause === move.cause && decidedBy(other)).reverse();
       const stored = reasons.filter((reason) => reason.type === type && reason.time.startsWith(date) && ownAt(reason.index).length === 0);
@@ -34,13 +37,14 @@ export function findDecisions({ days }: Pick<Changes, "days">, reasons: Reason[]
       const index = move.first_index ?? findUnindexed(move, type);
       const effects = move.first_index ? ownAt(move.first_index) : [move];
       if (effects.find(decidedBy) !== move) return [];
-      return { type, date, move, index, effects, reason: reasons.find((reason) => reason.index === index) };
+      return { type, date, move, index, effects, isOnEntry, reason: reasons.find((reason) => reason.index === index) };
     });
   });
 }
 
 /** The history does not have the earlier category or date, so a change of either is judged by its effects and its reason. */
-function isAdverse({ type, move, effects, reason }: Decision): boolean {
+function isAdverse({ type, move, effects, reason, isOnEntry }: Decision): boolean {
+  if (isOnEntry && !reason && ["attend", "rest", "postpone"].includes(type)) return false;
   if (type !== "reclassify" && type !== "redate") return true;
   return !!reason || move.by > 0 || move.category === "general" || effects.some(({ cause }) => cause.endsWith("_cancelled"));
 }

@@ -25,7 +25,7 @@ export function EndedRows({ ended, own: { now, referred, attending = [] } }: { e
         {ended.map((referral, i) => (
           <li key={i}>
             <b>{referral.application}</b> <span class="quiet">{queueName(referral)}</span>
-            <p>{t(kindergarten[`ended_${referral.how}`], { date: dayMonth(referral.date, now) })}</p>
+            <p>{t(kindergarten[`ended_${referral.cancelled ? "cancelled" : referral.how}`], { date: dayMonth(referral.date, now) })}</p>
           </li>
         ))}
       </ul>

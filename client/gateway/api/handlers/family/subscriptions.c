@@ -144,11 +144,7 @@ static void forward(struct kz_call *call, const char *action)
  * routes to the gateway with the notifier, so the answer is true for the whole portal. */
 void kz_get_addresses_offered(struct kz_call *call)
 {
-    bool has_notifier = call->gateway->notifier != NULL;
-
-    kz_reply(call, 200,
-             json_pack("{sb so}", "notifications", has_notifier, "reason_days",
-                       has_notifier ? json_integer(KZ_REASON_DAYS) : json_null()));
+    kz_reply(call, 200, json_pack("{sb}", "notifications", call->gateway->notifier != NULL));
 }
 
 void kz_get_addresses(struct kz_call *call)
