@@ -133,6 +133,8 @@ test("a wrong birth year is corrected in one step, and the family keeps its list
   await sees(clerk, fill(correction.correct_referred, { name: "№ 1" }).slice(0, -1));
   await sees(clerk, deciding.no_address);
   assert.deepEqual(await submit(deciding.missing), []);
+  await clerk.fill("#reason", "ә".repeat(501));
+  assert.deepEqual(await submit(fill(deciding.too_long, { n: 500 })), []);
   await clerk.fill("#reason", REASON);
   assert.deepEqual(await submit(), ["correct"]);
   const { state, birth_year, family } = await show("mistyped");

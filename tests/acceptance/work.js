@@ -79,7 +79,7 @@ test("a clerk keeps or withdraws the applications that a partner entered regardl
       await rowOf(number).click();
       await press(page, action);
       if (action === desk.withdraw) await page.fill("#reason", "The town took no applications.");
-      await page.getByText(desk.seen_child).click();
+      await page.check("#seen");
       await press(page, desk.write);
       await page.getByText(desk.written).waitFor();
       await goTo(page, "/en/staff/work");

@@ -378,7 +378,7 @@ test("the day of an old application is read back in words, with the number that 
     assert.deepEqual(sent, []);
     await page.click("#seen");
     await write(page);
-    await page.locator("#seen-error, .error", { hasText: "Құжаттарды көргеніңізді белгілеңіз." }).first().waitFor();
+    await page.locator("#seen-error, .error", { hasText: "Тексергеніңізді белгімен растаңыз." }).first().waitFor();
     await page.fill("#date", "5 мая 2022");
     await page.locator("#date-error").waitFor({ state: "detached" }); // One is corrected, and who types is not disturbed.
     await page.locator("#date:focus").waitFor();

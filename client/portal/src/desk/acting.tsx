@@ -30,7 +30,7 @@ function whyNotUntil(day: string | undefined, { first, last }: { first: string; 
 }
 
 /** What the clerk vouches for, where it is not the child's certificate. */
-const SEEN: Partial<Record<Act, string>> = { extend: desk.seen_extend, leave: words.seen_leave };
+const SEEN: Partial<Record<Act, string>> = { extend: desk.seen_extend, leave: words.seen_leave, withdraw: desk.seen_withdraw };
 
 /** The acts that ask for a day: the field's label, the days that the rules accept, and what follows. */
 const DATED: Partial<Record<Act, { label: string; days: typeof extendedDays; then: string }>> = {

@@ -16,6 +16,7 @@ import { Field } from "../parts/field";
 import type { ReachStatus } from "../staff/answers";
 import { refusalOf } from "../staff/refused";
 import type { Session } from "../staff/session";
+import { t } from "../words/say";
 import type { FormProps, Printed } from "./form";
 import { isReachable } from "./related";
 
@@ -84,10 +85,10 @@ export function useReason({ application, session, writing, lacksNotifier }: Form
     return { request, mustInform: quiet || hasAddress === false };
   }
   return {
-    wrong: reason ? undefined : words.missing,
+    wrong: !reason ? words.missing : [...reason].length > REASON_LENGTH_MAX ? t(words.too_long, { n: REASON_LENGTH_MAX }) : undefined,
     fields: (error) => (
       <fieldset class="deciding" disabled={writing.isBusy}>
-        <Field id="reason" label={words.reason} hint={words.hint} value={typed} onInput={setTyped} error={error} maxLength={REASON_LENGTH_MAX} long />
+        <Field id="reason" label={words.reason} hint={words.hint} value={typed} onInput={setTyped} error={error} long />
         {adverse === "ending" && <Checkbox id="quiet" label={words.quiet} isChecked={quiet} onChange={setQuiet} />}
       </fieldset>
     ),
