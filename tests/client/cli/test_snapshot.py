@@ -112,7 +112,7 @@ class Snapshot(Case):
     def test_entries_that_can_not_be_are_refused(self):
         for index, entry, words in ((1, fake.entry(TERRITORY), "entry 1 is not a membership"),
                                     (3, fake.entry(b"\1\77" + TERRITORY[2:]), "entry 3"),
-                                    (3, fake.entry(b"\5" + TERRITORY[1:]), "entry 3 has a newer format"),
+                                    (3, fake.entry(b"\377" + TERRITORY[1:]), "entry 3 has a newer format"),
                                     (4, fake.entry(withdraw(4), term=2), "entry 4 has a lower term"),
                                     (4, fake.entry(b""), "entry 4 is not a valid record")):
             with self.subTest(words):

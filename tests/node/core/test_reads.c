@@ -194,10 +194,10 @@ static void everything_that_can_be_asked_is_answered(void **state)
         kz_item_size_min(KZ_ITEM_QUEUE, 2) + 4 + 8, /* one number */
         4,
         kz_item_size_min(KZ_ITEM_REQUEST, 2),
-        kz_item_size_min(KZ_ITEM_TERRITORY, 2) + 6 + 3, /* its name and three settings */
+        kz_item_size_min(KZ_ITEM_TERRITORY, 2) + 6 + 4, /* its name and four settings */
         4,
         kz_item_size_min(KZ_ITEM_QUEUE, 2) + 4,
-        8 + kz_item_size_min(KZ_ITEM_TERRITORY, 2) + 6 + 3,
+        8 + kz_item_size_min(KZ_ITEM_TERRITORY, 2) + 6 + 4,
         8,
         8,
         8,
