@@ -71,16 +71,17 @@ static int check_object(const char *path, const char *text, size_t size)
 
 static void warn_of_unknown_keys(const char *path, json_t *content, enum kz_details_subject subject)
 {
-    for (void *at = json_object_iter(content); at != NULL;
-         at = json_object_iter_next(content, at)) {
-        const char *key = json_object_iter_key(at);
-        if (kz_details_is_known_key(key, subject)) continue;
+    json_t *unknown = kz_details_unknown_keys(content, subject);
+
+    for (size_t i = 0; i < json_array_size(unknown); i++) {
+        const char *key = json_string_value(json_array_get(unknown, i));
         (void)kz_cli_fail(EXIT_OK,
                           "warning: %s: the gateway ignores the unknown key \"%s\" of a %s; see "
                           "docs/reference/details.md",
                           path, kz_utf8_is_printable(key, strlen(key)) ? key : "…",
                           subject == KZ_DETAILS_OF_TERRITORY ? "territory" : "kindergarten");
     }
+    json_decref(unknown);
 }
 
 /* Refuses the values in TEXT that the gateway would omit, and warns about unknown keys. */

@@ -19,4 +19,9 @@ struct kz_free_places {
 const struct kezek_answer *kz_free_places_count(struct kezek_connection *connection,
                                                 struct kz_free_places *places);
 
+/* Prints a warning if the accepted COMMAND is an `attend`, which takes no free place (R43), and the
+ * kindergarten has one in the child's queue. It may be the very place that the child has. */
+void kz_free_places_warn_of_attend(struct kezek_connection *connection,
+                                   const struct kezek_command *command);
+
 #endif

@@ -383,6 +383,7 @@ static void warn(const struct command_builder *builder, const struct kezek_outco
         kz_cli_warn_of_one_administrator(cli);
     }
     kz_cli_warn_of_twin(builder->connection, command);
+    kz_free_places_warn_of_attend(builder->connection, command);
     kz_revocation_warn(&builder->remaining);
     if (!outcome->repeated)
         kz_closure_report(builder->connection, &builder->closure, outcome->index);

@@ -16,7 +16,6 @@
 #define GROUPS_MAX          40
 #define CAPACITY_MAX        999
 #define GROUNDS_MAX         30
-#define GROUND_ID_SIZE_MAX  24
 #define DAYS_MAX            365
 
 static const char *const languages[] = {"kk", "ru", "en"};
@@ -57,10 +56,10 @@ static const char *const requirements[] = {
     [KINDERGARTEN] = "must be a kindergarten number",
     [GROUNDS] =
         "must be an array of at most 30 objects, each with a category, and with an id or a name",
-    [GROUND_ID] = "must have 1 to 24 characters, each of which is a to z or _",
+    [GROUND_ID] = "must be service, large, disability, orphan, needs, teacher or medical",
     [PRIVILEGE] = "must be out_of_turn or first_priority",
     [OBJECTIONS] = "must be an object, which may have the keys where and days",
-    [DAYS] = "must be a number between 1 and 365",
+    [DAYS] = "must be a whole number between 1 and 365, without quotation marks",
 };
 
 struct details_key {
@@ -126,11 +125,34 @@ static const struct details_key *keys_of(enum kz_details_subject subject)
     return subject == KZ_DETAILS_OF_TERRITORY ? territory_keys : kindergarten_keys;
 }
 
-bool kz_details_is_known_key(const char *name, enum kz_details_subject subject)
+static const struct details_key *find_key(const struct details_key *keys, const char *name)
 {
-    for (const struct details_key *key = keys_of(subject); key->name != NULL; key++)
-        if (strcmp(key->name, name) == 0) return true;
-    return false;
+    for (const struct details_key *key = keys; key->name != NULL; key++)
+        if (strcmp(key->name, name) == 0) return key;
+    return NULL;
+}
+
+/* Appends the unknown keys of VALUE, an object or an array of objects, to NAMES. The depth of the
+ * recursion is limited by that of the content. */
+static void collect_unknown(json_t *value, const struct details_key *keys, json_t *names)
+{
+    for (size_t i = 0; i < json_array_size(value); i++)
+        collect_unknown(json_array_get(value, i), keys, names);
+    for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
+        const struct details_key *key = find_key(keys, json_object_iter_key(at));
+        if (key == NULL)
+            (void)json_array_append_new(names, json_string(json_object_iter_key(at)));
+        else if (inner_keys[key->type] != NULL)
+            collect_unknown(json_object_iter_value(at), inner_keys[key->type], names);
+    }
+}
+
+json_t *kz_details_unknown_keys(json_t *content, enum kz_details_subject subject)
+{
+    json_t *names = json_array();
+
+    collect_unknown(content, keys_of(subject), names);
+    return names;
 }
 
 /* ---- Parsing ---- */
@@ -289,10 +311,12 @@ static bool are_grounds(const json_t *list)
 
 static bool is_ground_id(const json_t *value)
 {
-    size_t size = json_string_length(value);
+    static const char *const ids[] = {"service", "large",   "disability", "orphan",
+                                      "needs",   "teacher", "medical"};
 
-    return size >= 1 && size <= GROUND_ID_SIZE_MAX &&
-           strspn(json_string_value(value), "abcdefghijklmnopqrstuvwxyz_") == size;
+    for (size_t i = 0; json_is_string(value) && i < COUNT(ids); i++)
+        if (strcmp(json_string_value(value), ids[i]) == 0) return true;
+    return false;
 }
 
 static bool is_privilege(const json_t *value)

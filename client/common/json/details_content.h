@@ -28,8 +28,9 @@ json_t *kz_details_parse(struct kz_text text, char out_problem[static KZ_DETAILS
  * 0, for TERRITORY. Returns NULL if there is none, or if FILE is NULL. */
 json_t *kz_details_find_in_file(const json_t *file, uint32_t territory, uint32_t kindergarten);
 
-/* Returns true if NAME is a top-level key that is specified for SUBJECT. */
-bool kz_details_is_known_key(const char *name, enum kz_details_subject subject);
+/* Returns a new array with the keys of CONTENT, and of its groups, grounds and objections, that are
+ * not specified for SUBJECT. */
+json_t *kz_details_unknown_keys(json_t *content, enum kz_details_subject subject);
 
 /* Returns true if every known key of CONTENT has a valid value. Otherwise describes the first
  * invalid one in OUT_PROBLEM, beginning with its key. */

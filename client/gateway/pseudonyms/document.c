@@ -2,6 +2,7 @@
 /* Folds the spellings of a document's number into one form, without using the locale. */
 #include "client/gateway/pseudonyms/document.h"
 
+#include "client/gateway/pseudonyms/iin.h"
 #include "statemachine/base/utf8.h"
 
 #include <stdint.h>
@@ -71,5 +72,8 @@ bool kz_document_fold(const char *text, char out[static KZ_DOCUMENT_SIZE])
         }
     }
     *next = '\0';
-    return count >= CHARACTERS_MIN;
+    /* An identity number that is typed as a document would give its child a second pseudonym. */
+    const char *number = out + strlen(KZ_DOCUMENT_PREFIX);
+    if (strncmp(number, "KZ", 2) == 0) number += 2;
+    return count >= CHARACTERS_MIN && !kz_iin_is_valid(number);
 }

@@ -90,6 +90,13 @@ class Consequences(unittest.TestCase):
         self.refused("no lapse that can be undone", "renew", child, "--evidence", "ee" * 16)
         self.refused("must not be all zeros", "renew", child, "--evidence", "00" * 16)
 
+    def test_attend_warns_that_a_listed_place_stays_free(self) -> None:
+        self.kezek("vacancy", 1, 2021, "ordinary", 1)
+        warnings = [self.kezek("attend", self.family(year=year), 1, "--evidence", "ee" * 16).stderr
+                    for year in (2021, 2022)]
+        self.assertIn("kezek retract 1 2021 ordinary 1", warnings[0])
+        self.assertEqual(warnings[1], "")
+
     def test_a_closure_reports_what_it_affects_on_standard_error(self) -> None:
         referred = self.family(1)
         self.refer(referred, 3)

@@ -156,6 +156,10 @@ class Transfers(unittest.TestCase):
         text = '\ufeff{\n  "a b": "ә \\" \\\\",\r\n  "at": [51.1, "\x9b"]\n}\n'
         known = self.kezek("details", "set", 1, "-", *own, text='{"groups": [{"name": "A"}], "phone": "1"}')
         self.assertEqual(known.stderr, "")
+        mistyped = self.kezek("details", "set", 1, "-", *own, text='{"groups": [{"name": "A", "capasity": 3}]}')
+        self.assertIn('unknown key "capasity"', mistyped.stderr)
+        self.refused("grounds[0].id: must be", "details", "set", 1, "-", code=2,
+                     text='{"grounds": [{"id": "teachers", "category": "first_priority"}]}')
         self.assertIn('ignores the unknown key "a b"', self.kezek("details", "set", 1, "-", *own, text=text).stderr)
         self.assertEqual(self.kezek("details", "show", 1, *own).stdout, '{"a b":"ә \\" \\\\","at":[51.1,"\\u009b"]}\n')
         self.refused("no details of territory 1", "details", "show", 1, code=4)

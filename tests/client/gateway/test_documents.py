@@ -56,7 +56,8 @@ class Documents(unittest.TestCase):
         self.assertEqual(children, [*(self.pseudonym(49, f"document:{form}") for form in forms.values()), None])
 
     def test_a_malformed_document_is_refused(self) -> None:
-        for document in "", "UZ 12", "1" * 61, "UZ 000000", "UZ none", "CN 京12345", "UZ 12345🙂", 1234567, None:
+        for document in ("", "UZ 12", "1" * 61, "UZ 000000", "UZ none", "CN 京12345", "UZ 12345🙂", 1234567, None,
+                         "KZ 229999500015", "229999 500015"):
             self.assertEqual(refusal(self.clerk.read(SEARCH, {"document": document})), (400, "bad_document"), document)
         self.assertRegex(self.administrator.read(PSEUDONYMS, DOCUMENT)[1]["detail"], "^document: ")
         self.assertEqual(self.clerk.read(SEARCH, {"iin": "document:UZAB1234567"})[0], 400)

@@ -87,7 +87,8 @@ static void refuse_identity(struct kz_call *call)
     if (iin == NULL) {
         problem.reason = "bad_document";
         problem.detail = "document: must be a string with the country and the number, of 5 to 60 "
-                         "Latin or Cyrillic letters and digits, including a digit other than 0";
+                         "Latin or Cyrillic letters and digits, including a digit other than 0; "
+                         "send an identity number as iin";
     } else if (kz_iin_is_valid(iin)) {
         problem.reason = "retired_number";
         problem.detail = "iin: the pseudonym key for its first two digits was retired; a clerk can "

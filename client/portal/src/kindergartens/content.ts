@@ -3,6 +3,7 @@
 import { language } from "calendar";
 
 import { fromText } from "../bytes";
+import { BUILT_IN_GROUNDS } from "../data/grounds";
 import type { Content } from "./stored";
 
 export const LANGUAGES = ["kk", "ru", "en"] as const;
@@ -87,7 +88,7 @@ export function groupFault({ name, birth_year = 2000, kind = "ordinary", languag
 }
 
 function groundFault({ id, category, name, document }: Content): Fault | undefined {
-  const isNamed = id === undefined ? name !== undefined : typeof id === "string" && /^[a-z_]{1,24}$/.test(id);
+  const isNamed = id === undefined ? name !== undefined : BUILT_IN_GROUNDS.some((ground) => ground.id === id);
   return isNamed && PRIVILEGES.some((one) => one === category) ? (textFault(name) ?? textFault(document)) : "ground";
 }
 
