@@ -50,7 +50,7 @@ static void wish(struct town *town, uint64_t application, uint32_t kindergarten)
 static uint64_t add_mover(struct town *town, uint16_t birth_year, uint32_t from, uint32_t to)
 {
     uint64_t number = town_application(town, KZ_GENERAL);
-    apply(town, (struct kz_entry){KZ_CORRECT, .correct = {number, birth_year, KZ_ORDINARY}});
+    apply(town, (struct kz_entry){KZ_CORRECT, .correct = {number, birth_year, KZ_ORDINARY, false}});
     apply(town, (struct kz_entry){KZ_ATTEND, .attend = {number, from, {1}}});
     wish(town, number, to);
     return number;
