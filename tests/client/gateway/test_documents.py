@@ -51,7 +51,7 @@ class Documents(unittest.TestCase):
     def test_the_canonical_form_of_a_document_never_changes(self) -> None:
         forms = {"UZ AB1234567": "UZAB1234567", " uz\u00a0ав № 123–45.67\n": "UZAB1234567",
                  "RU «ІІ-мю» 01": "RUIIMЮ01", "авекмнорстухі1": "ABEKMHOPCTYXI1", "ёғөӣ7": "ЁҒӨӢ7",
-                 "ж" * 59 + "1": "Ж" * 59 + "1", portal.iin(1): portal.iin(1)}
+                 "ж" * 59 + "1": "Ж" * 59 + "1", "UZ " + portal.iin(1): "UZ" + portal.iin(1)}
         children = self.administrator.read(PSEUDONYMS, {"document": [*forms, "UZ 1"]})[1]["child"]
         self.assertEqual(children, [*(self.pseudonym(49, f"document:{form}") for form in forms.values()), None])
 
