@@ -103,7 +103,7 @@ enum kz_role {
     KZ_ROLE_END,
 };
 
-/* Who wrote an entry, as a family would say it. The author of an imported entry is unknown. */
+/* The author of an entry, as it is shown to families. It is unknown for an imported entry. */
 enum kz_author {
     KZ_AUTHOR_UNKNOWN = 0,
     KZ_AUTHOR_FAMILY = 1,

@@ -127,7 +127,7 @@ enum kz_cause kz_cause_in_version(enum kz_cause cause, unsigned version);
  * cause produced in one ledger entry. */
 struct kz_move {
     enum kz_cause cause;
-    /* Who changed the application. It is unknown if the cause is another application. */
+    /* The author of the entry. It is unknown if the cause is another application. */
     enum kz_author author;
     /* The positions before and after the move. 0 means that the application is not waiting. */
     uint32_t before;
