@@ -3,10 +3,21 @@
  * Node's ICU knows about it and a browser may not. src/words/calendar.d.ts says what each name is. "titles" and
  * "causes" are described in src/words/titles.d.ts and causes.d.ts. */
 import { readFileSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 
 const LETTERS = "абвгдежзийклмнопрстуфхцчшщъыьэюяёәғқңөұүһі";
+
+/** Returns a function that calls COMPUTE once for each list of strings. Pages are bundled separately, from much the same modules. */
+function memoize(compute) {
+  const results = new Map();
+  return (...parameters) => {
+    const key = parameters.join("\n");
+    if (!results.has(key)) results.set(key, compute(...parameters));
+    return results.get(key);
+  };
+}
+
+const readCatalogue = memoize((file) => JSON.parse(readFileSync(file, "utf8")));
 
 const part = (language, options, type, date) =>
   new Intl.DateTimeFormat(language, { ...options, timeZone: "UTC" }).formatToParts(date).find((p) => p.type === type).value;
@@ -31,7 +42,7 @@ function calendar(language) {
 
 /** Takes the titles of notifications out of the catalogue in FILE, so that a page does not load their whole texts. */
 function titles(file) {
-  const { message } = JSON.parse(readFileSync(file, "utf8"));
+  const { message } = readCatalogue(file);
   const names = Object.keys(message).filter((name) => name.endsWith("_title"));
   return Object.fromEntries(names.map((name) => [name.replace(/_title$/, ""), message[name]]));
 }
@@ -52,23 +63,26 @@ const importGroups = (source) =>
 /** Lets esbuild omit from a browser's script what a page shows only when the build renders it. */
 const forPlatform = (source, platform) => (platform === "node" ? source : source.replaceAll('typeof document === "undefined"', "false"));
 
+const readSource = memoize((path, platform) => importGroups(forPlatform(readFileSync(path, "utf8"), platform)));
+const calendarText = memoize((language) => JSON.stringify(calendar(language)));
+
 /** An esbuild plugin. */
 export const spoken = (language) => ({
   name: "spoken",
   setup(build) {
     const words = (folder) => fileURLToPath(new URL(`../common/i18n${folder}/${language}.json`, import.meta.url));
-    build.onLoad({ filter: /\.tsx?$/ }, async ({ path }) => ({
-      contents: importGroups(forPlatform(await readFile(path, "utf8"), build.initialOptions.platform)),
+    build.onLoad({ filter: /\.tsx?$/ }, ({ path }) => ({
+      contents: readSource(path, build.initialOptions.platform),
       loader: path.endsWith("x") ? "tsx" : "ts",
     }));
     build.onResolve({ filter: /^group:/ }, ({ path }) => ({ path: path.slice("group:".length), namespace: "group" }));
-    build.onLoad({ filter: /.*/, namespace: "group" }, async ({ path }) => {
+    build.onLoad({ filter: /.*/, namespace: "group" }, ({ path }) => {
       const [folder, name] = path.split("#");
-      return { contents: JSON.stringify(JSON.parse(await readFile(words(folder), "utf8"))[name]), loader: "json" };
+      return { contents: JSON.stringify(readCatalogue(words(folder))[name]), loader: "json" };
     });
     build.onResolve({ filter: /^calendar$/ }, () => ({ path: language, namespace: "calendar" }));
     build.onLoad({ filter: /.*/, namespace: "calendar" }, () => ({
-      contents: JSON.stringify(calendar(language)),
+      contents: calendarText(language),
       loader: "json",
     }));
     build.onResolve({ filter: /^titles$/ }, () => ({ path: words(""), namespace: "titles" }));
@@ -77,8 +91,8 @@ export const spoken = (language) => ({
       loader: "json",
     }));
     build.onResolve({ filter: /^causes$/ }, () => ({ path: language, namespace: "causes" }));
-    build.onLoad({ filter: /.*/, namespace: "causes" }, async () => {
-      const [{ cause }, { moved }] = await Promise.all(["", "/families"].map(async (folder) => JSON.parse(await readFile(words(folder), "utf8"))));
+    build.onLoad({ filter: /.*/, namespace: "causes" }, () => {
+      const [{ cause }, { moved }] = ["", "/families"].map((folder) => readCatalogue(words(folder)));
       return { contents: `export default ${JSON.stringify({ ...cause, ...moved })};`, loader: "js" };
     });
   },
