@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_notifier
-    change_feed.c dispatcher.c metrics.c process.c push_key_check.c territory_pass.c
+    change_feed.c dispatcher.c metrics.c process.c push_key_check.c subscription_check.c territory_pass.c
     channels/external_program.c channels/mail.c channels/mail_format.c channels/mail_login.c channels/mail_reply.c
     channels/mail_session.c channels/mail_threads.c channels/push_services.c channels/web_push.c
     contacts/contact_store.c contacts/retention.c contacts/staff_log.c contacts/stored_numbers.c contacts/typed_text.c

@@ -4,9 +4,7 @@
 #include "client/notifier/dispatcher.h"
 
 #include "client/common/process/logger.h"
-#include "client/gateway/views/applications/ending.h"
-#include "client/notifier/content/cause.h"
-#include "client/notifier/store/decisions.h"
+#include "client/notifier/subscription_check.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 
@@ -15,16 +13,6 @@
 #include <stdlib.h>
 
 #define TICK_MS 1000
-#define HOUR_MS INT64_C(3600000)
-#define DAY_MS  (24 * HOUR_MS)
-/* The time after which an unconfirmed subscription is erased. */
-#define UNCONFIRMED_MS (7 * DAY_MS)
-/* The time after which an address is erased even if its final notification was not accepted. */
-#define ENDED_MS (30 * DAY_MS)
-/* Daytime, in minutes after the territory's midnight. */
-#define DAYTIME_BEGIN (7 * 60)
-#define DAYTIME_END   (22 * 60)
-#define NIGHT_MS      (9 * HOUR_MS)
 /* The delay before the first retry. It doubles with each further attempt, up to the maximum. */
 #define RETRY_FIRST_MS 1000
 #define RETRY_MAX_MS   600000
@@ -206,60 +194,6 @@ void kz_dispatcher_end(struct kz_dispatcher *dispatcher, struct kz_subscription 
 
 /* ---- Finding what is due ---- */
 
-/* Returns true if the record of an address changed in more than the entry that it covers. That
- * entry alone is not worth a write, because the steps after an earlier one are found again. */
-static bool has_changed(const struct kz_notified_state *a, const struct kz_notified_state *b)
-{
-    return a->pending != b->pending || a->turn != b->turn || a->years != b->years ||
-           a->list != b->list || a->conditions != b->conditions;
-}
-
-/* Returns the notification that is due for SUBSCRIPTION, and stores what that changed. */
-static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
-                                     struct kz_subscription *subscription,
-                                     const struct kz_situation *situation, int64_t now)
-{
-    const struct kz_subscription before = *subscription;
-    enum kz_notification due =
-        kz_notification_find(situation, subscription->code_hash, &subscription->notified);
-
-    if (!kz_notification_is_final(due)) {
-        subscription->ended_at = 0;
-    } else if (subscription->ended_at == 0) {
-        subscription->ended_at = now;
-    }
-    if (subscription->requested_at == 0) /* Version 1 of the store did not record it. */
-        subscription->requested_at = subscription->sent_at == 0 ? now : subscription->sent_at;
-    if (!subscription->is_confirmed) {
-        bool is_asked =
-            subscription->outcome == KZ_OUTCOME_SENT || subscription->outcome == KZ_OUTCOME_FAILED;
-        due = is_asked ? KZ_NOTIFICATION_NONE : KZ_NOTIFICATION_CONFIRM;
-    }
-    if (due == KZ_NOTIFICATION_NONE && subscription->outcome == KZ_OUTCOME_TRYING) {
-        subscription->outcome = KZ_OUTCOME_NONE; /* The notification is no longer true. */
-        subscription->notification = KZ_NOTIFICATION_NONE;
-    }
-    if (has_changed(&before.notified, &subscription->notified) ||
-        before.ended_at != subscription->ended_at || before.outcome != subscription->outcome ||
-        before.requested_at != subscription->requested_at)
-        store(dispatcher, subscription);
-    return due;
-}
-
-static bool has_expired(const struct kz_subscription *subscription, int64_t now)
-{
-    if (subscription->is_confirmed)
-        return subscription->ended_at != 0 && now - subscription->ended_at >= ENDED_MS;
-    return subscription->ended_at != 0 || now - subscription->requested_at >= UNCONFIRMED_MS;
-}
-
-/* Returns the time at which daytime begins, or 0 if it is daytime. */
-static int64_t next_daytime(const struct kz_local *local)
-{
-    if (local->minutes >= DAYTIME_BEGIN && local->minutes < DAYTIME_END) return 0;
-    return kz_local_time(local, local->date + (local->minutes >= DAYTIME_END), DAYTIME_BEGIN);
-}
-
 /* Returns true if MACHINE lacks entries that SUBSCRIPTION already covers, because its node lags or
  * was restored. Its state could then undo what the family was told. */
 static bool is_behind(const struct kz_machine *machine, const struct kz_subscription *subscription)
@@ -275,40 +209,6 @@ static void warn_unreadable(struct kz_dispatcher *dispatcher, const struct kz_er
     if (now_ms < dispatcher->next_warning_ms) return;
     dispatcher->next_warning_ms = now_ms + WARNING_MS;
     kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error->text);
-}
-
-/* Adds the cause of DUE to SITUATION, and finds out whether staff ended the application quietly, or
- * a transfer since SUBSCRIPTION was added. Returns false if that is not known yet. */
-static bool read_cause(struct kz_dispatcher *dispatcher, const struct kz_subscription *subscription,
-                       enum kz_notification due, struct kz_situation *situation, bool *out_is_quiet)
-{
-    const struct kz_application_view *application = &situation->application;
-    const struct kz_step *ending = NULL;
-    struct kz_decisions decisions;
-    struct kz_error error;
-
-    *out_is_quiet = false;
-    if (due == KZ_NOTIFICATION_NONE || due == KZ_NOTIFICATION_LOST || !situation->exists)
-        return true;
-    enum kz_status status =
-        kz_decisions_read(kz_subscription_store_database(dispatcher->options.store),
-                          &situation->view, application->number, &decisions, &error);
-    if (status != KZ_OK) {
-        if (status != KZ_NOT_FOUND) warn_unreadable(dispatcher, &error);
-        return false;
-    }
-    situation->cause = kz_cause_find(situation->view.changes, application, due);
-    if (decisions.count > 0) ending = kz_ending_step(&situation->view, application);
-    for (size_t i = 0; i < decisions.count; i++) {
-        const struct kz_decision *decision = &decisions.items[i];
-        if (situation->cause != NULL && situation->cause->index == decision->index)
-            situation->has_reason = true;
-        bool applies = decision->type == KZ_DECLINE
-                           ? subscription->requested_at <= decision->stored_at
-                           : ending != NULL && ending->index == decision->index;
-        *out_is_quiet |= applies && decision->is_quiet;
-    }
-    return true;
 }
 
 /* Returns the subscription of JOB if a notification can be sent to it now. JOB's report and
@@ -330,18 +230,19 @@ static struct kz_subscription *examine(struct notification_job *job,
         push(&dispatcher->waiting, job);
         return NULL;
     }
-    enum kz_notification due = find_due(dispatcher, subscription, out_situation, now);
-    bool is_just_requested =
-        due == KZ_NOTIFICATION_CONFIRM && now - subscription->requested_at < HOUR_MS;
-    bool is_quiet = false;
-    bool is_cause_known = read_cause(dispatcher, subscription, due, out_situation, &is_quiet);
+    struct kz_subscription_check check;
+    struct kz_error error;
+    enum kz_status status = kz_subscription_check(dispatcher->options.store, subscription,
+                                                  out_situation, &check, &error);
 
-    job->daytime = is_just_requested ? 0 : next_daytime(&out_situation->local);
-    if (is_quiet || has_expired(subscription, now)) {
+    if (status != KZ_OK && status != KZ_NOT_FOUND) warn_unreadable(dispatcher, &error);
+    if (check.has_changed) store(dispatcher, subscription);
+    job->daytime = check.daytime;
+    if (check.must_erase) {
         erase(job, subscription);
-    } else if (due == KZ_NOTIFICATION_NONE) {
+    } else if (check.due == KZ_NOTIFICATION_NONE) {
         finish(job, subscription);
-    } else if (!is_cause_known) {
+    } else if (status != KZ_OK) {
         set_backlog(job, job->daytime == 0);
         push(&dispatcher->waiting, job);
     } else if (job->daytime != 0) {
@@ -350,7 +251,7 @@ static struct kz_subscription *examine(struct notification_job *job,
         push(&dispatcher->waiting, job);
     } else {
         set_backlog(job, true);
-        job->report = kz_report_of(due, out_situation);
+        job->report = kz_report_of(check.due, out_situation);
         return subscription;
     }
     return NULL;
@@ -523,10 +424,7 @@ static void release_waiting_jobs(struct kz_dispatcher *dispatcher)
     (void)dispatcher->options.current_state(dispatcher->options.context, &now);
     dispatcher->waiting.first = NULL;
     for (struct notification_job *job; (job = pop(&waiting)) != NULL;) {
-        /* A longer wait than one night means that a node's clock was ahead and has been set back.
-         */
-        bool is_night = job->daytime > now && job->daytime - now <= NIGHT_MS;
-        bool has_come = job->retry_ms <= now_ms && !is_night;
+        bool has_come = job->retry_ms <= now_ms && !kz_is_before_daytime(now, job->daytime);
         push(has_come ? &dispatcher->checks : &dispatcher->waiting, job);
     }
 }
