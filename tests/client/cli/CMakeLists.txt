@@ -19,6 +19,7 @@ if(TARGET kezek-audit AND TARGET kezek-gateway)
     add_test(NAME client_io_errors COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_io_errors.py)
     set_tests_properties(client_io_errors PROPERTIES ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
+    kz_long_only(client_io_errors)
 endif()
 
 if(TARGET kezekd)

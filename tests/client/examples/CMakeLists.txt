@@ -9,6 +9,7 @@ function(kz_example_test name script)
 endfunction()
 
 kz_example_test(sandbox test_sandbox.py)
+kz_long_only(examples_sandbox)
 kz_example_test(c test_portals.py c confined)
 foreach(language python javascript php java)
     kz_example_test(${language} test_portals.py ${language})

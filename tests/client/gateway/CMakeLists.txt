@@ -49,7 +49,8 @@ add_test(NAME gateway_notifications_year_long COMMAND python3 ${CMAKE_CURRENT_SO
 set_tests_properties(gateway_notifications_year_long PROPERTIES LABELS release TIMEOUT 1200 COST 300 ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
 kz_shorten(gateway_invitations gateway_rights gateway_rights_posts gateway_transfer_notifications)
-kz_long_only(gateway_history_model gateway_notifications_year)
+kz_long_only(gateway_fairness gateway_history_model gateway_notifications_year)
+kz_long_only(gateway_disconnections) # CI runs it under the address sanitizer.
 set_tests_properties(gateway_disconnections gateway_put_back gateway_rights gateway_rights_posts PROPERTIES COST 20)
 add_test(NAME gateway_witness_client COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py WitnessClient)
 add_test(NAME gateway_witness_ahead COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py LargerTree)

@@ -17,6 +17,7 @@ foreach(name lost repair)
     kz_test(test_core_${name} test_${name}.c rotting.c serving.c LINKS kz_test_sim)
 endforeach()
 kz_shorten(test_core_members)
+kz_long_only(test_core_succession) # CI runs it under the address sanitizer.
 # Within 30 seeds, each number of nodes meets each other option. CI runs those under the sanitizer, and the long suite all.
 set(seeds 10)
 if(KZ_SANITIZE)

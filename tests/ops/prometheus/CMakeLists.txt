@@ -8,3 +8,4 @@ foreach(name alarms dashboard outages)
     set_tests_properties(prometheus_${name} PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
 endforeach()
+kz_long_only(prometheus_outages)

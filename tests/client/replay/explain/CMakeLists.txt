@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 add_test(NAME test_explain
-    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_explain.py $<TARGET_FILE:kezek-audit> --seeds 2)
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_explain.py $<TARGET_FILE:kezek-audit> --seeds 1)
 add_test(NAME test_explain_long
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_explain.py $<TARGET_FILE:kezek-audit> --seeds 5)
 set_tests_properties(test_explain_long PROPERTIES LABELS release)
