@@ -51,6 +51,8 @@ set_tests_properties(gateway_notifications_year_long PROPERTIES LABELS release T
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
 kz_shorten(gateway_invitations gateway_rights gateway_rights_posts gateway_transfer_notifications)
 kz_long_only(gateway_fairness gateway_history_model gateway_notifications_year)
+# It must open 10,000 connections before the first one reaches the gateway's idle timeout.
+set_tests_properties(gateway_fairness PROPERTIES RUN_SERIAL ON)
 kz_long_only(gateway_disconnections) # CI runs it under the address sanitizer.
 set_tests_properties(gateway_disconnections gateway_put_back gateway_rights gateway_rights_posts PROPERTIES COST 20)
 add_test(NAME gateway_witness_client COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py WitnessClient)
