@@ -16,7 +16,7 @@ export const QUEUE = { territory: 1, birth_year: 2022, kind: "ordinary" };
 export const WORDS = Object.fromEntries(
   ["kk", "ru", "en"].map((name) => [
     name,
-    Object.assign({}, ...["", "addresses/", "families/", "staff/"].map((folder) =>
+    Object.assign({}, ...["desk/", "", "addresses/", "families/", "staff/"].map((folder) =>
       JSON.parse(readFileSync(new URL(`../../client/common/i18n/${folder}${name}.json`, import.meta.url))))),
   ]),
 );

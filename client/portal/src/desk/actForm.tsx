@@ -3,7 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
-import { desk } from "words/staff";
+import { desk } from "words/desk";
 
 import type { Application } from "../data/answers";
 import type { Problem } from "../data/ask";

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "preact/hooks";
-import { attending as words } from "words/desk";
-import { desk } from "words/staff";
+import { attending as words, desk } from "words/desk";
 
 import type { Application, Bulletins } from "../data/answers";
 import { useAsk } from "../data/ask";

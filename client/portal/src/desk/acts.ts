@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What staff may do to an application (docs/reference/rules.md, R15 to R18b, R35 to R38, R43 to R52, R56, R57). */
-import { unavailable } from "words/desk";
-import { desk } from "words/staff";
+import { desk, unavailable } from "words/desk";
 
 import type { Application, Settings, State } from "../data/answers";
 import type { Command } from "../record/record";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** When a family applied, where a paper says it. */
-import { desk } from "words/staff";
+import { desk } from "words/desk";
 
 import { fullDate, hour } from "../words/dates";
 import { t } from "../words/say";

@@ -2,8 +2,7 @@
 /** The form that records a place that a child got before Kezek or outside the queue (R43). The entry takes no free
  * place, so the form guards against recording the place that the child's own referral has returned. */
 import { useMemo, useState } from "preact/hooks";
-import { attended, attending as words } from "words/desk";
-import { desk } from "words/staff";
+import { attended, attending as words, desk } from "words/desk";
 
 import { useAsk } from "../data/ask";
 import { useKindergartens } from "../data/kindergartens";

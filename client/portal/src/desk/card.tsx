@@ -2,8 +2,7 @@
 import { language } from "calendar";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { category, ending, kind, listed } from "words";
-import { attended, unavailable } from "words/desk";
-import { desk } from "words/staff";
+import { attended, desk, unavailable } from "words/desk";
 
 import type { Application, Settings, Territory } from "../data/answers";
 import { useAsk } from "../data/ask";

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { category, kind, listed } from "words";
-import { attended, renewal_outcome as outcomes } from "words/desk";
-import { desk } from "words/staff";
+import { attended, desk, renewal_outcome as outcomes } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { useKindergartens } from "../data/kindergartens";

@@ -2,7 +2,7 @@
 /** What an act does to the queue, told before it is written. */
 import { type ComponentChildren, toChildArray } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { desk, then } from "words/staff";
+import { desk, then } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { ask, type Problem } from "../data/ask";

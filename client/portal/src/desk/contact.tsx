@@ -2,8 +2,7 @@
 /** The fields and the form in which a clerk enters, replaces or erases a family's name and telephone number. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
-import { contact as words } from "words/desk";
-import { desk } from "words/staff";
+import { contact as words, desk } from "words/desk";
 
 import type { Contact } from "../data/answers";
 import { ask, Problem, useAsk } from "../data/ask";

@@ -3,8 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { category as categories } from "words";
-import { correction as words } from "words/desk";
-import { desk } from "words/staff";
+import { correction as words, desk } from "words/desk";
 
 import { useKindergartens } from "../data/kindergartens";
 import type { Schemas } from "../data/schemas";

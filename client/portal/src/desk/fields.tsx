@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The questions that more than one of the desk's forms ask. */
 import { category as categories } from "words";
-import { correction } from "words/desk";
-import { desk, kindergarten as words } from "words/staff";
+import { correction, desk } from "words/desk";
+import { kindergarten as words } from "words/staff";
 
 import type { Category, Contacts, Kind } from "../data/answers";
 import { groundsOf } from "../data/grounds";

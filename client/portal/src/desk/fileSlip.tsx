@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The slip for the department's paper file. It has the text and the salt behind the evidence of one or more entries. */
 import type { JSX } from "preact";
-import { desk } from "words/staff";
+import { desk } from "words/desk";
 
 import type { Mark } from "./evidence";
 

@@ -3,8 +3,7 @@
 import { language } from "calendar";
 import type { JSX } from "preact";
 import { button } from "words";
-import { stored_reasons as words } from "words/desk";
-import { desk } from "words/staff";
+import { desk, stored_reasons as words } from "words/desk";
 
 import type { Application, Changes } from "../data/answers";
 import { useAsk } from "../data/ask";

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The form in which an administrator adds or corrects the identity number of an application's child (R52). */
 import { useState } from "preact/hooks";
-import { identity as words } from "words/desk";
-import { desk, other_document as otherDocument } from "words/staff";
+import { desk, identity as words } from "words/desk";
+import { other_document as otherDocument } from "words/staff";
 
 import { ask, Problem } from "../data/ask";
 import { birthOf, isAdult, isPlaceholder } from "../data/iin";

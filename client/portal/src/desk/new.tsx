@@ -2,8 +2,8 @@
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { button, category as categories } from "words";
-import { contact as contactWords, identity as identityWords, outcome } from "words/desk";
-import { desk, staff, then } from "words/staff";
+import { contact as contactWords, desk, identity as identityWords, outcome, then } from "words/desk";
+import { staff } from "words/staff";
 
 import type { Category, Territory } from "../data/answers";
 import type { Asked } from "../data/ask";

@@ -3,8 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { outcome } from "words/desk";
-import { desk, then } from "words/staff";
+import { desk, outcome, then } from "words/desk";
 
 import type { Application, Settings, State } from "../data/answers";
 import { t } from "../words/say";

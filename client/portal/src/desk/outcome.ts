@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Says what follows from an act under the territory's settings (docs/reference/rules.md, R15 to R18b, R24, R27, R37, R44 to R51, R57). */
-import { outcome } from "words/desk";
-import { desk, then } from "words/staff";
+import { desk, outcome, then } from "words/desk";
 
 import type { Application, Settings } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";

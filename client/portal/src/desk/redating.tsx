@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "preact/hooks";
-import { desk, then } from "words/staff";
+import { desk, then } from "words/desk";
 
 import type { Schemas } from "../data/schemas";
 import { Field } from "../parts/field";

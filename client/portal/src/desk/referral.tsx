@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { position, referral } from "words";
-import { attended } from "words/desk";
-import { desk } from "words/staff";
+import { attended, desk } from "words/desk";
 
 import type { Application, Territory } from "../data/answers";
 import { useAsk } from "../data/ask";

@@ -2,8 +2,7 @@
 /** The form that undoes the lapse of a referral (R56). */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { renewal as words } from "words/desk";
-import { desk } from "words/staff";
+import { desk, renewal as words } from "words/desk";
 
 import { useKindergartens } from "../data/kindergartens";
 import type { Schemas } from "../data/schemas";

@@ -3,8 +3,7 @@
  * cannot exist either, and the child could be referred to one of them at once (R25b). An administrator's device therefore
  * retracts them first. A clerk may not (R30), and is told who can. */
 import { useState } from "preact/hooks";
-import { phantom, step } from "words/desk";
-import { desk } from "words/staff";
+import { desk, phantom, step } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { ask, Problem, useAsk } from "../data/ask";

@@ -3,8 +3,7 @@ import { language } from "calendar";
 import type { Bitmap2D } from "lean-qr";
 import { useEffect, useState } from "preact/hooks";
 import { position } from "words";
-import { attended } from "words/desk";
-import { desk } from "words/staff";
+import { attended, desk } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { useNotifications } from "../data/config";

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button, kind, listed } from "words";
-import { list as listWords, outcome } from "words/desk";
-import { desk, then } from "words/staff";
+import { desk, list as listWords, outcome, then } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { Problem } from "../data/ask";

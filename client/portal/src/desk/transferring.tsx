@@ -2,8 +2,7 @@
 /** The forms in which a clerk enters an attending child's wishes (R47), and declines its transfer (R50). Twins do not
  * count for transfers, so both forms write for one child only. */
 import { useState } from "preact/hooks";
-import { attended, list as lists, attending as words, outcome } from "words/desk";
-import { desk } from "words/staff";
+import { attended, attending as words, desk, list as lists, outcome } from "words/desk";
 
 import { newKey } from "../data/ask";
 import { useKindergartens } from "../data/kindergartens";

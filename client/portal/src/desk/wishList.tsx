@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Shows an application's list of wishes on the clerk's card, with what the family should know about it. */
-import { attended } from "words/desk";
-import { desk } from "words/staff";
+import { attended, desk } from "words/desk";
 
 import type { Application, Settings } from "../data/answers";
 import { type Kindergartens, useKindergartens } from "../data/kindergartens";

@@ -2,8 +2,7 @@
 /** The form in which a clerk enters a family's list of wishes (R31). The list is written for the child's twins too. */
 import { useState } from "preact/hooks";
 import { button, network } from "words";
-import { list as words } from "words/desk";
-import { desk } from "words/staff";
+import { desk, list as words } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { useKindergartens } from "../data/kindergartens";

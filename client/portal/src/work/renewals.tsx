@@ -6,8 +6,7 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
-import { renewal, renewal_outcome as outcomes } from "words/desk";
-import { desk } from "words/staff";
+import { desk, renewal, renewal_outcome as outcomes } from "words/desk";
 import { lapses as words } from "words/work";
 
 import { newKey } from "../data/ask";

@@ -2,7 +2,8 @@
 /** For clerks and administrators: find a child, see its application and history, act, print. */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { kind, listed } from "words";
-import { allow, desk, other_document as otherDocument } from "words/staff";
+import { desk } from "words/desk";
+import { allow, other_document as otherDocument } from "words/staff";
 
 import { Problem } from "../../data/ask";
 import { isPlaceholder } from "../../data/iin";

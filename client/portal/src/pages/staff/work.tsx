@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { network } from "words";
-import { desk } from "words/staff";
+import { desk } from "words/desk";
 import { work as words, work_action as actions } from "words/work";
 
 import { useKindergartens } from "../../data/kindergartens";
