@@ -93,11 +93,12 @@ async function bundle(page, language) {
   return [entry, ...shared].map(({ path }) => `/${relative(out, resolve(here, path))}`);
 }
 
-async function bundleLook() {
-  const { outputFiles } = await esbuild.build({ ...common, entryPoints: ["src/look/look.css"] });
+/** Bundles the stylesheet src/look/NAME.css. Returns: its path. */
+async function bundleLook(name) {
+  const { outputFiles } = await esbuild.build({ ...common, entryPoints: [`src/look/${name}.css`] });
   const { contents } = outputFiles[0];
-  weigh("css", "look.css", contents);
-  const path = `assets/look-${createHash("sha256").update(contents).digest("hex").slice(0, 8)}.css`;
+  weigh("css", `${name}.css`, contents);
+  const path = `assets/${name}-${createHash("sha256").update(contents).digest("hex").slice(0, 8)}.css`;
   await write(path, contents);
   return `/${path}`;
 }
@@ -157,12 +158,14 @@ const fileOf = (page) => (page === "404" ? "404.html" : join(page.replace(/(^|\/
 await rm(out, { recursive: true, force: true });
 await mkdir(out, { recursive: true });
 const build = createHash("sha256"); // Pages name their scripts by hash, so this changes with any file.
-const look = await bundleLook();
+const look = await bundleLook("look");
+const staffLook = await bundleLook("office");
 for (const language of LANGUAGES) {
   const rendered = await renderPages(language);
   await write(join(language, "app.webmanifest"), JSON.stringify(manifest(language, rendered.index.title)));
   for (const page of pages) {
-    const html = document(language, page, rendered[page], look, await bundle(page, language));
+    const stylesheet = page.startsWith("staff/") ? staffLook : look;
+    const html = document(language, page, rendered[page], stylesheet, await bundle(page, language));
     weigh("html", `${language}/${page}`, html);
     build.update(html);
     await write(join(language, fileOf(page)), html);
