@@ -24,6 +24,9 @@ export interface Child extends Position {
   order: number;
   /** Present if the child holds a place or a referral: the text that names the kindergarten, or "" if the file names none. */
   attends?: string;
+  /** The kindergartens that the family asked for, as the file writes them, the most wanted first. It is absent if there are none.
+   * A child that has a place can have wishes too, which are usually those from before it got the place. */
+  wishes?: string[];
   /** The child attends, and the file has no application date for it. `day` is then today, and must not correct the ledger. */
   isUndated?: true;
 }
@@ -89,8 +92,9 @@ export const MEANINGS = [
 export type Meaning = (typeof MEANINGS)[number];
 
 /** What a column without a role is used for. `values` asks what each of its values means. `attends`: a filled cell names the
- * kindergarten in which the child has a place. `kindergarten`: it names the kindergarten, but other marks say who has a place. */
-export const USES = ["ignore", "values", "attends", "kindergarten"] as const;
+ * kindergarten in which the child has a place. `kindergarten`: it names the kindergarten, but other marks say who has a place.
+ * `wishes`: it names the kindergartens that the family asked for. */
+export const USES = ["ignore", "values", "wishes", "attends", "kindergarten"] as const;
 export type Use = (typeof USES)[number];
 
 export const ROLES = ["number", "name", "iin", "born", "applied", "time", "phone", "parent"] as const;

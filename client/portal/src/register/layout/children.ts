@@ -16,6 +16,7 @@ import { withoutIin } from "./remarks";
 import type { Standing } from "./standings";
 import { distinctOf, type Line, type Table } from "./tables";
 import { isSerialHeading } from "./vocabulary";
+import { wishesIn } from "./wishes";
 
 /** A line with the cells and the number that count for it. */
 interface Row {
@@ -37,6 +38,11 @@ const OLDEST = "2000-01-01";
 /** Whether TEXT is a made-up number, whose zeros Excel may have dropped, or the number of another document. */
 const standsInForNumber = (text: string): boolean =>
   /^0+$/.test(text) || (/^\d{12}$/.test(text) ? isPlaceholder(text) : hasLetters(text.replace(/\d[eе]\+?\d/i, "")) && text.replace(/\D/g, "").length < 10);
+
+/** Appends the WISHES that CHILD does not have yet. */
+function addWishes(child: Child, wishes: string[] = []): void {
+  if (wishes.length > 0) child.wishes = [...new Set([...(child.wishes ?? []), ...wishes])];
+}
 
 export class ChildReader {
   readonly faults: Fault[] = [];
@@ -169,6 +175,7 @@ export class ChildReader {
     const child: Child = { sheet: line.sheet, row: line.row, number, name, phone, parent, iin: row.iin!, birth_year, kind, category, day, order: 0 };
     if (standing.state === "attends") child.attends = standing.kindergarten;
     if (isUndated) child.isUndated = true;
+    for (const index of this.readings.get(line.table)!.wishes) addWishes(child, wishesIn(row.cells[index] ?? ""));
     return { child, line, time: time || undefined, isSerial: this.serial.has(line.table) };
   }
 
@@ -197,7 +204,10 @@ export class ChildReader {
   private unite(entries: Entry[]): Applicant {
     const rows = entries as (Row & Applicant)[];
     const [first, ...later] = rows.sort((a, b) => a.child.day.localeCompare(b.child.day) || (a.time && b.time ? a.time - b.time : 0));
-    for (const row of later) this.note(row, "twice", first.child.day, first.line);
+    for (const row of later) {
+      this.note(row, "twice", first.child.day, first.line);
+      addWishes(first.child, row.child.wishes);
+    }
     first.child.category = this.askAbout("twice", rows, rows.map(({ child }) => child.category)) as Category;
     if (first.child.attends === "") first.child.attends = rows.find(({ child }) => child.attends)?.child.attends ?? "";
     return first;

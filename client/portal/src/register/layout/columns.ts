@@ -10,7 +10,8 @@ import { REMARKS } from "./remarks";
 import { type Choice, nameColumnsOf, NO_COLUMN, profile, type Profile, proposeRoles } from "./roles";
 import { groupSimilar } from "./similar";
 import { type Line, SMALL_TABLE, type Table } from "./tables";
-import { hasSign, isPlainHeading, type Proposal, proposeForValue, suggestMeaning } from "./vocabulary";
+import { fromAttendance, hasSign, isPlainHeading, mentionsWishes, type Proposal, proposeForValue, suggestMeaning } from "./vocabulary";
+import { rankOf, remarkInWishes } from "./wishes";
 
 /** What the answers make of a table's columns. */
 export interface Reading {
@@ -20,6 +21,8 @@ export interface Reading {
   marks: Marked[];
   /** The columns that name a kindergarten. */
   kindergartens: { index: number; use: Use }[];
+  /** The columns of wishes, the first choice first. */
+  wishes: number[];
   /** The columns whose values are marks. */
   valued: Set<number>;
   unused: Unused[];
@@ -62,10 +65,11 @@ export class TableColumns {
 
   private proposeUse({ column, topic, filled, content, isVaried, adults }: Profile): { guess?: Use; suggestion?: Use } {
     const { index, heading, isHidden } = column;
+    if (topic === "wishes") return isHidden || this.isShared ? { suggestion: "wishes" } : { guess: "wishes" };
     const isAnnounced = (topic === "privilege" || topic === "group") && isPlainHeading(heading, topic);
     if (isAnnounced || topic === "status") return isHidden || this.isShared ? { suggestion: "values" } : { guess: "values" };
     if (hasSign(heading) || topic === "privilege" || filled.some(({ cells }) => hasSign(cells[index]))) return { suggestion: "values" };
-    if (topic === "kindergarten") return {};
+    if (topic === "kindergarten") return { suggestion: mentionsWishes(heading) ? "wishes" : undefined };
 
     const { length } = this.table.lines;
     const isLarge = length > SMALL_TABLE;
@@ -103,16 +107,17 @@ export class TableColumns {
     return [...marks, ...struck, ...(empty.length > 0 ? [markOf("value", keyOf("value", group), "", empty, { ...more, textOf: undefined, ...proposal })] : [])];
   }
 
-  private remarkMarks({ column, filled }: Profile, role: Role): Marked[] {
+  private remarkMarks({ column, filled }: Profile, role: Role | "wishes"): Marked[] {
     const group = keyOf("remark", this.table.key, column.index);
-    const textOf = ({ cells }: Line): string => REMARKS[role](cells[column.index]);
+    const remarkOf = ({ cells }: Line): string => (role === "wishes" ? remarkInWishes : REMARKS[role])(cells[column.index]);
+    const textOf = role === "wishes" ? (line: Line) => fromAttendance(remarkOf(line)) : remarkOf;
     // A row without an identity number is not imported, whatever it says.
-    return groupSimilar(filled.filter(({ numbers }) => numbers.length > 0), textOf).map(({ pattern, example, items }) =>
+    return groupSimilar(filled.filter(({ numbers }) => numbers.length > 0), remarkOf).map(({ pattern, example, items }) =>
       markOf("remark", keyOf("remark", group, pattern), example, items, { group, columns: [column], textOf, suggestion: suggestMeaning(example) }),
     );
   }
 
-  private marksOf(column: Profile, role?: Role): Marked[] {
+  private marksOf(column: Profile, role?: Role | "wishes"): Marked[] {
     const name = `${column.column.index} ${role}`;
     if (!this.marks.has(name)) this.marks.set(name, role ? this.remarkMarks(column, role) : this.valueMarks(column));
     return this.marks.get(name)!;
@@ -129,16 +134,20 @@ export class TableColumns {
   read(asker: Asker): Reading {
     const roles = Object.fromEntries(ROLES.map((role) => [role, this.askRole(role, asker)])) as Record<Role, number>;
     const nameColumns = nameColumnsOf(this.profiles, roles.name);
-    const reading: Reading = { roles, nameColumns, marks: [], kindergartens: [], valued: new Set(), unused: [] };
+    const reading: Reading = { roles, nameColumns, marks: [], kindergartens: [], wishes: [], valued: new Set(), unused: [] };
     for (const one of this.profiles.filter(({ filled }) => filled.length > 0)) {
       const { column, filled } = one;
       const role = nameColumns.includes(column.index) ? "name" : ROLES.find((name) => roles[name] === column.index);
       const use = role ? undefined : this.askUse(one, asker);
       if (role || use === "values") reading.marks = reading.marks.concat(this.marksOf(one, role));
+      if (use === "wishes") reading.marks = reading.marks.concat(this.marksOf(one, use));
+      if (use === "wishes") reading.wishes.push(column.index);
       if (use === "values") reading.valued.add(column.index);
       if (use === "attends" || use === "kindergarten") reading.kindergartens.push({ index: column.index, use });
       if (use === "ignore") reading.unused.push({ what: "column", sheet: filled[0].sheet, row: filled[0].row, text: column.heading, count: filled.length, column });
     }
+    const rankAt = (index: number): number => rankOf(this.table.headings[index] ?? "");
+    if (reading.wishes.every(rankAt)) reading.wishes.sort((a, b) => rankAt(a) - rankAt(b));
     return reading;
   }
 }

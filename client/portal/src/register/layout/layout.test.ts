@@ -359,3 +359,60 @@ test("children without a number, or with a placeholder, are listed with their da
   assert.deepEqual(checked.faults.map(({ wrong }) => wrong), ["no_iin", ...Array<string>(5).fill("placeholder")]);
   assert.deepEqual(checked.unidentified.map(({ day }) => day), cells.map((_, i) => `2023-03-0${i + 2}`));
 });
+
+const wishesOf = ({ children }: Checked): (string[] | undefined)[] => children.map(({ wishes }) => wishes);
+
+test("a cell of wishes is split into names, but not inside a name", () => {
+  const cases: [string, ...string[]][] = [
+    ["№2, №3", "№2", "№3"],
+    ["2,3", "2", "3"],
+    ["2.3", "2", "3"],
+    ["12 7 30", "12", "7", "30"],
+    ["№ 2 и 5", "№ 2", "5"],
+    ["№2 №3/№4", "№2", "№3", "№4"],
+    ["д/с №2 «Балапан» №3 «Айгөлек»", "д/с №2 «Балапан»", "№3 «Айгөлек»"],
+    ["Балапан или Маша и медведь;\nАйгөлек немесе №7", "Балапан", "Маша и медведь", "Айгөлек", "№7"],
+    ['«Раз, два или три», "Бір, екі"', "«Раз, два или три»", '"Бір, екі"'],
+    ['ТОО "Детский сад "Балапан", "Айгөлек"', 'ТОО "Детский сад "Балапан"', '"Айгөлек"'],
+    ["ГККП «Ясли-сад «Бір, екі», филиал»", "ГККП «Ясли-сад «Бір, екі», филиал»"],
+    ["№5 (ул. Абая, 10)", "№5 (ул. Абая, 10)"],
+    ["1) Балапан 2) №5\n3. Айгөлек", "Балапан", "№5", "Айгөлек"],
+    ["№ 5. Балапан", "№ 5. Балапан"],
+    ["02.03.2026", "02.03.2026"],
+    ["Любознайка, Любознайка или любой ближайший", "Любознайка"],
+    ...["любой", "Кез келген балабақша", "any", "—", "-", "нет", "0", "любой, кроме №5, №6"].map((text): [string] => [text]),
+  ];
+  for (const [cell, ...names] of cases) {
+    const sheet = sheetOf("", `${HEADINGS};Желаемый д/с`, child(1));
+    sheet.rows[1].push(cell);
+    const checked = checkSheets([sheet]);
+    assert.deepEqual([openOf(checked), wishesOf(checked), standingsOf(checked)], [[], [names.length > 0 ? names : undefined], ["А general"]], cell);
+  }
+});
+
+test("only a heading whose words are all known makes a column of wishes without a question", () => {
+  const proposalFor = (heading: string): string => {
+    const { guess, suggestion } = checkRows(`${HEADINGS};${heading}`, child(1, "9"), child(2, "4")).questions.find(({ about }) => about === "column")!;
+    return guess === "wishes" ? "taken" : suggestion === "wishes" ? "suggested" : "no";
+  };
+  const expected = {
+    taken: ["Қалаған балабақша", "Preferred kindergarten", "1-й выбор", "2-ші таңдау", "3rd choice", "Желаемые ДО", "Приоритетный сад", "№ желаемого сада"],
+    suggested: ["Желаемый сад по словам соседей"],
+    no: ["Детский сад", "Желаемый язык", "Желаемая дата зачисления в сад", "Направлен в желаемый сад", "Приоритет", "Приоритетная семья"],
+  };
+  for (const [proposal, headings] of Object.entries(expected)) for (const heading of headings) assert.equal(proposalFor(heading), proposal, heading);
+  assert.deepEqual(wishesOf(answerRows([`${HEADINGS};Қайда`, child(1, "№9")], { column: "wishes" })), [["№9"]]);
+});
+
+test("wishes follow the numbers of their columns, and then the dates of a child's rows", () => {
+  const later = child(1, "№4", "№1").replace("01.03.2023", "09.03.2023");
+  assert.deepEqual(wishesOf(checkRows(`${HEADINGS};2-й выбор;Первый выбор`, later, child(1, "№2", "№1"), child(2, "№3"))), [["№1", "№2", "№4"], ["№3"]]);
+});
+
+test("a wish is never read as a place, and a place never as a wish", () => {
+  const rows = [`${HEADINGS};Желаемый сад;Детский сад`, child(1, "№1"), child(2, "№1", "№2"), child(3, "№1, направлен в д/с №3"), child(4, "№1 или №4 (зачислен)")];
+  assert.deepEqual(openOf(checkRows(...rows)), ["column Детский сад: 2", "remark направлен в д/с №3: 3", "remark №4 (зачислен): 4"]);
+  const checked = answerRows(rows, { column: "attends" });
+  assert.deepEqual(standingsOf(checked), ["А general", "Б attends №2", "В attends направлен в д/с №3", "Г attends"]);
+  assert.deepEqual(wishesOf(checked), [["№1"], ["№1"], ["№1"], ["№1"]]);
+});

@@ -138,7 +138,7 @@ class Proposer {
 
   /** The columns that are mostly filled with CONTENT, and whose heading announces nothing else. */
   private holding(content: Profile["content"]): Profile[] {
-    const isOpen = ({ topic }: Profile): boolean => topic !== "born" && topic !== "harmless";
+    const isOpen = ({ topic }: Profile): boolean => topic !== "born" && topic !== "harmless" && topic !== "wishes";
     return this.free.filter((column) => column.content === content && 2 * column.filled.length > this.lines.length && isOpen(column));
   }
 

@@ -7,7 +7,7 @@
 import type { Meaning, Role } from "../model";
 
 /** What a heading announces. `harmless` columns, such as an address, do not affect the queue. */
-export type Topic = Role | "privilege" | "group" | "status" | "kindergarten" | "harmless";
+export type Topic = Role | "privilege" | "group" | "status" | "wishes" | "kindergarten" | "harmless";
 
 export const plainOf = (text: string): string => text.toLowerCase().replace(/ё/g, "е").replace(/\s+/g, " ").trim();
 
@@ -24,6 +24,7 @@ const NAME = /ф\.? *и\.? *о|т\. ?а\. ?.|(^| )таә|фамили|(^| )(им
 const PHONE = /телефон|(^|[^а-я])тел([^а-я]|$)|phone|моб([^и]|ильн|$)|сотов|байланыс|.ялы/;
 const PRIVILEGE = /льгот|же.ілді[кг]|привилег|приоритет|privilege|benefit|priority|категор|санат|categor/;
 const KINDERGARTEN = /детск\S* сад|(^|[^а-я])(сад|д\/с|ддо|доу|ясли)([^а-я]|$)|детсад|балаба.ша|б.бекжай|дошкольн|kindergarten|nursery/;
+const WISH = /желае|желан|предпоч|выбор|выбран|запрашива|приоритетн|[қк?]ала[ғг?]ан|[қк?]алау|[қк?]алайтын|та.дау|та.да.ан|та.дал.ан|prefer|wish|desired|choice|chosen|wanted|requested/;
 /** The built-in grounds of privilege by their ids. The "медико-педагогическая" commission is neither of the last two. */
 const GROUNDS = {
   service: /военносл|специальн.. гос|сотрудник.* сго|фельдъегер|.скери|арнаулы мемл|military/,
@@ -49,6 +50,13 @@ const DENIED = /(^|[ ,;(])(не|нет|жо.|емес|no|not|без докуме
 
 export const NAME_PARTS = [/(^| )(фамилия|тегі|surname|last name|family name)/, /^(\S+ )?(имя|аты|first name|given name)|^name/, /(^| )(отчество|.кесіні. аты|patronymic|middle name)/];
 
+const PARTICLES = "и|в|на|о|по|с|из|от|мен|ж.не|of|the|and|on|in|s";
+const OWNERS = `${ADULT.source.replace("-?\\s?", " ?")}|ребен|дет[ие]|семь|бала|отбасы|child|famil`;
+const withoutWishes = remover(
+  `${WISH.source}|${OWNERS}|детск|сад|детсад|ясли|б.бекжай|дошкольн|организац|учрежд|мектепке|дейінгі|.йым|kindergarten|nurser|номер|н.мір|назван|наименов|атау|вариант|перв|втор|трет|четв|пят|бірінші|екінші|.шінші|т.ртінші|бесінші|\\d`,
+  `${PARTICLES}|д|я|б|дс|до|ддо|доу|мд.|й|ый|ой|ий|е|ш[іы]|[іы]?нш[іы]|no|first|second|third|fourth|fifth`,
+);
+
 /** The first that fits is taken, so the specific patterns come first. */
 const TOPICS: [Topic | undefined, RegExp][] = [
   ["name", /^.кесіні. аты$|^отчество/],
@@ -71,11 +79,11 @@ const TOPICS: [Topic | undefined, RegExp][] = [
 
 export function topicOf(heading: string): Topic | undefined {
   const plain = plainOf(heading);
+  // "Желаемый язык" and "Желаемая дата зачисления в сад" announce other things.
+  if (WISH.test(plain) && withoutWishes(plain) === "" && !/^приоритетн\S*( семь\S*)?$/.test(plain)) return "wishes";
   return TOPICS.find(([, pattern]) => pattern.test(plain))?.[0];
 }
 
-const OWNERS = `${ADULT.source.replace("-?\\s?", " ?")}|ребен|дет[ие]|семь|бала|отбасы|child|famil`;
-const PARTICLES = "и|в|на|о|по|с|из|от|мен|ж.не|of|the|and|on|in|s";
 const withoutApplied = remover("дат|день|врем|подач|заявлен|постанов|регистрац|учет|очеред|к.н|уа.ыт|.тініш|бер[гі]|тірке|кезек|.ой|т.р.ан|date|time|appl|regist|filed", PARTICLES);
 const withoutPrivilege = remover(`${anyOf(PRIVILEGE, OUT_OF_TURN, FIRST_PRIORITY)}|${OWNERS}|прав|вид|наличи|...ы.ы|т.рі|right`, PARTICLES);
 const withoutGroup = remover("групп|топ|тобы|т.рі|group|вид|тип|очеред|kind|type", PARTICLES);
@@ -116,6 +124,20 @@ const ANY_SIGN = new RegExp(anyOf(...SIGNS.map(([, pattern]) => pattern)), "i");
 
 /** Whether TEXT has a word that could affect the queue. */
 export const hasSign = (text: string): boolean => ANY_SIGN.test(text);
+
+/** Whether a HEADING with unknown words may announce wished kindergartens. */
+export const mentionsWishes = (heading: string): boolean => WISH.test(plainOf(heading)) && KINDERGARTEN.test(plainOf(heading));
+
+/** Whether TEXT says that a child has a place or has left. */
+export const reportsState = (text: string): boolean => ATTENDS.test(plainOf(text)) || LEFT.test(plainOf(text));
+
+/** Returns TEXT from the word on that says that a child has a place. A kindergarten before that word may be only a wish. */
+export const fromAttendance = (text: string): string => new RegExp(`(${ATTENDS.source}).*`, "is").exec(text)?.[0] ?? "";
+
+const ANY = /(^| )(люб(ой|ое|ая|ые|ую)|вс[её]( равно)?$|не ?важно|без разницы|не указан|кез[ -]?келген|б.рібір|барлы.ы|any( |$)|n\/a)/;
+
+/** Whether TEXT, in a list of wishes, accepts any kindergarten and names none. */
+export const isAnyKindergarten = (text: string): boolean => ANY.test(plainOf(text)) && !/[\d«"“]/.test(text);
 
 /** Returns the ids of the built-in grounds that TEXT names. */
 export const builtInGroundsIn = (text: string): string[] => Object.entries(GROUNDS).flatMap(([id, pattern]) => (pattern.test(plainOf(text)) ? id : []));

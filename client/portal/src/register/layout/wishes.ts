@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Splits a cell of wished kindergartens into their names. A text that it cannot split stays whole, so the user is asked about it. */
+import { hasSign, isAnyKindergarten, isNothing, reportsState } from "./vocabulary";
+
+/** A name in quotation marks, or a remark in brackets. Straight marks are told apart by the spaces around them. */
+const ENCLOSED = /«[^«»]*»|["“„][^\s,;"“”][^"“”]*[^\s"“”]["“”]|\([^()]*\)/g;
+/** Stands for each character of an enclosed text while the separators are searched for. */
+const MASK = "\ufffc";
+
+const SEPARATORS = [
+  /[,;\n]|\s(?:или|либо|немесе|or)(?=\s)/,
+  // "Маша и медведь" and "д/с" are not lists.
+  /(?<=[\d\ufffc])\s*(?:[/+]|\s(?:и|ж.не|мен|пен|бен|and)\s)\s*(?=[№#\d\ufffc]|д\/с|сад)/,
+  /(?<=\d)\s*(?=[№#])|(?<=\d\s*\ufffc+)\s+(?=[№#])/,
+  // The numbers of a list: "1) Балапан 2) №5".
+  /(?<=^|[\s,;])(?<![№#]\s*)\d(?:\)|\.(?=\s*[№\p{L}\ufffc]))(?=\s*[^\s,;])/u,
+];
+const SEPARATOR = new RegExp(SEPARATORS.map(({ source }) => source).join("|"), "giu");
+/** "2 3", "2. 3", and "2.3", which is how a spreadsheet with a decimal comma stores "2,3". A date is not such a list. */
+const NUMBER_LIST = /^(?!\d+\.\d+\.(\d\d)?\d\d$)(№\s*)?\d{1,3}([.\s]+\d{1,3})+\.?$/;
+/** What follows this word is not wished for. */
+const EXCEPTION = /(^|[\s,;(])(кроме|except)\s.*/isu;
+
+function maskEnclosed(text: string): string {
+  const masked = text.replace(ENCLOSED, ({ length }) => MASK.repeat(length));
+  return masked === text ? text : maskEnclosed(masked);
+}
+
+function partsOf(cell: string): string[] {
+  const parts: string[] = [];
+  let start = 0;
+  for (const { index, 0: separator } of maskEnclosed(cell).matchAll(SEPARATOR)) {
+    parts.push(cell.slice(start, index));
+    start = index + separator.length;
+  }
+  return [...parts, cell.slice(start)].map((part) => part.trim()).flatMap((part) => (NUMBER_LIST.test(part) ? part.match(/(№\s*)?\d+/g)! : part));
+}
+
+const isName = (part: string): boolean => /[\p{L}1-9]/u.test(part) && !isNothing(part) && !isAnyKindergarten(part) && !reportsState(part);
+
+/** Returns the names in CELL as they are written, in their order. */
+export const wishesIn = (cell: string): string[] => partsOf(cell.replace(EXCEPTION, "")).filter(isName);
+
+/** Returns the parts of CELL that could affect the queue, such as "направлен в д/с №5". */
+export const remarkInWishes = (cell: string): string => (hasSign(cell) ? partsOf(cell).filter(hasSign).join(", ") : "");
+
+const ORDINALS = [/перв|бірінші|first/i, /втор|екінші|second/i, /трет|.шінші|third/i, /четв|т.ртінші|fourth/i, /пят|бесінші|fifth/i];
+
+/** Returns the rank that a HEADING such as "2-й выбор" gives to its column, or 0. */
+export const rankOf = (heading: string): number => Number(/\d+/.exec(heading)?.[0] ?? ORDINALS.findIndex((ordinal) => ordinal.test(heading)) + 1);
