@@ -27,20 +27,19 @@ async function apply() {
 
 async function subscribe(family, application) {
   await goTo(family, `/en/n/${application}#c=${CODE}`);
-  await press(family, telling.program);
-  await enter(family, "#address", "701");
-  await family.getByText(telling.wrong_program).waitFor();
-  await enter(family, "#address", "8 (701) 000-00-67");
-  await family.getByText("+7 ••• ••• •• 67").waitFor();
+  await family.check("#contact-program");
+  await family.check("#contact-calls");
+  await family.fill("#contact-name", NAME);
+  await enter(family, "#contact-phone", "701");
+  await family.locator("form:not(:has(:disabled))", { hasText: telling.wrong_program }).waitFor();
+  await enter(family, "#contact-phone", "8 (701) 000-00-67");
+  await family.getByText(telling.asked).waitFor();
+  await family.getByText(telling.not_reached).waitFor();
   const [{ to, text }] = await town.texts(1);
   assert.equal(to, "+77010000067");
   await family.evaluate((fragment) => (location.hash = fragment), text.match(/#confirm=\w+/)[0]);
   await family.getByText(telling.confirmed).waitFor();
-
-  await press(family, contact.leave);
-  await family.fill("#contact-name", NAME);
-  await enter(family, "#contact-phone", "8 701 000 00 68");
-  await family.getByText(contact.no_looks).waitFor();
+  await family.getByText(telling.how).waitFor();
   assert.doesNotMatch(await family.innerText("#telling"), /Айгүл|701/);
 }
 
@@ -60,14 +59,15 @@ async function reachAndEnrol(head, family, application) {
   await press(head, String(application));
   await head.locator(".reach li", { hasText: message.place_title }).waitFor();
   await press(head, reach.show);
-  await head.getByText(`${NAME} +7 701 000 00 68`).waitFor();
+  await head.getByText(`${NAME} +7 701 000 00 67`).waitFor();
   await press(head, reach.remind);
   await head.getByText(reach.tomorrow).waitFor();
   const texts = await town.texts(4);
   assert.equal(texts[3].text, texts[2].text);
 
   await family.reload();
-  await family.locator(".contact li", { hasText: "№ 1" }).waitFor();
+  await family.getByText(contact.looks).click();
+  await family.locator("#telling details li", { hasText: "№ 1" }).waitFor();
   await family.locator("#telling li", { hasText: message.place_title }).waitFor();
 
   await enter(head, "#find", IIN);

@@ -134,8 +134,8 @@ test("the effect of a move is shown before anything is written", async () => {
 
   await onPhone(async (family) => {
     await goTo(family, `/en/n/${old.plain.application}#c=${old.plain.code}`);
-    await press(family, telling.program);
-    await family.fill("#address", "8 701 000 00 67");
+    await family.check("#contact-program");
+    await family.fill("#contact-phone", "8 701 000 00 67");
     await family.keyboard.press("Enter");
     const [{ text }] = await town.texts(1);
     await family.evaluate((fragment) => (location.hash = fragment), text.match(/#confirm=\w+/)[0]);

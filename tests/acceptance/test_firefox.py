@@ -71,13 +71,11 @@ class MainPath(unittest.TestCase):
 
     def leave_addresses(self, family: firefox.Firefox, number: int) -> None:
         family.press(say("receipt.to_telling"))
-        family.press(say("telling.mail"), "#telling button")
-        family.submit("#address", ADDRESS)
-        family.read(say("telling.asked"))
-        family.press(say("contact.leave"), "#telling button")
+        family.type("#contact-mail", ADDRESS)
+        family.press(say("contact.calls"), "#telling label")
         family.type("#contact-name", NAME)
         family.submit("#contact-phone", PHONE)
-        family.read(say("contact.no_looks"))
+        family.read(say("telling.asked"))
         family.open(self.link_in_mail(0, rf"{number}#confirm=\w+"))
         family.read(say("telling.confirmed"))
 

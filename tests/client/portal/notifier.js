@@ -59,6 +59,7 @@ export function notifier(first = {}, application = NUMBER) {
   });
   const setContact = (contact, isStaff) => {
     state.contact = contact && { ...contact, by: isStaff ? "staff" : "family" };
+    state.contact_erased = contact ? null : { at: waiting.as_of, by: isStaff ? "staff" : "family" };
     return isStaff ? forStaff() : forFamily();
   };
 

@@ -85,7 +85,9 @@ const thisPhone = (page) => page.getByText("This phone", { exact: true }).waitFo
 
 test("a phone subscribes, saves its token, and switches itself off with that token", () =>
   open({ addresses: [listed(5)] }, async (page, state) => {
-    await page.getByRole("button", { name: "Tell me on this phone" }).click();
+    await page.getByRole("button", { name: "Add or change contacts" }).click();
+    await page.check("#contact-push");
+    await page.getByRole("button", { name: "Save contacts" }).click();
     await thisPhone(page);
     assert.deepEqual(await page.locator("#telling li b").allInnerTexts(), ["Another phone or computer", "This phone"]);
     assert.deepEqual(await useTokens(page), [{ ...saved(NUMBER, 11), token: tokenOf(2) }]);
@@ -106,6 +108,21 @@ test("the page renews a subscription that the browser replaced or lost without a
     await thisPhone(page);
     assert.deepEqual(own.posted, [renewal(2), renewal(11)]);
     assert.deepEqual(sibling.posted, own.posted);
+  }));
+
+test("a browser whose permission was taken back is promised nothing until it is switched on again", () =>
+  open({ addresses: [listed(1)], present: 1, tokens: [saved(NUMBER, 1)] }, async (page) => {
+    await page.getByText("You need not look every day").waitFor();
+    await page.evaluate(() => {
+      Notification.permission = "denied";
+      sessionStorage.present = 0;
+      dispatchEvent(new Event("focus"));
+    });
+    await page.getByText("check your application yourself").waitFor();
+    await page.locator("#telling li", { hasText: /This phone.*do not arrive here/ }).waitFor();
+    await page.evaluate(() => (Notification.permission = "granted"));
+    await page.getByRole("button", { name: "Switch on again on this phone" }).click();
+    await page.getByText("You need not look every day").waitFor();
   }));
 
 test("a subscription that the other parent switched off stays off", () =>

@@ -35,24 +35,37 @@ async function enter(page, selector, text) {
   await page.keyboard.press("Enter");
 }
 
-test("a family adds an address, and each kind of mistake has its own text", () =>
-  open({}, async (page, state) => {
-    await page.getByText("between 07:00 and 22:00").waitFor();
-    await press(page, "Send me text messages");
-    await enter(page, "#address", "mother");
-    await page.getByText("like this: +7 701 000 00 00").waitFor();
-    assert.deepEqual(state.posted, []);
-    await enter(page, "#address", "701");
-    await settle(page);
-    await page.getByText("like this: +7 701 000 00 00").waitFor();
-    await press(page, "Tell me by e-mail");
-    assert.equal(await page.getAttribute("#address", "inputmode"), "email"); // A phone's keyboard has an @ then.
-    assert.equal(await page.inputValue("#address"), "");
-    await enter(page, "#address", " ana@example ");
-    await page.getByText("like this: name@example.kz").waitFor();
+const PROMISE = "You need not look every day";
+const CHECK = "check your application yourself";
+const alerts = (page, text) => page.locator("#telling [role=alert]", { hasText: text }).waitFor();
 
+test("a number is typed once, is used only as the family allows, and each kind of mistake has its own text", () =>
+  open({}, async (page, state) => {
+    await press(page, "Save contacts");
+    await alerts(page, "at least one way");
+    await enter(page, "#contact-phone", "mother");
+    await page.getByText("what we may use this number for").waitFor();
+    await page.check("#contact-program");
+    await page.check("#contact-calls");
+    await press(page, "Save contacts");
+    await page.getByText("like this: +7 701 000 00 00").waitFor();
+    await enter(page, "#contact-phone", "701");
+    await page.getByText("Please enter your name").waitFor();
+    assert.deepEqual(state.posted, []);
+    await enter(page, "#contact-name", CONTACT.name);
+    await alerts(page, "the number for calls, the number for text messages.");
+    await page.getByText("like this: +7 701 000 00 00").waitFor();
+
+    assert.equal(await page.getAttribute("#contact-mail", "inputmode"), "email"); // A phone's keyboard has an @ then.
+    await page.fill("#contact-mail", " ana@example ");
+    await enter(page, "#contact-phone", "+7 (701) 000-00-67");
+    await page.getByText("like this: name@example.kz").waitFor();
+    assert.deepEqual(state.posted.slice(2, 4), [
+      { action: "/contact", ...CONTACT, by },
+      { action: "", way: "program", language: "en", address: CONTACT.phone, by },
+    ]);
     state.failure = refusal(429, "too_many", { "Retry-After": "40000" });
-    await enter(page, "#address", "ana@example.kz");
+    await enter(page, "#contact-mail", "ana@example.kz");
     await page.getByText("Please try again tomorrow").waitFor();
     state.failure = refusal(429, "too_many", { "Retry-After": "2" });
     await page.keyboard.press("Enter");
@@ -60,11 +73,48 @@ test("a family adds an address, and each kind of mistake has its own text", () =
 
     state.failure = undefined;
     await page.keyboard.press("Enter");
+    await page.locator("#telling h2:focus").waitFor();
+    assert.deepEqual(await page.locator("#telling li b").allInnerTexts(), [PHONE.address, MAIL.address, `А••• ${PHONE.address}`]);
+    assert.doesNotMatch(await page.evaluate(() => JSON.stringify([localStorage, sessionStorage])), /Айгүл|0000067/);
+  }));
+
+test("if one of two writes fails, the family reads which, and repeats only that one", () =>
+  open({}, async (page, state) => {
+    await page.fill("#contact-phone", CONTACT.phone);
+    await page.check("#contact-program");
+    await page.check("#contact-calls");
+    await page.route("**/addresses/contact", (route) => route.fulfill({ status: 504, body: "" }), { times: 1 });
+    await enter(page, "#contact-name", CONTACT.name);
     await page.getByText("We have sent a link there").waitFor();
-    assert.equal(await page.innerText("#telling li b"), "a•••@example.kz");
-    assert.deepEqual(state.posted.at(-1), { action: "", way: "mail", language: "en", address: "ana@example.kz", by });
-    await press(page, "Switch off");
-    await page.getByText("You need not look every day").waitFor();
+    await alerts(page, "We could not save: the number for calls.");
+    await press(page, "Save contacts");
+    await page.getByText("Your family left them").waitFor();
+    assert.deepEqual(state.posted.map(({ action }) => action), ["", "/contact"]);
+    assert.deepEqual(state.contact, { ...CONTACT, by: "family" });
+  }));
+
+test("notifications are promised only while a confirmed address works and the notifier answers", () =>
+  open({ addresses: [MAIL] }, async (page, state) => {
+    const working = { addresses: [MAIL], ways: ["mail"], failure: undefined };
+    async function expect(changes, text) {
+      Object.assign(state, working, changes);
+      await page.evaluate(() => dispatchEvent(new Event("focus")));
+      await page.getByText(text).waitFor();
+    }
+    await page.getByText(PROMISE).waitFor();
+    for (const changes of [
+      { addresses: [] },
+      { addresses: [{ ...MAIL, confirmed: false, notification: "confirm", outcome: "told" }] },
+      { addresses: [{ ...TOLD, outcome: "failed" }] },
+      { addresses: [{ ...TOLD, outcome: "trying" }] },
+      { ways: ["program"] },
+      { ways: [] },
+      { failure: refusal(503, "busy") },
+    ]) {
+      await expect(changes, CHECK);
+      assert.doesNotMatch(await page.innerText("#telling"), /We will tell|need not/, JSON.stringify(changes));
+      await expect({}, PROMISE);
+    }
   }));
 
 test("the page says what was delivered and what was not, and a confirmation is no news", () => {
@@ -76,6 +126,7 @@ test("the page says what was delivered and what was not, and a confirmation is n
     { ...MAIL, number: 5, confirmed: false, notification: "confirm", outcome: "failed" },
   ];
   return open({ addresses }, async (page) => {
+    await press(page, "Add or change contacts");
     await page.getByText("at most five addresses").waitFor();
     const [told, confirmed, trying, failed, link] = await page.locator("#telling li p").allInnerTexts();
     assert.match(told, /^The notification “.+” was delivered: today,\s07:01/);
@@ -93,7 +144,7 @@ test("one parent sees the other's number masked, and reads that switching it off
     assert.equal(await page.innerText("#telling li b"), "+7 ••• ••• •• 67");
     assert.deepEqual(state.posted, []);
     await press(page, "Switch off");
-    await page.getByText("You need not look every day").waitFor();
+    await page.getByText(CHECK).waitFor();
     assert.deepEqual(state.posted, [{ action: "/erase", number: 2, by }]);
   }));
 
@@ -105,7 +156,7 @@ test("a town without notifications is not asked for addresses", () =>
   }, { remembers: FAMILY }));
 
 test("notifications are offered if another gateway has the notifier", () =>
-  visit(PAGE, town({ ...notifier().answers, ...withoutOwnNotifier(true) }), (page) => page.locator("#telling .contact").waitFor(), {
+  visit(PAGE, town({ ...notifier().answers, ...withoutOwnNotifier(true) }), (page) => page.locator("#contact-phone").waitFor(), {
     remembers: FAMILY,
   }));
 
@@ -133,7 +184,7 @@ test("an iPhone is told how it gets notifications", () => {
     await page.addInitScript(() => delete window.PushManager);
     await page.show(PAGE);
     await page.getByText("Add to Home Screen").waitFor();
-    assert.equal(await page.getByRole("button", { name: "Tell me on this phone" }).count(), 0);
+    assert.equal(await page.locator("#contact-push").count(), 0);
   };
   return open({}, act, { path: BLANK, userAgent: "Mozilla/5.0 (iPhone; CPU iPhone OS 17_0 like Mac OS X)" });
 });
@@ -143,7 +194,7 @@ test("a confirmation link needs no code, survives a notifier that is down, and l
     await page.getByText("nothing has changed").waitFor();
     state.failure = undefined;
     await press(page, "Try again");
-    const said = page.getByText("news will come to this address");
+    const said = page.getByText("The address is confirmed");
     await said.waitFor();
     const { y, height } = await said.boundingBox();
     assert.ok(y >= 0 && y + height <= 640, `a phone shows it at once, not at ${y}`);
@@ -174,28 +225,21 @@ test("an e-mail's link unsubscribes without the code, but only after a question"
 
 test("a family leaves and erases its name and number in a town that has no way to notify it", () =>
   open({ ways: [] }, async (page, state) => {
-    await press(page, "Leave a name and a number");
-    const text = await page.innerText("#telling");
-    assert.match(text, /clerks can see them.*only while your child is referred or being transferred there[^]*erased when/);
-    assert.doesNotMatch(text, /need not look|07:00/);
-    await press(page, "Save");
-    await page.getByText("Please enter your name").waitFor();
+    await page.check("#contact-calls");
+    assert.match(await page.innerText("#telling"), /clerks can see.*only while your child is referred or being transferred there.*erased when/);
+    assert.equal(await page.locator("#telling input").count(), 3);
     await page.fill("#contact-name", CONTACT.name);
-    await enter(page, "#contact-phone", "701");
-    await page.getByText("like this: +7 701 000 00 00").waitFor();
-    await enter(page, "#contact-phone", "+7 (701) 000-00-67");
-    await page.getByText("Your family left them").waitFor();
-    assert.deepEqual(state.posted.at(-1), { action: "/contact", ...CONTACT, by });
-    assert.doesNotMatch(await page.evaluate(() => JSON.stringify([localStorage, sessionStorage])), /Айгүл|0000067/);
+    await enter(page, "#contact-phone", CONTACT.phone);
     await press(page, "Erase name and number");
-    await page.getByText("have been erased").waitFor();
+    await page.getByText("Your family erased").waitFor();
     assert.equal(state.contact, null);
   }));
 
 test("a family sees that staff entered its number, and who looked at it", () =>
   open({ contact: { ...CONTACT, by: "staff" }, looks: LOOKS }, async (page) => {
-    await page.locator(".contact li", { hasText: "Айгөлек" }).waitFor();
-    assert.match(await page.innerText(".contact"), /A clerk of the department entered them[^]*Айгөлек\s+today,\s06:30\s+The department\s+20\sNovember/);
+    await page.getByText("Who looked at").click();
+    await page.locator("#telling li", { hasText: "Айгөлек" }).waitFor();
+    assert.match(await page.innerText("#telling"), /A clerk of the department entered them[^]*Айгөлек\s+today,\s06:30\s+The department\s+20\sNovember/);
   }));
 
 test("each screen of the notifications section is accessible and fits (matrix)", () => {
@@ -206,9 +250,9 @@ test("each screen of the notifications section is accessible and fits (matrix)",
   const answers = town();
   const screens = [
     ["addresses", path, having({ addresses, contact: CONTACT, looks: LOOKS }), click("#telling .plain"), "#telling .notice"],
-    ["contact", path, having({}), click(".contact .way"), "#contact-name"],
+    ["contact", path, having({}), click("#contact-calls"), "#contact-name"],
     ["stop", `${path}#stop=${tokenOf(1)}`, having({ failure: refusal(503, "busy") }), null, "#telling .button"],
-    ["address", path, having({ ways: ["mail"] }), click("#telling .way"), "#address"],
+    ["address", path, having({ ways: ["mail"] }), click("#telling form .button"), "#telling [role=alert]"],
   ];
   return visit(BLANK, answers, (page) => inspectScreens(page, answers, screens), { remembers: FAMILY });
 });

@@ -11,7 +11,7 @@ export const canPush = () => "serviceWorker" in navigator && "PushManager" in wi
 
 export const isIphone = () => /iPhone|iPad/.test(navigator.userAgent);
 
-const digestOf = async ({ endpoint }: PushSubscription) => toHex(await sha256(fromText(endpoint))).slice(0, 16);
+const digestOf = async ({ endpoint }: { endpoint: string }) => toHex(await sha256(fromText(endpoint))).slice(0, 16);
 
 async function findSubscription(): Promise<PushSubscription | null | undefined> {
   if (!canPush()) return undefined;
@@ -22,6 +22,12 @@ async function findSubscription(): Promise<PushSubscription | null | undefined> 
 export async function findOwnDigest(): Promise<string | undefined> {
   const subscription = await findSubscription();
   return subscription ? digestOf(subscription) : undefined;
+}
+
+/** Returns the `digest` of this browser's address for CHILD if the person has taken the permission back, or else null. */
+export async function findRevokedDigest({ application }: Child): Promise<string | null> {
+  const saved = canPush() && Notification.permission !== "granted" && (await pushTokenOf(application));
+  return saved ? digestOf(saved) : null;
 }
 
 /** Returns a subscription for the server's KEY. The present one is kept unless it IS_DEAD or has another key. */

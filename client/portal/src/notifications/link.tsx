@@ -7,7 +7,6 @@ import { telling } from "words/addresses";
 import { ask, type Problem } from "../data/ask";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
-import { explain } from "./problems";
 
 interface LinkProps {
   number: number;
@@ -46,7 +45,7 @@ export function Link({ number, fragment, onDone }: LinkProps) {
       const problem = error as Problem;
       if (problem.status === 404) return action === "stop" ? finish(telling.stopped) : finish(telling.old_link, true);
       setAsking(false);
-      setResult({ text: problem.status >= 500 ? telling.link_down : explain(problem), isFinal: false, isFailure: true });
+      setResult({ text: problem.status >= 500 ? telling.link_down : problem.title, isFinal: false, isFailure: true });
     }
   }
   useEffect(() => {

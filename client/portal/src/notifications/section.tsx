@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The part of a family's page that comes from the notifier: its addresses, and its name and telephone number. */
-import { useEffect, useRef } from "preact/hooks";
+/** The part of a family's page that comes from the notifier: whether it is notified, and its contacts. */
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { button, network } from "words";
-import { telling } from "words/addresses";
+import { contact as words, telling } from "words/addresses";
 
 import type { Addresses, Application } from "../data/answers";
 import { type Problem, useAsk } from "../data/ask";
 import type { Child } from "../data/children";
+import { findRevokedDigest } from "../data/push";
 import { Button } from "../parts/button";
-import { AddressList } from "./addresses";
-import { ContactForm } from "./contact";
-import { explain } from "./problems";
+import { Form } from "./form";
+import { isWorking, markUnreachable } from "./reach";
+import { explain, useRequests } from "./requests";
+import { Stored } from "./stored";
 
 export { Link } from "./link";
 
@@ -38,9 +40,13 @@ function useNews({ state, sentence, position, family }: Application, again: () =
 
 export function Section({ application, child, outage, onAddresses }: SectionProps) {
   const asked = useAsk<Addresses>(`applications/${child.application}/addresses`, { code: child.code });
-  const { value, again } = asked;
+  const { again } = asked;
+  const [revoked, setRevoked] = useState<string | null>();
+  useEffect(() => void findRevokedDigest(child).then(setRevoked, () => setRevoked(null)), [asked.value]);
+  const value = useMemo(() => asked.value && markUnreachable(asked.value, revoked), [asked.value, revoked]);
   const problem = asked.problem ?? (value ? undefined : outage);
-  useEffect(() => onAddresses(problem ? undefined : value), [value, problem]);
+  const current = problem || revoked === undefined ? undefined : value;
+  useEffect(() => onAddresses(current), [current]);
   const isChanging = value?.addresses.some(({ confirmed, outcome }) => outcome === "trying" || (!confirmed && outcome !== "failed"));
   useEffect(() => {
     const timer = isChanging ? setInterval(() => document.hidden || again(), REFRESH_MS) : undefined;
@@ -54,20 +60,43 @@ export function Section({ application, child, outage, onAddresses }: SectionProp
 
   // The rest of the page explains a wrong code.
   if (problem?.status === 401 || problem?.status === 404) return null;
-  const isDown = !!problem && problem.status >= 500;
-  const hasWays = !value || value.ways.length + value.addresses.length > 0;
   return (
     <section id="telling" class="screen telling">
-      {hasWays && <h2>{isDown ? telling.down_title : telling.title}</h2>}
+      <h2 tabIndex={-1}>{value?.ways.length === 0 ? words.title : telling.title}</h2>
       {!value && !problem && <p class="quiet">{network.loading}</p>}
-      {problem && (
-        <div class="note" role="status">
-          <p class={isDown ? undefined : "bold"}>{explain(problem)}</p>
-          <Button onClick={again}>{button.again}</Button>
-        </div>
-      )}
-      {value && hasWays && <AddressList application={application} child={child} answer={value} onAnswer={asked.take} />}
-      {value && <ContactForm application={application} child={child} answer={value} onAnswer={asked.take} />}
+      <div role="status">
+        {current && <p>{outlookOf(current, application)}</p>}
+        {problem && <p class="bold">{explain(problem)}</p>}
+        {problem && <Button onClick={again}>{button.again}</Button>}
+      </div>
+      {value?.addresses.some(({ news }) => news === "year") && application.position > 0 && <p>{telling.year}</p>}
+      {value && <Contacts {...{ application, child, revoked }} answer={value} onAnswer={asked.take} />}
     </section>
+  );
+}
+
+/** Promises notifications only to a family that they reach. A family with a deadline is never told that it can relax. */
+function outlookOf({ ways, addresses }: Addresses, { state, family }: Application): string {
+  if (!addresses.some(isWorking)) return ways.length > 0 ? telling.not_reached : telling.not_offered;
+  const hasDeadline = state === "called" || state === "referred" || !!family?.transfer;
+  return `${hasDeadline ? telling.how_deadline : state === "enrolled" ? telling.how_transfer : telling.how} ${telling.hours}`;
+}
+
+type ContactsProps = Pick<SectionProps, "application" | "child"> & { answer: Addresses; onAnswer: (answer: Addresses) => void; revoked?: string | null };
+
+/** The form is open from the start if the family has no address yet and there is something to ask for. */
+function Contacts({ application, child, answer, onAnswer, revoked }: ContactsProps) {
+  const requests = useRequests(child, answer, onAnswer);
+  const [isOpen, setOpen] = useState(answer.addresses.length === 0 && (answer.ways.length > 0 || !answer.contact));
+  // The pressed button disappears, so the focus goes to the first field or back to the heading.
+  function toggle() {
+    setOpen(!isOpen);
+    requestAnimationFrame(() => document.querySelector<HTMLElement>(isOpen ? "#telling h2" : "#contact-phone")?.focus());
+  }
+  return (
+    <>
+      <Stored {...{ application, answer, requests, revoked }} />
+      {isOpen ? <Form answer={answer} requests={requests} onSaved={toggle} /> : <Button onClick={toggle}>{words.change}</Button>}
+    </>
   );
 }

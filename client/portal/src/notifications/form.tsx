@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The one form for a family's contacts. Each purpose is a write of its own, and a failed one stays in the form. */
+import { language } from "calendar";
+import { useState } from "preact/hooks";
+import { contact as words, telling } from "words/addresses";
+
+import type { Addresses, TellingWay } from "../data/answers";
+import type { Problem } from "../data/ask";
+import { canPush, isIphone } from "../data/push";
+import { Button } from "../parts/button";
+import { Checkbox } from "../parts/checkbox";
+import { Field } from "../parts/field";
+import { t } from "../words/say";
+import { explain, type Requests } from "./requests";
+
+const PURPOSES = ["calls", "program", "mail", "push"] as const;
+const EMPTY = { phone: "", name: "", mail: "", program: false, calls: false, push: false };
+const ADDRESSES_MAX = 5;
+/** A shorter Retry-After comes from the gateway's general rate limit, not from the daily limit of confirmations. */
+const SHORT_WAIT_S = 600;
+
+type Purpose = (typeof PURPOSES)[number];
+type Draft = typeof EMPTY;
+/** The member `form` is shown above the button. */
+type Errors = Partial<Record<keyof Draft | "form", string>>;
+
+function findMistake({ name, calls, program }: Draft, phone: string): Errors | undefined {
+  if (!calls && !program) return phone ? { phone: words.no_purpose } : undefined;
+  // The notifier also accepts names for a department's program, but this page asks for a telephone number.
+  if (!/^\+?\d+$/.test(phone)) return { phone: telling.wrong_program };
+  return calls && !name.trim() ? { name: words.no_name } : undefined;
+}
+
+/** The detail of a 400 response begins with the name of the wrong member. */
+function errorsOf(purpose: Purpose, problem: Problem): Errors {
+  if (problem.status === 429 && problem.wait >= SHORT_WAIT_S) return { [purpose]: telling.tomorrow };
+  if (problem.status !== 400) return { [purpose]: explain(problem) };
+  if (problem.more.detail?.includes(`${ADDRESSES_MAX} addresses`)) return { [purpose]: telling.full };
+  if (problem.more.detail?.startsWith("name")) return { name: words.wrong_name };
+  return purpose === "mail" || purpose === "push" ? { [purpose]: telling[`wrong_${purpose}`] } : { phone: telling.wrong_program };
+}
+
+export function Form({ answer: { ways, addresses, contact }, requests, onSaved }: { answer: Addresses; requests: Requests; onSaved: () => void }) {
+  const [draft, setDraft] = useState(EMPTY);
+  const [errors, setErrors] = useState<Errors>({});
+  const change = (changed: Partial<Draft>) => setDraft((old) => ({ ...old, ...changed }));
+
+  async function save() {
+    const phone = draft.phone.replace(/[\s().\u2010-\u2015-]/g, "");
+    const chosen = PURPOSES.filter((purpose) => draft[purpose]);
+    const mistake = findMistake(draft, phone);
+    if (mistake || chosen.length === 0) return setErrors({ ...mistake, form: mistake ? words.correct : words.nothing });
+    setErrors({});
+    const permission = draft.push ? Notification.requestPermission() : undefined;
+    const writes = {
+      calls: () => requests.request("/contact", { name: draft.name.trim(), phone }),
+      program: () => requests.request("", { way: "program", language, address: phone }),
+      mail: () => requests.request("", { way: "mail", language, address: draft.mail.trim() }),
+      push: () => requests.addThisBrowser(permission!),
+    };
+    const failed: Purpose[] = [];
+    for (const purpose of chosen) {
+      try {
+        await writes[purpose]();
+        change({ [purpose]: EMPTY[purpose] });
+      } catch (problem) {
+        failed.push(purpose);
+        const form = t(words.not_saved, { what: failed.map((one) => words[`for_${one}`]).join(", ") });
+        setErrors((old) => ({ ...old, ...errorsOf(purpose, problem as Problem), form }));
+      }
+    }
+    if (!failed.includes("calls") && !failed.includes("program")) change({ phone: "" });
+    if (failed.length === 0) onSaved();
+  }
+
+  const isFull = addresses.length >= ADDRESSES_MAX;
+  // What the family has chosen stays in view with its error, even if it can no longer be added.
+  const isOffered = (way: TellingWay, isPossible = true) => !!draft[way] || (isPossible && !isFull && ways.includes(way));
+  const field = (name: "phone" | "name" | "mail", keyboard?: "tel" | "email", hint?: string) => (
+    <Field id={`contact-${name}`} label={words[name]} value={draft[name]} onInput={(text) => change({ [name]: text })} error={errors[name]} {...{ keyboard, hint }} />
+  );
+  const consent = (name: "program" | "calls" | "push") => (
+    <Checkbox id={`contact-${name}`} label={words[name]} isChecked={draft[name]} onChange={(isOn) => change({ [name]: isOn })} error={errors[name]} />
+  );
+  const submit = (event: Event) => {
+    event.preventDefault();
+    requests.run(save);
+  };
+  return (
+    <form onSubmit={submit}>
+      {field("phone", "tel", addresses.some(({ way }) => way === "program") ? words.old_number : undefined)}
+      {isOffered("program") && consent("program")}
+      {consent("calls")}
+      {draft.calls && field("name", undefined, contact ? words.replaces : undefined)}
+      {draft.calls && <p class="quiet note">{`${words.who} ${words.until}`}</p>}
+      {isOffered("mail") && field("mail", "email")}
+      {isOffered("push", canPush() && !requests.own) && consent("push")}
+      {isFull && <p class="quiet">{telling.full}</p>}
+      {ways.includes("push") && !canPush() && isIphone() && <p class="quiet note">{telling.iphone}</p>}
+      {errors.form && <p class="error note" role="alert">{errors.form}</p>}
+      <Button filled={ways.length > 0 && addresses.length === 0} disabled={requests.isBusy}>{words.save}</Button>
+    </form>
+  );
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Lists what the notifier stores for a family: its addresses, its number for calls, and who looked at that number. */
+import { useState } from "preact/hooks";
+import { contact as words, telling } from "words/addresses";
+
+import type { Address, Addresses, Application } from "../data/answers";
+import { useKept } from "../data/kept";
+import { canPush } from "../data/push";
+import type { Schemas } from "../data/schemas";
+import { Button } from "../parts/button";
+import { Confirm } from "../parts/confirm";
+import { nearTime } from "../words/dates";
+import { deliveryOf } from "../words/delivery";
+import { t } from "../words/say";
+import { explain, type Requests } from "./requests";
+
+interface StoredProps {
+  application: Application;
+  answer: Addresses;
+  requests: Requests;
+  /** The digest of this browser's address, if the browser no longer allows notifications. */
+  revoked?: string | null;
+}
+
+export function Stored({ application, answer: { ways, addresses, contact, contact_erased: erased, looks }, requests, revoked }: StoredProps) {
+  const [error, setError] = useState("");
+  const [asked, setAsked] = useState<number>();
+  const act = (action: () => Promise<void>) => requests.run(() => action().then(() => setError(""), (problem) => setError(explain(problem))));
+  const when = (at: string) => ({ when: nearTime(at, application.as_of) });
+
+  function row(address: Address) {
+    const { number, way, digest, confirmed, outcome } = address;
+    const isOwn = address === requests.own || (!!revoked && digest === revoked);
+    const isFailed = outcome === "failed";
+    const isRenewable = isFailed && way === "push" && ways.includes(way) && canPush() && (isOwn || !requests.own);
+    const erase = () => act(() => requests.erase(address));
+    return (
+      <li key={number}>
+        <b>{way === "push" ? telling[isOwn ? "this_phone" : "other_phone"] : address.address}</b>
+        <p class={isFailed ? "error" : "quiet"}>
+          {deliveryOf(address, application.as_of, telling.asked)}
+          {isFailed && ` ${ways.includes(way) ? telling[`failed_${way}`] : telling.way_off}`}
+        </p>
+        {isRenewable && <Button onClick={() => act(() => requests.addThisBrowser(Notification.requestPermission(), address))}>{telling.renew}</Button>}
+        {asked === number ? (
+          <Confirm question={telling.stop_question} act={telling.stop} onYes={erase} onNo={() => setAsked(undefined)}>
+            {telling.last_message}
+          </Confirm>
+        ) : (
+          <button type="button" class="plain" onClick={confirmed && !isOwn && !isFailed ? () => setAsked(number) : erase}>
+            {telling.stop}
+          </button>
+        )}
+      </li>
+    );
+  }
+  return (
+    <>
+      <ul class="rows" aria-live="polite">
+        {addresses.map(row)}
+        {contact && (
+          <li>
+            <b>{contact.name} <span class="whole">{contact.phone}</span></b>
+            <p class="quiet">{t(words[`by_${contact.by}`], when(contact.at))}</p>
+            <button type="button" class="plain" onClick={() => act(() => requests.request("/contact/erase", {}))}>
+              {words.erase}
+            </button>
+          </li>
+        )}
+        {erased && <li class="quiet">{t(words[`erased_by_${erased.by}`], when(erased.at))}</li>}
+      </ul>
+      {error && <p class="error" role="alert">{error}</p>}
+      {(contact || looks.length > 0) && <Looks looks={looks} application={application} />}
+    </>
+  );
+}
+
+function Looks({ looks, application }: { looks: Addresses["looks"]; application: Application }) {
+  const needsNames = looks.some(({ kindergarten }) => kindergarten !== null);
+  const known = useKept<Schemas["Kindergartens"]>(needsNames ? `territories/${application.territory}/kindergartens` : null);
+  const nameOf = (number: number) => known.value?.kindergartens.find(({ kindergarten }) => kindergarten === number)?.name ?? words.kindergarten;
+  return (
+    <details class="disclosure">
+      <summary>{words.looks}</summary>
+      {looks.length === 0 && <p>{words.no_looks}</p>}
+      <ul class="rows">
+        {looks.map(({ at, kindergarten }, i) => (
+          <li key={i}>
+            {kindergarten === null ? words.department : nameOf(kindergarten)}
+            <p class="quiet">{nearTime(at, application.as_of)}</p>
+          </li>
+        ))}
+      </ul>
+      <p class="quiet">{`${words.who} ${words.until}`}</p>
+    </details>
+  );
+}
