@@ -191,13 +191,12 @@ static void on_saver_free(void *data)
 
 static void proceed_closing(struct kz_mirror *mirror);
 
-static void on_checkpoint_state(void *context, void *data, struct kz_history_state *state,
+static void on_checkpoint_state(void *context, struct kz_history_state *state,
                                 const struct kz_error *error)
 {
     struct kz_mirror *mirror = context;
     const struct kz_verified_checkpoint *verified =
         kz_checkpoint_verifier_last_with_positions(mirror->replica.verifier);
-    (void)data;
     mirror->rebuild_count--;
     if (mirror->is_closing) {
         proceed_closing(mirror);
@@ -229,7 +228,7 @@ static void prove_positions(struct kz_mirror *mirror)
     } else if (verified->checkpoint.at <= mirror->writer.stored) {
         mirror->rebuild_count++;
         kz_past_state_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log,
-                            verified->checkpoint.at, on_checkpoint_state, mirror, NULL);
+                            verified->checkpoint.at, on_checkpoint_state, mirror);
     }
 }
 
@@ -239,11 +238,10 @@ static void on_current(void *data)
     prove_positions(data);
 }
 
-static void on_agreed_state(void *context, void *data, struct kz_history_state *state,
+static void on_agreed_state(void *context, struct kz_history_state *state,
                             const struct kz_error *error)
 {
     struct kz_mirror *mirror = context;
-    (void)data;
     mirror->rebuild_count--;
     if (error->status == KZ_OK) {
         struct kz_history_state past = mirror->replica.state;
@@ -264,7 +262,7 @@ static void roll_back(struct kz_mirror *mirror)
         return;
     mirror->rebuild_count++;
     kz_past_state_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log, agreed,
-                        on_agreed_state, mirror, NULL);
+                        on_agreed_state, mirror);
 }
 
 static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
@@ -515,7 +513,6 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
     (void)uv_timer_init(loop, &mirror->timer);
     mirror->timer.data = mirror;
     (void)uv_timer_start(&mirror->timer, on_timer, TICK_MS, TICK_MS);
-    mirror->on_rebuilt = on_ended;
     struct kz_error warning = {.status = KZ_OK};
     kz_replica_init(&mirror->replica, mirror->options.data, mirror->directory.log,
                     &mirror->directory.changes, &warning);

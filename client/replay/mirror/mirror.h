@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A mirror: a verified copy of the ledger outside the cluster. It receives every entry from a node,
  * stores it in its own ledger, applies the rules again, and compares each result with the node's.
- * Its owner can query current and earlier states and explain positions, without any load on the
+ * Its owner can query the current state and explain positions, without any load on the
  * nodes.
  *
  * Invariants:
@@ -142,23 +142,6 @@ bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application,
 /* Returns the queue change index, which includes the last applied entry. The pointer is valid until
  * the mirror is closed, and the index only grows. */
 const struct kz_change_index *kz_mirror_changes(const struct kz_mirror *mirror);
-
-/* The callback that receives an earlier state. MACHINE is valid only during the call. After a
- * failure, MACHINE is NULL and ERROR gives the reason. */
-typedef void (*kz_mirror_state_callback)(void *data, const struct kz_machine *machine,
-                                         const struct kz_error *error);
-
-/* Rebuilds the state as of the entry AT, and passes it to CALLBACK. AT must not exceed
- * kz_mirror_stored(). The work runs on the thread pool and takes a few tenths of a second. CALLBACK
- * is called even if kz_mirror_close() is called in the meantime.
- *
- * Use client/replay/history/time_search.h to find AT for a given time, and
- * client/replay/history/state_query.h to run queries on the state.
- *
- * Errors: CALLBACK receives those of kz_history_state_open().
- */
-void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_callback callback,
-                        void *data);
 
 /* Returns the last verified checkpoint. Its `entry` is 0 if there is none yet. The pointer is valid
  * until control returns to the event loop. */

@@ -26,9 +26,6 @@ struct kz_mirror {
     struct kz_prover prover;
     struct kz_image_saver saver;
     uint32_t rebuild_count; /* The number of earlier states that are being rebuilt. */
-    /* Called when the thread pool has finished rebuilding an earlier state. kz_mirror_close() waits
-     * for such work, so this callback lets the closing continue. */
-    void (*on_rebuilt)(void *mirror);
     /* True while receiving is paused, because too many entries are unstored. */
     bool is_paused;
     struct kz_mirror_health health;

@@ -15,7 +15,6 @@ struct history_job {
     struct kz_error error;
     kz_past_state_callback callback;
     void *context;
-    void *callback_data;
 };
 
 static void open_state(uv_work_t *work)
@@ -28,22 +27,18 @@ static void on_opened(uv_work_t *work, int status)
 {
     struct history_job *job = work->data;
     (void)status;
-    job->callback(job->context, job->callback_data, &job->state, &job->error);
+    job->callback(job->context, &job->state, &job->error);
     if (job->state.arena != NULL) kz_history_state_close(&job->state);
     free(job);
 }
 
 void kz_past_state_begin(uv_loop_t *loop, const char *data, struct kz_log *log, uint64_t at,
-                         kz_past_state_callback callback, void *context, void *callback_data)
+                         kz_past_state_callback callback, void *context)
 {
     struct history_job *job = calloc(1, sizeof *job);
     KZ_ASSERT(job != NULL);
-    *job = (struct history_job){.data = data,
-                                .log = log,
-                                .at = at,
-                                .callback = callback,
-                                .context = context,
-                                .callback_data = callback_data};
+    *job = (struct history_job){
+        .data = data, .log = log, .at = at, .callback = callback, .context = context};
     job->work.data = job;
     int queued = uv_queue_work(loop, &job->work, open_state, on_opened);
     KZ_ASSERT(queued == 0);

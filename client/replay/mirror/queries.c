@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The query functions of a mirror: its status, earlier states, explanations and proofs. */
+/* The query functions of a mirror: its status, explanations and proofs. */
 #include "client/replay/mirror/mirror_internal.h"
-#include "statemachine/base/assert.h"
-
-#include <stdlib.h>
 
 const struct kz_machine *kz_mirror_machine(const struct kz_mirror *mirror)
 {
@@ -49,33 +46,6 @@ enum kz_status kz_mirror_cluster_mismatch(const struct kz_mirror *mirror, const 
 {
     if (out_text != NULL) *out_text = mirror->cluster_mismatch.text;
     return mirror->cluster_mismatch.status;
-}
-
-struct state_request {
-    kz_mirror_state_callback callback;
-    void *data;
-};
-
-static void on_state_rebuilt(void *context, void *data, struct kz_history_state *state,
-                             const struct kz_error *error)
-{
-    struct kz_mirror *mirror = context;
-    struct state_request request = *(struct state_request *)data;
-    free(data);
-    mirror->rebuild_count--;
-    request.callback(request.data, state->machine, error);
-    mirror->on_rebuilt(mirror);
-}
-
-void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_callback callback,
-                        void *data)
-{
-    struct state_request *request = malloc(sizeof *request);
-    KZ_ASSERT(request != NULL);
-    *request = (struct state_request){callback, data};
-    mirror->rebuild_count++;
-    kz_past_state_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log, at,
-                        on_state_rebuilt, mirror, request);
 }
 
 bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application,
