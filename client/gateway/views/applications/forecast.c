@@ -3,6 +3,7 @@
  * in which the queue moved slowest and fastest. */
 #include "client/gateway/views/applications/forecast.h"
 
+#include "client/gateway/views/territories/admission.h"
 #include "statemachine/record/date.h"
 
 #include <stdio.h>
@@ -12,7 +13,6 @@
 #define SPAN 3
 /* No forecast is made if fewer kindergarten places than this were given in the past months. */
 #define PLACES_MIN 10
-#define SCHOOL_AGE 6
 
 /* Returns the month that contains TIME, counted from January of the year 0. */
 static int month_at(int64_t time, int32_t utc_offset_minutes)
@@ -141,7 +141,8 @@ json_t *kz_view_forecast(const struct kz_view *view, const struct kz_application
     (void)json_object_set_new(response, "places",
                               json_pack("{sI sI}", "from", (json_int_t)(slow / SPAN), "to",
                                         (json_int_t)((fast + SPAN - 1) / SPAN)));
-    (void)json_object_set_new(response, "school_age",
-                              json_boolean(end_year >= application->queue.birth_year + SCHOOL_AGE));
+    (void)json_object_set_new(
+        response, "school_age",
+        json_boolean(end_year >= application->queue.birth_year + KZ_SCHOOL_AGE));
     return response;
 }

@@ -5,10 +5,7 @@
 #include "client/gateway/details/directory.h"
 #include "statemachine/record/date.h"
 
-/* A child starts school in September of the year in which it turns six. Some stay a year longer,
- * and a few children with special needs stay longer still. */
-#define SCHOOL_AGE       6
-#define SCHOOL_MONTH     9
+/* Some children stay a year beyond school age, and a few with special needs stay longer still. */
 #define OFFERED_AGE_MAX  7
 #define ACCEPTED_AGE_MAX 10
 
@@ -30,7 +27,7 @@ struct kz_admission kz_admission_on(const json_t *details, int32_t date)
         .this_year = year,
     };
     if (years != NULL) {
-        int at_school = year - SCHOOL_AGE - (month < SCHOOL_MONTH);
+        int at_school = year - KZ_SCHOOL_AGE - (month < KZ_SCHOOL_MONTH);
         admission.from = (int)json_integer_value(json_object_get(years, "from"));
         admission.to = (int)json_integer_value(json_object_get(years, "to"));
         admission.oldest = admission.from;

@@ -6,6 +6,10 @@
 
 #include "client/gateway/views/view.h"
 
+/* A child starts school in September of the year in which it turns six. */
+#define KZ_SCHOOL_AGE   6
+#define KZ_SCHOOL_MONTH 9
+
 struct kz_admission {
     bool is_closed;       /* True if the territory takes no new applications at all. */
     uint32_t merged_into; /* The territory that takes them instead, or 0. */
