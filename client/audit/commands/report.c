@@ -13,7 +13,7 @@
 #include "client/audit/verification.h"
 #include "client/audit/witness_statement.h"
 #include "client/replay/favour/favours.h"
-#include "client/replay/report/statistics_csv.h"
+#include "client/replay/report/document/statistics_csv.h"
 #include "statemachine/base/hex.h"
 
 #include <errno.h>

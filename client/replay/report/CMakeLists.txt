@@ -1,16 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 # Embed the style sheet in a generated header as a byte array, so that each HTML report is a self-contained file.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS style.css)
-file(READ style.css bytes HEX)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS document/style.css)
+file(READ document/style.css bytes HEX)
 string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
 file(CONFIGURE OUTPUT include/client/replay/report/style.h
     CONTENT "static const unsigned char style[] = {${bytes}};\n" @ONLY)
 
 kz_library(kz_report
-    action_text.c attendance_findings.c charts.c child_index.c count_map.c csv.c csv_guard.c entry_summary.c
-    finding_check.c findings.c findings_section.c html_report.c html_writer.c place_flow.c place_flow_section.c
-    sections.c statistics.c statistics_csv.c transfer_counts.c transfers_section.c verdict_section.c witness_summary.c
-    journal/entry_fields.c journal/journal_writer.c journal/state_difference.c phrase.c replaced_values.c
+    action_text.c attendance_findings.c child_index.c count_map.c csv.c csv_guard.c entry_summary.c finding_check.c
+    findings.c phrase.c place_flow.c replaced_values.c statistics.c transfer_counts.c
+    document/charts.c document/findings_section.c document/html_report.c document/html_writer.c
+    document/place_flow_section.c document/sections.c document/statistics_csv.c document/transfers_section.c
+    document/verdict_section.c document/witness_summary.c
+    journal/entry_fields.c journal/journal_writer.c journal/state_difference.c
     passing/pair_history.c passing/passing_reasons.c passing/passing_text.c
     LINKS kz_statemachine kz_catalogue kz_json kz_proof)
 target_include_directories(kz_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)

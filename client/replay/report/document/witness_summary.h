@@ -4,7 +4,7 @@
 #define KZ_REPORT_WITNESS_SUMMARY_H
 
 #include "client/replay/report/csv.h"
-#include "client/replay/report/html_report.h"
+#include "client/replay/report/document/html_report.h"
 
 /* Writes items of the list of audit checks. */
 void kz_witness_summary_write_html(const struct kz_html *html, const struct kz_report_data *data);

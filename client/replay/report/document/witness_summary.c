@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The witnesses in the HTML report and in its CSV file. */
-#include "client/replay/report/witness_summary.h"
+#include "client/replay/report/document/witness_summary.h"
 
-#include "client/replay/report/sections.h"
+#include "client/replay/report/document/sections.h"
 
 #include <string.h>
 

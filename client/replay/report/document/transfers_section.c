@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The report's section on transfers. It has only totals over all territories, and no entry index,
  * date or kindergarten from which a reader could tell the members of a transfer. */
-#include "client/replay/report/sections.h"
+#include "client/replay/report/document/sections.h"
 
 static void write_row(const struct kz_html *html, enum kz_transfer_shape shape,
                       const struct kz_transfer_totals *totals)

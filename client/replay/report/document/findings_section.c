@@ -7,7 +7,7 @@
  *    village or a short period, the public events would show which entry a rare kind refers to.
  * 3. The other kinds are added up. A small sum is withheld even if it is 0, because the withholding
  *    would otherwise reveal that there is a finding. */
-#include "client/replay/report/findings_section.h"
+#include "client/replay/report/document/findings_section.h"
 
 /* A published count, with the catalogue's group and name of its label. */
 struct finding_count {

@@ -4,7 +4,7 @@
 #define KZ_REPORT_FINDINGS_SECTION_H
 
 #include "client/replay/report/csv.h"
-#include "client/replay/report/html_report.h"
+#include "client/replay/report/document/html_report.h"
 
 /* Writes when a place needs an explanation, and the counts of the other findings. */
 void kz_findings_section_write_html(const struct kz_html *html, const struct kz_report_data *data);

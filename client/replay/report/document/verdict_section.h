@@ -5,7 +5,7 @@
 #define KZ_REPORT_VERDICT_SECTION_H
 
 #include "client/replay/report/csv.h"
-#include "client/replay/report/html_report.h"
+#include "client/replay/report/document/html_report.h"
 
 /* Writes the page's header, with both answers and the list of checks. A single territory is named
  * in LANGUAGE. */

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes the report's statistics as CSV, one section after another. */
-#include "client/replay/report/statistics_csv.h"
+#include "client/replay/report/document/statistics_csv.h"
 
-#include "client/replay/report/findings_section.h"
-#include "client/replay/report/verdict_section.h"
-#include "client/replay/report/witness_summary.h"
+#include "client/replay/report/document/findings_section.h"
+#include "client/replay/report/document/verdict_section.h"
+#include "client/replay/report/document/witness_summary.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <inttypes.h>

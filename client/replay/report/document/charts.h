@@ -4,7 +4,7 @@
 #ifndef KZ_REPORT_CHARTS_H
 #define KZ_REPORT_CHARTS_H
 
-#include "client/replay/report/html_writer.h"
+#include "client/replay/report/document/html_writer.h"
 
 #include <stdbool.h>
 

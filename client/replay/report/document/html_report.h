@@ -5,8 +5,8 @@
 #define KZ_REPORT_HTML_REPORT_H
 
 #include "client/replay/proof/witness_verdict.h"
+#include "client/replay/report/document/html_writer.h"
 #include "client/replay/report/findings.h"
-#include "client/replay/report/html_writer.h"
 #include "client/replay/report/statistics.h"
 
 struct kz_report_data {

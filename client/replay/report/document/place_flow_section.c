@@ -2,8 +2,8 @@
 /* The report's sections on what happened to the kindergarten places, and the totals for the overall
  * result at the top of the report. */
 #include "client/common/json/details_content.h"
-#include "client/replay/report/charts.h"
-#include "client/replay/report/sections.h"
+#include "client/replay/report/document/charts.h"
+#include "client/replay/report/document/sections.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The HTML writer: localized numbers and dates, escaping, and simple elements. */
-#include "client/replay/report/html_writer.h"
+#include "client/replay/report/document/html_writer.h"
 
 #include "statemachine/record/date.h"
 

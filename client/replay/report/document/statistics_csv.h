@@ -5,7 +5,7 @@
 #define KZ_REPORT_STATISTICS_CSV_H
 
 #include "client/replay/report/csv.h"
-#include "client/replay/report/html_report.h"
+#include "client/replay/report/document/html_report.h"
 
 void kz_statistics_csv_write(struct kz_csv *csv, const struct kz_report_data *data);
 

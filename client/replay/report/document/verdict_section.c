@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The verdict at the top of the HTML report, and its rows in the CSV file. The header is green only
  * if the ledger is intact and the page states that no place needs an explanation. */
-#include "client/replay/report/verdict_section.h"
+#include "client/replay/report/document/verdict_section.h"
 
-#include "client/replay/report/sections.h"
-#include "client/replay/report/witness_summary.h"
+#include "client/replay/report/document/sections.h"
+#include "client/replay/report/document/witness_summary.h"
 
 struct verdict {
     const char *integrity; /* The name of the message that says whether the ledger is intact. */

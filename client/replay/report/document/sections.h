@@ -3,7 +3,7 @@
 #ifndef KZ_REPORT_SECTIONS_H
 #define KZ_REPORT_SECTIONS_H
 
-#include "client/replay/report/html_report.h"
+#include "client/replay/report/document/html_report.h"
 
 /* Writes the section on what happened to the free places that kindergartens reported. */
 void kz_section_places(const struct kz_html *html, const struct kz_report_data *data);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Draws bar charts and column charts as inline SVG, with integer arithmetic only. */
-#include "client/replay/report/charts.h"
+#include "client/replay/report/document/charts.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The report's sections on calls (offers of a place to a family), waiting times, unused calls and
  * late `morning` entries. */
-#include "client/replay/report/sections.h"
+#include "client/replay/report/document/sections.h"
 
-#include "client/replay/report/charts.h"
+#include "client/replay/report/document/charts.h"
 
 #include <inttypes.h>
 #include <string.h>
