@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/* Runs src/…/*.test.ts: node test.js. */
+/* Runs each *.test.ts in src and in tests/client/portal: node test.js. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -10,7 +10,10 @@ import esbuild from "esbuild";
 import { spoken } from "./spoken.js";
 
 const here = dirname(fileURLToPath(import.meta.url));
-const tests = readdirSync(join(here, "src"), { recursive: true }).filter((name) => name.endsWith(".test.ts"));
+const root = join(here, "../..");
+const tests = ["client/portal/src", "tests/client/portal"]
+  .flatMap((top) => readdirSync(join(root, top), { recursive: true }).map((name) => join(top, name)))
+  .filter((name) => name.endsWith(".test.ts"));
 const folder = mkdtempSync(join(here, "dist-test-")); // Here, so that packages are found.
 
 try {
@@ -19,12 +22,12 @@ try {
     // Node 18 has no global crypto yet.
     banner: { js: 'import { webcrypto } from "node:crypto"; globalThis.crypto ??= webcrypto;' },
     bundle: true,
-    entryPoints: tests.map((name) => join("src", name)),
+    entryPoints: tests.map((name) => join(root, name)),
     format: "esm",
     jsx: "automatic",
     jsxImportSource: "preact",
     logLevel: "warning",
-    outbase: "src",
+    outbase: root,
     outdir: folder,
     outExtension: { ".js": ".mjs" },
     packages: "external",

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { toBase64 } from "../bytes";
 import { checkContent, checkGrowth, checkSignatures, newest, readProof } from "./check";
 import { readCheckpoint } from "./checkpoint";
-import { makeCheckpoint, makeNode, numberLeaf, pathOf, queueLeaf } from "./tree";
+import { makeCheckpoint, makeNode, numberLeaf, pathOf, queueLeaf } from "../../../../tests/client/portal/support/tree";
 
 const ledger = Array.from({ length: 300 }, (_, i) => numberLeaf(1000 + i));
 const list = [97, 11, 203, 42, 5].map(numberLeaf);
@@ -122,7 +122,7 @@ test("a ledger that was written anew does not grow out of the old one", async ()
   const now = readCheckpoint(checkpoint);
   const tiles = async (path: string) => {
     const { hashLeaf } = await import("./merkle");
-    const { rootOf } = await import("./tree");
+    const { rootOf } = await import("../../../../tests/client/portal/support/tree");
     const { join } = await import("../bytes");
     if (path === "/tile/1/000.p/1") return rootOf(ledger.slice(0, 256));
     const first = path === "/tile/0/000" ? 0 : 256;

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { areEqual, join, type Bytes } from "../bytes";
 import { grewOutOf, growthProof, hashLeaf, rootOfLeaf } from "./merkle";
 import { tileReader } from "./tiles";
-import { numberLeaf, pathOf, rootOf } from "./tree";
+import { numberLeaf, pathOf, rootOf } from "../../../../tests/client/portal/support/tree";
 
 const leaves = (count: number) => Array.from({ length: count }, (_, i) => numberLeaf(i));
 

@@ -8,7 +8,7 @@ import { Problem } from "../data/ask";
 import { keep, recall } from "../data/store";
 import { hashLeaf } from "./merkle";
 import type { Cluster } from "./signers";
-import { makeCheckpoint, makeNode, type Node, numberLeaf, pathOf } from "./tree";
+import { makeCheckpoint, makeNode, type Node, numberLeaf, pathOf } from "../../../../tests/client/portal/support/tree";
 import { Loss, verify } from "./verify";
 
 const [A, B, C] = ["a", "b", "c"].map((digit) => digit.repeat(32));

@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { fromBase64, join, toBase64 } from "../bytes";
-import { Dice } from "../register/random/dice";
+import { Dice } from "../../../../tests/client/portal/support/dice";
 import { readCheckpoint } from "./checkpoint";
-import { makeLink, makeWitness, ORIGIN, SECONDS } from "./mockWitness";
-import { makeCheckpoint, numberLeaf } from "./tree";
+import { makeLink, makeWitness, ORIGIN, SECONDS } from "../../../../tests/client/portal/support/mockWitness";
+import { makeCheckpoint, numberLeaf } from "../../../../tests/client/portal/support/tree";
 import { findSightings, hasBrokenLink, readLink } from "./witnessLink";
 
 const { KZ_SEED, KZ_SHORT } = process.env;

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { readCheckpoint } from "../proof/checkpoint";
-import { makeLink, makeWitness, ORIGIN } from "../proof/mockWitness";
-import { makeCheckpoint, numberLeaf } from "../proof/tree";
+import { makeLink, makeWitness, ORIGIN } from "../../../../tests/client/portal/support/mockWitness";
+import { makeCheckpoint, numberLeaf } from "../../../../tests/client/portal/support/tree";
 import { findOutcome } from "./outcome";
 import { sayRestart, saySeen, sayWhen } from "./sentences";
 import type { WitnessStatus } from "./status";

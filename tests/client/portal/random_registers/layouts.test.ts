@@ -8,10 +8,10 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { readIin } from "../../data/iin";
-import { check, survey } from "../check";
-import { readFile } from "../file";
-import type { Answers, Checked, Position, Question } from "../model";
+import { readIin } from "../../../../client/portal/src/data/iin";
+import { check, survey } from "../../../../client/portal/src/register/check";
+import { readFile } from "../../../../client/portal/src/register/file";
+import type { Answers, Checked, Position, Question } from "../../../../client/portal/src/register/model";
 import { answerTruthfully, correctRoles } from "./clerk";
 import { type Entry, generate, type Register } from "./generate";
 import { TODAY } from "./people";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Answers the page's questions about a generated register truthfully, as the clerk who keeps it would. */
-import type { Answers, Meaning, Position, Question, Role } from "../model";
+import type { Answers, Meaning, Position, Question, Role } from "../../../../client/portal/src/register/model";
 import type { Cell } from "./files";
 import type { Entry, Register, Table } from "./generate";
 

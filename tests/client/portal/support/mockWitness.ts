@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // For the tests: witnesses, and the links to what they cosigned.
-import { type Bytes, fromHex, fromText, join, sha256, toBase64, toHex } from "../bytes";
-import { growthProof } from "./merkle";
+import { type Bytes, fromHex, fromText, join, sha256, toBase64, toHex } from "../../../../client/portal/src/bytes";
+import { growthProof } from "../../../../client/portal/src/proof/merkle";
 import { makeNode, rootOf } from "./tree";
 
 export const ORIGIN = "kezek.example.kz";

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes generated sheets as the bytes of an xlsx or a CSV file. */
-import { strToU8, zipSync } from "fflate";
+import { strToU8, zipSync } from "../../../../client/portal/node_modules/fflate";
 
-import type { Meaning } from "../model";
+import type { Meaning } from "../../../../client/portal/src/register/model";
 
 export interface Cell {
   text: string;

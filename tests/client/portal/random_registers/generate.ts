@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Generates a register in a random layout, together with the truth about it. It knows nothing of how the page reads a layout. */
-import type { Meaning, Position } from "../model";
-import { Dice } from "./dice";
+import type { Meaning, Position } from "../../../../client/portal/src/register/model";
+import { Dice } from "../support/dice";
 import { chooseFields, type Field } from "./fields";
 import { type Cell, type Page, toCsv, toXlsx } from "./files";
 import { makePeople, type Person, randomDay, Registry, type Topic, TOPICS } from "./people";

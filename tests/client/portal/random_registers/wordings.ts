@@ -2,7 +2,7 @@
 /** The words of generated registers, in Russian and Kazakh. They were written without looking at the page's word lists, and each
  * list ends with wordings that no word list can be expected to know. Do not copy them into the page's lists: they are here to
  * prove that the page asks about what it does not know. */
-import type { Meaning } from "../model";
+import type { Meaning } from "../../../../client/portal/src/register/model";
 
 export type Language = "ru" | "kk";
 export type Wordings = Record<Language, string[]>;

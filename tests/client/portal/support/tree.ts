@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // For the tests: a whole tree in memory, its proofs by the definitions of RFC 6962, and signed checkpoints.
-import { fromText, join, sha256, toBase64, toHex, type Bytes } from "../bytes";
-import { hashLeaf, hashNode } from "./merkle";
+import { fromText, join, sha256, toBase64, toHex, type Bytes } from "../../../../client/portal/src/bytes";
+import { hashLeaf, hashNode } from "../../../../client/portal/src/proof/merkle";
 
 export const CLUSTER = "9f1c27d05ab84e3396107be2d41f08ac";
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The invented children of a generated register. They are the truth with which the page's result is compared. */
-import type { Category, Kind } from "../../data/answers";
-import { readIin } from "../../data/iin";
-import type { Dice } from "./dice";
+import type { Category, Kind } from "../../../../client/portal/src/data/answers";
+import { readIin } from "../../../../client/portal/src/data/iin";
+import type { Dice } from "../support/dice";
 import { NAMES, SURNAMES } from "./wordings";
 
 export const TODAY = "2026-11-24T10:00:00+05:00";

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The habits of the department that keeps a generated register: how it expresses each topic, and how it spells things. */
-import type { Meaning } from "../model";
-import type { Dice } from "./dice";
+import type { Meaning } from "../../../../client/portal/src/register/model";
+import type { Dice } from "../support/dice";
 import type { Cell } from "./files";
 import { pad, type Topic } from "./people";
 import { type Language, MONTHS, type Wordings } from "./wordings";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Chooses the columns of a generated table, and writes their cells. */
-import type { Role, Use } from "../model";
+import type { Role, Use } from "../../../../client/portal/src/register/model";
 import type { Cell } from "./files";
 import { pad, type Person, randomDay, randomName, type Registry, type Topic, TOPICS } from "./people";
 import type { Pen } from "./plan";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Seeded random choices for the generator of registers (Mulberry32). */
+/** Seeded random choices (Mulberry32). */
 export class Dice {
   constructor(private state: number) {}
 
