@@ -72,7 +72,7 @@ class Journal(DeskTown):
         self.assert_changes({
             2: pair("version of the rules: {}", 1, 5),
             self.policy(first_priority=255): pair("town 1 — calls with first priority per round: {}", 1, 255),
-            self.policy(first_priority=255, halted=True): pair("town 1 — publication halted: {}", "no", "yes"),
+            self.policy(first_priority=255, halted=True): pair("town 1 — publication suspended: {}", "no", "yes"),
             self.role(20, "clerk"):
                 ("", f"actor 20 — role: clerk; town: 1; kindergarten: –; hash of the key: {20:064x}"),
             self.role(20, "none"): pair("actor 20 — role: {}", "clerk", "removed"),

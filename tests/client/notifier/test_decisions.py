@@ -120,7 +120,7 @@ class Decisions(DeskCase):
         town.start_mailing()
 
         text = town.read(removed, "withdrawn")
-        for part in "department closed your application", ON_THE_PAGE, "Room {days}", "to object is 15":
+        for part in "department removed your application", ON_THE_PAGE, "Room {days}", "to object is 15":
             self.assertIn(part, text)
         self.assertIn("with your family's secret code", town.read(own, "withdrawn"))
         self.assertNotIn("object", town.read(own, "withdrawn"))
