@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { BLANK, FAMILY, findBarriers, follow, visit } from "./browser.js";
+import { settle } from "./chromium.js";
 import { languagesOf } from "./matrix.js";
 import { NUMBER, town, waiting } from "./town.js";
 
@@ -85,6 +86,53 @@ test("the first page tells of the evening's list and of places that are open to 
   });
   const ofTheChild = (page) => page.getByText("Жаңа тізімдегі бос орындар: 34.").waitFor();
   await visit("/kk/", answers, ofTheChild, { remembers: FAMILY });
+});
+
+/** Shows each of the PAGES in English, and checks what its text must and must not say. */
+async function expectTexts(page, pages) {
+  for (const [path, wanted, unwanted] of pages) {
+    await page.show(`/en${path}`);
+    await page.getByText(wanted).first().waitFor();
+    await settle(page);
+    assert.doesNotMatch(await page.innerText("body"), unwanted, path);
+  }
+}
+
+test("a closed town promises no list, no place in its queue and no turn", async () => {
+  const answers = town();
+  const [place] = answers.territories.territories;
+  const closed = { ...place, settings: { ...place.settings, halted: true }, contacts: { ...place.contacts, closed: {} } };
+  answers.territories = { index: 1, territories: [closed] };
+  answers.bulletins.halted = true;
+  answers.bulletins.lists = [{ ...answers.bulletins.lists[0], state: "open" }];
+  const promise = /queue is kept|When your turn comes, you/;
+  const pages = [["/", /New applications/, promise], ["/how", /New applications/, promise], ["/places/1", /open to all/, promise]];
+  await visit(BLANK, answers, (page) => expectTexts(page, pages), { remembers: { ...FAMILY, "kezek.town": 1 } });
+});
+
+test("a page states nothing that depends on an answer which it did not get", async () => {
+  const answers = town({ territories: busy, "territories/1": busy, config: busy, "applications/5": busy });
+  answers.bulletins.lists = [{ ...answers.bulletins.lists[0], state: "published", choose_at: answers.bulletins.next_morning }];
+  await visit(BLANK, answers, (page) =>
+    expectTexts(page, [
+      ["/places/1", /6\splaces for tomorrow/, /Choosing opens|press one button/],
+      ["/queue/1/2022/ordinary?application=5", busy.body.title, /not in this queue/],
+      ["/help", busy.body.title, /enters the application again/],
+    ]),
+  );
+});
+
+test("figures count what they name, and a child that has a place is promised no turn", async () => {
+  const answers = town({ [`applications/${NUMBER}`]: { ...waiting, state: "enrolled", sentence: "enrolled", position: 0, ahead: null, change: null } });
+  const garden = answers["territories/1/kindergartens"];
+  garden.kindergartens = garden.kindergartens.map((one, i) => ({ ...one, open: i > 0 }));
+  Object.assign(answers["queues/1/2022/ordinary"], { first: 101, rows: [] });
+  const pages = [
+    ["/town/1", /Kindergartens:\s2/, /Kindergartens:\s3/],
+    ["/queue/1/2022/ordinary?first=101", /Previous/, /101–100/],
+    ["/places/1", /6\splaces/, /When your turn comes/],
+  ];
+  await visit(BLANK, answers, (page) => expectTexts(page, pages), { remembers: FAMILY });
 });
 
 test("a number that is not found stays, to be compared with the receipt", async () => {

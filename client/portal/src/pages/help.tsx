@@ -21,7 +21,7 @@ export function Page() {
     [help.number, help.number_how, code],
     [help.code, help.code_how],
     [help.stranger, help.stranger_how],
-    [help.iin, rules >= 5 ? help.iin_correct : help.iin_how],
+    [help.iin, rules > 0 && rules < 5 ? help.iin_how : help.iin_correct],
     [apply.no_iin, apply.no_iin_how],
     [help.twins, help.twins_how],
     [help.offline, help.offline_how],

@@ -4,6 +4,7 @@ import { language } from "calendar";
 import { apply, how, objecting, privileges, town_search } from "words/families";
 
 import { type Ground, groundsOf } from "../data/grounds";
+import { ClosedTown } from "../parts/closedTown";
 import { Frame } from "../parts/frame";
 import { useTownQuestion } from "../parts/homeTown";
 import { t } from "../words/say";
@@ -51,7 +52,7 @@ export function Page() {
     return names.length > 0 ? [how[wanted], how.grounds, ...names] : [how[wanted], privileges.ask];
   };
   const points = [
-    ...(settings.halted ? [[how.halted, how.halted_how]] : []),
+    ...(settings.halted && !town?.contacts.closed ? [[how.halted, how.halted_how]] : []),
     [how.home, how.home_how],
     [apply.no_iin, apply.no_iin_how],
     [how.town, how.town_how],
@@ -75,6 +76,7 @@ export function Page() {
         <>
           <h1>{how.title}</h1>
           {question}
+          <ClosedTown town={town} />
           <ul class="days hours">
             <li>
               <b>{evening}</b> {how.list}

@@ -79,7 +79,7 @@ export function Page() {
               }}
             />
           )}
-          {town && (
+          {town && !problem && !town.contacts.closed && (
             <NextHour>
               {free("published") > 0 && !town.settings.by_wishes
                 ? rich(home.new_list, { n: <b>{count(free("published"))}</b>, when: <b>{nearTime(town.next_morning, town.now)}</b> })

@@ -90,6 +90,8 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
   const twins = useTwins(takesList ? application : undefined);
   /** As it was when the queue was opened: then rows do not jump under the finger. */
   const firstWished = useMemo(() => wished.list, [year, kind, child]);
+  /** A family that is not in the queue can still join it. */
+  const isTurnAhead = !application || !["called", "referred", "enrolled"].includes(application.state);
   const byWishes = town?.settings.by_wishes;
   const showNumber = () => location.assign(`/${language}/n/${child?.application}`);
   const claim = useSending(`claim.${child?.application ?? 0}`, showNumber, showNumber);
@@ -117,7 +119,7 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
               <Failed {...asked} />
             </section>
           ) : (
-            <Now answer={answer} lists={lists} application={application} byWishes={byWishes} again={asked.again} />
+            <Now answer={answer} lists={lists} application={application} town={town} again={asked.again} />
           )}
         </>
       }
@@ -144,8 +146,8 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
         />
       ))}
       {application && takesList && <Wishes key={application.application} kindergartens={known} {...{ application, wished, twins, byWishes }} />}
-      {lists.length > 0 && application?.state !== "called" && !takesList && (
-        <Stars wished={wished} kindergartens={known} child={child} byWishes={byWishes} isTomorrow={lists[0].state === "published"} />
+      {lists.length > 0 && town && !town.contacts.closed && isTurnAhead && !takesList && (
+        <Stars wished={wished} kindergartens={known} child={application?.state === "withdrawn" ? undefined : child} byWishes={byWishes} isTomorrow={lists[0].state === "published"} />
       )}
       <Door />
     </Frame>

@@ -60,6 +60,7 @@ function Queue() {
   const path = `queues/${territory}/${birth_year}/${kind}`;
   const asked = useKept<Order>(isSearched ? `${path}?first=${from}` : null, "order");
   const order = asked.value;
+  const whyNotHere = searched.problem && searched.problem.status !== 404 ? searched.problem.title : words.not_here;
 
   const queue = t(words.of, { town: town?.name ?? "", year: String(birth_year), kind: kinds[kind] });
   return (
@@ -80,7 +81,7 @@ function Queue() {
       {!order && asked.problem?.status !== 404 && <Failed {...asked} />}
       {order && order.count > 0 && (
         <>
-          <Find asked={application} error={application && !isHere && isSearched ? words.not_here : undefined} />
+          <Find asked={application} error={application && !isHere && isSearched ? whyNotHere : undefined} />
           <Rows order={order} own={application} />
           <div class="rows open">
             <a class="way" href={`/api/v1/${path}?as=csv&lang=${language}`} download={`kezek-${territory}-${birth_year}-${kind}.csv`}>
@@ -151,9 +152,9 @@ function Rows({ order: { rows, first, next, count: all }, own }: { order: Order;
           ))}
         </tbody>
       </table>
-      <p class="quiet range">{t(words.range, { first, last: first + rows.length - 1, n: all })}</p>
+      {rows.length > 0 && <p class="quiet range">{t(words.range, { first, last: first + rows.length - 1, n: all })}</p>}
       <div class="pager">
-        {first > 1 && <Button href={`?first=${Math.max(1, first - ROWS)}`}>{words.previous}</Button>}
+        {first > 1 && <Button href={`?first=${Math.max(1, Math.min(first, all + 1) - ROWS)}`}>{words.previous}</Button>}
         {next && <Button href={`?first=${next}`}>{words.next}</Button>}
       </div>
     </section>

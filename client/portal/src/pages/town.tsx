@@ -139,7 +139,7 @@ function Gardens({ territory }: { territory: number }) {
   const gardens = [...fitting].sort((a, b) => byName(a.name, b.name));
   return (
     <section>
-      <h2>{t(words.kindergartens, { n: value.kindergartens.length })}</h2>
+      <h2>{t(words.kindergartens, { n: value.kindergartens.filter(({ open }) => open).length })}</h2>
       {fields}
       <ul class="rows gardens">
         {gardens.slice(0, most).map(({ kindergarten, name, open, address, phone, district, languages, ...details }) => (

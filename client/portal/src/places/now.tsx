@@ -3,7 +3,7 @@ import { language } from "calendar";
 import { button, places, position } from "words";
 import { wishes } from "words/families";
 
-import type { Application, Bulletins, List } from "../data/answers";
+import type { Application, Bulletins, List, Territory } from "../data/answers";
 import { Button } from "../parts/button";
 import { Countdown } from "../parts/countdown";
 import { NextHour } from "../parts/frame";
@@ -17,15 +17,14 @@ interface NowProps {
   lists: List[];
   /** This phone's child in that queue. */
   application?: Application;
-  /** Places go by wishes: nobody counts down to the morning. */
-  byWishes?: boolean;
+  town?: Territory;
   again: () => void;
 }
 
 /** What can be done now, in one line, and the next hour that matters. */
-export function Now({ answer, lists, application, byWishes, again }: NowProps) {
+export function Now({ answer, lists, application, town, again }: NowProps) {
   const { now } = answer;
-  const next = (
+  const next = !town?.contacts.closed && (
     <NextHour>{answer.halted ? places.halted : t(position.next_list, { when: nearTime(answer.next_evening, now) })}</NextHour>
   );
   const has = (state: List["state"]) => lists.find((list) => list.state === state);
@@ -44,7 +43,8 @@ export function Now({ answer, lists, application, byWishes, again }: NowProps) {
       </section>
     );
   }
-  if (published?.choose_at && byWishes) {
+  if (published && !town) return null; // What happens in the morning depends on the town's settings.
+  if (published?.choose_at && town?.settings.by_wishes) {
     return (
       <section class="card next">
         <p>{t(wishes.given, { when: nearTime(published.choose_at, now) })}</p>
