@@ -122,12 +122,15 @@ async function write(path, contents) {
   ]);
 }
 
+/** Staff have their own stylesheet and their own Home Screen app, which opens the staff page. */
+const areaOf = (page) => (page.startsWith("staff/") ? "staff/" : "");
+
 /** Lets a phone put the portal on its first screen. */
-const manifest = (language, name) => ({
+const manifest = (language, area, name) => ({
   name,
   short_name: name,
   lang: language,
-  start_url: `/${language}/`,
+  start_url: `/${language}/${area}`,
   scope: "/",
   display: "standalone",
   background_color: "#FFFFFF",
@@ -145,7 +148,7 @@ function document(language, page, { title, html }, look, [script, ...shared]) {
 <meta name="viewport" content="width=device-width">
 <meta name="theme-color" content="#E2F0F9">
 <link rel="icon" href="/icon.svg">
-<link rel="manifest" href="/${language}/app.webmanifest">
+<link rel="manifest" href="/${language}/${areaOf(page)}app.webmanifest">
 <link rel="stylesheet" href="${look}">
 <script type="module" src="${script}"></script>${shared.map((path) => `\n<link rel="modulepreload" href="${path}">`).join("")}
 <div id="page">${html.replace(/\[kezek:(\w+)\]/g, "<!--kezek:$1-->")}</div>
@@ -162,10 +165,10 @@ const look = await bundleLook("look");
 const staffLook = await bundleLook("office");
 for (const language of LANGUAGES) {
   const rendered = await renderPages(language);
-  await write(join(language, "app.webmanifest"), JSON.stringify(manifest(language, rendered.index.title)));
   for (const page of pages) {
-    const stylesheet = page.startsWith("staff/") ? staffLook : look;
-    const html = document(language, page, rendered[page], stylesheet, await bundle(page, language));
+    const area = areaOf(page);
+    if (page === `${area}index`) await write(join(language, area, "app.webmanifest"), JSON.stringify(manifest(language, area, rendered[page].title)));
+    const html = document(language, page, rendered[page], area ? staffLook : look, await bundle(page, language));
     weigh("html", `${language}/${page}`, html);
     build.update(html);
     await write(join(language, fileOf(page)), html);

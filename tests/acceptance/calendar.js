@@ -7,8 +7,8 @@ import { test } from "node:test";
 import { inspect, press, wordsOf } from "./department.js";
 import { appoint, fill, goTo, openPhone, reloadUntil, settle, town, WORDS } from "./story.js";
 
-const { days, warning } = wordsOf("calendar");
-const { allow, desk, staff } = WORDS.en;
+const { days } = wordsOf("calendar");
+const { allow, desk, first_day, staff } = WORDS.en;
 const IIN = "229999500411";
 
 let chief;
@@ -41,12 +41,12 @@ test("the staff page warns of missing holidays, and one confirmation enters a ye
   await appoint(chief, 40, "--role", "clerk");
   await goTo(chief, "/en/staff");
   await press(chief, staff.as_administrator);
-  await chief.locator("#forgotten", { hasText: /16\sDecember, 1\sJanuary/ }).waitFor();
+  await chief.locator("#tasks", { hasText: /16\sDecember, 1\sJanuary/ }).waitFor();
   await inspect(chief, "staff", "/staff");
   await inspect(chief, "calendar-empty", "/staff/calendar");
 
   await goTo(chief, "/en/staff");
-  await chief.getByRole("link", { name: warning.open }).click();
+  await chief.getByRole("link", { name: first_day.holidays }).click();
   await chief.getByLabel("Capital Day").uncheck();
   const written = await write(chief, "holidays");
   assert.equal(written.length, 13);

@@ -12,6 +12,7 @@ import { appoint, fill, goTo, onPhone, openPhone, settle, town, WORDS } from "./
 
 const COUNT = 420;
 const LANGUAGES = ["kk", "ru", "en"];
+/** The earlier address of the page of devices. */
 const PAGE = "/en/staff/invitations";
 const DESKTOP = { viewport: { width: 1280, height: 800 } };
 const DEPARTMENT = { department: "Білім бөлімі", phone: "+7 7187 00-00-01" };
@@ -104,12 +105,39 @@ test("links for all kindergartens are printed and saved, although a response is 
 });
 
 test("a head uses the link with one button, and a second phone is told whom to call", async () => {
-  head = await openPhone();
-  for (const language of LANGUAGES) {
-    await goTo(head, pathOf(1, language));
-    await head.getByText("№ 1 «Балапан»").waitFor();
-    await inspect(head, `offer-${language}`);
-  }
+  // Chromium imitates Safari, which refuses persistence. The link goes from there to a Home Screen app.
+  const asSafari = (page, isApp) =>
+    page.addInitScript((standalone) => {
+      Object.assign(navigator, { standalone });
+      StorageManager.prototype.persist = async () => false;
+    }, isApp);
+  const { persistence, pasting } = WORDS.en;
+  let copied;
+  await onPhone(async (page) => {
+    await asSafari(page, false);
+    for (const language of LANGUAGES) {
+      await goTo(page, pathOf(1, language));
+      await shows(page, WORDS[language].persistence.safari_first);
+      await inspect(page, `offer-${language}`);
+    }
+    assert.ok(await button(page, WORDS.en.staff.introduce).isEnabled());
+    await button(page, persistence.copy).click();
+    await shows(page, persistence.copied);
+    copied = await page.evaluate(() => navigator.clipboard.readText());
+    const manifest = await fetch(town.url + (await page.getAttribute("[rel=manifest]", "href")));
+    head = await openPhone();
+    await asSafari(head, true);
+    await goTo(head, (await manifest.json()).start_url);
+  }, { permissions: ["clipboard-read", "clipboard-write"] });
+  await head.fill("#link", "https://example.kz/");
+  await button(head, pasting.open).click();
+  await shows(head, pasting.wrong);
+  await inspect(head, "paste-en");
+  await head.fill("#link", `Your link: ${copied}.`);
+  await button(head, pasting.open).click();
+  await shows(head, joining.offer);
+  await settle(head);
+  assert.equal(await head.locator(".notice").count(), 0);
   assert.equal(head.url(), `${town.url}/en/staff/join`);
   await button(head, WORDS.en.staff.introduce).dblclick();
   await shows(head, awaiting.waiting);
@@ -142,7 +170,7 @@ test("doubtful devices are not ticked, and an interrupted approval continues wit
   await town.start_gateway();
   await page.setViewportSize({ width: 360, height: 640 });
   for (const language of LANGUAGES) {
-    await goTo(page, `/${language}/staff/invitations`);
+    await goTo(page, `/${language}/staff/allow`);
     await button(page, CATALOGUES[language].invitations.approve, COUNT - 4).waitFor();
     await inspect(page, `waiting-${language}`);
   }
@@ -213,19 +241,16 @@ test("a leak after the approval is reported, and the device is found and removed
   await inspect(page, "review-en");
   await rowOf(page, "kindergartens", 1).getByRole("checkbox").check();
   await page.getByText(fill(words.review_first, { name: "№ 1 «Балапан»" })).waitFor();
+  await rowOf(page, "kindergartens", 1).getByRole("checkbox").uncheck();
   const digits = await rowOf(page, "review", 1).locator(".whole").innerText();
-  page.requests.length = 0;
   await page.getByRole("link", { name: words.to_devices }).click();
   await page.fill("#devices-search", digits);
   await shows(page, "Shown: 1–1 of 1");
   await shows(page, "№ 1 «Балапан»");
   await inspect(page, "devices-en");
-  assert.equal(page.requests.filter((request) => request.url().endsWith("/kindergartens")).length, 0);
   await button(page, WORDS.en.allow.remove).click();
   await page.locator(".opened .button").click();
   await shows(page, WORDS.en.allow.removed);
-
-  await goTo(page, PAGE);
   await button(page, words.create_needed, 2).waitFor();
   await shows(page, words.waiting_title, 3);
   await goTo(head, "/en/staff");

@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { goTo, inTown, onPhone, pause, town, WORDS } from "./story.js";
 
-const { allow, button, invitation, network, role, staff } = WORDS.en;
+const { allow, button, invitation, network, persistence, role, staff, task_status } = WORDS.en;
 const WRITES = "**/api/v1/actors";
 const NEW_LINK = "sudo kezek-setup invite administrator";
 
@@ -30,7 +30,7 @@ const entriesAfter = async (link) => (await town.entries(link.index + 1)).filter
 
 const offer = (page, words = invitation) => page.getByRole("button", { name: words.accept });
 const shows = (page, text) => page.getByText(text, { exact: true }).waitFor();
-const hasDevicesPage = (page) => page.locator('.ways a[href*="staff/allow"]').waitFor();
+const hasDevicesPage = (page) => page.locator('.ways a[href*="staff/allow"]').first().waitFor();
 
 async function accept(page, link) {
   await goTo(page, link.path);
@@ -54,6 +54,7 @@ const CASES = {
     await onPhone(async (page) => {
       await goTo(page, link.path);
       await offer(page).waitFor();
+      await page.getByText(persistence.bookmark).waitFor();
       assert.equal(page.url(), `${town.url}/en/staff`);
       await page.reload();
       await shows(page, invitation.reopen);
@@ -214,7 +215,8 @@ const CASES = {
       await shows(page, staff.no_kindergartens);
       assert.ok(await page.getByRole("button", { name: staff.introduce }).isDisabled());
       await accept(page, await invite());
-      await shows(page, staff.no_kindergartens);
+      await page.locator("#kindergartens-status", { hasText: task_status.todo }).waitFor();
+      await page.getByText(persistence.if_lost).waitFor(); // A fresh Chromium refuses persistence.
 
       await goTo(page, "/en/staff/allow");
       await page.locator("li", { hasText: new RegExp(role.portal, "i") }).getByRole("button").click();
@@ -262,7 +264,7 @@ const CASES = {
       await setActor(60, "administrator", await askToBeClerk(page));
       await page.waitForFunction(() => navigator.serviceWorker.controller);
       await goTo(page, "/en/staff/allow");
-      await page.getByText(allow.this_device).waitFor(); // The tab must have its list before the gateway stops.
+      await page.locator("#devices").getByText(allow.this_device).waitFor(); // The tab must have its list before the gateway stops.
       await town.restore();
       await allowClerk(page, "c");
       await allowClerk(await context.newPage(), "d");

@@ -52,6 +52,7 @@ export const office = (actors, more = {}) =>
   town({
     staff: () => ({ key_hash: HASH, cluster: "9f1c27d05ab84e3396107be2d41f08ac", clock: Date.now(), actors }),
     actors: listing(devices),
+    "territories/1/invitations": { index: 211904, kindergartens: [{ kindergarten: 3, name: own.name, devices: 1, invitation: null }] },
     "applications/search": { child: "b1946ac92492d2347c6235b4d2611184", applications: [found] },
     "kindergartens/3": own,
     [`applications/${NUMBER}/correct`]: { application: NUMBER, state: "waiting", position: 40, index: 211960 },

@@ -13,6 +13,14 @@ const clerk = [actor("clerk")];
 const garden = [actor("kindergarten", { kindergarten: 3 })];
 const administrator = [actor("administrator")];
 const ASKED = `${OTHER_HASH}-kindergarten-1-3`;
+const BUSY = { status: 503, body: { type: "busy", title: "Too busy.", status: 503 } };
+const CALENDAR = { index: 1, territory: 1, from: "2026-11-24", to: "2027-11-24", days_off: [], general_days_off: [] };
+const emptyTown = () =>
+  office(administrator, {
+    "territories/1/calendar": CALENDAR,
+    "territories/1/invitations": { index: 1, kindergartens: [] },
+    "territories/1/queues": { index: 1, territory: 1, queues: [] },
+  });
 
 /** Clicks, and waits for the answers that the click asks for: each can move what is clicked next. */
 const press = async (target) => {
@@ -33,6 +41,7 @@ const reportMany = async (page) => {
 /** Every state of every page: its path, its answers, what leads there, and what is there then. */
 const STATES = [
   ["/staff", office(clerk), null, ".ways"],
+  ["/staff", emptyTown(), null, ".tasks"],
   ["/staff", office([]), null, "#role"],
   ["/staff", office([], { config: { ...town().config, demo: true } }), null, ".notice"],
   ["/staff/allow", office(clerk), null, ".band .filled"],
@@ -76,12 +85,32 @@ test("each state of staff's pages is for everybody (matrix)", async (t) => {
   await work("/kk/staff", answers, act, { width: 320 });
 });
 
-test("an administrator works at the desk too, and a kindergarten does not", async () => {
-  await work("/kk/staff", office(administrator), async (page) => {
-    await follow(page.locator(".ways a", { hasText: "Өтініштер" }));
+test("the task list follows the town, claims nothing that it could not read, and gives way to the daily pages", async () => {
+  const answers = emptyTown();
+  await work("/en/staff", answers, async (page) => {
+    const statuses = async () => (await page.locator(".tasks span").allInnerTexts()).join(", ");
+    const firstHeading = () => page.locator(".ways h2").first().innerText();
+    await page.locator(".tasks").waitFor();
+    assert.match(await firstHeading(), /^The first day/);
+    assert.match(await statuses(), /^Done, To do, To do, .*, Add kindergartens first, Optional, Add kindergartens first$/);
+    await follow(page.getByRole("link", { name: "Invite the heads" }));
+    Object.assign(answers, office(administrator), { "territories/1/calendar": { ...CALENDAR, days_off: ["2026-12-16", "2027-01-01"] } });
+    await follow(page.locator(".home"));
+    await page.getByText("Loading").waitFor({ state: "detached" });
+    assert.deepEqual([await firstHeading(), await statuses()], ["Daily work", ""]);
+
+    answers["territories/1/calendar"] = BUSY;
+    await page.evaluate(() => dispatchEvent(new Event("online")));
+    await page.getByText("Too busy.").waitFor();
+    assert.equal(await statuses(), "Could not be checked");
+
+    await follow(page.locator(`.ways a[href*="staff/desk"]`));
     await find(page);
     await page.locator(".found").waitFor();
   });
+});
+
+test("a kindergarten does not work at the desk", async () => {
   await work("/kk/staff/desk", office(garden), async (page) => {
     await page.getByText("Бұл құрылғыға мұнда кіруге рұқсат жоқ.").waitFor();
     assert.equal(await page.locator("#find").count(), 0);
@@ -194,7 +223,7 @@ test("a device is not allowed if the last look at the list fails, or shows that 
 
 test("a link that is pasted into the administrator's open page is read", async () => {
   await work("/kk/staff/allow", office(administrator), async (page) => {
-    await page.getByText("Тіркелген құрылғылар").waitFor();
+    await page.locator("#devices h2").waitFor();
     await page.evaluate((asked) => (location.hash = asked), ASKED);
     await page.locator(".band .sixteen").waitFor();
   });
@@ -257,5 +286,9 @@ test("a kindergarten's page that was open overnight tells what became of the pla
     await page.clock.runFor("02:00");
     await page.getByText("кезегі келгендерге").waitFor();
     assert.equal(await page.getByText(/хабарлан/i).count(), 0);
+
+    answers["kindergartens/3"] = BUSY; // The page must not pass off its old lists as current.
+    await page.clock.runFor("01:00");
+    await page.getByText("Too busy.").waitFor();
   });
 });

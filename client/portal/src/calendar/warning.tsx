@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Warns an administrator that holidays of the next months count as working days. */
-import type { ComponentChildren, JSX } from "preact";
+import type { JSX } from "preact";
 import { warning as words } from "words/calendar";
 
 import { dayMonth } from "../words/dates";
@@ -8,14 +8,19 @@ import { t } from "../words/say";
 import type { Calendar } from "./days";
 import { forgottenHolidays } from "./holidays";
 
-export function HolidayWarning({ calendar, children }: { calendar: Calendar; children?: ComponentChildren }): JSX.Element | null {
-  const forgotten = forgottenHolidays(calendar);
-  if (forgotten.length === 0) return null;
+/** Returns the sentence that names the missing holidays, or nothing if none is missing. */
+export function describeForgotten(calendar: Calendar): string | undefined {
+  const dates = forgottenHolidays(calendar).map(({ date }) => dayMonth(date));
+  return dates.length > 0 ? t(words.how, { dates: dates.join(", ") }) : undefined;
+}
+
+export function HolidayWarning({ calendar }: { calendar: Calendar }): JSX.Element | null {
+  const sentence = describeForgotten(calendar);
+  if (!sentence) return null;
   return (
     <section class="notice" id="forgotten">
       <h2>{words.title}</h2>
-      <p>{t(words.how, { dates: forgotten.map(({ date }) => dayMonth(date)).join(", ") })}</p>
-      {children}
+      <p>{sentence}</p>
     </section>
   );
 }

@@ -52,7 +52,7 @@ export function Request({ session, actor, wanted, onAllowed }: RequestProps): JS
     else asked.again();
   }
   if (wanted.territory === 0 && !isGlobalAdministrator(actor)) return <p class="card">{auditor_access.forward}</p>;
-  if (asked.value && isIn(asked.value)) return <p>{allow.no_link}</p>;
+  if (asked.value && isIn(asked.value)) return <p>{allow.already}</p>;
   return (
     <section class="card">
       <h2>{allow.asks}</h2>

@@ -7,7 +7,7 @@ import { actorRequest } from "../record/actorRequest";
 import type { Actor } from "../staff/answers";
 import { forAll, forParts, type Tell, WRITES } from "../staff/bulk";
 import { prepareWrite, type Session } from "../staff/session";
-import type { Invitations, Row } from "./answers";
+import { type Invitations, listPath, type Row } from "./answers";
 import { makeSecret } from "./link";
 import type { UsedRow } from "./rows";
 
@@ -26,8 +26,6 @@ type Changed = Required<Schemas["ChangedInvitations"]["kindergartens"][number]>;
 
 /** A link that this page has created. The secret exists only in memory. */
 export type NewLink = Omit<Changed, "actor"> & { secret: string };
-
-export const listPath = (territory: number): string => `territories/${territory}/invitations`;
 
 const itemOf = ({ kindergarten, invitation }: Row): object => ({ kindergarten, version: invitation?.version ?? null });
 

@@ -12,3 +12,5 @@ export type Invitations = Schemas["Invitations"];
 
 /** An invitation, as the holder of its link sees it. */
 export type LinkStatus = Schemas["InvitationLink"];
+
+export const listPath = (territory: number): string => `territories/${territory}/invitations`;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The devices that have used a link: those that await approval, and approved ones whose link somebody else has opened. */
-import { language } from "calendar";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { invitations as words } from "words/invitations";
@@ -117,7 +116,7 @@ export function DevicesToReview({ rows, details, isBusy, onCancel }: DevicesProp
     <section id="review" class="notice">
       <h2>{t(words.review_title, { n: rows.length })}</h2>
       <p class="note">
-        {words.review_how} <a href={`/${language}/staff/allow`}>{words.to_devices}</a>
+        {words.review_how} <a href="#devices">{words.to_devices}</a>
       </p>
       <ul class="rows note">
         {rows.map((row) => (

@@ -12,6 +12,7 @@ import { useTowns } from "../data/territories";
 import { Awaiting, keepInvited, recallInvited } from "../invitations/awaiting";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
+import { Failed } from "../parts/failed";
 import { TownChooser } from "../parts/towns";
 import { byName } from "../words/names";
 import { begin } from "../words/say";
@@ -86,7 +87,8 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
       />
       {isAuditor && <p class="note">{auditor_access.note}</p>}
       {!only && !isAuditor && <TownChooser towns={towns} id="town" label={staff.town} value={town} onChange={changeTown} />}
-      {lacksGardens && <NoKindergartens />}
+      {lacksGardens && <p class="note">{staff.no_kindergartens}</p>}
+      {isOne && <Failed {...gardens} />}
       {isOne && !lacksGardens && <LongSelect key={town} id="kindergarten" label={staff.kindergarten} value={kindergarten} options={options} onChange={setKindergarten} />}
       {isUnkept && (
         <p class="error" role="alert">
@@ -99,9 +101,6 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
     </form>
   );
 }
-
-/** Says that a town has no kindergarten yet, and who adds them. */
-export const NoKindergartens = () => <p class="note">{staff.no_kindergartens}</p>;
 
 interface WaitingProps {
   wanted: Wanted;

@@ -10,6 +10,7 @@ import { network } from "words";
 import { invitation as words } from "words/staff";
 
 import { Problem } from "../data/ask";
+import { BeforeInvitation } from "../devices/persistence";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { rich } from "../words/say";
@@ -78,13 +79,13 @@ export function Invitation({ fragment, onAdministrator }: { fragment: string; on
       ) : state instanceof Problem ? (
         <Failed problem={state} again={() => again(state)} />
       ) : (
-        <Offer {...state} onSent={onSent} onUnkept={() => setState("no_storage")} />
+        <Offer {...state} fragment={fragment} onSent={onSent} onUnkept={() => setState("no_storage")} />
       )}
     </section>
   );
 }
 
-function Offer({ session, actor, onSent, onUnkept }: Valid & { onSent: () => Promise<void>; onUnkept: () => void }) {
+function Offer({ session, actor, fragment, onSent, onUnkept }: Valid & { fragment: string; onSent: () => Promise<void>; onUnkept: () => void }) {
   const writing = useWriting(session, actor);
 
   async function accept() {
@@ -96,6 +97,7 @@ function Offer({ session, actor, onSent, onUnkept }: Valid & { onSent: () => Pro
   return (
     <>
       <p>{words.offer}</p>
+      <BeforeInvitation fragment={fragment} />
       <Refused problem={writing.problem} />
       <Button filled disabled={writing.isBusy} onClick={() => void writing.once(accept)}>
         {words.accept}

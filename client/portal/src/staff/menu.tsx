@@ -2,21 +2,24 @@
 /** The links of the staff page: the pages that a device's roles allow, grouped by how often they are needed. */
 import { language } from "calendar";
 import type { JSX } from "preact";
+import { network } from "words";
 import { calendar } from "words/calendar";
 import { download_way } from "words/download";
-import { invitations_way } from "words/invitations";
 import { kindergartens } from "words/kindergartens";
 import { overview } from "words/overview";
 import { way } from "words/register";
 import { reorganising_pages as reorganising } from "words/reorganising";
 import { settings } from "words/settings";
-import { staff } from "words/staff";
+import { allow, staff } from "words/staff";
 import { work } from "words/work";
 
+import { TaskList } from "../firstDay/list";
+import { useProgress } from "../firstDay/progress";
 import { Way } from "../parts/button";
 import type { IconName } from "../parts/icons";
 import type { Actor, Role } from "./answers";
 import { hasRole } from "./scope";
+import type { Session } from "./session";
 
 interface Entry {
   role: Role;
@@ -34,14 +37,13 @@ const DAILY: Entry[] = [
   { role: "auditor", page: "ledger", icon: "save", name: download_way.title, detail: download_way.detail },
 ];
 
-/** In the order of a department's first day. */
+/** On the first day, the task list leads to these pages instead. */
 const SETUP: Entry[] = [
   { role: "administrator", page: "kindergartens", icon: "plus", name: kindergartens.title, detail: kindergartens.to_kindergartens },
   { role: "administrator", page: "calendar", icon: "calendar", name: calendar.title, detail: calendar.to_calendar },
   { role: "administrator", page: "settings", icon: "clock", name: settings.title, detail: settings.to_settings },
   { role: "administrator", page: "register", icon: "list", name: way.register, detail: way.to_register },
-  { role: "administrator", page: "invitations", icon: "mail", name: invitations_way.name, detail: invitations_way.detail },
-  { role: "administrator", page: "allow", icon: "phone", name: staff.devices, detail: staff.to_devices },
+  { role: "administrator", page: "allow", icon: "phone", name: allow.title, detail: staff.to_devices },
 ];
 
 const RARE: Entry[] = [
@@ -52,37 +54,54 @@ const RARE: Entry[] = [
 /** Whether the menu has a page for ACTOR. Programs, such as a gateway, have none. */
 export const hasPages = (actor: Actor): boolean => DAILY.some(({ role }) => hasRole(actor, role));
 
-export function Menu({ actors }: { actors: Actor[] }): JSX.Element {
-  const administrators = actors.filter(({ role }) => role === "administrator");
-  const byRights = [...administrators, ...actors.filter(({ role }) => role !== "administrator")];
+export function Menu({ session }: { session: Session }): JSX.Element {
+  const isAdministrator = session.actors.some((actor) => hasRole(actor, "administrator"));
+  return <div class="ways columns">{isAdministrator ? <AdministratorMenu session={session} /> : <Group actors={session.actors} entries={DAILY} />}</div>;
+}
 
-  /** A head has a link for each kindergarten. The other pages offer the choice of territory themselves. */
-  function linksOf(entries: Entry[]): JSX.Element[] {
-    return entries.flatMap((entry) => {
-      const fitting = byRights.filter((actor) => hasRole(actor, entry.role));
-      const linked = entry.role === "kindergarten" ? fitting : fitting.slice(0, 1);
-      return linked.map((actor) => <Link key={`${actor.number} ${entry.page}`} actor={actor} entry={entry} />);
-    });
-  }
+/** The daily pages do not wait for the task list, so that a slow request does not delay the day's work. */
+function AdministratorMenu({ session }: { session: Session }): JSX.Element {
+  const progress = useProgress(session);
+  const { actors } = session;
+  const isFirstDay = !progress.isLoading && progress.isFirstDay;
+  const rare = <Group actors={actors} entries={RARE} title={staff.menu_rare} />;
   return (
-    <div class="ways">
-      <div class="card rows open">{linksOf(DAILY)}</div>
-      {administrators.length > 0 && (
-        <>
-          <h2>{staff.menu_setup}</h2>
-          <div class="card rows open">{linksOf(SETUP)}</div>
-          <h2>{staff.menu_rare}</h2>
-          <div class="card rows open">{linksOf(RARE)}</div>
-        </>
+    <>
+      {isFirstDay && (
+        <div key="tasks">
+          <TaskList {...progress} />
+        </div>
       )}
-    </div>
+      <div key="daily">
+        <Group actors={actors} entries={DAILY} title={staff.menu_daily} />
+        {isFirstDay ? rare : !progress.isLoading && <TaskList {...progress} />}
+        {progress.isLoading && <p role="status">{network.loading}</p>}
+      </div>
+      {!isFirstDay && (
+        <div key="setup">
+          <Group actors={actors} entries={SETUP} title={staff.menu_setup} />
+          {rare}
+        </div>
+      )}
+    </>
   );
 }
 
-function Link({ actor, entry: { page, icon, name, detail } }: { actor: Actor; entry: Entry }): JSX.Element {
+/** A head has a link for each kindergarten. The other pages offer the choice of territory themselves. */
+function Group({ actors, entries, title }: { actors: Actor[]; entries: Entry[]; title?: string }): JSX.Element {
+  const byRights = [...actors.filter(({ role }) => role === "administrator"), ...actors.filter(({ role }) => role !== "administrator")];
+  const links = entries.flatMap(({ role, page, icon, name, detail }) => {
+    const fitting = byRights.filter((actor) => hasRole(actor, role));
+    return (role === "kindergarten" ? fitting : fitting.slice(0, 1)).map((actor) => (
+      <Way key={`${actor.number} ${page}`} icon={icon} href={`/${language}/staff/${page}#${actor.number}`} detail={page === "desk" && actor.role === "administrator" ? staff.to_dates : detail}>
+        {actor.kindergarten_name ?? name}
+      </Way>
+    ));
+  });
   return (
-    <Way icon={icon} href={`/${language}/staff/${page}#${actor.number}`} detail={page === "desk" && actor.role === "administrator" ? staff.to_dates : detail}>
-      {actor.kindergarten_name ?? name}
-    </Way>
+    <section>
+      {title && <h2>{title}</h2>}
+      <div class="rows open">{links}</div>
+    </section>
   );
 }

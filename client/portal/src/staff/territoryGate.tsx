@@ -51,7 +51,7 @@ export function TerritoryGate(props: TerritoryGateProps): JSX.Element {
 }
 
 /** Returns the territory that the address names, or else the device's last choice. */
-function firstChoice(): number | undefined {
+export function firstChoice(): number | undefined {
   const named = new URLSearchParams(location.search).get("territory");
   return named === null ? recall<number>(REMEMBERED) : /^\d{1,10}$/.test(named) ? Number(named) : undefined;
 }
@@ -64,7 +64,16 @@ function LaterChooser(props: ComponentProps<typeof TownChooser>): JSX.Element {
   return loaded ? <loaded.TownChooser {...props} /> : <NotLoaded />;
 }
 
-function Choice({ role, title, intro, belowChoice, children, session }: TerritoryGateProps & { session: Session }): JSX.Element {
+interface Chosen {
+  /** It is missing until a territory is chosen and read. */
+  scope?: Scope;
+  /** The choice of territory, and its status. */
+  choice: JSX.Element;
+  failure: JSX.Element | false;
+}
+
+/** Lets the device choose one of the territories in which it has ROLE, and reads that territory. */
+export function useChosenTerritory(session: Session, role: Role, belowChoice?: TerritoryGateProps["belowChoice"]): Chosen {
   const towns = useServedTowns(session.actors, role);
   const [chosen, setChosen] = useState(firstChoice);
   const served = territoriesOf(session.actors, role) ?? towns.few?.map(({ territory }) => territory);
@@ -83,27 +92,48 @@ function Choice({ role, title, intro, belowChoice, children, session }: Territor
     setChosen(next);
   }
   const refresh = (changed?: Territory): void => (changed ? asked.take(changed) : asked.again());
+  return {
+    scope: territory && actor && { session, actor, territory, refresh },
+    choice: (
+      <>
+        {!isOnly && (
+          <div class="screen">
+            <LaterChooser towns={towns} id="town" label={staff.town} value={isWanted ? number : undefined} onChange={choose} />
+            {towns.value && belowChoice?.(territory)}
+          </div>
+        )}
+        {!!number && !actor && !towns.few && towns.value && <p>{staff.other_device}</p>}
+        {isWanted && !territory && !asked.problem && <p role="status">{network.loading}</p>}
+      </>
+    ),
+    failure: !territory && (isWanted || isOnly) && <Failed {...asked} />,
+  };
+}
+
+/** Leads back to the staff page, which has the task list of TERRITORY. */
+export const HomeLink = ({ territory }: { territory?: Territory }): JSX.Element => (
+  <a class="home screen" href={`/${language}/staff${territory ? `?territory=${territory.territory}` : ""}`}>
+    {staff.home}
+  </a>
+);
+
+function Choice({ role, title, intro, belowChoice, children, session }: TerritoryGateProps & { session: Session }): JSX.Element {
+  const { scope, choice, failure } = useChosenTerritory(session, role, belowChoice);
   return (
     <Frame
-      territory={territory ?? null}
+      territory={scope?.territory ?? null}
       band={
         <>
-          <p class="quiet">{territory?.name}</p>
+          <HomeLink territory={scope?.territory} />
+          <p class="quiet">{scope?.territory.name}</p>
           <h1>{title}</h1>
           {intro && <p class="screen">{intro}</p>}
-          {!isOnly && (
-            <div class="screen">
-              <LaterChooser towns={towns} id="town" label={staff.town} value={isWanted ? number : undefined} onChange={choose} />
-              {towns.value && belowChoice?.(territory)}
-            </div>
-          )}
-          {!!number && !actor && !towns.few && towns.value && <p>{staff.other_device}</p>}
-          {isWanted && !territory && !asked.problem && <p role="status">{network.loading}</p>}
+          {choice}
         </>
       }
     >
-      {!territory && (isWanted || isOnly) && <Failed {...asked} />}
-      {territory && actor && <Fragment key={territory.territory}>{children({ session, actor, territory, refresh })}</Fragment>}
+      {failure}
+      {scope && <Fragment key={scope.territory.territory}>{children(scope)}</Fragment>}
     </Frame>
   );
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For administrators: allows a device whose 16 digits were compared by phone, and removes devices. */
+/** For administrators: invites heads, allows a device whose 16 digits were compared by phone, and removes devices. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { looks } from "words/addresses";
+import { invitations } from "words/invitations";
 import { allow } from "words/staff";
 
 import { useNotifications } from "../../data/config";
@@ -10,12 +11,17 @@ import { useFragment } from "../../data/fragment";
 import { DeviceList } from "../../devices/list";
 import { Request } from "../../devices/request";
 import { Registered, Removed } from "../../devices/rows";
+import { Heads, type HeldLink } from "../../invitations/heads";
+import { useLeaveWarning } from "../../invitations/newLinks";
 import { Frame } from "../../parts/frame";
 import type { Actor } from "../../staff/answers";
 import { Gate } from "../../staff/gate";
+import { useSite } from "../../staff/publicAddress";
 import { actorIn } from "../../staff/scope";
 import type { Session } from "../../staff/session";
+import { HomeLink, useChosenTerritory } from "../../staff/territoryGate";
 import { linkOf, readLink, type Wanted } from "../../staff/wanted";
+import { t } from "../../words/say";
 
 export const title = allow.title;
 
@@ -32,10 +38,17 @@ function Devices({ session, first }: { session: Session; first: Actor }): JSX.El
   const [wanted, setWanted] = useState<Wanted>();
   const [done, setDone] = useState("");
   const [revision, setRevision] = useState(0);
+  // An approval refreshes only the list of devices, because the invitations read their own outcome.
+  const [approvals, setApprovals] = useState(0);
+  // New links are held here, so that they outlive the choice of another territory.
+  const [links, change] = useState<HeldLink[]>([]);
+  const { scope, choice, failure } = useChosenTerritory(session, "administrator");
+  const [site] = useSite();
   const hasLooks = useNotifications();
   const actorFor = ({ territory }: { territory: number }): Actor =>
     actorIn([first], "administrator", territory) ?? actorIn(session.actors, "administrator", territory) ?? first;
 
+  useLeaveWarning(links.some(({ isHandedOut }) => !isHandedOut));
   useFragment(() => {
     setWanted(readLink(location.hash));
     setDone("");
@@ -51,24 +64,41 @@ function Devices({ session, first }: { session: Session; first: Actor }): JSX.El
   }
   return (
     <Frame
+      territory={scope?.territory ?? null}
       band={
         <>
-          <h1>{allow.title}</h1>
+          <HomeLink territory={scope?.territory} />
+          <h1>{title}</h1>
           <p role="status" class="forward bold">
             {done}
           </p>
-          {wanted ? <Request key={linkOf(wanted)} session={session} actor={actorFor(wanted)} wanted={wanted} onAllowed={onAllowed} /> : !done && <p>{allow.no_link}</p>}
+          {wanted && <Request key={linkOf(wanted)} session={session} actor={actorFor(wanted)} wanted={wanted} onAllowed={onAllowed} />}
         </>
       }
     >
-      <DeviceList session={session} title={allow.devices} revision={revision}>
-        {(device) => <Registered session={session} actor={actorFor(device)} device={device} hasLooks={hasLooks} onChanged={onChanged} />}
-      </DeviceList>
-      {hasLooks && (
-        <DeviceList session={session} title={looks.removed} revision={revision} isRemoved>
-          {(device) => <Removed session={session} device={device} />}
-        </DeviceList>
-      )}
+      <div class="columns">
+        <div id="heads" hidden={wanted !== undefined}>
+          <h2>{invitations.title}</h2>
+          <p>{invitations.intro}</p>
+          {choice}
+          {failure}
+          {scope && <Heads key={scope.territory.territory} scope={scope} held={{ links, change }} revision={revision} onApproved={() => setApprovals((last) => last + 1)} />}
+        </div>
+        <div>
+          <section hidden={wanted !== undefined}>
+            <h2>{allow.others}</h2>
+            <p>{t(allow.others_how, { address: `${site.origin}/staff` })}</p>
+          </section>
+          <DeviceList session={session} title={allow.devices} revision={revision + approvals}>
+            {(device) => <Registered session={session} actor={actorFor(device)} device={device} hasLooks={hasLooks} onChanged={onChanged} />}
+          </DeviceList>
+          {hasLooks && (
+            <DeviceList session={session} title={looks.removed} revision={revision} isRemoved>
+              {(device) => <Removed session={session} device={device} />}
+            </DeviceList>
+          )}
+        </div>
+      </div>
     </Frame>
   );
 }

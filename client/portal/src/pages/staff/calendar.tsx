@@ -36,18 +36,19 @@ function Days({ scope }: { scope: Scope }): JSX.Element {
     return failed ? <Failed {...failed} /> : <p role="status">{network.loading}</p>;
   }
   const hasLocalDays = config.value.rules >= 5;
+  const hasHolidays = hasLocalDays || scope.actor.territory === 0;
   const common = { scope, calendar, reload: () => ask<Calendar>(path, question).then(asked.take, asked.again) };
   return (
     <>
       <Failed {...asked} />
       <HolidayWarning calendar={calendar} />
-      {(hasLocalDays || scope.actor.territory === 0) && (
-        <>
-          <Section id="holidays" title={words.holidays} Form={HolidaysForm} {...common} />
-          <Section id="decree" title={words.decree} Form={DecreeForm} {...common} />
-        </>
-      )}
-      {hasLocalDays ? <Section id="period" title={words.period} Form={PeriodForm} {...common} /> : <p class="notice">{words.older_rules}</p>}
+      <div class="columns">
+        {hasHolidays && <Section id="holidays" title={words.holidays} Form={HolidaysForm} {...common} />}
+        <div>
+          {hasHolidays && <Section id="decree" title={words.decree} Form={DecreeForm} {...common} />}
+          {hasLocalDays ? <Section id="period" title={words.period} Form={PeriodForm} {...common} /> : <p class="notice">{words.older_rules}</p>}
+        </div>
+      </div>
       <Year calendar={calendar} />
     </>
   );

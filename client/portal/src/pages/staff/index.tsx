@@ -2,31 +2,27 @@
 /** Makes this device known, then leads on by role. */
 import { useState } from "preact/hooks";
 import { network } from "words";
-import { warning } from "words/calendar";
 import { invitation, staff } from "words/staff";
 
-import type { Calendar } from "../../calendar/days";
-import { HolidayWarning } from "../../calendar/warning";
 import { ask, Problem, useAsk } from "../../data/ask";
 import { useConfig } from "../../data/config";
 import type { Schemas } from "../../data/schemas";
 import { keep } from "../../data/store";
 import { useTowns } from "../../data/territories";
 import { toBase64 } from "../../bytes";
+import { PasteLink } from "../../devices/paste";
+import { KeyAtRisk } from "../../devices/persistence";
 import { Button, Way } from "../../parts/button";
 import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
 import type { Role } from "../../staff/answers";
 import { Digits } from "../../staff/digits";
 import { isGlobalAdministrator, useSession } from "../../staff/gate";
-import { Introduction, NoKindergartens } from "../../staff/introduction";
+import { Introduction } from "../../staff/introduction";
 import { Invitation } from "../../staff/invitation";
 import { useInvitationLink } from "../../staff/invitationLink";
 import { ensureKey } from "../../staff/key";
 import { hasPages, Menu } from "../../staff/menu";
-import { territoriesOf } from "../../staff/scope";
-import type { Session } from "../../staff/session";
-import { staffPage } from "../../staff/territoryGate";
 
 export const title = staff.title;
 
@@ -48,46 +44,26 @@ export function Page() {
           {session !== undefined && !isKnown && !link && (
             <>
               <p>{staff.no_password}</p>
+              <PasteLink />
               <Introduction onChecked={again} />
             </>
           )}
-          {isKnown && <Menu actors={actors} />}
         </>
       }
     >
       {(!link || isKnown) && <Failed problem={problem} again={again} />}
-      {isAdministrator && <EmptyTown />}
-      {session && <Holidays session={session} />}
+      {isKnown && session && <Menu session={session} />}
       <Demonstration onKnown={again} />
       {isKnown && session && (
         <section>
           <h2>{staff.digits}</h2>
           <Digits hash={session.key.hash} />
+          <KeyAtRisk />
+          <PasteLink />
         </section>
       )}
       {!isAdministrator && actors.some(({ role }) => role !== "auditor") && <MoreAccess key={actors.length} onChecked={again} />}
     </Frame>
-  );
-}
-
-/** Tells the administrator of a new town that its kindergartens are still missing. */
-function EmptyTown() {
-  const towns = useTowns().few ?? [];
-  const gardens = useAsk<Schemas["Kindergartens"]>(towns.length === 1 ? `territories/${towns[0].territory}/kindergartens` : null);
-  return gardens.value?.kindergartens.length === 0 ? <NoKindergartens /> : null;
-}
-
-/** Warns an administrator of missing holidays. Holidays are national, so one of the device's territories is checked. */
-function Holidays({ session }: { session: Session }) {
-  const served = territoriesOf(session.actors, "administrator");
-  const first = useTowns({ isNeeded: !served }).value?.territories[0]?.territory;
-  const territory = served ? served[0] : first;
-  const days = useAsk<Calendar>(territory ? `territories/${territory}/calendar` : null, { authorize: session.authorize }).value;
-  if (!days || !territory) return null;
-  return (
-    <HolidayWarning calendar={days}>
-      <Button href={staffPage("calendar", territory)}>{warning.open}</Button>
-    </HolidayWarning>
   );
 }
 

@@ -13,6 +13,8 @@ import { staff } from "words/staff";
 
 import { ask, Problem } from "../../data/ask";
 import { useTerritory } from "../../data/territories";
+import { PasteLink } from "../../devices/paste";
+import { BeforeInvitation } from "../../devices/persistence";
 import type { LinkStatus } from "../../invitations/answers";
 import { Awaiting, type Invited, keepInvited, recallInvited } from "../../invitations/awaiting";
 import { readSecret } from "../../invitations/link";
@@ -44,6 +46,7 @@ export function Page(): JSX.Element {
           {link && <Link key={link.count} fragment={link.fragment} onTerritory={setTerritory} department={<Department contacts={town?.contacts} />} />}
           {!link && earlier && <Awaiting invited={earlier} />}
           {!link && earlier === null && <p class="card">{words.reopen}</p>}
+          {!link && <PasteLink />}
           {!link && earlier === undefined && <p role="status">{network.loading}</p>}
         </>
       }
@@ -122,6 +125,7 @@ function Link({ fragment, department, onTerritory }: LinkProps): JSX.Element {
       {status?.state === "valid" && (
         <>
           <p class="note">{words.offer}</p>
+          <BeforeInvitation fragment={fragment} />
           {failure}
           <Button filled disabled={isBusy} onClick={() => void act("use")}>
             {staff.introduce}

@@ -8,6 +8,7 @@ import type { Bulletins } from "../../data/answers";
 import { useAsk } from "../../data/ask";
 import { useLive } from "../../data/live";
 import { useTerritory } from "../../data/territories";
+import { KeyAtRisk } from "../../devices/persistence";
 import { Way } from "../../parts/button";
 import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
@@ -80,21 +81,32 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
           <p class="quiet">{t(kindergarten.of, { town: town?.name ?? "" })}</p>
           <h1>{own.name}</h1>
           {own.open && expected > 0 && (
-            <div class="screen">
+            <div class="screen stacked">
               <Way icon="list" href="#coming">
                 {t(arriving > 0 ? arrival.to_coming : kindergarten.to_coming, { n: expected })}
               </Way>
             </div>
           )}
-          {own.open ? <Report own={own} town={town?.name} writing={reporting} onChange={setWritten} /> : <p>{kindergarten.closed}</p>}
+          {!own.open && <p>{kindergarten.closed}</p>}
         </>
       }
     >
-      <Coming session={session} own={own} town={town?.name} writing={enrolling} onChange={asked.again} />
-      <EndedReferrals own={own} />
-      <Places own={own} town={town?.name} writing={taking} onChange={setWritten} />
-      <Wishing own={own} />
-      <Attendance session={session} own={own} town={town?.name} writing={leaving} onChange={asked.again} />
+      <Failed {...asked} />
+      <div class="columns">
+        {own.open && <Report own={own} town={town?.name} writing={reporting} onChange={setWritten} />}
+        <div>
+          <Coming session={session} own={own} town={town?.name} writing={enrolling} onChange={asked.again} />
+          <EndedReferrals own={own} />
+        </div>
+      </div>
+      <div class="columns screen">
+        <div>
+          <Places own={own} town={town?.name} writing={taking} onChange={setWritten} />
+          <Wishing own={own} />
+        </div>
+        <Attendance session={session} own={own} town={town?.name} writing={leaving} onChange={asked.again} />
+      </div>
+      <KeyAtRisk />
     </Frame>
   );
 }

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import type { Calendar } from "../calendar/days";
+import type { Settings } from "../data/answers";
+import { type Facts, isFirstDay, statusOf, TASKS } from "./tasks";
+
+const settings = { register_closed: false } as Settings;
+const calendarOf = (from: string, ...days_off: string[]): Calendar => ({ from, days_off }) as Calendar;
+const statesOf = (facts: Facts): string => TASKS.map((task) => statusOf(task, facts).state).join(" ");
+
+const EMPTY: Facts = { territory: { contacts: {}, settings }, calendar: calendarOf("2027-07-10", "2027-07-10"), kindergartens: [], waitingCount: 0, clerkCount: 0 };
+const READY: Facts = {
+  ...EMPTY,
+  territory: { contacts: { department: "Department", phone: "1" }, settings },
+  calendar: calendarOf("2027-07-10", "2027-10-25"),
+  kindergartens: [{ devices: 1 }, { devices: 2 }],
+};
+
+test("a fact that could not be read makes its tasks unknown, and does not begin a first day", () => {
+  assert.equal(statesOf({}), TASKS.map(() => "unknown").join(" "));
+  assert.equal(statusOf("register", { ...READY, waitingCount: undefined }).state, "unknown");
+  assert.equal(isFirstDay({ ...EMPTY, kindergartens: undefined }), false);
+});
+
+test("holidays are not done in an empty calendar, even in a season without any", () => {
+  assert.equal(statusOf("holidays", EMPTY).state, "todo");
+  assert.equal(statusOf("holidays", READY).state, "done");
+  assert.equal(statusOf("holidays", { calendar: calendarOf("2027-11-20", "2028-03-08") }).state, "todo");
+});
+
+test("the register and the heads wait for the kindergartens", () => {
+  assert.match(statesOf(EMPTY), /^todo todo todo \w+ blocked optional blocked$/);
+  assert.equal(isFirstDay(EMPTY), true);
+});
+
+test("the first day ends without a register and without clerks", () => {
+  assert.match(statesOf(READY), /^done done done \w+ optional optional done$/);
+  assert.equal(isFirstDay(READY), false);
+});
+
+test("a head who never registers needs attention, but does not keep a working town in its first day", () => {
+  const partly = { ...READY, kindergartens: [{ devices: 1 }, { devices: 0 }] };
+  assert.equal(isFirstDay(partly), true);
+  assert.equal(isFirstDay({ ...partly, waitingCount: 1 }), false);
+  assert.equal(statusOf("heads", partly).state, "todo");
+  assert.equal(isFirstDay({ ...READY, kindergartens: [{ devices: 0 }], waitingCount: 300 }), true);
+});

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Derives the statuses of a department's first-day tasks from the state of its territory. */
+import { task_status as words } from "words/staff";
+
+import { type Calendar, isWeekend } from "../calendar/days";
+import { forgottenHolidays } from "../calendar/holidays";
+import type { Territory } from "../data/answers";
+import type { Row } from "../invitations/answers";
+import { getsProtection, PROTECTION_RULES } from "../settings/protection";
+import { t } from "../words/say";
+
+/** The heads come last, because they report places as soon as they are approved. */
+export const TASKS = ["department", "kindergartens", "holidays", "settings", "register", "clerks", "heads"] as const;
+export type Task = (typeof TASKS)[number];
+
+/** A member is missing if it could not be read. */
+export interface Facts {
+  territory?: Pick<Territory, "contacts" | "settings">;
+  calendar?: Calendar;
+  /** The open kindergartens. */
+  kindergartens?: Pick<Row, "devices">[];
+  waitingCount?: number;
+  clerkCount?: number;
+}
+
+export interface Status {
+  state: "done" | "todo" | "optional" | "blocked" | "unknown";
+  text: string;
+}
+
+const status = (state: Status["state"], text = words[state]): Status => ({ state, text });
+const required = (isDone: boolean): Status => status(isDone ? "done" : "todo");
+
+/** The warning looks only three months ahead, and some seasons have no holiday, so an empty year is checked too. */
+const hasHolidays = (calendar: Calendar): boolean => forgottenHolidays(calendar).length === 0 && !calendar.days_off.every(isWeekend);
+
+const countHeads = (rows: Pick<Row, "devices">[]): number => rows.filter(({ devices }) => devices > 0).length;
+
+function headsStatus(rows: Pick<Row, "devices">[]): Status {
+  if (rows.length === 0) return status("blocked");
+  const n = countHeads(rows);
+  return n === rows.length ? status("done") : status("todo", t(words.some, { n, all: rows.length }));
+}
+
+/** Returns the status of TASK. It is `unknown` if a fact that it depends on is missing. */
+export function statusOf(task: Task, { territory, calendar, kindergartens, waitingCount, clerkCount }: Facts): Status {
+  const unknown = status("unknown");
+  switch (task) {
+    case "department":
+      return territory ? required(Boolean(territory.contacts.department && territory.contacts.phone)) : unknown;
+    case "kindergartens":
+      return kindergartens ? required(kindergartens.length > 0) : unknown;
+    case "holidays":
+      return calendar ? required(hasHolidays(calendar)) : unknown;
+    case "settings":
+      if (!territory) return unknown;
+      return getsProtection(territory.settings, PROTECTION_RULES) ? status("optional", words.defaults) : status("done", words.changed);
+    case "register":
+      if (territory?.settings.register_closed) return status("done", words.closed);
+      if (!territory || !kindergartens || waitingCount === undefined) return unknown;
+      if (kindergartens.length === 0) return status("blocked");
+      return status("optional", waitingCount > 0 ? words.not_closed : words.optional);
+    case "clerks":
+      return clerkCount === undefined ? unknown : status(clerkCount > 0 ? "done" : "optional");
+    case "heads":
+      return kindergartens ? headsStatus(kindergartens) : unknown;
+  }
+}
+
+/** Whether a required task is known to be open in a territory that does not work yet. A territory works once it has a
+ * head and a waiting child, so one head who never registers does not keep the list open. */
+export function isFirstDay(facts: Facts): boolean {
+  const isWorking = countHeads(facts.kindergartens ?? []) > 0 && facts.waitingCount !== 0;
+  return facts.kindergartens !== undefined && !isWorking && TASKS.some((task) => statusOf(task, facts).state === "todo");
+}
