@@ -75,10 +75,10 @@ test("an administrator switches transfers on, and a clerk records a start date, 
 
   [first, second] = [await apply(), await apply()];
   clerk = await enter("clerk", "desk");
-  await openForm(clerk, first, desk.postpone);
+  await openForm(clerk, first, desk.rest);
   await clerk.fill("#date", "1.9.2027");
   await confirm(clerk);
-  await clerk.locator(".facts", { hasText: /Resting[^]*1\sSeptember\s2027/ }).waitFor();
+  await clerk.locator(".facts", { hasText: /Waits again from\s*1\sSeptember\s2027/ }).waitFor();
   for (const [application, kindergarten] of [[first, "2"], [second, "1"]]) {
     await openForm(clerk, application, desk.attend);
     await clerk.selectOption("#garden", kindergarten);

@@ -69,7 +69,7 @@ test("a clerk keeps or withdraws the applications that a partner entered regardl
     await inspect(page, "work-irregular", "/staff/work");
     assert.match(await rowOf(ancient).innerText(), /Born in 2001\. This birth year is not accepted here\. Check the birth certificate/);
     assert.match(await rowOf(early).innerText(), /Arrived before such applications were accepted/);
-    assert.match(await rowOf(late).innerText(), /took no applications\. .*“Take out of the queue”/);
+    assert.match(await rowOf(late).innerText(), /took no applications\. .*“Remove from the queue”/);
 
     const { desk } = WORDS.en;
     for (const [number, action] of [

@@ -131,12 +131,12 @@ test("a list is written for both twins, and a failure after the first can be fin
   await work(PATH, answers, async (page) => {
     await open(page, desk.wish);
     await add(page, "Айгөлек");
-    await sees(page, `ends the rest of this application: ${TWIN}`);
+    await sees(page, `ends the break of this application: ${TWIN}`);
     await submit(page);
     assert.match(await page.innerText("#unfinished dl"), new RegExp(`${NUMBER}\\s+Written[^]*${TWIN}\\s+Not written`));
     await button(page, step.finish).click();
     await sees(page.locator(".slip"), "Айгөлек");
-    await sees(page.locator(".slip"), desk.list_first);
+    await sees(page.locator(".slip"), wordsOf("en").slip_next.by_list);
   });
   assert.deepEqual(written, [[`${NUMBER}/wish`, 3], [`${TWIN}/wish`, 3]]);
 });
@@ -302,6 +302,21 @@ test("a newer list or contact replaces only the unsent one of its kind", async (
     assert.equal(await page.locator(".summary").count(), 0);
   });
   assert.deepEqual([made.written.slice(1), made.state.contact.phone], [[[`${NUMBER}/wish`, 1]], "+77010000068"]);
+});
+
+test("no notification is promised to an address that does not work, and a last day on a day off is pointed out", async () => {
+  const { answers } = makeTown([referred(NUMBER)], { first: { addresses: [{ ...TOLD, outcome: "failed" }] } });
+  answers["territories/1/calendar"] = { index: 1, territory: 1, from: "2026-11-24", to: "2027-11-24", days_off: ["2026-12-16"], general_days_off: ["2026-12-16"] };
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.decline);
+    await sees(page, wordsOf("en").deciding.no_address);
+    await page.locator("form.card .button").last().click();
+    await button(page, desk.extend).click();
+    await page.fill("#date", "16.12.2026");
+    await sees(page, desk.day_off);
+    await page.fill("#date", "17.12.2026");
+    await page.getByText(desk.day_off).waitFor({ state: "detached" });
+  });
 });
 
 const referredToClosed = () => ({ ...referred(NUMBER, { kindergarten: 2 }), kind: "correctional" });

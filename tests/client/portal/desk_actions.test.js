@@ -28,9 +28,9 @@ const openForm = async (way) => {
   await way.page().locator("form.card").waitFor();
   await settle(way.page());
 };
-const openAct = async (page, place) => {
+const openAct = async (page, act) => {
   await find(page);
-  await openForm(page.locator(".rows .way").nth(place));
+  await openForm(page.getByRole("button", { name: WORDS[await page.getAttribute("html", "lang")].desk[act], exact: true }));
 };
 const write = (page) => press(page.locator("form.card .filled"));
 const referred = {
@@ -43,7 +43,7 @@ const referred = {
 /** A town whose rules have version 4. */
 const newest = (more) => office(clerk, { config: { ...town().config, rules: 4 }, ...more });
 const openTwins = async (page, other) => {
-  await openAct(page, 6);
+  await openAct(page, "twin");
   await page.fill("#twin", other);
   await write(page);
 };
@@ -56,15 +56,11 @@ const openNew = async (page) => {
 
 const chief = (more) => office(administrator, { config: { ...town().config, rules: 4 }, "territories/1/joining": joining, ...more });
 const joining = { index: 211904, date: "2024-03-11", position: 12, back: 33, forward: 0 };
-const openNamed = async (page, name) => {
-  await find(page);
-  await openForm(page.getByRole("button", { name, exact: true }));
-};
 const WORDS = Object.fromEntries(
   ["kk", "ru", "en"].map((language) => [language, JSON.parse(readFileSync(new URL(`../../../client/common/i18n/desk/${language}.json`, import.meta.url)))]),
 );
 const openRedate = async (page) => {
-  await openNamed(page, WORDS[await page.getAttribute("html", "lang")].desk.redate);
+  await openAct(page, "redate");
   await page.fill("#date", "11.03.2024");
 };
 /** A child that goes together with these. */
@@ -75,13 +71,13 @@ const STATES = [
   ["/staff/desk", office(clerk), (page) => find(page, "1234"), ".field .error"],
   ["/staff/desk", office(clerk), find, ".facts"],
   ["/staff/desk", office(clerk, { "applications/search": { child: "00".repeat(16), applications: [] } }), find, ".body h2"],
-  ["/staff/desk", office(clerk), (page) => openAct(page, 0).then(() => write(page)), ".summary"],
-  ["/staff/desk", office(clerk), (page) => openAct(page, 2), "#garden, form.card p"],
+  ["/staff/desk", office(clerk), (page) => openAct(page, "reclassify").then(() => write(page)), ".summary"],
+  ["/staff/desk", office(clerk, search(foundCalled)), (page) => openAct(page, "claim"), "#garden"],
   ["/staff/desk", office(clerk, search(referred)), find, ".slip"],
   ["/staff/desk", office(clerk, search({ ...found, territory: 2, family: undefined })), find, ".notice"],
   ["/staff/desk", office(clerk, search()), openNew, "#date"],
-  ["/staff/desk", newest(search(referred)), (page) => openAct(page, 3).then(() => page.fill("#date", "5.12.2026")), "form.card .bold"],
-  ["/staff/desk", newest(search(referred)), (page) => openAct(page, 4), "#then"],
+  ["/staff/desk", newest(search(referred)), (page) => openAct(page, "extend").then(() => page.fill("#date", "5.12.2026")), "form.card .bold"],
+  ["/staff/desk", newest(search(referred)), (page) => openAct(page, "revoke"), "form.card"],
   ["/staff/desk", newest({ "applications/97189": { ...found, application: 97189 } }), (page) => openTwins(page, "97189"), "#paper"],
   ["/staff/desk", chief(), openRedate, "#then .bold"],
   ["/staff/desk", chief(), (page) => openRedate(page).then(() => write(page)), ".summary"],
@@ -126,7 +122,7 @@ test("a clerk whose application changed meanwhile sees both versions, and writes
     return { status: 412, body: { type: "changed", title: "…", status: 412, now } };
   };
   await work("/kk/staff/desk", office(clerk, { [`applications/${NUMBER}/correct`]: correct }), async (page) => {
-    await openAct(page, 1);
+    await openAct(page, "correct");
     await press(page.locator("#year label:nth-child(4)"));
     await page.click("#seen");
     await write(page);
@@ -145,7 +141,7 @@ test("a clerk is offered the places that the child may take, and no refusal has 
   const refusal = { type: "no_access", title: "Орын кезегі келгендерге. Баршаға ашылады: , .", status: 409 };
   answers[`applications/${NUMBER}/claim`] = { status: 409, body: refusal };
   await work("/kk/staff/desk", answers, async (page) => {
-    await openAct(page, 0);
+    await openAct(page, "claim");
     await page.locator("#garden option").nth(1).waitFor({ state: "attached" });
     assert.deepEqual(await page.locator("#garden option").allInnerTexts(), ["", "Балапан: 1"]);
     await page.selectOption("#garden", "1");
@@ -237,7 +233,7 @@ test("what was just done is in the history", async () => {
     return { application: NUMBER, state: "waiting", position: 40, index: 211960 };
   };
   await work("/kk/staff/desk", answers, async (page) => {
-    await openAct(page, 1);
+    await openAct(page, "correct");
     await page.getByText("Бала кезекке тұрды").waitFor();
     await press(page.locator("#year label:nth-child(3)"));
     await page.click("#seen");
@@ -249,7 +245,7 @@ test("what was just done is in the history", async () => {
 test("a family without a phone gets paper that says all", async () => {
   const answers = office(clerk, { ...search(found), [`applications/${NUMBER}/secret`]: { application: NUMBER, state: "waiting", position: 42, index: 211960 } });
   await work("/kk/staff/desk", answers, async (page) => {
-    await openAct(page, 4);
+    await openAct(page, "secret");
     await page.click("#seen");
     await write(page);
     const slip = await page.locator(".slip", { has: page.locator(".qr") }).innerText();
@@ -303,14 +299,6 @@ test("twins name each other, three in a ring, once the clerk has read what follo
   assert.deepEqual(sent, [[3, NUMBER, 97189], [3, 97189, 97190], [3, 97190, NUMBER]]);
 });
 
-test("what version 4 of the rules adds is offered where it holds", async () => {
-  await work("/kk/staff/desk", office(clerk, search(referred)), async (page) => {
-    await find(page);
-    await page.locator(".rows .way").first().waitFor();
-    assert.equal(await page.getByText("Ондай орын жоқ болып шықты").count(), 0);
-  });
-});
-
 test("an administrator sees what a proven date does before it is written, and what came of it", async () => {
   const sent = [];
   const asked = [];
@@ -324,7 +312,7 @@ test("an administrator sees what a proven date does before it is written, and wh
     return { application: NUMBER, state: "waiting", position: 11, index: 211960 };
   };
   await work("/kk/staff/desk", answers, async (page) => {
-    await openNamed(page, "Өтініш күнін өзгерту");
+    await openAct(page, "redate");
     const refusals = { "31.02.": "Мұндай күн жоқ", "25.11.2026": "Бұл күн әлі келген жоқ.", "1.1.2021": "Бала кейін туған: 2022" };
     for (const [text, refusal] of Object.entries(refusals)) {
       await page.fill("#date", text);
@@ -360,19 +348,17 @@ test("an administrator sees what a proven date does before it is written, and wh
   assert.equal(sent[0].seen.applied_at, found.applied_at);
 });
 
-test("clerks are told who changes a date, and why there is no more time for papers", async () => {
-  const answers = newest(search(found));
+test("a waiting child is offered a kindergarten only while a place is open to it, and the card has one primary button", async () => {
+  const answers = newest({ max_age: 0 });
+  const { desk, unavailable } = WORDS.kk;
   await work("/kk/staff/desk", answers, async (page) => {
     await find(page);
-    await page.getByText("өтініш күнін әкімші өзгертеді").waitFor();
-    assert.equal(await page.getByRole("button", { name: "Өтініш күнін өзгерту" }).count(), 0);
-    const reasons = [[{ extended: true }, "бір рет қосылды"], [{ last_day: "2026-12-24" }, "ең көбі 30 күн"]];
-    for (const [more, why] of reasons) {
-      answers["applications/search"] = search({ ...referred, family: { ...referred.family, ...more } })["applications/search"];
-      await find(page);
-      await page.getByText(why).waitFor();
-      assert.equal(await page.getByRole("button", { name: "Құжат әкелуге уақыт қосу" }).count(), 0);
-    }
+    await page.getByText(unavailable.administrator).waitFor();
+    assert.deepEqual(await page.locator(".filled").allInnerTexts(), [desk.reclassify]);
+    assert.equal(await page.getByRole("button", { name: desk.claim }).count(), 0);
+    answers.bulletins = { ...answers.bulletins, lists: [{ ...answers.bulletins.lists[0], state: "open" }] };
+    await find(page);
+    await page.locator(".filled", { hasText: desk.claim }).waitFor();
   });
 });
 
@@ -395,7 +381,7 @@ test("twins are shown, and a wrong one is parted from the two others", async () 
     assert.deepEqual(await page.locator(".twin").allInnerTexts(), ["97189", "97190"]);
     await page.getByRole("button", { name: "97190" }).click();
     await page.locator(".found", { hasText: "97190" }).waitFor();
-    await openNamed(page, "Егіз емес: бөлек шақыру");
+    await openAct(page, "part");
     await page.getByText("Қалған екеуі бірге қалады.").waitFor();
     await page.fill("#paper", "№ 1");
     await page.click("#seen");
@@ -415,7 +401,7 @@ test("where nobody answers, a clerk is told that nobody knows, and asks again wi
     return { status: 504, headers: { "Retry-After": "1" }, body: { type: "unknown", title: "…", status: 504 } };
   };
   await work("/kk/staff/desk", answers, async (page) => {
-    await openNamed(page, "Жаңа құпия код беру");
+    await openAct(page, "secret");
     await page.click("#seen");
     await page.locator("form.card .filled").dblclick();
     await page.getByText("жазылған-жазылмағаны белгісіз").waitFor();

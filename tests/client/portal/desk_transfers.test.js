@@ -76,17 +76,17 @@ async function submit(page) {
   await settle(page);
 }
 
-test("the card of a member says why it offers no departure, no revocation and no further time", () =>
+test("the card of a member offers no departure, no revocation and no further time", () =>
   work(PATH, makeTown(member({ extended: true })).answers, async (page) => {
     await find(page);
-    assert.deepEqual(await page.locator("button.way").allInnerTexts(), [desk.transfer_decline, desk.secret]);
-    for (const reason of [unavailable.in_transfer, unavailable.exchange, "More time was given once already"]) await sees(page, reason);
+    assert.deepEqual(await page.locator("#acts button").allInnerTexts(), [desk.transfer_decline, desk.secret]);
+    for (const reason of [unavailable.in_transfer, desk.extended]) await sees(page, reason);
   }));
 
 test("a start date and a place are recorded, and a child with a place elsewhere is refused", async () => {
   const state = makeTown(child());
   await work(PATH, state.answers, async (page) => {
-    await open(page, desk.postpone);
+    await open(page, desk.rest);
     for (const text of ["24.11.2026", "29.11.2029"]) {
       await page.fill("#date", text);
       await submit(page);
@@ -123,7 +123,7 @@ test("a list for a transfer omits the child's own kindergarten and its twin, and
     await submit(page);
     await open(page, desk.secret);
     await submit(page);
-    await sees(page.locator(".slip"), "Your child keeps its present place");
+    await sees(page.locator(".slip"), wordsOf("en").slip_next.attends);
     assert.doesNotMatch(await page.innerText(".slip"), /your turn/);
 
     await open(page, desk.leave);

@@ -1,57 +1,70 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests that the desk offers the actions of versions 5 and 6 where the rules accept them, and says why it does not elsewhere. */
+/** Tests which actions the desk offers in each state. tests/acceptance/desk.js compares them with the real rules. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { unavailable } from "words/desk";
 
 import type { Application, Settings, State } from "../data/answers";
-import { type Act, actsOf, whyUnavailable } from "./acts";
+import { actsOf, hintsOf, likelyAct, type Office } from "./acts";
 import { effectOf, type Facts } from "./correction";
 
-const TESTED: Act[] = ["attend", "postpone", "identify", "transfer_wish", "leave", "extend", "transfer_decline", "revoke", "secret", "reinstate", "contact"];
-const ON = { transfers: true } as Settings;
-const OFF = { transfers: false } as Settings;
+const settings = { transfers: true, by_wishes: true } as Settings;
+const CLERK: Office = { rules: 6, settings, isAdministrator: false, hasNotifier: false, hasOpenPlace: false, hasOtherTowns: false, administersOthers: false };
 const transfer = { destination: 3, last_day: "2026-12-01", confirmed: false, extended: false, single: false };
+const lapse = { kindergarten: 3, date: "2026-11-23", last_day: "2026-12-07", outcome: "waiting" } as const;
 
 const child = (state: State, family: Partial<Application["family"]> = {}): Application =>
-  ({ state, as_of: "2026-11-24", family: { wishes: [], attends: null, transfer: null, ...family } }) as Application;
+  ({ state, category: "general", as_of: "2026-11-24", family: { wishes: [], attends: null, transfer: null, ...family } }) as Application;
+const member = (more: object): Application => child("enrolled", { attends: 1, wishes: [3], transfer: { ...transfer, ...more } });
 
-function expect(application: Application, acts: Act[], reasons: string[], settings = ON): void {
-  const offered = actsOf(application, "administrator", 5, true, settings);
-  assert.deepEqual(TESTED.filter((act) => offered.includes(act)), acts);
-  assert.deepEqual(whyUnavailable(application, "administrator", settings), reasons);
+/** Returns the actions that CHANGE adds to a clerk's, and with a minus those that it removes. */
+function difference(application: Application, change: Partial<Office>): string {
+  const [before, after] = [actsOf(application, CLERK), actsOf(application, { ...CLERK, ...change })];
+  return [...after.filter((act) => !before.includes(act)), ...before.filter((act) => !after.includes(act)).map((act) => `-${act}`)].join(" ");
 }
 
-test("a place is recorded only for a child that waits, rests or is enrolled without one", () => {
-  for (const state of ["waiting", "resting"] as const) expect(child(state), ["attend", "postpone", "identify", "secret", "contact"], []);
-  expect(child("called"), ["postpone", "identify", "secret", "contact"], [unavailable.called]);
-  expect(child("paused"), ["identify", "secret", "contact"], [unavailable.paused]);
-  expect(child("enrolled"), ["attend", "reinstate"], [unavailable.no_place]);
-  expect(child("withdrawn"), ["reinstate"], []);
+test("each state has its actions, and at most one likely action", () => {
+  const cases: [Application, string | undefined, string][] = [
+    [child("waiting"), "wish", "attend wish rest reclassify twin withdraw correct secret"],
+    [child("called"), "claim", "claim rest reclassify twin withdraw correct secret"],
+    [child("resting", { twins: [7] }), "ready", "attend wish ready postpone reclassify twin part withdraw correct secret"],
+    [child("referred", { last_day: "2026-12-01" }), "extend", "extend decline revoke twin withdraw correct secret"],
+    [child("referred", { last_day: "2026-12-01", extended: true }), undefined, "decline revoke twin withdraw correct secret"],
+    [child("referred", { last_day: "2026-12-24" }), undefined, "decline revoke twin withdraw correct secret"],
+    [child("paused", { lapse }), "renew", "renew reclassify twin withdraw correct secret"],
+    [child("enrolled"), undefined, "attend reinstate"],
+    [child("enrolled", { attends: 1, twins: [7] }), "transfer_wish", "transfer_wish leave reinstate secret"],
+    [member({}), "extend", "extend transfer_decline secret"],
+    [member({ single: true, extended: true }), undefined, "transfer_decline revoke secret"],
+    [child("withdrawn"), "reinstate", "reinstate"],
+    [{ ...child("withdrawn"), ending: { reason: "moved" } } as Application, undefined, "reinstate"],
+  ];
+  for (const [application, likely, acts] of cases) assert.deepEqual([likelyAct(application, CLERK), actsOf(application, CLERK).join(" ")], [likely, acts]);
 });
 
-test("without transfers, an attending child's list is offered only so that it can be erased", () => {
-  expect(child("enrolled", { attends: 1 }), ["identify", "transfer_wish", "leave", "secret", "reinstate"], []);
-  expect(child("enrolled", { attends: 1 }), ["identify", "leave", "secret", "reinstate"], [unavailable.transfers_off], OFF);
-  expect(child("enrolled", { attends: 1, wishes: [3] }), ["identify", "transfer_wish", "leave", "secret", "reinstate", "contact"], [unavailable.transfers_off], OFF);
+test("the role, the town and the version of the rules add and remove actions", () => {
+  const national = { isAdministrator: true, hasOtherTowns: true, administersOthers: true };
+  const off = { settings: { ...settings, transfers: false } };
+  assert.equal(difference(child("waiting"), national), "redate identify move");
+  assert.equal(difference(child("waiting"), { ...national, administersOthers: false }), "redate identify");
+  assert.equal(difference(child("called"), national), "identify");
+  assert.equal(difference(child("waiting"), { hasOpenPlace: true, hasNotifier: true }), "claim contact");
+  assert.equal(difference(child("paused"), { hasOpenPlace: true }), "");
+  assert.equal(difference(child("enrolled", { attends: 1 }), { ...off, hasNotifier: true }), "-transfer_wish");
+  assert.equal(difference(child("enrolled", { attends: 1, wishes: [3] }), { ...off, hasNotifier: true }), "contact");
+  assert.equal(difference(child("enrolled", { attends: 1 }), { settings: undefined }), "");
+  assert.equal(difference({ ...child("referred"), category: "first_priority" }, { rules: 5 }), "-reclassify -correct");
+  assert.equal(difference(child("resting"), { rules: 4 }), "-attend -postpone");
+  assert.equal(difference(child("referred"), { rules: 3 }), "-extend -revoke -twin -correct");
 });
 
-test("a list for a transfer is offered while the settings are not known", () => {
-  assert.ok(actsOf(child("enrolled", { attends: 1 }), "clerk", 5, true).includes("transfer_wish"));
-});
-
-test("a member can neither leave nor change its list, only a single is revoked, and more time is given once", () => {
-  const member = (more: object): Application => child("enrolled", { attends: 1, wishes: [3], transfer: { ...transfer, ...more } });
-  expect(member({}), ["identify", "extend", "transfer_decline", "secret", "contact"], [unavailable.in_transfer, unavailable.exchange]);
-  expect(member({ single: true }), ["identify", "extend", "transfer_decline", "revoke", "secret", "contact"], [unavailable.in_transfer]);
-  assert.ok(!actsOf(member({ extended: true }), "clerk", 5, true, ON).includes("extend"));
-});
-
-test("a clerk corrects no identity, and version 4 has none of these actions", () => {
-  assert.ok(!actsOf(child("waiting"), "clerk", 5, true, ON).includes("identify"));
-  assert.deepEqual(whyUnavailable(child("waiting"), "clerk", ON), [unavailable.identify]);
-  assert.deepEqual(actsOf(child("waiting"), "administrator", 4, false, ON).filter((act) => TESTED.includes(act)), ["secret"]);
+test("a hint names only somebody who could act", () => {
+  assert.deepEqual(hintsOf(child("waiting"), CLERK), [unavailable.administrator]);
+  assert.deepEqual(hintsOf(child("waiting"), { ...CLERK, isAdministrator: true, hasOtherTowns: true }), [unavailable.move]);
+  assert.deepEqual(hintsOf(child("waiting"), { ...CLERK, isAdministrator: true }), []);
+  assert.deepEqual(hintsOf(child("withdrawn"), { ...CLERK, hasOtherTowns: true }), []);
+  assert.deepEqual(hintsOf(child("enrolled", { attends: 1 }), { ...CLERK, isAdministrator: true, settings: { ...settings, transfers: false } }), [unavailable.transfers_off]);
 });
 
 test("a correction cancels only what the clerk sees, only for a wrong fact, and only from version 6", () => {
@@ -66,5 +79,4 @@ test("a correction cancels only what the clerk sees, only for a wrong fact, and 
   assert.deepEqual(inStates({ category: "out_of_turn" }), ["harmless", "harmless", "refused"]);
   assert.deepEqual(inStates({ category: "general" }, 5), ["adverse", "adverse", "refused"]);
   assert.equal(effect("waiting", { category: "general" }, 6, true), "cancels");
-  assert.deepEqual([5, 6].map((rules) => actsOf(child("referred"), "clerk", rules, true).includes("correct")), [false, true]);
 });

@@ -1,89 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What staff may do to an application (docs/reference/rules.md, R15 to R18b, R35 to R38, R43 to R52, R56, R57). */
-import { desk, unavailable } from "words/desk";
+import { unavailable } from "words/desk";
 
 import type { Application, Settings, State } from "../data/answers";
-import type { Command } from "../record/record";
-import type { Role } from "../staff/answers";
-import { addDays, fullDate } from "../words/dates";
-import { t } from "../words/say";
+import { addDays } from "../words/dates";
 import { isAttending, isLive, isReachable, takesWishes, wishesOf } from "./related";
 
-export type Act =
-  | "renew"
-  | "reclassify"
-  | "correct"
-  | "claim"
-  | "decline"
-  | "ready"
-  | "rest"
-  | "secret"
-  | "withdraw"
-  | "reinstate"
-  | "twin"
-  | "part"
-  | "extend"
-  | "revoke"
-  | "redate"
-  | "wish"
-  | "contact"
-  | "attend"
-  | "leave"
-  | "postpone"
-  | "identify"
-  | "transfer_wish"
-  | "transfer_decline";
+/** All actions, under their headings and in the order of the card. */
+export const GROUPS = {
+  place: ["claim", "renew", "extend", "decline", "transfer_wish", "transfer_decline", "revoke", "attend", "leave"],
+  queue: ["wish", "ready", "rest", "postpone", "reclassify", "twin", "part", "reinstate", "withdraw"],
+  corrections: ["correct", "redate", "identify", "move"],
+  family: ["secret", "contact"],
+} as const;
 
-const ACTS: Record<State, Act[]> = {
-  waiting: ["reclassify", "correct", "claim", "rest", "secret", "withdraw"],
-  called: ["claim", "reclassify", "rest", "secret", "withdraw"],
-  resting: ["ready", "reclassify", "correct", "claim", "secret", "withdraw"],
-  referred: ["decline", "secret", "withdraw"],
-  paused: ["reclassify", "correct", "secret", "withdraw"],
-  enrolled: ["reinstate"],
-  withdrawn: ["reinstate"],
-};
+export type Act = (typeof GROUPS)[keyof typeof GROUPS][number];
 
-/** What version 4 of the rules adds. */
-const ADDED: Partial<Record<State, Act[]>> = {
-  waiting: ["twin", "part", "redate"],
-  called: ["twin", "part"],
-  resting: ["twin", "part", "redate"],
-  referred: ["extend", "revoke", "twin", "part"],
-  paused: ["twin", "part", "redate"],
-};
-
-/** Returns what version 5 of the rules adds. */
-function addedInVersion5(application: Application): Act[] {
-  const { state, family } = application;
-  if (family?.transfer) return ["extend", "transfer_decline", "revoke", "secret", "identify"];
-  if (isAttending(application)) return ["transfer_wish", "leave", "secret", "identify"];
-  if (state === "waiting" || state === "resting") return ["postpone", "attend", "identify"];
-  if (state === "called") return ["postpone", "identify"];
-  if (state === "enrolled") return ["attend"];
-  return isLive(application) ? ["identify"] : [];
+/** What decides, besides the application, which actions apply. */
+export interface Office {
+  /** The active version of the rules. */
+  rules: number;
+  /** Missing if the territory could not be read. */
+  settings?: Settings;
+  isAdministrator: boolean;
+  hasNotifier: boolean;
+  /** A place that a waiting child may claim is free now. */
+  hasOpenPlace: boolean;
+  hasOtherTowns: boolean;
+  /** This device is an administrator of another territory too. */
+  administersOthers: boolean;
 }
 
-/** The corrections that a state allows only with `cancel`, from version 6 of the rules. */
-export const CANCELLING: Partial<Record<State, Act[]>> = { called: ["correct"], referred: ["correct", "reclassify"] };
-
-/** Returns the reasons why actions of version 5 of the rules are not offered. */
-export function whyUnavailable(application: Application, role: Role, settings?: Settings): string[] {
-  const { state, family } = application;
-  const attends = isAttending(application);
-  const reasons = [
-    family?.transfer && unavailable.in_transfer,
-    family?.transfer && !family.transfer.single && unavailable.exchange,
-    family?.transfer && whyNoMoreTime(application),
-    attends && !family?.transfer && settings?.transfers === false && unavailable.transfers_off,
-    state === "enrolled" && !attends && unavailable.no_place,
-    (state === "called" || state === "referred" || state === "paused") && unavailable[state],
-    role !== "administrator" && addedInVersion5(application).includes("identify") && unavailable.identify,
-  ];
-  return reasons.filter((reason): reason is string => Boolean(reason));
-}
-
-/** The days that can end a rest (R51). */
+/** The days that can end a break (R51). */
 export const postponedDays = ({ as_of }: Application): { first: string; last: string } => ({ first: addDays(as_of, 1), last: addDays(as_of, 1100) });
 
 /** Days from today within which papers can be brought (R36). */
@@ -95,70 +43,73 @@ export const extendedDays = ({ family, as_of }: Application) => ({
   last: addDays(as_of, EXTENDED_DAYS_MAX),
 });
 
-/** Returns: why a family gets no more time for its papers; nothing when it can. */
-export function whyNoMoreTime(application: Application): string | undefined {
-  const { extended, last_day } = application.family?.transfer ?? application.family ?? {};
+/** Returns the actions that the rules accept for APPLICATION now. */
+export function actsOf(application: Application, office: Office): Act[] {
+  const { state, category, family } = application;
+  const { rules, settings, isAdministrator } = office;
+  const is = (...states: State[]): boolean => states.includes(state);
+  const transfer = family?.transfer;
+  const live = isLive(application);
+  const attends = isAttending(application);
+  const hasNoOffer = is("waiting", "resting", "paused");
   const { first, last } = extendedDays(application);
-  if (!last_day || (!extended && first <= last)) return undefined;
-  return t(extended ? desk.extended : desk.extended_most, { date: fullDate(last_day) });
-}
-
-/** Whether an application in STATE can get another date. */
-export const isRedated = (state: State): boolean => Boolean(ADDED[state]?.includes("redate"));
-
-/** What ROLE may do to it by the rules of that version. */
-export function actsOf(application: Application, role: Role, rules: number, hasNotifier: boolean, settings?: Settings): Act[] {
-  const { state, family } = application;
-  const isOffered: Partial<Record<Act, boolean>> = {
-    renew: Boolean(family?.lapse),
-    reclassify: state !== "referred" || application.category !== "general",
-    part: Boolean(family?.twins?.length),
-    extend: !whyNoMoreTime(application),
-    redate: role === "administrator",
-    wish: takesWishes(application) && Boolean(family?.wishes),
-    contact: hasNotifier && isReachable(application),
-    revoke: !family?.transfer || Boolean(family.transfer.single),
-    reinstate: !family?.transfer,
-    identify: role === "administrator",
-    transfer_wish: settings?.transfers !== false || wishesOf(application).length > 0,
+  const applies: Record<Act, unknown> = {
+    claim: is("called") || (is("waiting", "resting") && office.hasOpenPlace),
+    renew: family?.lapse,
+    extend: rules >= 4 && (is("referred") || transfer) && !(transfer ?? family)?.extended && first <= last,
+    decline: is("referred"),
+    transfer_wish: attends && !transfer && (settings?.transfers !== false || wishesOf(application).length > 0),
+    transfer_decline: transfer,
+    revoke: rules >= 4 && (is("referred") || transfer?.single),
+    attend: rules >= 5 && is("waiting", "resting", "enrolled") && !attends,
+    leave: attends && !transfer,
+    wish: takesWishes(application) && family?.wishes,
+    ready: is("resting"),
+    rest: is("waiting", "called"),
+    postpone: rules >= 5 && is("resting"),
+    reclassify: is("referred") ? rules >= 6 && category !== "general" : live,
+    twin: rules >= 4 && live,
+    part: live && family?.twins?.length,
+    reinstate: !live && !transfer,
+    withdraw: live,
+    correct: hasNoOffer || (rules >= 6 && live),
+    redate: rules >= 4 && hasNoOffer && isAdministrator,
+    identify: rules >= 5 && (live || attends) && isAdministrator,
+    move: rules >= 5 && hasNoOffer && isAdministrator && office.hasOtherTowns && office.administersOthers,
+    secret: live || attends,
+    contact: office.hasNotifier && isReachable(application),
   };
-  const older = [...ACTS[state], ...((rules >= 4 && ADDED[state]) || [])];
-  const newer = [...((rules >= 6 && CANCELLING[state]) || []), ...(rules >= 5 ? addedInVersion5(application) : [])];
-  const acts: Act[] = state === "enrolled" ? [...newer, ...older, "contact"] : ["renew", "wish", ...older, ...newer, "contact"];
-  return acts.filter((act) => isOffered[act] ?? true);
+  return (Object.keys(applies) as Act[]).filter((act) => applies[act]);
 }
 
-/** Why the list of wishes cannot be changed in a state (R31). */
-export const LIST_LOCKED: Partial<Record<State, string>> = {
-  called: desk.list_called,
-  referred: desk.list_referred,
-  paused: desk.list_paused,
-};
-
-/** What the clerk fills in. An act takes what it needs. */
-interface Filled {
-  kindergarten: number;
-  secret_hash: string;
-  /** The last day of an extension, or the end of a rest. */
-  day: string;
+/** Returns the action that a family in this situation most often asks for, if there is one. */
+export function likelyAct(application: Application, office: Office): Act | undefined {
+  const byState: Record<State, (Act | false)[]> = {
+    waiting: [Boolean(office.settings?.by_wishes) && "wish", "claim", "reclassify"],
+    called: ["claim"],
+    resting: ["ready"],
+    referred: ["extend"],
+    paused: [],
+    enrolled: ["extend", "transfer_wish"],
+    withdrawn: [!application.ending && "reinstate"],
+  };
+  const offered = actsOf(application, office);
+  return (["renew", ...byState[application.state]] as Act[]).find((act) => offered.includes(act));
 }
 
-/** The acts that have a form of their own. */
-export type OwnForm = "renew" | "reclassify" | "correct" | "twin" | "part" | "redate" | "wish" | "contact" | "revoke" | "attend" | "identify" | "transfer_wish" | "transfer_decline";
-
-export function commandOf(type: Exclude<Act, OwnForm>, application: number, filled: Filled): Command {
-  switch (type) {
-    case "claim":
-      return { type, application, kindergarten: filled.kindergarten };
-    case "secret":
-      return { type, application, secret_hash: filled.secret_hash };
-    case "extend":
-      return { type, application, last_day: filled.day };
-    case "postpone":
-      return { type, application, until: filled.day };
-    default:
-      return { type, application };
-  }
+/** Returns what the clerk has to do first, or whom to ask, where a missing action would otherwise be a dead end. */
+export function hintsOf(application: Application, office: Office): string[] {
+  const { state, family } = application;
+  const lacks = (act: Act, more: Partial<Office>): boolean => !actsOf(application, office).includes(act) && actsOf(application, { ...office, ...more }).includes(act);
+  const hints = [
+    state === "called" && unavailable.called,
+    family?.transfer && unavailable.in_transfer,
+    lacks("transfer_wish", { settings: undefined }) && unavailable.transfers_off,
+    lacks("correct", { rules: 6 }) && unavailable.cancel,
+    (lacks("redate", { isAdministrator: true }) || lacks("identify", { isAdministrator: true })) && unavailable.administrator,
+    lacks("move", { isAdministrator: true, administersOthers: true }) && unavailable.move,
+  ];
+  return hints.filter((hint): hint is string => Boolean(hint));
 }
 
 /** What the clerk sees of an application. If it is something else by now, nothing is written. */

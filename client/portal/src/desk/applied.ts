@@ -21,3 +21,9 @@ export function whyNot(day: string | undefined, born: string, now: string): stri
   if (day < born) return t(desk.before_birth, { date: born.length > 4 ? fullDate(born) : born });
   return undefined;
 }
+
+/** Returns why DAY is not a day from FIRST to LAST, if it is not. */
+export function whyNotBetween(day: string | undefined, { first, last }: { first: string; last: string }): string | undefined {
+  if (!day) return desk.wrong_date;
+  return day < first || day > last ? t(desk.day_between, { first: fullDate(first), last: fullDate(last) }) : undefined;
+}

@@ -12,21 +12,17 @@ import type { OwnKindergarten } from "../staff/answers";
 import { LongSelect } from "../staff/longSelect";
 import { byName } from "../words/names";
 import { t } from "../words/say";
-import { ActForm } from "./actForm";
+import { ActForm, type Decided } from "./actForm";
 import { seenOf } from "./acts";
 import { paragraphs } from "./consequence";
-import { markOf } from "./evidence";
-import { Paper, textOf } from "./fields";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
-import type { Decided } from "./reason";
 import { isLive } from "./related";
 
 export function Attending(form: FormProps) {
   const { application, session, settings, hasNotifier, writing, onDone } = form;
   const kindergartens = useKindergartens(application.territory);
   const [kindergarten, setKindergarten] = useState<number>();
-  const [paper, setPaper] = useState("");
   const open = useMemo(() => kindergartens.all.filter((one) => one.open).sort((a, b) => byName(a.name, b.name)), [kindergartens.value]);
   const name = kindergarten ? kindergartens.nameOf(kindergarten) : undefined;
   const needsCheck = kindergarten !== undefined && isLive(application);
@@ -40,9 +36,8 @@ export function Attending(form: FormProps) {
 
   async function write({ request, ...decided }: Decided): Promise<void> {
     const number = application.application;
-    const mark = await markOf(textOf(paper, `${attended.attends}: ${name}`, application.as_of));
-    const command = { type: "attend", application: number, kindergarten: kindergarten!, evidence: mark.evidence } as const;
-    if (await writing.send(`applications/${number}/attend`, command, seenOf(application), request)) onDone({ ...decided, application: number, mark, hasList: true });
+    const command = { type: "attend", application: number, kindergarten: kindergarten!, evidence: decided.mark!.evidence } as const;
+    if (await writing.send(`applications/${number}/attend`, command, seenOf(application), request)) onDone({ ...decided, application: number, hasList: true });
   }
   return (
     <ActForm
@@ -52,8 +47,8 @@ export function Attending(form: FormProps) {
       wrong={{
         garden: kindergarten ? mustRenew : desk.choose_kindergarten,
         room: wasReturned && confirmed !== kindergarten && words.room_missing,
-        paper: !paper.trim() && desk.paper_missing,
       }}
+      paper={[words.place_paper, `${attended.attends}: ${name}`]}
       then={paragraphs([
         name && t(words.attends, { name }),
         needsCheck && words.retract,
@@ -85,7 +80,6 @@ export function Attending(form: FormProps) {
               <Checkbox id="room" label={words.room} isChecked={confirmed === kindergarten} onChange={(isTicked) => setConfirmed(isTicked ? kindergarten : undefined)} error={errorOf("room")} />
             </>
           )}
-          <Paper label={words.place_paper} value={paper} onInput={setPaper} error={errorOf("paper")} />
         </>
       )}
     </ActForm>

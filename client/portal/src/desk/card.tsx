@@ -2,55 +2,28 @@
 import { language } from "calendar";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { category, ending, kind, listed } from "words";
-import { attended, desk, unavailable } from "words/desk";
+import { attended, desk, outcome, unavailable } from "words/desk";
 
-import type { Application, Settings, Territory } from "../data/answers";
-import { useAsk } from "../data/ask";
+import type { Application, Territory } from "../data/answers";
 import { useNotifier, useRules } from "../data/config";
-import type { Schemas } from "../data/schemas";
+import { useKindergartens } from "../data/kindergartens";
 import { fullName, useTerritory } from "../data/territories";
 import { Way } from "../parts/button";
 import { type Fact, Facts } from "../parts/facts";
-import type { IconName } from "../parts/icons";
-import type { Actor, Role } from "../staff/answers";
+import type { Actor } from "../staff/answers";
 import { Reach } from "../staff/reach";
 import type { Session } from "../staff/session";
 import type { Writing } from "../staff/writing";
 import { dayWeekday, fullDate } from "../words/dates";
 import { begin, count, t } from "../words/say";
-import { type Act, actsOf, CANCELLING, isRedated, LIST_LOCKED, whyNoMoreTime, whyUnavailable } from "./acts";
+import { ActList } from "./actList";
+import type { Act } from "./acts";
 import { appliedOn } from "./applied";
 import type { Printed } from "./form";
 import { type Loaded, WithForms } from "./later";
 import { Referral } from "./referral";
 import { isAttending, isLive, isReachable, wishesOf } from "./related";
-import { TransferList, WishList } from "./wishList";
-
-const ICONS: Record<Act, IconName> = {
-  renew: "undo",
-  reclassify: "up",
-  correct: "copy",
-  claim: "check",
-  decline: "undo",
-  ready: "check",
-  rest: "clock",
-  secret: "phone",
-  withdraw: "leave",
-  reinstate: "undo",
-  twin: "plus",
-  part: "leave",
-  extend: "clock",
-  revoke: "undo",
-  redate: "calendar",
-  wish: "list",
-  contact: "call",
-  attend: "check",
-  leave: "leave",
-  postpone: "calendar",
-  identify: "copy",
-  transfer_wish: "list",
-  transfer_decline: "cross",
-};
+import { markedName, WishList } from "./wishList";
 
 interface CardProps {
   application: Application;
@@ -62,6 +35,7 @@ interface CardProps {
   forms: Loaded;
   /** Changes each time the application is read again. */
   revision: number;
+  hasSlips: boolean;
   onPrinted: (printed: Printed) => void;
   onChanged: () => void;
   /** Shows another application. */
@@ -71,111 +45,65 @@ interface CardProps {
 const townName = (town?: Territory): string => (town ? fullName(town.name, town.contacts) : "");
 
 /** All that a clerk sees of an application, what can be done to it, and its history. */
-export function Card({ application, born, session, actor, writing, forms, revision, onPrinted, onChanged, onOpen }: CardProps) {
+export function Card({ application, born, session, actor, writing, forms, revision, hasSlips, onPrinted, onChanged, onOpen }: CardProps) {
   const { exists } = useNotifier();
   const hasNotifier = exists === true;
   const rules = useRules();
   const [act, setAct] = useState<Act>();
   const town = useTerritory(application.territory).value;
   const isOurs = actor.territory === 0 || actor.territory === application.territory;
+  const heading = useRef<HTMLHeadingElement>(null);
   const close = (again?: boolean) => {
     if (again || writing.problem) onChanged(); // What was refused may have been begun, or done by somebody else.
     writing.forget();
     setAct(undefined);
+    heading.current?.focus({ preventScroll: true });
   };
   const done = (printed: Printed) => {
     close(true);
     onPrinted(printed);
   };
+  const common = { application, session, actor, settings: town?.settings, hasNotifier };
+  const form = { ...common, born, town: town?.name, contacts: town?.contacts, rules, lacksNotifier: exists === false, writing, onDone: done, onClose: close };
+  const hasList = isLive(application) ? application.family?.wishes : isAttending(application) && wishesOf(application).length > 0;
   return (
-    <>
-      <section class="screen">
+    <div class="desk">
+      <div class="screen">
         <Known application={application} town={town} onOpen={onOpen} />
-      </section>
-      {((application.state === "referred" && application.family) || application.family?.transfer) && <Referral application={application} town={town} />}
-      {application.family?.wishes && isLive(application) && <WishList application={application} settings={town?.settings} session={session} />}
-      {isAttending(application) && wishesOf(application).length > 0 && <TransferList application={application} />}
+        {hasList && <WishList {...common} />}
+      </div>
       {isOurs ? (
         <section class="screen">
-          <h2>{desk.acts}</h2>
-          {!act ? (
-            <Acts application={application} role={actor.role} rules={rules} settings={town?.settings} hasNotifier={hasNotifier} onChoose={setAct} />
-          ) : (
-            <WithForms forms={forms}>
-              {({ Form }) => (
-                <Form
-                  key={act}
-                  act={act}
-                  application={application}
-                  born={born}
-                  session={session}
-                  actor={actor}
-                  town={town?.name}
-                  settings={town?.settings}
-                  contacts={town?.contacts}
-                  rules={rules}
-                  hasNotifier={hasNotifier}
-                  lacksNotifier={exists === false}
-                  writing={writing}
-                  onDone={done}
-                  onClose={close}
-                />
-              )}
-            </WithForms>
-          )}
+          <h2 tabIndex={-1} ref={heading}>
+            {desk.acts}
+          </h2>
+          {act ? <WithForms forms={forms}>{({ Form }) => <Form key={act} act={act} {...form} />}</WithForms> : <ActList key={revision} {...common} hasSlips={hasSlips} onChoose={setAct} />}
         </section>
       ) : (
         <section class="notice screen">
           <p>{t(desk.other_town, { town: townName(town) })}</p>
           <p>{[town?.contacts.department, town?.contacts.phone].filter(Boolean).join(", ")}</p>
+          {isLive(application) && <p class="note">{unavailable.move}</p>}
         </section>
       )}
-      {isOurs && hasNotifier && isReachable(application) && (
-        <section class="screen">
-          <Reach key={revision} session={session} application={application.application} now={application.as_of} isReferred={application.state === "referred" || application.family?.transfer?.confirmed === false} />
-        </section>
-      )}
-      {forms && "History" in forms && <forms.History key={revision} application={application} session={session} isOurs={isOurs} />}
-      <div class="rows open screen">
+      <div>
+        <Referral application={application} town={town} />
+        {isOurs && hasNotifier && isReachable(application) && (
+          <Reach key={`reach ${revision}`} session={session} application={application.application} now={application.as_of} isReferred={application.state === "referred" || application.family?.transfer?.confirmed === false} />
+        )}
+        {forms && "History" in forms && <forms.History key={revision} application={application} session={session} isOurs={isOurs} />}
         <Way icon="info" href={`/${language}/n/${application.application}`} detail={desk.explain_how}>
           {desk.explain}
         </Way>
       </div>
-    </>
+    </div>
   );
 }
 
-interface ActsProps {
-  application: Application;
-  role: Role;
-  rules: number;
-  settings?: Settings;
-  hasNotifier: boolean;
-  onChoose: (act: Act) => void;
-}
-
-function Acts({ application, role, rules, settings, hasNotifier, onChoose }: ActsProps) {
-  const { state } = application;
-  const acts = actsOf(application, role, rules, hasNotifier, settings);
-  const notes = [
-    rules > 0 && rules < 6 && CANCELLING[state] && unavailable.cancel,
-    application.family?.renewed && isLive(application) && unavailable.renewed,
-    application.family?.wishes && LIST_LOCKED[state],
-    ...(rules >= 4 ? [state === "referred" && whyNoMoreTime(application), isRedated(state) && role !== "administrator" && desk.redate_who] : []),
-    ...(rules >= 5 ? whyUnavailable(application, role, settings) : []),
-  ];
-  return (
-    <>
-      <div class="rows">
-        {acts.map((act) => (
-          <Way key={act} icon={ICONS[act]} onClick={() => onChoose(act)}>
-            {desk[act]}
-          </Way>
-        ))}
-      </div>
-      {notes.map((note) => note && <p class="quiet note">{note}</p>)}
-    </>
-  );
+function stateOf({ state, ended_by: author, ending: ended }: Application): string {
+  if (ended) return ending[ended.reason];
+  if (state === "withdrawn" && (author === "family" || author === "department")) return desk[`ended_by_${author}`];
+  return begin(listed[state]);
 }
 
 interface KnownProps {
@@ -186,18 +114,13 @@ interface KnownProps {
 
 function Known({ application, town, onOpen }: KnownProps) {
   const { territory, family } = application;
-  const gardens = useAsk<Schemas["Kindergartens"]>(
-    family?.kindergarten || family?.attends || family?.lapse ? `territories/${territory}/kindergartens` : null,
-  ).value?.kindergartens;
-  const nameOf = (number?: number | null) => {
-    const garden = gardens?.find(({ kindergarten }) => kindergarten === number);
-    return garden && (garden.open ? garden.name : t(desk.closed, { name: garden.name }));
-  };
+  const kindergartens = useKindergartens(family ? territory : undefined);
+  const nameOf = (number?: number | null) => number && markedName(kindergartens, number);
   const transfer = family?.transfer;
   const last = transfer?.last_day ?? family?.last_day ?? application.last_day;
   const facts: Fact[] = [
     [desk.queue, `${townName(town)} · ${application.birth_year} · ${kind[application.kind]}`],
-    [desk.state, application.ending ? ending[application.ending.reason] : begin(listed[application.state])],
+    [desk.state, stateOf(application)],
     [ending.new_number, application.ending?.application && <Twin number={application.ending.application} onOpen={onOpen} />],
     [desk.position, application.position > 0 && count(application.position)],
     [desk.category, begin(category[application.category])],
@@ -208,7 +131,8 @@ function Known({ application, town, onOpen }: KnownProps) {
     [attended.destination, nameOf(transfer?.destination)],
     [attended.documents, transfer && (transfer.confirmed ? attended.confirmed : attended.unconfirmed)],
     [attended.until, family?.until && fullDate(family.until)],
-    [desk.last_day, last && dayWeekday(last)],
+    [application.state === "paused" ? desk.paused_until : desk.last_day, last && dayWeekday(last)],
+    [desk.more_time, (transfer ?? family)?.extended && last && desk.extended],
     [desk.lapsed, family?.lapse && [nameOf(family.lapse.kindergarten), fullDate(family.lapse.date)].filter(Boolean).join(" · ")],
     [desk.renew_until, family?.lapse && fullDate(family.lapse.last_day)],
     [desk.unused, family?.unused],
@@ -222,6 +146,7 @@ function Known({ application, town, onOpen }: KnownProps) {
         <small>{desk.number}</small> {application.application}
       </h2>
       <Facts facts={facts} />
+      {town?.settings.halted && isLive(application) && <p class="notice note">{outcome.halted}</p>}
     </>
   );
 }

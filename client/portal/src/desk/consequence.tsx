@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What an act does to the queue, told before it is written. */
-import { type ComponentChildren, toChildArray } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { desk, then } from "words/desk";
 
@@ -61,14 +60,18 @@ export function becameOf({ position }: Application, after = 0): string | undefin
   return position > 0 ? changeOf(position, after) : `${desk.position}: ${count(after)}`;
 }
 
-/** What follows, above the button that writes it. */
-export const Then = ({ children }: { children: ComponentChildren }) => (
-  <div id="then" role="status">
-    {toChildArray(children).length > 0 && <div class="notice">{children}</div>}
-  </div>
-);
-
 export const paragraphs = (sentences: (string | false | undefined)[]) => sentences.filter(Boolean).map((sentence) => <p key={sentence}>{sentence}</p>);
+
+/** Says where a new application will stand. WHEN is the parameter with its date or time. */
+export function WillBe({ territory, queue, category, when }: { territory: number; queue: Queue; category: string; when: string }) {
+  const { joining } = useTold(`territories/${territory}/joining?birth_year=${queue.birth_year}&kind=${queue.kind}&category=${category}&${when}`);
+  return (
+    <>
+      {joining && <p class="bold">{t(desk.will_be, { n: joining.position })}</p>}
+      {joining && joining.back > 0 && <p>{t(then.back, { n: joining.back })}</p>}
+    </>
+  );
+}
 
 /** What the ledger says to a question: see moving(). */
 export function Consequence({ application, told: { joining, problem } }: { application: Application; told: Told }) {

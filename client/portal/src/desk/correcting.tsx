@@ -8,21 +8,19 @@ import { correction as words, desk } from "words/desk";
 import { useKindergartens } from "../data/kindergartens";
 import type { Schemas } from "../data/schemas";
 import { t } from "../words/say";
-import { ActForm } from "./actForm";
+import { ActForm, type Decided } from "./actForm";
 import { seenOf } from "./acts";
 import { becameOf, Consequence, moving, paragraphs, useTold } from "./consequence";
 import { type Correction, effectOf, type Facts } from "./correction";
-import { markOf, NO_EVIDENCE } from "./evidence";
-import { CategoryChoice, Paper, QueueChoice, textOf } from "./fields";
+import { NO_EVIDENCE } from "./evidence";
+import { CategoryChoice, QueueChoice } from "./fields";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
-import type { Decided } from "./reason";
 
 export function Correcting({ act, ...form }: FormProps & { act: Correction }): JSX.Element {
   const { application, settings, contacts, rules, hasNotifier, writing, onDone } = form;
   const { application: number, state, family } = application;
   const [facts, setFacts] = useState<Facts>(application);
-  const [paper, setPaper] = useState("");
   const kindergartens = useKindergartens(application.territory);
   const { category, birth_year, kind } = facts;
   const { changesQueue, isAdverse, cancels, isRefused } = effectOf(act, application, facts, rules);
@@ -32,11 +30,10 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
   const told = useTold(moves ? moving(application, facts, category) : undefined);
 
   async function write({ request, ...decided }: Decided): Promise<void> {
-    const mark = needsPaper ? await markOf(textOf(paper, categories[category], application.as_of)) : undefined;
-    const fields = act === "correct" ? { type: act, birth_year, kind } : { type: act, category, evidence: mark?.evidence ?? NO_EVIDENCE };
+    const fields = act === "correct" ? { type: act, birth_year, kind } : { type: act, category, evidence: decided.mark?.evidence ?? NO_EVIDENCE };
     const command = { ...fields, application: number, cancel: cancels || undefined };
     const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/${act}`, command, seenOf(application), request);
-    if (answer) onDone({ ...decided, application: number, mark, became: told.joining && becameOf(application, answer.position) });
+    if (answer) onDone({ ...decided, application: number, became: told.joining && becameOf(application, answer.position) });
   }
 
   return (
@@ -47,8 +44,8 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
       wrong={{
         year: isRefused && act === "correct" && words.same_queue,
         category: isRefused && act === "reclassify" && words.not_lower,
-        paper: needsPaper && !paper.trim() && desk.paper_missing,
       }}
+      paper={needsPaper && [desk.paper, categories[category]]}
       then={[
         paragraphs(outcomeOf(act, { application, settings, kindergartens, hasNotifier, changesQueue, cancels })),
         (told.joining || told.problem) && <Consequence application={application} told={told} />,
@@ -65,7 +62,6 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
           ) : (
             <CategoryChoice value={category} contacts={contacts} onChange={(next) => setFacts({ ...facts, category: next })} error={errorOf("category")} />
           )}
-          {needsPaper && <Paper value={paper} onInput={setPaper} error={errorOf("paper")} />}
         </>
       )}
     </ActForm>

@@ -7,7 +7,6 @@ import { kindergarten as words } from "words/staff";
 import type { Category, Contacts, Kind } from "../data/answers";
 import { groundsOf } from "../data/grounds";
 import { birthYears } from "../data/years";
-import { Checkbox } from "../parts/checkbox";
 import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
 import { begin } from "../words/say";
@@ -86,25 +85,15 @@ export function QueueChoice({ value, now, onChange, error }: QueueChoiceProps) {
 
 interface PaperProps {
   /** What to write of it. */
-  label?: string;
+  label: string;
   value: string;
   onInput: (text: string) => void;
   error?: string;
 }
 
-export const Paper = ({ label = desk.paper, value, onInput, error }: PaperProps) => (
+export const Paper = ({ label, value, onInput, error }: PaperProps) => (
   <Field id="paper" label={label} hint={desk.paper_note} value={value} onInput={onInput} error={error} maxLength={120} />
 );
 
 /** The line whose salted hash enters the ledger, as it is printed: the paper, and WHAT it proves. */
 export const textOf = (paper: string, what: string, now: string) => `${paper.trim()} · ${what} · ${now.slice(0, 10)}`;
-
-interface SeenProps {
-  /** What the clerk vouches for. */
-  text: string;
-  value: boolean;
-  onChange: (isSeen: boolean) => void;
-  error?: string;
-}
-
-export const Seen = ({ text, value, ...rest }: SeenProps) => <Checkbox id="seen" label={text} isChecked={value} {...rest} />;

@@ -7,9 +7,11 @@ import { ContactForm } from "./contact";
 import { Correcting } from "./correcting";
 import type { FormProps } from "./form";
 import { Identifying } from "./identifying";
+import { Moving } from "./moving";
 import { Parting } from "./parting";
 import { Redating } from "./redating";
 import { Renewing } from "./renewing";
+import { Resting } from "./resting";
 import { Revoking } from "./revoking";
 import { Together } from "./together";
 import { TransferDeclining, TransferWishing } from "./transferring";
@@ -21,6 +23,8 @@ export { NewApplication } from "./new";
 
 export function Form({ act, ...props }: FormProps & { act: Act }) {
   if (act === "correct" || act === "reclassify") return <Correcting act={act} {...props} />;
+  if (act === "rest" || act === "postpone") return <Resting {...props} />;
+  if (act === "move") return <Moving {...props} />;
   if (act === "renew") return <Renewing {...props} />;
   if (act === "wish") return <Wishing {...props} />;
   if (act === "contact") return <ContactForm {...props} />;

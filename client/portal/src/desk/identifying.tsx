@@ -10,19 +10,15 @@ import { Checkbox } from "../parts/checkbox";
 import type { Found } from "../staff/answers";
 import { IdentityField, readIdentity, type Typed } from "../staff/identity";
 import { t } from "../words/say";
-import { ActForm } from "./actForm";
+import { ActForm, type Decided } from "./actForm";
 import { seenOf } from "./acts";
 import { paragraphs } from "./consequence";
-import { markOf } from "./evidence";
-import { Paper, textOf } from "./fields";
 import type { FormProps } from "./form";
 
 export function Identifying(form: FormProps) {
   const { application, session, writing, onDone } = form;
   const [typed, setTyped] = useState<Typed>({ text: "" });
   const [isChild, setChild] = useState(false);
-  const [paper, setPaper] = useState("");
-  const [problem, setProblem] = useState<Problem>();
   const identity = readIdentity(typed);
   const iin = identity?.iin;
   const seemsAdult = iin !== undefined && isAdult(iin);
@@ -31,25 +27,16 @@ export function Identifying(form: FormProps) {
   const isOtherYear = birth?.date !== undefined && birth.year !== application.birth_year;
 
   /** Only the gateway can turn an identity number into a pseudonym, so the form searches for the number first. */
-  async function write(): Promise<void> {
+  async function write({ mark }: Decided): Promise<void> {
     const number = application.application;
-    let found: Found;
-    setProblem(undefined);
-    try {
-      found = await ask<Found>("applications/search", { body: identity, authorize: session.authorize });
-    } catch (error) {
-      if (!(error instanceof Problem)) throw error;
-      return setProblem(error);
-    }
-    if (found.applications.some((one) => one.application === number)) return setProblem(new Problem("same_child", words.same));
-    const mark = await markOf(textOf(paper, desk.identify, application.as_of));
-    const command = { type: "identify", application: number, child: found.child, evidence: mark.evidence } as const;
+    const found = await ask<Found>("applications/search", { body: identity, authorize: session.authorize });
+    if (found.applications.some((one) => one.application === number)) throw new Problem("same_child", words.same);
+    const command = { type: "identify", application: number, child: found.child, evidence: mark!.evidence } as const;
     if (await writing.send(`applications/${number}/identify`, command, seenOf(application))) onDone({ application: number, mark, isIdentified: true });
   }
   function change(next: Typed): void {
     setTyped(next);
     setChild(false);
-    setProblem(undefined);
     writing.forget();
   }
   return (
@@ -59,19 +46,17 @@ export function Identifying(form: FormProps) {
       wrong={{
         iin: identity ? iin && isPlaceholder(iin) && otherDocument.placeholder : unreadable,
         child: seemsAdult && !isChild && words.adult,
-        paper: !paper.trim() && desk.paper_missing,
       }}
+      paper={[words.paper, desk.identify]}
       then={paragraphs([words.kept, words.public, isOtherYear && t(words.other_year, { born: String(birth.year), year: String(application.birth_year) })])}
       seen={words.seen}
-      problem={problem}
-      better={{ duplicate: words.taken, same_child: words.same }}
+      better={{ duplicate: words.taken }}
       onWrite={write}
     >
       {(errorOf) => (
         <>
           <IdentityField id="iin" label={words.iin} value={typed} onChange={change} error={errorOf("iin")} />
           {seemsAdult && <Checkbox id="child" label={words.is_child} isChecked={isChild} onChange={setChild} error={errorOf("child")} />}
-          <Paper label={words.paper} value={paper} onInput={setPaper} error={errorOf("paper")} />
         </>
       )}
     </ActForm>

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { button, category as categories } from "words";
-import { contact as contactWords, desk, identity as identityWords, outcome, then } from "words/desk";
+import { contact as contactWords, desk, identity as identityWords, outcome } from "words/desk";
 import { staff } from "words/staff";
 
 import type { Category, Territory } from "../data/answers";
@@ -16,21 +16,20 @@ import type { Towns } from "../data/territories";
 import { birthYears } from "../data/years";
 import { Button } from "../parts/button";
 import { Checkbox } from "../parts/checkbox";
-import { Errors, useErrors } from "../parts/errors";
 import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
 import { TownChooser } from "../parts/towns";
 import type { Identity } from "../staff/identity";
-import { Refused } from "../staff/refused";
 import type { Writing } from "../staff/writing";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
 import { whyNot } from "./applied";
-import { Then, useTold } from "./consequence";
+import { paragraphs, WillBe } from "./consequence";
 import { ContactFields, NO_CONTACT, wrongInContact } from "./contact";
 import { bornOn, readDay } from "./day";
+import { DeskForm } from "./deskForm";
 import { markOf, NO_EVIDENCE } from "./evidence";
-import { CategoryChoice, Paper, type Queue, QueueChoice, Seen, textOf } from "./fields";
+import { CategoryChoice, Paper, type Queue, QueueChoice, textOf } from "./fields";
 import type { Printed } from "./form";
 import { WishFields } from "./wishFields";
 
@@ -50,20 +49,6 @@ interface NewProps {
 
 /** The first moment of that day in the town: an old register has days alone, in the order in which they are entered. */
 const timeOf = (day: string, now: string): number => Date.parse(`${day}T00:00:00${now.slice(19)}`);
-
-/** Reads a typed day back in words, and says where the child will stand. */
-function WillBe({ day, queue, category, town }: { day: string; queue: Queue; category: Category; town: Territory }) {
-  const { birth_year, kind } = queue;
-  const question = `territories/${town.territory}/joining?birth_year=${birth_year}&kind=${kind}&category=${category}&date=${day}`;
-  const { joining } = useTold(birth_year ? question : undefined);
-  return (
-    <>
-      <p>{t(desk.date, { date: fullDate(day) })}</p>
-      {joining && <p class="bold">{t(desk.will_be, { n: joining.position })}</p>}
-      {joining && joining.back > 0 && <p>{t(then.back, { n: joining.back })}</p>}
-    </>
-  );
-}
 
 function Wishes({ territory, birth_year, kind, ...props }: Queue & { territory: number; list: number[]; onChange: (list: number[]) => void }) {
   return <WishFields kindergartens={useKindergartens(territory)} queue={birth_year ? { territory, birth_year, kind } : undefined} {...props} />;
@@ -105,7 +90,6 @@ function Form({ identity, child, town, isLoading, choice, writing, onDone, onClo
   const [category, setCategory] = useState<Category>("general");
   const [paper, setPaper] = useState("");
   const [date, setDate] = useState("");
-  const [isSeen, setSeen] = useState(false);
   const [wished, setWished] = useState({ territory: town.territory, list: [] as number[] });
   const list = wished.territory === town.territory ? wished.list : [];
   const [contact, setContact] = useState(NO_CONTACT);
@@ -116,19 +100,20 @@ function Form({ identity, child, town, isLoading, choice, writing, onDone, onClo
   const typed = town.settings.register_closed ? "" : date.trim();
   const day = readDay(typed);
   const wrongDay = typed ? whyNot(day, bornOn(iin, queue.birth_year), town.now) : undefined;
-  const { errors, errorOf, isRight } = useErrors([
-    ...(seemsAdult && !isChild ? [{ id: "child", text: identityWords.adult }] : []),
-    ...(queue.birth_year ? [] : [{ id: "year", text: desk.choose_year }]),
-    ...(needsPaper && !paper.trim() ? [{ id: "paper", text: desk.paper_missing }] : []),
-    ...(wrongDay ? [{ id: "date", text: wrongDay }] : []),
-    ...(hasContact ? wrongInContact(contact) : []),
-    ...(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]),
-  ]);
+  const wrong = {
+    child: seemsAdult && !isChild && identityWords.adult,
+    year: !queue.birth_year && desk.choose_year,
+    paper: needsPaper && !paper.trim() && desk.paper_missing,
+    date: wrongDay,
+    ...(hasContact && wrongInContact(contact)),
+  };
+  const isDated = day !== undefined && !wrongDay;
+  const then = [
+    paragraphs([isDated && t(desk.date, { date: fullDate(day) })]),
+    isDated && queue.birth_year && <WillBe territory={town.territory} queue={queue} category={category} when={`date=${day}`} />,
+    paragraphs([town.settings.by_wishes && (list.length > 0 ? outcome.from_list : desk.list_first), town.settings.halted && outcome.halted, hasContact && desk.contact_who]),
+  ];
 
-  function submit(event: Event) {
-    event.preventDefault();
-    if (!isLoading && isRight()) writing.once(enter);
-  }
   async function enter() {
     const { birth_year, kind } = queue;
     if (!birth_year) return;
@@ -151,38 +136,27 @@ function Form({ identity, child, town, isLoading, choice, writing, onDone, onClo
   }
 
   return (
-    <form class="card edged" onSubmit={submit} noValidate>
-      <h2>{desk.new}</h2>
-      <Errors errors={errors} />
-      {identity.document && <p class="notice note">{t(identityWords.by_document, { document: identity.document })}</p>}
-      {seemsAdult && <Checkbox id="child" label={identityWords.is_child} isChecked={isChild} onChange={setChild} error={errorOf("child")} />}
-      {choice}
-      <QueueChoice value={queue} now={town.now} onChange={(part) => setQueue({ ...queue, ...part })} error={errorOf("year")} />
-      <CategoryChoice value={category} contacts={town.contacts} onChange={setCategory} />
-      {needsPaper && <Paper value={paper} onInput={setPaper} error={errorOf("paper")} />}
-      {!town.settings.register_closed && (
-        <Field id="date" label={desk.earlier} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />
-      )}
-      {takesList && <Wishes key={town.territory} territory={town.territory} {...queue} list={list} onChange={(next) => setWished({ territory: town.territory, list: next })} />}
-      {hasNotifier && (
+    <DeskForm title={desk.new} writing={writing} town={town.name} wrong={wrong} then={then} seen={needsPaper ? desk.seen_privilege : desk.seen_child} isWaiting={isLoading} onWrite={enter} onClose={onClose}>
+      {(errorOf) => (
         <>
-          <h3 class="note">{contactWords.optional}</h3>
-          <ContactFields value={contact} onChange={setContact} errorOf={errorOf} />
+          {identity.document && <p class="notice note">{t(identityWords.by_document, { document: identity.document })}</p>}
+          {seemsAdult && <Checkbox id="child" label={identityWords.is_child} isChecked={isChild} onChange={setChild} error={errorOf("child")} />}
+          {choice}
+          <QueueChoice value={queue} now={town.now} onChange={(part) => setQueue({ ...queue, ...part })} error={errorOf("year")} />
+          <CategoryChoice value={category} contacts={town.contacts} onChange={setCategory} />
+          {needsPaper && <Paper label={desk.paper} value={paper} onInput={setPaper} error={errorOf("paper")} />}
+          {!town.settings.register_closed && (
+            <Field id="date" label={desk.earlier} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />
+          )}
+          {takesList && <Wishes key={town.territory} territory={town.territory} {...queue} list={list} onChange={(next) => setWished({ territory: town.territory, list: next })} />}
+          {hasNotifier && (
+            <>
+              <h3 class="note">{contactWords.optional}</h3>
+              <ContactFields value={contact} onChange={setContact} errorOf={errorOf} />
+            </>
+          )}
         </>
       )}
-      <Then>
-        {day && !wrongDay && <WillBe day={day} queue={queue} category={category} town={town} />}
-        {town.settings.by_wishes && <p>{list.length > 0 ? outcome.from_list : desk.list_first}</p>}
-        {hasContact && <p>{desk.contact_who}</p>}
-      </Then>
-      <Seen text={needsPaper ? desk.seen_privilege : desk.seen_child} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
-      <Refused problem={writing.problem} town={town.name} />
-      <Button filled disabled={writing.isBusy || isLoading}>
-        {desk.write}
-      </Button>
-      <Button disabled={writing.isBusy} onClick={onClose}>
-        {button.cancel}
-      </Button>
-    </form>
+    </DeskForm>
   );
 }

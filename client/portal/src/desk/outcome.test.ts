@@ -53,6 +53,12 @@ test("a mover's addresses are erased with its last wish, and another transfer is
   assert.deepEqual(say("secret", "enrolled", { attends: 1 }), [then.secret]);
 });
 
+test("a break says when it ends, and that it makes a lapse final", () => {
+  const lapse = { kindergarten: 1, date: "2026-11-23", last_day: "2026-12-07", outcome: "waiting" } as const;
+  assert.deepEqual(say("rest", "waiting", { lapse }), [outcome.rest_by_wishes, outcome.lapse_final]);
+  assert.deepEqual(say("rest", "waiting", {}, {}, { hasEnd: true }), [outcome.postpone]);
+});
+
 test("a child that waits again is promised no place from a list of closed kindergartens", () => {
   assert.deepEqual(say("ready", "resting", { wishes: [CLOSED] }), [then.ready, desk.all_closed]);
   assert.deepEqual(say("revoke", "referred", { wishes: [1], by_grant: true }), [desk.revoke_first, outcome.list_stays, outcome.from_list]);

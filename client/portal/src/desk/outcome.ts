@@ -7,7 +7,7 @@ import type { Kindergartens } from "../data/kindergartens";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
 import type { Act } from "./acts";
-import { isReachable, wishesOf } from "./related";
+import { isReachable, reachesUnusedLimit, wishesOf } from "./related";
 
 export interface Circumstances {
   application: Application;
@@ -21,6 +21,8 @@ export interface Circumstances {
   cancels?: boolean;
   /** The family declines a transfer and wants no other one. */
   stops?: boolean;
+  /** The break has an end date. */
+  hasEnd?: boolean;
 }
 
 type Sentences = (string | false | undefined)[];
@@ -77,14 +79,10 @@ function leave(circumstances: Circumstances): Sentences {
   return [presentPlace(outcome.leave, circumstances), outcome.place_not_freed, ...(wishesOf(circumstances.application).length > 0 ? listErased(circumstances) : [])];
 }
 
-function postpone({ application }: Circumstances): Sentences {
-  return [outcome.postpone, untilDropped(application), application.state === "called" && outcome.turn_ends, application.owed && outcome.not_first];
-}
-
 function decline(circumstances: Circumstances): Sentences {
   const { application, settings, kindergartens } = circumstances;
-  const { by_grant, unused = 0, kindergarten } = application.family ?? {};
-  const rests = by_grant && !!settings?.unused_limit && unused + 1 >= settings.unused_limit;
+  const { by_grant, kindergarten } = application.family ?? {};
+  const rests = reachesUnusedLimit(application, settings);
   const left = wishesOf(application).filter((wish) => wish !== kindergarten);
   return [
     returnedPlace(circumstances),
@@ -119,11 +117,25 @@ function correct(circumstances: Circumstances): Sentences {
   ];
 }
 
-function rest({ application, settings }: Circumstances): Sentences {
+function rest({ application, settings, hasEnd }: Circumstances): Sentences {
   return [
-    settings?.by_wishes ? outcome.rest_by_wishes : then.rest,
+    hasEnd ? outcome.postpone : settings?.by_wishes ? outcome.rest_by_wishes : then.rest,
+    untilDropped(application),
     application.state === "called" && outcome.turn_ends,
     application.owed && outcome.not_first,
+    application.family?.lapse ? outcome.lapse_final : undefined,
+  ];
+}
+
+function move({ application, hasNotifier }: Circumstances): Sentences {
+  return [
+    outcome.moved,
+    application.state === "paused" && outcome.moved_pause,
+    application.owed && outcome.not_first,
+    application.family?.lapse ? outcome.lapse_final : undefined,
+    wishesOf(application).length > 0 && outcome.list_erased,
+    twinsSentence(outcome.moved_twins, application),
+    ...(hasNotifier ? [outcome.addresses_erased, outcome.last_notification] : []),
   ];
 }
 
@@ -156,7 +168,7 @@ const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>
   correct,
   decline,
   leave,
-  postpone,
+  move,
   reinstate,
   rest,
   revoke,
@@ -164,7 +176,7 @@ const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>
 };
 
 /** A family may expect these acts to apply to its twins too. */
-const FOR_ONE_CHILD: Act[] = ["claim", "decline", "ready", "rest", "revoke", "withdraw", "extend", "reclassify", "postpone", "attend", "renew"];
+const FOR_ONE_CHILD: Act[] = ["claim", "decline", "ready", "rest", "revoke", "withdraw", "extend", "reclassify", "attend", "renew"];
 
 export function outcomeOf(act: Act, circumstances: Circumstances): string[] {
   const sentences = [...(OUTCOMES[act]?.(circumstances) ?? []), FOR_ONE_CHILD.includes(act) && twinsSentence(outcome.only_this_child, circumstances.application)];

@@ -29,7 +29,7 @@ const REFUSALS = [400, 401, 403, 409, 413, 422];
 export type Adverse = "change" | "ending";
 
 /** The request id that the command must have, and what the form must pass on in its `Printed`. */
-export interface Decided extends Pick<Printed, "unsentReasons" | "mustInform"> {
+export interface Reasoned extends Pick<Printed, "unsentReasons" | "mustInform"> {
   request?: string;
 }
 
@@ -40,11 +40,11 @@ interface Reason {
   /** What the family will receive. */
   sentences: string[];
   /** Why nothing was written. */
-  failure?: string;
+  failure?: Problem;
   /** Replaces the label of the button that writes. */
   label?: string;
   /** Stores the reason. Returns undefined if the command must not be written. */
-  decide: () => Promise<Decided | undefined>;
+  decide: () => Promise<Reasoned | undefined>;
 }
 
 /** Throws: a Problem, also if the notifier does not respond in time. */
@@ -67,12 +67,12 @@ export function useReason({ application, session, writing, lacksNotifier }: Form
 
   const quiet = wantsQuiet && adverse === "ending";
   const reason = typed.replace(/[\s\p{Cc}]+/gu, " ").trim();
-  const hasAddress = mayHaveAddress && status?.addresses.some(({ confirmed }) => confirmed);
+  const hasAddress = mayHaveAddress && status?.addresses.some(({ confirmed, outcome }) => confirmed && outcome !== "failed");
   const isDown = problem !== undefined && !REFUSALS.includes(problem.status);
   const maySkip = isDown && !quiet;
   const delivery = hasAddress === undefined ? words.may_be_sent : hasAddress ? words.sent : words.no_address;
 
-  async function decide(): Promise<Decided | undefined> {
+  async function decide(): Promise<Reasoned | undefined> {
     const request = newKey();
     if (maySkip) return { request, unsentReasons: [{ request, reason }], mustInform: true };
     setProblem(undefined);
@@ -93,7 +93,7 @@ export function useReason({ application, session, writing, lacksNotifier }: Form
       </fieldset>
     ),
     sentences: [quiet ? words.not_sent : delivery, words.on_page],
-    failure: problem && `${words.not_saved} ${!isDown ? refusalOf(problem) : quiet ? words.down_quiet : words.down}`,
+    failure: problem && new Problem("not_done", `${words.not_saved} ${!isDown ? refusalOf(problem) : quiet ? words.down_quiet : words.down}`),
     label: maySkip ? words.write_anyway : undefined,
     decide,
   };

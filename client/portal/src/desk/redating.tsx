@@ -6,15 +6,12 @@ import type { Schemas } from "../data/schemas";
 import { Field } from "../parts/field";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
-import { ActForm } from "./actForm";
+import { ActForm, type Decided } from "./actForm";
 import { seenOf } from "./acts";
 import { provenAt, whyNot } from "./applied";
 import { becameOf, Consequence, moving, useTold } from "./consequence";
 import { readDay, readHour } from "./day";
-import { markOf } from "./evidence";
-import { Paper, textOf } from "./fields";
 import type { FormProps } from "./form";
-import type { Decided } from "./reason";
 
 /** Returns: why HOUR, as somebody typed it, is none of DAY's that has been; nothing when it is, or need not be known. */
 function whyNotHour(hour: string, day: string | undefined, now: string): string | undefined {
@@ -32,7 +29,6 @@ export function Redating(form: FormProps) {
   const { as_of: now, category } = application;
   const [date, setDate] = useState("");
   const [hour, setHour] = useState("");
-  const [paper, setPaper] = useState("");
   const day = readDay(date);
   const wrongDay = whyNot(day, born, now);
   const wrongHour = whyNotHour(hour, day, now);
@@ -43,10 +39,9 @@ export function Redating(form: FormProps) {
 
   async function write({ request, ...decided }: Decided): Promise<void> {
     const number = application.application;
-    const mark = await markOf(textOf(paper, t(desk.date, { date: asRead }), now));
-    const command = { type: "redate", application: number, applied_at: applied_at!, evidence: mark.evidence } as const;
+    const command = { type: "redate", application: number, applied_at: applied_at!, evidence: decided.mark!.evidence } as const;
     const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/redate`, command, seenOf(application), request);
-    if (answer) onDone({ ...decided, application: number, mark, became: becameOf(application, answer.position) });
+    if (answer) onDone({ ...decided, application: number, became: becameOf(application, answer.position) });
   }
 
   return (
@@ -54,7 +49,8 @@ export function Redating(form: FormProps) {
       form={form}
       title={desk.redate}
       adverse={applied_at !== undefined && applied_at > Date.parse(application.applied_at) ? "change" : undefined}
-      wrong={{ date: wrongDay, hour: wrongHour, paper: !paper.trim() && desk.paper_missing }}
+      wrong={{ date: wrongDay, hour: wrongHour }}
+      paper={[then.proof, t(desk.date, { date: asRead })]}
       then={
         applied_at !== undefined && (
           <>
@@ -71,7 +67,6 @@ export function Redating(form: FormProps) {
         <>
           <Field id="date" label={then.date} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />
           <Field id="hour" label={then.hour} hint={then.hour_form} value={hour} onInput={setHour} error={errorOf("hour")} maxLength={8} />
-          <Paper label={then.proof} value={paper} onInput={setPaper} error={errorOf("paper")} />
         </>
       )}
     </ActForm>

@@ -3,21 +3,20 @@ import { position, referral } from "words";
 import { attended, desk } from "words/desk";
 
 import type { Application, Territory } from "../data/answers";
-import { useAsk } from "../data/ask";
-import type { Schemas } from "../data/schemas";
+import { useKindergartens } from "../data/kindergartens";
 import { Button } from "../parts/button";
 import { fullDate } from "../words/dates";
 import { address, t } from "../words/say";
+import { afterLapse } from "./advice";
 import { destinationOf } from "./related";
 
 /** A referral or a transfer to hold, for a family without a phone: where to, with which documents, until when. */
 export function Referral({ application, town }: { application: Application; town?: Territory }) {
   const { territory, kind, birth_year, family } = application;
-  const gardens = useAsk<Schemas["Kindergartens"]>(`territories/${territory}/kindergartens`).value?.kindergartens;
-  const garden = gardens?.find(({ kindergarten }) => kindergarten === destinationOf(application));
+  const garden = useKindergartens(family ? territory : undefined).all.find(({ kindergarten }) => kindergarten === destinationOf(application));
   const transfer = family?.transfer;
   const lastDay = transfer?.last_day ?? family?.last_day;
-  if (!garden || !lastDay) return null;
+  if (!garden || !lastDay || (!transfer && application.state !== "referred")) return null;
   return (
     <section class="slips">
       <div class="card slip edged">
@@ -34,7 +33,7 @@ export function Referral({ application, town }: { application: Application; town
         <p>{desk.last_day}</p>
         <h2>{fullDate(lastDay)}</h2>
         <p>
-          <small>{transfer ? (transfer.confirmed ? attended.slip_confirmed : attended.slip_late) : `${desk.late} ${town?.settings.by_wishes ? desk.late_rest : ""}`}</small>
+          <small>{transfer ? (transfer.confirmed ? attended.slip_confirmed : attended.slip_late) : afterLapse(application, town?.settings).join(" ")}</small>
         </p>
         {transfer && <p class="note">{attended.slip_certain}</p>}
         {!transfer?.confirmed && (

@@ -2,8 +2,9 @@
 /** Says what an application's state allows, and reads its twins. */
 import { useEffect, useState } from "preact/hooks";
 
-import type { Application, Category } from "../data/answers";
+import type { Application, Bulletins, Category, Settings } from "../data/answers";
 import { ask, type Problem } from "../data/ask";
+import { mayTake } from "../data/lists";
 import type { Session } from "../staff/session";
 
 /** From the lowest to the highest. */
@@ -26,6 +27,18 @@ export const isReachable = (application: Application): boolean => isLive(applica
 export const destinationOf = ({ family }: Application): number | null | undefined => family?.transfer?.destination ?? family?.kindergarten;
 
 export const wishesOf = ({ family }: Application): number[] => family?.wishes ?? [];
+
+/** Whether a break begins if the family does not use its present referral (R27). */
+export const reachesUnusedLimit = ({ family }: Application, settings?: Settings): boolean =>
+  Boolean(family?.by_grant && settings?.unused_limit && family.unused + 1 >= settings.unused_limit);
+
+/** Returns the number of places that APPLICATION may claim now, by kindergarten. */
+export function freePlacesFor(application: Application, { lists }: Bulletins): Map<number, number> {
+  const own = lists.filter((list) => list.birth_year === application.birth_year && list.kind === application.kind && mayTake(list, application));
+  const places = new Map<number, number>();
+  for (const { kindergarten, free } of own.flatMap((list) => list.places)) if (free > 0) places.set(kindergarten, (places.get(kindergarten) ?? 0) + free);
+  return places;
+}
 
 /** `value` is undefined until all twins have been read. */
 export function useTwins(application: Application, { authorize }: Session) {

@@ -2,7 +2,6 @@
 /** The form that revokes a referral (R37) or a single (R50) whose place does not exist. The free places of the same queue
  * cannot exist either, and the child could be referred to one of them at once (R25b). An administrator's device therefore
  * retracts them first. A clerk may not (R30), and is told who can. */
-import { useState } from "preact/hooks";
 import { desk, phantom, step } from "words/desk";
 
 import type { Application } from "../data/answers";
@@ -12,12 +11,11 @@ import { Failed } from "../parts/failed";
 import type { Arriving, OwnKindergarten } from "../staff/answers";
 import { useWriting } from "../staff/writing";
 import { t } from "../words/say";
-import { ActForm } from "./actForm";
+import { ActForm, type Decided } from "./actForm";
 import { seenOf } from "./acts";
 import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
-import type { Decided } from "./reason";
 import { destinationOf, wishesOf } from "./related";
 import { type Step, useSteps } from "./steps";
 import { Unfinished } from "./unfinished";
@@ -67,7 +65,6 @@ export function Revoking(form: FormProps) {
   const path = `kindergartens/${destinationOf(application)}`;
   const asked = useAsk<OwnKindergarten>(path, { authorize });
   const kindergartens = useKindergartens(application.territory);
-  const [problem, setProblem] = useState<Problem>();
   const { unfinished, write } = useSteps(writing, onDone);
   const own = asked.value;
   const free = own ? freeIn(own, application) : 0;
@@ -75,17 +72,10 @@ export function Revoking(form: FormProps) {
   /** Reads the places and the referral again, so that nothing is written that the form did not announce. */
   async function revoke({ request, ...decided }: Decided) {
     const number = application.application;
-    setProblem(undefined);
-    let now: OwnKindergarten;
-    try {
-      now = await ask<OwnKindergarten>(path, { authorize });
-    } catch (error) {
-      if (!(error instanceof Problem)) throw error;
-      return setProblem(error);
-    }
+    const now = await ask<OwnKindergarten>(path, { authorize });
     asked.take(now);
     const freeNow = freeIn(now, application);
-    if (freeNow > 0 && freeNow !== free) return setProblem(new Problem("places_changed", phantom.changed));
+    if (freeNow > 0 && freeNow !== free) throw new Problem("places_changed", phantom.changed);
     const transfer = application.family?.transfer;
     const isSameTransfer = (row: Arriving) => row.application === number && row.last_day === transfer?.last_day && row.confirmed === transfer.confirmed;
     const isReferred = transfer ? now.arriving?.some(isSameTransfer) : now.referred.some(({ referral }) => referral === application.family?.referral);
@@ -101,7 +91,6 @@ export function Revoking(form: FormProps) {
       adverse="change"
       then={own && paragraphs([...warningsOf(own, application, Boolean(administrator), settings?.by_wishes), ...outcomeOf("revoke", { application, settings, kindergartens, hasNotifier })])}
       seen={free > 0 ? phantom.seen : desk.seen_revoke}
-      problem={problem}
       better={{ no_place: phantom.changed }}
       isWaiting={!own}
       label={free > 0 && !administrator ? phantom.write_anyway : undefined}

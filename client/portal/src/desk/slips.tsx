@@ -16,6 +16,7 @@ import { Qr } from "../parts/qr";
 import { PublicAddress, useSite } from "../staff/publicAddress";
 import { fullDate } from "../words/dates";
 import { count, t } from "../words/say";
+import { nextSteps } from "./advice";
 import { FileSlip } from "./fileSlip";
 import type { Printed } from "./form";
 import { marksOf } from "./printed";
@@ -56,7 +57,6 @@ function FamilySlip({ application: number, code, isReplaced, hasContact, known, 
   const kindergartens = useKindergartens(known?.territory);
   const list = known ? wishesOf(known) : [];
   const attends = known && isAttending(known);
-  const byWishes = town?.settings.by_wishes && !attends;
   useEffect(() => {
     if (!code) return;
     const link = `${site.origin}/${language}/n/${number}#c=${code}`;
@@ -72,9 +72,7 @@ function FamilySlip({ application: number, code, isReplaced, hasContact, known, 
       {list.length > 0 && <h2>{attends ? attended.list : desk.list}</h2>}
       {list.length > 0 && <Names list={list} kindergartens={kindergartens} />}
       <h2>{desk.next}</h2>
-      <Note text={t(attends ? attended.next : byWishes ? desk.next_by_wishes : desk.next_how, { site: site.name })} />
-      {attends && list.length > 0 && <Note text={attended.next_list} />}
-      {byWishes && <Note text={desk.list_first} />}
+      <Note text={[...(known && town ? nextSteps(known, town.settings) : []), t(desk.where_to_look, { site: site.name })].join(" ")} />
       {isReplaced && hasNotifier && (!known || isReachable(known)) && <Note text={t(desk.addresses_erased, { site: site.name })} />}
       {hasContact && <Note text={desk.contact_who} />}
       {code && (

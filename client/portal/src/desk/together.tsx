@@ -1,25 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { button, kind, listed } from "words";
+import { useState } from "preact/hooks";
+import { kind, listed } from "words";
 import { desk, list as listWords, outcome, then } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { Problem } from "../data/ask";
 import { useKindergartens } from "../data/kindergartens";
-import { Button } from "../parts/button";
-import { Errors, useErrors } from "../parts/errors";
 import { Facts } from "../parts/facts";
 import { Field } from "../parts/field";
-import { Refused } from "../staff/refused";
 import type { Session } from "../staff/session";
 import { begin, t } from "../words/say";
-import { Changed } from "./changed";
-import { paragraphs, Then } from "./consequence";
-import { markOf } from "./evidence";
-import { Paper, Seen, textOf } from "./fields";
+import { ActForm, type Decided } from "./actForm";
+import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
 import { isLive, takesWishes } from "./related";
-import { changedOf, ringOf, twinSteps } from "./ring";
+import { ringOf, twinSteps } from "./ring";
 import { search } from "./search";
 import { useSteps } from "./steps";
 import { Unfinished } from "./unfinished";
@@ -51,14 +46,12 @@ function whyApart({ application, family }: Application, ring: Application[]): st
 
 /** Twins, or three: finds the others, says what follows, and lets each child name the next one (R35). They also get
  * one list of wishes, because the rules place twins together only in a kindergarten that each of them wants (R32). */
-export function Together({ application: first, session, town, settings, writing, onDone, onClose }: FormProps) {
+export function Together(form: FormProps) {
+  const { application: first, session, settings, writing, onDone } = form;
   const [typed, setTyped] = useState(["", ""]);
   /** For each field the child, or why there is none. */
   const [found, setFound] = useState<(Application | string)[]>();
-  const [paper, setPaper] = useState("");
   const [edited, setEdited] = useState<number[]>();
-  const [isSeen, setSeen] = useState(false);
-  const heading = useRef<HTMLHeadingElement>(null);
   const others = found?.filter((one): one is Application => typeof one !== "string") ?? [];
   const isFound = found !== undefined && others.length === found.length;
   const sharing = [first, ...others];
@@ -66,13 +59,6 @@ export function Together({ application: first, session, town, settings, writing,
   const list = hasLists ? (edited ?? commonList(sharing)) : [];
   const kindergartens = useKindergartens(first.territory);
   const { unfinished, write } = useSteps(writing, onDone);
-  const { errors, errorOf, isRight } = useErrors([
-    ...(list ? [] : [{ id: "whose", text: listWords.choose }]),
-    ...(paper.trim() ? [] : [{ id: "paper", text: desk.certificates_missing }]),
-    ...(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]),
-  ]);
-
-  useLayoutEffect(() => heading.current?.focus(), []);
 
   function type(place: number, text: string) {
     setTyped(typed.map((old, i) => (i === place ? text : old)));
@@ -90,51 +76,34 @@ export function Together({ application: first, session, town, settings, writing,
     setFound(why ? [why] : all.map((child) => (typeof child === "string" ? child : (whyApart(child, ring) ?? child))));
   }
   /** The lists come last, because a list can lead to a referral at once. */
-  async function join() {
-    const mark = await markOf(textOf(paper, sharing.map(({ application }) => application).join(", "), first.as_of));
-    const steps = [...twinSteps(ringOf(sharing), mark.evidence), ...wishSteps(sharing, list!)];
-    await write({ steps, printed: { application: first.application, mark } });
-  }
-  function submit(event: Event) {
-    event.preventDefault();
-    if (!isFound) find();
-    else if (isRight()) writing.once(join);
-  }
+  const join = ({ mark }: Decided) => write({ steps: [...twinSteps(ringOf(sharing), mark!.evidence), ...wishSteps(sharing, list!)], printed: { application: first.application, mark } });
   const wrong = (place: number) => {
     const one = found?.[place];
     return typeof one === "string" ? one : undefined;
   };
 
   if (unfinished) return <Unfinished progress={unfinished} writing={writing} onFinish={write} onDone={onDone} />;
-  const changed = changedOf(sharing, writing);
-  if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
+  const wishes = first.family?.wishes && list ? wishOutcome(sharing, list, kindergartens, settings) : [];
   return (
-    <form class="card edged" onSubmit={submit} noValidate>
-      <h3 tabIndex={-1} ref={heading}>
-        {desk.twin}
-      </h3>
-      <Errors errors={errors} />
-      <Field id="twin" label={desk.twin_number} value={typed[0]} onInput={(text) => type(0, text)} error={wrong(0)} digits />
-      <Field id="third" label={desk.third_number} value={typed[1]} onInput={(text) => type(1, text)} error={wrong(1)} digits />
-      {isFound && (
+    <ActForm
+      form={form}
+      sharing={sharing}
+      title={desk.twin}
+      wrong={{ whose: isFound && !list && listWords.choose }}
+      paper={isFound && [desk.certificates, sharing.map(({ application }) => application).join(", ")]}
+      then={isFound && paragraphs([settings?.by_wishes ? outcome.twins_by_wishes : desk.twin_then, ...wishes])}
+      seen={isFound && desk.seen_twins}
+      label={isFound ? undefined : desk.search}
+      onWrite={isFound ? join : find}
+    >
+      {(errorOf) => (
         <>
-          <Facts facts={others.map(({ application, state }) => [`${desk.number} ${application}`, begin(listed[state])])} />
-          {hasLists && <WishFields sharing={sharing} list={list} kindergartens={kindergartens} onChange={setEdited} error={errorOf("whose")} />}
-          <Paper label={desk.certificates} value={paper} onInput={setPaper} error={errorOf("paper")} />
-          <Then>
-            <p>{settings?.by_wishes ? outcome.twins_by_wishes : desk.twin_then}</p>
-            {first.family?.wishes && list && paragraphs(wishOutcome(sharing, list, kindergartens, settings))}
-          </Then>
-          <Seen text={desk.seen_twins} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
+          <Field id="twin" label={desk.twin_number} value={typed[0]} onInput={(text) => type(0, text)} error={wrong(0)} digits />
+          <Field id="third" label={desk.third_number} value={typed[1]} onInput={(text) => type(1, text)} error={wrong(1)} digits />
+          {isFound && <Facts facts={others.map(({ application, state }) => [`${desk.number} ${application}`, begin(listed[state])])} />}
+          {isFound && hasLists && <WishFields sharing={sharing} list={list} kindergartens={kindergartens} onChange={setEdited} error={errorOf("whose")} />}
         </>
       )}
-      <Refused problem={writing.problem} town={town} />
-      <Button filled disabled={writing.isBusy}>
-        {isFound ? desk.write : desk.search}
-      </Button>
-      <Button disabled={writing.isBusy} onClick={() => onClose()}>
-        {button.cancel}
-      </Button>
-    </form>
+    </ActForm>
   );
 }

@@ -8,12 +8,11 @@ import { newKey } from "../data/ask";
 import { useKindergartens } from "../data/kindergartens";
 import { Choice } from "../parts/choice";
 import { signCommand } from "../staff/key";
-import { ActForm } from "./actForm";
+import { ActForm, type Decided } from "./actForm";
 import { seenOf } from "./acts";
 import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
-import type { Decided } from "./reason";
 import { wishesOf } from "./related";
 import { wishCommand, WishFields } from "./wishFields";
 
@@ -25,7 +24,7 @@ export function TransferWishing(form: FormProps) {
   const canOnlyErase = settings?.transfers === false;
   const [edited, setList] = useState(known);
   const list = canOnlyErase ? [] : edited;
-  const prospects = list.every(kindergartens.isClosed) ? attended.all_closed : words.any;
+  const prospects = list.every(kindergartens.isClosed) ? attended.all_closed : settings?.halted ? words.halted : words.any;
 
   async function write(): Promise<void> {
     const number = application.application;
@@ -40,7 +39,7 @@ export function TransferWishing(form: FormProps) {
       then={paragraphs(
         list.length === 0 && known.length > 0
           ? [words.no_list, ...(hasNotifier ? [outcome.addresses_erased, outcome.last_notification] : [])]
-          : [words.safe, list.length > 0 && prospects, known.length > 0 && words.to_end, settings?.halted && words.halted],
+          : [words.safe, list.length > 0 && prospects, known.length > 0 && words.to_end],
       )}
       seen={desk.seen_child}
       onWrite={write}

@@ -122,5 +122,7 @@ export function wishOutcome(children: Application[], list: number[], kindergarte
   }
   if (list.length === 0) return settings?.by_wishes ? [...sentences, desk.list_first] : sentences;
   if (list.every(kindergartens.isClosed)) return [...sentences, desk.all_closed];
-  return recipients.length > 0 ? [...sentences, settings?.by_wishes ? outcome.from_list : words.by_turn] : sentences;
+  if (recipients.length === 0) return sentences;
+  const prospect = recipients.some(({ family }) => !family?.until) ? outcome.from_list : words.after_break;
+  return [...sentences, settings?.by_wishes ? prospect : words.by_turn, ...(settings?.halted ? [outcome.halted] : [])];
 }

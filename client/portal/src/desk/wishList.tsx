@@ -32,39 +32,28 @@ function twinWarning(application: Application, twins: Application[]): string | u
   return takesWishes(application) && live.some(differs) ? desk.twins_differ : undefined;
 }
 
-/** The kindergartens to which an attending child would like to move. */
-export function TransferList({ application }: { application: Application }) {
-  const kindergartens = useKindergartens(application.territory);
-  const list = wishesOf(application);
-  return (
-    <section class="screen" id="list">
-      <h2>{attended.list}</h2>
-      <Names list={list} kindergartens={kindergartens} />
-      {list.every(kindergartens.isClosed) && <p class="notice note">{attended.all_closed}</p>}
-    </section>
-  );
-}
-
 interface WishListProps {
   application: Application;
   settings?: Settings;
   session: Session;
 }
 
+/** The list of an attending child names the kindergartens to which it would like to move. */
 export function WishList({ application, settings, session }: WishListProps) {
   const kindergartens = useKindergartens(application.territory);
+  const isTransfer = !isLive(application);
   const twins = useTwins(application, session).value ?? [];
   const list = wishesOf(application);
   const passed = application.family?.passed_over;
   const warnings = [
     settings?.by_wishes && list.length === 0 && desk.list_first,
-    list.length > 0 && list.every(kindergartens.isClosed) && desk.all_closed,
+    list.length > 0 && list.every(kindergartens.isClosed) && (isTransfer ? attended : desk).all_closed,
     passed && t(desk.passed_over, { date: fullDate(passed.date), names: passed.kindergartens.map((number) => markedName(kindergartens, number)).join(", ") }),
-    twinWarning(application, twins),
+    !isTransfer && twinWarning(application, twins),
   ];
   return (
-    <section class="screen" id="list">
-      <h2>{desk.list}</h2>
+    <section id="list">
+      <h2>{(isTransfer ? attended : desk).list}</h2>
       {list.length > 0 ? <Names list={list} kindergartens={kindergartens} /> : <p>{desk.no_list}</p>}
       {warnings.map((warning) => warning && <p class="notice note">{warning}</p>)}
     </section>

@@ -43,9 +43,9 @@ async function readPages<Row>({ authorize }: Session, territory: number, query: 
   }
 }
 
-/** Returns the live and the attending applications of children born in or before BORN_TO. Throws: a Problem. */
-export const readCurrent = (session: Session, territory: number, bornTo = 2199): Promise<Listing<Listed>> =>
-  readPages(session, territory, `born_to=${bornTo}`);
+/** Returns the live and the attending applications of children born from BORN_FROM to BORN_TO. Throws: a Problem. */
+export const readCurrent = (session: Session, territory: number, bornTo = 2199, bornFrom = 2000): Promise<Listing<Listed>> =>
+  readPages(session, territory, `born_from=${bornFrom}&born_to=${bornTo}`);
 
 /** Returns the applications that continue in another territory. Throws: a Problem. */
 export async function readMoved(session: Session, territory: number): Promise<Ended[]> {

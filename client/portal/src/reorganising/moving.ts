@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Moves a village's children into a town: reads both territories, and writes the entries of plan.ts. */
+import { wrong_town as wrongTown } from "words/desk";
 import { move as sentences, reorganising as words } from "words/reorganising";
 
-import type { Territory } from "../data/answers";
+import type { Application, Territory } from "../data/answers";
 import { ask, Problem } from "../data/ask";
 import { readKindergartens } from "../kindergartens/create";
 import type { StoredDetails, StoredKindergarten, StoredKindergartens } from "../kindergartens/stored";
 import { forAll, writeOnce, WRITES } from "../staff/bulk";
 import { policyOf } from "../staff/policy";
 import type { Session } from "../staff/session";
+import { t } from "../words/say";
 import { type Counterpart, createCounterparts, findCounterparts } from "./counterparts";
 import { changeDetails, concernsOne, end, type Job, patiently, type Refusals, refusalsAmong, write } from "./job";
 import { groupBy, type Listed, type Listing, queueKey, readCurrent } from "./listing";
@@ -70,8 +72,9 @@ async function closeVillage(job: Job, from: number, to: number): Promise<void> {
   await patiently(job, () => writeOnce("policies", policy, job, job.occasion, { seen: village.settings }));
 }
 
-/** Writes the entries of MOVES. A child for which one is refused is skipped from then on, and so stays in the village. */
-async function moveChildren(inVillage: Job, inTown: Job, moves: Move[], village: Territory, destination: Destination): Promise<Refusals> {
+/** Writes the entries of MOVES. A child for which one is refused is skipped from then on, and so stays in the village.
+ * `successors` has the town's number for each number of the village. */
+async function moveChildren(inVillage: Job, inTown: Job, moves: Move[], village: Territory, destination: Destination): Promise<{ refusals: Refusals; successors: Map<number, number> }> {
   const refusals: Refusals = new Map();
   const successors = new Map<number, number>();
 
@@ -110,7 +113,26 @@ async function moveChildren(inVillage: Job, inTown: Job, moves: Move[], village:
     for (const command of preferences(move, successors.get(move.old.application)!, destination)) await write(inTown, command);
     await end(inVillage, move.old, copiedFacts(move.old, village.now));
   });
-  return refusals;
+  return { refusals, successors };
+}
+
+/** Moves one live application to the territory TO, without its wishes, and returns its new number. A repeated call
+ * continues an interrupted one. Throws: a Problem. */
+export async function moveApplication(inVillage: Job, inTown: Job, { application, territory, birth_year }: Application, to: number): Promise<number> {
+  const { session } = inVillage;
+  const listOf = async (number: number): Promise<Listed[]> => (await readCurrent(session, number, birth_year, birth_year)).applications;
+  const [[village, town], here, there] = await Promise.all([readBoth(session, territory, to), listOf(territory), listOf(to)]);
+  const destination = { town, closedAt: Infinity, counterparts: new Map<number, number>() };
+  const [move] = planMoves(here.filter((old) => old.application === application && !old.attends), there, destination);
+  if (!move || isPassing(move.obstacle)) throw new Problem("not_moved", wrongTown.changed);
+  if (move.obstacle) throw new Problem("not_moved", wrongTown.has_place);
+  // Ending this application in favour of another one is a decision that needs a reason.
+  if (move.isOwn) throw new Problem("not_moved", t(wrongTown.has_own, { number: String(move.there!.application) }));
+
+  const { refusals, successors } = await moveChildren(inVillage, inTown, [move], village, destination);
+  const [refusal, successor] = [refusals.get(application), successors.get(application)];
+  if (refusal) throw successor ? new Problem("not_moved", t(wrongTown.unfinished, { number: String(successor) })) : refusal;
+  return successor!;
 }
 
 /** Does all that is possible now. The two jobs differ in their actors. Throws: a Problem. */
@@ -123,7 +145,7 @@ export async function moveTerritory(inVillage: Job, inTown: Job, from: number, t
   await closeVillage(inVillage, from, to);
   const before = await look();
   const counterparts = await createCounterparts(inTown, before.counterparts, before.townKindergartens);
-  const refusals = await moveChildren(inVillage, inTown, before.moves.filter(({ obstacle }) => !obstacle), before.village, { ...before.destination, counterparts });
+  const { refusals } = await moveChildren(inVillage, inTown, before.moves.filter(({ obstacle }) => !obstacle), before.village, { ...before.destination, counterparts });
 
   // The kindergartens close last, so that no family is notified that one on its list has closed.
   const after = await look();

@@ -42,7 +42,7 @@ export function usePages<T extends Paged = WorkPage>(path: string, session: Sess
 }
 
 /** Returns the items of PAGES that have one of REASONS, those with the nearest last day first. */
-export function itemsOf(pages: WorkPage[], ...reasons: WorkItem["reason"][]): WorkItem[] {
+export function itemsOf(pages: WorkPage[], reasons: WorkItem["reason"][]): WorkItem[] {
   const keyOf = ({ last_day }: WorkItem): string => last_day ?? "9999";
   const items = pages.flatMap(({ applications }) => applications).filter(({ reason }) => reasons.includes(reason));
   return items.sort((a, b) => keyOf(a).localeCompare(keyOf(b)) || a.application - b.application);

@@ -11,11 +11,11 @@ import { lapses as words } from "words/work";
 
 import { newKey } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { DeskForm } from "../desk/deskForm";
 import { type Mark, markOf } from "../desk/evidence";
-import { Paper, Seen, textOf } from "../desk/fields";
+import { textOf } from "../desk/fields";
 import { FileSlip } from "../desk/fileSlip";
 import { Button } from "../parts/button";
-import { Errors, useErrors } from "../parts/errors";
 import { Facts } from "../parts/facts";
 import { forAll, isRefusal, writeOnce, WRITES } from "../staff/bulk";
 import { Refused } from "../staff/refused";
@@ -65,20 +65,28 @@ export function Renewals({ rows, scope, onClose }: RenewalsProps): JSX.Element {
       }
     });
   }
-  function start(paper: string): void {
+  async function start(paper: string): Promise<void> {
     if (marking.current) return;
     marking.current = markOf(textOf(paper, desk.renew, now));
     work.run(renewAll);
   }
 
+  const title = t(words.morning, { date: fullDate(date) });
+  if (!mark) {
+    const writing = { isBusy, once: (act: () => Promise<void>) => act() };
+    return (
+      <DeskForm title={title} writing={writing} paper={renewal.paper} then={`${words.all} ${renewal.once}`} seen={renewal.seen} label={t(words.undo, { n: rows.length })} onWrite={start} onClose={onClose}>
+        {() => [<Facts facts={OUTCOMES.map((outcome) => [outcomes[outcome], rows.filter(({ lapse }) => lapse.outcome === outcome).length])} />, <Working {...work} />]}
+      </DeskForm>
+    );
+  }
   return (
     <section id="renewals">
       <h2 tabIndex={-1} ref={heading}>
-        {t(words.morning, { date: fullDate(date) })}
+        {title}
       </h2>
-      {!mark && <Confirmation rows={rows} onConfirm={start} />}
       <Working {...work} />
-      {mark && !isBusy && (
+      {!isBusy && (
         <div role="status">
           <p class="bold">{t(words.done, { n: renewed.size, referred: [...renewed.values()].filter((state) => state === "referred").length })}</p>
           {!work.problem && skipped.length > 0 && <p>{t(words.skipped, { applications: skipped.join(", ") })}</p>}
@@ -86,39 +94,15 @@ export function Renewals({ rows, scope, onClose }: RenewalsProps): JSX.Element {
       )}
       <Refused problem={work.problem} />
       {work.problem && <Button onClick={() => work.run(renewAll)}>{button.again}</Button>}
-      {mark && (
-        <div class="slips">
-          <FileSlip numbers={numbers} mark={mark} />
-          <Button filled icon="print" onClick={() => print()}>
-            {desk.print}
-          </Button>
-        </div>
-      )}
+      <div class="slips">
+        <FileSlip numbers={numbers} mark={mark} />
+        <Button filled icon="print" onClick={() => print()}>
+          {desk.print}
+        </Button>
+      </div>
       <Button disabled={isBusy} onClick={onClose}>
         {words.back}
       </Button>
     </section>
-  );
-}
-
-function Confirmation({ rows, onConfirm }: { rows: Lapsed[]; onConfirm: (paper: string) => void }): JSX.Element {
-  const [paper, setPaper] = useState("");
-  const [isSeen, setSeen] = useState(false);
-  const { errors, errorOf, isRight } = useErrors([...(paper.trim() ? [] : [{ id: "paper", text: desk.paper_missing }]), ...(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }])]);
-  function submit(event: Event): void {
-    event.preventDefault();
-    if (isRight()) onConfirm(paper);
-  }
-  return (
-    <form onSubmit={submit} noValidate>
-      <Errors errors={errors} />
-      <Facts facts={OUTCOMES.map((outcome) => [outcomes[outcome], rows.filter(({ lapse }) => lapse.outcome === outcome).length])} />
-      <p class="notice note">
-        {words.all} {renewal.once}
-      </p>
-      <Paper label={renewal.paper} value={paper} onInput={setPaper} error={errorOf("paper")} />
-      <Seen text={renewal.seen} value={isSeen} onChange={setSeen} error={errorOf("seen")} />
-      <Button filled>{t(words.undo, { n: rows.length })}</Button>
-    </form>
   );
 }

@@ -66,6 +66,8 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
   const territory = (isNew ? undefined : shown?.territory) ?? newTerritory ?? 0;
   const actor = actorIn([first], "clerk", territory) ?? actorIn(session.actors, "clerk", territory) ?? first;
   const writing = useWriting(session, actor);
+  const hasSlips = Boolean(printed && (printed.code || marksOf(printed).length > 0 || printed.isForFamily));
+  const isAbsent = result && !result.applications.some(({ territory }) => actorIn(session.actors, "clerk", territory));
 
   async function find(wanted: Typed, keepChosen?: number) {
     const turn = ++searches.current;
@@ -145,12 +147,10 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
               {({ Additions }) => <Additions printed={printed} session={session} actor={actor} onAdded={(change) => added(printed.application, change)} />}
             </WithForms>
           )}
-          {(printed.code || marksOf(printed).length > 0 || printed.isForFamily) && <Slips printed={printed} application={shown} />}
+          {hasSlips && <Slips printed={printed} application={shown} />}
         </section>
       )}
-      {result && !isNew && !result.applications.some(({ territory }) => actorIn(session.actors, "clerk", territory)) && (
-        <h2 class="screen">{t(desk.none, { town: place })}</h2>
-      )}
+      {isAbsent && !isNew && <h2 class="screen">{t(desk.none, { town: place })}</h2>}
       {result && !shown && !isNew && <Applications {...result} onChoose={choose} />}
       {shown && !isNew && (
         <Card
@@ -162,6 +162,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
           writing={writing}
           forms={forms}
           revision={revision}
+          hasSlips={hasSlips}
           onPrinted={finish}
           onChanged={() => findAgain(shown.application)}
           onOpen={open}
@@ -188,7 +189,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
               )}
             </WithForms>
           ) : (
-            <Button icon="plus" onClick={() => setNew(true)}>
+            <Button icon="plus" filled={isAbsent} onClick={() => setNew(true)}>
               {desk.new}
             </Button>
           )}

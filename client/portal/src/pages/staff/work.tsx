@@ -17,8 +17,9 @@ import { dayMonth } from "../../words/dates";
 import { count, t } from "../../words/say";
 import { Items } from "../../work/items";
 import { type Lapsed, Lapses } from "../../work/lapses";
-import { itemsOf, type LedgerPage, type Read, usePages, type WorkPage } from "../../work/pages";
+import { type LedgerPage, usePages } from "../../work/pages";
 import { Renewals } from "../../work/renewals";
+import { Section } from "../../work/section";
 
 export const title = words.title;
 
@@ -30,6 +31,12 @@ export function Page(): JSX.Element {
   );
 }
 
+const IRREGULAR_ACTIONS = {
+  territory_closed: t(actions.territory_closed, { withdraw: desk.withdraw }),
+  birth_year_closed: t(actions.birth_year_closed, { withdraw: desk.withdraw }),
+  before_opening: actions.before_opening,
+};
+
 function WorkList(scope: Scope): JSX.Element {
   const { territory, now } = scope.territory;
   const [round, setRound] = useState(0);
@@ -40,7 +47,7 @@ function WorkList(scope: Scope): JSX.Element {
   const [undoing, setUndoing] = useState<Lapsed[]>();
   const { nameOf } = useKindergartens(territory);
   const again = (): void => setRound(round + 1);
-  const common = { now, nameOf };
+  const common = { now, nameOf, again };
 
   function closeRenewals(): void {
     setUndoing(undefined);
@@ -52,20 +59,26 @@ function WorkList(scope: Scope): JSX.Element {
   const dueBy = dayMonth(pages[0].due_by, now);
   return (
     <>
-      <Items id="deadline" title={words.deadline} how={t(words.deadline_how, { date: dueBy })} items={itemsOf(pages, "deadline")} {...common} />
-      <Lapses read={lapses} again={again} nameOf={nameOf} onUndo={setUndoing} />
-      {unreached.pages ? (
-        <Items id="unreached" title={words.unreached} how={words.unreached_how} items={itemsOf(unreached.pages, "failed", "trying", "no_address")} {...common} />
-      ) : (
-        <section id="unreached">
-          <h2>{words.unreached}</h2>
-          {unreached.problem?.type === "not_found" ? <p>{words.no_notifier}</p> : <Failed problem={unreached.problem} again={again} />}
-          {!unreached.problem && <p role="status">{network.loading}</p>}
-        </section>
-      )}
-      <Items id="closed" title={words.closed} how={words.closed_how} items={itemsOf(pages, "closed_referral", "closed_list")} {...common} />
-      <Irregular read={irregular} again={again} {...common} />
-      <SchoolAge pages={pages} scope={scope} />
+      <div class="columns">
+        <div>
+          <Items id="deadline" title={words.deadline} how={t(words.deadline_how, { date: dueBy })} read={{ pages }} about={["deadline"]} {...common} />
+          <Lapses read={lapses} again={again} nameOf={nameOf} onUndo={setUndoing} />
+          {unreached.problem?.type === "not_found" ? (
+            <section id="unreached">
+              <p class="notice">{words.no_notifier}</p>
+            </section>
+          ) : (
+            <Items id="unreached" title={words.unreached} how={words.unreached_how} read={unreached} about={["failed", "trying", "no_address"]} {...common} />
+          )}
+        </div>
+        <div>
+          <Items id="closed" title={words.closed} how={words.closed_how} read={{ pages }} about={["closed_referral", "closed_list"]} {...common} />
+          <Items id="irregular" title={words.irregular} how={words.irregular_how} read={irregular} about={["territory_closed", "birth_year_closed", "before_opening"]} actions={IRREGULAR_ACTIONS} {...common}>
+            <p>{t(words.irregular_keep, { correct: desk.correct })}</p>
+          </Items>
+          <SchoolAge pages={pages} scope={scope} again={again} />
+        </div>
+      </div>
       <Way icon="undo" onClick={again}>
         {words.refresh}
       </Way>
@@ -73,48 +86,16 @@ function WorkList(scope: Scope): JSX.Element {
   );
 }
 
-interface IrregularProps {
-  read: Read<WorkPage>;
-  again: () => void;
-  now: string;
-  nameOf: (kindergarten: number) => string;
-}
-
-/** The applications that a partner entered although the territory did not accept them. */
-function Irregular({ read: { pages, problem }, again, ...common }: IrregularProps): JSX.Element {
-  if (!pages) {
-    return (
-      <section id="irregular">
-        <h2>{words.irregular}</h2>
-        {problem ? <Failed problem={problem} again={again} /> : <p role="status">{network.loading}</p>}
-      </section>
-    );
-  }
-  const actionOf = {
-    territory_closed: t(actions.territory_closed, { withdraw: desk.withdraw }),
-    birth_year_closed: t(actions.birth_year_closed, { withdraw: desk.withdraw }),
-    before_opening: actions.before_opening,
-  };
-  const items = itemsOf(pages, "territory_closed", "birth_year_closed", "before_opening");
-  return (
-    <Items id="irregular" title={words.irregular} how={words.irregular_how} items={items} actions={actionOf} {...common}>
-      <p>{t(words.irregular_keep, { correct: desk.correct })}</p>
-    </Items>
-  );
-}
-
-function SchoolAge({ pages, scope: { actor, territory } }: { pages: LedgerPage[]; scope: Scope }): JSX.Element {
+function SchoolAge({ pages, scope: { actor, territory }, again }: { pages: LedgerPage[]; scope: Scope; again: () => void }): JSX.Element {
   const counts = new Map<number, number>();
   for (const { birth_year, count: n } of pages.flatMap(({ live }) => live)) {
     if (isSchoolAge(birth_year, territory.now)) counts.set(birth_year, (counts.get(birth_year) ?? 0) + n);
   }
   const years = [...counts].sort(([a], [b]) => a - b);
   return (
-    <section id="school">
-      <h2>{t(words.counted, { title: words.school, n: years.reduce((sum, [, n]) => sum + n, 0) })}</h2>
-      <p>{years.length > 0 ? words.school_how : words.none}</p>
-      {years.length > 0 && <Facts facts={years.map(([year, n]) => [t(words.born, { year: String(year) }), count(n)])} />}
-      {years.length > 0 && actor.role === "administrator" && <Button href={staffPage("years", territory.territory)}>{words.close_year}</Button>}
-    </section>
+    <Section id="school" title={words.school} how={words.school_how} count={years.reduce((sum, [, n]) => sum + n, 0)} again={again}>
+      <Facts facts={years.map(([year, n]) => [t(words.born, { year: String(year) }), count(n)])} />
+      {actor.role === "administrator" && <Button href={staffPage("years", territory.territory)}>{words.close_year}</Button>}
+    </Section>
   );
 }
