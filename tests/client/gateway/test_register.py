@@ -65,6 +65,28 @@ class Register(unittest.TestCase):
         for after in -1, "1", None:
             self.assertEqual(self.administrator.read(KNOWN, {"after": after})[0], 400)
 
+    def test_everything_but_an_import_leaves_its_author(self) -> None:
+        def enter_coded(is_resting: bool = False) -> tuple[int, portal.Code]:
+            code = portal.Code()
+            body, key = self.sign(code, birth_year=2024, request=import_request())
+            body |= {"rest_with_code": code.digits} if is_resting else {}
+            return self.town.post("/api/v1/applications", body, key=key)[1]["application"], code
+
+        (placed, _), (wished, _), (rested, code), (emptied, other), (recoded, _) = (
+            enter_coded(i == 0) for i in range(5))
+        for number in wished, emptied:
+            self.change(number, "wish", first=2, second=1, third=0, fourth=0, fifth=0, request=import_request())
+        self.town.post(f"/api/v1/applications/{rested}/rest", {}, code)
+        last = self.town.post(f"/api/v1/applications/{emptied}/wish", {"kindergartens": []}, other)[1]["index"]
+        self.change(recoded, "secret", secret_hash=portal.Code().hash)
+        dated = self.enter(birth_year=2024)
+        listed = self.listed(placed - 1)
+        found = [[one[name] for name in ("position", "wishes", "changed", "authors")] for one in listed.values()]
+        self.assertEqual(found, [[0, [], [], []], [1, [2, 1], [], []], [0, [], [], ["family"]],
+                                 [2, [], ["wishes"], ["family"]], [3, [], ["code"], ["department"]], [4, [], [], []]])
+        self.assertEqual([listed[emptied]["imported"][name] for name in ("evidence", "last_entry")], [EVIDENCE, last])
+        self.assertNotIn("imported", listed[dated])
+
     def test_a_child_with_a_place_is_not_called_although_its_attend_never_comes(self) -> None:
         def enter_resting(birth_year: int, code: portal.Code | None = None) -> office.Response:
             own = portal.Code()

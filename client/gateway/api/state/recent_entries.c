@@ -72,6 +72,9 @@ static struct kz_entry_summary summarize(const struct kz_machine *machine, uint6
         .actor = entry->actor,
     };
 
+    memcpy(summary.request, entry->request, KZ_ID_SIZE);
+    if (entry->type == KZ_APPLICATION)
+        memcpy(summary.evidence, entry->application.evidence, KZ_ID_SIZE);
     if (summary.application == 0) return summary;
     if (kz_machine_application(machine, summary.application, &application)) {
         summary.queue = application.queue;

@@ -15,6 +15,12 @@
  * that GET /api/v1/requests/KEY reports the application. */
 #define REST_ORDINAL (KZ_WISHES_MAX + 1)
 
+void kz_resting_application_request_id(const uint8_t key[static KZ_ID_SIZE],
+                                       uint8_t out_request[static KZ_ID_SIZE])
+{
+    kz_claims_request_id(key, REST_ORDINAL, out_request);
+}
+
 static const char *code_of(const struct kz_call *call)
 {
     return json_string_value(json_object_get(call->body, "rest_with_code"));
@@ -82,7 +88,7 @@ static void on_application(struct kz_call *call)
         call->write.after_rest(call);
         return;
     }
-    kz_claims_request_id(call->write.request, REST_ORDINAL, rest.request);
+    kz_resting_application_request_id(call->write.request, rest.request);
     if (kezek_client_submit(call->write.client, &rest, on_rest_outcome, call, NULL) != KEZEK_OK)
         reply_unknown(call);
 }

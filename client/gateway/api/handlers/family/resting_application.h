@@ -15,4 +15,8 @@
  * DONE must respond. On failure, sends an error response and does not call DONE. */
 void kz_resting_application_submit(struct kz_call *call, void (*done)(struct kz_call *call));
 
+/* Derives the request id of the `rest` from KEY, the request id of its application. */
+void kz_resting_application_request_id(const uint8_t key[static KZ_ID_SIZE],
+                                       uint8_t out_request[static KZ_ID_SIZE]);
+
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The handler of POST /api/v1/territories/T/known. It describes applications so that an import can
- * compare them with a register, including which of their facts somebody else has changed. */
+ * compare them with a register or be undone, including what others have done to them since. */
 #include "client/gateway/api/call/paging.h"
+#include "client/gateway/api/handlers/family/resting_application.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/state/recent_entries.h"
 #include "statemachine/base/allocator.h"
@@ -13,13 +14,20 @@
 
 #define CHILDREN_MAX 1000
 
-/* The facts of an application that a register can correct. */
-enum fact { FACT_DATE, FACT_CATEGORY, FACT_QUEUE, FACT_PLACE, FACT_END };
+/* The facts of an application that an import can change. */
+enum fact { FACT_DATE, FACT_CATEGORY, FACT_QUEUE, FACT_PLACE, FACT_WISHES, FACT_CODE, FACT_END };
 
 struct known {
     struct kz_application_view view;
-    /* For each fact, the index of the last entry that changed it, or 0. */
-    uint32_t changed_at[FACT_END];
+    struct kz_entry_summary first; /* The `application` entry. */
+    uint32_t last_index;           /* The last entry that changed the application. */
+    /* The last change of each fact. Its index is 0 if there is none. */
+    struct {
+        uint32_t index;
+        bool is_by_import;
+    } changes[FACT_END];
+    /* Who has changed the application otherwise than by an import. */
+    bool authors[KZ_AUTHOR_END];
 };
 
 /* Applications in ascending order of their numbers. */
@@ -88,7 +96,7 @@ static void select_page(const struct kz_call *call, const struct kz_page_request
             add(selection, &view);
 }
 
-/* ---- Finding the last change of each fact ---- */
+/* ---- Finding what has happened to them ---- */
 
 /* Returns the fact that STEP changes, or FACT_END for none. */
 static enum fact fact_of(const struct kz_step *step)
@@ -102,6 +110,9 @@ static enum fact fact_of(const struct kz_step *step)
     case KZ_ATTEND:
     case KZ_LEAVE:
     case KZ_ENROL: return FACT_PLACE;
+    case KZ_WISH:
+    case KZ_DECLINE: return FACT_WISHES;
+    case KZ_SECRET: return FACT_CODE;
     default: return FACT_END;
     }
 }
@@ -113,82 +124,140 @@ static int compare_number(const void *number, const void *known)
     return (one > other) - (one < other);
 }
 
-static void scan_history(struct kz_queue_history history, struct selection *selection)
-{
-    for (uint32_t i = 0; i < history.count; i++) {
-        const struct kz_step *step = kz_queue_history_at(history, i);
-        enum fact fact = fact_of(step);
-        if (fact == FACT_END) continue;
-        struct known *known = bsearch(&step->application, selection->items, selection->count,
-                                      sizeof *known, compare_number);
-        if (known != NULL && known->changed_at[fact] < step->index)
-            known->changed_at[fact] = step->index;
-    }
-}
-
-/* An application may have been in any queue of its territory, so the cost is linear in the
- * territory's history. */
-static void find_changes(const struct kz_call *call, struct selection *selection)
-{
-    const struct kz_change_index *changes = kz_mirror_changes(call->gateway->mirror);
-    struct kz_queue_id queue = {.territory = (uint32_t)call->numbers[0]};
-
-    if (selection->count == 0) return;
-    for (queue.birth_year = KZ_BIRTH_YEAR_MIN; queue.birth_year <= KZ_BIRTH_YEAR_MAX;
-         queue.birth_year++)
-        for (queue.kind = 0; queue.kind < KZ_KIND_END; queue.kind++)
-            scan_history(kz_change_index_history(changes, queue), selection);
-}
-
-/* ---- The response ---- */
-
 static bool read_entry(const struct kz_call *call, uint64_t index, struct kz_entry_summary *out)
 {
     return kz_recent_read(call->gateway->recent, call->gateway->mirror, index, out, 1) == 1;
 }
 
-/* Returns the names of the facts whose last change no import made, or NULL after a read error. */
-static json_t *describe_changes(const struct kz_call *call, const struct known *known)
+/* Returns true if ENTRY is the `rest` that the gateway wrote together with the application. */
+static bool is_initial_rest(const struct known *known, const struct kz_entry_summary *entry)
 {
-    static const char *const names[FACT_END] = {"date", "category", "queue", "place"};
+    uint8_t request[KZ_ID_SIZE];
+
+    if (entry->type != KZ_REST) return false;
+    kz_resting_application_request_id(known->first.request, request);
+    return memcmp(request, entry->request, sizeof request) == 0;
+}
+
+/* Adds STEP to what is known of its application. Returns false after a read error. */
+static bool note_step(const struct kz_call *call, const struct kz_step *step, struct known *known)
+{
     struct kz_entry_summary entry;
+    enum fact fact = fact_of(step);
+
+    if (known->last_index < step->index) known->last_index = step->index;
+    if (step->index == known->view.number) return true;
+    if (!read_entry(call, step->index, &entry)) return false;
+    if (!entry.is_by_import && !is_initial_rest(known, &entry))
+        known->authors[step->author == KZ_AUTHOR_UNKNOWN ? KZ_AUTHOR_DEPARTMENT : step->author] =
+            true;
+    if (fact != FACT_END && known->changes[fact].index < step->index) {
+        known->changes[fact].index = step->index;
+        known->changes[fact].is_by_import = entry.is_by_import;
+    }
+    return true;
+}
+
+static bool scan_history(const struct kz_call *call, struct kz_queue_history history,
+                         struct selection *selection)
+{
+    for (uint32_t i = 0; i < history.count; i++) {
+        const struct kz_step *step = kz_queue_history_at(history, i);
+        struct known *known = bsearch(&step->application, selection->items, selection->count,
+                                      sizeof *known, compare_number);
+        if (known != NULL && !note_step(call, step, known)) return false;
+    }
+    return true;
+}
+
+/* Returns false after a read error. An application may have been in any queue of its territory, so
+ * the cost is linear in the territory's history. */
+static bool find_changes(const struct kz_call *call, struct selection *selection)
+{
+    const struct kz_change_index *changes = kz_mirror_changes(call->gateway->mirror);
+    struct kz_queue_id queue = {.territory = (uint32_t)call->numbers[0]};
+
+    if (selection->count == 0) return true;
+    for (size_t i = 0; i < selection->count; i++) {
+        struct known *known = &selection->items[i];
+        if (!read_entry(call, known->view.number, &known->first)) return false;
+    }
+    for (queue.birth_year = KZ_BIRTH_YEAR_MIN; queue.birth_year <= KZ_BIRTH_YEAR_MAX;
+         queue.birth_year++)
+        for (queue.kind = 0; queue.kind < KZ_KIND_END; queue.kind++)
+            if (!scan_history(call, kz_change_index_history(changes, queue), selection))
+                return false;
+    return true;
+}
+
+/* ---- The response ---- */
+
+/* Returns the names of the facts whose last change no import made. */
+static json_t *describe_changes(const struct known *known)
+{
+    static const char *const names[FACT_END] = {"date",  "category", "queue",
+                                                "place", "wishes",   "code"};
     json_t *changed = json_array();
 
-    for (enum fact fact = 0; fact < FACT_END; fact++) {
-        if (known->changed_at[fact] == 0) continue;
-        if (!read_entry(call, known->changed_at[fact], &entry)) {
-            json_decref(changed);
-            return NULL;
-        }
-        if (!entry.is_by_import) (void)json_array_append_new(changed, json_string(names[fact]));
-    }
+    for (enum fact fact = 0; fact < FACT_END; fact++)
+        if (known->changes[fact].index != 0 && !known->changes[fact].is_by_import)
+            (void)json_array_append_new(changed, json_string(names[fact]));
     return changed;
 }
 
-/* Returns NULL after a read error. */
+static json_t *describe_authors(const struct known *known)
+{
+    json_t *authors = json_array();
+
+    for (enum kz_author author = 0; author < KZ_AUTHOR_END; author++)
+        if (known->authors[author])
+            (void)json_array_append_new(authors,
+                                        json_string(kz_enum_name(&kz_author_names, author)));
+    return authors;
+}
+
+static json_t *describe_wishes(const struct kz_application_view *view)
+{
+    json_t *wishes = json_array();
+
+    for (size_t i = 0; i < KZ_WISHES_MAX && view->wishes[i] != 0; i++)
+        (void)json_array_append_new(wishes, json_integer(view->wishes[i]));
+    return wishes;
+}
+
+/* Returns NULL if no import created the application. */
+static json_t *describe_import(const struct known *known)
+{
+    char evidence[2 * KZ_ID_SIZE + 1];
+
+    if (!known->first.is_by_import) return NULL;
+    return json_pack("{sI ss sI}", "time_ms", (json_int_t)known->first.time, "evidence",
+                     kz_hex_write(known->first.evidence, KZ_ID_SIZE, evidence), "last_entry",
+                     (json_int_t)known->last_index);
+}
+
 static json_t *describe(const struct kz_call *call, const struct known *known)
 {
     const struct kz_application_view *view = &known->view;
+    const struct kz_entry_summary *first = &known->first;
     char child[2 * KZ_ID_SIZE + 1];
     char code[2 * KZ_ID_SIZE + 1];
     uint8_t secret[KZ_ID_SIZE] = {0};
-    struct kz_entry_summary first;
 
-    if (!read_entry(call, view->number, &first)) return NULL;
-    json_t *changed = describe_changes(call, known);
-    if (changed == NULL) return NULL;
     (void)kz_machine_secret(kz_mirror_machine(call->gateway->mirror), view->number, secret);
-    const char *origin = first.is_by_import ? "import" : first.has_applied_at ? "dated" : "new";
+    const char *origin = first->is_by_import ? "import" : first->has_applied_at ? "dated" : "new";
     json_t *attends = view->attends == 0 ? NULL : json_integer(view->attends);
     return json_pack(
-        "{sI ss ss ss sI ss so* si ss ss so so*}", "application", (json_int_t)view->number, "child",
-        kz_hex_write(view->child, KZ_ID_SIZE, child), "kind",
+        "{sI ss ss ss sI ss so* si ss ss so so* sI so so so*}", "application",
+        (json_int_t)view->number, "child", kz_hex_write(view->child, KZ_ID_SIZE, child), "kind",
         kz_enum_name(&kz_kind_names, view->queue.kind), "state",
         kz_enum_name(&kz_application_state_names, view->state), "applied_ms",
         (json_int_t)view->applied_at, "secret", kz_hex_write(secret, sizeof secret, code),
         "attends", attends, "birth_year", (int)view->queue.birth_year, "category",
-        kz_enum_name(&kz_category_names, view->category), "origin", origin, "changed", changed,
-        "in_transfer", view->transfer == 0 ? NULL : json_true());
+        kz_enum_name(&kz_category_names, view->category), "origin", origin, "changed",
+        describe_changes(known), "in_transfer", view->transfer == 0 ? NULL : json_true(),
+        "position", (json_int_t)view->position, "wishes", describe_wishes(view), "authors",
+        describe_authors(known), "imported", describe_import(known));
 }
 
 /* NEXT is the cursor of the next page, or 0 if there is none. */
@@ -196,15 +265,8 @@ static void reply(struct kz_call *call, const struct selection *selection, uint6
 {
     json_t *found = json_array();
 
-    for (size_t i = 0; i < selection->count; i++) {
-        json_t *application = describe(call, &selection->items[i]);
-        if (application == NULL) {
-            json_decref(found);
-            kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
-            return;
-        }
-        (void)json_array_append_new(found, application);
-    }
+    for (size_t i = 0; i < selection->count; i++)
+        (void)json_array_append_new(found, describe(call, &selection->items[i]));
     kz_reply(call, 200,
              json_pack("{so so*}", "applications", found, "next",
                        next == 0 ? NULL : json_integer((json_int_t)next)));
@@ -233,8 +295,11 @@ void kz_post_known(struct kz_call *call)
                        "child: must be an array of 1 to 1000 pseudonyms of 32 hexadecimal digits");
         return;
     }
-    find_changes(call, &selection);
     bool is_full = selection.count > 0 && selection.count == page.limit;
-    reply(call, &selection, is_full ? selection.items[selection.count - 1].view.number : 0);
+    if (find_changes(call, &selection)) {
+        reply(call, &selection, is_full ? selection.items[selection.count - 1].view.number : 0);
+    } else {
+        kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
+    }
     free(selection.items);
 }
