@@ -36,18 +36,19 @@ test("a city's register comes in whole", () =>
     });
     await timed("compare", async () => {
       await button("Compare with the queue").click();
-      await page.locator("#places").waitFor();
+      await button("Continue").click();
     });
     await timed(`import ${COUNT} children and compare again`, async () => {
       await button("Bring in:").click();
       await page.locator("#letters, #site").first().waitFor();
     });
-    await page.getByText("The file and the ledger agree.").waitFor();
+    await page.getByText("Nothing is left to write.").waitFor();
     const { queues } = (await ask("territories/1/queues")).body;
     assert.equal(queues.reduce((sum, { count }) => sum + count, 0), COUNT - Math.ceil(COUNT / 10));
 
     // A file with one child reports all others as missing, which takes every page of the territory's applications.
     await timed("compare a file that lacks all but one child", async () => {
+      await goTo(page, "/en/staff/register");
       await page.setInputFiles("#file", { name: "one.csv", mimeType: "text/csv", buffer: Buffer.from(`\ufeff${HEADINGS.join(";")}\r\n${rows[1].join(";")}`) });
       await button("Compare with the queue").click();
       await page.getByText(`Not in this file: 0 of ${(COUNT - 1).toLocaleString("en")} selected`).waitFor();

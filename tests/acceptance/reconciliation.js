@@ -8,7 +8,7 @@ import { test } from "node:test";
 
 import { makeIin } from "../client/portal/registers.js";
 import { inspect, press, wordsOf } from "./department.js";
-import { appoint, fill, onPhone, town } from "./story.js";
+import { appoint, fill, goTo, onPhone, town } from "./story.js";
 
 const { asking, chooser } = wordsOf("layout");
 const { register } = wordsOf("register");
@@ -37,22 +37,26 @@ const textOf = async (page, selector) => (await page.innerText(selector)).replac
 
 test("an untidy register is imported in the order that the reconciliation shows", () =>
   onPhone(async (page) => {
-    const chooseAndWait = (selector) => async () => {
-      await page.setInputFiles("#file", FILE);
-      await page.locator(selector).waitFor();
-    };
+    const choose = () => page.setInputFiles("#file", FILE).then(() => page.locator(".stages + .plain").waitFor());
+    async function compare(language) {
+      await choose();
+      await press(page, wordsOf("register", language).register.compare);
+      for (const id of ["first", "unused"]) await page.click(`#${id} summary`);
+    }
     await appoint(page, 60, "--role", "administrator");
-    await inspect(page, "questions", "/staff/register", chooseAndWait("#questions"));
+    await inspect(page, "questions", "/staff/register", choose);
     await page.getByText(fill(chooser.chosen, FILE)).waitFor();
-    assert.equal(await page.getByRole("button", { name: register.compare }).count(), 0);
+    await press(page, register.compare);
+    await page.locator(".error", { hasText: register.answer_all }).waitFor();
 
     await press(page, fill(asking.accept, { n: 2 }));
     await answer(page, "“выбыла” in column", "left");
     await answer(page, "“Алтын алқа № 12” in column", "first_priority");
     await answer(page, "below “Гарнизон”", "out_of_turn");
+    assert.equal(await page.getByText(register.unclear).count(), 0);
 
     // The answers outlive the page.
-    await inspect(page, "reconciliation", "/staff/register", chooseAndWait("#reconciliation"));
+    await inspect(page, "reconciliation", "/staff/register", compare);
     assert.match(await textOf(page, "#reconciliation"), /in the file: 6 .* 4 Children who will wait .* Left out: 2 .* Row 6 .* original workbook Row 8 .* Row 9/);
     assert.match(await textOf(page, "#totals"), /2022 1 1 2 Total 1 1 2/);
     assert.match(await textOf(page, "#first"), /1\. Примерова .* 2\. Тестов .* 3\. Мысалова .* 4\. Байқауов/);
@@ -60,11 +64,10 @@ test("an untidy register is imported in the order that the reconciliation shows"
     const [list] = await Promise.all([page.waitForEvent("download"), press(page, register.save_wrong)]);
     assert.equal(readFileSync(await list.path(), "utf8").trim().split("\r\n").length, 4);
     await page.setViewportSize({ width: 1280, height: 800 });
-    await inspect(page, "reconciliation-wide", "/staff/register", chooseAndWait("#reconciliation"));
+    await inspect(page, "reconciliation-wide", "/staff/register", compare);
 
     const before = await town.index();
-    await press(page, register.compare);
-    await press(page, fill(register.bring, { n: 4 }));
+    await press(page, `${fill(register.bring, { n: 4 })} (Екібастұз)`);
     await page.getByText(fill(register.done, { n: 4 })).waitFor();
     const entries = (await town.entries(before + 1)).filter(({ type }) => type === "application");
     const at = (time) => Date.parse(`${time}+05:00`);
@@ -80,9 +83,9 @@ test("an untidy register is imported in the order that the reconciliation shows"
       const large = join(folder, "large.xlsx");
       writeFileSync(large, "");
       truncateSync(large, 50 * 1024 * 1024 + 1);
+      await goTo(page, "/en/staff/register");
       await page.setInputFiles("#file", large);
       await page.getByText(fill(chooser.too_large, { megabytes: 50 })).waitFor();
-      assert.equal(await page.locator("#reconciliation").count(), 0);
     } finally {
       rmSync(folder, { recursive: true });
     }

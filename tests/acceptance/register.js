@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/* An administrator imports a register with children who have places, and corrects it from later files, on a real town. */
+/* An administrator imports a register with places and wishes, corrects it from later files, and undoes it, on a real town. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { findBarriers } from "../client/portal/chromium.js";
 import { answerAboutPlaces, makeIin } from "../client/portal/registers.js";
-import { appoint, ask, goTo, onPhone, town } from "./story.js";
+import { appoint, ask, fill, goTo, onPhone, town } from "./story.js";
 
 const HEADINGS = ["№", "Ф.И.О. ребёнка", "ИИН", "Дата рождения", "Дата подачи заявления", "Льгота", "Группа", "Статус", "Детский сад"];
 const [APPLIED, PRIVILEGE, GROUP, STATUS, KINDERGARTEN] = [4, 5, 6, 7, 8];
@@ -26,19 +26,22 @@ const child = (n, changes = {}) =>
   Object.assign([String(n), `Мысалова ${NAMES[n % 6]}`, IINS[n], "01.02.2022", `${String(n).padStart(2, "0")}.03.2023`, "", "обычная", "", ""], changes);
 const placed = (n, kindergarten) => child(n, { [STATUS]: "зачислен", [KINDERGARTEN]: kindergarten });
 
-async function compare(page, rows, language = "en") {
-  await page.evaluate(() => localStorage.removeItem("kezek.register")); // The page then asks the same about each file.
-  await goTo(page, `/${language}/staff/register`);
+async function compare(page, rows) {
+  await page.evaluate(() => localStorage.removeItem("kezek.register.answers.1")); // The page then asks the same about each file.
+  await goTo(page, "/en/staff/register");
   const text = [HEADINGS, ...rows].map((row) => row.join(";")).join("\r\n");
   await page.setInputFiles("#file", { name: "register.csv", mimeType: "text/csv", buffer: Buffer.from(`\ufeff${text}`) });
   await answerAboutPlaces(page);
-  await press(page, wordsOf(language).register.compare);
-  await page.getByText(start(wordsOf(language).register.compare_how)).waitFor({ state: "detached" });
+  await press(page, words.register.compare);
+  await page.locator("#place").waitFor();
 }
+
+const proceed = (page) => page.getByRole("button", { name: "Continue" }).click();
 
 async function correct(page) {
   await press(page, words.corrections.correct);
   await press(page, words.corrections.yes);
+  await page.getByText(words.corrections.recorded).waitFor({ state: "detached" });
   await sees(page, words.register.done);
 }
 
@@ -53,17 +56,6 @@ async function entriesOf(act) {
 
 const typesOf = (entries) => entries.map(({ type }) => type).sort();
 
-/** With KEZEK_PICTURES, saves the comparison of ROWS in each language. */
-async function photograph(page, name, rows) {
-  for (const [language, width] of process.env.KEZEK_PICTURES ? [["kk", 360], ["ru", 1100], ["en", 1100]] : []) {
-    await page.setViewportSize({ width, height: 800 });
-    await compare(page, rows, language);
-    await page.locator("#places").waitFor();
-    await page.screenshot({ path: `${process.env.KEZEK_PICTURES}/${name}-${language}.png`, fullPage: true });
-  }
-  await page.setViewportSize({ width: 360, height: 640 });
-}
-
 async function checkLook(page) {
   assert.deepEqual(await findBarriers(page), []);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
@@ -73,12 +65,16 @@ const FIRST = [...[1, 2, 3, 4, 5, 6, 7].map((n) => child(n)), placed(8, "д/с �
 
 /** Returns the application numbers of FIRST. */
 async function importWithInterruption(page) {
-  await photograph(page, "places", FIRST);
   await compare(page, FIRST);
-  await page.getByRole("button", { name: "Bring in: 8" }).waitFor();
   await checkLook(page);
+  await proceed(page);
+  await page.getByRole("button", { name: "Bring in: 8 (Екібастұз)" }).waitFor();
+  await page.getByText(fill(words.places.place_unanswered, { n: 2 })).waitFor();
+  await checkLook(page);
+  await press(page, "Back");
   await page.selectOption("#place-0", "1");
   await page.selectOption("#place-1", "3");
+  await proceed(page);
 
   // The browser is closed after the applications were sent, and before any place is recorded.
   let lost = 0;
@@ -90,10 +86,10 @@ async function importWithInterruption(page) {
     await interrupted;
     await compare(page, FIRST);
     await page.unroute("**/attend");
+    await proceed(page);
     await sees(page, words.ledger.unfinished);
     const { queues } = (await ask("territories/1/queues")).body;
     assert.ok(queues.every(({ count }) => count <= 7), "no child with a place waits");
-    assert.equal(await page.getByRole("button", { name: words.register.close }).count(), 0);
     await press(page, words.register.bring);
     await sees(page, words.ledger.same);
   });
@@ -139,10 +135,10 @@ test("a register with places is imported across an interruption, corrected, rest
 
     await town.write("reclassify", numbers[4], "out_of_turn", "--evidence", "5b".repeat(16));
     await town.write("withdraw", numbers[5]);
-    await photograph(page, "corrections", SECOND);
     const correctBy = (rows) =>
       entriesOf(async () => {
         await compare(page, rows);
+        await proceed(page);
         assert.equal(await page.isChecked("#all-returns"), false, "no child returns by default");
         await page.check("#all-returns");
         await correct(page);
@@ -153,7 +149,9 @@ test("a register with places is imported across an interruption, corrected, rest
     assert.ok(corrected.every(({ application }) => !numbers.slice(4, 7).includes(application)), "a clerk's changes and a missing child stay");
     for (const id of [`category-${numbers[4]}`, `returns-${numbers[5]}`, `missing-${numbers[6]}`]) assert.equal(await page.isChecked(`#${id}`), false);
     await checkLook(page);
-    assert.equal(await page.getByText(start(words.register.elsewhere)).count(), 0, "the code follows a corrected kind");
+    await press(page, words.register.to_letters);
+    await sees(page, words.register.letters_how);
+    assert.equal(await page.getByText(start(words.register.no_codes)).count(), 0, "the code follows a corrected kind");
 
     assert.deepEqual(typesOf(await correctBy(FIRST)), ["attend", "attend", "correct", "leave", "reclassify", "redate", "reinstate", "reinstate"]);
     assert.deepEqual(typesOf(await correctBy(SECOND)), expected);
@@ -164,14 +162,155 @@ test("a register with places is imported across an interruption, corrected, rest
     assert.deepEqual(await entriesOf(() => correct(page)), []);
     await sees(page, words.ledger.changed);
 
+    await press(page, words.register.to_letters);
     await press(page, words.register.close);
     await press(page, words.register.close_yes);
     await page.getByText("the register is closed").waitFor();
     const added = await entriesOf(async () => {
       await compare(page, [child(11), placed(12, "2")]);
+      await proceed(page);
       await press(page, words.register.bring);
       await press(page, words.ledger.closed_yes);
       await sees(page, words.register.done);
     });
     assert.deepEqual(typesOf(added), ["application", "application", "attend", "redate", "redate", "rest"]);
+  }));
+
+const [WRONG_TOWN, RIGHT_TOWN] = [2, 3];
+const WISHES = ["№2, №1", "Балапан", "Солнышко, №2", "№1, Луна", "№1", "№2", "№1", "№2"];
+const TITLED = [
+  ["Текелі қаласы бойынша балабақша кезегі"],
+  [...HEADINGS, "Желаемый д/с"],
+  ...WISHES.map((wishes, i) => [...(i === 7 ? placed(8, "№ 2") : child(i + 1)), wishes]),
+];
+
+const fileOf = (name, text) => ({ name, mimeType: "text/csv", buffer: Buffer.from(text) });
+
+async function openTitled(page, territory) {
+  await goTo(page, `/en/staff/register?territory=${territory}`);
+  await page.setInputFiles("#file", fileOf("register.csv", `\ufeff${TITLED.map((row) => row.join(";")).join("\r\n")}`));
+  await sees(page, words.register.compare);
+}
+
+/** Leads to the step "Check and confirm" of a file whose questions are answered. */
+async function checkTitled(page, territory) {
+  await openTitled(page, territory);
+  await press(page, words.register.compare);
+  await proceed(page);
+}
+
+const listsOf = (entries) =>
+  entries.filter(({ type }) => type === "wish").map(({ application, first, second }) => [application, ...[first, second].filter(Boolean)]);
+const applicationsOf = (entries) => entries.filter(({ type }) => type === "application").sort((a, b) => a.applied_at - b.applied_at);
+
+/** Returns the applications in the order of the file, and the saved list of codes. The first run stops after two lists. */
+async function importWishes(page) {
+  await openTitled(page, WRONG_TOWN);
+  await answerAboutPlaces(page);
+  await press(page, words.register.compare);
+  await page.selectOption("#wish-0", "13");
+  await page.selectOption("#wish-1", "0");
+  await checkLook(page);
+  await proceed(page);
+  await page.getByText(fill(words.ledger.other_town, { other: "Текелі", town: "Үштөбе" })).waitFor();
+  await checkLook(page);
+  const entries = await entriesOf(async () => {
+    let sent = 0;
+    await page.route("**/wish", (route) => (++sent <= 2 ? route.continue() : route.fulfill({ status: 403, json: { type: "not_allowed", title: "…" } })));
+    await press(page, "Bring in: 8 (Үштөбе)");
+    await page.locator(".error[role=alert]").waitFor();
+    await page.unroute("**/wish");
+    await checkTitled(page, WRONG_TOWN);
+    await press(page, "Bring in the lists: 5 (Үштөбе)");
+    await sees(page, words.ledger.same);
+  });
+  const applications = applicationsOf(entries);
+  assert.deepEqual(listsOf(entries), [[12, 11], [11], [13, 12], [11], [11], [12], [11]].map((list, i) => [applications[i].index, ...list]));
+  const [list] = await Promise.all([page.waitForEvent("download"), press(page, words.register.save)]);
+  return { applications, saved: readFileSync(await list.path(), "utf8") };
+}
+
+/** Another browser prints from the saved list, and offers to replace only the codes that are not in use. */
+async function checkOtherBrowser(page, numbers, saved) {
+  await goTo(page, `/en/staff/register?territory=${WRONG_TOWN}`);
+  await page.setInputFiles("#file", fileOf("kezek-codes.csv", saved));
+  await page.getByText(fill(words.register.void_codes, { town: "Үштөбе", n: 1 })).waitFor();
+  await page.evaluate(() => void (window.print = () => {}));
+  await press(page, "Print: 7");
+  await page.locator(".letter").first().waitFor({ state: "attached" });
+  assert.match(await page.locator(".letter").first().textContent(), new RegExp(`Жәнібек.*${numbers[0]}`));
+
+  await openTitled(page, WRONG_TOWN);
+  await answerAboutPlaces(page);
+  await press(page, words.register.compare);
+  await proceed(page);
+  await press(page, words.register.to_letters);
+  await page.getByText(words.register.lost_codes).click();
+  const offered = await page.locator('input[id^="renew-"]:not(#renew-all)').evaluateAll((boxes) => boxes.map(({ id }) => Number(id.slice(6))));
+  assert.deepEqual(offered, numbers.slice(2));
+}
+
+/** Undoes the import across an interruption, while a clerk changes the child LATE after the preview. */
+async function undoImport(page, staying, late) {
+  async function preview(count) {
+    await goTo(page, `/en/staff/register?territory=${WRONG_TOWN}`);
+    await press(page, words.register.past);
+    await press(page, words.undoing.undo);
+    await page.getByRole("button", { name: fill(words.undoing.yes, { n: count, town: "Үштөбе" }) }).waitFor();
+  }
+  await preview(6);
+  assert.match(await page.innerText("details"), new RegExp(`${staying[0]}\\s+${words.since.family}[^]*${staying[1]}\\s+${words.since.department}`));
+  await checkLook(page);
+  await page.route("**/leave", (route) => route.fulfill({ status: 403, json: { type: "not_allowed", title: "…" } }));
+  await page.route(`**/${late}/withdraw`, (route) => town.write("wish", late, 13).then(() => route.continue()));
+  await press(page, words.undoing.yes);
+  await page.locator(".error[role=alert]").waitFor();
+  await page.unroute("**/leave");
+  await preview(1);
+  await press(page, words.undoing.yes);
+  await page.getByText(fill(words.undoing.done, { n: 1 })).waitFor();
+  await page.getByText(fill(words.undoing.counts, { n: 3, untouched: 0 })).waitFor();
+}
+
+test("wishes are imported once, and an import into the wrong town is undone and repeated with its dates", () =>
+  onPhone(async (page) => {
+    for (const [number, name] of [[WRONG_TOWN, "Үштөбе"], [RIGHT_TOWN, "Текелі"]]) await town.kezek("territory", "set", number, "--name", name, "--utc-offset-minutes", 300);
+    for (const [number, territory, name] of [[11, WRONG_TOWN, "№ 1 «Балапан»"], [12, WRONG_TOWN, "№ 2"], [13, WRONG_TOWN, "№ 3"], [14, RIGHT_TOWN, "№ 2"]]) {
+      await town.kezek("kindergarten", "set", number, "--territory", territory, "--name", name, "--open", "true");
+    }
+    await town.write("policy", "set", WRONG_TOWN, "--by-wishes", "true");
+    await appoint(page, 14, "--role", "administrator", "--territory", 0);
+    const { applications, saved } = await importWishes(page);
+    const numbers = applications.map(({ index }) => index);
+
+    const code = saved.match(/\d{4}(-\d{4}){9}/)[0].replace(/-/g, "");
+    assert.equal((await ask(`applications/${numbers[0]}/wish`, { code, body: { kindergartens: [] } })).status, 200);
+    await town.write("secret", numbers[1], "--secret-hash", "5b".repeat(32));
+    await checkTitled(page, WRONG_TOWN);
+    await page.getByText(fill(words.ledger.own_lists, { n: 1 })).waitFor();
+    await sees(page, words.ledger.same);
+
+    await onPhone(async (other) => {
+      await appoint(other, 15, "--role", "administrator", "--territory", WRONG_TOWN);
+      await checkOtherBrowser(other, numbers, saved);
+      const undone = await entriesOf(() => undoImport(other, numbers, numbers[2]));
+      assert.deepEqual(typesOf(undone), ["leave", "wish", "withdraw", "withdraw", "withdraw", "withdraw"]);
+      assert.ok(undone.every(({ type, request }) => type === "wish" || request.startsWith("6b7a722f")));
+    });
+
+    const datesOf = (some) => some.map(({ applied_at }) => applied_at);
+    const importAgain = (name) => entriesOf(() => press(page, name).then(() => sees(page, words.ledger.same)));
+    await checkTitled(page, WRONG_TOWN);
+    const again = await importAgain("Bring in: 5 (Үштөбе)");
+    assert.deepEqual([datesOf(applicationsOf(again)), listsOf(again).length], [datesOf(applications.slice(3)), 4]);
+
+    // The other town's answers do not apply here, so the same questions are asked.
+    await openTitled(page, RIGHT_TOWN);
+    await answerAboutPlaces(page);
+    await press(page, words.register.compare);
+    await proceed(page);
+    await page.getByText(fill(words.ledger.no_wishes, { town: "Текелі", n: 7 })).waitFor();
+    assert.equal(await page.getByText(start(words.ledger.other_town)).count(), 0);
+    const right = await importAgain("Bring in: 8 (Текелі)");
+    assert.deepEqual([datesOf(applicationsOf(right)), listsOf(right)], [datesOf(applications), []]);
   }));

@@ -68,7 +68,7 @@ class Register(unittest.TestCase):
     def test_everything_but_an_import_leaves_its_author(self) -> None:
         def enter_coded(is_resting: bool = False) -> tuple[int, portal.Code]:
             code = portal.Code()
-            body, key = self.sign(code, birth_year=2024, request=import_request())
+            body, key = self.sign(code, birth_year=2019, request=import_request())
             body |= {"rest_with_code": code.digits} if is_resting else {}
             return self.town.post("/api/v1/applications", body, key=key)[1]["application"], code
 
@@ -79,7 +79,7 @@ class Register(unittest.TestCase):
         self.town.post(f"/api/v1/applications/{rested}/rest", {}, code)
         last = self.town.post(f"/api/v1/applications/{emptied}/wish", {"kindergartens": []}, other)[1]["index"]
         self.change(recoded, "secret", secret_hash=portal.Code().hash)
-        dated = self.enter(birth_year=2024)
+        dated = self.enter(birth_year=2019)
         listed = self.listed(placed - 1)
         found = [[one[name] for name in ("position", "wishes", "changed", "authors")] for one in listed.values()]
         self.assertEqual(found, [[0, [], [], []], [1, [2, 1], [], []], [0, [], [], ["family"]],

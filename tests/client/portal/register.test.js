@@ -46,7 +46,10 @@ function makeQueue() {
 
 const administrator = [actor("administrator")];
 const open = (answers, act, options) => work(PAGE, office(administrator, answers), act, options);
-const choose = (page, file) => page.setInputFiles("#file", file);
+const choose = async (page, file) => {
+  if ((await page.locator(".stages + .plain").count()) > 0) await page.reload();
+  await page.setInputFiles("#file", file);
+};
 const press = (page, name, options) => page.getByRole("button", { name }).click(options);
 
 const bring = async (page, file, count = COUNT) => {
@@ -59,7 +62,7 @@ const download = async (page, name) => {
   return readFileSync(await file.path(), "utf8");
 };
 const textOf = async (page) => (await page.locator("body").innerText()).replace(/\s+/g, " ");
-const isIn = (page, count = COUNT) => page.getByText(`Кезекке енген балалар: ${count}`).waitFor();
+const isIn = (page, count = COUNT) => page.getByText(`порталға енген балалар: ${count}`).waitFor();
 
 test("a register goes from Excel into the queue, with its dates and its order", async () => {
   const { known, answers } = makeQueue();
@@ -156,9 +159,9 @@ test("what is not right is a list for Excel, and comes in once the register is c
     await choose(page, fileOf(rows));
     await page.getByText("Алдымен барлық сұраққа жауап беріңіз.").waitFor();
     await page.selectOption('[id="privilege.по списку"]', "general");
+    await press(page, "Кезекпен салыстыру");
     const list = await download(page, "Тізімді сақтау");
     assert.match(list, /;6;"'\d{12}";"[^"]+";"Өтініш күні дұрыс емес"\r\n"";7;"";"'=HYPERLINK\(1\)";"ЖСН жоқ"/);
-    await press(page, "Кезекпен салыстыру");
     await press(page, "Кезекке енгізу: 6");
     await isIn(page, 6);
     rows[1][4] = late;
@@ -181,6 +184,7 @@ test("a date that the queue has otherwise is offered for correction, and the let
     await press(page, "Кезекпен салыстыру");
     await isIn(page, 1);
     assert.match(await textOf(page), /№ 1000 өтініш 2025 ж\. 1 сәуір → 2022 ж\. 1 сәуір/);
+    await press(page, "Хаттарға өту");
     await page.evaluate(() => void (window.print = () => {}));
     await page.getByText(/127\.0\.0\.1.*ішкі мекенжайға ұқсайды/).waitFor();
     await page.fill("#site", "kezek.example.kz");
@@ -205,8 +209,10 @@ test("the register is not closed while children are missing, and the question co
     await choose(page, fileOf(rows));
     await press(page, "Кезекпен салыстыру");
     await isIn(page, 2);
+    await press(page, "Хаттарға өту");
     assert.equal(await page.getByRole("button", { name: "Тізілімді жабу" }).count(), 0);
     assert.match(await textOf(page), /әлі енгізілмеген балалар: 3/);
+    await press(page, "Артқа");
     await press(page, "Кезекке енгізу: 3");
     await press(page, "Тізілімді жабу");
     assert.match(await textOf(page), /не орны бар балалар: 5\. Бұл файлдың қатесі бар не ЖСН-і жоқ жолдары: 1\./);
@@ -230,7 +236,7 @@ test("under rules that cannot record a place, such a child is listed and never w
   assert.equal(known.length, 2);
 });
 
-test("children of another computer get new codes, after a question, and a family's own application stays", async () => {
+test("only the ticked children get new codes, after a question, and a family's own application stays", async () => {
   const { known, answers } = makeQueue();
   const secrets = [];
   const renew = ({ body }) => {
@@ -250,12 +256,17 @@ test("children of another computer get new codes, after a question, and a family
     await choose(page, to1251Of(file));
     await press(page, "Кезекпен салыстыру");
     assert.equal(await page.isChecked("#date-1000"), false);
-    await press(page, "Жаңа код беру: 2");
-    assert.match(await textOf(page), /Бұрынғы кодтар жойылсын ба\? Балалар: 2/);
+    await press(page, "Хаттарға өту");
+    await page.getByText("Жоғалған кодтарды ауыстыру").click();
+    assert.equal(await page.locator("#renew-1000").count(), 0);
+    await page.check("#renew-1002");
+    await press(page, "Жаңа код беру: 1");
+    assert.match(await textOf(page), /Бұрынғы кодтар жойылсын ба\? Балалар: 1/);
     assert.deepEqual(secrets, []);
     await press(page, "Жойып, жаңасын беру");
-    await isIn(page, 7);
+    await press(page, "Хаттарға өту");
+    await page.getByText("Коды бұл браузерде жоқ балалар: 1").waitFor();
     await page.getByText("Аты-жөнінде қазақ әріптері жоғалған").waitFor();
   });
-  assert.deepEqual(secrets.sort(), [1001, 1002]);
+  assert.deepEqual(secrets, [1002]);
 });

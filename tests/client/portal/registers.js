@@ -46,7 +46,7 @@ export function withTitles(rows) {
 /** Answers the page's questions about a register whose last two columns are a status and a kindergarten. */
 export async function answerAboutPlaces(page) {
   await page.locator('#questions select[id^="column."]').selectOption("kindergarten");
-  await page.locator("#questions > .button").last().click();
+  await page.locator("#questions + .button").click();
 }
 
 /** Returns what `known` says about the application of an import's RECORD, without its number, child and secret. */
@@ -58,6 +58,7 @@ export const importedFrom = (record) => ({
   state: "waiting",
   origin: "import",
   changed: [],
+  authors: [],
 });
 
 export const toCsv = (rows) => rows.map((row) => Array.from({ length: 8 }, (_, i) => row[i] ?? "").join(";")).join("\r\n") + "\r\n";

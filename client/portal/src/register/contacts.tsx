@@ -15,6 +15,7 @@ import { useWork, Working } from "../staff/working";
 import { begin, t } from "../words/say";
 import { rowName } from "./faults";
 import type { Present } from "./ledger/known";
+import { Tick } from "./ledger/listing";
 import type { Job } from "./queue";
 import { sheetOf } from "./sheet";
 
@@ -62,14 +63,11 @@ export function Contacts(props: ContactsProps) {
   const [isChosen, setChosen] = useState(false);
   return (
     <section id="contacts">
-      <h2>{words.title}</h2>
+      <h3>{words.title}</h3>
       <p>{words.how}</p>
-      <div class="tick">
-        <label>
-          <input id="with-contacts" type="checkbox" checked={isChosen} onChange={({ currentTarget }) => setChosen(currentTarget.checked)} />
-          <span>{words.choose}</span>
-        </label>
-      </div>
+      <Tick id="with-contacts" isOn={isChosen} onChange={setChosen}>
+        {words.choose}
+      </Tick>
       {isChosen && <Sending {...props} />}
     </section>
   );
@@ -127,7 +125,7 @@ function SkippedRows({ rows }: { rows: Skipped[] }) {
   }
   return (
     <>
-      <h3>{t(words.skipped, { n: rows.length })}</h3>
+      <p class="bold note">{t(words.skipped, { n: rows.length })}</p>
       <p>{words.skipped_how}</p>
       <ul class="rows">
         {rows.slice(0, ROWS_SHOWN).map(({ child, why }) => (

@@ -2,13 +2,13 @@
 /** What is left to do for the children that were brought in: their codes to the families, and the register closed. */
 import { useState } from "preact/hooks";
 import { table } from "words";
-import { ledger as words } from "words/importing";
 import { register } from "words/register";
 
 import type { Territory } from "../data/answers";
 import { ask, Problem } from "../data/ask";
 import { groupsOf } from "../data/code";
 import { save } from "../data/files";
+import type { Schemas } from "../data/schemas";
 import { Button, Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { Select } from "../parts/select";
@@ -22,6 +22,7 @@ import { useWriting } from "../staff/writing";
 import { count, t } from "../words/say";
 import { forgetAll } from "./kept";
 import type { Present } from "./ledger/known";
+import type { Addressee } from "./letters";
 import type { Ledger } from "./queue";
 import { sheetOf } from "./sheet";
 
@@ -41,18 +42,19 @@ interface DoneProps {
 }
 
 export function Done({ children, ledger, reachable, counts, session, actor, town }: DoneProps) {
-  const placed = children.filter(({ known }) => known.attends).length;
   return (
-    <>
-      <section role="status">
-        <h2>{t(register.done, { n: children.length })}</h2>
-        {placed > 0 && <p>{t(words.placed, { n: placed })}</p>}
-      </section>
-      <List children={children} ledger={ledger} />
-      <Letters children={children} ledger={ledger} reachable={reachable} session={session} town={town} />
-      <Close counts={counts} ledger={ledger} session={session} actor={actor} town={town} />
-      <Forget />
-    </>
+    <div class="columns">
+      {children.length > 0 && (
+        <div>
+          <Letters children={children} reachable={reachable} session={session} town={town} />
+        </div>
+      )}
+      <div>
+        {children.length > 0 && <List children={children} ledger={ledger} />}
+        <Close counts={counts} ledger={ledger} session={session} actor={actor} town={town} />
+        {children.length > 0 && <Forget />}
+      </div>
+    </div>
   );
 }
 
@@ -65,7 +67,7 @@ function List({ children, ledger }: Pick<DoneProps, "children" | "ledger">) {
   };
   return (
     <section>
-      <h2>{register.list}</h2>
+      <h3>{register.list}</h3>
       <p>{register.list_how}</p>
       <Button icon="save" onClick={saveList}>
         {register.save}
@@ -89,7 +91,7 @@ function useCurrent({ territory }: Territory, { authorize }: Session): { problem
   return { problem, withCurrent };
 }
 
-function Letters({ children, ledger: { kindergartens }, reachable, session, town }: Omit<DoneProps, "counts" | "actor">) {
+export function Letters({ children, reachable, session, town }: Pick<DoneProps, "reachable" | "session" | "town"> & { children: Addressee[] }) {
   const [first, setFirst] = useState(0);
   const [site, setSite] = useSite();
   const { problem, withCurrent } = useCurrent(town, session);
@@ -97,10 +99,14 @@ function Letters({ children, ledger: { kindergartens }, reachable, session, town
   const damaged = children.find(({ name }) => name.includes("?"));
   const starts = children.flatMap((_, i) => (i % LETTERS_MAX === 0 ? [i] : []));
   const label = (from: number) => `${count(from + 1)}\u2009–\u2009${count(Math.min(from + LETTERS_MAX, children.length))}`;
-  const print = () => withCurrent(async (current) => (await import("./letters")).printLetters(chosen, { town: current, kindergartens, site, reachable }));
+  const print = () =>
+    withCurrent(async (current) => {
+      const { kindergartens } = await ask<Schemas["Kindergartens"]>(`territories/${town.territory}/kindergartens`);
+      (await import("./letters")).printLetters(chosen, { town: current, kindergartens, site, reachable });
+    });
   return (
     <section>
-      <h2>{register.letters}</h2>
+      <h3>{register.letters}</h3>
       <p>{t(register.letters_how, { n: children.length })}</p>
       {starts.length > 1 && (
         <Select
@@ -113,12 +119,12 @@ function Letters({ children, ledger: { kindergartens }, reachable, session, town
       )}
       {damaged && (
         <div class="notice">
-          <h3>{register.damaged}</h3>
+          <p class="bold">{register.damaged}</p>
           <p>{t(register.damaged_how, { name: damaged.name })}</p>
         </div>
       )}
       <PublicAddress site={site} onChange={setSite} />
-      <Button icon="print" onClick={print}>
+      <Button filled icon="print" onClick={print}>
         {t(damaged ? register.print_anyway : register.print, { n: chosen.length })}
       </Button>
       <Refused problem={problem} />
@@ -144,7 +150,7 @@ function Close({ counts, ledger, session, actor, town }: Omit<DoneProps, "childr
   }
   return (
     <section>
-      <h2>{register.close}</h2>
+      <h3>{register.close}</h3>
       {isClosed ? (
         <p role="status">{t(register.is_closed, { town: town.name })}</p>
       ) : counts.missing > 0 ? (

@@ -17,6 +17,8 @@ import { localDay, type Present } from "./ledger/known";
 /** "05.03.2021", as both languages write it. */
 const dayOf = (day: string) => day.split("-").reverse().join(".");
 
+export type Addressee = Pick<Present, "name" | "number" | "code" | "known">;
+
 /** What the letters of one print have in common. */
 export interface Setting {
   town: Territory;
@@ -26,9 +28,9 @@ export interface Setting {
   reachable: Set<number>;
 }
 
-const Letter = ({ child, town: { contacts, settings, now }, kindergartens, site, reachable }: Setting & { child: Present }) => {
+const Letter = ({ child, town: { contacts, settings, now }, kindergartens, site, reachable }: Setting & { child: Addressee }) => {
   const { name, number, code } = child;
-  const { application, applied_ms, attends } = child.known;
+  const { application, applied_ms, attends, wishes } = child.known;
   const place = kindergartens.find(({ kindergarten }) => kindergarten === attends);
   const told = (letter: typeof kazakh, attending: typeof kazakhAttending, lang: string) =>
     place ? (
@@ -44,7 +46,7 @@ const Letter = ({ child, town: { contacts, settings, now }, kindergartens, site,
         <h2>{letter.title}</h2>
         <p>{t(letter.moved, { site: site.name, date: dayOf(localDay(applied_ms, now)) })}</p>
         <p>{letter.look}</p>
-        <p>{settings.by_wishes ? letter.wishes : letter.choose}</p>
+        <p>{!settings.by_wishes ? letter.choose : wishes?.length ? letter.has_wishes : letter.wishes}</p>
         {reachable.has(application) && <p>{letter.contact}</p>}
       </div>
     );
@@ -74,6 +76,6 @@ const Letter = ({ child, town: { contacts, settings, now }, kindergartens, site,
 };
 
 /** Prints a page for each child, and nothing of the page itself. */
-export function printLetters(children: Present[], setting: Setting) {
+export function printLetters(children: Addressee[], setting: Setting) {
   printAlone(children.map((child) => <Letter key={child.known.application} child={child} {...setting} />));
 }

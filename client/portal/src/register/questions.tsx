@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Shows the questions about a register: first those that block the import, then what the page took for granted. */
+/** Shows the questions about a register: those that need an answer, and folded below them what was answered or taken for granted. */
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { category } from "words";
 import { asking, meaning, usage } from "words/layout";
 import { register } from "words/register";
@@ -13,6 +13,7 @@ import { columnName, rowsName, shorten } from "./faults";
 import { restKeyOf } from "./layout/asking";
 import { groupBy } from "./layout/marks";
 import type { Answers, Column, Question, Role } from "./model";
+import { Fold, Row, Table } from "./step";
 
 /** A group shows this many questions at first, and as many more on request. */
 const PAGE_SIZE = 20;
@@ -93,23 +94,21 @@ const optionsOf = (question: Question): { value: string; label: string }[] => qu
 
 function Asked({ question, onAnswer }: { question: Question } & Pick<AnswerProps, "onAnswer">): JSX.Element {
   const { about, key, text, answer } = question;
-  const look = about === "fill" || about === "colour";
-  return (
-    <div>
-      <Select id={key} label={labelOf(question)} value={answer} options={optionsOf(question)} onChange={(value) => onAnswer({ [key]: value })} />
-      {look && (
+  const label = labelOf(question);
+  const hints = (
+    <>
+      {(about === "fill" || about === "colour") && (
         <svg width="96" height="20" role="img" aria-label={text}>
           <rect width="96" height="20" fill={text} stroke="currentColor" />
         </svg>
       )}
-      {hintsOf(question)
-        .filter(Boolean)
-        .map((hint, i) => (
-          <p key={i} class="quiet">
-            {hint}
-          </p>
-        ))}
-    </div>
+      {hintsOf(question).map((hint, i) => hint && <p key={i}>{hint}</p>)}
+    </>
+  );
+  return (
+    <Row label={label} hints={hints} isOpen={answer === undefined}>
+      <Select id={key} label={label} value={answer} options={optionsOf(question)} onChange={(value) => onAnswer({ [key]: value })} />
+    </Row>
   );
 }
 
@@ -119,69 +118,64 @@ function Group({ questions, answers, onAnswer }: { questions: Question[] } & Ans
   const ordered = questions.length > PAGE_SIZE ? [...questions.filter((one) => one.suggestion), ...questions.filter((one) => !one.suggestion)] : questions;
   const rest = questions.filter(({ key, group, guess, suggestion }) => group && !guess && !suggestion && !(key in answers));
   const restKey = restKeyOf(questions[0].group ?? "");
+  const restLabel = t(asking.rest, { n: rest.length });
   return (
     <>
       {ordered.slice(0, shown).map((question) => (
         <Asked key={question.key} question={question} onAnswer={onAnswer} />
       ))}
       {questions.length > shown && (
-        <div>
-          <Button onClick={() => setShown(shown + PAGE_SIZE)}>{t(asking.more, { n: questions.length - shown })}</Button>
-        </div>
+        <tr>
+          <td colSpan={3}>
+            <Button onClick={() => setShown(shown + PAGE_SIZE)}>{t(asking.more, { n: questions.length - shown })}</Button>
+          </td>
+        </tr>
       )}
       {rest.length >= (restKey in answers ? 1 : MANY) && (
-        <Select id={restKey} label={t(asking.rest, { n: rest.length })} value={answers[restKey]} options={optionsOf(rest[0])} onChange={(value) => onAnswer({ [restKey]: value })} />
+        <Row label={restLabel}>
+          <Select id={restKey} label={restLabel} value={answers[restKey]} options={optionsOf(rest[0])} onChange={(value) => onAnswer({ [restKey]: value })} />
+        </Row>
       )}
     </>
   );
 }
 
-function Groups({ questions, ...answering }: { questions: Question[] } & AnswerProps): JSX.Element {
+function Groups({ id, questions, ...answering }: { id?: string; questions: Question[] } & AnswerProps): JSX.Element {
   return (
-    <>
+    <Table id={id}>
       {[...groupBy(questions, ({ group, about }) => group ?? about)].map(([name, alike]) => (
         <Group key={name} questions={alike} {...answering} />
       ))}
-    </>
+    </Table>
   );
 }
 
 export function Questions({ questions, ...answering }: { questions: Question[] } & AnswerProps): JSX.Element {
-  const blocking = questions.filter(({ guess }) => !guess);
-  const suggested = blocking.filter(({ answer, suggestion }) => answer === undefined && suggestion);
-  const meanings = questions.filter(({ guess, about }) => guess && about !== "role");
-  const tables = [...groupBy(questions.filter(({ guess, about }) => guess && about === "role"), ({ context }) => context)];
+  // A question keeps its row when it is answered, so that nothing moves away from the pointer or the keyboard.
+  const { current: askedHere } = useRef(new Set<string>());
+  for (const { key, answer } of questions) if (answer === undefined) askedHere.add(key);
+  const [asked, settled] = [questions.filter(({ key }) => askedHere.has(key)), questions.filter(({ key }) => !askedHere.has(key))];
+  const suggested = asked.filter(({ answer, suggestion }) => answer === undefined && suggestion);
+  const meanings = settled.filter(({ about }) => about !== "role");
+  const tables = [...groupBy(settled.filter(({ about }) => about === "role"), ({ context }) => context)];
   const accept = (): void => answering.onAnswer(Object.fromEntries(suggested.map(({ key, suggestion }) => [key, suggestion!])));
   return (
     <>
-      {blocking.length > 0 && (
-        <section id="questions">
-          <h2>{register.unclear}</h2>
-          <p class="quiet">{asking.how}</p>
-          <div class="pairs single">
-            <Groups questions={blocking} {...answering} />
-          </div>
-          {suggested.length > 0 && <Button onClick={accept}>{t(asking.accept, { n: suggested.length })}</Button>}
-        </section>
-      )}
-      {meanings.length + tables.length > 0 && (
-        <section>
-          <h2>{asking.understood}</h2>
+      <p>{asked.length > 0 ? asking.how : register.no_questions}</p>
+      {asked.length > 0 && <Groups id="questions" questions={asked} {...answering} />}
+      {suggested.length > 0 && <Button onClick={accept}>{t(asking.accept, { n: suggested.length })}</Button>}
+      {meanings.length > 0 && (
+        <Fold title={asking.understood}>
           <p class="quiet">{asking.understood_how}</p>
-          <div class="pairs">
-            <Groups questions={meanings} {...answering} />
-          </div>
-          {tables.map(([name, roles]) => (
-            <details key={name} class="note">
-              <summary class="plain">{tables.length > 1 ? `${register.columns} ${begin(rowsName(roles[0].rows))}` : register.columns}</summary>
-              <p class="quiet">{register.columns_how}</p>
-              <div class="pairs">
-                <Groups questions={roles} {...answering} />
-              </div>
-            </details>
-          ))}
-        </section>
+          <Groups questions={meanings} {...answering} />
+        </Fold>
       )}
+      {tables.map(([name, roles]) => (
+        <Fold key={name} title={tables.length > 1 ? `${register.columns} ${begin(rowsName(roles[0].rows))}` : register.columns}>
+          <p class="quiet">{register.columns_how}</p>
+          <Groups questions={roles} {...answering} />
+        </Fold>
+      ))}
     </>
   );
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads what the ledger has for the children of a register. The ledger alone says what is done, so comparing again resumes an
  * import after any failure. */
+import { useEffect, useMemo } from "preact/hooks";
+
 import type { Kind, Kindergarten, Territory } from "../data/answers";
 import { ask, type Question } from "../data/ask";
 import type { Config } from "../data/config";
@@ -10,9 +12,12 @@ import { hashCode } from "../data/secret";
 import type { Actor } from "../staff/answers";
 import { forAll, forParts, READS, type Tell } from "../staff/bulk";
 import type { Session } from "../staff/session";
+import type { Scope } from "../staff/territoryGate";
+import { useWork, type Work } from "../staff/working";
 import { keepAll, recallAll } from "./kept";
 import { groupBy } from "./layout/marks";
 import type { Comparison } from "./ledger/differences";
+import { findUndone } from "./ledger/imports";
 import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./ledger/known";
 import type { Checked, Child } from "./model";
 
@@ -35,13 +40,22 @@ export interface Job {
   /** The file's fingerprint, which is the evidence of its entries. */
   mark: string;
   tell: Tell;
-  /** It is aborted when the page no longer shows this file, these answers or this territory. No further child is then written. */
+  /** It is aborted when the page no longer shows this file or this territory. No further child is then written. */
   signal: AbortSignal;
+}
+
+/** Returns a job that is aborted when its component disappears, and the work that shows its progress. */
+export function useJob({ session, actor, territory }: Scope, mark = ""): { job: Job; work: Work } {
+  const work = useWork("register");
+  const controller = useMemo(() => new AbortController(), []);
+  useEffect(() => () => controller.abort(), []);
+  return { work, job: { session, actor, town: territory, mark, tell: work.tell, signal: controller.signal } };
 }
 
 export interface Ledger extends Comparison {
   kindergartens: Kindergarten[];
   isClosed: boolean;
+  isByWishes: boolean;
   /** The identity numbers that this browser knows, by pseudonym. It is filled only if children are missing. */
   numbers: Map<string, string>;
 }
@@ -49,7 +63,7 @@ export interface Ledger extends Comparison {
 type KnownPage = Omit<Schemas["KnownChildren"], "applications"> & { applications: Known[] };
 
 /** Like ask(), but waits while the gateway is unreachable or busy. */
-async function read<T>(path: string, job: Job, question: Question = { isAgain: true }): Promise<T> {
+export async function read<T>(path: string, job: Job, question: Question = { isAgain: true }): Promise<T> {
   let answer: T | undefined;
   await forAll([path], { tell: (progress) => progress.problem && job.tell(progress) }, 1, async () => {
     answer = await ask<T>(path, question);
@@ -81,7 +95,7 @@ async function findKnown(children: string[], job: Job): Promise<Map<string, Know
 }
 
 /** Returns the territory's applications that are live or attend. */
-async function listActive(job: Job): Promise<Known[]> {
+export async function listActive(job: Job): Promise<Known[]> {
   const active: Known[] = [];
   for (let after: number | undefined = 0; after !== undefined; ) {
     const page: KnownPage = await read(knownPath(job), job, { body: { after }, authorize: job.session.authorize });
@@ -111,9 +125,10 @@ async function findCode(child: Compared, applications: Known[], codes: Map<strin
   else if (child.known || owner) child.spentCode = codes.get(key);
 }
 
-async function compareChildren(children: Child[], pseudonyms: Map<string, string>, job: Job): Promise<Compared[]> {
+async function compareChildren(children: Child[], active: Known[], pseudonyms: Map<string, string>, job: Job): Promise<Compared[]> {
   const { now } = job.town;
   const applications = await findKnown(children.map(({ iin }) => pseudonyms.get(iin)!), job);
+  const undone = findUndone([...active, ...[...applications.values()].flat()], now);
   const rows = groupBy(children, ({ iin }) => iin);
   const allKinds = new Set(children.map(({ kind }) => kind));
   const codes = await recallAll("codes");
@@ -121,7 +136,7 @@ async function compareChildren(children: Child[], pseudonyms: Map<string, string
   for (const one of children) {
     const pseudonym = pseudonyms.get(one.iin)!;
     const own = applications.get(pseudonym) ?? [];
-    const known = findApplication(one, own, { ownKinds: rows.get(one.iin)!.map(({ kind }) => kind), allKinds, now });
+    const known = findApplication(one, own.filter(({ application }) => !undone.has(application)), { ownKinds: rows.get(one.iin)!.map(({ kind }) => kind), allKinds, now });
     const child: Compared = { ...one, child: pseudonym, applied_ms: appliedAt(one, now), known, isImported: false, code: "" };
     await findCode(child, own, codes, job);
     child.isImported = known !== undefined && (child.code !== "" || looksImported(known) || known.applied_ms === child.applied_ms);
@@ -150,16 +165,17 @@ export async function compare(checked: Checked, job: Job): Promise<Ledger> {
   const { territory, now } = job.town;
   const pseudonyms = await recallAll("pseudonyms");
   await findPseudonyms(checked.children.map(({ iin }) => iin), pseudonyms, job);
-  const children = await compareChildren(checked.children, pseudonyms, job);
+  const active = await listActive(job);
+  const children = await compareChildren(checked.children, active, pseudonyms, job);
   const matched = new Set(children.map(({ known }) => known?.application));
-  const others = (await listActive(job)).filter(({ application }) => !matched.has(application));
+  const others = active.filter(({ application }) => !matched.has(application));
   const { gone, missing } = await compareOthers(others, checked, pseudonyms, job);
   const [{ rules }, { settings }, { kindergartens }] = await Promise.all([
     read<Config>("config", job),
     read<Territory>(`territories/${territory}`, job),
     read<Schemas["Kindergartens"]>(`territories/${territory}/kindergartens`, job),
   ]);
-  const isClosed = settings.register_closed;
+  const { register_closed: isClosed, by_wishes: isByWishes = false } = settings;
   const numbers = new Map(missing.length > 0 ? [...pseudonyms].map(([iin, child]) => [child, iin]) : []);
-  return { children, gone, missing, now, rules, hasAttendance: rules >= ATTENDANCE_RULES, kindergartens, isClosed, numbers };
+  return { children, gone, missing, now, rules, hasAttendance: rules >= ATTENDANCE_RULES, kindergartens, isClosed, isByWishes, numbers };
 }

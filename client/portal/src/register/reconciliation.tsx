@@ -15,6 +15,7 @@ import { columnName, Counted, Reasons, rowName, rowsName, SaveFaults, shorten } 
 import { Listing } from "./ledger/listing";
 import type { Checked, Unused } from "./model";
 import { sheetOf } from "./sheet";
+import { Fold } from "./step";
 import { type QueueTotals, totalsOf } from "./totals";
 
 const UNUSED_SHOWN = 30;
@@ -28,16 +29,16 @@ function Numbers({ checked }: { checked: Checked }): JSX.Element {
   const attending = children.filter(({ attends }) => attends !== undefined).length;
   return (
     <section id="reconciliation">
-      <h2>{t(reconciled.found, { n: found })}</h2>
+      <h3>{t(reconciled.found, { n: found })}</h3>
       <p class="quiet">{reconciled.how}</p>
       <ul class="rows note">
         <Counted count={children.length - attending}>{reconciled.waiting}</Counted>
         {attending > 0 && <Counted count={attending}>{reconciled.attending}</Counted>}
         {adults > 0 && <Counted count={adults}>{reconciled.adults}</Counted>}
       </ul>
-      {numbered.length > 0 && <h3 class="note">{t(reconciled.left_out, { n: numbered.length })}</h3>}
+      {numbered.length > 0 && <p class="bold note">{t(reconciled.left_out, { n: numbered.length })}</p>}
       {numbered.length > 0 && <Reasons faults={numbered} />}
-      {numberless.length > 0 && <h3 class="note">{t(reconciled.numberless, { n: numberless.length })}</h3>}
+      {numberless.length > 0 && <p class="bold note">{t(reconciled.numberless, { n: numberless.length })}</p>}
       {numberless.length > 0 && <Reasons faults={numberless} />}
       {faults.length > 0 && <p class="quiet">{reconciled.correct}</p>}
       {faults.length > 0 && <SaveFaults faults={faults} />}
@@ -59,7 +60,7 @@ function Totals({ queues }: { queues: QueueTotals[] }): JSX.Element {
   const headings = [reconciled.year, ...CATEGORIES.map((name) => reconciled[name]), ...(hasAttending ? [reconciled.placed] : [])];
   return (
     <section id="totals">
-      <h2>{reconciled.totals}</h2>
+      <h3>{reconciled.totals}</h3>
       <table class="order">
         <thead>
           <tr>
@@ -85,16 +86,12 @@ function Totals({ queues }: { queues: QueueTotals[] }): JSX.Element {
   );
 }
 
-function First({ queues, checked, settings }: { queues: QueueTotals[]; checked: Checked; settings: Settings }): JSX.Element | null {
-  const { unnumbered, misnumbered } = checked;
+function First({ queues, settings }: { queues: QueueTotals[]; settings: Settings }): JSX.Element | null {
   const waiting = queues.filter(({ first }) => first.length > 0);
   if (waiting.length === 0) return null;
   return (
-    <section id="first">
-      <h2>{reconciled.first}</h2>
+    <Fold id="first" title={reconciled.first}>
       <p class="quiet">{t(reconciled.first_how, { a: settings.first_priority, b: settings.general })}</p>
-      {misnumbered.length > 0 && <p class="notice">{t(reconciled.misnumbered, { n: misnumbered.length, rows: rowsName(misnumbered) })}</p>}
-      {unnumbered.length > 0 && <p class="notice">{t(reconciled.unnumbered, { n: unnumbered.length, rows: rowsName(unnumbered) })}</p>}
       <div class="pairs">
         {waiting.map((queue) => (
           <div key={queueName(queue)} class="note">
@@ -110,7 +107,7 @@ function First({ queues, checked, settings }: { queues: QueueTotals[]; checked: 
           </div>
         ))}
       </div>
-    </section>
+    </Fold>
   );
 }
 
@@ -125,36 +122,35 @@ function UnusedContent({ unused }: { unused: Unused[] }): JSX.Element {
     save(new Blob([sheetOf(lines)], { type: "text/csv" }), "kezek-unused.csv");
   };
   return (
-    <section id="unused">
-      <h2>{reconciled.unused}</h2>
+    <Fold id="unused" title={`${reconciled.unused}: ${count(unused.length)}`}>
       <p class="quiet">{unused.length > 0 ? reconciled.unused_how : reconciled.all_used}</p>
-      {unused.length > 0 && (
-        <ul class="pairs single">
-          {unused.slice(0, UNUSED_SHOWN).map((one, i) => (
-            <li key={i} class="note">
-              {describe(one)}
-              <p class="quiet">{begin(rowName(one))}</p>
-            </li>
-          ))}
-        </ul>
-      )}
+      {unused.slice(0, UNUSED_SHOWN).map((one, i) => (
+        <p key={i} class="note">
+          {describe(one)} <span class="quiet">{begin(rowName(one))}</span>
+        </p>
+      ))}
       {unused.length > UNUSED_SHOWN && (
         <Button icon="save" onClick={saveAll}>
           {t(reconciled.save_unused, { n: unused.length })}
         </Button>
       )}
-    </section>
+    </Fold>
   );
 }
 
 export function Reconciliation({ checked, settings }: { checked: Checked; settings: Settings }): JSX.Element {
   const queues = useMemo(() => totalsOf(checked.children, settings), [checked, settings.first_priority, settings.general]);
+  const { unnumbered, misnumbered } = checked;
   return (
     <>
-      <Numbers checked={checked} />
+      <div class="columns">
+        <Numbers checked={checked} />
+        {queues.length > 0 && <Totals queues={queues} />}
+      </div>
+      {misnumbered.length > 0 && <p class="notice note">{t(reconciled.misnumbered, { n: misnumbered.length, rows: rowsName(misnumbered) })}</p>}
+      {unnumbered.length > 0 && <p class="notice note">{t(reconciled.unnumbered, { n: unnumbered.length, rows: rowsName(unnumbered) })}</p>}
       <WithoutNumber checked={checked} settings={settings} />
-      {queues.length > 0 && <Totals queues={queues} />}
-      <First queues={queues} checked={checked} settings={settings} />
+      <First queues={queues} settings={settings} />
       <UnusedContent unused={checked.unused} />
     </>
   );

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The answers that the browser keeps. The roles of a table's columns and the meaning of a privilege's or a group's name hold for
- * every file. Any other answer holds for one file, and is only suggested for the next. */
+/** The answers that the browser keeps, separately for each territory. The roles of a table's columns and the meaning of a privilege's
+ * or a group's name hold for every file. Any other answer holds for one file, and is only suggested for the next. */
 import { keep, recall } from "../data/store";
 import { keyOf } from "./layout/asking";
 import { type Answers, type Role, ROLES } from "./model";
@@ -15,7 +15,8 @@ export interface Remembered {
 /** Earlier versions stored only `answers`, and `columns` by the table's headings. */
 type Stored = Partial<Remembered> & { columns?: Record<string, Partial<Record<Role, number>>> };
 
-const NAME = "register";
+/** Earlier versions stored the answers of all territories under this name. */
+const SHARED = "register";
 const EARLIER_MAX = 2000;
 
 const isLasting = ([key]: [string, string]): boolean => /^(role|privilege|group)\./.test(key);
@@ -27,10 +28,15 @@ function answersOfColumns(columns: Stored["columns"] = {}): [string, string][] {
   );
 }
 
-export function recallAnswers(mark: string): Remembered {
-  const stored = recall<Stored>(NAME) ?? {};
+const nameOf = (territory?: number): string => (territory ? `register.answers.${territory}` : SHARED);
+
+/** A territory without answers of its own starts from the shared ones. They may be another territory's, so they count as those of
+ * another file. */
+export function recallAnswers(mark: string, territory?: number): Remembered {
+  const own = recall<Stored>(nameOf(territory));
+  const stored = own ?? recall<Stored>(SHARED) ?? {};
   const { answers = {}, earlier = {} } = stored;
-  if (stored.mark === mark) return { mark, answers, earlier };
+  if (own?.mark === mark) return { mark, answers, earlier };
   const all = Object.entries(answers).map(([key, answer]): [string, string] => [key, answer === "ordinary" ? "general" : answer]);
   return {
     mark,
@@ -39,7 +45,6 @@ export function recallAnswers(mark: string): Remembered {
   };
 }
 
-export function keepAnswers(remembered: Remembered): void {
-  // A page of an earlier version, which a browser may still have cached, needs `columns`.
-  keep(NAME, { ...remembered, columns: {} });
+export function keepAnswers(remembered: Remembered, territory?: number): void {
+  keep(nameOf(territory), remembered);
 }

@@ -5,9 +5,11 @@ import { useEffect, useErrorBoundary, useState } from "preact/hooks";
 import { chooser } from "words/layout";
 import { register } from "words/register";
 
+import { Way } from "../../parts/button";
 import { FileChooser, type Opened } from "../../register/fileChooser";
 import { recallAll } from "../../register/kept";
 import type * as Loaded from "../../register/review";
+import { Screen } from "../../register/step";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 import { t } from "../../words/say";
 
@@ -15,7 +17,7 @@ export const title = register.title;
 
 export function Page(): JSX.Element {
   return (
-    <TerritoryGate role="administrator" title={title} intro={register.intro}>
+    <TerritoryGate role="administrator" title={title}>
       {(scope) => <Register {...scope} />}
     </TerritoryGate>
   );
@@ -23,29 +25,38 @@ export function Page(): JSX.Element {
 
 function Register(scope: Scope): JSX.Element {
   const [opened, setOpened] = useState<Opened>();
+  const [isListing, setListing] = useState(false);
   const [kept, setKept] = useState(0);
   // The code that works on a file would make the page too heavy, so it follows. It is null if it could not be loaded.
   const [loaded, setLoaded] = useState<typeof Loaded | null>();
   // A failed assertion must not leave a page that looks complete.
   const [failure, reset] = useErrorBoundary();
 
-  useEffect(() => void recallAll("codes").then(({ size }) => setKept(size), () => {}), []);
+  const countOwn = (codes: Map<string, string>): number => [...codes.keys()].filter((key) => key.startsWith(`${scope.territory.territory} `)).length;
+  useEffect(() => void recallAll("codes").then((codes) => setKept(countOwn(codes)), () => {}), [opened]);
   useEffect(() => void import("../../register/review").then(setLoaded, () => setLoaded(null)), []);
 
   function open(file?: Opened): void {
     reset();
+    setListing(false);
     setOpened(file);
   }
+  if (loaded && !failure && isListing) return <loaded.Imports {...scope} onBack={() => open()} />;
+  if (loaded && !failure && opened) return <loaded.Review {...opened} {...scope} onBack={() => open()} />;
   return (
-    <>
-      {kept > 0 && !opened && <p class="bold">{t(register.interrupted, { n: kept })}</p>}
+    <Screen step="file">
+      {kept > 0 && <p class="bold">{t(register.interrupted, { n: kept })}</p>}
+      <p>{register.intro}</p>
+      <p class="note">{register.file_how}</p>
       <FileChooser onOpened={open} />
       {(failure || loaded === null) && (
         <p class="error" role="alert">
           {failure ? t(chooser.failed, { why: String(failure) }) : chooser.not_loaded}
         </p>
       )}
-      {opened && loaded && !failure && <loaded.Review key={opened.mark} {...opened} {...scope} />}
-    </>
+      <Way icon="undo" onClick={() => setListing(true)}>
+        {register.past}
+      </Way>
+    </Screen>
   );
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Shows how a file differs from the ledger, and lets the administrator choose the corrections by kind and by child. */
-import type { ComponentChildren, JSX } from "preact";
+import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { category as categories, kind as kinds, listed } from "words";
 import { corrections as words, doubt, effect, ledger as common, obstacle, subject as subjects } from "words/importing";
@@ -12,7 +12,7 @@ import { count, t } from "../../words/say";
 import type { Ledger } from "../queue";
 import { type Correction, lowersCategory, type Subject, SUBJECTS } from "./differences";
 import { type Known, localDay } from "./known";
-import { type Line, Listing, nameOf, Paged, saveLines } from "./listing";
+import { type Line, Listing, nameOf, Paged, saveLines, Tick } from "./listing";
 import { idOf, isPicked, pickAll, type Picks } from "./picks";
 
 /** Returns the old value, the new value and the effect on the child. */
@@ -41,17 +41,6 @@ export function lineOf(correction: Correction, ledger: Ledger, ending?: string):
   const [before, after, result] = describe(correction, ledger);
   const last = ending ?? `${result} ${correction.doubt && correction.doubt !== "absent" ? doubt[correction.doubt] : ""}`.trim();
   return { ...childOf(correction, ledger), text: `${subjects[correction.subject]}: ${before} → ${after}. ${last}` };
-}
-
-function Tick({ id, isOn, onChange, children }: { id: string; isOn: boolean; onChange: (isOn: boolean) => void; children: ComponentChildren }): JSX.Element {
-  return (
-    <div class="tick">
-      <label>
-        <input id={id} type="checkbox" checked={isOn} onChange={({ currentTarget }) => onChange(currentTarget.checked)} />
-        <span>{children}</span>
-      </label>
-    </div>
-  );
 }
 
 interface GroupProps {
@@ -94,10 +83,13 @@ function Group({ subject, corrections, ledger, picks, onPicks }: GroupProps): JS
 }
 
 interface CorrectionsProps extends Pick<GroupProps, "corrections" | "ledger" | "picks" | "onPicks"> {
+  town: string;
+  /** Whether nothing else is left to write, so that correcting is the screen's main action. */
+  isMain: boolean;
   onCorrect: (corrections: Correction[]) => void;
 }
 
-export function Corrections({ corrections, onCorrect, ...shared }: CorrectionsProps): JSX.Element {
+export function Corrections({ corrections, town, isMain, onCorrect, ...shared }: CorrectionsProps): JSX.Element {
   const { ledger, picks } = shared;
   const [isAsking, setAsking] = useState(false);
   const possible = corrections.filter((correction) => !correction.obstacle);
@@ -111,7 +103,7 @@ export function Corrections({ corrections, onCorrect, ...shared }: CorrectionsPr
     <>
       {possible.length > 0 && (
         <section id="corrections">
-          <h2>{t(words.title, { n: possible.length })}</h2>
+          <h3>{t(words.title, { n: possible.length })}</h3>
           <p>{words.how}</p>
           {grouped(possible).map(([subject, own]) => (
             <Group key={subject} subject={subject} corrections={own} {...shared} />
@@ -119,11 +111,15 @@ export function Corrections({ corrections, onCorrect, ...shared }: CorrectionsPr
           <Button icon="save" onClick={() => saveLines(possible.map((one) => lineOf(one, ledger)), "kezek-differences.csv")}>
             {common.save}
           </Button>
-          {picked.length > 0 && <Button onClick={() => setAsking(true)}>{t(words.correct, { n: picked.length })}</Button>}
+          {picked.length > 0 && (
+            <Button filled={isMain} onClick={() => setAsking(true)}>
+              {t(words.correct, { n: picked.length })}
+            </Button>
+          )}
         </section>
       )}
       {isAsking && picked.length > 0 && (
-        <Confirm question={t(words.sure, { n: picked.length })} act={words.yes} onYes={() => onCorrect(picked)} onNo={() => setAsking(false)}>
+        <Confirm question={t(words.sure, { n: picked.length, town })} act={words.yes} onYes={() => onCorrect(picked)} onNo={() => setAsking(false)}>
           {grouped(picked).map(([subject, own]) => (
             <p key={subject}>{`${subjects[subject]}: ${count(own.length)}`}</p>
           ))}

@@ -4,14 +4,14 @@
 import { newKey, type Problem } from "../../data/ask";
 import type { Schemas } from "../../data/schemas";
 import { drawCode, hashCode } from "../../data/secret";
-import { NO_EVIDENCE } from "../../desk/evidence";
 import type { Command } from "../../record/record";
 import { forAll, isRefusal, writeOnce, WRITES } from "../../staff/bulk";
 import { keepAll, recallAll } from "../kept";
 import { groupBy } from "../layout/marks";
 import { codeKey, type Job } from "../queue";
 import type { Correction, KindergartenOf } from "./differences";
-import { type Compared, localTime, type Present } from "./known";
+import { type Compared, type Known, localTime, type Present } from "./known";
+import { listToWrite, type WishOf } from "./wishes";
 
 /** The beginning of each request id, as in statemachine/record/import_request.h. */
 const REQUEST_PREFIX = "6b7a722f";
@@ -25,10 +25,10 @@ export interface Refusal<T> {
 }
 
 /** Calls ACT for all ITEMS. Each run has request ids of its own, so a correction can be made, undone and made again. */
-async function writeAll<T>(items: T[], job: Job, act: (item: T, write: Write) => Promise<unknown>): Promise<Refusal<T>[]> {
+async function writeAll<T>(items: T[], job: Job, act: (item: T, write: Write) => Promise<unknown>, together = WRITES): Promise<Refusal<T>[]> {
   const occasion = newKey();
   const refusals: Refusal<T>[] = [];
-  await forAll(items, job, WRITES, async (item) => {
+  await forAll(items, job, together, async (item) => {
     if (job.signal.aborted) return;
     try {
       await act(item, (path, command, besides) => writeOnce(path, command, job, occasion, besides, REQUEST_PREFIX));
@@ -44,6 +44,14 @@ type Change = Command & { application: number };
 
 const change = (write: Write, command: Change, besides?: object): Promise<unknown> =>
   write(`applications/${command.application}/${command.type}`, command, besides);
+
+/** Returns the precondition that the application is still as KNOWN describes it. */
+const seenOf = ({ state, category, birth_year, kind, applied_ms, attends, wishes }: Known, { town }: Job): object => ({
+  seen: { state, category, birth_year, kind, applied_at: localTime(applied_ms, town.now), attends, wishes },
+});
+
+/** Ends the application, or removes the place that it has. */
+const endingOf = ({ application, attends }: Known): Change => ({ type: attends ? "leave" : "withdraw", application });
 
 /** Returns a code for each child, which this browser has stored; if it cannot, no entry is sent. A code that an interrupted run or
  * another tab has given is kept, because its entry may still arrive. */
@@ -62,7 +70,7 @@ async function giveCodes(children: Compared[], job: Job): Promise<Map<Compared, 
  * For a child with a place, the gateway makes the application rest, so that it is not called. */
 async function apply(child: Compared, code: string, isClosed: boolean, { town, mark }: Job, write: Write): Promise<number> {
   const { birth_year, kind, category, applied_ms } = child;
-  const fields = { territory: town.territory, birth_year, kind, category, evidence: category === "general" ? NO_EVIDENCE : mark };
+  const fields = { territory: town.territory, birth_year, kind, category, evidence: mark };
   const command = { type: "application", ...fields, child: child.child, secret_hash: await hashCode(code), applied_at: isClosed ? undefined : applied_ms } as const;
   const { application } = await write<Schemas["Entered"]>("applications", command, child.attends === undefined ? {} : { rest_with_code: code });
   if (isClosed && !child.isUndated) await change(write, { type: "redate", application, applied_at: applied_ms, evidence: mark });
@@ -87,17 +95,37 @@ export async function bring(children: Compared[], kindergartenOf: KindergartenOf
   });
 }
 
+/** Writes the lists of the CHILDREN that are in the ledger. An open place goes at once to the first child that wishes for it (R25b),
+ * so each queue's lists are written one after another, in calling order. Throws: a Problem that concerns all entries. */
+export async function wish(children: Compared[], wishOf: WishOf, job: Job): Promise<Refusal<Compared>[]> {
+  const due = children.filter((child): child is Present => child.known !== undefined && listToWrite(child, wishOf) !== undefined);
+  const queues = groupBy(due.sort((a, b) => a.known.position! - b.known.position!), ({ known }) => `${known.birth_year} ${known.kind}`);
+  let done = 0;
+  const whole: Job = { ...job, tell: ({ problem }) => job.tell({ done, all: due.length, problem }) };
+  async function writeList(child: Present, write: Write): Promise<void> {
+    const [first, second = 0, third = 0, fourth = 0, fifth = 0] = listToWrite(child, wishOf)!;
+    await change(write, { type: "wish", application: child.known.application, first, second, third, fourth, fifth }, seenOf(child.known, job));
+    done++;
+  }
+  return (await Promise.all([...queues.values()].map((queue) => writeAll(queue, whole, writeList, 1)))).flat();
+}
+
+/** Ends the APPLICATIONS, each with one entry. One that has changed since it was read is refused. Throws: a Problem that concerns
+ * all entries. */
+export const undo = (applications: Known[], job: Job): Promise<Refusal<Known>[]> =>
+  writeAll(applications, job, (known, write) => change(write, endingOf(known), seenOf(known, job)));
+
 /** Gives new codes to the children. Throws: a Problem that concerns all entries. */
 export async function renew(children: Present[], job: Job): Promise<Refusal<Compared>[]> {
   const codes = await giveCodes(children, job);
   return writeAll(children, job, async (child, write) =>
-    change(write, { type: "secret", application: child.known.application, secret_hash: await hashCode(codes.get(child)!) }),
+    change(write, { type: "secret", application: child.known.application, secret_hash: await hashCode(codes.get(child)!) }, seenOf(child.known, job)),
   );
 }
 
 function commandsOf({ subject, known, wanted, kindergarten }: Correction, evidence: string): Change[] {
   const { application } = known;
-  if (!wanted) return [{ type: known.attends ? "leave" : "withdraw", application }];
+  if (!wanted) return [endingOf(known)];
   const { birth_year, kind, category, applied_ms } = wanted;
   if (subject === "returns") return [{ type: "reinstate", application }];
   if (subject === "category") return [{ type: "reclassify", application, category, evidence }];
@@ -115,9 +143,7 @@ const comesFirst = ({ subject, known, wanted }: Correction): number => Number(su
  * compared is refused. Throws: a Problem that concerns all entries. */
 export function correct(corrections: Correction[], job: Job): Promise<Refusal<Correction[]>[]> {
   return writeAll([...groupBy(corrections, ({ known }) => known).values()], job, async (own, write) => {
-    const { state, category, birth_year, kind, applied_ms, attends } = own[0].known;
-    const seen = { state, category, birth_year, kind, applied_at: localTime(applied_ms, job.town.now), attends };
     const commands = [...own].sort((a, b) => comesFirst(b) - comesFirst(a)).flatMap((correction) => commandsOf(correction, job.mark));
-    for (const [i, command] of commands.entries()) await change(write, command, i === 0 ? { seen } : {});
+    for (const [i, command] of commands.entries()) await change(write, command, i === 0 ? seenOf(own[0].known, job) : {});
   });
 }

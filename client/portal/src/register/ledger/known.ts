@@ -6,7 +6,7 @@ import type { Child } from "../model";
 
 const MINUTE_MS = 60_000;
 
-export type Fact = "date" | "category" | "queue" | "place";
+export type Fact = Known["changed"][number];
 
 /** An application in the response of `known`. */
 export type Known = With<Schemas["KnownChildren"]["applications"][number], "birth_year" | "category" | "origin" | "changed">;
@@ -31,6 +31,9 @@ export type Present = Compared & { known: Known };
 
 export const isLive = ({ state }: Known): boolean => state !== "enrolled" && state !== "withdrawn";
 export const isActive = (known: Known): boolean => isLive(known) || known.attends !== undefined;
+
+/** Whether the family has written with its code, or has got it from a clerk. The ledger does not show that a code was only read. */
+export const isCodeInUse = ({ authors = [], changed }: Known): boolean => authors.includes("family") || changed.includes("code");
 
 /** Earlier releases and `kezek load` do not mark their entries. Their dates have the register number in the milliseconds,
  * whereas a clerk enters a whole minute or the end of a day. */

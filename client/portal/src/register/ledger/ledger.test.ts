@@ -3,13 +3,19 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import type { Kind } from "../../data/answers";
+import { keep } from "../../data/store";
+import { plainSheet } from "../grid";
 import type { Child } from "../model";
 import type { Job } from "../queue";
+import { keepAnswers, recallAnswers } from "../remembered";
+import { townsNamedIn } from "../titles";
 import { type Comparison, type Correction, findCorrections, isUnfinished, isUnrelated } from "./differences";
 import { correct } from "./entries";
+import { findUndone, groupByImport } from "./imports";
 import { makeMatcher } from "./kindergartenNames";
 import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./known";
 import { isPicked, pickAll } from "./picks";
+import { listToWrite, SKIPPED } from "./wishes";
 
 const NOW = "2026-11-24T10:00:00+05:00";
 const QUEUE = { birth_year: 2022, kind: "ordinary", category: "general" } as const;
@@ -154,4 +160,44 @@ test("a kindergarten without a number is recognised by its legal name, and is su
   assert.equal(match('ТОО "Детский сад "Куншуак"').certain?.kindergarten, 2);
   assert.equal(match("Күншуақ").certain, undefined);
   assert.deepEqual(match("Күншуақ").similar.map(({ kindergarten }) => kindergarten), [2, 1]);
+});
+
+test("a list has five different kindergartens at most, and never replaces what a family or a clerk has set", () => {
+  const wishOf = (text: string): number | undefined => (text === "?" ? undefined : text === "-" ? SKIPPED : Number(text));
+  const list = (wishes: string, known: Partial<Known> = {}, more: Partial<Child> = {}): string | undefined =>
+    listToWrite(compared(row({ wishes: [...wishes], ...more }), application({ wishes: [], ...known })), wishOf)?.join("");
+  assert.deepEqual([list("2-21"), list("7654321"), list("21", { wishes: [2] })], ["21", "76543", "21"]);
+  assert.deepEqual([list("2?"), list("-", { wishes: [2] }), list("2", { wishes: [2] }), list("2", {}, { attends: "1" })], Array(4).fill(undefined));
+  const others: Partial<Known>[] = [{ changed: ["wishes"] }, { changed: ["place"] }, { state: "resting" }, { state: "called" }, { origin: "new" }];
+  for (const known of others) assert.equal(list("2", known), undefined, JSON.stringify(known));
+});
+
+const DAY_MS = 86_400_000;
+const fromFile = (number: number, mark: string, last_entry = number, more: Partial<Known> = {}, day = 0): Known =>
+  application({ application: number, authors: [], imported: { time_ms: Date.parse(NOW) + day * DAY_MS, evidence: mark.repeat(32), last_entry }, ...more });
+
+test("an import is one file, or one day of an earlier release", () => {
+  const applications = [fromFile(1, "0", 1, {}, -2), fromFile(2, "a", 2, {}, -2), fromFile(3, "b", 3, {}, -1), fromFile(4, "c"), fromFile(5, "b"), application()];
+  assert.deepEqual([...groupByImport(applications, NOW).values()].map((own) => own.map(({ application: number }) => number)), [[1, 2], [3, 5], [4]]);
+});
+
+test("an undone child is new to the next import, whereas one that a correction removed is not", () => {
+  const undone = (...others: Known[]): number[] => [...findUndone([fromFile(1, "a", 10, { state: "withdrawn" }), ...others], NOW)];
+  assert.deepEqual(undone(fromFile(2, "a")), [], "the rest of its import is still there");
+  assert.deepEqual(undone(fromFile(2, "a", 5, { authors: ["family"] }), fromFile(3, "b"), fromFile(11, "a")), [1]);
+  assert.deepEqual(undone(fromFile(2, "a", 9, { state: "enrolled" }), fromFile(3, "a", 8, { state: "withdrawn", authors: ["family"] })), [1, 2]);
+});
+
+test("only a title's city or village is taken for a territory", () => {
+  const named = (title: string): string[] => townsNamedIn([plainSheet("", [[title], ["№", "ФИО", "Адрес"], ["1", "А", "г. Алматы"]])]);
+  for (const title of ["Текелі қаласы бойынша кезек", "Очередь по г.Текелі", "Отдел образования города Текелі", "с. Текелі", "Список (село Текелі)"]) assert.deepEqual(named(title), ["Текелі"], title);
+  for (const title of ["Дети 2022 г. Общая очередь", "Составила С. Мысалова", "Сельский округ"]) assert.deepEqual(named(title), [], title);
+});
+
+test("an answer belongs to its territory, and one that all territories shared is only suggested", () => {
+  const answers = { title: "left", "privilege.опека": "first_priority" };
+  keepAnswers({ mark: "one", answers, earlier: {} }, 1);
+  assert.deepEqual([recallAnswers("one", 1).answers, recallAnswers("one", 2)], [answers, { mark: "one", answers: {}, earlier: {} }]);
+  keep("register", { mark: "one", answers, earlier: {} });
+  assert.deepEqual(recallAnswers("one", 2), { mark: "one", answers: { "privilege.опека": "first_priority" }, earlier: { title: "left" } });
 });

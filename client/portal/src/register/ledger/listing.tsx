@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the lists of a comparison share: how they name a child, show a long list in parts, and save it for Excel. */
-import type { ComponentChildren, JSX } from "preact";
+import { type ComponentChildren, type ComponentType, Fragment, type JSX } from "preact";
 import { useState } from "preact/hooks";
 import { table } from "words";
 import { ledger } from "words/importing";
@@ -12,6 +12,7 @@ import { t } from "../../words/say";
 import { rowName } from "../faults";
 import type { Position } from "../model";
 import { sheetOf } from "../sheet";
+import { Fold } from "../step";
 
 const PAGE_SIZE = 10;
 
@@ -32,12 +33,30 @@ export function saveLines(lines: Line[], file: string): void {
   save(new Blob([sheetOf([headings, ...rows])], { type: "text/csv" }), file);
 }
 
+export function Tick({ id, isOn, onChange, children }: { id: string; isOn: boolean; onChange: (isOn: boolean) => void; children: ComponentChildren }): JSX.Element {
+  return (
+    <div class="tick">
+      <label>
+        <input id={id} type="checkbox" checked={isOn} onChange={({ currentTarget }) => onChange(currentTarget.checked)} />
+        <span>{children}</span>
+      </label>
+    </div>
+  );
+}
+
+interface PagedProps<T> {
+  items: T[];
+  /** Encloses the items that are shown. */
+  Around?: ComponentType<{ children: ComponentChildren }>;
+  children: (item: T, index: number) => ComponentChildren;
+}
+
 /** Shows the first ITEMS, and more on request. */
-export function Paged<T>({ items, children: draw }: { items: T[]; children: (item: T, index: number) => ComponentChildren }): JSX.Element {
+export function Paged<T>({ items, Around = Fragment, children: draw }: PagedProps<T>): JSX.Element {
   const [shown, setShown] = useState(PAGE_SIZE);
   return (
     <>
-      {items.slice(0, shown).map(draw)}
+      <Around>{items.slice(0, shown).map(draw)}</Around>
       {items.length > shown && (
         <p class="note">
           <button class="plain" type="button" onClick={() => setShown(shown * 3)}>
@@ -49,13 +68,12 @@ export function Paged<T>({ items, children: draw }: { items: T[]; children: (ite
   );
 }
 
-/** A section of LINES under the heading TITLE, which has their number as {n}. */
-export function Listing({ title, lines, file, how }: { title: string; lines: Line[]; file: string; how?: string }): JSX.Element | null {
+/** The LINES, folded under TITLE, which has their number as {n}. */
+export function Listing({ title, lines, file, how, isOpen }: { title: string; lines: Line[]; file: string; how?: string; isOpen?: boolean }): JSX.Element | null {
   if (lines.length === 0) return null;
   return (
-    <section>
-      <h2>{t(title, { n: lines.length })}</h2>
-      {how && <p class="notice">{how}</p>}
+    <Fold title={t(title, { n: lines.length })} isOpen={isOpen}>
+      {how && <p>{how}</p>}
       <Paged items={lines}>
         {(line, i) => (
           <p key={i} class="note">
@@ -68,6 +86,6 @@ export function Listing({ title, lines, file, how }: { title: string; lines: Lin
       <Button icon="save" onClick={() => saveLines(lines, file)}>
         {ledger.save}
       </Button>
-    </section>
+    </Fold>
   );
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Shows what a comparison with the ledger leaves to do: the children to bring in, the corrections, and then codes and letters. */
+/** The steps after a comparison with the ledger: the kindergartens, the check before anything is written, and the letters. */
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { ledger as words, obstacle } from "words/importing";
+import { button } from "words";
+import { ledger as words, obstacle, places as placeWords } from "words/importing";
 import { register } from "words/register";
 
 import type { Territory } from "../../data/answers";
@@ -10,20 +11,32 @@ import { useNotifications } from "../../data/config";
 import { Button } from "../../parts/button";
 import { Confirm } from "../../parts/confirm";
 import { refusalOf } from "../../staff/refused";
+import { WISHES_MAX } from "../../wishes/wished";
 import { t } from "../../words/say";
 import { Contacts } from "../contacts";
 import { Done } from "../done";
+import type { Checked, Fault } from "../model";
 import { codeKey, type Job, type Ledger } from "../queue";
+import { Reconciliation } from "../reconciliation";
+import { Screen, type Step } from "../step";
 import { Corrections, lineOf } from "./corrections";
-import { type Correction, findCorrections, isUnfinished, isUnrelated, type KindergartenOf } from "./differences";
-import { bring, correct, type Refusal, renew } from "./entries";
-import { type Compared, isActive, isLive, type Present } from "./known";
+import { type Correction, findCorrections, isUnfinished, isUnrelated } from "./differences";
+import { bring, correct, type Refusal, renew, wish } from "./entries";
+import { type Compared, isActive, isCodeInUse, isLive, type Present } from "./known";
 import { type Line, Listing } from "./listing";
-import type { Picks } from "./picks";
-import { PlacesForm, usePlaces } from "./places";
+import { isPicked, type Picks } from "./picks";
+import { countUnanswered, type Places, PlacesForm, usePlaces } from "./places";
+import { Renew } from "./renewing";
+import { hasOwnList, listToWrite, wishedBy } from "./wishes";
+
+/** Writes entries. BEGIN announces a stage, and COMPARE reads the ledger again. */
+export type Act = (begin: (sentence: string) => void, compare: () => Promise<Ledger>) => Promise<void>;
+
+/** Whether the queue lacks the child of such a row. */
+const isLeftOut = ({ wrong }: Fault): boolean => !["twice", "overruled", "left", "skipped", "stray_iin"].includes(wrong);
 
 /** Divides the children of the file by what is left to do for them. */
-function divide({ children, hasAttendance }: Ledger, kindergartenOf: KindergartenOf) {
+function divide({ children, hasAttendance }: Ledger, { kindergartenOf, wishOf }: Places) {
   const lacksRules = (child: Compared): boolean => child.attends !== undefined && !hasAttendance;
   const absent = children.filter((child) => !child.known || isUnfinished(child));
   const toBring = absent.filter((child) => child.child && !lacksRules(child));
@@ -35,107 +48,172 @@ function divide({ children, hasAttendance }: Ledger, kindergartenOf: Kindergarte
     toBring,
     ready: toBring.filter((child) => child.attends === undefined || kindergartenOf(child) !== undefined),
     barred: absent.filter((child) => !child.child || lacksRules(child)).map((child): Line => ({ row: child, iin: child.iin, text: reasonOf(child) })),
+    wishing: children.filter((child) => child.child && listToWrite(child, wishOf)),
     present,
     ours: settled.filter(({ code }) => code),
-    elsewhere: settled.filter(({ code }) => !code),
+    codeless: settled.filter(({ code }) => !code),
     waiting: settled.filter(({ known }) => isLive(known)),
   };
 }
 
-/** New codes end those that families may have on paper, so this asks. The question stands below, where a double click does not
- * reach its answer. */
-function Renew({ n, hasNotifier, onYes }: { n: number; hasNotifier: boolean; onYes: () => void }): JSX.Element {
-  const [isAsking, setAsking] = useState(false);
+/** Says what the import will not do, and why the file may be another territory's. */
+function Warnings({ ledger, places, town, otherTown }: { ledger: Ledger; places: Places; town: string; otherTown?: string }): JSX.Element {
+  const wishing = ledger.children.filter(({ wishes, attends }) => wishes && attends === undefined);
+  const lists = wishing.map((child) => ({ child, list: wishedBy(child, places.wishOf) })).filter(({ list }) => list.length > 0);
+  const counts: [string, number][] = [
+    [placeWords.place_unanswered, countUnanswered(places, "place")],
+    [placeWords.wish_unanswered, countUnanswered(places, "wish")],
+    [words.no_wishes, ledger.isByWishes ? 0 : wishing.length],
+    [words.long_lists, lists.filter(({ list }) => list.length > WISHES_MAX).length],
+    [words.own_lists, lists.filter(({ child, list }) => hasOwnList(child) && list.join() !== child.known?.wishes?.join()).length],
+  ];
+  const doubt = otherTown ? t(words.other_town, { other: otherTown, town }) : isUnrelated(ledger) && t(words.unrelated, { town });
   return (
     <>
-      <section class="notice">
-        <h2>{t(register.elsewhere, { n })}</h2>
-        <p>{register.elsewhere_how}</p>
-        <Button onClick={() => setAsking(true)}>{t(register.new_codes, { n })}</Button>
-      </section>
-      {isAsking && (
-        <Confirm question={t(register.renew_sure, { n })} act={register.renew_yes} onYes={onYes} onNo={() => setAsking(false)}>
-          {register.renew_ends} {hasNotifier && register.renew_erases}
-        </Confirm>
-      )}
+      {counts.map(([sentence, n]) => n > 0 && <p key={sentence} class="notice note">{t(sentence, { n, town, max: WISHES_MAX })}</p>)}
+      {doubt && <p class="summary bold note" role="alert">{doubt}</p>}
     </>
   );
 }
 
 /** A register was closed so that nobody gets an old date unnoticed, so adding to it asks first. */
-function Bring({ children, isClosed, onYes }: { children: Compared[]; isClosed: boolean; onYes: () => void }): JSX.Element {
+function Bring({ children, lists, town, isClosed, onYes }: { children: Compared[]; lists: number; town: string; isClosed: boolean; onYes: () => void }): JSX.Element {
   const [isAsking, setAsking] = useState(false);
   const [placed, unfinished] = [children.filter(({ attends }) => attends !== undefined).length, children.filter(isUnfinished).length];
   return (
-    <>
-      <section>
-        {unfinished > 0 && <p class="error">{t(words.unfinished, { n: unfinished })}</p>}
-        <p>{t(words.new, { waiting: children.length - placed, placed })}</p>
-        <Button filled onClick={isClosed ? () => setAsking(true) : onYes}>
-          {t(register.bring, { n: children.length })}
-        </Button>
-      </section>
+    <section>
+      <h3>{t(words.into, { town })}</h3>
+      {unfinished > 0 && <p class="error">{t(words.unfinished, { n: unfinished })}</p>}
+      {children.length > 0 && <p>{t(words.new, { waiting: children.length - placed, placed })}</p>}
+      {lists > 0 && <p>{t(words.lists, { n: lists })}</p>}
+      <Button filled onClick={isClosed && children.length > 0 ? () => setAsking(true) : onYes}>
+        {`${children.length > 0 ? t(register.bring, { n: children.length }) : t(register.bring_lists, { n: lists })} (${town})`}
+      </Button>
       {isAsking && (
         <Confirm question={words.closed} act={words.closed_yes} onYes={onYes} onNo={() => setAsking(false)}>
           {words.closed_how}
         </Confirm>
       )}
-    </>
+    </section>
   );
 }
 
 interface OutcomeProps {
+  checked: Checked;
   ledger: Ledger;
+  /** The other territory that the file's titles name. */
+  otherTown?: string;
   job: Job;
   town: Territory;
-  /** The number of rows that the file's own mistakes keep out. */
-  leftOut: number;
   isBusy: boolean;
-  /** Runs ACT with the progress SENTENCE, and then compares again. */
-  onAct: (sentence: string, act: () => Promise<void>) => void;
+  /** Runs ACT, and then compares again. */
+  onAct: (act: Act) => void;
+  onBack: () => void;
 }
 
-export function Outcome({ ledger, job, town, leftOut, isBusy, onAct }: OutcomeProps): JSX.Element | null {
-  const hasNotifier = useNotifications();
-  const places = usePlaces(ledger, town.territory);
-  const { kindergartenOf } = places;
-  const { toBring, ready, barred, present, ours, elsewhere, waiting } = useMemo(() => divide(ledger, kindergartenOf), [places]);
-  const corrections = useMemo(() => findCorrections(ledger, kindergartenOf), [places]);
-  const [picks, setPicks] = useState<Picks>({});
-  const [refused, setRefused] = useState<Line[]>([]);
+/** Returns the actions that write entries, and what the ledger refused in the last one. `refused` is undefined before the first. */
+function useWrites({ ledger, job, onAct }: OutcomeProps, { kindergartenOf, wishOf }: Places) {
+  const [refused, setRefused] = useState<Line[]>();
   const [refusedChildren, setRefusedChildren] = useState(new Set<string>());
-  const [reachable, setReachable] = useState(new Set<number>());
-  if (isBusy) return null;
-
   const why = ({ problem }: Refusal<unknown>): string => refusalOf(problem, undefined, { changed: words.changed, duplicate: words.duplicate });
-  const enter = (write: () => Promise<Refusal<Compared>[]>): void =>
-    onAct(register.bringing, async () => {
-      setRefused([]);
-      const refusals = await write();
-      setRefusedChildren(new Set(refusals.map(({ item }) => codeKey(job, item))));
-      setRefused(refusals.map((refusal) => ({ row: refusal.item, iin: refusal.item.iin, text: why(refusal) })));
+  function report(refusals: Refusal<Compared>[]): void {
+    setRefusedChildren(new Set(refusals.map(({ item }) => codeKey(job, item))));
+    setRefused(refusals.map((refusal) => ({ row: refusal.item, iin: refusal.item.iin, text: why(refusal) })));
+  }
+  // The lists follow when all children are in the queue, because their order depends on the positions.
+  const bringAll = (children: Compared[], hasLists: boolean): void =>
+    onAct(async (begin, compare) => {
+      begin(register.bringing);
+      const refusals = await bring(children, kindergartenOf, ledger.isClosed, job);
+      if (!hasLists || job.signal.aborted) return report(refusals);
+      begin(register.comparing);
+      const current = await compare();
+      begin(words.wishing);
+      report([...refusals, ...(await wish(current.children, wishOf, job))]);
+    });
+  // A family may have begun to use its code while the page was open.
+  const renewAll = (children: Present[]): void =>
+    onAct(async (begin, compare) => {
+      begin(register.comparing);
+      const used = new Set((await compare()).children.map(({ known }) => known && isCodeInUse(known) && known.application));
+      begin(register.bringing);
+      report(await renew(children.filter(({ known }) => !used.has(known.application)), job));
     });
   const correctAll = (picked: Correction[]): void =>
-    onAct(words.correcting, async () => {
-      setRefused([]);
+    onAct(async (begin) => {
+      begin(words.correcting);
       setRefused((await correct(picked, job)).flatMap((refusal) => refusal.item.map((one) => lineOf(one, ledger, why(refusal)))));
     });
+  return { refused, refusedChildren, bringAll, renewAll, correctAll };
+}
+
+export function Outcome(props: OutcomeProps): JSX.Element | null {
+  const { checked, ledger, otherTown, job, town, isBusy, onBack } = props;
+  const hasNotifier = useNotifications();
+  const places = usePlaces(ledger, town.territory);
+  const { toBring, ready, barred, wishing, present, ours, codeless, waiting } = useMemo(() => divide(ledger, places), [places]);
+  const corrections = useMemo(() => findCorrections(ledger, places.kindergartenOf), [places]);
+  const { refused, refusedChildren, bringAll, renewAll, correctAll } = useWrites(props, places);
+  const [picks, setPicks] = useState<Picks>({});
+  const [reachable, setReachable] = useState(new Set<number>());
+  const [chosen, setChosen] = useState<{ step: Step; of: Ledger }>();
+  if (isBusy) return null;
+
+  const hasNames = places.questions.length > 0;
+  const hasNew = ready.length + wishing.length > 0;
+  const hasPicked = corrections.some((correction) => !correction.obstacle && isPicked(correction, picks));
+  const unsettled = countUnanswered(places, "place") + countUnanswered(places, "wish");
+  const isSame = present.length > 0 && toBring.length + wishing.length + corrections.length + barred.length + unsettled === 0;
+  // A comparison leads to the first step that has something to show.
+  const hasWarnings = !refused && (otherTown !== undefined || checked.children.some(({ wishes }) => wishes));
+  const first = hasNames && !refused ? "kindergartens" : isSame && !hasWarnings && !refused?.length ? "letters" : "check";
+  const step = chosen?.of === ledger ? chosen.step : first;
+  const goTo = (next: Step) => () => setChosen({ step: next, of: ledger });
+  const placed = present.filter(({ known }) => known.attends).length;
+  const progress = present.length > 0 && (
+    <p role="status">
+      <b>{t(register.done, { n: present.length })}.</b> {placed > 0 && t(words.placed, { n: placed })} {isSame && words.same}
+    </p>
+  );
+
+  if (step === "kindergartens") {
+    return (
+      <Screen step={step} onBack={onBack}>
+        <PlacesForm places={places} topic="place" />
+        <PlacesForm places={places} topic="wish" />
+        <Button filled onClick={goTo("check")}>
+          {button.continue}
+        </Button>
+      </Screen>
+    );
+  }
+  if (step === "check") {
+    return (
+      <Screen step={step} onBack={hasNames ? goTo("kindergartens") : onBack}>
+        {progress}
+        <Listing title={words.refused} lines={refused ?? []} file="kezek-refused.csv" isOpen />
+        <Reconciliation checked={checked} settings={town.settings} />
+        <Listing title={words.barred} lines={barred} file="kezek-not-imported.csv" isOpen />
+        <Warnings ledger={ledger} places={places} town={town.name} otherTown={otherTown} />
+        {hasNew && <Bring children={ready} lists={wishing.length} town={town.name} isClosed={ledger.isClosed} onYes={() => bringAll(ready, wishing.length > 0)} />}
+        <Corrections corrections={corrections} ledger={ledger} town={town.name} isMain={!hasNew} picks={picks} onPicks={setPicks} onCorrect={correctAll} />
+        {present.length > 0 && (
+          <Button filled={!hasNew && !hasPicked} onClick={goTo("letters")}>
+            {register.to_letters}
+          </Button>
+        )}
+      </Screen>
+    );
+  }
   // Children that the rules have just refused must not keep the register open for ever.
   const missing = toBring.filter((child) => !refusedChildren.has(codeKey(job, child))).length;
-  const isUnsettled = ledger.hasAttendance && places.questions.some((question) => places.answerOf(question) === undefined);
-  const counts = { present: present.length, missing, left: leftOut + barred.length + toBring.length - missing };
+  const counts = { present: present.length, missing, left: checked.faults.filter(isLeftOut).length + barred.length + toBring.length - missing };
   return (
-    <>
-      {isUnrelated(ledger) && <p class="notice">{t(words.unrelated, { town: town.name })}</p>}
-      {ledger.hasAttendance && <PlacesForm places={places} />}
-      <Listing title={words.barred} lines={barred} file="kezek-not-imported.csv" />
-      <Listing title={words.refused} lines={refused} file="kezek-refused.csv" />
-      {ready.length > 0 && <Bring children={ready} isClosed={ledger.isClosed} onYes={() => enter(() => bring(ready, kindergartenOf, ledger.isClosed, job))} />}
-      <Corrections corrections={corrections} ledger={ledger} picks={picks} onPicks={setPicks} onCorrect={correctAll} />
-      {toBring.length + corrections.length + barred.length === 0 && !isUnsettled && <p class="bold note">{words.same}</p>}
-      {elsewhere.length > 0 && <Renew n={elsewhere.length} hasNotifier={hasNotifier} onYes={() => enter(() => renew(elsewhere, job))} />}
+    <Screen step={step} onBack={goTo("check")}>
+      {progress}
       {hasNotifier && waiting.length > 0 && <Contacts imported={waiting} job={job} onSaved={(saved) => setReachable(new Set(saved))} />}
-      {ours.length > 0 && <Done children={ours} reachable={reachable} counts={counts} ledger={ledger} session={job.session} actor={job.actor} town={town} />}
-    </>
+      {codeless.length > 0 && <Renew children={codeless} hasNotifier={hasNotifier} onYes={renewAll} />}
+      <Done children={ours} reachable={reachable} counts={counts} ledger={ledger} session={job.session} actor={job.actor} town={town} />
+    </Screen>
   );
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settles in which kindergarten each child with a place is. It asks once for each text that is not certain, and once for each child
- * for which the file names none. The browser remembers the answers for later files. */
+/** Settles which kindergartens the file names as places and as wishes. It asks once for each text that is not certain, and once for
+ * each child with a place for which the file names none. The browser remembers the answers for the territory's later files. */
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { button } from "words";
 import { places as words } from "words/importing";
 
 import type { Kindergarten } from "../../data/answers";
@@ -11,14 +10,21 @@ import { keep, recall } from "../../data/store";
 import { LongSelect } from "../../staff/longSelect";
 import { byName } from "../../words/names";
 import { t } from "../../words/say";
+import { shorten } from "../faults";
 import type { Ledger } from "../queue";
+import { Fold, Row, Table } from "../step";
 import type { KindergartenOf } from "./differences";
 import { makeMatcher, type Match } from "./kindergartenNames";
 import type { Compared } from "./known";
 import { nameOf, Paged } from "./listing";
+import { SKIPPED, type WishOf } from "./wishes";
+
+type Topic = "place" | "wish";
 
 interface Question extends Match {
   key: string;
+  topic: Topic;
+  text: string;
   children: Compared[];
 }
 
@@ -29,18 +35,24 @@ export interface Places {
   answerOf: (question: Question) => number | undefined;
   answer: (questions: Question[], kindergarten: number) => void;
   kindergartenOf: KindergartenOf;
+  wishOf: WishOf;
 }
 
-const keyOf = ({ attends, child, kind }: Compared): string => (attends ? `text ${attends.toLowerCase().replace(/\s+/g, " ").trim()}` : `child ${child} ${kind}`);
+const plain = (text: string): string => text.toLowerCase().replace(/\s+/g, " ").trim();
+const placeKey = ({ attends, child, kind }: Compared): string => (attends ? `text ${plain(attends)}` : `child ${child} ${kind}`);
+const wishKey = (text: string): string => `wish ${plain(text)}`;
 
-function findQuestions({ children, kindergartens }: Ledger): Map<string, Question> {
+function findQuestions({ children, kindergartens, hasAttendance, isByWishes }: Ledger): Map<string, Question> {
   const match = makeMatcher(kindergartens);
   const questions = new Map<string, Question>();
-  for (const child of children) {
-    if (child.attends === undefined || !child.child || (child.attends === "" && child.known?.attends)) continue;
-    const key = keyOf(child);
-    if (!questions.has(key)) questions.set(key, { key, children: [], ...(child.attends ? match(child.attends) : { similar: [] }) });
+  function add(key: string, topic: Topic, text: string, child: Compared): void {
+    if (!questions.has(key)) questions.set(key, { key, topic, text, children: [], ...match(text) });
     questions.get(key)!.children.push(child);
+  }
+  for (const child of children.filter((one) => one.child)) {
+    const { attends, known, wishes = [] } = child;
+    if (attends === undefined && isByWishes) for (const text of wishes) add(wishKey(text), "wish", text, child);
+    if (attends !== undefined && hasAttendance && (attends || !known?.attends)) add(placeKey(child), "place", attends, child);
   }
   return questions;
 }
@@ -51,66 +63,62 @@ export function usePlaces(ledger: Ledger, territory: number): Places {
   const questions = useMemo(() => findQuestions(ledger), [ledger]);
   return useMemo(() => {
     const open = ledger.kindergartens.filter((one) => one.open).sort((a, b) => byName(a.name, b.name));
-    const numbers = new Set(open.map(({ kindergarten }) => kindergarten));
+    const numbers = new Set([SKIPPED, ...open.map(({ kindergarten }) => kindergarten)]);
     const answerOf = ({ key, certain }: Question): number | undefined => (numbers.has(answers[key]) ? answers[key] : certain?.kindergarten);
-    const kindergartenOf: KindergartenOf = (child) => (questions.has(keyOf(child)) ? answerOf(questions.get(keyOf(child))!) : undefined);
+    const find = (key: string): number | undefined => (questions.has(key) ? answerOf(questions.get(key)!) : undefined);
     const answer: Places["answer"] = (asked, kindergarten) => {
       const next = { ...recall<Record<string, number>>(name), ...Object.fromEntries(asked.map(({ key }) => [key, kindergarten])) };
       keep(name, next);
       setAnswers(next);
     };
-    return { questions: [...questions.values()], open, answerOf, answer, kindergartenOf };
+    return { questions: [...questions.values()], open, answerOf, answer, kindergartenOf: (child) => find(placeKey(child)), wishOf: (text) => find(wishKey(text)) };
   }, [questions, answers]);
 }
+
+/** Returns the number of children with a name that has no answer yet. */
+export const countUnanswered = ({ questions, answerOf }: Places, topic: Topic): number =>
+  new Set(questions.filter((one) => one.topic === topic && answerOf(one) === undefined).flatMap(({ children }) => children)).size;
 
 const optionsOf = (kindergartens: Kindergarten[]): { value: number; label: string }[] =>
   kindergartens.map(({ kindergarten, name, address }) => ({ value: kindergarten, label: address ? `${name}, ${address}` : name }));
 
-const labelOf = ({ children: [first, ...others] }: Question): string =>
-  first.attends ? t(words.text, { text: first.attends, n: others.length + 1 }) : t(words.unnamed, { child: nameOf({ row: first, iin: first.iin }) });
-
 function Asked({ id, question, places }: { id: string; question: Question; places: Places }): JSX.Element {
-  const { similar } = question;
+  const { similar, topic, text, children } = question;
+  const label = text ? t(words.text, { text: shorten(text) }) : t(words.unnamed, { child: nameOf({ row: children[0], iin: children[0].iin }) });
   const options = optionsOf([...similar, ...places.open.filter((one) => !similar.includes(one))]);
-  return <LongSelect id={id} label={labelOf(question)} value={places.answerOf(question)} options={options} onChange={(value) => places.answer([question], value)} />;
-}
-
-/** A city has hundreds of these, so each gets its list of kindergartens only on request. */
-function Recognised({ id, question, places }: { id: string; question: Question; places: Places }): JSX.Element {
-  const [isChanging, setChanging] = useState(false);
-  if (isChanging) return <Asked id={id} question={question} places={places} />;
+  const skip = topic === "wish" ? [{ value: SKIPPED, label: words.skip }] : [];
+  const value = places.answerOf(question);
   return (
-    <p class="note">
-      {labelOf(question)} → <b>{places.open.find(({ kindergarten }) => kindergarten === places.answerOf(question))?.name}</b>{" "}
-      <button class="plain" type="button" onClick={() => setChanging(true)}>
-        {button.change}
-      </button>
-    </p>
+    <Row label={label} hints={t(words.children, { n: children.length })} isOpen={value === undefined}>
+      <LongSelect id={id} label={label} value={value} options={[...skip, ...options]} onChange={(chosen) => places.answer([question], chosen)} />
+    </Row>
   );
 }
 
-export function PlacesForm({ places }: { places: Places }): JSX.Element | null {
-  const { questions, open } = places;
+export function PlacesForm({ places, topic }: { places: Places; topic: Topic }): JSX.Element | null {
+  const questions = places.questions.filter((one) => one.topic === topic);
   if (questions.length === 0) return null;
   const [recognised, asked] = [questions.filter(({ certain }) => certain), questions.filter(({ certain }) => !certain)];
-  const unanswered = asked.filter((question) => places.answerOf(question) === undefined);
-  const unnamed = unanswered.filter(({ children }) => !children[0].attends);
-  const countOf = (some: Question[]): number => some.reduce((sum, { children }) => sum + children.length, 0);
+  const rest = asked.filter((question) => places.answerOf(question) === undefined && (topic === "wish" || !question.text));
+  const options = topic === "wish" ? [{ value: SKIPPED, label: words.skip }] : optionsOf(places.open);
+  const table = (some: Question[], prefix: string): JSX.Element => (
+    <Paged items={some} Around={Table}>
+      {(question, i) => <Asked key={question.key} id={`${prefix}-${i}`} question={question} places={places} />}
+    </Paged>
+  );
   return (
-    <section id="places">
-      <h2>{t(words.title, { n: countOf(questions) })}</h2>
-      <p>{open.length > 0 ? words.how : words.no_kindergartens}</p>
-      {open.length > 0 && (
-        <>
-          <Paged items={asked}>{(question, i) => <Asked key={question.key} id={`place-${i}`} question={question} places={places} />}</Paged>
-          {unnamed.length > 1 && (
-            <LongSelect id="place-all" label={t(words.all_unnamed, { n: unnamed.length })} value={undefined} options={optionsOf(open)} onChange={(value: number) => places.answer(unnamed, value)} />
-          )}
-        </>
+    <section id={topic}>
+      <h3>{t(words[topic], { n: new Set(questions.flatMap(({ children }) => children)).size })}</h3>
+      <p>{places.open.length > 0 ? words[`${topic}_how`] : words.no_kindergartens}</p>
+      {places.open.length > 0 && asked.length > 0 && table(asked, topic)}
+      {places.open.length > 0 && rest.length > 1 && (
+        <LongSelect id={`${topic}-all`} label={t(words[`${topic}_all`], { n: rest.length })} value={undefined} options={options} onChange={(value: number) => places.answer(rest, value)} />
       )}
-      {unanswered.length > 0 && <p class="bold note">{t(words.unanswered, { n: countOf(unanswered) })}</p>}
-      {recognised.length > 0 && <h3 class="note">{t(words.recognised, { n: recognised.length })}</h3>}
-      <Paged items={recognised}>{(question, i) => <Recognised key={question.key} id={`known-place-${i}`} question={question} places={places} />}</Paged>
+      {recognised.length > 0 && (
+        <Fold title={t(words.recognised, { n: recognised.length })} isOpen={asked.length === 0}>
+          {table(recognised, `known-${topic}`)}
+        </Fold>
+      )}
     </section>
   );
 }

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Replaces the lost codes of the children that the administrator ticks. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { register } from "words/register";
+
+import { Button } from "../../parts/button";
+import { Confirm } from "../../parts/confirm";
+import { t } from "../../words/say";
+import { Fold } from "../step";
+import { isCodeInUse, type Present } from "./known";
+import { nameOf, Paged, Tick } from "./listing";
+
+/** CHILDREN are those whose codes this browser lacks. The question appears below the button, out of reach of a double click. */
+export function Renew({ children, hasNotifier, onYes }: { children: Present[]; hasNotifier: boolean; onYes: (picked: Present[]) => void }): JSX.Element {
+  const [picked, setPicked] = useState(new Set<Present>());
+  const [isAsking, setAsking] = useState(false);
+  const unused = children.filter(({ known }) => !isCodeInUse(known));
+  const pick = (child: Present) => (isOn: boolean) => setPicked(new Set(isOn ? [...picked, child] : [...picked].filter((one) => one !== child)));
+  return (
+    <section>
+      <h3>{t(register.no_codes, { n: children.length })}</h3>
+      <p>{register.no_codes_how}</p>
+      <Fold title={register.lost_codes}>
+        {unused.length < children.length && <p class="note">{t(register.codes_in_use, { n: children.length - unused.length })}</p>}
+        {unused.length > 1 && (
+          <Tick id="renew-all" isOn={picked.size === unused.length} onChange={(isOn) => setPicked(new Set(isOn ? unused : []))}>
+            <b>{t(register.renew_all, { n: unused.length })}</b>
+          </Tick>
+        )}
+        <Paged items={unused}>
+          {(child) => (
+            <Tick key={child.known.application} id={`renew-${child.known.application}`} isOn={picked.has(child)} onChange={pick(child)}>
+              {nameOf({ row: child, iin: child.iin, application: child.known.application })}
+            </Tick>
+          )}
+        </Paged>
+        {picked.size > 0 && <Button onClick={() => setAsking(true)}>{t(register.new_codes, { n: picked.size })}</Button>}
+        {picked.size > 0 && isAsking && (
+          <Confirm question={t(register.renew_sure, { n: picked.size })} act={register.renew_yes} onYes={() => onYes([...picked])} onNo={() => setAsking(false)}>
+            {register.renew_ends} {hasNotifier && register.renew_erases}
+          </Confirm>
+        )}
+      </Fold>
+    </section>
+  );
+}

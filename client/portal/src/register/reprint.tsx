@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Prints letters from a saved list of codes. The ledger says whose each code is now, and the browser stores none of them. */
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { register } from "words/register";
+
+import { readCode } from "../data/code";
+import { hashCode } from "../data/secret";
+import { Refused } from "../staff/refused";
+import type { Scope } from "../staff/territoryGate";
+import { Working } from "../staff/working";
+import { t } from "../words/say";
+import { Letters } from "./done";
+import type { Sheet } from "./grid";
+import type { Addressee } from "./letters";
+import { listActive, useJob } from "./queue";
+import { Screen } from "./step";
+
+type Saved = Omit<Addressee, "known">;
+
+/** Returns the rows of a list that done.tsx has saved, in any language. A register has none. */
+export const savedCodesIn = (sheets: Sheet[]): Saved[] =>
+  sheets.flatMap(({ rows }) => rows).flatMap(([number = "", name = "", , , code = ""]) => (/^\d{4}(-\d{4}){9}$/.test(code) && readCode(code) ? { number, name, code: readCode(code)! } : []));
+
+export function Reprint({ saved, onBack, ...scope }: Scope & { saved: Saved[]; onBack: () => void }): JSX.Element {
+  const { job, work } = useJob(scope);
+  const [children, setChildren] = useState<Addressee[]>();
+
+  async function match(begin: (sentence: string) => void): Promise<void> {
+    begin(register.comparing);
+    const owners = new Map((await listActive(job)).map((known) => [known.secret, known]));
+    const hashes = await Promise.all(saved.map(({ code }) => hashCode(code)));
+    setChildren(saved.map((one, i) => ({ ...one, known: owners.get(hashes[i].slice(0, 32))! })).filter(({ known }) => known));
+  }
+  useEffect(() => void work.run(match), []);
+  return (
+    <Screen step="letters" onBack={onBack}>
+      <Working {...work} />
+      <Refused problem={work.problem} />
+      {children && children.length < saved.length && <p class="notice">{t(register.void_codes, { n: saved.length - children.length, town: scope.territory.name })}</p>}
+      {!!children?.length && <Letters children={children} reachable={new Set()} session={scope.session} town={scope.territory} />}
+    </Screen>
+  );
+}
