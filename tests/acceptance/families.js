@@ -76,7 +76,6 @@ test("the receipt's link shows the family's view in a new browser, and its code 
   const { application, code } = families[0];
   await onPhone(async (page) => {
     await goTo(page, `/kk/n/${application}#c=${code}`);
-    await page.getByText(WORDS.kk.position.receipt).waitFor();
     await page.getByText(WORDS.kk.button.leave).waitFor();
     assert.equal(new URL(page.url()).hash, "");
     const headers = [];
@@ -130,7 +129,7 @@ test("the first view of a number is light, and sets no cookie", async () => {
       await network.send("Network.enable");
       network.on("Network.loadingFinished", ({ requestId, encodedDataLength }) => sent.set(requestId, encodedDataLength));
       await goTo(page, `/kk/n/${families[1].application}`);
-      await page.locator(".wait h2").waitFor(); // The last answer.
+      await page.locator(".menu").waitFor();
       const [html, ...others] = sent.values();
       assert.ok(html <= HTML_MAX, `${html} bytes of HTML`);
       assert.ok(others.reduce((sum, size) => sum + size, html) <= BYTES_MAX && sent.size <= REQUESTS_MAX, [...sent.values()].join());

@@ -19,7 +19,7 @@ const linesOf = async (page) => (await page.locator(".moves li").allInnerTexts()
 
 /** Opens the page of a number, with all moves. */
 async function openAll(page, language, application) {
-  await goTo(page, `/${language}/n/${application}`);
+  await goTo(page, `/${language}/n/${application}#why`);
   await page.locator(".moves li").first().waitFor();
   // The last click asks for the older moves. The button stays until they are there, and there may be none.
   const more = page.getByRole("button", { name: WORDS[language].button.more, exact: true });
@@ -35,7 +35,6 @@ test("the worked example of the rules is told: from 4 back to 7, and why", () =>
     await onPhone(async (page) => {
       await openAll(page, "en", g);
       const { position, note } = WORDS.en;
-      assert.match(await page.innerText("h1"), /\b7$/);
       const [line] = await linesOf(page);
       for (const sentence of [fill(position.back, { n: 3 }), "1 family did not choose in time", note.between]) {
         assert.ok(line.includes(plain(sentence)), `${line}: ${sentence}`);
@@ -100,11 +99,11 @@ test("the waiting time rests on the places of a year; two months are too early",
   inTown("year_of_places", async () => {
     const all = await applications();
     await onPhone(async (page) => {
-      await goTo(page, `/kk/n/${all.at(-2)}`);
+      await goTo(page, `/kk/n/${all.at(-2)}#why`);
       const { wait } = WORDS.kk;
       await reloadUntil(page.locator(".wait h2", { hasText: fill(wait.range, { a: 1, b: 4 }) }));
       await page.locator(".wait", { hasText: "8–31" }).waitFor();
-      await goTo(page, `/kk/n/${all.at(-1)}`);
+      await goTo(page, `/kk/n/${all.at(-1)}#why`);
       await page.locator(".wait h2", { hasText: wait.too_early }).waitFor();
     });
   }));

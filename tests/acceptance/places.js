@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ask, families, fill, goTo, onPhone, QUEUE, reloadUntil, settle, town, waitForProof, WORDS } from "./story.js";
+import { ask, families, fill, goTo, onPhone, openView, QUEUE, reloadUntil, settle, town, waitForProof, WORDS } from "./story.js";
 import { head } from "./staff.js";
 
 const { check, places, button, referred, kindergarten, turn, wishes } = WORDS.kk;
@@ -24,6 +24,7 @@ async function checkCall({ application, code }) {
   await waitForProof(`applications/${application}`);
   await onPhone(async (page) => {
     await goTo(page, `/kk/n/${application}#c=${code}`);
+    await openView(page, "more");
     await page.getByRole("link", { name: button.check }).click();
     await page.getByText(check.call_right).waitFor();
     await page.locator("h1", { hasText: check.right }).waitFor();
@@ -78,6 +79,7 @@ test("the page of places says what can be done at each hour, and one tap takes t
     page.on("request", (request) => request.method() === "POST" && claims.push(request.postDataJSON()));
     await page.getByRole("button", { name: button.choose }).click();
     await page.getByText(referred.papers).waitFor();
+    await openView(page, "why");
     await page.locator(".moves", { hasText: "24 қараша, сейсенбі" }).waitFor();
     assert.deepEqual(claims, [{ kindergartens: [1, 2] }]);
     assert.equal((await ask(`applications/${first.application}`, { code: first.code })).body.family.kindergarten, 2);

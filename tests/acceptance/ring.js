@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
 import { findBarriers } from "../client/portal/chromium.js";
-import { appoint, ask, childrenOf, goTo, onPhone, openPhone, pause, QUEUE, settle, town, WORDS } from "./story.js";
+import { appoint, ask, childrenOf, goTo, onPhone, openView, openPhone, pause, QUEUE, settle, town, WORDS } from "./story.js";
 
 const EVIDENCE = "5b".repeat(16);
 const NAMES = { 1: "Айгөлек", 2: "Қарлығаш", 3: "Ертөстік", 4: "Балдырған" };
@@ -74,6 +74,8 @@ async function sendList(family, kindergartens) {
   for (const kindergarten of kindergartens) await press(page, NAMES[kindergarten]);
   await expectState(family, "twins", "list");
   await press(page, wishes.send);
+  await settle(page);
+  await openView(page);
 }
 
 /** Each family wishes for the next kindergarten, so that only a ring of three is possible. */
@@ -83,7 +85,7 @@ async function beginRing() {
     if (family !== english) await expectState(family, "looking");
   }
   for (const family of families) {
-    await expectState(family, "unconfirmed");
+    await expectState(family, "papers");
     assert.ok((await family.page.innerText(".next .where")).includes(NAMES[nextOf(family.attends)]));
     assert.ok((await family.page.innerText(".present")).includes(NAMES[family.attends]));
   }
@@ -130,12 +132,13 @@ step("a family sets a start date, and a clerk then records the places that three
     });
   }
   const { page, application, code } = russian;
-  const { not_before } = WORDS.ru;
-  await press(page, not_before.open);
+  const { button, not_before } = WORDS.ru;
+  await openView(page, "break");
+  await page.check("#has-date");
   await page.fill("#start-day", "1");
   await page.selectOption("#start-month", "8");
   await page.selectOption("#start-year", "2027");
-  await press(page, not_before.save);
+  await press(page, button.rest);
   await page.getByText(not_before.until_how).waitFor();
   assert.equal((await ask(`applications/${application}`, { code })).body.family.until, "2027-09-01");
 
@@ -163,7 +166,7 @@ step("a ring of three is complete only with the last confirmation", async () => 
     await confirm(family);
     await expectState(family, "confirmed");
   }
-  await expectState(english, "unconfirmed");
+  await expectState(english, "papers");
   assert.deepEqual((await attendance()).map(([attends]) => attends), [1, 2, 3]);
 
   await confirm(english);
@@ -178,14 +181,17 @@ step("a ring of three is complete only with the last confirmation", async () => 
 step("a family that declines cancels the ring, and the others keep their places and their lists", async () => {
   await beginRing();
   const { telling, message } = WORDS.en;
-  await press(english.page, telling.program);
-  await english.page.fill("#address", "8 701 000 00 67");
+  await openView(english.page, "telling");
+  await english.page.check("#contact-program");
+  await english.page.fill("#contact-phone", "8 701 000 00 67");
   await english.page.keyboard.press("Enter");
   const [{ text }] = await town.texts(1);
   await english.page.evaluate((fragment) => (location.hash = fragment), text.match(/#confirm=\w+/)[0]);
   await english.page.getByText(telling.confirmed).waitFor();
+  await openView(english.page);
 
   await confirm(kazakh);
+  await openView(russian.page, "place");
   await press(russian.page, WORDS.ru.moving.decline);
   await press(russian.page, WORDS.ru.moving.decline_act);
   await expectState(russian, "declined_how", "declined");
@@ -194,20 +200,25 @@ step("a family that declines cancels the ring, and the others keep their places 
     await family.page.getByText(WORDS[family.language].moving.goes_on).waitFor();
   }
   assert.deepEqual(await attendance(), [[2, [3], null], [3, [], null], [1, [2], null]]);
+  await openView(english.page, "telling");
   await lookFor(english.page, message.transfer_cancelled_title);
+  await openView(english.page);
 });
 
 step("a family that stops altogether is not matched again, although its other wish would make a ring", async () => {
   // The Russian family can exchange with the Kazakh one at once, or else in a ring.
   await sendList(russian, [kazakh.attends, english.attends]);
-  await expectState(russian, "unconfirmed", "pair");
+  await expectState(russian, "papers", "pair");
+  await openView(russian.page, "place");
   await press(russian.page, WORDS.ru.moving.stop);
   await press(russian.page, WORDS.ru.moving.stop_act);
   await expectState(russian, "ask_again", "stopped");
 
   await expectState(kazakh, "goes_on", "cancelled");
+  await openView(kazakh.page, "wishes");
   await press(kazakh.page, WORDS.kk.moving.remove);
   await press(kazakh.page, WORDS.kk.moving.remove);
+  await openView(kazakh.page);
   await expectState(kazakh, "another", "removed");
   assert.deepEqual(await attendance(), [[2, [], null], [3, [], null], [1, [2], null]]);
 });
@@ -215,7 +226,7 @@ step("a family that stops altogether is not matched again, although its other wi
 step("a ring that nobody confirms lapses, and the families keep their places but not their lists", async () => {
   await town.write("kindergarten", "set", 4, "--territory", QUEUE.territory, "--name", NAMES[4], "--open", "true");
   for (const family of [kazakh, russian]) await sendList(family, [nextOf(family.attends)]);
-  for (const family of families) await expectState(family, "unconfirmed");
+  for (const family of families) await expectState(family, "papers");
   await town.set_clock("2026-12-01T07:00:01+05:00");
   for (const family of families) {
     await expectState(family, "lapsed_how", "lapsed");
@@ -229,7 +240,7 @@ step("a ring that nobody confirms lapses, and the families keep their places but
 async function beginSingles(day) {
   await town.write("vacancy", "--kindergarten", 4, "--birth-year", QUEUE.birth_year, "--kind", QUEUE.kind, "--places", families.length);
   await town.pass_night(`2026-12-0${day}T18:00:01+05:00`, `2026-12-0${day + 1}T07:00:01+05:00`);
-  for (const family of families) await expectState(family, "unconfirmed", "single");
+  for (const family of families) await expectState(family, "papers", "single");
 }
 
 step("after a revocation the families keep their lists", async () => {

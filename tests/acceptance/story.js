@@ -8,7 +8,7 @@ import { after, before } from "node:test";
 import * as chromium from "../client/portal/chromium.js";
 import { openTown } from "./town.js";
 
-export const { settle } = chromium;
+export const { openView, settle } = chromium;
 
 export const QUEUE = { territory: 1, birth_year: 2022, kind: "ordinary" };
 

@@ -101,3 +101,13 @@ export async function findBarriers(page) {
     return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
   });
 }
+
+/** Goes to a view of the position page as a family does, through the overview. Without NAME, it stays on the overview. */
+export async function openView(page, name) {
+  await page.locator(".menu, .back-button").waitFor();
+  await page.evaluate(() => document.querySelector(".back-button")?.click());
+  await page.locator(".menu").waitFor();
+  if (!name) return;
+  await page.locator(`a[href="#${name}"]`).first().click();
+  await page.locator(".back-button").waitFor();
+}

@@ -93,7 +93,7 @@ test("two tabs that send the same application show the same receipt", async () =
     const second = await context.newPage();
     await second.goto(page.url());
     for (const tab of [page, second]) {
-      await tab.waitForURL(`**/receipt/${NUMBER + 1}`);
+      await tab.waitForURL(`**/receipt/${NUMBER + 1}?*`);
       await tab.locator(".digits").waitFor();
     }
     await checkCodes(page, entered, 1);
@@ -205,7 +205,7 @@ test("where the browser keeps nothing, the code is seen before the application i
     assert.equal(entered.size, 0);
     await page.getByRole("button", { name: "Жазып алдым" }).click();
     await page.waitForURL("**/receipt/*");
-    await page.getByText("Сайт:").waitFor();
+    await page.locator(".slip").waitFor();
     assert.equal((await page.locator(".digits").innerText()).replace(/\D/g, ""), code);
     assert.equal(new URL(page.url()).hash, "");
     assert.deepEqual([...entered.values()].map(({ hash }) => hash), [hashOf(code)]);
@@ -282,7 +282,7 @@ test("a called family whose code was replaced by a new one is asked for that", a
 test("a receipt's link is taken by a tab that shows the page already", async () => {
   await visit(`/kk/n/${NUMBER}`, town(), async (page) => {
     await Promise.all([page.waitForEvent("load"), page.evaluate((code) => void (location.hash = `c=${code}`), CODE)]);
-    await page.getByText("Талон мен құпия код").waitFor();
+    await page.getByText("Кезектен шығу").waitFor();
     assert.equal(new URL(page.url()).hash, "");
     assert.deepEqual((await childrenOf(page)).map(({ code }) => code), [CODE]);
   });

@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { BLANK, FAMILY, follow, visit } from "./browser.js";
+import { openView } from "./chromium.js";
 import { actor, office, work } from "./office.js";
 import { inspectScreens } from "./screens.js";
 import { created, family, NUMBER, town, waiting } from "./town.js";
@@ -73,11 +74,12 @@ async function fillIn(page) {
 
 test("a family that a clerk removed reads who, why and how to object, and prints the decision with its proof", () =>
   visit(`/en${PAGE}`, removed(), async (page) => {
-    await shows(page, "Done by the education department", ".moves");
+    await shows(page, "Done by the education department", ".next");
     assert.equal(await page.innerText(".next p.verbatim"), REASON);
-    assert.match(await textOf(page, ".next"), /last day to object is 8 December 2026.*12-кабинет/s);
+    assert.match(await textOf(page, ".next"), /last day to object is 8 December 2026/);
     await follow(page.locator(".next a"));
     await shows(page, "This device has checked");
+    await shows(page, "12-кабинет");
     const [download] = await Promise.all([page.waitForEvent("download"), page.click("#proof button")]);
     assert.equal(readFileSync(await download.path(), "utf8"), proofOf().proof);
     assert.doesNotMatch(await page.evaluate(() => JSON.stringify({ ...localStorage })), /көшті/);
@@ -144,9 +146,11 @@ test("a decision needs the family's code or a clerk's key", () =>
 test("a waiting family reads until when a lapse can be undone, and why its referral was cancelled", () => {
   const answers = lapsed("owed");
   return visit(`/en${PAGE}`, answers, async (page) => {
+    await openView(page, "decision");
     assert.match(await textOf(page, "#lapse"), /7 December 2026.*cannot be given back now/s);
     Object.assign(answers, corrected());
     await page.show(`/en${PAGE}`);
+    await openView(page, "decision");
     await shows(page, "көшті", ".decision");
     assert.equal(await page.locator("#lapse").count(), 0);
   }, WITH_CODE);
@@ -209,10 +213,10 @@ test("every screen about decisions and consent is accessible and fits (matrix)",
     ["decision", DECISION, removed, null, "#proof .quiet"],
     ["privacy", "/privacy/1", removed, null, ".card b"],
     ["quiet", PAGE, () => removed({ quiet: true }), null, ".next a"],
-    ["withdrawn-by-family", PAGE, () => removed({ author: "family" }), null, ".moves small"],
+    ["withdrawn-by-family", `${PAGE}#why`, () => removed({ author: "family" }), null, ".moves small"],
     ["left", PAGE, left, null, ".decision"],
-    ["corrected", PAGE, corrected, null, ".decision .verbatim"],
-    ["lapse", PAGE, lapsed, null, "#lapse"],
+    ["corrected", `${PAGE}#decision`, corrected, null, ".decision .verbatim"],
+    ["lapse", `${PAGE}#decision`, lapsed, null, "#lapse"],
     ["objections", "/help", removed, null, "#objections b"],
     ["no-number", "/apply", removed, anew((page) => page.click(".disclosure summary")), ".disclosure p"],
     ["unusual-number", "/apply", removed, anew((page) => page.fill("#iin", "229999400019")), "#child"],

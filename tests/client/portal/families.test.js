@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { FAMILY, follow, visit } from "./browser.js";
-import { settle } from "./chromium.js";
+import { openView, settle } from "./chromium.js";
 import "./codes.js";
 import "./wishes.js";
 import { accepted, called, claimed, CODE, created, family, NUMBER, town, waiting } from "./town.js";
@@ -289,13 +289,13 @@ test("a family that leaves is asked once more", async () => {
   const left = [];
   const answers = town({ [`applications/${NUMBER}/withdraw`]: ({ headers }) => left.push(headers.authorization) && accepted({ ...waiting, state: "withdrawn", position: 0 }) });
   const act = async (page) => {
-    await page.getByRole("button", { name: "Кезектен шығу" }).click();
-    await page.getByRole("button", { name: "Бас тарту" }).click();
+    await openView(page, "leave");
+    await page.getByRole("link", { name: "Бас тарту" }).click();
     await settle(page);
     assert.deepEqual(left, []);
+    await openView(page, "leave");
     await page.getByRole("button", { name: "Кезектен шығу" }).click();
-    await page.getByRole("button", { name: "Кезектен шығу" }).click();
-    await page.getByText("Басып шығару").waitFor();
+    await page.locator(".menu").waitFor();
     await settle(page);
     assert.deepEqual(left, [`Receipt ${CODE}`]);
   };
@@ -315,6 +315,8 @@ test("without a network a phone shows the last number, and from when it is", asy
     await page.reload();
     await page.getByText("Байланыс жоқ. Соңғы мәлімет: 24 қараша, 07:02.").waitFor();
     assert.equal(await page.innerText(".number"), "42");
+    await openView(page, "why");
+    await page.locator(".moves").waitFor();
 
     for (const path of ["/", "/kk/5", "/kk/how"]) {
       await page.goto(new URL(path, page.url()).href);
@@ -327,7 +329,7 @@ test("without a network a phone shows the last number, and from when it is", asy
     await page.getByRole("link", { name: "Попробовать ещё раз" }).click();
     await page.getByRole("heading", { name: "Как движется очередь" }).waitFor();
   };
-  await visit(`/kk/n/${NUMBER}`, town(), act, { remembers: FAMILY, serviceWorkers: "allow" });
+  await visit(`/kk/n/${NUMBER}`, town({ [`applications/${NUMBER}`]: { ...waiting, family } }), act, { remembers: FAMILY, serviceWorkers: "allow" });
 });
 
 test("a phone shows its stored page when the gateway refuses the page", async () => {

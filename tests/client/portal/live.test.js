@@ -187,23 +187,20 @@ test("a browser that can not listen asks", async () => {
   });
 });
 
-test("the first page and the receipt say from when their number is, and ask again while they are open", async () => {
+test("the first page says from when its number is, and asks again while it is open", async () => {
   const answers = moving();
   await visit(BLANK, answers, async (page, context) => {
     await page.clock.install();
-    for (const [path, position] of [["/kk/", 41], [`/kk/receipt/${NUMBER}`, 40]]) {
-      const answered = page.waitForResponse(`**/applications/${NUMBER}`);
-      await page.show(path);
-      await answered;
-      assert.match(await page.innerText("main"), /24\sқараша, 07:02/);
-      answers.move(position, false);
-      await page.clock.fastForward(60_000);
-      await page.locator(".number, h2").getByText(String(position)).waitFor();
-      await context.setOffline(true);
-      await page.clock.fastForward(60_000);
-      await page.getByText("Байланыс жоқ. Соңғы мәлімет: 24 қараша, 07:02.").waitFor();
-      await context.setOffline(false);
-    }
+    const answered = page.waitForResponse(`**/applications/${NUMBER}`);
+    await page.show("/kk/");
+    await answered;
+    assert.match(await page.innerText("main"), /24\sқараша, 07:02/);
+    answers.move(41, false);
+    await page.clock.fastForward(60_000);
+    await page.locator(".number").getByText("41").waitFor();
+    await context.setOffline(true);
+    await page.clock.fastForward(60_000);
+    await page.getByText("Байланыс жоқ. Соңғы мәлімет: 24 қараша, 07:02.").waitFor();
   }, { remembers: FAMILY });
 });
 

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { BLANK, FAMILY, reload, visit } from "./browser.js";
-import { settle } from "./chromium.js";
+import { openView, settle } from "./chromium.js";
 import { inspectScreens } from "./screens.js";
 import { accepted, called, CODE, family, NUMBER, town, waiting } from "./town.js";
 
@@ -79,25 +79,25 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     await page.show(`/en${PAGE}`);
     await page.locator(".present").getByText("Балапан").waitFor();
     await page.getByRole("link", { name: "We would like another one" }).click();
-    await page.locator("#wishes h2:focus").waitFor();
-    assert.match(await page.innerText("#wishes"), /^[^\n]+\s+Your present place is safe[^]*any kindergarten[^]*Twins move separately/);
+    await page.locator("h1:focus").waitFor();
+    assert.match(await page.innerText("#wishes"), /^Your present place is safe[^]*any kindergarten[^]*Twins move separately/);
     await press(page, "Add a kindergarten");
     assert.doesNotMatch(await page.innerText("#wishes"), /Балапан|has not been sent/);
     await press(page, "Күншуақ");
     await press(page, "Айгөлек");
     await press(page, "Send the list");
-    await shows(page, "We are looking for another place");
     await shows(page, "yours goes to the end");
     await settle(page);
 
     answers[PATH].family.transfer = TRANSFER; // No event reports it, so the page must ask.
     await page.clock.runFor(30_000);
-    await shows(page, "The new kindergarten has not confirmed yet.");
-    const card = await page.innerText(".next");
-    assert.match(card, /Бәйтерек көшесі,\s2[^]*<b>бөбекжайы<\/b>[^]*Гүлдер[^]*Friday\s27\sNovember[^]*certain only when all[^]*birth certificate/);
-    assert.doesNotMatch(card, /Жұлдыз/);
-    assert.equal(await page.locator("#wishes").count(), 0);
+    await page.locator(".next .days").waitFor();
+    assert.match(await page.innerText(".next"), /Бәйтерек көшесі,\s2[^]*Friday\s27\sNovember[^]*certain only when all/);
     assert.deepEqual(await page.evaluate(() => [scrollY, location.hash]), [0, ""]);
+    await openView(page, "place");
+    const details = await page.innerText("main");
+    assert.match(details, /<b>бөбекжайы<\/b>[^]*Гүлдер[^]*birth certificate[^]*has not confirmed yet[^]*do not give up your place/);
+    assert.doesNotMatch(details, /Жұлдыз/);
     await press(page, "We do not want this kindergarten");
     await press(page, "Decline the kindergarten");
     await shows(page, "You declined the kindergarten");
@@ -106,6 +106,7 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     answers[PATH].family.transfer = { ...TRANSFER, destination: 3, confirmed: true };
     await reload(page);
     await shows(page, "The new kindergarten has confirmed");
+    await openView(page, "place");
     await press(page, "We no longer want to move");
     await press(page, "Stop the transfer");
     await shows(page, "please send a new list");
@@ -114,7 +115,8 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     answers[PATH].family.wishes = [2];
     answers.first.territory.settings.transfers = false;
     await reload(page);
-    await shows(page, "Transfers are paused");
+    await shows(page, "Transfers are suspended");
+    await openView(page, "wishes");
     assert.equal(await page.getByRole("button", { name: "Add a kindergarten" }).count(), 0);
     await press(page, "Remove the list");
     await press(page, "Remove the list");
@@ -145,6 +147,7 @@ test("a refusal is shown only while it is true, and the end of a transfer is exp
     };
     await installClock(page);
     await page.show(`/en${PAGE}`);
+    await openView(page, "wishes");
     refuse("wish", 409, "wrong_state", "in_transfer", { transfer: TRANSFER });
     await press(page, "Remove the list");
     await press(page, "Remove the list");
@@ -152,11 +155,13 @@ test("a refusal is shown only while it is true, and the end of a transfer is exp
 
     // Another phone declines first.
     refuse("decline", 412, "changed", undefined, { transfer: null, wishes: [3] });
+    await openView(page, "place");
     await press(page, "We do not want this kindergarten");
     await press(page, "Decline the kindergarten");
+    await shows(page, "Refused: changed");
+    await openView(page, "wishes");
     await page.locator("#wishes .notice").waitFor();
     await settle(page);
-    await shows(page, "Refused: changed");
     assert.doesNotMatch(await page.innerText("#wishes"), /Refused/, "the list's refusal outlasts the transfer");
     assert.match(await page.innerText("#wishes .notice"), /you chose to remove the whole list/);
 
@@ -168,28 +173,36 @@ test("a refusal is shown only while it is true, and the end of a transfer is exp
   return visit(BLANK, answers, act, { remembers: FAMILY });
 });
 
-test("a family sets a start date, changes it, and is not told that a list ends the break", () => {
+test("a family takes a break, with and without an end date, changes the date, and is not told that a list ends the break", () => {
   const answers = townWith({ twins: [NUMBER + 1] }, { application: waiting });
+  const breaks = accept(answers, "rest", () => ({}));
   const dates = accept(answers, "postpone", ({ until }) => {
     Object.assign(answers[PATH], { state: "resting", sentence: "resting", position: 0 });
     return { until };
   });
   const act = async (page) => {
-    await press(page, "Not before");
+    await openView(page, "break");
+    await press(page, "Take a break");
+    await page.locator(".menu").waitFor();
+    await settle(page);
+    assert.deepEqual(breaks, [{}]);
+    await openView(page, "break");
+    await page.check("#has-date");
     assert.match(await page.innerText(".start"), /only to this child/);
     await page.fill("#start-day", "31");
     await page.selectOption("#start-month", { label: "September" });
     await page.selectOption("#start-year", "2027");
-    await press(page, "Save the date");
+    await press(page, "Take a break");
     await page.locator(".summary").getByText("This month has only 30 days").waitFor();
     await page.fill("#start-day", "1");
-    await press(page, "Save the date");
+    await press(page, "Take a break");
     await shows(page, /You return to the queue on\s1\sSeptember\s2027/);
-    await press(page, "Change the date");
+    await openView(page, "break");
     await page.selectOption("#start-month", { label: "March" });
     await press(page, "Save the date");
     await shows(page, /1\sMarch\s2027/);
     assert.deepEqual(dates, [{ until: "2027-09-01" }, { until: "2027-03-01" }]);
+    await openView(page, "wishes");
     await press(page, "Add a kindergarten");
     await press(page, "Күншуақ");
     await shows(page, "Sending the list does not end your break");
@@ -204,8 +217,10 @@ test("at version 4 of the rules, neither a transfer nor a start date is offered"
     for (const application of [enrolled, waiting, resting]) {
       answers[PATH] = { ...application, family: { ...family, wishes: [] } };
       await page.show(`/en${PAGE}`);
-      await (application === enrolled ? page.locator("h1[aria-live]") : page.locator("#wishes")).waitFor();
-      assert.doesNotMatch(await page.innerText("main"), /Not before|another|transfer|recorded for/i, application.state);
+      await page.locator(application === enrolled ? "h1[aria-live]" : ".menu [href='#wishes']").waitFor();
+      if (application === waiting) await openView(page, "break");
+      await settle(page);
+      assert.doesNotMatch(await page.innerText("main"), /which day|break ends|another|transfer|recorded for/i, application.state);
     }
   };
   return visit(BLANK, answers, act, { remembers: FAMILY });
@@ -245,27 +260,25 @@ const opening = (selector) => async (page) => {
 /** Each has the pattern that its English page must match, before the members of a screen of screens.js. */
 const SCREENS = [
   [/certain only when all/, "transfer", PAGE, ended("own_transfer_extended", { wishes: [2, 3], transfer: TRANSFER }), null, ".next .where"],
-  [/Your present place is safe/, "list", `${PAGE}#wishes`, townWith, opening("#wishes button.way"), "#wishes .rows .way"],
-  [/Please enter the day/, "start-date", PAGE, () => townWith({}, { application: resting }), async (page) => {
-    await page.locator(".next .button:not(.filled)").first().click();
-    await page.locator(".start .button").first().click();
-  }, ".start .summary"],
+  [/Your present place is safe/, "list", `${PAGE}#wishes`, townWith, opening("#wishes .filled"), "#wishes .rows .way"],
+  [/Please enter the day/, "start-date", `${PAGE}#break`, () => townWith({}, { application: resting }), opening(".start .button"), ".start .summary"],
   [/We would like another one/, "attending", PAGE, townWith, null, ".present .where"],
-  [/We are looking/, "looking", PAGE, () => townWith({ wishes: [2, 3] }), null, ".wanted"],
-  [/only need to wait/, "confirmed", PAGE, ended("own_transfer_confirmed", { wishes: [2], transfer: { ...TRANSFER, confirmed: true } }), opening(".next button"), ".next .notice"],
+  [/We are looking/, "looking", PAGE, () => townWith({ wishes: [2, 3] }), null, ".next .button"],
+  [/only need to wait/, "confirmed", PAGE, ended("own_transfer_confirmed", { wishes: [2], transfer: { ...TRANSFER, confirmed: true } }), null, ".next .where"],
+  [/Stop the transfer altogether/, "stopping", `${PAGE}#place`, () => townWith({ wishes: [2], transfer: TRANSFER }), opening(".body button"), ".notice"],
   [/transfer is complete[^]*agree on the first day/, "completed", PAGE, ended("own_transfer_completed", { attends: 2 }), null, ".present .where"],
-  [/nothing to do with you[^]*We go on looking/, "cancelled", PAGE, ended("own_transfer_cancelled", { wishes: [2] }), null, ".wanted"],
+  [/nothing to do with you[^]*We go on looking/, "cancelled", PAGE, ended("own_transfer_cancelled", { wishes: [2] }), null, ".next .button"],
   [/did not confirm your documents[^]*send a new list/, "lapsed", PAGE, ended("own_transfer_lapsed"), null, ".present .where"],
-  [/did not have the place/, "revoked", PAGE, ended("own_transfer_revoked", { wishes: [2] }), null, ".wanted"],
-  [/new kindergarten was closed[^]*replace them/, "destination-closed", PAGE, ended("own_transfer_closed", { wishes: [2] }, { closed: 2 }), null, ".wanted .error"],
-  [/^(?![^]*is safe)[^]*Your kindergarten is closed/, "own-closed", PAGE, () => townWith({ wishes: [2] }, { closed: 1 }), null, ".wanted"],
+  [/did not have the place/, "revoked", PAGE, ended("own_transfer_revoked", { wishes: [2] }), null, ".next .button"],
+  [/new kindergarten was closed[^]*replace them/, "destination-closed", PAGE, ended("own_transfer_closed", { wishes: [2] }, { closed: 2 }), null, ".next .button"],
+  [/^(?![^]*is safe)[^]*Your kindergarten is closed/, "own-closed", PAGE, () => townWith({ wishes: [2] }, { closed: 1 }), null, ".next .button"],
   [/has left[^]*please apply again/, "left", PAGE, ended("own_left", { attends: null }), null, ".next"],
   [/enrolled with another application/, "elsewhere", PAGE, ended("own_enrolled_elsewhere", { attends: null }), null, ".next"],
   [/clerk of the education department can record/, "unrecorded", PAGE, () => townWith({ attends: null }), null, ".next"],
-  [/Transfers are paused/, "switched-off", PAGE, () => townWith({ wishes: [2] }, { settings: { transfers: false } }), null, ".wanted"],
+  [/Transfers are suspended/, "switched-off", PAGE, () => townWith({ wishes: [2] }, { settings: { transfers: false } }), null, ".next .button"],
   [/^(?![^]*another one)/, "not-offered", PAGE, () => townWith({}, { settings: { transfers: false } }), null, ".present .where"],
   [/You need the code/, "no-code", "/n/5", () => ({ ...townWith(), "applications/5": { ...enrolled, application: 5 } }), null, ".next"],
-  [/You return to the queue on/, "resting", PAGE, () => townWith({ until: "2027-09-01" }, { application: resting }), null, "#wishes"],
+  [/You return to the queue on/, "resting", PAGE, () => townWith({ until: "2027-09-01" }, { application: resting }), null, ".next h2"],
   [/A transfer has begun[^]*27\sNovember/, "home", "/", () => townWith({ wishes: [2], transfer: TRANSFER }), null, ".child.mine"],
   [/Never pay anybody[^]*Nobody chooses a partner/, "help", "/help", townWith, null, "#transfers"],
   [/you can ask for another kindergarten/, "how", "/how", townWith, null, "a[href$='#transfers']"],

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { FAMILY, findBarriers, visit } from "./browser.js";
+import { openView, settle } from "./chromium.js";
 import { LANGUAGES, languagesOf } from "./matrix.js";
 import { called, family, NUMBER, town, waiting } from "./town.js";
 
@@ -133,7 +134,7 @@ test("a family's steps and its list fit a phone where places go by wishes (matri
   const draft = { [`kezek.wishes.${NUMBER}`]: { list: [2, 1], from: [1, 2] } };
   const act = async (page) => {
     for (const language of languagesOf(0)) {
-      for (const path of [`/n/${NUMBER}`, `/receipt/${NUMBER}#step-wishes`]) {
+      for (const path of [`/n/${NUMBER}#wishes`, `/receipt/${NUMBER}#step-wishes`]) {
         await page.show(`/${language}${path}`);
         await page.locator(".twin .button").waitFor();
         await inspect(page, language, `/${language}${path}`);
@@ -194,7 +195,15 @@ test("large print and long numbers fit into a phone", async () => {
     await inspectLargePrint(page, page.url());
   };
   await visit("/kk/", makeLarge(), act, { remembers: FAMILY });
-  await visit(`/kk/n/${NUMBER}`, makeLarge(), act);
+  await visit(`/kk/n/${NUMBER}`, makeLarge(), async (page) => {
+    await act(page);
+    for (const view of ["why", "more"]) {
+      await openView(page, view);
+      await settle(page);
+      await inspectLargePrint(page, view);
+      assert.deepEqual(await findBarriers(page), [], view);
+    }
+  });
   await visit("/kk/town/1", makeLarge(), act);
   const answers = town({ [`applications/${NUMBER}`]: { ...called, family } });
   const choose = async (page) => {

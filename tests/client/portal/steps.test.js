@@ -4,9 +4,10 @@ import assert from "node:assert/strict";
 import { readFileSync, statSync } from "node:fs";
 import { test } from "node:test";
 
-import { FAMILY, findBarriers, follow, PAGES, reload, visit } from "./browser.js";
-import { settle } from "./chromium.js";
-import { accepted, called, CODE, family, NUMBER, town, waiting } from "./town.js";
+import { BLANK, FAMILY, findBarriers, follow, PAGES, reload, visit } from "./browser.js";
+import { openView, settle } from "./chromium.js";
+import { languagesOf } from "./matrix.js";
+import { accepted, called, CODE, created, family, NUMBER, town, waiting } from "./town.js";
 
 const TWIN = NUMBER + 1;
 const PAGE = `/ru/n/${NUMBER}`;
@@ -69,22 +70,45 @@ async function addAndSend(page, name) {
   await page.getByText(SENT).waitFor();
 }
 
-test("the receipt leads through the list and the notifications to a page on which nothing is left to do", async () => {
+test("one numbered sequence leads from the form to a page on which nothing is left to do", async () => {
   const { answers, notified, own } = makeTown([], []);
-  const current = (page, name) => page.locator("[aria-current=step]", { hasText: name }).waitFor();
-  await visit(`/ru/receipt/${NUMBER}`, answers, async (page) => {
-    await current(page, "Сохранить код");
-    await page.getByRole("link", { name: "Дальше: выбрать сады" }).click();
-    await current(page, "Выбрать сады");
+  answers.applications = created();
+  /** Waits for a step, which has one primary button that needs at most half a screen of scrolling. Returns that button. */
+  async function atStep(page, n) {
+    await page.locator(".steps", { hasText: new RegExp(`Шаг\\s${n}\\sиз\\s6`) }).waitFor();
+    const { y, height } = await page.locator(".filled").boundingBox();
+    assert.ok(y + height + (await page.evaluate(() => scrollY)) <= 960, `the button of step ${n} is at ${y}`);
+    const { KEZEK_PICTURES } = process.env;
+    if (KEZEK_PICTURES) await page.screenshot({ path: `${KEZEK_PICTURES}/step-${n}-ru.png`, fullPage: true });
+    return page.locator(".filled");
+  }
+  await visit("/ru/apply", answers, async (page) => {
+    await page.fill("#iin", "229999500015");
+    for (const n of [1, 2]) await (await atStep(page, n)).click();
+    await page.check("#consent");
+    await (await atStep(page, 3)).click();
+    await atStep(page, 4);
+    await assertOnFirstScreen(page.locator(".digits"));
+    await page.click(".filled");
+    await atStep(page, 5);
+    await page.goBack();
+    await (await atStep(page, 4)).click();
+    await reload(page);
+    await (await atStep(page, 5)).click();
     await page.getByText("Семьи со списком выбирают первыми").waitFor();
-    await addAndSend(page, "№ 2 «Сад»");
-    assert.deepEqual(own.family.wishes, [2]);
+    for (const number of [2, 3, 4, 5]) await press(page, `№ ${number} «Сад»`);
+    await assertOnFirstScreen(page.getByRole("button", { name: "Отправить список" }));
+    await page.click(".filled");
+    await page.getByText(SENT).waitFor();
+    assert.deepEqual(own.family.wishes, [2, 3, 4, 5]);
     assert.deepEqual(await findBarriers(page), []);
+    await assertOnFirstScreen(page.locator(".filled"));
 
     await page.getByRole("link", { name: "Дальше: уведомления" }).click();
-    await page.locator("#telling").getByRole("button", { name: "почту" }).click();
-    await page.fill("#address", "ana@example.kz");
-    await page.keyboard.press("Enter");
+    await press(page, "Назад");
+    await (await atStep(page, 5)).click();
+    await page.fill("#contact-mail", "ana@example.kz");
+    await (await atStep(page, 6)).click();
     await page.getByText(MAIL.address).waitFor();
     await follow(page.getByRole("link", { name: "Завершить" }));
     await nextStep(page, "Уведомления до вас пока не доходят");
@@ -92,9 +116,16 @@ test("the receipt leads through the list and the notifications to a page on whic
     notified.addresses = [MAIL];
     await reload(page);
     await nextStep(page, NOTHING);
-    await current(page, "Готово");
-  }, { remembers: FAMILY });
+  });
 });
+
+test("a town without wishes and notifications does not count their steps", () =>
+  visit("/en/apply", town(), async (page) => {
+    await page.getByText(/Step\s1\sof\s4/).waitFor();
+    await page.show(`/en/receipt/${NUMBER}?after=3`);
+    await page.getByText(/Step\s4\sof\s4/).waitFor();
+    assert.equal(await page.getAttribute(".filled", "href"), `/en/n/${NUMBER}`);
+  }, { remembers: FAMILY }));
 
 async function assertOnFirstScreen(locator) {
   await locator.waitFor();
@@ -108,18 +139,7 @@ function refer(child) {
   Object.assign(child.family, { kindergarten: 2, referral: 5, last_day: "2026-12-02" });
 }
 
-test("each step of the receipt is named, and has its main thing on the first screen", async () => {
-  await visit(`/ru/receipt/${NUMBER}`, makeTown([], []).answers, async (page) => {
-    await assertOnFirstScreen(page.locator(".digits"));
-    await page.getByRole("link", { name: "Дальше: выбрать сады" }).click();
-    await page.locator("h1", { hasText: "Выбрать сады" }).waitFor();
-    await press(page, "Добавить детский сад");
-    for (const number of [2, 3, 4, 5]) await press(page, `№ ${number} «Сад»`);
-    await assertOnFirstScreen(page.getByRole("button", { name: "Отправить список" }));
-  }, { remembers: FAMILY });
-});
-
-test("a list that is referred at once leads to the referral, which prompts for notifications", async () => {
+test("a list that is referred at once leads to the referral", async () => {
   const { answers, own } = makeTown([], []);
   const accept = answers[`applications/${NUMBER}/wish`];
   answers[`applications/${NUMBER}/wish`] = (request) => {
@@ -131,11 +151,10 @@ test("a list that is referred at once leads to the referral, which prompts for n
     await press(page, "№ 2 «Сад»");
     await press(page, "Отправить список");
     await page.locator(".where", { hasText: "№ 2 «Сад»" }).waitFor();
-    await page.locator(".next").getByRole("link", { name: "Настроить уведомления" }).waitFor();
     assert.deepEqual(await findBarriers(page), []);
 
     await page.show(`/ru/receipt/${NUMBER}`);
-    await assertOnFirstScreen(page.locator(`a[href="${PAGE}"]`));
+    await page.locator(`.filled[href="${PAGE}"]`).waitFor();
     assert.match(await page.innerText("h1"), /направлени/i);
   }, { remembers: FAMILY });
 });
@@ -143,12 +162,11 @@ test("a list that is referred at once leads to the referral, which prompts for n
 test("a referral that comes while an address is typed is announced, and the address stays", async () => {
   const { answers, own } = makeTown([2], []);
   await visit(`/ru/receipt/${NUMBER}#step-telling`, answers, async (page) => {
-    await press(page, "почту");
-    await page.fill("#address", "ana@exam");
+    await page.fill("#contact-mail", "ana@exam");
     refer(own);
     await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
     await page.locator(".band [role=status]", { hasText: /направлени/i }).locator(`a[href="${PAGE}"]`).waitFor();
-    assert.equal(await page.inputValue("#address"), "ana@exam");
+    assert.equal(await page.inputValue("#contact-mail"), "ana@exam");
     assert.deepEqual(await findBarriers(page), []);
   }, { remembers: FAMILY });
 });
@@ -158,11 +176,9 @@ test("advice about the list does not hide the prompt for notifications, and fits
   kindergartens[0].open = false;
   await visit(PAGE, answers, async (page) => {
     await nextStep(page, "Куда вам сообщить о месте?");
-    await page.locator(".next h3", { hasText: "есть закрытый сад" }).waitFor();
     own.family.passed_over = { date: "2026-11-24", kindergartens: [7] };
     await reload(page);
     await nextStep(page, "Куда вам сообщить о месте?");
-    assert.match(await textOf(page, ".next"), /Включить уведомления.*заменить один из садов.*№ 7 «Сад»/);
     notified.addresses = [MAIL];
     await reload(page);
     await nextStep(page, "заменить один из садов");
@@ -181,7 +197,7 @@ test("an open page reads the addresses again when it gets the focus and when the
     refer(own);
     notified.addresses = [{ ...MAIL, notification: "place", outcome: "failed" }];
     (await stream).sendEvent("position", own);
-    await page.locator("#telling li .error").waitFor();
+    await page.locator(".menu").getByText("Уведомления не доходят").waitFor();
   }, { remembers: FAMILY });
 });
 
@@ -195,6 +211,7 @@ test("an unsent list is marked, has its button directly below it, and outlasts a
   const { answers, own } = makeTown([1]);
   await visit(PAGE, answers, async (page) => {
     await nextStep(page, NOTHING);
+    await openView(page, "wishes");
     await press(page, "Добавить детский сад");
     await press(page, "№ 9 «Сад»");
     const send = page.getByRole("button", { name: "Отправить список" });
@@ -204,7 +221,6 @@ test("an unsent list is marked, has its button directly below it, and outlasts a
     const list = await page.locator("#wishes ol").boundingBox();
     assert.ok((await send.boundingBox()).y - list.y - list.height < 100);
     assert.doesNotMatch(await textOf(page, "#wishes ol"), /\d №/);
-    await nextStep(page, "Отправьте свой список");
 
     await settle(page);
     const dialogs = [];
@@ -213,7 +229,11 @@ test("an unsent list is marked, has its button directly below it, and outlasts a
     await page.getByText(UNSENT).waitFor();
     assert.deepEqual(dialogs, ["beforeunload"]);
     assert.deepEqual(own.family.wishes, [1]);
+    await openView(page);
+    await nextStep(page, "Отправьте свой список");
+    await page.goBack();
     await press(page, "Отменить изменения");
+    await openView(page);
     await nextStep(page, NOTHING);
   }, { remembers: FAMILY });
 });
@@ -224,7 +244,8 @@ test("closed kindergartens are marked, and a family that was passed over reads w
   own.family.passed_over = { date: "2026-11-24", kindergartens: [3, 4, 5, 6, 7, 8, 9] };
   await visit(PAGE, answers, async (page) => {
     await nextStep(page, "Все сады из вашего списка закрыты");
-    const text = await textOf(page, ".next");
+    await openView(page, "wishes");
+    const text = await textOf(page, "main");
     assert.match(text, /очередь подошла 24 ноября.*№ 3 «Сад», № 4 «Сад» \(сейчас закрыт\).*ещё в 2 садах/);
     await press(page, "Добавить детский сад");
     assert.equal(await page.locator("#wishes ol").getByText("Этот сад закрыт.").count(), 2);
@@ -233,28 +254,27 @@ test("closed kindergartens are marked, and a family that was passed over reads w
     assert.deepEqual(await findBarriers(page), []);
 
     kindergartens[1].open = true;
+    await openView(page);
     await reload(page);
     await nextStep(page, "Добавьте в список другие сады");
     own.family.passed_over = null;
     await reload(page);
     await nextStep(page, "В вашем списке есть закрытый сад");
 
-    Object.assign(own, called, { family: { ...own.family, wishes: [1] } });
-    await reload(page);
-    await page.locator(".next").getByText("Этот сад закрыт.").waitFor();
     Object.assign(own, { state: "referred", sentence: "referred", kind: "correctional" });
     Object.assign(own.family, { kindergarten: 1, referral: 5, last_day: "2026-12-02" });
     await reload(page);
     await assertOnFirstScreen(page.locator(".next h2", { hasText: "Этот сад закрыт. Обратитесь в отдел образования" }));
-    assert.match(await textOf(page, ".next"), /Этот сад закрыт.*отдел образования.*заключение специалистов/);
+    await openView(page, "place");
+    await page.getByText("заключение специалистов").waitFor();
   }, { remembers: FAMILY });
 });
 
 test("the page does not say that nothing is to be done while a fact is missing or against it", async () => {
   const { answers, notified, settings } = makeTown([1]);
-  const check = async (page, heading, selector = "#telling h2") => {
+  const check = async (page, heading, selector = "#telling") => {
     await reload(page);
-    await page.locator(selector).first().waitFor();
+    await page.locator(selector).first().waitFor({ state: "attached" });
     await settle(page);
     assert.equal(await page.innerText(".next h2"), heading);
   };
@@ -270,11 +290,14 @@ test("the page does not say that nothing is to be done while a fact is missing o
     await check(page, "Ждите своей очереди");
 
     answers["territories/1/kindergartens"] = kindergartens;
+    answers[`applications/${NUMBER}/addresses`] = refusal(503, "busy");
+    await check(page, "Ждите своей очереди");
+    assert.match(await textOf(page, ".next"), /Заглядывайте на эту страницу/);
     answers.config.notifications = false;
-    await check(page, "Ждите своей очереди", "#wishes");
+    await check(page, "Ждите своей очереди", ".next h2");
     assert.match(await textOf(page, ".next"), /Заглядывайте на эту страницу/);
     Object.assign(settings, { by_wishes: false, halted: true });
-    await check(page, "Ждите своей очереди", "#wishes");
+    await check(page, "Ждите своей очереди", ".next h2");
     assert.doesNotMatch(await textOf(page, ".next"), /18:00/);
   }, { remembers: FAMILY });
 });
@@ -289,7 +312,6 @@ test("a browser without the code asks for it in each state that needs the family
       assert.equal(await page.getAttribute(".next .filled", "href"), `/ru/receipt/${NUMBER}`);
       if (state === "waiting") continue;
       assert.equal((await textOf(page, "main")).split(await textOf(page, "h1")).length, 2, state);
-      assert.equal(await page.locator(".stairs").count(), 0, state);
     }
   });
 });
@@ -311,7 +333,7 @@ test("one button sends the list for both twins, and a refused second write is sh
   own.family.twins = [TWIN];
   const path = `applications/${TWIN}/wish`;
   const accept = answers[path];
-  await visit(PAGE, answers, async (page) => {
+  await visit(`${PAGE}#wishes`, answers, async (page) => {
     await page.getByText("из двойняшек").waitFor();
     await addAndSend(page, "№ 2 «Сад»");
     await page.getByText("У обоих детей одинаковый список.").waitFor();
@@ -320,10 +342,14 @@ test("one button sends the list for both twins, and a refused second write is sh
     answers[path] = refusal(429, "too_many");
     await addAndSend(page, "№ 3 «Сад»");
     await page.getByText("Список второго ребёнка не сохранился.").waitFor();
-    await nextStep(page, "Отправьте список и для второго ребёнка");
     assert.deepEqual(await findBarriers(page), []);
+    await openView(page);
+    await nextStep(page, "Отправьте список и для второго ребёнка");
+    await openView(page, "wishes");
     answers[path] = accept;
     await press(page, "Отправить список и для второго ребёнка");
+    await page.getByText("У обоих детей одинаковый список.").waitFor();
+    await openView(page);
     await nextStep(page, NOTHING);
     assert.deepEqual(twin.family.wishes, [2, 3]);
   }, { remembers: BOTH });
@@ -335,10 +361,13 @@ test("a phone without the twin's code asks for it, and returns to the list", asy
   answers["applications/find"] = { application: TWIN };
   await visit(PAGE, answers, async (page) => {
     await nextStep(page, "Отправьте список и для второго ребёнка");
+    await openView(page, "wishes");
     await follow(page.getByRole("link", { name: "Ввести код второго ребёнка" }));
     await page.fill("#code", CODE);
     await page.keyboard.press("Enter");
     await press(page, "Отправить список и для второго ребёнка");
+    await page.getByText("У обоих детей одинаковый список.").waitFor();
+    await openView(page);
     await nextStep(page, NOTHING);
     assert.deepEqual(twin.family.wishes, [2]);
   }, { remembers: FAMILY });
@@ -346,7 +375,8 @@ test("a phone without the twin's code asks for it, and returns to the list", asy
 
 test("a sibling in the same queue gets the list too, unless it has another one of its own", async () => {
   const { answers, twin } = makeTown();
-  await visit(PAGE, answers, async (page) => {
+  await visit(`${PAGE}#wishes`, answers, async (page) => {
+    await page.locator(".twin").waitFor();
     await addAndSend(page, "№ 2 «Сад»");
     await page.getByText("У обоих детей одинаковый список.").waitFor();
     twin.family.wishes = [7];
@@ -354,7 +384,97 @@ test("a sibling in the same queue gets the list too, unless it has another one o
     await addAndSend(page, "№ 3 «Сад»");
     await settle(page);
     assert.deepEqual(twin.family.wishes, [7]);
+
+    // The sibling may have left the queue, so it is not named before it has been read.
+    answers[`applications/${TWIN}`] = () => new Promise(() => {});
+    await page.reload();
+    await page.getByText(SENT).waitFor();
+    assert.equal(await page.locator(".twin").count(), 0);
   }, { remembers: BOTH });
+});
+
+const LONG_NAME = "№ 2 «Күншуақ» бөбекжай-балабақшасы";
+const TRANSFER = { destination: 2, last_day: "2026-11-27", confirmed: false, extended: false };
+const LAPSE = { kindergarten: 1, date: "2026-11-23", last_day: "2026-12-07", outcome: "referred" };
+const PASSED_OVER = { date: "2026-11-24", kindergartens: [3, 4, 5, 6, 7, 8, 9] };
+const REFERRAL = { kindergarten: 2, referral: 5, last_day: "2026-12-01" };
+const DECIDED = ["department", "own_referral_cancelled", "own_corrected"];
+
+/** Each has a name, a state, the family's details (null without a code), and what else differs from makeTown(). */
+const STATES = [
+  ["nothing-to-do", "waiting", {}, { settings: { halted: true } }],
+  ["no-list", "waiting", { wishes: [] }, { addresses: [] }],
+  ["no-address-after-lapse", "waiting", { lapse: LAPSE }, { addresses: [], history: ["rules", "own_lapsed"] }],
+  ["passed-over-after-decision", "waiting", { passed_over: PASSED_OVER }, { history: DECIDED }],
+  ["by-turn-after-decision", "waiting", {}, { settings: { by_wishes: false }, history: DECIDED }],
+  ["first-tomorrow", "waiting", {}, { settings: { by_wishes: false }, addresses: [], own: { sentence: "first_tomorrow" } }],
+  ["no-code", "waiting", null, { settings: { by_wishes: false } }],
+  ["called-after-decision", "called", { unused: 2 }, { history: DECIDED }],
+  ["called-without-list", "called", { wishes: [] }],
+  ["called-without-code", "called", null],
+  ["referred-after-decision", "referred", REFERRAL, { addresses: [], history: DECIDED }],
+  ["lapsed", "resting", { lapse: LAPSE }, { history: ["rules", "own_lapsed"] }],
+  ["break-with-date", "resting", { until: "2027-09-01" }, { history: ["department", "own_postponed"] }],
+  ["paused", "paused", { lapse: LAPSE }],
+  ["enrolled", "enrolled", { attends: 2, wishes: [] }],
+  ["transfer-lapsed", "enrolled", { attends: 2 }, { addresses: [], history: ["rules", "own_transfer_cancelled"] }],
+  ["transfer", "enrolled", { attends: 1, transfer: TRANSFER }, { history: DECIDED }],
+  ["transfer-confirmed", "enrolled", { attends: 1, transfer: { ...TRANSFER, confirmed: true } }],
+  ["kindergarten-closed", "enrolled", { attends: 20 }, { addresses: [] }],
+  ["left", "enrolled", { wishes: [] }, { history: ["department", "own_left"] }],
+  ["removed", "withdrawn", {}, { own: { ended_by: "department" }, history: ["department", "own_withdrew"] }],
+];
+
+function makeState(state, details, { addresses, settings, own, history } = {}) {
+  const made = makeTown([1, 2, 3, 4, 5], addresses);
+  const { answers, kindergartens } = made;
+  Object.assign(made.settings, { transfers: true }, settings);
+  Object.assign(made.own, state !== "waiting" && called, { state, sentence: state }, own);
+  made.own.family = details ? { ...made.own.family, attends: null, transfer: null, until: null, ...details } : undefined;
+  for (const place of kindergartens) Object.assign(place, { name: LONG_NAME, address: "Бөгенбай батыр көшесі, 120", phone: "8 (7000) 0-00-10", open: place.kindergarten < 20 });
+  answers.config.rules = 6;
+  const time = "2026-11-24T07:00:00+05:00";
+  answers[`applications/${NUMBER}/decisions`] = { decisions: [{ index: 1, type: "withdraw", time, reason: "Ұзақ себеп. ".repeat(40), quiet: false, kept_until: "2027-12-28" }] };
+  if (history) {
+    const [author, ...causes] = history;
+    const moves = causes.map((cause) => ({ cause, author, count: 0, by: 0, before: 0, after: 0, first_index: 1, last_index: 1, time, rule: "R16", between: false }));
+    const { changes } = answers.first;
+    answers[`applications/${NUMBER}/changes`] = { ...changes, days: [{ date: "2026-11-24", before: 0, after: 0, moves }, ...changes.days.slice(1)] };
+  }
+  return answers;
+}
+
+test("in each state, the position page fits two screens, and has at most eight controls and one primary button (matrix)", async () => {
+  const answers = town();
+  const excesses = [];
+  await visit(BLANK, answers, async (page) => {
+    for (const [row, [name, state, details, more]] of STATES.entries()) {
+      for (const language of languagesOf(row)) {
+        Object.assign(answers, makeState(state, details, more));
+        await page.evaluate((kept) => localStorage.setItem("kezek.children", kept), JSON.stringify(details ? [{ application: NUMBER, code: CODE }] : []));
+        await page.show(`/${language}/n/${NUMBER}`);
+        await page.locator(".menu").waitFor();
+        await settle(page);
+        const { height } = await page.locator("main").boundingBox();
+        const controls = await page.locator("main :is(a, button, input, select, summary):visible").count();
+        const primary = await page.locator(".filled:visible").count();
+        if (height > 1280 || controls > 8 || primary > 1) excesses.push(`${name} in ${language}: ${height} px, ${controls} controls, ${primary} primary`);
+        if (name === "lapsed" && language === "en") assert.match(await textOf(page, ".band"), /application is on a break The referral ran out/);
+        const { KEZEK_PICTURES } = process.env;
+        if (KEZEK_PICTURES) await page.screenshot({ path: `${KEZEK_PICTURES}/state-${name}-${language}.png`, fullPage: true });
+      }
+    }
+    assert.deepEqual([...excesses, ...page.faults], []);
+  });
+});
+
+test("the days that are left omit the town's holidays, and include its working weekend", async () => {
+  const answers = makeState("called", {}, { own: { last_day: "2026-11-30" } });
+  answers["territories/1/calendar"].days_off = ["2026-11-25", "2026-11-26", "2026-11-29"];
+  await visit(PAGE, answers, async (page) => {
+    await page.locator(".days").waitFor();
+    assert.deepEqual(await page.locator(".days b").allInnerTexts(), ["24", "27", "28", "30"]);
+  }, { remembers: FAMILY });
 });
 
 test("a link without a language opens in the language that the phone last used, and keeps its fragment", async () => {

@@ -6,6 +6,7 @@ export const CODE = "2103060685294028731657363698840123331093";
 const DAY = "2026-11-24";
 const NOW = `${DAY}T07:02:00+05:00`;
 const index = 211904;
+const WEEKEND = ["2026-11-28", "2026-11-29"];
 const BULLETIN = 211388;
 const queue = { territory: 1, birth_year: 2022, kind: "ordinary" };
 
@@ -143,6 +144,7 @@ export const town = (changed = {}) => ({
   first: { changes, territory },
   territories: { index, territories: [territory] },
   "territories/1/kindergartens": { index, territory: 1, kindergartens },
+  "territories/1/calendar": { index, territory: 1, from: DAY, to: "2026-12-04", days_off: WEEKEND, general_days_off: WEEKEND },
   "territories/1/queues": {
     index,
     territory: 1,

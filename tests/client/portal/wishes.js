@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { FAMILY, findBarriers, reload, visit } from "./browser.js";
-import { settle } from "./chromium.js";
+import { openView, settle } from "./chromium.js";
 import { CODE, family, NUMBER, town, waiting } from "./town.js";
 
 const STARS = { "kezek.stars.1.2022.ordinary": [1] };
@@ -49,7 +49,6 @@ test("a family sends its stars as wishes, in its own order, gets a place, and do
   const act = async (page) => {
     await page.getByText("Бұл тізім әлі жіберілген жоқ.").waitFor();
     assert.deepEqual(await namesOn(page), ["Балапан"]); // The star of an earlier visit.
-    assert.equal(await page.locator(".countdown, .next-hour").count(), 0); // Nobody has to be quick.
     await page.getByRole("button", { name: "Балабақша қосу" }).click();
     await page.getByRole("button", { name: "Айгөлек" }).click();
     await page.getByRole("button", { name: "Күншуақ" }).click();
@@ -79,20 +78,24 @@ test("a family sends its stars as wishes, in its own order, gets a place, and do
     own.family = { ...own.family, ...place };
     await reload(page);
     await page.locator(".where").getByText("Бәйтерек көшесі, 3").waitFor();
+    await openView(page, "place");
     await page.getByRole("button", { name: "Бұл орын бізге керек емес" }).click();
     await page.getByText("Бұл балабақша тізіміңізден шығады.").waitFor();
     await page.getByText("болып саналады: 1/3").waitFor();
     await page.getByRole("button", { name: "Жолдаманы қайтару" }).click();
+    await page.locator(".place .number").waitFor();
+    assert.equal(await page.locator(".countdown, .next-hour").count(), 0); // Nobody has to be quick.
+    await openView(page, "wishes");
     await page.getByText("Тізіміңіз қабылданды.").waitFor();
     assert.deepEqual(await namesOn(page), ["Балапан", "Күншуақ"]);
   };
-  await visit(`/kk/n/${NUMBER}`, answers, act, { remembers: { ...FAMILY, ...STARS } });
+  await visit(`/kk/n/${NUMBER}#wishes`, answers, act, { remembers: { ...FAMILY, ...STARS } });
 });
 
 test("a list that another phone sent is not overwritten, and what was chosen here is offered again", async () => {
   const { answers, own, told } = wishingTown({ byWishes: false });
   own.family.wishes = [1];
-  await visit(`/en/n/${NUMBER}`, answers, async (page) => {
+  await visit(`/en/n/${NUMBER}#wishes`, answers, async (page) => {
     const choose = async () => {
       await page.getByRole("button", { name: "Add a kindergarten" }).click();
       await page.getByRole("button", { name: "Күншуақ" }).click();
@@ -129,7 +132,7 @@ test("a list that another phone sent takes the place of what was not sent here, 
     await page.getByRole("button", { name: "Star: Күншуақ" }).click();
     await page.getByText("This list has not been sent yet.").waitFor();
     own.family = { ...own.family, wishes: [3] };
-    await page.show(`/en/n/${NUMBER}`);
+    await page.show(`/en/n/${NUMBER}#wishes`);
     await page.getByText("it would be: Күншуақ, Айгөлек.").waitFor();
     await page.getByRole("button", { name: "Keep the new list" }).click();
     await page.getByText("We have your list.").waitFor();
@@ -146,7 +149,7 @@ test("kindergartens with a group for the child come first, with their demand, an
   ];
   const path = "territories/1/demand?birth_year=2022&kind=ordinary";
   answers[path] = { territory: 1, birth_year: 2022, kind: "ordinary", as_of: "2026-11-23", kindergartens };
-  await visit(`/en/n/${NUMBER}`, answers, async (page) => {
+  await visit(`/en/n/${NUMBER}#wishes`, answers, async (page) => {
     const offered = async () => {
       await page.getByRole("button", { name: "Add a kindergarten" }).click();
       await settle(page);

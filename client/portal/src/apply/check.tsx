@@ -100,20 +100,12 @@ interface SendProps {
   onSend: () => void;
 }
 
-/** The end of the form: the grounds of privilege, the consent, and the button. */
+/** The end of the form: the consent, the button, and the grounds of privilege. */
 export function Send({ answers: { territory, consent }, contacts, onAnswer, onSend }: SendProps) {
   const hasConsent = consent === territory;
   const { errors, errorOf, isRight } = useErrors(hasConsent ? [] : [{ id: "consent", text: apply.consent_missing }]);
   return (
     <>
-      <section>
-        <h2>{apply.first}</h2>
-        <p>{apply.first_how}</p>
-        <details class="disclosure">
-          <summary>{apply.first_who}</summary>
-          <Grounds contacts={contacts} />
-        </details>
-      </section>
       <section class="sending">
         <Errors errors={errors} />
         <Checkbox id="consent" label={apply.consent} isChecked={hasConsent} onChange={(isGiven) => onAnswer({ consent: isGiven ? territory : undefined })} error={errorOf("consent")} />
@@ -126,6 +118,14 @@ export function Send({ answers: { territory, consent }, contacts, onAnswer, onSe
           {button.send}
         </Button>
         <p class="quiet">{apply.private}</p>
+      </section>
+      <section>
+        <h2>{apply.first}</h2>
+        <p>{apply.first_how}</p>
+        <details class="disclosure">
+          <summary>{apply.first_who}</summary>
+          <Grounds contacts={contacts} />
+        </details>
       </section>
     </>
   );

@@ -3,11 +3,13 @@
 import { language } from "calendar";
 import type { ComponentChildren, VNode } from "preact";
 import { network } from "words";
-import { decided, standing, undoable } from "words/families";
+import { decided, standing, undoable, views } from "words/families";
 
 import type { Application, Changes, Territory } from "../data/answers";
 import { useAsk } from "../data/ask";
 import type { Child } from "../data/children";
+import type { OwnSituation } from "../number/situation";
+import { Way } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { Department } from "../parts/frame";
 import { fullDate } from "../words/dates";
@@ -35,20 +37,40 @@ function Link({ application, decision: { index } }: DecisionProps): VNode | null
   );
 }
 
-const Notice = (props: DecisionProps): VNode => (
+const Notice = (props: DecisionProps & { isBrief?: boolean }): VNode => (
   <>
     <Statement {...props} />
-    <Objection date={props.decision.date} now={props.application.as_of} contacts={props.territory?.contacts} />
+    <Objection date={props.decision.date} now={props.application.as_of} contacts={props.territory?.contacts} isBrief={props.isBrief} />
     <Link {...props} />
   </>
 );
 
-/** The recent adverse decisions about an application that has not ended. */
-export function RecentDecisions({ application, territory, child, changes }: NoticeProps & { child: Child; changes: Changes }): VNode {
-  const reasons = useReasons(application.application, { code: child.code });
-  const recent = selectRecent(findDecisions(changes, reasons.all), application.as_of, territory?.contacts);
+/** Returns the recent adverse decisions about an application that has not ended, with their reasons. */
+function useRecent({ application, territory, child, changes = { days: [] } }: Omit<OwnSituation, "changes"> & { changes?: Pick<Changes, "days"> }) {
+  const reasons = useReasons(application.application, { code: child.code }, findDecisions(changes).length > 0);
+  return { reasons, recent: selectRecent(findDecisions(changes, reasons.all), application.as_of, territory?.contacts) };
+}
+
+/** Announces on the overview a lapse that can be undone, or else the latest decision. */
+export function DecisionLink(own: OwnSituation): VNode | null {
+  const [latest] = useRecent(own).recent;
+  if (!latest && !own.application.family?.lapse) return null;
+  return (
+    <div class="card decided">
+      <Way icon="info" href="#decision">
+        {own.application.family?.lapse ? undoable.title : views.decided}
+      </Way>
+    </div>
+  );
+}
+
+export function Decisions(own: OwnSituation): VNode {
+  const { application, territory, changes } = own;
+  const { reasons, recent } = useRecent(own);
   return (
     <>
+      <LapseNotice {...own} />
+      {changes && recent.length === 0 && !application.family?.lapse && <p>{views.no_decision}</p>}
       {recent.map((decision, i) => (
         <section key={i} class="notice prose decision">
           <Notice {...{ application, territory, decision, reasons }} />
@@ -81,7 +103,7 @@ export function FinalDecision({ application, territory, child, children }: Notic
   return (
     <>
       <div class="prose decision">
-        <Notice {...props} />
+        <Notice {...props} isBrief />
       </div>
       {children}
     </>
@@ -89,12 +111,12 @@ export function FinalDecision({ application, territory, child, children }: Notic
 }
 
 /** Says until when the department can undo a lapse (R56), and what that would give now. */
-export function LapseNotice({ application, territory }: NoticeProps): VNode | null {
+function LapseNotice({ application, territory }: NoticeProps): VNode | null {
   const lapse = application.family?.lapse;
   if (!lapse) return null;
   const outcomes = { referred: undoable.referred, owed: undoable.owed, called: undoable.gone, waiting: undoable.gone };
   return (
-    <section class="card prose" id="lapse">
+    <section class="notice prose" id="lapse">
       <h2>{undoable.title}</h2>
       <p>{t(undoable.until, { date: fullDate(lapse.last_day) })}</p>
       <p>{outcomes[lapse.outcome]}</p>

@@ -43,14 +43,14 @@ function MissingReason({ all, problem, again }: Reasons): VNode {
   );
 }
 
-/** Where and by when to object to a decision of DATE. */
-export function Objection({ date, now, contacts }: { date: string; now: string; contacts?: Contacts }): VNode {
+/** By when to object to a decision of DATE, and unless IS_BRIEF, where. */
+export function Objection({ date, now, contacts, isBrief }: { date: string; now: string; contacts?: Contacts; isBrief?: boolean }): VNode {
   const lastDay = lastDayToObject(date, contacts);
   return (
     <>
       <h3>{decided.object}</h3>
       <p>{lastDay ? t(lastDay < now.slice(0, 10) ? decided.object_past : decided.object_by, { date: fullDate(lastDay) }) : decided.object_soon}</p>
-      <WhereToObject contacts={contacts} />
+      {!isBrief && <WhereToObject contacts={contacts} />}
     </>
   );
 }

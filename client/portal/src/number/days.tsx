@@ -1,15 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 import { turn, when } from "words";
 
+import type { Application } from "../data/answers";
+import { useKept } from "../data/kept";
+import type { Schemas } from "../data/schemas";
 import { addDays, dayOf, daysBetween, shortWeekday } from "../words/dates";
 
 const MOST = 6;
 
-/** The days that are left, a box for each: today dark, the last one named. Nothing when they are too many. Up to FEW
- * boxes have room for "today" and "tomorrow". */
-export function LastDays({ today, last, everyDay, few = 4 }: { today: string; last: string; everyDay: boolean; few?: number }) {
+interface DaysProps {
+  application: Application;
+  last: string;
+  /** Days off count too. */
+  everyDay: boolean;
+  /** Up to this many boxes have room for "today" and "tomorrow". */
+  few?: number;
+}
+
+/** The days that are left, a box for each: today dark, the last one named. Nothing when they are too many, or while the
+ * territory's days off are unknown. */
+export function LastDays({ application: { as_of: today, territory }, last, everyDay, few = 4 }: DaysProps) {
+  const calendar = useKept<Schemas["Calendar"]>(everyDay ? null : `territories/${territory}/calendar`).value;
+  const daysOff = everyDay ? [] : calendar?.days_off;
+  if (!daysOff) return null;
   const days = Array.from({ length: Math.max(daysBetween(today, last), 0) + 1 }, (_, i) => addDays(today, i)).filter(
-    (day) => everyDay || dayOf(day).weekday < 5 || day === last.slice(0, 10),
+    (day) => !daysOff.includes(day) || day === last.slice(0, 10),
   );
   if (days.length > MOST) return null;
   const areFew = days.length <= few;

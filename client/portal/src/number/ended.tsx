@@ -38,7 +38,7 @@ export function Ended({ application, town, child }: EndedProps): VNode {
     <Frame
       territory={newTown ?? town}
       band={
-        <div class="sides long">
+        <div class="sides">
           <div>
             {town && <QueueLine application={application} town={town.name} />}
             <h1 class="word">{titles[reason]}</h1>

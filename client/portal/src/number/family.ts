@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Gathers what the receipt and the position page know about a family: its list, its twins and its notifications. */
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 
 import type { Addresses, Application, Territory } from "../data/answers";
 import type { Child } from "../data/children";
 import { useNotifier } from "../data/config";
 import { useKindergartens } from "../data/kindergartens";
+import { isWorking } from "../notifications/reach";
 import { hasOtherList, lacksCode, useTwins } from "../wishes/twins";
 import { useWished } from "../wishes/wished";
 import type { ListFacts, Reach } from "./progress";
@@ -13,7 +14,7 @@ import type { ListFacts, Reach } from "./progress";
 export type Family = ReturnType<typeof useFamily>;
 
 function reachOf({ ways, addresses }: Addresses): Reach {
-  if (addresses.some(({ confirmed, outcome }) => confirmed && outcome !== "failed")) return "reached";
+  if (addresses.some(isWorking)) return "reached";
   if (ways.length === 0) return "not_offered";
   return addresses.length > 0 ? "unreached" : "none";
 }
@@ -22,13 +23,12 @@ function reachOf({ ways, addresses }: Addresses): Reach {
 export function useFamily(application: Application | undefined, child: Child | undefined, town: Territory | undefined, again: () => void) {
   const sent = child && (application?.state === "waiting" || application?.state === "resting") ? application.family?.wishes : undefined;
   const wished = useWished(application, child, application, again);
-  const kindergartens = useKindergartens(sent || application?.family?.attends ? application!.territory : undefined);
+  const kindergartens = useKindergartens(sent || application?.family?.attends || application?.family?.kindergarten ? application!.territory : undefined);
   const twins = useTwins(sent && application);
-  const { exists: hasNotifier, outage } = useNotifier(!!child);
+  const { exists: hasNotifications, outage } = useNotifier(!!child);
   const [addresses, onAddresses] = useState<Addresses>();
 
-  const hasNotifications = !!hasNotifier;
-  const reach: Reach = addresses ? reachOf(addresses) : hasNotifier === false ? "not_offered" : "unknown";
+  const reach: Reach = addresses ? reachOf(addresses) : hasNotifications === false ? "not_offered" : "unknown";
   let list: ListFacts | undefined;
   if (sent && town?.settings.by_wishes) {
     const joined = twins.all.filter((twin) => twin.isJoined);
@@ -43,15 +43,4 @@ export function useFamily(application: Application | undefined, child: Child | u
     };
   }
   return { hasList: !!sent, wished, kindergartens, twins, list, hasNotifications, reach, outage, onAddresses };
-}
-
-type Forms = typeof import("./forms");
-
-/** Loads the family's forms once they are needed. Returns null if they could not be loaded. */
-export function useForms(isNeeded: boolean): Forms | null | undefined {
-  const [forms, setForms] = useState<Forms | null>();
-  useEffect(() => {
-    if (isNeeded) import("./forms").then(setForms, () => setForms(null));
-  }, [isNeeded]);
-  return isNeeded ? forms : undefined;
 }

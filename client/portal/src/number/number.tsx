@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { language } from "calendar";
 import { position, state } from "words";
 
 import type { Application, Changes } from "../data/answers";
@@ -9,15 +8,13 @@ import { count, t } from "../words/say";
 import { isSetback, LastMove, linesOf } from "./moves";
 import { standingOf } from "./standing";
 
-/** The queue that an application is in: town, birth year, group. While it waits, it leads to the place in the order. Below it
- * is the application's number: the large one is its place. */
+/** The queue that an application is in: town, birth year, group. Below it is the application's number. */
 export function QueueLine({ application, town }: { application: Application; town: string }) {
-  const { application: number, territory, birth_year: year, kind } = application;
+  const { application: number, birth_year: year, kind } = application;
   const name = t(kind === "ordinary" ? position.ordinary : position.correctional, { town, year: String(year) });
-  const order = `/${language}/queue/${territory}/${year}/${kind}?application=${number}`;
   return (
     <p class="queue">
-      {application.position > 0 ? <a href={order}>{name}</a> : name}
+      {name}
       <br />
       {position.number}: {number}
     </p>

@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a referral and a transfer have in common: where to go, by when, and with which documents. */
 import type { VNode } from "preact";
-import { referral } from "words";
+import { position, referral } from "words";
 import { standing } from "words/families";
 
-import type { Application, Kind } from "../data/answers";
+import type { Application } from "../data/answers";
+import { saveReminder } from "../data/files";
 import type { Kindergartens } from "../data/kindergartens";
 import { About } from "../parts/about";
+import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { dayWeekday } from "../words/dates";
 import { address, rich } from "../words/say";
 import { LastDays } from "./days";
+import type { OwnSituation } from "./situation";
 
-export const Deadline = ({ today, last }: { today: string; last: string }): VNode => (
+export const Deadline = ({ application, last }: { application: Application; last: string }): VNode => (
   <>
     <p>{rich(standing.last_day, { date: <b>{dayWeekday(last)}</b> })}</p>
-    <LastDays today={today} last={last} everyDay={false} few={2} />
+    <LastDays application={application} last={last} everyDay={false} few={2} />
   </>
 );
 
@@ -23,9 +26,11 @@ interface WhereProps {
   application: Application;
   kindergarten: number | null;
   kindergartens: Kindergartens;
+  /** Adds the legal name and the groups, which can be long. */
+  isFull?: boolean;
 }
 
-export function Where({ application, kindergarten, kindergartens }: WhereProps): VNode {
+export function Where({ application, kindergarten, kindergartens, isFull }: WhereProps): VNode {
   const place = kindergartens.find(kindergarten);
   if (!place) return <Failed {...kindergartens} />;
   return (
@@ -33,16 +38,20 @@ export function Where({ application, kindergarten, kindergartens }: WhereProps):
       <b>{place.name}</b>
       {place.address && <span>{address(place.address)}</span>}
       {place.phone && <a href={`tel:${place.phone.replace(/[^+\d]/g, "")}`}>{place.phone}</a>}
-      <About kindergarten={place} queue={application} />
+      {isFull && <About kindergarten={place} queue={application} />}
     </div>
   );
 }
 
-export const Papers = ({ kind }: { kind: Kind }): VNode => (
-  <>
-    <h3>{referral.papers}</h3>
+/** The documents to bring, and a reminder of the last day for them. */
+export const Papers = ({ application, child }: OwnSituation): VNode => (
+  <section>
+    <h2>{referral.papers}</h2>
     <p>
-      {referral.papers_list} {kind === "correctional" && referral.papers_special}
+      {referral.papers_list} {application.kind === "correctional" && referral.papers_special}
     </p>
-  </>
+    <Button filled icon="calendar" onClick={() => saveReminder(child.application, child.code)}>
+      {position.reminder_last}
+    </Button>
+  </section>
 );

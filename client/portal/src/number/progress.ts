@@ -31,7 +31,7 @@ export function findListTask({ sent, isChanged, closedCount, twin }: ListFacts):
 }
 
 /** Returns how a list that can lead to a place could do so sooner. */
-export function findAdvice({ isPassedOver, closedCount }: ListFacts): Task | undefined {
+function findAdvice({ isPassedOver, closedCount }: ListFacts): Task | undefined {
   if (isPassedOver) return "passed";
   return closedCount > 0 ? "some_closed" : undefined;
 }

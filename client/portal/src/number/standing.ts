@@ -7,6 +7,7 @@ import type { Application } from "../data/answers";
 import { t } from "../words/say";
 
 export function standingOf(application: Application): string {
+  if (application.ended_by && application.state === "withdrawn") return application.ended_by === "family" ? standing.by_family : standing.by_staff;
   if (application.state !== "waiting") return standing[application.state];
   return application.position === 1 ? position.first : t(standing.ahead, { n: application.position - 1 });
 }

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Joining the queue: a question a screen, then all answers once more, then the receipt. */
 import { language } from "calendar";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { button, kind as kinds } from "words";
 import { apply } from "words/families";
 
 import { type Answers, digitsOf, findErrors, type Question } from "../apply/answers";
 import { OnItsWay, Refused, type Row, Send, Summary, Unkept } from "../apply/check";
 import { Group, Iin, Town } from "../apply/questions";
+import { findLaterSteps, nameStep } from "../apply/sequence";
 import { useStep } from "../apply/step";
 import type { Territory } from "../data/answers";
 import { newKey, useAsk } from "../data/ask";
 import { childOf } from "../data/children";
-import type { Config } from "../data/config";
+import { type Config, useNotifier } from "../data/config";
 import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
 import { applicationsSent, APPLY, deliver, giveUp, keepWritten, useSending, type Written } from "../data/sending";
@@ -23,8 +24,8 @@ import { yearsOffered } from "../data/years";
 import { Button } from "../parts/button";
 import { Errors, useErrors } from "../parts/errors";
 import { Frame } from "../parts/frame";
-import { Icon } from "../parts/icons";
-import { begin, t } from "../words/say";
+import { Heading } from "../parts/heading";
+import { begin } from "../words/say";
 
 export const title = apply.title;
 
@@ -61,6 +62,7 @@ export function Page() {
 function Apply() {
   const towns = useTowns();
   const config = useAsk<Config>("config").value;
+  const hasNotifier = useNotifier().exists;
   const [typed, setAnswers] = useTyped("answers", NOTHING);
   const [wanted, goTo] = useStep();
   const [isSent, setSent] = useState(false);
@@ -70,7 +72,7 @@ function Apply() {
     setAnswers(NOTHING);
     setSent(true);
     const code = isForgetful() ? `#c=${childOf(application)?.code}` : "";
-    leaveFor(`/${language}/receipt/${application}${code}`);
+    leaveFor(`/${language}/receipt/${application}?after=${questions.length + 1}${code}`);
   });
   useEffect(() => {
     const timer = setTimeout(() => setAnswers(NOTHING), KEPT_MS); // apply.private says so.
@@ -98,6 +100,7 @@ function Apply() {
   const missing = questions.findIndex((question) => findErrors(question, answers).length > 0);
   const step = missing < 0 ? wanted : Math.min(wanted, missing);
   const question = questions[step];
+  const laterSteps = findLaterSteps(town?.territory === townNumber ? town : undefined, hasNotifier);
 
   if (isSent || sending.state !== "idle") {
     const isUnsent = sending.state === "unsent";
@@ -140,7 +143,7 @@ function Apply() {
       territory={town ?? (towns.few ? undefined : null)}
       band={
         <>
-          <Heading step={step} all={questions.length + 1} title={question ? TITLES[question] : apply.check} onBack={() => goTo(step - 1)} />
+          <Heading caption={nameStep(step + 1, questions.length + 1, laterSteps)} title={question ? TITLES[question] : apply.check} onBack={step > 0 ? () => goTo(step - 1) : undefined} />
           {(!question || !typed.iin) && sending.problem && <Refused problem={sending.problem} contacts={town?.contacts} answers={answers} />}
           {question ? (
             <Ask
@@ -160,29 +163,6 @@ function Apply() {
     >
       {!question && <Send answers={answers} contacts={town?.contacts} onAnswer={(answer) => setAnswers({ ...answers, ...answer })} onSend={send} />}
     </Frame>
-  );
-}
-
-/** Which screen this is, and its question, which takes the focus from the second one on. */
-function Heading({ step, all, title, onBack }: { step: number; all: number; title: string; onBack: () => void }) {
-  const heading = useRef<HTMLHeadingElement>(null);
-  useLayoutEffect(() => {
-    if (step > 0) heading.current?.focus();
-  }, [step]);
-  return (
-    <>
-      <div class="steps">
-        {step > 0 && (
-          <button type="button" class="back-button" onClick={onBack}>
-            <Icon name="back" size={20} /> {button.back}
-          </button>
-        )}
-        <span class="quiet">{t(apply.step, { n: step + 1, all })}</span>
-      </div>
-      <h1 tabIndex={-1} ref={heading}>
-        {title}
-      </h1>
-    </>
   );
 }
 

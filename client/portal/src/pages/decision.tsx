@@ -4,8 +4,8 @@
 import { language } from "calendar";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { button, network, position, turn } from "words";
-import { decided, form, receipt } from "words/families";
+import { button, network, position } from "words";
+import { decided, receipt } from "words/families";
 
 import type { Application, Changes } from "../data/answers";
 import { type Question, useAsk } from "../data/ask";
@@ -16,6 +16,7 @@ import { DecisionProof } from "../decisions/proof";
 import { useReasons } from "../decisions/reasons";
 import { Objection, Statement } from "../decisions/statement";
 import { Button } from "../parts/button";
+import { EnterCode } from "../parts/enterCode";
 import { Failed, NotLoaded } from "../parts/failed";
 import { Frame } from "../parts/frame";
 import { fullDate } from "../words/dates";
@@ -59,12 +60,7 @@ function ForStaff(address: Address): VNode {
 const NeedsCode = ({ number }: { number: number }): VNode => (
   <Message>
     <p>{decided.needs_code}</p>
-    <Button filled href={`/${language}/receipt/${number}`}>
-      {turn.enter_code}
-    </Button>
-    <p>
-      <a href={`/${language}/help`}>{form.no_code}</a>
-    </p>
+    <EnterCode number={number} />
   </Message>
 );
 

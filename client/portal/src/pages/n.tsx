@@ -1,36 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The number of a child, why it changed, and what happens next. The gateway writes the first answer into the file. */
-import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { button, listed, position, turn } from "words";
-import { authors, standing } from "words/families";
+import { button, listed, position } from "words";
+import { views } from "words/families";
 
-import type { Application, Changes, Forecast, Territory } from "../data/answers";
+import type { Application, Changes, Territory } from "../data/answers";
 import { type Problem, useAsk } from "../data/ask";
-import { type Child, childOf, keepChild, takeCode } from "../data/children";
+import { childOf, keepChild, takeCode } from "../data/children";
 import { useLive } from "../data/live";
+import { useSending } from "../data/sending";
 import { chooseTown, useTerritory } from "../data/territories";
 import { decidedBy } from "../decisions/entryTypes";
-import { Acts } from "../number/acts";
-import { useFamily, useForms } from "../number/family";
-import { LastMove, linesOf } from "../number/moves";
-import { NextStep } from "../number/next";
-import { NumberCard, QueueLine } from "../number/number";
+import { useFamily } from "../number/family";
+import { linesOf } from "../number/moves";
+import type { Situation } from "../number/situation";
 import { standingOf } from "../number/standing";
-import { Confirmed, Telling } from "../number/telling";
-import { TurnHead } from "../number/turn";
-import { Wait } from "../number/wait";
-import { HISTORY_DAYS, Why } from "../number/why";
 import { Failed, NotLoaded } from "../parts/failed";
 import { Find } from "../parts/find";
 import { Frame } from "../parts/frame";
-import { dayMonth, hour, nearTime } from "../words/dates";
+import { Heading } from "../parts/heading";
+import { Head } from "../position/head";
+import { useForms } from "../position/loader";
+import { Menu } from "../position/menu";
+import { NextStep } from "../position/next";
+import { Confirmed, Telling } from "../position/telling";
+import { findViews, useView } from "../position/view";
+import { dayMonth, daysBetween, hour } from "../words/dates";
 import { begin, t } from "../words/say";
 
 export const title = position.title;
 
 /** How many moves are listed at first. */
-const LINES = 4;
+const LINES = 10;
 
 interface First {
   application: Application | null;
@@ -126,7 +127,8 @@ function Position() {
   const town = first?.territory ?? loaded;
   const forms = useForms(!!application?.ending);
   // A decision is announced until the last day to object, even if that is beyond the usual history.
-  const needsAll = !!child && (town?.contacts.objections?.days ?? 0) >= HISTORY_DAYS;
+  const start = changes.value?.from;
+  const needsAll = !!child && !!start && !!town && (town.contacts.objections?.days ?? 0) >= daysBetween(start, town.now);
   useEffect(() => void (needsAll && setFrom("&from=all")), [needsAll]);
 
   if (!application) {
@@ -147,7 +149,8 @@ function Position() {
   }
   return (
     <Known
-      {...{ application, town, most, more, again }}
+      {...{ application, most, more, again }}
+      territory={town}
       child={isRefused ? undefined : child}
       isWrongCode={opened.isWrong || isRefused}
       problem={isRefused ? undefined : problem}
@@ -156,108 +159,72 @@ function Position() {
   );
 }
 
-interface KnownProps {
-  application: Application;
-  town?: Territory;
-  /** It is omitted if this phone has no valid code. */
-  child?: Child;
+interface KnownProps extends Omit<Situation, "family" | "sending"> {
   isWrongCode: boolean;
   problem?: Problem;
-  changes?: Changes;
   most: number;
   more: (isAll: boolean) => void;
-  again: () => void;
 }
 
-/** The band says how things stand and what comes next. The family's forms follow, and then everything secondary. */
-function Known({ application, town, child, isWrongCode, problem, changes, most, more, again }: KnownProps) {
+/** The overview says how things stand and what comes next. Everything else has a view of its own. */
+function Known({ isWrongCode, problem, most, more, ...known }: KnownProps) {
+  const { application, territory, child, changes, again } = known;
   const { application: number, state } = application;
-  const byWishes = town?.settings.by_wishes;
-  const hasEnded = state === "enrolled" || state === "withdrawn";
-  const family = useFamily(application, child, town, again);
+  const transfer = application.family?.transfer;
+  const family = useFamily(application, child, territory, again);
+  const sending = useSending(`next.${number}`, again, again);
+  const situation = { ...known, family, sending };
+  const own = child && { ...situation, child };
+  const titles = findViews(situation);
+  const view = useView(titles, `${state} ${transfer?.destination}`);
+  const forms = useForms(!!view || (!!child && (!!application.family || state !== "waiting")));
   /** When an address is confirmed, all are asked for anew. */
   const [confirmed, setConfirmed] = useState("");
-  const isAttending = !!child && !!application.family?.attends;
-  /** The notifier keeps addresses only while a family waits for something. */
-  const hasTelling = !hasEnded || (isAttending && application.family!.wishes!.length > 0);
   /** Each new decision makes the page read the reasons again. */
-  const decisionCount = hasEnded && !isAttending ? 0 : linesOf(changes?.days ?? []).filter(({ move }) => decidedBy(move)).length;
-  const hasNotice = decisionCount > 0 || !!application.family?.lapse;
-  const forms = useForms(family.hasList || (!!child && (state === "enrolled" || state === "referred" || hasNotice)));
-  useEffect(() => {
-    if (location.hash === "#wishes") document.getElementById("wishes")?.scrollIntoView();
-  }, [forms]);
+  const decisionCount = linesOf(changes?.days ?? []).filter(({ move }) => decidedBy(move)).length;
+  const head = <Head {...situation} forms={forms} />;
 
   return (
     <Frame
-      sky={state === "called" || application.family?.transfer?.confirmed === false ? "turn" : undefined}
-      territory={town}
+      sky={state === "called" || transfer?.confirmed === false ? "turn" : undefined}
+      territory={territory}
       band={
         <>
           <Confirmed number={number} onDone={setConfirmed} />
           {problem && <Old application={application} problem={problem} again={again} />}
-          <div class={state === "called" ? "sides" : "sides long"}>
-            <Head application={application} territory={town} changes={changes} notice={forms && child && <forms.LapseNotice application={application} territory={town} />}>
-              {forms && state === "enrolled" && <forms.Attendance {...{ application, family, changes }} />}
-            </Head>
-            <NextStep territory={town} {...{ application, child, isWrongCode, family, changes, again }} />
-          </div>
+          {view ? (
+            <Heading caption={t(views.application, { n: String(number) })} title={titles[view] as string} onBack={() => location.assign("#")} />
+          ) : (
+            <div class="sides overview" tabIndex={-1}>
+              <div>
+                {head}
+                {forms && own && titles.decision && <forms.DecisionLink key={decisionCount} {...own} />}
+              </div>
+              <NextStep {...situation} {...{ isWrongCode, forms }} />
+            </div>
+          )}
+          {view === "more" && <div class="paper">{head}</div>}
           <Announcement text={standingOf(application)} />
         </>
       }
     >
-      {isWrongCode && (child || hasEnded) && (
+      {!view && isWrongCode && child && (
         <section class="summary" role="alert">
           <h2>{position.wrong_code}</h2>
           <p>{position.wrong_code_how}</p>
         </section>
       )}
-      {forms === null && !(hasTelling && family.hasNotifications) && <NotLoaded />}
-      {forms && child && changes && decisionCount > 0 && <forms.RecentDecisions key={decisionCount} territory={town} {...{ application, child, changes }} />}
-      {forms && family.hasList && <forms.Wishes {...family} {...{ application, byWishes }} />}
-      {forms && isAttending && <forms.TransferList {...{ application, town, family }} />}
-      {child && hasTelling && family.hasNotifications && (
-        <Telling key={confirmed} application={application} child={child} outage={family.outage} onAddresses={family.onAddresses} />
+      {!view && <Menu titles={titles} reach={family.reach} />}
+      {view && view !== "telling" && forms === null && <NotLoaded />}
+      {view && view !== "telling" && forms && <forms.Content key={view === "decision" ? decisionCount : view} {...situation} {...{ view, most }} onMore={more} />}
+      {own && titles.telling && (
+        // It stays on the page in every view, because it reports whether notifications reach the family.
+        <div hidden={view !== "telling"}>
+          <Telling key={confirmed} application={application} child={own.child} outage={family.outage} onAddresses={family.onAddresses} />
+        </div>
       )}
-      <div class="secondary">
-        {state === "called" && <Missed application={application} limit={town?.settings.unused_limit ?? 0} />}
-        {state === "waiting" && <Forecasted number={number} />}
-        {changes && <Why {...{ application, changes, most }} onMore={more} />}
-        <Acts {...{ application, child, byWishes, again }} proof={describeProof(application, changes)} />
-      </div>
+      {forms && own && state === "enrolled" && <forms.TransferUpdates {...own} />}
     </Frame>
-  );
-}
-
-function describeProof({ proven, as_of }: Application, changes?: Changes): string {
-  /** The nodes sign a large queue's numbers in the evening and in the morning: this one may be newer. */
-  const isProven = proven && !changes?.days.some(({ moves }) => moves.some((move) => move.by !== 0 && (move.last_index ?? 0) > proven.index));
-  return isProven ? `${standing.check} ${t(standing.proven, { when: nearTime(proven.time, as_of) })}` : standing.check;
-}
-
-interface HeadProps {
-  application: Application;
-  territory?: Territory;
-  changes?: Changes;
-  /** Urgent news, which comes before the next step. */
-  notice: ComponentChildren;
-  /** It replaces the heading of a child that is neither waiting nor called. */
-  children: ComponentChildren;
-}
-
-/** What is so. */
-function Head({ application, territory, changes, notice, children }: HeadProps) {
-  const { state } = application;
-  return (
-    <div>
-      {territory && <QueueLine application={application} town={territory.name} />}
-      {state === "waiting" && <NumberCard application={application} changes={changes} />}
-      {state === "called" && <TurnHead application={application} territory={territory} />}
-      {state !== "waiting" && state !== "called" && (children || <h1 class="word">{standingOf(application)}</h1>)}
-      {state === "withdrawn" && application.ended_by && <p>{authors[application.ended_by]}</p>}
-      {state === "resting" && changes && <LastMove days={changes.days.slice(0, 1)} now={application.as_of} isOwn />}
-      {notice}
-    </div>
   );
 }
 
@@ -269,17 +236,6 @@ function Announcement({ text }: { text: string }) {
     <p class="unseen" aria-live="polite">
       {!first.current && text}
     </p>
-  );
-}
-
-/** What happens if a called family does not choose in time (R27). */
-function Missed({ application: { family }, limit }: { application: Application; limit: number }) {
-  const isLast = family && limit > 0 && family.unused + 1 >= limit;
-  return (
-    <section>
-      <h2>{turn.missed}</h2>
-      <p>{isLast ? turn.missed_rest : turn.missed_how}</p>
-    </section>
   );
 }
 
@@ -295,11 +251,6 @@ function Old({ application, problem, again }: { application: Application; proble
       </button>
     </p>
   );
-}
-
-function Forecasted({ number }: { number: number }) {
-  const { value } = useAsk<Forecast>(`applications/${number}/forecast`);
-  return value ? <Wait forecast={value} /> : null;
 }
 
 function Unknown({ number }: { number: number }) {

@@ -7,9 +7,7 @@ import { button, position } from "words";
 import { apply, receipt } from "words/families";
 
 import type { Application, Territory } from "../data/answers";
-import type { Problem } from "../data/ask";
 import { type Child, childOf, keepChild, takeCode, useChild } from "../data/children";
-import { saveReminder } from "../data/files";
 import { useTerritory } from "../data/territories";
 import { standingOf } from "../number/standing";
 import { Button, Way } from "../parts/button";
@@ -17,15 +15,15 @@ import { CodeDigits } from "../parts/code";
 import { Confirm } from "../parts/confirm";
 import { Field } from "../parts/field";
 import { Frame } from "../parts/frame";
+import { Heading } from "../parts/heading";
 import { Qr } from "../parts/qr";
 import { Share } from "../parts/share";
-import { When } from "../parts/when";
 import { Enter } from "../receipt/enter";
 import { forgetChild } from "../receipt/forget";
 import { type Guidance, useGuide } from "../receipt/guide";
 import { savePicture } from "../receipt/picture";
 import { fullDate, hour } from "../words/dates";
-import { address, count, t } from "../words/say";
+import { address, t } from "../words/say";
 
 export const title = receipt.enter;
 
@@ -53,28 +51,26 @@ const Missing = ({ title }: { title: string }) => (
 );
 
 function Receipt({ child }: { child: Child }) {
-  const { value, problem, isRefused, again } = useChild(child);
+  const { value, isRefused, again } = useChild(child);
   const town = useTerritory(value?.territory).value;
 
   const { screen, guidance } = useGuide(child, value, town, again);
 
   if (isRefused) return <Missing title={position.wrong_code} />;
-  return screen ?? <Slip {...{ child, value, problem, town, guidance }} />;
+  return screen ?? <Slip {...{ child, value, town, guidance }} />;
 }
 
 interface SlipProps {
   child: Child;
   value?: Application;
-  problem?: Problem;
   town?: Territory;
-  guidance?: Guidance;
+  guidance: Guidance;
 }
 
-/** The first step: the receipt, and the ways to keep it. */
-function Slip({ child, value, problem, town, guidance }: SlipProps) {
+/** The receipt, and the ways to keep it. Right after the form, it is a step of the sequence. */
+function Slip({ child, value, town, guidance }: SlipProps) {
   const { application: number, code } = child;
   const [isForgetting, forget] = useState(false);
-  const [isSaved, setSaved] = useState(false);
 
   const lines = value
     ? [
@@ -82,26 +78,15 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
         `${fullDate(value.applied_at)}, ${hour(value.applied_at)}`,
       ]
     : [];
-  const hasMovedOn = !!value && value.state !== "waiting";
   const hasEnded = value?.state === "enrolled" || value?.state === "withdrawn";
-  const page = `/${language}/n/${number}`;
-  const link = `${location.origin}${page}#c=${code}`;
-  const save = () => {
-    savePicture({ application: number, lines, code, address: link });
-    setSaved(true);
-  };
+  const link = `${location.origin}/${language}/n/${number}#c=${code}`;
   const { department, address: place } = town?.contacts ?? {};
   return (
     <Frame
       territory={town ?? null}
       band={
         <>
-          <h1 class="screen">{hasMovedOn ? standingOf(value) : receipt.title}</h1>
-          {hasMovedOn && (
-            <div class="screen">
-              <Button href={page}>{receipt.open}</Button>
-            </div>
-          )}
+          <Heading caption={guidance.caption} title={value && value.state !== "waiting" ? standingOf(value) : receipt.title} />
           <section class="card slip">
             <p>{position.number}</p>
             <p class="application">{number}</p>
@@ -116,41 +101,26 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
             <p>
               <small>{receipt.code_how}</small>
             </p>
-            <Qr code={generate(link)} label={receipt.qr} />
-            <p>{t(receipt.site, { address: location.host })}</p>
+            <div class={guidance.caption && "paper"}>
+              <Qr code={generate(link)} label={receipt.qr} />
+              <p>{t(receipt.site, { address: location.host })}</p>
+            </div>
           </section>
-          {guidance?.checklist}
+          <Button icon="save" onClick={() => savePicture({ application: number, lines, code, address: link })}>
+            {receipt.save}
+          </Button>
+          <Button filled href={guidance.href}>
+            {guidance.label}
+          </Button>
         </>
       }
     >
-      <section class="screen keeping">
-        <Button filled={!isSaved || !guidance} icon="save" onClick={save}>
-          {receipt.save}
-        </Button>
+      <section class="screen">
+        <p>{receipt.keep}</p>
         <Share url={link}>{receipt.send_link}</Share>
         <Button icon="print" onClick={() => print()}>
           {button.print}
         </Button>
-        {guidance && (
-          <Button filled={isSaved} href={guidance.href}>
-            {guidance.label}
-          </Button>
-        )}
-        <p>{receipt.keep}</p>
-      </section>
-      {!hasMovedOn && (
-        <section class="screen">
-          {value && value.position > 0 && (
-            <>
-              <h2>{t(receipt.position, { n: count(value.position) })}</h2>
-              <When application={value} problem={problem} />
-              <p>{receipt.position_how}</p>
-            </>
-          )}
-          <Button href={page}>{receipt.follow}</Button>
-        </section>
-      )}
-      <section class="screen">
         <Name child={child} />
       </section>
       {!hasEnded && value?.category === "general" && (department || place) && (
@@ -175,16 +145,9 @@ function Slip({ child, value, problem, town, guidance }: SlipProps) {
           {receipt.forget_how}
         </Confirm>
       ) : (
-        <div class="rows open screen">
-          {!hasEnded && (
-            <Way icon="calendar" onClick={() => saveReminder(number, code)}>
-              {position.reminder}
-            </Way>
-          )}
-          <Way icon="phone" onClick={() => forget(true)}>
-            {receipt.forget}
-          </Way>
-        </div>
+        <Way icon="phone" onClick={() => forget(true)}>
+          {receipt.forget}
+        </Way>
       )}
     </Frame>
   );

@@ -1,42 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Leads a family on from its receipt, one step on each screen: the code, the kindergartens, the notifications. The
- * fragment names the step, so that the back button and a reload work. The position page is the last step. */
+/** Continues the form's numbered steps: the code, the kindergartens, the notifications. The query has the number of the
+ * form's steps and the fragment names the current one, so that the back button and a reload work. */
 import { language } from "calendar";
 import type { VNode } from "preact";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { network } from "words";
 import { receipt, steps, task } from "words/families";
 
+import { findLaterSteps, type LaterStep, nameStep } from "../apply/sequence";
 import type { Application, Territory } from "../data/answers";
 import type { Child } from "../data/children";
 import { useFragment } from "../data/fragment";
-import { Checklist, type StepName, stepsOf } from "../number/checklist";
-import { useFamily, useForms } from "../number/family";
-import { standingOf } from "../number/standing";
+import { useFamily } from "../number/family";
 import { findListTask } from "../number/progress";
+import { standingOf } from "../number/standing";
 import { Button } from "../parts/button";
 import { NotLoaded } from "../parts/failed";
 import { Frame } from "../parts/frame";
-import { t } from "../words/say";
+import { Heading } from "../parts/heading";
+import { useForms } from "../position/loader";
 
-/** The list of steps, and the link to the next one. */
+/** The step's number, and the way forward. */
 export interface Guidance {
-  checklist: VNode;
+  caption?: string;
   href: string;
   label: string;
 }
 
 const PREFIX = "#step-";
 
-/** Returns the screen of a later step, or else the guidance for the receipt itself. Returns neither if the family has no
- * further step. A list can lead to a referral at once, which only the position page shows. */
-export function useGuide(child: Child, application: Application | undefined, town: Territory | undefined, again: () => void) {
+/** Returns the screen of a later step, if that is the current one, and the guidance for the current step. A list can lead
+ * to a referral at once, which only the position page shows. */
+export function useGuide(child: Child, application: Application | undefined, town: Territory | undefined, again: () => void): { screen?: VNode; guidance: Guidance } {
   const family = useFamily(application, child, town, again);
   const [wanted, setWanted] = useState("");
   useFragment(() => setWanted(location.hash));
+  const formCount = Number(/[?&]after=(\d)\b/.exec(location.search)?.[1]);
 
-  const names = stepsOf(!!family.list, family.hasNotifications);
-  const current = names.find((name) => name !== "done" && PREFIX + name === wanted) ?? "code";
+  const names = findLaterSteps(town, family.hasNotifications);
+  const current = names?.find((name) => PREFIX + name === wanted) ?? "code";
   const forms = useForms(current !== "code");
   const page = `/${language}/n/${child.application}`;
   const hasMovedOn = !!application && application.state !== "waiting";
@@ -47,22 +49,19 @@ export function useGuide(child: Child, application: Application | undefined, tow
   useEffect(() => {
     if (mustLeave) location.replace(page);
   }, [mustLeave]);
-  if (!application || !stays || names.length === 2) return {};
 
-  const done = { code: current !== "code", wishes: !!family.list && !findListTask(family.list), telling: family.reach === "reached", done: false };
-  const following = names[names.indexOf(current) + 1] as Exclude<StepName, "code">;
-  const guidance: Guidance = {
-    checklist: <Checklist names={names} current={current} isDone={(name) => done[name]} />,
-    href: following === "done" ? page : PREFIX + following,
-    label: receipt[`to_${following}`],
-  };
+  const at = names?.indexOf(current) ?? 0;
+  const caption = formCount && stays ? nameStep(formCount + at + 1, formCount, names) : undefined;
+  if (!application || !names || !stays || (!formCount && current === "code")) return { guidance: { caption, href: page, label: receipt.open } };
+  const following = names[at + 1] as Exclude<LaterStep, "code"> | undefined;
+  const guidance = { caption, href: following ? PREFIX + following : page, label: receipt[`to_${following ?? "done"}`] };
   if (current === "code") return { guidance };
 
-  const mayGoOn = done[current] || (current === "telling" && family.reach !== "none" && family.reach !== "unknown");
+  const { list, reach } = family;
+  const mayGoOn = current === "wishes" ? !!list && !findListTask(list) : reach !== "none" && reach !== "unknown";
   const band = (
     <>
-      <p class="quiet">{t(steps.step, { n: names.indexOf(current) + 1, all: names.length })}</p>
-      <Heading key={current} text={steps[current]} />
+      <Heading caption={caption} title={steps[current]} onBack={() => (location.hash = PREFIX + names[at - 1])} />
       {hasMovedOn && (
         <section class="card" role="status">
           <h2>{standingOf(application)}</h2>
@@ -75,39 +74,21 @@ export function useGuide(child: Child, application: Application | undefined, tow
     <Frame territory={town} band={band}>
       {forms === undefined && <p role="status">{network.loading}</p>}
       {forms === null && <NotLoaded />}
-      {forms && current === "wishes" && <forms.Wishes {...family} application={application} byWishes />}
+      {forms && current === "wishes" && list && <forms.Wishes {...family} application={application} byWishes />}
       {forms && current === "telling" && <forms.Section application={application} child={child} outage={family.outage} onAddresses={family.onAddresses} />}
-      {current === "wishes" && family.list!.sent.length === 0 && <p>{task.choose_how}</p>}
+      {current === "wishes" && list?.sent.length === 0 && <p>{task.choose_how}</p>}
       {mayGoOn ? (
-        <Button filled href={guidance.href}>
-          {guidance.label}
-        </Button>
+        <div class="onward">
+          <Button filled href={guidance.href}>
+            {guidance.label}
+          </Button>
+        </div>
       ) : (
         <p>
           <a href={guidance.href}>{receipt.skip}</a>
         </p>
       )}
-      {guidance.checklist}
-      {following !== "done" && (
-        <p>
-          <a href={page}>{receipt.open}</a>
-        </p>
-      )}
     </Frame>
   );
-  return { screen };
-}
-
-/** A new step begins at the top, with the focus on its heading. */
-function Heading({ text }: { text: string }) {
-  const heading = useRef<HTMLHeadingElement>(null);
-  useLayoutEffect(() => {
-    heading.current!.focus();
-    scrollTo(0, 0);
-  }, []);
-  return (
-    <h1 tabIndex={-1} ref={heading}>
-      {text}
-    </h1>
-  );
+  return { screen, guidance };
 }

@@ -3,18 +3,11 @@
 import type { VNode } from "preact";
 import { moving, standing } from "words/families";
 
-import type { Application, Changes } from "../data/answers";
-import type { Family } from "../number/family";
 import { Where } from "../number/place";
+import type { Situation } from "../number/situation";
 import { findNews } from "./news";
 
-interface AttendanceProps {
-  application: Application;
-  family: Family;
-  changes?: Changes;
-}
-
-export function Attendance({ application, family: { kindergartens }, changes }: AttendanceProps): VNode {
+export function Attendance({ application, family: { kindergartens }, changes }: Situation): VNode {
   const { attends, transfer } = application.family ?? {};
   const hasLeft = attends === null && findNews(changes)?.ending === "left";
   return (

@@ -2,53 +2,25 @@
 /** The list of kindergartens to which an attending child would like to move (R47). */
 import { language } from "calendar";
 import type { VNode } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { network } from "words";
 import { moving } from "words/families";
 
-import type { Application, Territory } from "../data/answers";
-import { useFragment } from "../data/fragment";
-import type { Family } from "../number/family";
+import type { Situation } from "../number/situation";
 import { Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { Order } from "../wishes/order";
 import type { Wished } from "../wishes/wished";
 import { ListForm } from "../wishes/wishes";
 
-interface ListProps {
-  application: Application;
-  town?: Territory;
-  family: Family;
-}
-
-/** It appears when the family follows a link to #wishes, or has a list. During a transfer the list cannot be changed. */
-export function TransferList({ application, town, family }: ListProps): VNode | null {
-  const { attends, transfer, wishes: sent = [] } = application.family!;
+/** While the town offers no transfers, the list can only be removed. */
+export function TransferList({ application, territory, family }: Situation): VNode {
+  const { attends, wishes: sent = [] } = application.family!;
   const { wished, kindergartens } = family;
-  const [isOpened, setOpened] = useState(false);
-  useFragment(() => location.hash === "#wishes" && setOpened(true));
-  const heading = useRef<HTMLHeadingElement>(null);
-  useLayoutEffect(() => {
-    if (!isOpened) return;
-    heading.current?.focus();
-    heading.current?.scrollIntoView();
-  }, [isOpened]);
-  // A transfer takes the list's place, and its card is at the top. Afterwards the list is not open until it is asked for.
-  useLayoutEffect(() => {
-    if (!transfer || !isOpened) return;
-    setOpened(false);
-    if (location.hash === "#wishes") history.replaceState(null, "", location.pathname + location.search);
-    scrollTo(0, 0);
-  }, [!transfer, isOpened]);
-
-  const isOffered = town?.settings.transfers;
-  if (transfer || !town || !(sent.length > 0 || (isOffered && (isOpened || !wished.isSent)))) return null;
+  if (!territory) return <p>{network.loading}</p>;
   return (
     <section class="screen" id="wishes">
-      <h2 tabIndex={-1} ref={heading}>
-        {moving.title}
-      </h2>
-      {isOffered ? (
+      {territory.settings.transfers ? (
         <>
           <p class="bold">{kindergartens.isClosed(attends!) ? moving.closed_list : moving.safe}</p>
           <p>{moving.any}</p>

@@ -3,31 +3,17 @@
  * reveal whether there are other members. */
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { position } from "words";
-import { moving } from "words/families";
+import { moving, views } from "words/families";
 
-import type { Application, Transfer } from "../data/answers";
-import type { Child } from "../data/children";
-import { saveReminder } from "../data/files";
-import type { Sending } from "../data/sending";
-import type { Family } from "../number/family";
 import { Deadline, Papers, Where } from "../number/place";
+import type { OwnSituation } from "../number/situation";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { dayWeekday } from "../words/dates";
 import { rich } from "../words/say";
 
-interface MoveProps {
-  application: Application;
-  transfer: Transfer;
-  child: Child;
-  family: Family;
-  sending: Sending;
-}
-
-export function Move(props: MoveProps): VNode {
-  const { application, transfer, child, family } = props;
-  const { destination, last_day: lastDay, confirmed, extended } = transfer;
+export function Move({ application, family }: OwnSituation): VNode {
+  const { destination, last_day: lastDay, confirmed } = application.family!.transfer!;
   return (
     <>
       <h2 aria-live="polite">{confirmed ? moving.confirmed : moving.papers}</h2>
@@ -37,34 +23,35 @@ export function Move(props: MoveProps): VNode {
         </p>
       )}
       <Where application={application} kindergarten={destination} kindergartens={family.kindergartens} />
-      {confirmed ? (
-        <p>{rich(moving.confirmed_how, { date: <b>{dayWeekday(lastDay)}</b> })}</p>
-      ) : (
-        <>
-          <Deadline today={application.as_of} last={lastDay} />
-          <p>
-            {moving.unconfirmed} {extended ? moving.extended : moving.extend}
-          </p>
-        </>
-      )}
+      {confirmed ? <p>{rich(moving.confirmed_how, { date: <b>{dayWeekday(lastDay)}</b> })}</p> : <Deadline application={application} last={lastDay} />}
+      <p class="bold">{moving.uncertain}</p>
+      <Button filled={!confirmed} href="#place">
+        {views.to_place}
+      </Button>
+    </>
+  );
+}
+
+export function MoveDetails(own: OwnSituation): VNode {
+  const { application, family: { kindergartens } } = own;
+  const { destination, confirmed, extended } = application.family!.transfer!;
+  return (
+    <>
+      <Where application={application} kindergarten={destination} kindergartens={kindergartens} isFull />
+      {!confirmed && <Papers {...own} />}
       <p>
-        <b>{moving.uncertain}</b> {!family.kindergartens.isClosed(application.family!.attends!) && moving.keep}
+        {!confirmed && `${moving.unconfirmed} ${extended ? moving.extended : moving.extend}`} <b>{moving.uncertain}</b>{" "}
+        {!kindergartens.isClosed(application.family!.attends!) && moving.keep}
       </p>
-      {!confirmed && (
-        <>
-          <Papers kind={application.kind} />
-          <Button filled icon="calendar" onClick={() => saveReminder(application.application, child.code)}>
-            {position.reminder_last}
-          </Button>
-        </>
-      )}
-      <Declining {...props} />
+      <div>
+        <Declining {...own} />
+      </div>
     </>
   );
 }
 
 /** The family declines this kindergarten, or stops altogether. Both are asked once more. */
-function Declining({ application, transfer, child, sending }: MoveProps): VNode {
+function Declining({ application, child, sending }: OwnSituation): VNode {
   const [asking, ask] = useState<"decline" | "stop">();
   if (!asking) {
     return (
@@ -79,9 +66,9 @@ function Declining({ application, transfer, child, sending }: MoveProps): VNode 
     );
   }
   const confirm = () => {
-    ask(undefined);
+    location.hash = "";
     // The request may wait on the phone. By then, declining could hit a later transfer, which only stopping is meant to.
-    const body = asking === "stop" ? { stop: true } : { seen: { transfer } };
+    const body = asking === "stop" ? { stop: true } : { seen: { transfer: application.family!.transfer } };
     sending.send(`applications/${application.application}/decline`, body, child.code);
   };
   return (

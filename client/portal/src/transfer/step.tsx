@@ -4,19 +4,14 @@
 import { language } from "calendar";
 import type { VNode } from "preact";
 import { useEffect } from "preact/hooks";
-import { button, turn } from "words";
-import { form, moving, next, task } from "words/families";
+import { button } from "words";
+import { moving, task } from "words/families";
 
-import type { Application, Changes, Territory, Transfer } from "../data/answers";
-import type { Child } from "../data/children";
-import { useRules } from "../data/config";
-import type { Sending } from "../data/sending";
+import type { Territory } from "../data/answers";
 import { FinalDecision } from "../decisions/notices";
-import { Outcome } from "../number/acts";
-import type { Family } from "../number/family";
 import { findTask } from "../number/progress";
+import type { OwnSituation } from "../number/situation";
 import { Button } from "../parts/button";
-import { Department } from "../parts/frame";
 import { dayMonth } from "../words/dates";
 import { Move } from "./move";
 import { findNews, isUnderWay, type News } from "./news";
@@ -24,17 +19,6 @@ import { findNews, isUnderWay, type News } from "./news";
 /** The clock may match a new list a moment after it was sent. */
 const SOON_MS = 2_000;
 const REFRESH_MS = 30_000;
-
-interface StepProps {
-  application: Application;
-  territory?: Territory;
-  /** It is omitted if this phone has no valid code. */
-  child?: Child;
-  family: Family;
-  changes?: Changes;
-  sending: Sending;
-  again: () => void;
-}
 
 /** Events are public, so they do not report transfers. The page of a child that has a list therefore polls. A transfer
  * can end with an empty list, so the page also polls while its history IS_UNFINISHED, as after a failed read. */
@@ -51,54 +35,27 @@ function usePolling(wishes: string, isUnfinished: boolean, again: () => void): v
   }, [wishes, isUnfinished]);
 }
 
-/** Forgets the refusal of a list when its transfer has ended, and the refusal of a decline when the next transfer begins. */
-function useForgetting(transfer: Transfer | null | undefined, { wished }: Family, sending: Sending): void {
+/** Keeps every view of an enrolled child's page up to date, and shows nothing. It forgets the refusal of a list when its
+ * transfer has ended, and the refusal of a decline when the next transfer begins. */
+export function TransferUpdates({ application, family, changes, sending, again }: OwnSituation): null {
+  const { transfer, wishes = [] } = application.family ?? {};
+  usePolling(wishes.join(), isUnderWay(changes), again);
   useEffect(() => {
     if (transfer === undefined) return;
-    return transfer ? wished.forgetProblem : sending.forget;
+    return transfer ? family.wished.forgetProblem : sending.forget;
   }, [transfer && transfer.destination]);
+  return null;
 }
 
-export function TransferStep({ application, territory, child, family, changes, sending, again }: StepProps): VNode | null {
-  const { attends, transfer, wishes = [] } = (child && application.family) ?? {};
-  usePolling(wishes.join(), !!child && isUnderWay(changes), again);
-  useForgetting(transfer, family, sending);
-  if (!child) return <NeedsCode number={application.application} />;
+export function TransferStep(own: OwnSituation): VNode | null {
+  const { attends, transfer } = own.application.family ?? {};
+  const news = findNews(own.changes);
   if (attends === undefined) return null;
-
-  const news = findNews(changes);
-  const hasPlace = attends !== null && !family.kindergartens.isClosed(attends);
-  if (hasPlace && !news && wishes.length === 0 && !territory?.settings.transfers) return null;
+  if (attends !== null) return transfer ? <Move {...own} /> : <Staying {...own} news={news} />;
   return (
-    <section class="card next">
-      {attends === null ? (
-        <FinalDecision {...{ application, territory, child }}>
-          <NoPlace territory={territory} news={news} />
-        </FinalDecision>
-      ) : transfer ? (
-        <Move key={transfer.destination} {...{ application, transfer, child, family, sending }} />
-      ) : (
-        <Staying {...{ application, territory, family, news }} />
-      )}
-      <Outcome sending={sending} />
-      {wishes.length > 0 && <Reachable family={family} />}
-    </section>
-  );
-}
-
-function NeedsCode({ number }: { number: number }): VNode | null {
-  if (useRules() < 5) return null;
-  return (
-    <section class="card next">
-      <h2>{next.code}</h2>
-      <p>{moving.code_how}</p>
-      <Button filled href={`/${language}/receipt/${number}`}>
-        {turn.enter_code}
-      </Button>
-      <p>
-        <a href={`/${language}/help`}>{form.no_code}</a>
-      </p>
-    </section>
+    <FinalDecision {...own}>
+      <NoPlace territory={own.territory} news={news} />
+    </FinalDecision>
   );
 }
 
@@ -118,18 +75,13 @@ function NoPlace({ territory, news }: { territory?: Territory; news?: News }): V
       <h2>{hasLeft ? moving.left_next : moving.unknown}</h2>
       <p>{hasLeft ? moving.left_how : moving.unknown_how}</p>
       {!hasLeft && territory?.settings.transfers && <p>{moving.unknown_then}</p>}
-      <Department contacts={territory?.contacts} />
       {hasLeft && <Button href={`/${language}/apply`}>{button.join}</Button>}
     </>
   );
 }
 
-interface StayingProps extends Pick<StepProps, "application" | "territory" | "family"> {
-  news?: News;
-}
-
 /** The child attends a kindergarten and is in no transfer: what happened last, and then what the family can do. */
-function Staying({ application, territory, family, news }: StayingProps): VNode {
+function Staying({ application, territory, family, news }: OwnSituation & { news?: News }): VNode {
   const { attends, wishes = [] } = application.family!;
   const { isClosed } = family.kindergartens;
   const isOffered = territory?.settings.transfers;
@@ -140,6 +92,8 @@ function Staying({ application, territory, family, news }: StayingProps): VNode 
   const ending = news?.ending;
   const isOutdated = ending === "destination_closed" && !wishes.some(isClosed); // Polling omits the kindergartens.
   useEffect(() => void (isOutdated && family.kindergartens.again()), [isOutdated, application]);
+  const isLooking = hasList && !isPaused && !isChanged && !wishes.every(isClosed);
+  const addressTask = isLooking && findTask(undefined, family.reach);
 
   let heading: string | undefined;
   let text: string | undefined;
@@ -155,9 +109,9 @@ function Staying({ application, territory, family, news }: StayingProps): VNode 
       {hasLostPlace ? (
         <>
           <h2>{moving.closed}</h2>
-          <p>{moving.closed_how}</p>
-          <Department contacts={territory?.contacts} />
-          <Button href={`/${language}/apply`}>{button.join}</Button>
+          <p>
+            {moving.closed_how} <a href={`/${language}/apply`}>{button.join}</a>
+          </p>
         </>
       ) : (
         news && <Ended news={news} now={application.as_of} />
@@ -165,9 +119,11 @@ function Staying({ application, territory, family, news }: StayingProps): VNode 
       {heading && <h2>{heading}</h2>}
       {hasList && !hasLostPlace && !news && <p class="bold">{moving.safe}</p>}
       {text && <p>{text}</p>}
+      {isLooking && family.reach === "not_offered" && <p>{moving.look_often}</p>}
+      {addressTask && <p>{moving.notify_how}</p>}
       {heading && (
-        <Button filled={!hasList && !isChanged && !news} href="#wishes">
-          {hasList || isChanged ? task.to_list : moving.another}
+        <Button filled={isLooking ? !!addressTask : !isPaused && !news} href={addressTask ? "#telling" : "#wishes"}>
+          {addressTask ? task.to_telling : hasList || isChanged ? task.to_list : moving.another}
         </Button>
       )}
     </>
@@ -185,19 +141,5 @@ function Ended({ news: { ending, date }, now }: { news: News; now: string }): VN
         {moving[`${ending}_how`]} {!isCompleted && <b>{moving.still}</b>}
       </p>
     </div>
-  );
-}
-
-/** Prompts a family that has a list to set up notifications, or to look often where the town sends none. */
-function Reachable({ family: { reach } }: { family: Family }): VNode | null {
-  if (reach === "not_offered") return <p>{moving.look_often}</p>;
-  const open = findTask(undefined, reach);
-  if (!open) return null;
-  return (
-    <>
-      <h3>{open === "notify" ? task.notify_news : task.unreached}</h3>
-      <p>{open === "notify" ? moving.notify_how : task.unreached_how}</p>
-      <Button href="#telling">{task.to_telling}</Button>
-    </>
   );
 }

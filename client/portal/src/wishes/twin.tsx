@@ -44,7 +44,9 @@ export function TwinList({ own, twin, wished, nameOf, writes, again }: TwinProps
 
   const name = child?.name || t(twins.name, { n: String(number) });
   const place = application?.state === "referred" && application.family?.kindergarten;
-  if (application?.state === "enrolled" || application?.state === "withdrawn") return null;
+  // Until the twin has been read, it may turn out to have left the queue.
+  const state = (application ?? child?.seen)?.state;
+  if (!(application ?? twin.problem) || state === "enrolled" || state === "withdrawn") return null;
   return (
     <div class="notice twin">
       <p>{t(isJoined ? twins.joined : twins.sibling, { name })}</p>

@@ -5,7 +5,7 @@ import { wishes } from "words/families";
 
 import type { Application } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
-import { Button, Way } from "../parts/button";
+import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { t } from "../words/say";
 import { Adding } from "./adding";
@@ -39,12 +39,11 @@ function useLeaveWarning({ list, isSent, isOnWay }: Wished) {
   }, [isAtRisk]);
 }
 
-/** "Which kindergartens do you want?" The list, what happens with it, and whether the town has it. */
+/** The list, what happens with it, and whether the town has it. */
 export function Wishes({ byWishes, ...props }: WishesProps) {
   const { state, family } = props.application;
   return (
     <section class="screen" id="wishes">
-      <h2>{wishes.title}</h2>
       <p>{byWishes ? wishes.by_wishes : wishes.by_turn}</p>
       {state === "resting" && !props.wished.isSent && <p>{family?.until ? wishes.resting_until : wishes.resting}</p>}
       <ListForm {...props} />
@@ -92,7 +91,7 @@ export function ListForm({ application, wished, kindergartens, twins }: Omit<Wis
       )}
       {offer && (
         <div class="notice" role="alert">
-          <h3>{wishes.changed}</h3>
+          <h2>{wishes.changed}</h2>
           <p>{offer.length > 0 ? t(wishes.changed_how, { names: offer.map(nameOf).join(", ") }) : wishes.changed_removed}</p>
           <Button onClick={() => change(offer)}>{offer.length > 0 ? wishes.add_mine : wishes.remove_all}</Button>
           <Button onClick={() => change(list)}>{wishes.leave}</Button>
@@ -112,9 +111,9 @@ export function ListForm({ application, wished, kindergartens, twins }: Omit<Wis
             onAdd={(added) => change(toggle(list, added))}
           />
         ) : (
-          <Way icon="plus" onClick={() => add(true)}>
+          <Button filled={isSent && list.length === 0} icon="plus" onClick={() => add(true)}>
             {wishes.add}
-          </Way>
+          </Button>
         ))}
     </>
   );

@@ -55,7 +55,7 @@ class Trail(audit.Case):
         self.assertEqual(self.trail.stat().st_ino, self.made)
         if read_ledger.XXHASH is not None:
             self.forge(self.trail)
-            self.assertIn("A rest began for children ahead: 1", self.explain())
+            self.assertIn("A break began for children ahead: 1", self.explain())
 
     @unittest.skipIf(read_ledger.XXHASH is None, "libxxhash is not installed")
     def test_a_false_one_in_a_copy_is_not_believed(self):

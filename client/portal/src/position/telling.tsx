@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import { useFragment } from "../data/fragment";
 import type { SectionProps } from "../notifications/section";
 import { NotLoaded } from "../parts/failed";
-import { useForms } from "./family";
+import { useForms } from "./loader";
 
 /** Where the family is notified, and how staff can call it. */
 export function Telling(props: SectionProps) {

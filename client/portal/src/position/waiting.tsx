@@ -3,50 +3,40 @@
 import { button, network, position, state } from "words";
 import { next } from "words/families";
 
-import type { Application, Territory } from "../data/answers";
+import type { Situation } from "../number/situation";
 import { Button } from "../parts/button";
 import { Countdown } from "../parts/countdown";
+import { NotLoaded } from "../parts/failed";
 import { NextHour } from "../parts/frame";
 import { placesOf } from "../places/address";
 import { nearTime } from "../words/dates";
 import { t } from "../words/say";
-import { type Family, useForms } from "./family";
+import type { Forms } from "./loader";
 
-interface WaitingProps {
-  application: Application;
-  territory?: Territory;
-  family: Family;
-  again: () => void;
-}
-
-export function Waiting({ application, territory, family, again }: WaitingProps) {
-  const { reach } = family;
+export function Waiting({ forms, ...situation }: Situation & { forms?: Forms | null }) {
+  const { application, territory, family } = situation;
   const byWishes = territory?.settings.by_wishes;
   const mayBeCalled = application.sentence === "first_tomorrow";
-  const forms = useForms(!mayBeCalled && (family.hasList || family.hasNotifications));
+  const outlook = <Outlook {...situation} />;
   const idle = (
     <>
       <h2>{mayBeCalled ? state.first_tomorrow : next.wait}</h2>
-      {!byWishes && reach === "reached" && <p>{next.told_how}</p>}
-      {reach === "not_offered" && <p>{next.look_how}</p>}
+      {family.reach !== "reached" ? <p>{next.look_how}</p> : !byWishes && <p>{next.told_how}</p>}
       {!byWishes && (
         <Button filled href={placesOf(application)}>
           {button.places}
         </Button>
       )}
+      {outlook}
     </>
   );
-  return (
-    <section class="card next">
-      {forms && <forms.Tasks {...{ application, family }}>{idle}</forms.Tasks>}
-      {!forms && (byWishes ? <p>{forms === null ? network.offline : network.loading}</p> : idle)}
-      <Outlook {...{ application, territory, again }} />
-    </section>
-  );
+  if (forms && !mayBeCalled) return <forms.Tasks {...{ ...situation, idle, outlook }} />;
+  if (!byWishes) return idle;
+  return forms === null ? <NotLoaded /> : <p>{network.loading}</p>;
 }
 
 /** When the next places come. Where places go by wishes, no hour matters to the family. */
-export function Outlook({ application, territory, again }: Omit<WaitingProps, "family">) {
+export function Outlook({ application, territory, again }: Situation) {
   const { sentence, next_morning: morning, next_evening: evening, as_of: now } = application;
   if (sentence === "first_tomorrow") {
     return (

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A break (R18b), which ends by itself if it has an end date (R51). The date has three ordinary fields, because old
+ * browsers have no date picker, and the others show it in the phone's language instead of the page's. */
+import { monthsAlone } from "calendar";
+import type { VNode } from "preact";
+import { useState } from "preact/hooks";
+import { act, button } from "words";
+import { not_before as words } from "words/families";
+
+import { Button } from "../parts/button";
+import { Checkbox } from "../parts/checkbox";
+import { Errors, useErrors } from "../parts/errors";
+import { Field } from "../parts/field";
+import { Select } from "../parts/select";
+import { addDays, dayOf, fullDate } from "../words/dates";
+import { begin, t } from "../words/say";
+import type { OwnSituation } from "./situation";
+import { DAYS_MAX, findDateErrors, type TypedDate, writeDate } from "./startDate";
+
+export const BreakUntil = ({ until }: { until: string }): VNode => (
+  <>
+    <h2>{t(words.until, { date: fullDate(until) })}</h2>
+    <p>{words.until_how}</p>
+  </>
+);
+
+/** Begins a break, or sets the end date of one. Before version 5 of the rules, the gateway sends no `until` and takes no date. */
+export function BreakForm({ application: { as_of: today, state, family }, child, sending }: OwnSituation): VNode {
+  const isResting = state === "resting";
+  const known = family?.until ? dayOf(family.until) : undefined;
+  const [hasDate, setHasDate] = useState(isResting);
+  const [typed, setTyped] = useState<TypedDate>({ ...known, day: String(known?.day ?? "") });
+  const { errors, errorOf, isRight } = useErrors(hasDate ? findDateErrors(typed, today) : []);
+
+  const [first, last] = [1, DAYS_MAX].map((days) => dayOf(addDays(today, days)).year);
+  const years = Array.from({ length: last - first + 1 }, (_, i) => ({ value: first + i, label: String(first + i) }));
+  const months = monthsAlone.map((name, value) => ({ value, label: begin(name) }));
+  const submit = (event: Event) => {
+    event.preventDefault();
+    if (!isRight()) return;
+    sending.send(`applications/${child.application}/${hasDate ? "postpone" : "rest"}`, hasDate ? { until: writeDate(typed) } : {}, child.code);
+    location.hash = "";
+  };
+  return (
+    <form class="start" onSubmit={submit} noValidate>
+      <Errors errors={errors} />
+      <p>
+        {!isResting && act.rest_how} {state === "called" && words.called} {!!family?.twins?.length && words.twins}
+      </p>
+      {!isResting && family?.until !== undefined && <Checkbox id="has-date" label={words.has_date} isChecked={hasDate} onChange={setHasDate} />}
+      {hasDate && (
+        <>
+          <p>{words.how}</p>
+          <Field id="start-day" label={words.day} error={errorOf("start-day")} value={typed.day} onInput={(day) => setTyped({ ...typed, day })} maxLength={2} digits />
+          <Select id="start-month" label={words.month} error={errorOf("start-month")} value={typed.month} options={months} onChange={(month) => setTyped({ ...typed, month })} />
+          <Select id="start-year" label={words.year} error={errorOf("start-year")} value={typed.year} options={years} onChange={(year) => setTyped({ ...typed, year })} />
+        </>
+      )}
+      <Button filled disabled={sending.state !== "idle"}>
+        {isResting ? words.save : button.rest}
+      </Button>
+    </form>
+  );
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+import { language } from "calendar";
+import { button, position } from "words";
+import { standing } from "words/families";
+
+import type { Application, Changes } from "../data/answers";
+import { saveReminder } from "../data/files";
+import type { Situation } from "../number/situation";
+import { Way } from "../parts/button";
+import { useShare } from "../parts/share";
+import { placesOf } from "../places/address";
+import { nearTime } from "../words/dates";
+import { t } from "../words/say";
+
+/** What is seldom needed, and changes nothing in the application. */
+export function Acts({ application, child, changes }: Situation) {
+  const { application: number, state, territory, birth_year: year, kind } = application;
+  const isInQueue = state === "waiting" || state === "called";
+  const [isCopied, share] = useShare(`${location.origin}/${language}/n/${number}`);
+  return (
+    <div class="rows open screen">
+      <Way icon="phone" href={`/${language}/receipt/${number}`}>
+        {position.receipt}
+      </Way>
+      {isInQueue && (
+        <Way icon="check" href={`/${language}/check/${number}`} detail={describeProof(application, changes)}>
+          {button.check}
+        </Way>
+      )}
+      <Way icon="print" onClick={() => print()}>
+        {button.print}
+      </Way>
+      <Way icon={isCopied ? "check" : "share"} onClick={share}>
+        <span role="status">{isCopied ? position.copied : position.share}</span>
+      </Way>
+      {isInQueue && (
+        <Way icon="calendar" onClick={() => saveReminder(number, child?.code)}>
+          {state === "called" ? position.reminder_last : position.reminder}
+        </Way>
+      )}
+      {(state === "resting" || state === "waiting") && (
+        <Way icon="search" href={placesOf(application)}>
+          {button.places}
+        </Way>
+      )}
+      {state === "waiting" && (
+        <Way icon="list" href={`/${language}/queue/${territory}/${year}/${kind}?application=${number}`}>
+          {standing.order}
+        </Way>
+      )}
+      {application.family?.twins?.map((twin) => (
+        <Way key={twin} icon="forward" href={`/${language}/n/${twin}`}>
+          {t(standing.twin, { n: String(twin) })}
+        </Way>
+      ))}
+    </div>
+  );
+}
+
+function describeProof({ proven, as_of }: Application, changes?: Changes): string {
+  /** The nodes sign a large queue's numbers in the evening and in the morning: this one may be newer. */
+  const isProven = proven && !changes?.days.some(({ moves }) => moves.some((move) => move.by !== 0 && (move.last_index ?? 0) > proven.index));
+  return isProven ? `${standing.check} ${t(standing.proven, { when: nearTime(proven.time, as_of) })}` : standing.check;
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What each view of the position page shows below its heading. */
+import type { VNode } from "preact";
+
+import type { Forecast } from "../data/answers";
+import { useAsk } from "../data/ask";
+import { Decisions } from "../decisions/notices";
+import { BreakForm } from "../number/break";
+import { Leaving } from "../number/leaving";
+import { ReferralDetails } from "../number/referral";
+import type { Situation } from "../number/situation";
+import { PassedOver } from "../number/tasks";
+import { Wait } from "../number/wait";
+import { Why } from "../number/why";
+import { TransferList } from "../transfer/list";
+import { MoveDetails } from "../transfer/move";
+import { Wishes } from "../wishes/wishes";
+import { Acts } from "./acts";
+import type { View } from "./view";
+
+interface ContentProps extends Situation {
+  view: Exclude<View, "telling">;
+  /** How many lines of the history are shown. */
+  most: number;
+  onMore: (isAll: boolean) => void;
+}
+
+export function Content({ view, most, onMore, ...situation }: ContentProps): VNode {
+  const { application, territory, child, family, changes } = situation;
+  if (view === "more") return <Acts {...situation} />;
+  if (view === "why") {
+    return (
+      <>
+        {application.state === "waiting" && <Forecasted number={application.application} />}
+        {changes && <Why {...{ application, changes, most, onMore }} />}
+      </>
+    );
+  }
+  if (view === "wishes" && family.hasList) {
+    return (
+      <>
+        <PassedOver {...situation} />
+        <Wishes {...family} application={application} byWishes={territory?.settings.by_wishes} />
+      </>
+    );
+  }
+  const place = application.state === "referred" ? ReferralDetails : MoveDetails;
+  const Own = { decision: Decisions, place, wishes: TransferList, break: BreakForm, leave: Leaving }[view];
+  return <Own {...situation} child={child!} />;
+}
+
+function Forecasted({ number }: { number: number }): VNode | null {
+  const { value } = useAsk<Forecast>(`applications/${number}/forecast`);
+  return value ? <Wait forecast={value} /> : null;
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The one main thing on the position page: the card with the family's next step, for each state of the application. */
+import { button, network, position, state as sentences } from "words";
+import { next } from "words/families";
+
+import { useAsk } from "../data/ask";
+import type { Config } from "../data/config";
+import { isStaff } from "../decisions/entryTypes";
+import type { OwnSituation, Situation } from "../number/situation";
+import { Choosing } from "../number/turn";
+import { Button } from "../parts/button";
+import { EnterCode } from "../parts/enterCode";
+import { NotLoaded } from "../parts/failed";
+import { dayWeekday } from "../words/dates";
+import { t } from "../words/say";
+import type { Forms } from "./loader";
+import { Outlook, Waiting } from "./waiting";
+
+interface NextProps extends Situation {
+  /** The code in the link or on the phone was refused. */
+  isWrongCode: boolean;
+  forms?: Forms | null;
+}
+
+export function NextStep({ child, ...props }: NextProps) {
+  const { sending } = props;
+  return (
+    <div>
+      <section class="card next">{child ? <OwnStep {...props} child={child} /> : <NeedsCode {...props} />}</section>
+      <p role="status">{sending.state === "unsent" && network.unsent}</p>
+      {sending.problem && (
+        <p class="error" role="alert">
+          {sending.problem.title}
+        </p>
+      )}
+    </div>
+  );
+}
+
+const Pause = ({ application: { state, last_day: lastDay } }: Situation) => (state === "paused" && lastDay ? <p>{t(sentences.paused, { date: dayWeekday(lastDay) })}</p> : null);
+
+function NeedsCode(props: NextProps) {
+  const { application: number, state, ended_by: endedBy } = props.application;
+  // Before version 5 of the rules, the code shows nothing more about an enrolled child.
+  const rules = useAsk<Config>(state === "enrolled" ? "config" : null).value?.rules ?? 0;
+  if (!props.isWrongCode && state === "enrolled" && rules < 5) return null;
+  if (!props.isWrongCode && state === "withdrawn" && !isStaff(endedBy)) return <p>{sentences.withdrawn}</p>;
+  return (
+    <>
+      <h2>{props.isWrongCode ? position.wrong_code : next.code}</h2>
+      {props.isWrongCode ? <p role="alert">{position.wrong_code_how}</p> : <p>{next[`code_${state}`]}</p>}
+      <EnterCode number={number} />
+      <Pause {...props} />
+      {state === "waiting" && <Outlook {...props} />}
+    </>
+  );
+}
+
+function OwnStep({ forms, ...own }: NextProps & OwnSituation) {
+  const { application, territory, child, sending } = own;
+  const { state } = application;
+  const until = application.family?.until;
+  if (state === "waiting") return <Waiting {...own} forms={forms} />;
+  if (state === "called") return <Choosing {...own} />;
+  if (state === "withdrawn" && !isStaff(application.ended_by)) return <p>{sentences.withdrawn}</p>;
+  if (state === "paused") {
+    return (
+      <>
+        <h2>{next.paused}</h2>
+        <Pause {...own} />
+        {territory && <p>{territory.settings.by_wishes ? next.then_ready : next.then_back}</p>}
+      </>
+    );
+  }
+  if (state === "resting") {
+    return (
+      <>
+        {until && forms ? (
+          <forms.BreakUntil until={until} />
+        ) : (
+          <>
+            <h2>{next.ready}</h2>
+            <p>{sentences.resting}</p>
+          </>
+        )}
+        <Button filled={!until} disabled={sending.state !== "idle"} onClick={() => sending.send(`applications/${child.application}/ready`, {}, child.code)}>
+          {button.ready}
+        </Button>
+      </>
+    );
+  }
+  if (!forms) return forms === null ? <NotLoaded /> : <p>{network.loading}</p>;
+  const Step = { referred: forms.Referral, enrolled: forms.TransferStep, withdrawn: forms.FinalDecision }[state];
+  return <Step {...own} />;
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The views of the position page. The fragment names the view, so that the back button, a reload and links work. */
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { button } from "words";
+import { views } from "words/families";
+
+import { useFragment } from "../data/fragment";
+import type { Situation } from "../number/situation";
+
+export type View = "decision" | "place" | "wishes" | "telling" | "why" | "more" | "break" | "leave";
+
+/** The views that an application has now, each with its title. */
+export type Titles = Partial<Record<View, string | false>>;
+
+export function findViews({ application, territory, child, family }: Situation): Titles {
+  const { state } = application;
+  const { attends, transfer, wishes = [], until } = (child && application.family) ?? {};
+  const isOpen = !!child && state !== "enrolled" && state !== "withdrawn";
+  const hasTransferList = !!attends && !transfer && (wishes.length > 0 || !!territory?.settings.transfers);
+  const mayRest = isOpen && (state === "waiting" || state === "called");
+  return {
+    decision: (isOpen || !!attends) && views.decision,
+    place: (!!transfer || (isOpen && state === "referred" && !!application.family)) && views.place,
+    wishes: hasTransferList ? views.transfer : family.hasList && views.wishes,
+    // The notifier keeps addresses only while a family waits for something.
+    telling: family.hasNotifications && (isOpen || (!!attends && wishes.length > 0)) && views.telling,
+    why: state === "waiting" ? views.forecast : views.history,
+    more: views.more,
+    break: mayRest ? button.rest : state === "resting" && until !== undefined && views.break_end,
+    leave: isOpen && button.leave,
+  };
+}
+
+/** The links in a notification belong to the view of the notifications. */
+const read = () => (/^#(confirm|stop)=/.test(location.hash) ? "telling" : location.hash.slice(1));
+
+/** Returns the view to show, or undefined for the overview. A change of PHASE is news, so it leads back to the overview,
+ * unless the family may be typing an address. */
+export function useView(titles: Titles, phase: string): View | undefined {
+  const [wanted, setWanted] = useState(read);
+  useFragment(() => setWanted(read()));
+  const view = (Object.keys(titles) as View[]).find((name) => name === wanted && titles[name]);
+
+  const before = useRef({ view, phase });
+  useLayoutEffect(() => {
+    const { view: left, phase: earlier } = before.current;
+    before.current = { view, phase };
+    if (!left) return;
+    if (left === wanted && (!view || (phase !== earlier && view !== "telling"))) {
+      history.replaceState(null, "", location.pathname + location.search);
+      setWanted("");
+    }
+    if (view) return;
+    document.querySelector<HTMLElement>(".overview")!.focus();
+    scrollTo(0, 0);
+  }, [view, phase]);
+  return view;
+}
