@@ -74,7 +74,7 @@ test("the page of places says what can be done at each hour, and one tap takes t
     const taken = await ask(`applications/${second.application}/claim`, { code: second.code, body: { kindergartens: [1] } });
     assert.equal(taken.status, 200);
     await page.getByRole("link", { name: button.my_number }).click();
-    await page.locator(".wishes li").nth(1).getByText(turn.free.replace("{n}", 1)).waitFor();
+    await page.locator(".wishes", { hasText: "№ 2" }).getByText(turn.free.replace("{n}", 1)).waitFor();
     const claims = [];
     page.on("request", (request) => request.method() === "POST" && claims.push(request.postDataJSON()));
     await page.getByRole("button", { name: button.choose }).click();

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { useEffect } from "preact/hooks";
 import { button, network, turn } from "words";
 import { standing } from "words/families";
 
@@ -15,6 +16,8 @@ import { dayWeekday } from "../words/dates";
 import { rich, t } from "../words/say";
 import { LastDays } from "./days";
 import type { OwnSituation } from "./situation";
+
+const REFRESH_MS = 10_000;
 
 /** "Your turn!", until when, and the days that are left. */
 export function TurnHead({ application, territory }: { application: Application; territory?: Territory }) {
@@ -39,6 +42,11 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
   const list = wishesOf(application).slice(0, WISHES_MAX);
   const kindergartens = useKindergartens(list[0] && territory);
   const places = useKept<Bulletins>(list[0] ? `bulletins?territory=${territory}` : null);
+  // Other families take places meanwhile.
+  useEffect(() => {
+    const timer = setInterval(() => document.hidden || places.again(), REFRESH_MS);
+    return () => clearInterval(timer);
+  }, [places.again]);
 
   const free = (kindergarten: number) =>
     (places.value?.lists ?? [])
