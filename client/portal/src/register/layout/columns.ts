@@ -11,7 +11,7 @@ import { type Choice, nameColumnsOf, NO_COLUMN, profile, type Profile, proposeRo
 import { groupSimilar } from "./similar";
 import { type Line, SMALL_TABLE, type Table } from "./tables";
 import { fromAttendance, hasSign, isPlainHeading, mentionsWishes, type Proposal, proposeForValue, suggestMeaning } from "./vocabulary";
-import { rankOf, remarkInWishes } from "./wishes";
+import { byChoice, remarkInWishes } from "./wishes";
 
 /** What the answers make of a table's columns. */
 export interface Reading {
@@ -42,7 +42,7 @@ export class TableColumns {
 
   /** With tables side by side, a column may describe the other table's child. */
   private get isShared(): boolean {
-    return this.choices.iin.candidates.length > 1;
+    return this.choices.iin.candidates.length > 1 || this.profiles.filter(({ topic, adults }) => topic === "iin" && adults === 0).length > 1;
   }
 
   private askRole(role: Role, asker: Asker): number {
@@ -146,8 +146,6 @@ export class TableColumns {
       if (use === "attends" || use === "kindergarten") reading.kindergartens.push({ index: column.index, use });
       if (use === "ignore") reading.unused.push({ what: "column", sheet: filled[0].sheet, row: filled[0].row, text: column.heading, count: filled.length, column });
     }
-    const rankAt = (index: number): number => rankOf(this.table.headings[index] ?? "");
-    if (reading.wishes.every(rankAt)) reading.wishes.sort((a, b) => rankAt(a) - rankAt(b));
-    return reading;
+    return { ...reading, wishes: byChoice(reading.wishes, this.table.headings) };
   }
 }

@@ -42,7 +42,7 @@ function answerAll(sheets: Sheet[], said: Record<string, string> = {}): Checked 
     const open = checked.questions.filter(({ answer }) => answer === undefined);
     if (open.length === 0) return checked;
     for (const question of open) {
-      answers[question.key] = said[question.text] ?? said[question.about] ?? question.suggestion;
+      answers[question.key] = said[question.text] ?? (question.follows && said[question.context!]) ?? said[question.about] ?? question.suggestion;
       assert.ok(question.options.includes(answers[question.key]), nameOf(question));
     }
   }
@@ -407,6 +407,7 @@ test("only a heading whose words are all known makes a column of wishes without 
 test("wishes follow the numbers of their columns, and then the dates of a child's rows", () => {
   const later = child(1, "№4", "№1").replace("01.03.2023", "09.03.2023");
   assert.deepEqual(wishesOf(checkRows(`${HEADINGS};2-й выбор;Первый выбор`, later, child(1, "№2", "№1"), child(2, "№3"))), [["№1", "№2", "№4"], ["№3"]]);
+  assert.deepEqual(wishesOf(checkRows(`${HEADINGS};2-й выбор;Желаемый сад`, child(1, "№2", "№1"))), [["№1", "№2"]]);
 });
 
 test("a wish is never read as a place, and a place never as a wish", () => {
@@ -415,4 +416,21 @@ test("a wish is never read as a place, and a place never as a wish", () => {
   const checked = answerRows(rows, { column: "attends" });
   assert.deepEqual(standingsOf(checked), ["А general", "Б attends №2", "В attends направлен в д/с №3", "Г attends"]);
   assert.deepEqual(wishesOf(checked), [["№1"], ["№1"], ["№1"], ["№1"]]);
+});
+
+test("a section that is numbered from 1 again keeps its own order within a day", () => {
+  const sameDay = (n: number, number: number): string => child(n).replace(/^\d/, String(number)).replace(/0\d\.03/, "01.03");
+  const checked = answerRows([HEADINGS, "Север", sameDay(1, 1), "Юг", sameDay(2, 1), sameDay(3, 2)], { section: "general" });
+  assert.deepEqual([sequenceOf(checked), checked.unnumbered], ["АБВ", []]);
+});
+
+test("without headings, a further list is asked about separately, unless it continues the numbers", () => {
+  const columnsOf = (second: string): string[] => openOf(checkRows("Север", child(1, "Балапан"), "Юг", second)).filter((name) => name.startsWith("column")).map((name) => name.split(": ")[1]);
+  assert.deepEqual([...new Set(columnsOf(child(2, "сирота").replace(/^2/, "1")))], ["1", "3"]);
+  assert.deepEqual([...new Set(columnsOf(child(2, "сирота")))], ["1 3"]);
+});
+
+test("the columns of a table without identity numbers are not taken for those of its neighbour", () => {
+  const checked = checkRows(`${HEADINGS};${HEADINGS};Льгота`, child(1, child(2, "сирота").replace(IINS[2], "")));
+  assert.deepEqual([openOf(checked).includes("column Льгота: 1"), standingsOf(checked)], [true, ["А general"]]);
 });

@@ -69,10 +69,12 @@ function sectionMarks(lines: Line[]): Marked[] {
     for (const line of rows) mark.rows.push(line);
   };
   for (const inSheet of groupBy(lines, ({ sheet }) => sheet).values()) {
-    let last = { key: "", pattern: "", label: "", context: "" };
+    let last = { key: "", pattern: "", label: "", context: "", source: inSheet[0].source };
     const addNext = (label: string, rows: Line[], textOf: Marked["textOf"]): string => {
       const pattern = label ? withoutLongNumbers(label) : `\n${rows[0].id - inSheet[0].id}`;
-      if (pattern !== last.pattern) last = { key: keyOf("section", last.key, pattern), pattern, label, context: last.label };
+      // The label of a table at the left is not above these rows.
+      const [{ source }] = rows;
+      if (pattern !== last.pattern) last = { key: keyOf("section", last.key, pattern), pattern, label, context: source === last.source ? last.label : "", source };
       add(last.key, label, rows, { context: last.context, suggestion: label ? suggestMeaning(label) : undefined, textOf });
       return last.key;
     };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Orders the children who applied on the same day, by the time of day and by the register's №.
  *
- * Without a time of day, a child's `order` depends only on its own № or row, unless another sheet has the same. A register
+ * Without a time of day, a child's `order` depends only on its own № or row, unless another section has the same. A register
  * that an earlier version imported thus compares as unchanged, and a row that is corrected later finds its place. */
 import type { Child, Position } from "../model";
 import type { Asker } from "./asking";
@@ -30,14 +30,14 @@ const byTime = (a: Applicant, b: Applicant): number => (a.time ?? DAY_MS) - (b.t
 /** Children without a № of their own follow the others, in the order of their rows. */
 function orderByNumber(sameDay: Applicant[]): void {
   const taken = new Set<string>();
-  for (const { child } of sameDay) {
+  for (const { child, line } of sameDay) {
     const number = Number(/^(\d+)\.?$/.exec(child.number)?.[1]);
-    const place = `${number} ${child.sheet}`;
+    const place = `${number} ${line.section.lines[0].id}`;
     child.order = number < UNNUMBERED_MS && !taken.has(place) ? number : UNNUMBERED_MS + child.row + 1;
     // Those who have a place are often numbered in a list of their own.
     if (child.attends === undefined) taken.add(place);
   }
-  // Sheets are numbered separately. Of equal numbers, the earlier sheet's comes first, and the later ones move up.
+  // Sheets and sections can be numbered separately. Of equal numbers, the earlier one's comes first, and the later ones move up.
   let last = -1;
   for (const { child } of sameDay.filter((one) => one.child.attends === undefined).sort(byNumber)) child.order = last = Math.max(child.order, last + 1);
 }

@@ -51,34 +51,59 @@ function describe(cells: string[]): string {
   return topics.includes("name") || holds((cell) => /^\p{Lu}\S+ \p{Lu}/u.test(cell)) ? "name" : "text";
 }
 
+const datesIn = (cells: string[]): string => cells.flatMap((cell, i) => (isDateLike(cell) ? i : [])).join();
+
+/** The columns of one table from START to before END. KEY has its identity numbers. */
+type Side = { start: number; end: number; key: number };
+
+/** Returns the rows that have a child on SIDE. A child without a number counts if its dates are where another child has them, and if
+ * some row has a child on only one side, which the rows of one wide table never have. */
+function findChildren(sample: Sample, side: Side, other: Side): Sample {
+  const cellsOn = ({ start, end }: Side, { cells }: Sample[0]): string[] => cells.slice(start, end);
+  const numberedOn = ({ key }: Side): Sample => sample.filter(({ children }) => children.includes(key));
+  const isAlone = (own: Side, beside: Side): boolean => numberedOn(own).some((row) => cellsOn(beside, row).filter(Boolean).length < 2);
+  const shapeOf = (row: Sample[0]): string => `${datesIn(cellsOn(side, row))} ${withoutIin(row.cells[side.key] ?? "") !== ""}`;
+  const usual = new Set(isAlone(side, other) || isAlone(other, side) ? numberedOn(side).map(shapeOf) : []);
+  return sample.filter((row) => row.children.includes(side.key) || (cellsOn(side, row).some(isDateLike) && usual.has(shapeOf(row))));
+}
+
+/** Returns the rows that have a child to the left of EDGE, and those that have one to the right. */
+function childrenBeside(sample: Sample, start: number, edge: number, first: number, second: number): [Sample, Sample] {
+  const [left, right] = [{ start, end: edge, key: first }, { start: edge, end: Infinity, key: second }];
+  return [findChildren(sample, left, right), findChildren(sample, right, left)];
+}
+
 /** Counts the rows that an edge would cut into pieces that are neither a child's row, nor a heading, nor a label at the left.
  * The right piece ends with the column SECOND, because a third table may follow. */
-function countTorn(sample: Sample, start: number, edge: number, second: number): number {
+function countTorn(sample: Sample, start: number, edge: number, first: number, second: number): number {
   const isWhole = (cells: string[], hasChild: boolean): boolean => {
     const count = cells.filter(Boolean).length;
-    const isLabel = count <= 2 && cells.findIndex(Boolean) < 2 && !cells.some((cell, i) => (cell && i > 3) || isDateLike(cell) || /\d{10}/.test(cell));
+    const isSerial = /^\d{1,3}$/.test(cells.find(Boolean) ?? "");
+    const isLabel = count <= 2 && !isSerial && cells.findIndex(Boolean) < 2 && !cells.some((cell, i) => (cell && i > 3) || isDateLike(cell) || /\d{10}/.test(cell));
     // Two texts that are far apart are the titles of two tables.
     const isDense = count > 2 || (count === 2 && cells.some((cell, i) => cell && (cells[i + 1] || cells[i + 2] || cells[i + 3])));
-    return hasChild || isLabel || (isDense && (!cells.some((cell) => /^\d/.test(cell)) || isColumnCount(cells)));
+    return hasChild || isLabel || (isDense && (!cells.some((cell) => /^\d(?!\d*-\p{L})/u.test(cell)) || isColumnCount(cells)));
   };
-  const isLeftWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(start, edge), children.some((column) => column < edge));
-  const isRightWhole = ({ cells, children }: Sample[0]): boolean => isWhole(cells.slice(edge, second + 1), children.some((column) => column >= edge && column <= second));
+  const [left, right] = childrenBeside(sample, start, edge, first, second);
+  const isLeftWhole = (row: Sample[0]): boolean => isWhole(row.cells.slice(start, edge), row.children.some((column) => column < edge) || left.includes(row));
+  const isRightWhole = (row: Sample[0]): boolean => isWhole(row.cells.slice(edge, second + 1), row.children.some((column) => column >= edge && column <= second) || right.includes(row));
   return sample.filter((row) => !isLeftWhole(row)).length + sample.filter((row) => !isRightWhole(row)).length;
 }
 
 /** Returns the first column of the right table, if both sides have their own dates of application. FIRST and SECOND hold the numbers.
  * Tables below each other can have their numbers in different columns too. So unless a row has both, they need a common
- * heading row, and the edge must tear no row. */
+ * heading row or another row that both use, and the edge must tear no row. */
 function findEdge(sample: Sample, first: number, second: number): number | undefined {
   const width = Math.max(...sample.map(({ cells }) => cells.length));
   const kinds = Array.from({ length: width }, (_, i) => (i === first || i === second ? "iin" : describe(sample.map(({ cells }) => cells[i] ?? ""))));
   const start = kinds.findIndex(Boolean);
   const isDated = (part: string[]): boolean => part.includes("applied") || part.includes("date");
   const hasDates = (edge: number): boolean => isDated(kinds.slice(0, edge)) && isDated(kinds.slice(edge));
-  /** The signs of an edge, from the strongest: it tears few rows, follows an empty column, begins a title, repeats the left
-   * table's first columns, or at least its first one, and leaves the right table a name. */
+  /** The signs of an edge, from the strongest: it tears few rows, begins a title beside another one, follows an empty column,
+   * begins any title, repeats the left table's first columns, or at least its first one, and leaves the right table a name. */
   const signsOf = (edge: number): number[] => [
-    -countTorn(sample, start, edge, second),
+    -countTorn(sample, start, edge, first, second),
+    Number(sample.some(({ cells }) => cells[start] && cells[edge] && cells.slice(start, second + 1).filter(Boolean).length === 2)),
     Number(kinds[edge - 1] === "" && kinds[edge] !== ""),
     Number(sample.some(({ cells }) => cells[edge] && !cells[edge - 1] && 3 * cells.filter(Boolean).length <= width - start)),
     Number(kinds.slice(edge, second).join() === kinds.slice(start, first).join()),
@@ -88,9 +113,13 @@ function findEdge(sample: Sample, first: number, second: number): number | undef
   ];
   const edges = Array.from({ length: second - first }, (_, i) => first + 1 + i).filter(hasDates);
   const ranked = edges.map(signsOf).sort((a, b) => b.map((sign, i) => sign - a[i]).find(Boolean) ?? 0);
+  const edge = ranked[0]?.[ranked[0].length - 1];
   const isPaired = sample.some(({ children }) => children.includes(first) && children.includes(second));
   const isHeaded = sample.some(({ cells, children }) => children.length === 0 && hasLetters(cells[first] ?? "") && hasLetters(cells[second] ?? ""));
-  return isPaired || (isHeaded && ranked[0]?.[0] === 0) ? ranked[0]?.pop() : undefined;
+  if (isPaired || edge === undefined) return edge;
+  const [left, right] = childrenBeside(sample, start, edge, first, second);
+  const isShared = right.some((row) => left.includes(row) || (filledOf(row.cells.slice(start, edge)).length === 1 && row.cells.slice(start, start + 2).some(hasLetters)));
+  return ranked[0][0] === 0 && (isHeaded || isShared) ? edge : undefined;
 }
 
 /** Returns the rows around ROW, which has a child in column SECOND. FIRST is the left table's, and FURTHER are those of more tables
@@ -102,7 +131,10 @@ function findRows({ sheet: { rows }, numbers }: Pane, row: number, start: number
   const isBlank = (at: number): boolean => !rows[at].some(Boolean);
   let top = row;
   for (let isAbove = false; top > start && !(isAbove && isAnchor(top - 1)); top--) {
-    isAbove ||= isBlank(top - 1) || (!has(top - 1, first) && hasLetters(rows[top - 1][first] ?? "") && filledOf(rows[top - 1].slice(0, second)).length > 2);
+    const cells = rows[top - 1];
+    // A section row of the left table, or its child without a number, can stand beside a child of the right one.
+    const isBeside = hasRight(top - 1) && (!cells[first + 1] || (has(row, first) && datesIn(cells.slice(0, second)) === datesIn(rows[row].slice(0, second))));
+    isAbove ||= isBlank(top - 1) || (!isBeside && !has(top - 1, first) && hasLetters(cells[first] ?? "") && filledOf(cells.slice(0, second)).length > 2);
   }
   let bottom = row;
   for (let at = row + 1, isBelow = false; at < rows.length && !(isBelow && isAnchor(at) && !(hasRight(at) && (has(at, first) || !rows[at][first]))); at++) {

@@ -88,10 +88,11 @@ const NEAR = 3;
 export const distinctOf = (numbers: Found[]): Found[] =>
   numbers.length < 2 ? numbers : [...new Map(numbers.map((number) => [number.text, number])).values()];
 
-/** Returns the column of a row's own number: the first that stands alone in its cell, or else the first. */
+/** Returns the column of a row's own number: the first that stands alone in its cell, or else the first that is not in a remark. */
 function ownColumnOf({ sheet, numbers }: Pane, row: number): number | undefined {
   const columns = childColumnsOf(numbers[row]);
-  return columns.find((column) => !hasLetters(sheet.rows[row][column])) ?? columns[0];
+  const cells = sheet.rows[row];
+  return columns.find((column) => !hasLetters(cells[column])) ?? columns.find((column) => !/^\p{Ll}/u.test(cells[column])) ?? columns[0];
 }
 
 /** Returns the rows that have a child's number in a cell, except for sentences that only mention one. A remark mentions one too, in
@@ -186,7 +187,10 @@ class SheetDivider {
   /** A title is certain to hold for the whole table only if a section row follows the heading at once. */
   private beginSection(): Section {
     const { labels } = this;
-    const isNested = !this.titles?.length && !this.title?.isCertain && labels.filter(({ text }) => !isTotal(text)).length > 1;
+    const count = labels.filter(({ text }) => !isTotal(text)).length;
+    const isNested = !this.titles?.length && !this.title?.isCertain && count > 1;
+    // Without a heading below it, a table's title looks like a section row.
+    if (count === 1 && !this.title && this.table!.headings.length === 0) this.titles = labels.splice(0);
     const title = this.textOf(isNested ? labels.splice(0, labels.length - 1) : (this.titles ?? []));
     const label = this.textOf(labels, true);
     if (title) this.title = { label: title, isCertain: label !== "" && !isNested };
@@ -215,23 +219,36 @@ class SheetDivider {
     if (table.headings.length === 0) return table.shapes.has(shape);
     const [, dates] = shape.split(" ");
     const isKnown = (column: string): boolean => Boolean(table.headings[Number(column)]) && Number(column) !== table.named;
-    const isSwapped = [...table.shapes].every((known) => known !== shape && [...known].sort().join() === [...shape].sort().join());
+    // An impossible date does not show which of the dates is the earlier one.
+    const isValid = (cells: string[]): boolean => cells.every((cell) => !isDateLike(cell) || (readDate(cell, "day") ?? readDate(cell, "month")));
+    const isSwapped = isValid(this.sheet.rows[row]) && table.lines.some(({ cells }) => isValid(cells)) && [...table.shapes].every((known) => known !== shape && [...known].sort().join() === [...shape].sort().join());
     return !isSwapped && dates.split(",").filter(Boolean).every(isKnown);
+  }
+
+  /** Without headings, nothing says that a further list has the columns of the one above, so it gets questions of its own. Such a
+   * list has a label, and either follows an empty row or is numbered from 1. UNNUMBERED are its rows before ROW. */
+  private beginsList(row: number, unnumbered?: Section): boolean {
+    if (this.table!.headings.length > 0 || this.table!.numbered.size === 0) return false;
+    const isFirst = (cells: string[]): boolean => /^1\.?$/.test(cells.find(Boolean)!);
+    if (this.labels.some(({ text }) => !isTotal(text))) return this.isAfterBlank || isFirst(this.sheet.rows[row]);
+    return Boolean(unnumbered?.label) && isFirst(unnumbered!.lines[0].cells);
   }
 
   /** A row of another shape begins a table without a heading, unless it is a single row that is merely shifted. */
   private addAnchor(index: number, isBelowHeading: boolean): void {
     const row = this.anchors[index];
-    const isApart = !isBelowHeading && (this.isAfterBlank || this.labels.length > 0);
+    const unnumbered = this.section?.lines.every(({ numbers }) => childColumnsOf(numbers).length === 0) ? this.section : undefined;
+    const isApart = !isBelowHeading && (this.isAfterBlank || this.labels.length > 0 || Boolean(unnumbered?.label && this.table!.headings.length === 0));
     const isFirst = isBelowHeading && this.table!.numbered.size === 0;
     if (!isFirst && !this.fits(this.table, index, isApart)) {
       const isShifted = !isApart && this.table?.numbered.size && (index + 1 === this.anchors.length || this.fits(this.table, index + 1, false));
-      const { section, title } = this;
+      const { title } = this;
       if (this.fits(this.headed, index, true)) this.enter(this.headed!);
       else if (!isShifted) this.enter(this.tableOf(`${this.sheet.name}\n${shapeOf(this.pane, row)}`, []));
       // If a table's first rows have no numbers, its labels were given to those rows.
-      if (section?.lines.every(({ numbers }) => childColumnsOf(numbers).length === 0)) Object.assign(this, { section, title });
+      if (unnumbered) Object.assign(this, { section: unnumbered, title });
     }
+    if (this.beginsList(row, unnumbered)) this.table = this.tableOf(`${this.sheet.name}\n${shapeOf(this.pane, row)}\n${row}`, []);
     const table = this.table!;
     if (table.numbered.size === 0 || this.fits(table, index, false)) {
       for (const column of childColumnsOf(this.numbers[row])) table.numbered.add(column);

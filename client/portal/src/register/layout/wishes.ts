@@ -46,5 +46,10 @@ export const remarkInWishes = (cell: string): string => (hasSign(cell) ? partsOf
 
 const ORDINALS = [/перв|бірінші|first/i, /втор|екінші|second/i, /трет|.шінші|third/i, /четв|т.ртінші|fourth/i, /пят|бесінші|fifth/i];
 
-/** Returns the rank that a HEADING such as "2-й выбор" gives to its column, or 0. */
-export const rankOf = (heading: string): number => Number(/\d+/.exec(heading)?.[0] ?? ORDINALS.findIndex((ordinal) => ordinal.test(heading)) + 1);
+/** Orders the COLUMNS of wishes by HEADINGS such as "2-й выбор". A heading without a number means the first choice. If two headings
+ * claim the same choice, the columns keep their order. */
+export function byChoice(columns: number[], headings: string[]): number[] {
+  const rankOf = (heading = ""): number => Number(/\d+/.exec(heading)?.[0] ?? Math.max(ORDINALS.findIndex((ordinal) => ordinal.test(heading)), 0) + 1);
+  const byRank = new Map(columns.map((column) => [rankOf(headings[column]), column]));
+  return byRank.size < columns.length ? columns : [...byRank].sort(([a], [b]) => a - b).map(([, column]) => column);
+}
