@@ -80,6 +80,9 @@ export function answerTruthfully(register: Register, question: Question): string
       return register.meanings.get(about) ?? "general";
     case "section":
       return meaningOfSection(register, question);
+    // The generator writes nothing below a child that describes it, so such a text is the next section's title.
+    case "postscript":
+      return "general";
     case "order":
       return register.plan.dates === "american" ? "month" : "day";
     case "within":

@@ -93,6 +93,19 @@ function topicFields(pen: Pen, topic: Topic, codes: string[]): Field[] {
   return [{ heading: pen.say(HEADINGS[topic]), use: "values", topic, cell }];
 }
 
+/** Returns one column that lists all wishes, or a numbered column for each of two. */
+function wishFields(pen: Pen): Field[] {
+  const own = pen.wishPen!;
+  const heading = pen.say(HEADINGS.wish);
+  const cellOf = (first: string, count: number): Cell => {
+    const wishes = Array.from({ length: count }, (_, i) => (i === 0 ? first : own.say(WORDS.furtherWish)));
+    return { text: count > 0 ? wishes.join(own.say(WORDS.or)) : own.say(WORDS.noWish), wishes };
+  };
+  if (own.dice.chance(75)) return [{ heading, use: "wishes", cell: () => cellOf(pen.say(WORDS.kindergarten), own.dice.below(4)) }];
+  const numbered = own.say(HEADINGS.choice, "#");
+  return [pen, own].map((one, i) => ({ heading: numbered.replace("#", String(i + 1)), use: "wishes", cell: () => cellOf(one.say(WORDS.kindergarten), own.dice.below(2)) }));
+}
+
 /** Columns that say nothing about a child's place in the queue, although several look as if they did. */
 function idleFields(pen: Pen, registry: Registry): Field[][] {
   const { dice } = pen;
@@ -110,7 +123,7 @@ function idleFields(pen: Pen, registry: Registry): Field[][] {
     [{ heading: pen.say(HEADINGS.phone), roles: ["phone"], cell: () => ({ text: `${dice.pick(["8 700 000 00 ", "+770000000", "870000000"])}${pad(dice.below(100))}` }) }],
     [{ heading: pen.say(HEADINGS.address), cell: () => ({ text: pen.say(WORDS.address) }) }],
     [{ heading: pen.say(HEADINGS.sex), cell: () => ({ text: pen.say(WORDS.sexes) }) }],
-    [{ heading: pen.say(HEADINGS.wish), cell: () => ({ text: pen.say(WORDS.kindergarten) }) }],
+    wishFields(pen),
     [{ heading: pen.say(HEADINGS.updated), cell: () => pen.date(randomDay(dice, 2026)) }],
     [{ heading: pen.say(HEADINGS.receipt), cell: () => pen.number(1000 + dice.below(9000)) }],
     [{ heading: pen.say(HEADINGS.remarks), cell: () => ({ text: remark() }) }],

@@ -18,6 +18,8 @@ export interface Cell {
   down?: number;
   /** What the text says about the child, as a clerk would explain it. */
   meaning?: Meaning;
+  /** The wished kindergartens that the text names. */
+  wishes?: string[];
 }
 
 export interface Page {

@@ -23,6 +23,7 @@ export interface Entry extends Position {
   /** The titles of its table and its section. */
   titles: string[];
   run: unknown;
+  wishes: string[];
 }
 
 export interface Register {
@@ -176,13 +177,14 @@ class Generator {
         if (above && repeatsHeadings && serial % 7 === 0) this.writeHeadings(page, table);
         if (above && dice.chance(2)) table.bottom++;
         const run = plan.order === "moment" || plan.order === "time" ? plan : section;
-        this.entries.push({ sheet: page.name, row: table.bottom, person, table, titles: [title, section.title], run });
-        this.writeChild(page, table, person, ++serial);
+        const row = table.bottom;
+        const wishes = this.writeChild(page, table, person, ++serial);
+        this.entries.push({ sheet: page.name, row, person, table, titles: [title, section.title], run, wishes });
         if (plan.carriers.category === "merged" && table.bottom === top + 1 && above?.category === person.category) this.mergeUpwards(page, table);
         above = person;
       }
       // A family applied once more, and the first application counts.
-      if (this.hasRepeats && above && !above.mistake) this.writeChild(page, table, { ...above, day: "2025-12-01" }, ++serial);
+      if (this.hasRepeats && above && !above.mistake) this.entries.at(-1)!.wishes.push(...this.writeChild(page, table, { ...above, day: "2025-12-01" }, ++serial));
       if (dice.chance(15)) this.put(page, table.bottom++, left, [{ text: pen.say(WORDS.total) }, pen.number(section.people.length)]);
     });
   }
@@ -214,7 +216,8 @@ class Generator {
     this.put(page, table.bottom++, left, fields.map((field) => (sizeOf(field) > 1 ? { text: field.lower ?? field.heading, isBold: true } : undefined)));
   }
 
-  private writeChild(page: Page, table: Table, person: Person, serial: number): void {
+  /** Returns the wishes that the row names. */
+  private writeChild(page: Page, table: Table, person: Person, serial: number): string[] {
     const { dice, pen, plan } = this;
     const row = table.bottom++;
     const cells = table.fields.map((field) => field.cell(person, serial));
@@ -239,6 +242,7 @@ class Generator {
       }
     }
     this.put(page, row, table.left, cells);
+    return cells.flatMap(({ wishes = [] }) => wishes);
   }
 
   /** An outdated list, in which some children have no privilege yet and one has long left. */
@@ -258,7 +262,7 @@ class Generator {
 export function generate(seed: number): Register {
   const dice = new Dice(seed);
   const plan = makePlan(dice);
-  const pen = new Pen(dice, plan);
+  const pen = new Pen(dice, plan, new Pen(new Dice(-seed), plan));
   const generator = new Generator(dice, plan, pen);
   generator.writeWorkbook();
   const { pages, tables, people } = generator;

@@ -3,7 +3,7 @@
  * open question, or listed with a reason. Once the open questions are answered truthfully, the result is exactly the truth. The
  * clerk corrects a guess only about a column that a question names, so any other wrong guess counts as a silent loss.
  *
- * KZ_SEED=N runs one register, and KZ_SEED_FILE=PATH saves it. */
+ * KZ_SEED=N runs one register, and KZ_SEED_FILE=PATH saves it. KZ_SEED=N-M runs a range of seeds. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
@@ -16,10 +16,12 @@ import { answerTruthfully, correctRoles } from "./clerk";
 import { type Entry, generate, type Register } from "./generate";
 import { TODAY } from "./people";
 
-const SEED_COUNT = process.env.KZ_SHORT ? 60 : 2000;
-/** Of the first 9,000 seeds, only these do not end with the exact truth, although they lose nothing silently. In 3908, two sections
- * of one queue have the same № on the same day. The others have tables side by side that the page does not separate. */
-const KNOWN_FAILURES = [2674, 3669, 3908, 4450, 5229, 6856, 8817];
+const SEED_COUNT = process.env.KZ_SHORT ? 60 : 3000;
+/** These seeds have rare layouts that are easy to misread, so every run includes them. */
+const REGRESSION_SEEDS = [
+  1251, 2674, 3323, 3669, 3908, 4143, 4450, 5229, 6856, 8817, 9216, 9493, 11579, 11717, 11840, 16123, 16250, 16272, 16813, 16941, 17531, 17688,
+  18005, 18152, 18524, 19960,
+];
 /** An answer can raise new questions, but only a few times. */
 const ROUND_COUNT_MAX = 8;
 
@@ -35,9 +37,17 @@ function differenceOf({ children, gone, faults }: Checked, entry: Entry): string
   if (state === "left" && !child) return gone.some((one) => one.iin === iin) ? undefined : `left, but is listed as [${listed.map(({ wrong }) => wrong)}]`;
   if (!child) return `is not imported; listed as [${listed.map(({ wrong }) => wrong)}]`;
   // A child that attends needs no date.
-  const expected = [placeOf(entry), state, category, kind, born.slice(0, 4), state === "attends" && mistake ? child.day : mistake ?? day].join(" ");
-  const actual = [placeOf(child), child.attends === undefined ? "waits" : "attends", child.category, child.kind, child.birth_year, child.day].join(" ");
+  const expected = [placeOf(entry), state, category, kind, born.slice(0, 4), state === "attends" && mistake ? child.day : mistake ?? day, ...new Set(entry.wishes)].join(" · ");
+  const actual = [placeOf(child), child.attends === undefined ? "waits" : "attends", child.category, child.kind, child.birth_year, child.day, ...(child.wishes ?? [])].join(" · ");
   return actual === expected ? undefined : `is "${actual}", not "${expected}"`;
+}
+
+/** Nothing reveals a table without any identity number that stands beside another one. It has no child that could be imported, so it
+ * is enough that the page lists its names as unused content. */
+function isUnusedTable({ entries }: Register, { unused }: Checked, { table }: Entry): boolean {
+  const names = table.left + table.fields.findIndex(({ roles }) => roles?.includes("name"));
+  const hasNoNumber = entries.every((entry) => entry.table !== table || entry.person.mistake === "no_iin");
+  return hasNoNumber && unused.some(({ sheet, column }) => sheet === table.sheet && column?.index === names);
 }
 
 /** Finds two children of one day and one queue that are not in the order of their applications. */
@@ -75,7 +85,7 @@ function assertAccounted(register: Register, checked: Checked, isFinal: boolean)
   for (const number of numbersIn(register)) assert.ok(accounted.has(number) || asked.has(number.slice(0, -13)), `${number} is neither imported nor listed`);
   // An open question about another row of the same child names the child as well.
   const askedIins = new Set(numbersIn(register).flatMap((number) => (asked.has(number.slice(0, -13)) ? number.slice(-12) : [])));
-  const compared = settled.filter(({ person }) => !askedIins.has(person.iin));
+  const compared = settled.filter((entry) => !askedIins.has(entry.person.iin) && !isUnusedTable(register, checked, entry));
   for (const entry of compared) {
     const difference = differenceOf(checked, entry);
     assert.ok(!difference, `${placeOf(entry)} ${difference}`);
@@ -107,7 +117,9 @@ function importRegister(register: Register): void {
 
 test("every child of a register in a random layout is imported correctly, asked about, or listed", () => {
   const { KZ_SEED, KZ_SEED_FILE } = process.env;
-  const seeds = KZ_SEED ? [Number(KZ_SEED)] : Array.from({ length: SEED_COUNT }, (_, i) => i + 1);
+  const [first, last = first] = KZ_SEED ? KZ_SEED.split("-").map(Number) : [1, SEED_COUNT];
+  assert.ok(first <= last, `KZ_SEED must be a number or a range such as 1-500, not "${KZ_SEED}"`);
+  const seeds = [...new Set([...Array.from({ length: last - first + 1 }, (_, i) => first + i), ...(KZ_SEED ? [] : REGRESSION_SEEDS)])];
   const failures = seeds.flatMap((seed) => {
     const register = generate(seed);
     if (KZ_SEED_FILE) writeFileSync(KZ_SEED_FILE, register.bytes);
@@ -119,14 +131,4 @@ test("every child of a register in a random layout is imported correctly, asked 
     }
   });
   assert.ok(failures.length === 0, `${failures.length} of ${seeds.length} registers fail:\n${failures.slice(0, 20).join("\n")}`);
-});
-
-test("the registers that are known to fail still lose nothing before a question is answered", () => {
-  for (const seed of KNOWN_FAILURES) {
-    const register = generate(seed);
-    const sheets = readFile(register.bytes);
-    assert.ok(typeof sheets !== "string");
-    assertAccounted(register, check(survey(sheets, TODAY), {}, TODAY), false);
-    assert.throws(() => importRegister(register), `seed ${seed} now passes; remove it from KNOWN_FAILURES`);
-  }
 });

@@ -70,7 +70,8 @@ export class Pen {
   /** The meaning of each title, sheet name, comment and colour. Whatever is absent says nothing about a child. */
   readonly meanings = new Map<string, Meaning>();
 
-  constructor(readonly dice: Dice, readonly plan: Plan) {}
+  /** WISH_PEN has dice of its own, so that the rest of a seed's register does not depend on how wishes are written. */
+  constructor(readonly dice: Dice, readonly plan: Plan, readonly wishPen?: Pen) {}
 
   /** Picks a wording, and fills in NUMBER or a random one. */
   say(wordings: Wordings, number?: string): string {
