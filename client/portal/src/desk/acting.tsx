@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "preact/hooks";
 import { network } from "words";
-import { attending as words, desk } from "words/desk";
+import { attending as words, desk, renewal } from "words/desk";
 
 import type { Application, Bulletins } from "../data/answers";
 import { useAsk } from "../data/ask";
-import { type Kindergartens, useKindergartens } from "../data/kindergartens";
+import type { Kindergartens } from "../data/kindergartens";
 import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
 import { Failed } from "../parts/failed";
@@ -25,21 +25,20 @@ import { outcomeOf } from "./outcome";
 import type { Adverse } from "./reason";
 import { freePlacesFor } from "./related";
 
-type Simple = "claim" | "decline" | "ready" | "secret" | "withdraw" | "reinstate" | "extend" | "leave";
+type Simple = "claim" | "decline" | "ready" | "secret" | "withdraw" | "reinstate" | "extend" | "leave" | "renew";
 
 /** What the clerk vouches for, where it is not the child's certificate. */
-const SEEN: Partial<Record<Act, string>> = { extend: desk.seen_extend, leave: words.seen_leave, withdraw: desk.seen_withdraw };
+const SEEN: Partial<Record<Act, string>> = { extend: desk.seen_extend, leave: words.seen_leave, renew: renewal.seen, withdraw: desk.seen_withdraw };
 
 const ADVERSE: Partial<Record<Act, Adverse>> = { withdraw: "ending", leave: "ending", decline: "change" };
 
 /** One act: what it needs, what the clerk has seen, and one button. */
 export function Acting({ act, ...form }: FormProps & { act: Simple }) {
-  const { application, settings, hasNotifier, writing, onDone } = form;
+  const { application, kindergartens, writing, onDone } = form;
   const [kindergarten, setKindergarten] = useState<number>();
   const [typed, setTyped] = useState("");
   const day = readDay(typed);
   const told = useTold(act === "ready" || act === "reinstate" ? moving(application, application, application.category) : undefined);
-  const kindergartens = useKindergartens(application.territory);
   const wrongDay = act === "extend" && whyNotBetween(day, extendedDays(application));
   const calendar = useAsk<Schemas["Calendar"]>(act === "extend" ? `territories/${application.territory}/calendar` : null).value;
 
@@ -51,10 +50,13 @@ export function Acting({ act, ...form }: FormProps & { act: Simple }) {
       act === "claim" ? { type: act, application: number, kindergarten: kindergarten! }
       : act === "secret" ? { type: act, application: number, secret_hash }
       : act === "extend" ? { type: act, application: number, last_day: day! }
+      : act === "renew" ? { type: act, application: number, evidence: decided.mark!.evidence }
       : { type: act, application: number };
     const besides = act === "claim" || act === "ready" ? {} : seenOf(application); // Neither can cost the family anything.
     const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/${act}`, command, besides, request);
-    if (answer) onDone({ ...decided, application: number, code, isReplaced: act === "secret", became: told.joining && becameOf(application, answer.position) });
+    if (!answer) return;
+    const became = act === "renew" && answer.state === "referred" ? renewal.done_referred : told.joining && becameOf(application, answer.position);
+    onDone({ ...decided, application: number, code, isReplaced: act === "secret", became });
   }
 
   return (
@@ -63,10 +65,11 @@ export function Acting({ act, ...form }: FormProps & { act: Simple }) {
       title={desk[act]}
       adverse={ADVERSE[act]}
       wrong={{ garden: act === "claim" && !kindergarten && desk.choose_kindergarten, date: wrongDay }}
+      paper={act === "renew" && [renewal.paper, desk.renew]}
       then={[
         day && !wrongDay && <p class="bold">{t(desk.extend_then, { date: fullDate(day) })}</p>,
         day && !wrongDay && calendar?.days_off.includes(day) && <p class="bold">{desk.day_off}</p>,
-        paragraphs(outcomeOf(act, { application, settings, kindergartens, hasNotifier })),
+        paragraphs(outcomeOf(act, form)),
         (told.joining || told.problem) && <Consequence application={application} told={told} />,
       ]}
       seen={SEEN[act] ?? desk.seen_child}

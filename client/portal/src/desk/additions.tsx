@@ -5,9 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 import { button, network } from "words";
 import { contact as words, deciding, list as listWords } from "words/desk";
 
-import type { Contact } from "../data/answers";
 import type { Problem } from "../data/ask";
-import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
 import type { Actor } from "../staff/answers";
 import { Again, refusalOf } from "../staff/refused";
@@ -27,18 +25,20 @@ interface AdditionsProps {
 }
 
 export function Additions({ printed: { application, unsentList, unsentContact, unsentReasons = [] }, ...props }: AdditionsProps) {
+  const { session, onAdded } = props;
+  const saveReasons = () => Promise.all(unsentReasons.map((reason) => saveReason(application, reason, session)));
   return (
     <>
       {unsentList && <AddList application={application} list={unsentList} {...props} />}
-      {unsentContact && <AddContact application={application} contact={unsentContact} {...props} />}
-      {unsentReasons.length > 0 && <AddReasons key={unsentReasons.length} application={application} reasons={unsentReasons} {...props} />}
+      {unsentContact && (
+        <Saving save={() => saveContact(application, unsentContact, session)} failure={words.not_saved_with_application} onSaved={() => onAdded({ unsentContact: undefined, hasContact: true })} />
+      )}
+      {unsentReasons.length > 0 && <Saving key={unsentReasons.length} save={saveReasons} failure={deciding.unsent} onSaved={() => onAdded({ unsentReasons: undefined })} />}
     </>
   );
 }
 
-type AddProps = Omit<AdditionsProps, "printed"> & { application: number };
-
-function AddList({ application, list, session, actor, onAdded }: AddProps & { list: number[] }) {
+function AddList({ application, list, session, actor, onAdded }: Omit<AdditionsProps, "printed"> & { application: number; list: number[] }) {
   const writing = useWriting(session, actor);
   const write = () =>
     writing.once(async () => {
@@ -48,26 +48,17 @@ function AddList({ application, list, session, actor, onAdded }: AddProps & { li
   return <Outcome failure={listWords.not_written} problem={writing.problem} again={write} />;
 }
 
-function AddContact({ application, contact, session, onAdded }: AddProps & { contact: Contact }) {
-  const [problem, setProblem] = useState<Problem>();
-  function save() {
-    setProblem(undefined);
-    saveContact(application, contact, session).then(() => onAdded({ unsentContact: undefined, hasContact: true }), setProblem);
-  }
-  useEffect(save, []);
-  return <Outcome failure={words.not_saved_with_application} problem={problem} again={save} />;
-}
-
-function AddReasons({ application, reasons, session, onAdded }: AddProps & { reasons: Schemas["NewDecision"][] }) {
+/** Calls SAVE at once, and again on request. */
+function Saving({ save, failure, onSaved }: { save: () => Promise<unknown>; failure: string; onSaved: () => void }) {
   const [problem, setProblem] = useState<Problem>();
   const [attempt, setAttempt] = useState(0);
   useEffect(() => {
     let isCurrent = true;
     setProblem(undefined);
-    Promise.all(reasons.map((reason) => saveReason(application, reason, session))).then(() => isCurrent && onAdded({ unsentReasons: undefined }), setProblem);
+    save().then(() => isCurrent && onSaved(), setProblem);
     return () => void (isCurrent = false);
   }, [attempt]);
-  return <Outcome failure={deciding.unsent} problem={problem} again={() => setAttempt(attempt + 1)} />;
+  return <Outcome failure={failure} problem={problem} again={() => setAttempt(attempt + 1)} />;
 }
 
 function Outcome({ failure, problem, again }: { failure: string; problem?: Problem; again: () => void }) {

@@ -5,7 +5,6 @@ import { useMemo, useState } from "preact/hooks";
 import { attended, attending as words, desk } from "words/desk";
 
 import { useAsk } from "../data/ask";
-import { useKindergartens } from "../data/kindergartens";
 import { Checkbox } from "../parts/checkbox";
 import { Failed } from "../parts/failed";
 import type { OwnKindergarten } from "../staff/answers";
@@ -20,8 +19,7 @@ import { outcomeOf } from "./outcome";
 import { isLive } from "./related";
 
 export function Attending(form: FormProps) {
-  const { application, session, settings, hasNotifier, writing, onDone } = form;
-  const kindergartens = useKindergartens(application.territory);
+  const { application, kindergartens, session, settings, writing, onDone } = form;
   const [kindergarten, setKindergarten] = useState<number>();
   const open = useMemo(() => kindergartens.all.filter((one) => one.open).sort((a, b) => byName(a.name, b.name)), [kindergartens.value]);
   const name = kindergarten ? kindergartens.nameOf(kindergarten) : undefined;
@@ -54,7 +52,7 @@ export function Attending(form: FormProps) {
         needsCheck && words.retract,
         isLive(application) && words.leaves_queue,
         settings?.transfers && words.may_wish,
-        ...outcomeOf("attend", { application, settings, kindergartens, hasNotifier }),
+        ...outcomeOf("attend", form),
         words.audited,
       ])}
       seen={words.seen_place}

@@ -6,7 +6,7 @@ import { attended, desk, outcome, unavailable } from "words/desk";
 
 import type { Application, Territory } from "../data/answers";
 import { useNotifier, useRules } from "../data/config";
-import { useKindergartens } from "../data/kindergartens";
+import { type Kindergartens, useKindergartens } from "../data/kindergartens";
 import { fullName, useTerritory } from "../data/territories";
 import { Way } from "../parts/button";
 import { type Fact, Facts } from "../parts/facts";
@@ -53,6 +53,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
   const town = useTerritory(application.territory).value;
   const isOurs = actor.territory === 0 || actor.territory === application.territory;
   const heading = useRef<HTMLHeadingElement>(null);
+  const kindergartens = useKindergartens(application.territory);
   const close = (again?: boolean) => {
     if (again || writing.problem) onChanged(); // What was refused may have been begun, or done by somebody else.
     writing.forget();
@@ -63,13 +64,13 @@ export function Card({ application, born, session, actor, writing, forms, revisi
     close(true);
     onPrinted(printed);
   };
-  const common = { application, session, actor, settings: town?.settings, hasNotifier };
+  const common = { application, session, actor, kindergartens, settings: town?.settings, hasNotifier };
   const form = { ...common, born, town: town?.name, contacts: town?.contacts, rules, lacksNotifier: exists === false, writing, onDone: done, onClose: close };
   const hasList = isLive(application) ? application.family?.wishes : isAttending(application) && wishesOf(application).length > 0;
   return (
     <div class="desk">
       <div class="screen">
-        <Known application={application} town={town} onOpen={onOpen} />
+        <Known application={application} town={town} kindergartens={kindergartens} onOpen={onOpen} />
         {hasList && <WishList {...common} />}
       </div>
       {isOurs ? (
@@ -87,7 +88,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
         </section>
       )}
       <div>
-        <Referral application={application} town={town} />
+        <Referral application={application} town={town} kindergartens={kindergartens} />
         {isOurs && hasNotifier && isReachable(application) && (
           <Reach key={`reach ${revision}`} session={session} application={application.application} now={application.as_of} isReferred={application.state === "referred" || application.family?.transfer?.confirmed === false} />
         )}
@@ -109,12 +110,12 @@ function stateOf({ state, ended_by: author, ending: ended }: Application): strin
 interface KnownProps {
   application: Application;
   town?: Territory;
+  kindergartens: Kindergartens;
   onOpen: (application: number) => void;
 }
 
-function Known({ application, town, onOpen }: KnownProps) {
-  const { territory, family } = application;
-  const kindergartens = useKindergartens(family ? territory : undefined);
+function Known({ application, town, kindergartens, onOpen }: KnownProps) {
+  const { family } = application;
   const nameOf = (number?: number | null) => number && markedName(kindergartens, number);
   const transfer = family?.transfer;
   const last = transfer?.last_day ?? family?.last_day ?? application.last_day;

@@ -5,7 +5,6 @@ import { useState } from "preact/hooks";
 import { category as categories } from "words";
 import { correction as words, desk } from "words/desk";
 
-import { useKindergartens } from "../data/kindergartens";
 import type { Schemas } from "../data/schemas";
 import { t } from "../words/say";
 import { ActForm, type Decided } from "./actForm";
@@ -18,10 +17,9 @@ import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 
 export function Correcting({ act, ...form }: FormProps & { act: Correction }): JSX.Element {
-  const { application, settings, contacts, rules, hasNotifier, writing, onDone } = form;
+  const { application, kindergartens, contacts, rules, writing, onDone } = form;
   const { application: number, state, family } = application;
   const [facts, setFacts] = useState<Facts>(application);
-  const kindergartens = useKindergartens(application.territory);
   const { category, birth_year, kind } = facts;
   const { changesQueue, isAdverse, cancels, isRefused } = effectOf(act, application, facts, rules);
   const needsPaper = act === "reclassify" && category !== "general";
@@ -47,7 +45,7 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
       }}
       paper={needsPaper && [desk.paper, categories[category]]}
       then={[
-        paragraphs(outcomeOf(act, { application, settings, kindergartens, hasNotifier, changesQueue, cancels })),
+        paragraphs(outcomeOf(act, { ...form, changesQueue, cancels })),
         (told.joining || told.problem) && <Consequence application={application} told={told} />,
       ]}
       seen={needsPaper ? desk.seen_privilege : desk.seen_child}

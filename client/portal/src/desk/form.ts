@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the forms of the acts get, and what they leave behind. */
 import type { Application, Contact, Contacts, Settings } from "../data/answers";
+import type { Kindergartens } from "../data/kindergartens";
 import type { Schemas } from "../data/schemas";
 import type { Actor } from "../staff/answers";
 import type { Session } from "../staff/session";
@@ -48,6 +49,7 @@ export interface FormProps {
   town?: string;
   settings?: Settings;
   contacts?: Contacts;
+  kindergartens: Kindergartens;
   /** The active version of the rules. */
   rules: number;
   /** Both are false until it is known whether the town has a notifier. */

@@ -10,7 +10,6 @@ import { Identifying } from "./identifying";
 import { Moving } from "./moving";
 import { Parting } from "./parting";
 import { Redating } from "./redating";
-import { Renewing } from "./renewing";
 import { Resting } from "./resting";
 import { Revoking } from "./revoking";
 import { Together } from "./together";
@@ -25,7 +24,6 @@ export function Form({ act, ...props }: FormProps & { act: Act }) {
   if (act === "correct" || act === "reclassify") return <Correcting act={act} {...props} />;
   if (act === "rest" || act === "postpone") return <Resting {...props} />;
   if (act === "move") return <Moving {...props} />;
-  if (act === "renew") return <Renewing {...props} />;
   if (act === "wish") return <Wishing {...props} />;
   if (act === "contact") return <ContactForm {...props} />;
   if (act === "revoke") return <Revoking {...props} />;

@@ -7,7 +7,6 @@ import { progress } from "words/staff";
 
 import type { Town } from "../data/answers";
 import { newKey, type Problem } from "../data/ask";
-import { useKindergartens } from "../data/kindergartens";
 import { fullName, useTowns } from "../data/territories";
 import { TownChooser } from "../parts/towns";
 import { moveApplication } from "../reorganising/moving";
@@ -20,12 +19,11 @@ import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 
 export function Moving(form: FormProps): JSX.Element {
-  const { application, session, actor, hasNotifier, onDone, onClose } = form;
+  const { application, session, actor, onDone, onClose } = form;
   const [town, setTown] = useState<Town>();
   const [delay, setDelay] = useState<Problem>();
   const towns = useTowns();
   const townActor = town && actorIn(session.actors, "administrator", town.territory);
-  const kindergartens = useKindergartens(application.territory);
 
   async function write(): Promise<void> {
     const job = { session, actor, occasion: newKey(), begin: () => {}, tell: ({ problem }: Progress) => setDelay(problem) };
@@ -40,7 +38,7 @@ export function Moving(form: FormProps): JSX.Element {
       then={[
         town && <p class="bold">{fullName(town.name, town)}</p>,
         town && application.state === "waiting" && <WillBe territory={town.territory} queue={application} category={application.category} when={`applied_ms=${Date.parse(application.applied_at)}`} />,
-        paragraphs(outcomeOf("move", { application, kindergartens, hasNotifier })),
+        paragraphs(outcomeOf("move", form)),
         delay && <p class="error">{t(progress.waiting, { why: delay.title })}</p>,
       ]}
       seen={words.seen}

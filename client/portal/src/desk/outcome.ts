@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Says what follows from an act under the territory's settings (docs/reference/rules.md, R15 to R18b, R24, R27, R37, R44 to R51, R57). */
-import { desk, outcome, then } from "words/desk";
+import { desk, outcome, renewal, then } from "words/desk";
 
 import type { Application, Settings } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
@@ -144,6 +144,13 @@ function withdraw(circumstances: Circumstances): Sentences {
   return [then.withdraw, returnedPlace(circumstances), wishesOf(application).length > 0 && outcome.list_erased, hasNotifier && outcome.addresses_erased];
 }
 
+function renew(circumstances: Circumstances): Sentences {
+  const { application, kindergartens } = circumstances;
+  const lapse = application.family?.lapse;
+  if (!lapse) return [];
+  return [t(renewal[lapse.outcome], { name: kindergartens.nameOf(lapse.kindergarten) }), ...(lapse.outcome === "referred" ? [] : prospects(wishesOf(application), circumstances)), renewal.once];
+}
+
 function reinstate(circumstances: Circumstances): Sentences {
   const { application, hasNotifier } = circumstances;
   return [
@@ -163,13 +170,13 @@ const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>
   extend: ({ application: { family } }) => [family?.transfer?.single === false && outcome.extend_all],
   attend: ({ application, hasNotifier }) => [hasNotifier && isReachable(application) && outcome.addresses_erased],
   reclassify: (circumstances) => (circumstances.cancels ? cancel(circumstances) : []),
-  renew: (circumstances) => (circumstances.application.family?.lapse?.outcome === "referred" ? [] : prospects(wishesOf(circumstances.application), circumstances)),
   transfer_decline: declineTransfer,
   correct,
   decline,
   leave,
   move,
   reinstate,
+  renew,
   rest,
   revoke,
   withdraw,

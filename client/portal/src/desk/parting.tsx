@@ -7,7 +7,6 @@ import type { FormProps } from "./form";
 import { useTwins } from "./related";
 import { partingOf, twinSteps } from "./ring";
 import { useSteps } from "./steps";
-import { Unfinished } from "./unfinished";
 
 /** Takes a child out of those who go together (R35): a wrong pair, or one of three. */
 export function Parting(form: FormProps) {
@@ -19,7 +18,7 @@ export function Parting(form: FormProps) {
 
   const part = ({ mark }: Decided) => write({ steps: twinSteps(partingOf(first, others!), mark!.evidence), printed: { application: first.application, mark } });
 
-  if (unfinished) return <Unfinished progress={unfinished} writing={writing} onFinish={write} onDone={onDone} />;
+  if (unfinished) return unfinished;
   return (
     <ActForm
       form={form}

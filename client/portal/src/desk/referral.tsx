@@ -3,7 +3,7 @@ import { position, referral } from "words";
 import { attended, desk } from "words/desk";
 
 import type { Application, Territory } from "../data/answers";
-import { useKindergartens } from "../data/kindergartens";
+import type { Kindergartens } from "../data/kindergartens";
 import { Button } from "../parts/button";
 import { fullDate } from "../words/dates";
 import { address, t } from "../words/say";
@@ -11,9 +11,9 @@ import { afterLapse } from "./advice";
 import { destinationOf } from "./related";
 
 /** A referral or a transfer to hold, for a family without a phone: where to, with which documents, until when. */
-export function Referral({ application, town }: { application: Application; town?: Territory }) {
-  const { territory, kind, birth_year, family } = application;
-  const garden = useKindergartens(family ? territory : undefined).all.find(({ kindergarten }) => kindergarten === destinationOf(application));
+export function Referral({ application, town, kindergartens }: { application: Application; town?: Territory; kindergartens: Kindergartens }) {
+  const { kind, birth_year, family } = application;
+  const garden = kindergartens.find(destinationOf(application) ?? null);
   const transfer = family?.transfer;
   const lastDay = transfer?.last_day ?? family?.last_day;
   if (!garden || !lastDay || (!transfer && application.state !== "referred")) return null;

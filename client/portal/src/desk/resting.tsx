@@ -4,7 +4,6 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { attending as words, desk } from "words/desk";
 
-import { useKindergartens } from "../data/kindergartens";
 import { Field } from "../parts/field";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
@@ -17,8 +16,7 @@ import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 
 export function Resting(form: FormProps): JSX.Element {
-  const { application, settings, rules, hasNotifier, writing, onDone } = form;
-  const kindergartens = useKindergartens(application.territory);
+  const { application, rules, writing, onDone } = form;
   const [typed, setTyped] = useState("");
   const isOnBreak = application.state === "resting";
   const hasEnd = isOnBreak || typed.trim() !== "";
@@ -36,7 +34,7 @@ export function Resting(form: FormProps): JSX.Element {
       title={isOnBreak ? desk.postpone : desk.rest}
       adverse="change"
       wrong={{ date: wrongDay }}
-      then={[until && !wrongDay && <p class="bold">{t(words.until_then, { date: fullDate(until) })}</p>, paragraphs(outcomeOf("rest", { application, settings, kindergartens, hasNotifier, hasEnd }))]}
+      then={[until && !wrongDay && <p class="bold">{t(words.until_then, { date: fullDate(until) })}</p>, paragraphs(outcomeOf("rest", { ...form, hasEnd }))]}
       seen={desk.seen_child}
       onWrite={write}
     >

@@ -6,7 +6,6 @@ import { desk, phantom, step } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { ask, Problem, useAsk } from "../data/ask";
-import { useKindergartens } from "../data/kindergartens";
 import { Failed } from "../parts/failed";
 import type { Arriving, OwnKindergarten } from "../staff/answers";
 import { useWriting } from "../staff/writing";
@@ -18,7 +17,6 @@ import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 import { destinationOf, wishesOf } from "./related";
 import { type Step, useSteps } from "./steps";
-import { Unfinished } from "./unfinished";
 
 /** The most places that one `retract` entry can name. */
 const PLACES_MAX = 1000;
@@ -57,14 +55,13 @@ function warningsOf(own: OwnKindergarten, application: Application, mayRetract: 
 }
 
 export function Revoking(form: FormProps) {
-  const { application, session, settings, hasNotifier, onDone, onClose } = form;
+  const { application, session, settings, onDone, onClose } = form;
   const { authorize } = session;
   const administrator = session.actors.find(({ role, territory }) => role === "administrator" && [0, application.territory].includes(territory));
   const asAdministrator = useWriting(session, administrator ?? session.actors[0]);
   const writing = administrator ? asAdministrator : form.writing;
   const path = `kindergartens/${destinationOf(application)}`;
   const asked = useAsk<OwnKindergarten>(path, { authorize });
-  const kindergartens = useKindergartens(application.territory);
   const { unfinished, write } = useSteps(writing, onDone);
   const own = asked.value;
   const free = own ? freeIn(own, application) : 0;
@@ -83,13 +80,13 @@ export function Revoking(form: FormProps) {
     await write({ steps: administrator && isReferred ? [...retractions(now, application), last] : [last], printed: { ...decided, application: number } });
   }
 
-  if (unfinished) return <Unfinished progress={unfinished} writing={writing} onFinish={write} onDone={onDone} />;
+  if (unfinished) return unfinished;
   return (
     <ActForm
       form={{ ...form, writing, onClose: () => onClose(Boolean(writing.problem)) }}
       title={desk.revoke}
       adverse="change"
-      then={own && paragraphs([...warningsOf(own, application, Boolean(administrator), settings?.by_wishes), ...outcomeOf("revoke", { application, settings, kindergartens, hasNotifier })])}
+      then={own && paragraphs([...warningsOf(own, application, Boolean(administrator), settings?.by_wishes), ...outcomeOf("revoke", form)])}
       seen={free > 0 ? phantom.seen : desk.seen_revoke}
       better={{ no_place: phantom.changed }}
       isWaiting={!own}

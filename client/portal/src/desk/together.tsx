@@ -5,7 +5,6 @@ import { desk, list as listWords, outcome, then } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { Problem } from "../data/ask";
-import { useKindergartens } from "../data/kindergartens";
 import { Facts } from "../parts/facts";
 import { Field } from "../parts/field";
 import type { Session } from "../staff/session";
@@ -17,7 +16,6 @@ import { isLive, takesWishes } from "./related";
 import { ringOf, twinSteps } from "./ring";
 import { search } from "./search";
 import { useSteps } from "./steps";
-import { Unfinished } from "./unfinished";
 import { commonList, WishFields, wishOutcome, wishSteps } from "./wishFields";
 
 const queueOf = ({ birth_year, kind: its }: Application) => `${birth_year} · ${kind[its]}`;
@@ -47,7 +45,7 @@ function whyApart({ application, family }: Application, ring: Application[]): st
 /** Twins, or three: finds the others, says what follows, and lets each child name the next one (R35). They also get
  * one list of wishes, because the rules place twins together only in a kindergarten that each of them wants (R32). */
 export function Together(form: FormProps) {
-  const { application: first, session, settings, writing, onDone } = form;
+  const { application: first, kindergartens, session, settings, writing, onDone } = form;
   const [typed, setTyped] = useState(["", ""]);
   /** For each field the child, or why there is none. */
   const [found, setFound] = useState<(Application | string)[]>();
@@ -57,7 +55,6 @@ export function Together(form: FormProps) {
   const sharing = [first, ...others];
   const hasLists = Boolean(first.family?.wishes) && sharing.some(takesWishes);
   const list = hasLists ? (edited ?? commonList(sharing)) : [];
-  const kindergartens = useKindergartens(first.territory);
   const { unfinished, write } = useSteps(writing, onDone);
 
   function type(place: number, text: string) {
@@ -82,7 +79,7 @@ export function Together(form: FormProps) {
     return typeof one === "string" ? one : undefined;
   };
 
-  if (unfinished) return <Unfinished progress={unfinished} writing={writing} onFinish={write} onDone={onDone} />;
+  if (unfinished) return unfinished;
   const wishes = first.family?.wishes && list ? wishOutcome(sharing, list, kindergartens, settings) : [];
   return (
     <ActForm

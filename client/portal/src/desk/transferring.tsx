@@ -5,7 +5,6 @@ import { useState } from "preact/hooks";
 import { attended, attending as words, desk, list as lists, outcome } from "words/desk";
 
 import { newKey } from "../data/ask";
-import { useKindergartens } from "../data/kindergartens";
 import { Choice } from "../parts/choice";
 import { signCommand } from "../staff/key";
 import { ActForm, type Decided } from "./actForm";
@@ -17,8 +16,7 @@ import { wishesOf } from "./related";
 import { wishCommand, WishFields } from "./wishFields";
 
 export function TransferWishing(form: FormProps) {
-  const { application, settings, hasNotifier, writing, onDone } = form;
-  const kindergartens = useKindergartens(application.territory);
+  const { application, kindergartens, settings, hasNotifier, writing, onDone } = form;
   const known = wishesOf(application);
   /** While the settings are not known, the list can be edited, and the rules decide. */
   const canOnlyErase = settings?.transfers === false;
@@ -50,8 +48,7 @@ export function TransferWishing(form: FormProps) {
 }
 
 export function TransferDeclining(form: FormProps) {
-  const { application, session, actor, settings, hasNotifier, writing, onDone } = form;
-  const kindergartens = useKindergartens(application.territory);
+  const { application, session, actor, writing, onDone } = form;
   const hasOtherWishes = wishesOf(application).some((wish) => wish !== application.family?.transfer?.destination);
   const [after, setAfter] = useState<"go_on" | "stop">();
   const stops = !hasOtherWishes || after === "stop";
@@ -69,7 +66,7 @@ export function TransferDeclining(form: FormProps) {
       title={desk.transfer_decline}
       adverse={stops ? "ending" : "change"}
       wrong={{ after: hasOtherWishes && !after && words.choose_after }}
-      then={paragraphs(outcomeOf("transfer_decline", { application, settings, kindergartens, hasNotifier, stops }))}
+      then={paragraphs(outcomeOf("transfer_decline", { ...form, stops }))}
       seen={desk.seen_child}
       onWrite={write}
     >

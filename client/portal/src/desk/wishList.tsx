@@ -2,12 +2,12 @@
 /** Shows an application's list of wishes on the clerk's card, with what the family should know about it. */
 import { attended, desk } from "words/desk";
 
-import type { Application, Settings } from "../data/answers";
-import { type Kindergartens, useKindergartens } from "../data/kindergartens";
-import type { Session } from "../staff/session";
+import type { Application } from "../data/answers";
+import type { Kindergartens } from "../data/kindergartens";
 import { ListedChoice } from "../wishes/choice";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
+import type { FormProps } from "./form";
 import { isLive, takesWishes, useTwins, wishesOf } from "./related";
 
 /** Returns the kindergarten's name, with a mark if it is closed. */
@@ -32,15 +32,8 @@ function twinWarning(application: Application, twins: Application[]): string | u
   return takesWishes(application) && live.some(differs) ? desk.twins_differ : undefined;
 }
 
-interface WishListProps {
-  application: Application;
-  settings?: Settings;
-  session: Session;
-}
-
 /** The list of an attending child names the kindergartens to which it would like to move. */
-export function WishList({ application, settings, session }: WishListProps) {
-  const kindergartens = useKindergartens(application.territory);
+export function WishList({ application, settings, kindergartens, session }: Pick<FormProps, "application" | "settings" | "kindergartens" | "session">) {
   const isTransfer = !isLive(application);
   const twins = useTwins(application, session).value ?? [];
   const list = wishesOf(application);

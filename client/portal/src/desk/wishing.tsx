@@ -5,7 +5,6 @@ import { button, network } from "words";
 import { desk, list as words } from "words/desk";
 
 import type { Application } from "../data/answers";
-import { useKindergartens } from "../data/kindergartens";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { ActForm } from "./actForm";
@@ -13,7 +12,6 @@ import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
 import { useTwins } from "./related";
 import { useSteps } from "./steps";
-import { Unfinished } from "./unfinished";
 import { commonList, WishFields, wishOutcome, wishSteps } from "./wishFields";
 
 export function Wishing(props: FormProps) {
@@ -28,13 +26,12 @@ export function Wishing(props: FormProps) {
 }
 
 function WishForm({ sharing, ...form }: FormProps & { sharing: Application[] }) {
-  const { application, settings, writing, onDone } = form;
-  const kindergartens = useKindergartens(application.territory);
+  const { application, kindergartens, settings, writing, onDone } = form;
   const [list, setList] = useState(commonList(sharing));
   const { unfinished, write } = useSteps(writing, onDone);
   const steps = list ? wishSteps(sharing, list) : [];
 
-  if (unfinished) return <Unfinished progress={unfinished} writing={writing} onFinish={write} onDone={onDone} />;
+  if (unfinished) return unfinished;
   return (
     <ActForm
       form={form}

@@ -23,6 +23,7 @@ import { Gate } from "../../staff/gate";
 import { IdentityField, type Typed } from "../../staff/identity";
 import { actorIn } from "../../staff/scope";
 import type { Session } from "../../staff/session";
+import { HomeLink } from "../../staff/territoryGate";
 import { useServedTowns } from "../../staff/towns";
 import { useWriting } from "../../staff/writing";
 import { begin, t } from "../../words/say";
@@ -123,6 +124,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
     <Frame
       band={
         <div class="screen">
+          <HomeLink />
           <p class="quiet">{place}</p>
           <h1>{desk.title}</h1>
           <form onSubmit={submit}>

@@ -5,6 +5,7 @@ import { useState } from "preact/hooks";
 import type { Command } from "../record/record";
 import type { Writing } from "../staff/writing";
 import type { Printed } from "./form";
+import { Unfinished } from "./unfinished";
 
 export interface Step {
   /** Names the entry for the clerk. */
@@ -25,9 +26,9 @@ export interface Progress {
 }
 
 /** `write` sends the steps in order and then calls ON_DONE. If a step fails after an earlier one was written, `unfinished`
- * is set, and `write(unfinished)` continues with the step that failed. */
+ * is the card that replaces the form, and that continues with the step that failed. */
 export function useSteps(writing: Writing, onDone: (printed: Printed) => void) {
-  const [unfinished, setUnfinished] = useState<Progress>();
+  const [progress, setUnfinished] = useState<Progress>();
 
   async function write({ steps, printed, written = 0 }: Omit<Progress, "written"> & { written?: number }) {
     const wishPath = `applications/${printed.application}/wish`;
@@ -40,5 +41,5 @@ export function useSteps(writing: Writing, onDone: (printed: Printed) => void) {
     }
     onDone(printedAfter(steps.length));
   }
-  return { unfinished, write };
+  return { unfinished: progress && <Unfinished progress={progress} writing={writing} onFinish={write} onDone={onDone} />, write };
 }
