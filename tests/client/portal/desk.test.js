@@ -14,7 +14,7 @@ import { accepted, created, NUMBER, town, waiting } from "./town.js";
 
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => Object.assign({}, ...["staff", "desk", "register", "settings"].map((folder) => read(folder, language)));
-const { desk, list, step, phantom, contact, outcome, contacts, settings } = wordsOf("en");
+const { desk, list, act_step: step, phantom, contact, outcome, contacts, settings } = wordsOf("en");
 const PATH = "/en/staff/desk";
 const TWIN = NUMBER + 1;
 const THIRD = NUMBER + 2;

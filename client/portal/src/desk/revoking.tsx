@@ -2,7 +2,7 @@
 /** The form that revokes a referral (R37) or a single (R50) whose place does not exist. The free places of the same queue
  * cannot exist either, and the child could be referred to one of them at once (R25b). An administrator's device therefore
  * retracts them first. A clerk may not (R30), and is told who can. */
-import { desk, phantom, step } from "words/desk";
+import { desk, phantom, act_step as step } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { ask, Problem, useAsk } from "../data/ask";

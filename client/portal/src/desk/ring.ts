@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Children who go together name each other in a ring (R35): two, or three. */
-import { step } from "words/desk";
+import { act_step as step } from "words/desk";
 
 import type { Application } from "../data/answers";
 import type { Writing } from "../staff/writing";

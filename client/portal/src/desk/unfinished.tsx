@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Shows which entries of an act were written and which were not, and lets the clerk finish the act. */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { step } from "words/desk";
+import { act_step as step } from "words/desk";
 
 import { Button } from "../parts/button";
 import { Facts } from "../parts/facts";

@@ -2,7 +2,7 @@
 /** The fields in which a clerk enters one list of wishes for a child and its twins, and the entries that write it. */
 import { useState } from "preact/hooks";
 import { listed } from "words";
-import { desk, list as words, outcome, step } from "words/desk";
+import { desk, list as words, outcome, act_step as step } from "words/desk";
 
 import type { Application, Settings } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
