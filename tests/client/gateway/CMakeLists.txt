@@ -16,6 +16,8 @@ kz_test(test_gateway_fair_queue test_fair_queue.c LINKS kz_gateway)
 kz_test(test_gateway_rate_limit test_rate_limit.c LINKS kz_gateway)
 kz_test(test_gateway_response_cache test_response_cache.c LINKS kz_gateway)
 kz_test(test_gateway_search_text test_search_text.c LINKS kz_gateway)
+target_compile_definitions(test_gateway_search_text PRIVATE
+    SPELLINGS_PATH="${CMAKE_CURRENT_SOURCE_DIR}/search_spellings.txt")
 
 # A gateway beside real nodes.
 add_test(NAME gateway_interface COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_interface.py ${PROJECT_BINARY_DIR}/interface)

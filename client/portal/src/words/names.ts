@@ -34,10 +34,29 @@ function keys(name: string): number[] {
 const RUSSIAN: Record<string, string> = { ә: "а", ғ: "г", қ: "к", ң: "н", ө: "о", ұ: "у", ү: "у", һ: "х", і: "и", ё: "е" };
 export const fold = (text = ""): string => text.toLowerCase().replace(/[әғқңөұүһіё]/g, (letter) => RUSSIAN[letter]);
 
-/** Whether each word of SEARCH is in TEXT, in any order and in either spelling. */
+const SPELLED = "abcdefghijklmnopqrstuvwxyzəıәғқңөұүһіэыщ";
+const FOLDED = "абцдефгхижклмнопкрстувухизаиагкноуухиеиш";
+
+/** Gives the Kazakh, Russian and Latin spellings of a name one form, as the gateway's search_text.c does. */
+export const foldSpelling = (text: string): string =>
+  text
+    .toLowerCase()
+    .replace(/ş/g, "ш")
+    .normalize("NFD")
+    .replace(/[\p{M}ъь]/gu, "")
+    .replace(/[^\p{L}\d]+/gu, " ")
+    .replace(/(^| )ye/g, "$1e")
+    .replace(/[cgksz]h/g, (pair) => "чгхшж"["cgksz".indexOf(pair[0])])
+    .replace(/./g, (letter) => FOLDED[SPELLED.indexOf(letter)] ?? letter)
+    .replace(/[яюц]/g, (letter) => ["иа", "иу", "тс"]["яюц".indexOf(letter)])
+    .replace(/[аеоу](?=е)/g, "$&и")
+    .replace(/(и)и+|(ш)ч+/g, "$1$2")
+    .trim();
+
+/** Whether each word of SEARCH is in TEXT, in any order and in any spelling. */
 export function hasWords(text: string, search: string): boolean {
-  const folded = fold(text);
-  return fold(search).split(/[\s,.№"«»]+/).every((word) => folded.includes(word));
+  const folded = foldSpelling(text);
+  return foldSpelling(search).split(" ").every((word) => folded.includes(word));
 }
 
 /** Returns a territory's NAME with its number, which distinguishes it from others of that name. */

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { months, weekdays } from "calendar";
 
 import { addDays, dayMonth, daysBetween, dayWeekday, fullDate, nearTime } from "./dates";
-import { byName } from "./names";
+import { byName, foldSpelling, hasWords } from "./names";
 import { begin, count, t } from "./say";
 
 const plain = (text: string) => text.replace(/\u00a0/g, " ");
@@ -48,4 +49,16 @@ test("names are sorted by the Kazakh alphabet, and by their numbers", () => {
     "Ұшқын",
     "Үміт",
   ]);
+});
+
+test("names are folded as the gateway folds them", () => {
+  const lines = readFileSync("../../tests/client/gateway/search_spellings.txt", "utf8").trim().split("\n");
+  for (const [folded, ...spellings] of lines.filter((line) => !line.startsWith("#")).map((line) => line.split("|"))) {
+    for (const spelling of spellings) assert.equal(foldSpelling(spelling), folded, spelling);
+  }
+});
+
+test("a search finds parts of words in any order and in Latin letters", () => {
+  const finds = (search: string) => hasWords("№ 12 «Күншуақ», улица Абая", search);
+  assert.deepEqual(["", "abaya Kunsh", "№12 шуак", "kunshuaq 13", "Balapan"].map(finds), [true, true, true, false, false]);
 });
