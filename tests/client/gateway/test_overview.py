@@ -191,7 +191,8 @@ class Demand(test_history.Case):
     def test_families_see_groups_and_ranges_that_one_family_cannot_move(self) -> None:
         story = Smooth()
         story.write("version", rules=5)
-        groups = {3: [{"birth_year": 2022}], 4: [{"birth_year": 2021}], 5: [{}], 6: [{"kind": "correctional"}]}
+        groups = {3: [{"birth_year": 2022}], 4: [{"birth_year": 2021}, {"birth_year": 2023}], 5: [{}],
+                  6: [{"kind": "correctional"}]}
         for number, listed in groups.items():
             story.write("kindergarten", kindergarten=number, territory=1, name=f"№{number}", open=True)
             story.write("details", territory=1, kindergarten=number,
@@ -211,7 +212,7 @@ class Demand(test_history.Case):
         first = self.as_public("territories/1/demand?birth_year=2022&kind=ordinary")
         self.assertEqual(first["as_of"], "2026-11-15")
         self.assertEqual([(one["kindergarten"], one["group"]) for one in first["kindergartens"]],
-                         [(1, "yes"), (2, "unknown"), (3, "yes"), (4, "no"), (5, "unknown"), (6, "no")])
+                         [(1, "yes"), (2, "unknown"), (3, "yes"), (4, "no"), (5, "unknown"), (6, "unknown")])
         self.assertEqual(first["kindergartens"][2]["families"], {"from": 50, "to": None})
         self.assertEqual(first["kindergartens"][3]["families"], {"from": 0, "to": 9})
         for query in "birth_year=2023", "birth_year=2022&kind=correctional":
@@ -236,6 +237,30 @@ class Demand(test_history.Case):
                              (f"1/demand?birth_year=2022&kind={'x' * 99}", 400),
                              (f"{2**32 + 1}/demand?birth_year=2022", 404)):
             self.assertEqual(self.town.get(f"/api/v1/territories/{path}")[0], status, path)
+
+    def test_a_list_of_groups_that_may_be_partial_denies_no_group(self) -> None:
+        special = {"kind": "correctional"}
+        gap: list[dict[str, Any]] = [{"birth_year": 2021}, {"birth_year": 2023}]
+        cases: list[tuple[list[Any], str, str]] = [  # The groups, and the answers to both queues of 2022.
+            ([special], "unknown", "unknown"),
+            ([special | {"birth_year": 2022}], "unknown", "yes"),
+            ([{"birth_year": 2022}], "yes", "unknown"),
+            ([{"birth_year": 2020}, {"birth_year": 2021}], "unknown", "unknown"),
+            ([{"birth_year": 2023}], "unknown", "unknown"),
+            ([*gap, {}], "unknown", "unknown"),
+            ([one | special for one in gap], "unknown", "unknown"),
+            ([*gap, special], "no", "unknown")]
+        story = Smooth()
+        story.write("version", rules=5)
+        for number, (listed, _, _) in enumerate(cases, 3):
+            story.write("kindergarten", kindergarten=number, territory=1, name=f"№{number}", open=True)
+            story.write("details", territory=1, kindergarten=number,
+                        content=json.dumps({"groups": [{"name": "a"} | group for group in listed]}))
+        self.serve(story)
+        answers = [[one["group"] for one in
+                    self.as_public(f"territories/1/demand?birth_year=2022&kind={kind}")["kindergartens"][2:]]
+                   for kind in ("ordinary", "correctional")]
+        self.assertEqual(list(zip(*answers, strict=True)), [case[1:] for case in cases])
 
     def test_no_other_public_response_depends_on_which_kindergartens_are_wished(self) -> None:
         seen = []

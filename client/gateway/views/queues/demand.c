@@ -75,19 +75,25 @@ static struct cached_demand *find(struct kz_demand_cache *cache, struct kz_queue
 
 /* ---- The response ---- */
 
-/* Returns whether a kindergarten with DETAILS has a group for QUEUE: "yes", "no" or "unknown". */
+/* Returns whether a kindergarten with DETAILS has a group for QUEUE: "yes", "no" or "unknown".
+ *
+ * A list of groups may be partial, so only a gap between two listed years means "no". Special
+ * groups are few and usually mix ages, so a gap between them means nothing. */
 static const char *find_group(const json_t *details, struct kz_queue_id queue)
 {
     struct kz_details_group group;
-    bool has_mixed_group = false;
-    size_t count = 0;
+    bool has_mixed = false;
+    bool has_older = false;
+    bool has_younger = false;
 
-    for (; kz_details_group_at(details, count, &group); count++) {
+    for (size_t i = 0; kz_details_group_at(details, i, &group); i++) {
         if (group.kind != queue.kind) continue;
         if (group.birth_year == queue.birth_year) return "yes";
-        has_mixed_group = has_mixed_group || group.birth_year == 0;
+        has_mixed = has_mixed || group.birth_year == 0;
+        has_older = has_older || group.birth_year < queue.birth_year;
+        has_younger = has_younger || group.birth_year > queue.birth_year;
     }
-    return count == 0 || has_mixed_group ? "unknown" : "no";
+    return queue.kind == KZ_ORDINARY && has_older && has_younger && !has_mixed ? "no" : "unknown";
 }
 
 static json_t *describe_range(struct kz_demand_counts *counts, uint32_t kindergarten)
