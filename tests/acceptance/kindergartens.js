@@ -207,7 +207,7 @@ test("closing shows whom it affects, and asks again if more would be lost", asyn
 
 test("the department's details keep the keys that the form does not have", async () => {
   await setDetails(0, { name: { ru: "Экибастуз" }, later: 1 });
-  await press(first, kindergartens.department);
+  await press(first, kindergartens.change_department);
   await first.fill("#phone", "+7 7187 00-00-00");
   await first.fill("#birth_years", "2021");
   await press(first, kindergartens.save);
@@ -219,7 +219,7 @@ test("the department's details keep the keys that the form does not have", async
 });
 
 test("the department edits its grounds and objections, up to the size of an entry", async () => {
-  await press(first, kindergartens.department);
+  await press(first, kindergartens.change_department);
   await first.fill("#objections_where", "Әкімдік, 12");
   await first.fill("#objections_days", "30");
   await press(first, grounds.edit);
@@ -266,12 +266,12 @@ test("an import knows these grounds and names a child without a number, and clos
 });
 
 test("every part is accessible in each language", async () => {
-  const text = "Название;Адрес;Район;Язык;Примечание\n№ 101 «Балдәурен»;ул. Новая, 5;Алматы;узбекский\nТОО «Ясли-сад «Умка»;ул. Мира, 1;;рус\nУмка-2;ул. Мира, 3;;;закрыт\n;ул. Пустая, 1;;каз";
-  for (const [language, width] of [["kk", 360], ["ru", 1280], ["en", 360]]) {
+  const text = "Название;Адрес;Район;Язык;Примечание;в т.ч. логопедические группы\n№ 101 «Балдәурен»;ул. Новая, 5;Алматы;узбекский\nТОО «Ясли-сад «Умка»;ул. Мира, 1;;рус;;1\nУмка-2;ул. Мира, 3;;;закрыт\n;ул. Пустая, 1;;каз";
+  for (const [language, width] of [["kk", 360], ["ru", 1366], ["en", 360]]) {
     const words = wordsOf("kindergartens", language).kindergartens;
     await first.setViewportSize({ width, height: 640 });
     await openPage(first, language);
-    await first.fill("#search", "Шұғыла 11");
+    await first.fill("#search", "Shughyla 11");
     await look(first, `list-${language}`);
     await edit(first, "102 Ақбота");
     await look(first, `edit-${language}`);
@@ -280,7 +280,7 @@ test("every part is accessible in each language", async () => {
     await press(first, words.close);
     await look(first, `closing-${language}`);
     await press(first, words.back);
-    await press(first, words.department);
+    await press(first, words.change_department);
     await look(first, `department-${language}`);
     await press(first, words.back);
     await choose(first, Buffer.from(text), language);

@@ -57,6 +57,32 @@ test("the page asks before it enrols a child whose identity number points to ano
   });
 });
 
+test("a report of more places than the group has room for needs a confirmation", () => {
+  const attending = Array.from({ length: 20 }, (_, i) => ({ application: 100 + i, birth_year: 2021, kind: "ordinary", leaving: null }));
+  const state = { ...own, attending, arriving: [], wishing: [] };
+  const { "territories/1/kindergartens": listed } = town();
+  const kindergartens = [{ kindergarten: 3, name: own.name, open: true, groups: [{ birth_year: 2021, capacity: 26 }] }];
+  let reports = 0;
+  const answers = office(head, { "kindergartens/3": state, "territories/1/kindergartens": { ...listed, kindergartens }, vacancies: () => ++reports && state });
+  return work(PAGE, answers, async (page) => {
+    const form = page.locator("form.report");
+    async function report(places) {
+      await form.getByLabel("2021", { exact: true }).check();
+      await form.getByLabel(String(places), { exact: true }).check();
+      await form.getByRole("button").click();
+    }
+    await report(3); // One child is referred, and two places are free already.
+    await form.getByRole("status").getByText("2021").waitFor();
+    await report(4);
+    await form.getByText(/room for only\s3\smore/).waitFor();
+    if (process.env.KEZEK_PICTURES) await form.screenshot({ path: `${process.env.KEZEK_PICTURES}/report-room.png` });
+    assert.equal(reports, 1);
+    await form.getByRole("button").first().click();
+    await form.getByRole("status").getByText("2021").waitFor();
+    assert.equal(reports, 2);
+  });
+});
+
 test("among 300 referrals the nearest last day is first, a search leads to enrolment, and paper has all", () => {
   const enrolled = [];
   const found = { [IIN]: [1007], [iinOf("2201015")]: [50] };

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Languages and groups as one line of text, such as "Күншуақ (2022, Kazakh, 25); Ботақан (special)". */
 import { speech } from "words";
-import { fact } from "words/kindergartens";
+import { fact, preview } from "words/kindergartens";
 
 import { fold } from "../words/names";
+import { t } from "../words/say";
 import { groupsOf, isObject, type Language, LANGUAGES, languagesOf, oneLine, shown, stringOf, versionsOf } from "./content";
 import type { Content } from "./stored";
 
@@ -42,6 +43,19 @@ export function factText(content: Content, key: string): string {
   if (key === "languages") return languagesOf(content).map((one) => speech[one]).join(", ");
   if (key === "birth_years" && isObject(value)) return `${stringOf(value.from)}–${stringOf(value.to)}`;
   return versionsOf(value).join(" / ");
+}
+
+export const isSpecial = ({ kind }: Content): boolean => kind === "correctional";
+
+/** Returns what families will read about the groups of CONTENT, by the rule in docs/reference/details.md. */
+export function previewGroups(content: Content): string {
+  const groups = groupsOf(content);
+  const yearsOf = (some: Content[]): number[] => [...new Set(some.map(({ birth_year }) => Number(birth_year ?? 0)))].sort();
+  const ordinary = yearsOf(groups.filter((group) => !isSpecial(group)));
+  const present = [...ordinary.filter(Boolean), ...yearsOf(groups.filter(isSpecial)).filter(Boolean).map((year) => `${year} (${fact.special})`)];
+  const absent = ordinary[0] ? readYears(`${ordinary[0]}-${Math.max(...ordinary)}`).filter((year) => !ordinary.includes(year)) : [];
+  if (present.length === 0) return groups.length > 0 ? preview.unknown : "";
+  return [t(preview.present, { years: present.join(", ") }), absent.length > 0 && t(preview.absent, { years: absent.join(", ") })].filter(Boolean).join(" ");
 }
 
 function readFact(text: string): Content | undefined {

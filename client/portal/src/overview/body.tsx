@@ -67,13 +67,13 @@ function KeyFigures({ figures, silentCount }: { figures: Totals; silentCount: nu
           {button.print}
         </button>
       </p>
-      <p class="tiles">
+      <div class="tiles note">
         {tiles.map(([id, value, label]) => (
           <a class="notice" href={`#${id}`} onClick={(event) => goTo(event, id)}>
             <b class="found">{value === null ? "—" : count(value)}</b> <small class="own-line">{label}</small>
           </a>
         ))}
-      </p>
+      </div>
       <p class="quiet note">{words.internal}</p>
     </div>
   );

@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { kindergarten } from "words/staff";
 
 import type { Kind } from "../data/answers";
+import { useKindergartens } from "../data/kindergartens";
 import { birthYears } from "../data/years";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
@@ -39,10 +40,14 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
   const [isTried, setTried] = useState(false);
   const [isAsking, setAsking] = useState(false);
   const [done, setDone] = useState("");
+  const [check, setCheck] = useState<typeof import("../kindergartens/room")>();
   const places = count === MANY ? Number(exactly) : count;
   const isNumber = places !== undefined && Number.isInteger(places) && places >= 1 && places <= PLACES_MAX;
   const countError = count === MANY ? t(kindergarten.wrong_count, { n: PLACES_MAX }) : kindergarten.choose_count;
+  const groups = useKindergartens(own.territory).find(own.kindergarten)?.groups ?? [];
+  const room = (year && check?.roomFor(year, kind, groups, own)) ?? Infinity;
 
+  useEffect(() => void import("../kindergartens/room").then(setCheck, () => {}), []); // The page's script is at its size limit.
   useEffect(() => setDone(""), [own.next_evening]); // What was reported is in a list by now.
   useEffect(() => setAsking(false), [places, year, kind]);
 
@@ -50,7 +55,7 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
     event.preventDefault();
     setTried(true);
     setDone("");
-    if (isNumber && places > USUAL_MAX && year !== undefined) setAsking(true);
+    if (isNumber && places > Math.min(room, USUAL_MAX) && year !== undefined) setAsking(true);
     else report();
   }
   async function report() {
@@ -104,7 +109,7 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
           onYes={report}
           onNo={() => setAsking(false)}
         >
-          {kindergarten.sure_how}
+          {places > room ? t(check!.sentenceFor(room), { n: room }) : kindergarten.sure_how}
         </Confirm>
       ) : (
         <Button filled disabled={writing.isBusy}>

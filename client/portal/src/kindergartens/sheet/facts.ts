@@ -2,7 +2,7 @@
 /** Applies the cells of a listing to a kindergarten's details. An empty or unreadable cell changes nothing. */
 import { fold } from "../../words/names";
 import { groupFault, groupsOf, isObject, isSame, type Language, languageOf, LANGUAGES, languagesOf, oneLine, stringOf, textFault, versionsOf } from "../content";
-import { factText, readGroups, readLanguages, readYears, withStored } from "../groups";
+import { factText, isSpecial, readGroups, readLanguages, readYears, withStored } from "../groups";
 import type { Content } from "../stored";
 import { TRANSLATED } from "./headings";
 import type { Cell, Place, Row } from "./rows";
@@ -18,6 +18,7 @@ type Remarking = (kind: Remark["kind"], text: string) => void;
 /** Excel turns 25-03-12 into a date, and shortens a long number. */
 const SPOILED = /^\d{4}-\d\d-\d\d( |$)|^\d\d\.\d\d\.\d{4}$|^\d[.,]\d+E\+\d+$|^#[A-ZА-Я/0]+[!?]?$/i;
 const NO = /^(0|нет|жок|no|false|ложь|отсутству.т)$/;
+const INCLUDING = /^.*?(в т\.? ?ч\.?|в том числе|из них|оның ішінде|including|of which)[\s,:]+/is;
 const YES = /^(\d+|[+vx✓]|да|есть|иа|бар|yes|true|истина)$/;
 
 /** Returns STORED with TEXT as its version in LANGUAGE. The versions in other languages are kept. */
@@ -64,7 +65,7 @@ function markedGroups({ cells }: Row, remark: Remarking): Content[] {
     const text = oneLine(raw);
     if (!["birth_years", "year", "special"].includes(role) || NO.test(fold(text))) return [];
     const years = readYears(role === "year" ? heading : text);
-    const name = YES.test(fold(text)) ? heading || text : text;
+    const name = YES.test(fold(text)) ? heading.replace(INCLUDING, "") || text : text;
     const groups = role === "special" ? [{ name, kind: "correctional" }] : years.map((birth_year) => ({ name: String(birth_year), birth_year }));
     if (groups.length > 0 && !groups.some((group) => groupFault(group))) return groups;
     remark("groups", text);
@@ -79,7 +80,7 @@ function applyGroups(content: Content, rows: Row[], remarkOn: (row: Row) => Rema
   const named = isAsStored ? [] : rows.flatMap((row) => namedGroups(row, remarkOn(row)));
   const groups = named.length > 0 ? withStored(named, stored) : [...stored];
   for (const marked of rows.flatMap((row) => markedGroups(row, remarkOn(row))))
-    if (!groups.some((group) => (marked.kind ? group.kind === marked.kind : group.birth_year === marked.birth_year))) groups.push(marked);
+    if (!groups.some((group) => (marked.kind ? isSpecial(group) : !isSpecial(group) && group.birth_year === marked.birth_year))) groups.push(marked);
   if (!isSame(groups, stored)) content.groups = groups;
 }
 

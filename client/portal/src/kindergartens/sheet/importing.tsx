@@ -91,9 +91,13 @@ function File({ author, list, onRead, onDone, opened: { sheets, mark }, work }: 
   if (work.sentence !== undefined) return null;
   return (
     <>
-      <Columns tables={tables} decisions={decisions} onDecide={decide} />
-      <Questions questions={plan.questions} decisions={decisions} onDecide={decide} />
-      <Totals plan={plan} />
+      <div class="columns">
+        <Columns tables={tables} decisions={decisions} onDecide={decide} />
+        <div>
+          <Questions questions={plan.questions} decisions={decisions} onDecide={decide} />
+          <Totals plan={plan} />
+        </div>
+      </div>
       <Review plan={plan} sheets={sheets} names={names} onName={(id, name) => setNames({ ...names, [id]: name })} />
       <div tabIndex={-1} ref={alerts}>
         {hasWork && refused.length > 0 && (

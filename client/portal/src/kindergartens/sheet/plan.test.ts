@@ -2,12 +2,15 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { fact as factWords, preview } from "words/kindergartens";
 
 import { fromText } from "../../bytes";
 import { readFile } from "../../register/file";
 import { plainSheet, type Sheet } from "../../register/grid";
 import { sheetOf } from "../../register/sheet";
+import { t } from "../../words/say";
 import { kindergartenFaults } from "../content";
+import { previewGroups } from "../groups";
 import type { Content, StoredKindergarten, StoredKindergartens } from "../stored";
 import { tableOf } from "./export";
 import { guessRoles } from "./headings";
@@ -109,6 +112,23 @@ test("groups come from columns of years, from a list, or from one row each", () 
   assert.deepEqual(planOf([list]).added[0].content.groups, [{ name: "Sun", birth_year: 2022, language: "kk", capacity: 25 }, { name: "Moon", kind: "correctional" }]);
   const rows = sheet("Детский сад | Адрес | Группа | Год рождения | Мест в группе\nАрман | Абая 1 | Күн | 2021 | 20\n | | Ай | 2022 | 25");
   assert.deepEqual(planOf([rows]).added[0].content.groups, [{ name: "Күн", birth_year: 2021, capacity: 20 }, { name: "Ай", birth_year: 2022, capacity: 25 }]);
+});
+
+test("the preview denies a group only for a year between two listed ones", () => {
+  const [{ content }] = planOf([sheet("Наименование | Кол-во групп | в т.ч. логопедические группы\nАрман | 6 | 1")]).added;
+  assert.deepEqual(content.groups, [{ name: "логопедические группы", kind: "correctional" }]);
+  assert.deepEqual([previewGroups(content), previewGroups({})], [preview.unknown, ""]);
+
+  const groups = [{ birth_year: 2024 }, { birth_year: 2021 }, { birth_year: 2022, kind: "correctional" }];
+  const present = t(preview.present, { years: `2021, 2024, 2022 (${factWords.special})` });
+  assert.equal(previewGroups({ groups }), `${present} ${t(preview.absent, { years: "2022, 2023" })}`);
+  assert.equal(previewGroups({ groups: [...groups, {}] }), present);
+});
+
+test("a special group of a year does not replace the ordinary group that a column marks", () => {
+  const special = { name: "Ай", birth_year: 2022, kind: "correctional" };
+  const { changed } = planOf([sheet("Наименование | 2022\nАрман | 1")], listOf(stored(1, "Арман", { groups: [special] })));
+  assert.deepEqual(contentsOf(changed), { Арман: { groups: [special, { name: "2022", birth_year: 2022 }] } });
 });
 
 test("two spellings of a district are noticed, in the file and in the ledger", () => {

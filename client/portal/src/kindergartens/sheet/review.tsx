@@ -7,7 +7,7 @@ import { Field } from "../../parts/field";
 import type { Sheet } from "../../register/grid";
 import { count, t } from "../../words/say";
 import { Changes } from "../changes";
-import { factText } from "../groups";
+import { factText, previewGroups } from "../groups";
 import { excessOf } from "../names";
 import { Some } from "../some";
 import { placesText } from "./places";
@@ -68,6 +68,7 @@ function Items({ id, title, note, items, ...naming }: Naming & { id: string; tit
               ) : (
                 <p class="small">{item.changed.map((key) => factText(item.content, key)).filter((text) => text !== item.source).join(" · ")}</p>
               )}
+              <p class="quiet">{previewGroups(item.content)}</p>
             </div>
           </li>
         )}

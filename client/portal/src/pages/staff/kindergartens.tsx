@@ -59,7 +59,7 @@ function Kindergartens({ session, actor, territory, refresh }: Scope): JSX.Eleme
             {view.said}
           </p>
           <Failed {...asked} />
-          <div class="rows open">
+          <div class="rows columns full">
             <Way icon="list" detail={words.import_detail} onClick={() => show({ part: "import" })}>
               {words.import}
             </Way>
@@ -70,7 +70,7 @@ function Kindergartens({ session, actor, territory, refresh }: Scope): JSX.Eleme
               {list.kindergartens.length > 0 ? words.download : words.template}
             </Way>
             <Way icon="call" onClick={() => show({ part: "department" })}>
-              {words.department}
+              {words.change_department}
             </Way>
           </div>
         </section>

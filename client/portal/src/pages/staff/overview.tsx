@@ -26,10 +26,7 @@ const QUESTIONS = [...WAITING_QUESTIONS, ...SHORTAGE_QUESTIONS, ...UNUSED_QUESTI
 
 export function Page(): JSX.Element {
   const [address, setAddress] = useState<AreaAddress>();
-  useLayoutEffect(() => {
-    document.documentElement.classList.add("broad");
-    setAddress(readAddress(location.search));
-  }, []);
+  useLayoutEffect(() => setAddress(readAddress(location.search)), []);
   return address ? (
     <Gate role="clerk" title={title}>
       {(session) => <AreaOverview {...{ session, address }} />}
