@@ -88,8 +88,9 @@ test("every table is shown and saved with the figures of kezek-audit", () =>
       await goTo(page, PAGE);
       await reloadUntil(page.locator("#waiting"));
 
-      const silent = tablesOf(audited).silent.filter(([, , , weeks]) => weeks === null || weeks >= 4).length;
-      const keys = [audited.waiting.count, audited.waiting.median_days, audited.supply.open, silent, audited.referrals.lapsed];
+      const weeks = tablesOf(audited).silent.map((row) => row[3]);
+      const silent = [weeks.filter((one) => one >= 4).length, weeks.filter((one) => one === null).length];
+      const keys = [audited.waiting.count, audited.waiting.median_days, audited.supply.open, ...silent, audited.referrals.lapsed];
       assert.equal(await page.locator(".areas").count(), 0, "a single town has no wider overview");
       assert.deepEqual(await page.locator(".tiles b").allInnerTexts(), keys.map(String));
       assert.deepEqual(await page.locator("#waiting li text").allTextContents(), tablesOf(audited).waiting.map((row) => String(row[1])));
@@ -126,7 +127,7 @@ test("every table is shown and saved with the figures of kezek-audit", () =>
       assert.deepEqual(await findBarriers(page), []);
     })));
 
-const silentOf = ({ count, weeks, never }) => [never + sum(weeks.slice(2)), never, count];
+const silentOf = ({ count, weeks, never }) => [sum(weeks.slice(2)), never, count];
 
 /** Returns the rows that the tables of an area must have which compare its parts, or which add up its missing places. */
 function areaTablesOf({ parts, queues }) {
@@ -159,7 +160,7 @@ test("the country's overview has the figures of kezek-audit, and leads down to a
         assert.deepEqual(heading[1], [areaWords.area, areaWords.country]);
       }
       const { waiting, supply, last_reports: reports, referrals, parts } = audited;
-      const keys = [waiting.count, waiting.median_days, supply.open, silentOf(reports)[0], referrals.lapsed];
+      const keys = [waiting.count, waiting.median_days, supply.open, ...silentOf(reports).slice(0, 2), referrals.lapsed];
       assert.deepEqual(await page.locator(".tiles b").allInnerTexts(), keys.map(String));
       assert.deepEqual(await page.locator("#parts tfoot td").allInnerTexts(), [...waitingOf(waiting), audited.territories, reports.count].map(String));
       assert.deepEqual(await findBarriers(page), []);

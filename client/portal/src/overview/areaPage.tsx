@@ -12,7 +12,6 @@ import { AREA_QUESTIONS, sayWhichParts } from "./areaQuestions";
 import { type AreaAddress, areaName, figuresPath, linksAbove, pageOf } from "./areas";
 import { Answers, Progress } from "./body";
 import type { AreaFigures } from "./figures";
-import { countSilentIn } from "./unused";
 import { WitnessNotices } from "./witnesses";
 
 export function LinksAbove({ links }: { links: { name: string; href: string }[] }): JSX.Element | null {
@@ -61,7 +60,8 @@ export function AreaOverview({ session, address }: { session: Session; address: 
             questions={AREA_QUESTIONS}
             figures={figures}
             subject={{ label: say.area, name: areaName(figures), fileName: figures.area === "country" ? "country" : `${figures.area}-${figures.territory}` }}
-            silentCount={countSilentIn(figures.report_weeks, figures.last_reports)}
+            reports={figures.last_reports}
+            bounds={figures.report_weeks}
           />
         </>
       )}

@@ -9,7 +9,7 @@ import { type Answer, type Cell, inQueue, type Question, ranked, sum } from "./a
 import { pageOfPart, partName } from "./areas";
 import type { AreaFigures, LastReports, Part, QueueName } from "./figures";
 import { byQueue, chartOf, matters, PLACE_COLUMNS, placeCells } from "./shortage";
-import { countSilentIn, endedOf, lapsedReferrals, REFERRAL_COLUMNS, referralCells, silenceAnswer } from "./unused";
+import { countSilent, endedOf, lapsedReferrals, REFERRAL_COLUMNS, referralCells, silenceAnswer } from "./unused";
 import { byCategory, CATEGORY_NAMES, howChanged, howLong, howMany, WAITING_COLUMNS, waitingCells } from "./waiting";
 
 interface Row extends Omit<Part, "name"> {
@@ -32,13 +32,14 @@ export function sayWhichParts({ first, parts, part_count: all }: AreaFigures): s
   return parts.length === 0 ? say.past_end : t(say.some_parts, { from: first, to: first + parts.length - 1, all });
 }
 
-/** Makes an answer that compares the parts. If the page has only some of them, its note says so and it has no total. */
-function comparing(answer: (figures: AreaFigures, queue?: QueueName) => Answer): typeof answer {
+/** Makes an answer that compares the parts. If the page has only some of them, its note says so and it has no total.
+ * Its lead is then limited to those parts too, unless it comes from the area's totals. */
+function comparing(answer: (figures: AreaFigures, queue?: QueueName) => Answer, leadFrom: "parts" | "totals" = "parts"): typeof answer {
   return (figures, queue) => {
     const which = sayWhichParts(figures);
     if (figures.parts.length === 0) return { lead: which };
-    const { note, table, ...rest } = answer(figures, queue);
-    return { ...rest, note: [note, which].filter(Boolean).join(" "), table: table && which ? { ...table, total: undefined } : table };
+    const { lead, note, table, ...rest } = answer(figures, queue);
+    return { ...rest, lead: which && leadFrom === "parts" ? t(say.on_this_page, { lead }) : lead, note: [note, which].filter(Boolean).join(" "), table: table && which ? { ...table, total: undefined } : table };
   };
 }
 
@@ -102,12 +103,12 @@ function whereEmpty(figures: AreaFigures, queue?: QueueName): Answer {
 
 function whereSilent(figures: AreaFigures): Answer {
   if (figures.last_reports.count === 0) return { lead: unused.no_kindergartens };
-  const cells = (reports: LastReports): Cell[] => [countSilentIn(figures.report_weeks, reports), reports.never, reports.count];
-  const rows = ranked(rowsOf(figures).filter((row) => row.last_reports.count > 0), (row) => countSilentIn(figures.report_weeks, row.last_reports));
+  const cells = (reports: LastReports): Cell[] => [countSilent(figures.report_weeks, reports), reports.never, reports.count];
+  const rows = ranked(rowsOf(figures).filter((row) => row.last_reports.count > 0), (row) => countSilent(figures.report_weeks, row.last_reports) + row.last_reports.never);
   return {
     ...silenceAnswer(figures.report_weeks, figures.last_reports),
     table: {
-      columns: [partColumn(figures), words.key_silent, say.never_reported, say.kindergartens],
+      columns: [partColumn(figures), words.key_silent, words.key_never, say.kindergartens],
       rows: rows.map((row) => [row.cell, ...cells(row.last_reports)]),
       total: [words.total, ...cells(figures.last_reports)],
     },
@@ -134,8 +135,8 @@ export const AREA_QUESTIONS: Question<AreaFigures>[] = [
   { id: "year", title: queueWords.how_changed, hasFilter: true, answer: howChanged },
   { id: "missing", title: shortage.by_queue, answer: (figures) => byQueue(figures, say.missing_note) },
   { id: "missing-parts", title: say.where_missing, hasFilter: true, answer: comparing(whereMissing) },
-  { id: "empty", title: say.where_empty, hasFilter: true, answer: comparing(whereEmpty) },
-  { id: "silent", title: say.where_silent, answer: comparing(whereSilent) },
+  { id: "empty", title: say.where_empty, hasFilter: true, answer: comparing(whereEmpty, "totals") },
+  { id: "silent", title: say.where_silent, answer: comparing(whereSilent, "totals") },
   { id: "lapsed", title: unused.how_many_lapse, answer: lapsedReferrals },
   { id: "lapsed-parts", title: say.where_lapse, answer: comparing(whereLapsed) },
 ];

@@ -10,8 +10,9 @@ import { fullDate } from "../words/dates";
 import { count, t } from "../words/say";
 import type { Question, Subject } from "./answer";
 import { Patterns } from "./charts";
-import type { Totals } from "./figures";
+import type { LastReports, Totals } from "./figures";
 import { Section } from "./section";
+import { countSilent } from "./unused";
 
 export function Progress({ asked }: { asked: Pick<Asked<unknown>, "value" | "problem" | "again"> }): JSX.Element {
   return (
@@ -23,17 +24,17 @@ export function Progress({ asked }: { asked: Pick<Asked<unknown>, "value" | "pro
   );
 }
 
-interface AnswersProps<F extends Totals> {
-  questions: Question<F>[];
+interface KeyFiguresProps<F> {
   figures: F;
-  subject: Subject;
-  silentCount: number;
+  reports: LastReports;
+  /** The lower bounds of the ranges of weeks in `reports`. */
+  bounds: number[];
 }
 
-export function Answers<F extends Totals>({ questions, figures, subject, silentCount }: AnswersProps<F>): JSX.Element {
+export function Answers<F extends Totals>({ questions, subject, figures, ...rest }: KeyFiguresProps<F> & { questions: Question<F>[]; subject: Subject }): JSX.Element {
   return (
     <>
-      <KeyFigures {...{ figures, silentCount }} />
+      <KeyFigures figures={figures} {...rest} />
       {questions.map((question) => (
         <Section key={question.id} {...{ question, figures, subject }} />
       ))}
@@ -50,12 +51,13 @@ function goTo(event: Event, id: string): void {
 }
 
 /** Each key figure leads to its question. */
-function KeyFigures({ figures, silentCount }: { figures: Totals; silentCount: number }): JSX.Element {
+function KeyFigures({ figures, reports, bounds }: KeyFiguresProps<Totals>): JSX.Element {
   const tiles: [string, number | null, string][] = [
     ["waiting", figures.waiting.count, words.key_waiting],
     ["wait", figures.waiting.median_days, words.key_median],
     ["empty", figures.supply.open, words.key_empty],
-    ["silent", silentCount, words.key_silent],
+    ["silent", countSilent(bounds, reports), words.key_silent],
+    ["silent", reports.never, words.key_never],
     ["lapsed", figures.referrals.lapsed, words.key_lapsed],
   ];
   return (

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { area, overview as words, queue_figures as queueWords, unused } from "words/overview";
+import { area, overview as words, queue_figures as queueWords, shortage, unused } from "words/overview";
 
 import { t } from "../words/say";
 import { type Answer, type Cell, rowsToSave, withDistinctNames } from "./answer";
@@ -95,8 +95,34 @@ test("a kindergarten is silent from the 28th day, and a closed one never is", ()
     kindergartenOf("never"),
   ];
   const answer = ask("silent", townOf(waitingOf(0), { kindergartens }));
-  assert.equal(answer.lead, t(unused.silent, { n: 2, all: 3 }));
+  assert.deepEqual([answer.lead, answer.more], [t(unused.silent, { n: 1, all: 3 }), [t(unused.never_reported, { n: 1, all: 3 })]]);
   assert.deepEqual(columnOf(answer, 0), ["never", "28 days", "27 days"]);
+});
+
+test("kindergartens that have never reported may be new, and are neither silent for weeks nor up to date", () => {
+  const lead = t(unused.never_reported, { n: 2, all: 2 });
+  assert.equal(ask("silent", townOf(waitingOf(0), { kindergartens: [kindergartenOf("A"), kindergartenOf("B")] })).lead, lead);
+  assert.equal(askArea("silent", countryOf({ last_reports: { count: 2, weeks: [0, 0, 0, 0, 0], never: 2 } })).lead, lead);
+});
+
+test("a district's free places are not said to serve every first choice", () => {
+  const town = townOf(waitingOf(2));
+  const supply = supplyOf({ first: 2, free: 2 });
+  town.districts.unshift({ ...town.districts[0], district: "Есіл", supply, queues: [{ ...YOUNGER, supply, waiting: 2 }] });
+  assert.equal(ask("missing-districts", town).lead, shortage.enough_in_districts);
+});
+
+test("a town in which nobody waits is not said to have enough free places", () => {
+  const queues = [{ ...YOUNGER, waiting: waitingOf(0), supply: supplyOf({ capacity: 25 }), months: noMonths }];
+  assert.equal(ask("missing", townOf(waitingOf(0), { queues })).lead, shortage.no_demand);
+});
+
+test("growth through an import is named beside the figure, and a month with only a lapse is in the tables", () => {
+  const town = townOf(waitingOf(300));
+  Object.assign(town.months[11], { applied: 0, imported: 300 });
+  town.referrals = town.months[0].referrals = { ...referrals, lapsed: 1 };
+  assert.ok(ask("year", town).more!.includes(t(queueWords.imported, { n: 300 })));
+  assert.equal(columnOf(ask("lapsed", town), 3)[0], 1);
 });
 
 test("kindergartens that share a name are told apart by their numbers", () => {
@@ -137,6 +163,9 @@ test("a table with only some of an area's parts says so, and has no total", () =
   const { note, table } = askArea("parts", countryOf());
   assert.ok(note!.endsWith(t(area.some_parts, { from: 1, to: 1, all: 2 })));
   assert.equal(table!.total, undefined);
+  for (const id of ["parts", "missing-parts", "lapsed-parts"]) {
+    assert.equal(askArea(id, countryOf()).lead, t(area.on_this_page, { lead: askArea(id, countryOf({ part_count: 1 })).lead }));
+  }
   assert.ok(askArea("parts", countryOf({ part_count: 1 })).table!.total);
   for (const { id } of AREA_QUESTIONS) assert.ok(askArea(id, countryOf({ first: 9, parts: [] })).lead, id);
 });

@@ -45,7 +45,7 @@ export function byQueue({ queues, waiting, supply }: Totals, note: string): Answ
   const missing = sum(rows.map((row) => row.missing));
   const [worst] = ranked(rows, (row) => row.missing);
   return {
-    lead: missing > 0 ? t(say.missing, { n: missing }) : say.enough,
+    lead: missing > 0 ? t(say.missing, { n: missing }) : waiting.count > 0 ? say.enough : say.no_demand,
     more: [missing > 0 && t(say.worst_queue, { name: worst.name, n: worst.missing })],
     note,
     chart: chartOf(column.waiting, rows),
@@ -58,14 +58,14 @@ export function byQueue({ queues, waiting, supply }: Totals, note: string): Answ
 }
 
 /** Answers for districts or kindergartens, where the demand is the families' first wishes. */
-function byWishes(figures: Figures, queue: QueueName | undefined, balances: Balance[], texts: { column: string; note: string }): Answer {
+function byWishes(figures: Figures, queue: QueueName | undefined, balances: Balance[], texts: { column: string; note: string; enough: string }): Answer {
   const waiting = queue ? inQueue(figures.queues, queue)[0]?.waiting : figures.waiting;
   if (!waiting?.count) return { lead: say.no_demand };
   if (waiting.without_wishes === waiting.count) return { lead: words.no_wishes };
   const rows = ranked(balances.filter(matters), (row) => row.missing);
   const [worst] = rows;
   return {
-    lead: worst.missing > 0 ? t(say.worst, { name: worst.name, n: worst.missing }) : say.enough_for_wishes,
+    lead: worst.missing > 0 ? t(say.worst, { name: worst.name, n: worst.missing }) : texts.enough,
     more: [waiting.without_wishes > 0 && t(say.without_wishes, { n: waiting.without_wishes })],
     note: texts.note,
     chart: chartOf(column.first, rows),
@@ -81,12 +81,12 @@ function byDistrict(figures: Figures, queue?: QueueName): Answer {
   const reason = whyNoDistricts(figures);
   if (reason) return { lead: reason };
   const balances = figures.districts.flatMap((one) => balanceOf(districtName(one), one, queue));
-  return byWishes(figures, queue, balances, { column: column.district, note: `${words.district_note} ${say.wishes_note}` });
+  return byWishes(figures, queue, balances, { column: column.district, note: `${words.district_note} ${say.wishes_note}`, enough: say.enough_in_districts });
 }
 
 function byKindergarten(figures: Figures, queue?: QueueName): Answer {
   const balances = figures.kindergartens.flatMap((one) => balanceOf(kindergartenName(one), one, queue));
-  return byWishes(figures, queue, balances, { column: tableWords.kindergarten, note: say.wishes_note });
+  return byWishes(figures, queue, balances, { column: tableWords.kindergarten, note: say.wishes_note, enough: say.enough_for_wishes });
 }
 
 export const SHORTAGE_QUESTIONS: Question[] = [

@@ -11,7 +11,7 @@ import type { Figures, Kindergarten, LastReports, QueueName, Referrals, Totals }
 /** A kindergarten counts as silent after this many weeks without a report. */
 const SILENT_WEEKS = 4;
 /** The lower bounds of the chart's ranges. */
-const WEEK_BOUNDS = [0, 2, SILENT_WEEKS, 8, 13];
+export const WEEK_BOUNDS = [0, 2, SILENT_WEEKS, 8, 13];
 const OUTCOMES = ["enrolled", "lapsed", "declined", "revoked", "withdrawn"] as const;
 const OUTCOME_NAMES = [column.enrolled, column.lapsed, column.declined, column.revoked, column.withdrawn];
 export const REFERRAL_COLUMNS = [column.made, ...OUTCOME_NAMES, column.lapsed_share];
@@ -44,19 +44,25 @@ function silences({ kindergartens, date }: Figures): (Kindergarten & { weeks: nu
   return ranked(rows, ({ last_report: last }) => (last === null ? 0 : -Date.parse(last)));
 }
 
-export const countSilent = (figures: Figures): number => silences(figures).filter(({ weeks }) => weeks >= SILENT_WEEKS).length;
+export function lastReportsOf(figures: Figures): LastReports {
+  const all = silences(figures).map(({ weeks }) => weeks);
+  const weeks = WEEK_BOUNDS.map((from, i) => all.filter((one) => one >= from && one < (WEEK_BOUNDS[i + 1] ?? Infinity)).length);
+  return { count: all.length, weeks, never: all.length - sum(weeks) };
+}
 
-/** Returns how many REPORTS are too old. BOUNDS are the lower bounds of their ranges of weeks. */
-export const countSilentIn = (bounds: number[], { weeks, never }: LastReports): number => never + sum(weeks.filter((_, i) => bounds[i] >= SILENT_WEEKS));
+/** Returns how many REPORTS are too old. BOUNDS are the lower bounds of their ranges of weeks. A kindergarten that has never
+ * reported does not count, because it may have been added yesterday. */
+export const countSilent = (bounds: number[], { weeks }: LastReports): number => sum(weeks.filter((_, i) => bounds[i] >= SILENT_WEEKS));
 
 /** Returns the sentences and the chart about the kindergartens' last REPORTS. */
 export function silenceAnswer(bounds: number[], reports: LastReports): Answer {
   const { count, weeks, never } = reports;
-  const silent = countSilentIn(bounds, reports);
+  const silent = countSilent(bounds, reports);
+  const notYet = never > 0 && t(say.never_reported, { n: never, all: count });
   const bars = bounds.map((from, i) => ({ label: i + 1 < bounds.length ? t(say.weeks, { from, to: bounds[i + 1] - 1 }) : t(say.last_weeks, { from }), values: [weeks[i]] }));
   return {
-    lead: silent > 0 ? t(say.silent, { n: silent, all: count }) : say.none_silent,
-    more: [never > 0 && t(say.never_reported, { n: never })],
+    lead: silent > 0 ? t(say.silent, { n: silent, all: count }) : notYet || say.none_silent,
+    more: [silent > 0 && notYet],
     note: say.silent_note,
     chart: { type: "stacked", series: [column.by_last_report], bars: [...bars, { label: say.never, values: [never] }] },
   };
@@ -65,10 +71,8 @@ export function silenceAnswer(bounds: number[], reports: LastReports): Answer {
 function silentKindergartens(figures: Figures): Answer {
   const rows = silences(figures);
   if (rows.length === 0) return { lead: say.no_kindergartens };
-  const never = rows.filter(({ weeks }) => weeks === Infinity).length;
-  const counts = WEEK_BOUNDS.map((from, i) => rows.filter(({ weeks }) => weeks >= from && weeks < (WEEK_BOUNDS[i + 1] ?? Infinity)).length);
   return {
-    ...silenceAnswer(WEEK_BOUNDS, { count: rows.length, weeks: counts, never }),
+    ...silenceAnswer(WEEK_BOUNDS, lastReportsOf(figures)),
     table: {
       columns: [tableWords.kindergarten, column.district, column.last_report, column.weeks],
       rows: rows.map(({ name, district, last_report: last, weeks }) => [name, district, ...(last === null ? [say.never, null] : [dateCell(last), weeks])]),

@@ -103,13 +103,15 @@ export function howChanged(figures: Totals, queue?: QueueName): Answer {
   const [year, month] = months[0].month.split("-");
   const total = (name: "applied" | "imported" | "enrolled") => sum(months.map((one) => one[name]));
   const hasHistory = months.length > 1;
+  const imported = total("imported") - months[0].imported;
   return {
     lead: !hasHistory ? say.first_month : now === before ? say.same : t(now > before ? say.grew : say.shrank, { n: Math.abs(now - before) }),
     more: [
       hasHistory && t(say.then_and_now, { month: monthNames[Number(month) - 1], year, before, now }),
+      imported > 0 && t(say.imported, { n: imported }),
       !queue && t(say.flow, { applied: total("applied"), enrolled: total("enrolled") }),
     ],
-    note: total("imported") > 0 ? `${say.months_note} ${say.imported_note}` : say.months_note,
+    note: say.months_note,
     chart: hasHistory ? { type: "line", points: months.map((one, i) => ({ month: one.month, value: counts[i] })) } : undefined,
     table: queue
       ? { columns: [column.month, column.waiting], rows: months.map((one, i) => [monthCell(one.month), counts[i]]) }

@@ -14,7 +14,7 @@ import { type AreaAddress, linksAbove, readAddress } from "../../overview/areas"
 import { Answers, Progress } from "../../overview/body";
 import type { Figures } from "../../overview/figures";
 import { SHORTAGE_QUESTIONS } from "../../overview/shortage";
-import { countSilent, UNUSED_QUESTIONS } from "../../overview/unused";
+import { lastReportsOf, UNUSED_QUESTIONS, WEEK_BOUNDS } from "../../overview/unused";
 import { WAITING_QUESTIONS } from "../../overview/waiting";
 import { WitnessNotices } from "../../overview/witnesses";
 import { Gate } from "../../staff/gate";
@@ -48,7 +48,7 @@ function Overview({ session, territory }: Scope): JSX.Element {
       <WitnessNotices territory={territory.territory} />
       <Progress asked={asked} />
       {isEmpty && <p class="notice">{words.empty}</p>}
-      {figures && !isEmpty && <Answers questions={QUESTIONS} {...{ figures, subject }} silentCount={countSilent(figures)} />}
+      {figures && !isEmpty && <Answers questions={QUESTIONS} {...{ figures, subject }} reports={lastReportsOf(figures)} bounds={WEEK_BOUNDS} />}
     </>
   );
 }
