@@ -27,6 +27,7 @@ async function apply() {
 
 async function subscribe(family, application) {
   await goTo(family, `/en/n/${application}#c=${CODE}`);
+  await family.click(".menu [href='#telling']");
   await family.check("#contact-program");
   await family.check("#contact-calls");
   await family.fill("#contact-name", NAME);
@@ -66,6 +67,7 @@ async function reachAndEnrol(head, family, application) {
   assert.equal(texts[3].text, texts[2].text);
 
   await family.reload();
+  await family.click(".menu [href='#telling']");
   await family.getByText(contact.looks).click();
   await family.locator("#telling details li", { hasText: "№ 1" }).waitFor();
   await family.locator("#telling li", { hasText: message.place_title }).waitFor();

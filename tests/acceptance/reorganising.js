@@ -134,6 +134,7 @@ test("the effect of a move is shown before anything is written", async () => {
 
   await onPhone(async (family) => {
     await goTo(family, `/en/n/${old.plain.application}#c=${old.plain.code}`);
+    await family.click(".menu [href='#telling']");
     await family.check("#contact-program");
     await family.fill("#contact-phone", "8 701 000 00 67");
     await family.keyboard.press("Enter");

@@ -107,7 +107,7 @@ class MainPath(unittest.TestCase):
             self.get_a_place(family, number)
             with firefox.Firefox(self.town.directory / "head") as head:
                 self.enrol(head, number)
-            family.read(say("cause.own_enrolled"))  # The open page learns it without a reload.
+            family.read(say("standing.enrolled"))  # The open page learns it without a reload.
         self.assertEqual(self.town.write("show", number)["state"], "enrolled")
 
 

@@ -180,8 +180,8 @@ test("free places are there for each town", async () => {
 });
 
 test("a number leads to its place in the order", async () => {
-  await visit(`/kk/n/${NUMBER}`, town(), async (page) => {
-    await follow(page.locator(".queue a"));
+  await visit(`/kk/n/${NUMBER}#more`, town(), async (page) => {
+    await follow(page.getByRole("link", { name: "Бүкіл кезекті көру" }));
     assert.match(await page.locator(".mine").innerText(), new RegExp(`^42\\s+${NUMBER}`));
   });
 });

@@ -8,7 +8,7 @@ import { launchBrowser } from "./chromium.js";
 import { digestOf, MAIL, notifier, PUSH_KEY, refusal, tokenOf } from "./notifier.js";
 import { CODE, NUMBER, town } from "./town.js";
 
-const PAGE = `/en/n/${NUMBER}`;
+const PAGE = `/en/n/${NUMBER}#telling`;
 const SIBLING = NUMBER + 1;
 const KEYS = { p256dh: PUSH_KEY, auth: Buffer.alloc(16).toString("base64") };
 const endpoint = (number) => `https://push.example/${number}`;

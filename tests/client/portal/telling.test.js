@@ -9,7 +9,7 @@ import { CONTACT, digestOf, MAIL, notifier, refusal, tokenOf, TOLD } from "./not
 import { inspectScreens } from "./screens.js";
 import { CODE, NUMBER, town } from "./town.js";
 
-const PAGE = `/en/n/${NUMBER}`;
+const PAGE = `/en/n/${NUMBER}#telling`;
 const by = `Receipt ${CODE}`;
 const PHONE = { ...MAIL, number: 2, way: "program", address: "+7 ••• ••• •• 67" };
 const BROWSER = { ...MAIL, number: 3, way: "push", address: "https://push.example", digest: digestOf("https://push.example/9") };
@@ -207,7 +207,7 @@ test("a confirmation link needs no code, survives a notifier that is down, and l
     await page.evaluate(() => (location.hash = "confirm=abc"));
     await page.getByText("This link is incomplete").waitFor();
   };
-  return open({ failure: refusal(503, "busy") }, act, { path: `${PAGE}#confirm=${tokenOf(1)}`, remembers: {} });
+  return open({ failure: refusal(503, "busy") }, act, { path: `/en/n/${NUMBER}#confirm=${tokenOf(1)}`, remembers: {} });
 });
 
 test("an e-mail's link unsubscribes without the code, but only after a question", () => {
@@ -220,7 +220,7 @@ test("an e-mail's link unsubscribes without the code, but only after a question"
     assert.deepEqual(state.posted, [{ action: "/unsubscribe", token: tokenOf(1), by: undefined }]);
     assert.equal(new URL(page.url()).hash, "");
   };
-  return open({ addresses: [MAIL] }, act, { path: `${PAGE}#stop=${tokenOf(1)}`, remembers: {} });
+  return open({ addresses: [MAIL] }, act, { path: `/en/n/${NUMBER}#stop=${tokenOf(1)}`, remembers: {} });
 });
 
 test("a family leaves and erases its name and number in a town that has no way to notify it", () =>
@@ -245,13 +245,13 @@ test("a family sees that staff entered its number, and who looked at it", () =>
 test("each screen of the notifications section is accessible and fits (matrix)", () => {
   const having = (first) => () => notifier(first).answers;
   const click = (selector) => (page) => page.locator(selector).first().click();
-  const path = `/n/${NUMBER}`;
+  const path = `/n/${NUMBER}#telling`;
   const addresses = [TOLD, { ...PHONE, confirmed: false }, { ...BROWSER, notification: "turn", outcome: "failed" }];
   const answers = town();
   const screens = [
     ["addresses", path, having({ addresses, contact: CONTACT, looks: LOOKS }), click("#telling .plain"), "#telling .notice"],
     ["contact", path, having({}), click("#contact-calls"), "#contact-name"],
-    ["stop", `${path}#stop=${tokenOf(1)}`, having({ failure: refusal(503, "busy") }), null, "#telling .button"],
+    ["stop", `/n/${NUMBER}#stop=${tokenOf(1)}`, having({ failure: refusal(503, "busy") }), null, "#telling .button"],
     ["address", path, having({ ways: ["mail"] }), click("#telling form .button"), "#telling [role=alert]"],
   ];
   return visit(BLANK, answers, (page) => inspectScreens(page, answers, screens), { remembers: FAMILY });
