@@ -158,6 +158,7 @@ test("the family and the clerk read the author and the reason, and open the deci
   });
   await onPhone(async (page) => {
     await goTo(page, `/en/n/${children.mistyped}#c=${CODE}`);
+    await page.click("a[href='#decision']");
     await openDecision(page);
   });
 });
@@ -188,8 +189,9 @@ test("while the notifier is down, a quiet ending waits, and another decision get
   await onPhone(async (family) => {
     for (const [i, name] of ["undecided", "declining"].entries()) {
       await goTo(family, `/en/n/${children[name]}#c=${CODE}`);
-      await family.getByRole("button", { name: telling.program }).last().click();
-      await enter(family, "#address", `8 701 000 00 6${i}`);
+      await family.click(".menu [href='#telling']");
+      await family.check("#contact-program");
+      await enter(family, "#contact-phone", `8 701 000 00 6${i}`);
       let link;
       while (!(link = (await town.texts(1)).find(({ to }) => to === `+7701000006${i}`))) await pause();
       await family.evaluate((fragment) => (location.hash = fragment), link.text.match(/#confirm=\w+/)[0]);

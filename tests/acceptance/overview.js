@@ -217,7 +217,8 @@ test("a family sees first the kindergartens whose details name a group for its c
       const { application } = (await ask("applications", { body })).body;
       for (const language of ["kk", "ru", "en"]) {
         await goTo(page, `/${language}/n/${application}#c=${CODE}`);
-        await page.locator("#wishes > .way").click();
+        await page.click(".menu [href='#wishes']");
+        await page.locator("#wishes > .button").click();
         await page.locator("#wishes .forward").first().waitFor();
         await settle(page);
         if (process.env.KEZEK_PICTURES) await page.locator("#wishes").screenshot({ path: `${process.env.KEZEK_PICTURES}/demand-${language}.png` });

@@ -199,10 +199,10 @@ test("while a territory is halted no page promises a list, and the town's settin
   return work(BLANK, answers, async (page) => {
     for (const path of [PAGE, "/en/", "/en/places/1", "/en/town/1"]) {
       await page.show(path);
-      await page.getByText("The department has paused").waitFor();
+      await page.getByText(/The department has (paused|suspended)/).waitFor();
       assert.doesNotMatch(await page.innerText("main"), /18:00/, path);
     }
-    assert.match(await page.innerText(".facts"), /By the families’ lists[^]*Paused/);
+    assert.match(await page.innerText(".facts"), /By the families’ lists[^]*Suspended/);
   });
 });
 
