@@ -252,12 +252,14 @@ test("an import knows these grounds and names a child without a number, and clos
   for (const language of ["kk", "ru", "en"]) {
     await goTo(first, `/${language}/staff/register?territory=1`);
     await first.setInputFiles("#file", { name: "register.csv", mimeType: "text/csv", buffer });
-    await first.selectOption("[id^=whose]", "child");
+    if (language === "kk") await first.selectOption("[id^=whose]", "child"); // The browser remembers the answer.
+    await press(first, wordsOf("register", language).register.compare);
     await first.getByText(fill(wordsOf("layout", language).reconciled.unidentified, { n: 1 })).waitFor();
     await look(first, `register-${language}`);
   }
   const index = await town.index();
-  for (const name of [register.compare, fill(register.bring, { n: 3 }), register.close]) await press(first, name);
+  await first.getByRole("button", { name: fill(register.bring, { n: 3 }) }).click();
+  await press(first, register.close);
   await first.getByText(register.close_protects).waitFor();
   await press(first, register.close_yes);
   await first.getByText("the register is closed").waitFor();
