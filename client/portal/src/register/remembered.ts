@@ -28,11 +28,11 @@ function answersOfColumns(columns: Stored["columns"] = {}): [string, string][] {
   );
 }
 
-const nameOf = (territory?: number): string => (territory ? `register.answers.${territory}` : SHARED);
+const nameOf = (territory: number): string => `register.answers.${territory}`;
 
 /** A territory without answers of its own starts from the shared ones. They may be another territory's, so they count as those of
  * another file. */
-export function recallAnswers(mark: string, territory?: number): Remembered {
+export function recallAnswers(mark: string, territory: number): Remembered {
   const own = recall<Stored>(nameOf(territory));
   const stored = own ?? recall<Stored>(SHARED) ?? {};
   const { answers = {}, earlier = {} } = stored;
@@ -45,6 +45,6 @@ export function recallAnswers(mark: string, territory?: number): Remembered {
   };
 }
 
-export function keepAnswers(remembered: Remembered, territory?: number): void {
+export function keepAnswers(remembered: Remembered, territory: number): void {
   keep(nameOf(territory), remembered);
 }

@@ -239,15 +239,15 @@ test("the first children of a queue follow the calling order of the rules", () =
 
 test("an answer about one file is only suggested for another, and a privilege's name keeps its meaning", () => {
   const sheets = [{ ...sheetOf("", `${HEADINGS};Льгота`, child(1, "по списку"), child(2)), hiddenRows: new Set([2]) }];
-  keepAnswers({ mark: "one", answers: { hidden: "left", "privilege.по списку": "first_priority" }, earlier: {} });
-  const checkAs = (mark: string): Checked => checkSheets(sheets, recallAnswers(mark).answers, recallAnswers(mark).earlier);
+  keepAnswers({ mark: "one", answers: { hidden: "left", "privilege.по списку": "first_priority" }, earlier: {} }, 1);
+  const checkAs = (mark: string): Checked => checkSheets(sheets, recallAnswers(mark, 1).answers, recallAnswers(mark, 1).earlier);
   assert.deepEqual(openOf(checkAs("one")), []);
   assert.deepEqual(checkAs("other").questions.filter(({ answer }) => !answer).map(({ about, suggestion }) => [about, suggestion]), [["hidden", "left"]]);
 });
 
 test("the columns and words that an earlier version stored still apply", () => {
   keep("register", { columns: { "№|ФИО|ИИН|Дата рождения|Дата подачи|Группа": { name: 1, iin: 2, born: 3, applied: 4, group: 5 } }, answers: { "group.младшая": "ordinary" } });
-  const checked = checkSheets([sheetOf("", `${HEADINGS};Группа`, child(1, "младшая"))], recallAnswers("any").answers);
+  const checked = checkSheets([sheetOf("", `${HEADINGS};Группа`, child(1, "младшая"))], recallAnswers("any", 2).answers);
   assert.deepEqual([openOf(checked), checked.children[0].order], [[], 10_000_002]);
 });
 
