@@ -49,7 +49,7 @@ const STATES = [
   ["/queue/1/2020/ordinary", "Қазір сұрау көп."],
   ["/queue/1/1999/ordinary", "Мұндай кезек жоқ"],
   ["/queue", "Мұндай кезек жоқ"],
-  ["/queue/1/2022/ordinary?application=5", "Бұл кезекте мұндай өтініш жоқ."],
+  ["/queue/1/2022/ordinary?application=5", "осы кезекте нөмірі жоқ."],
   ["/check/1007", "Бәрі дұрыс"],
   ["/check/1010", "Сәйкес емес"],
   ["/check/1011", "Сәйкес емес"],
@@ -110,13 +110,28 @@ test("a closed town promises no list, no place in its queue and no turn", async 
   await visit(BLANK, answers, (page) => expectTexts(page, pages), { remembers: { ...FAMILY, "kezek.town": 1 } });
 });
 
+test("the pages say who is called first, and that a town has no kindergarten", async () => {
+  const answers = town({ "territories/1/kindergartens": { index: 1, territory: 1, kindergartens: [] } });
+  const [place] = answers.territories.territories;
+  answers.territories = { index: 1, territories: [{ ...place, settings: { ...place.settings, by_wishes: true } }] };
+  answers.bulletins.lists = [];
+  Object.assign(answers["territories/1/queues"].queues[0].waiting, { owed: 2, general: 83 });
+  await visit(BLANK, answers, (page) =>
+    expectTexts(page, [
+      ["/places/1", /No open kindergarten/, /18:00/],
+      ["/town/1", /Called before all of them:\s2/, /undefined/],
+      ["/queue/1/2022/ordinary", /the next family goes first/, /undefined/],
+    ]),
+  );
+});
+
 test("a page states nothing that depends on an answer which it did not get", async () => {
   const answers = town({ territories: busy, "territories/1": busy, config: busy, "applications/5": busy });
   answers.bulletins.lists = [{ ...answers.bulletins.lists[0], state: "published", choose_at: answers.bulletins.next_morning }];
   await visit(BLANK, answers, (page) =>
     expectTexts(page, [
       ["/places/1", /6\splaces for tomorrow/, /Choosing opens|press one button/],
-      ["/queue/1/2022/ordinary?application=5", busy.body.title, /not in this queue/],
+      ["/queue/1/2022/ordinary?application=5", busy.body.title, /no position in this queue/],
       ["/help", busy.body.title, /enters the application again/],
     ]),
   );

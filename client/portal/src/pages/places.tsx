@@ -102,6 +102,7 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
   const lists = answer.lists
     .filter((list) => list.birth_year === year && list.kind === kind && list.free > 0)
     .sort((a, b) => rank(a) - rank(b));
+  const hasNoKindergarten = known.isAnswered && answer.lists.length === 0 && !kindergartens.some(({ open }) => open);
   const listed = new Set(lists.flatMap((list) => list.places.map(({ kindergarten }) => kindergarten)));
   const { fields, fitting, isAll } = useFilter(kindergartens.filter(({ kindergarten }) => listed.has(kindergarten)));
   return (
@@ -118,6 +119,8 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
             <section class="card">
               <Failed {...asked} />
             </section>
+          ) : hasNoKindergarten ? (
+            <p class="card">{places.no_kindergartens}</p>
           ) : (
             <Now answer={answer} lists={lists} application={application} town={town} again={asked.again} />
           )}

@@ -74,6 +74,7 @@ function Queue() {
           <h1>{asked.problem?.status === 404 ? words.unknown : title}</h1>
           {order && asked.problem && <p role="status">{asked.problem.title}</p>}
           {order && <About {...order} />}
+          {town?.settings.by_wishes && !!order?.count && <p>{words.by_wishes}</p>}
         </>
       }
     >

@@ -98,6 +98,7 @@ function QueueList({ territory, queues }: { territory: number; queues: Queue[] }
             <p class="quiet">
               {t(words.by_category, { out: waiting.out_of_turn, first: waiting.first_priority, general: waiting.general })}
             </p>
+            {waiting.owed > 0 && <p class="quiet">{t(words.owed, { n: waiting.owed })}</p>}
             {open_places > 0 && <p class="forward">{t(words.open_places, { n: open_places })}</p>}
           </li>
         ))}
