@@ -20,6 +20,56 @@ static size_t find(const struct kz_daily_summary *summary, const struct kz_move 
     return i;
 }
 
+static bool is_bulk_arrival(const struct kz_move *move)
+{
+    return move->cause == KZ_CAUSE_OWN_IMPORTED || move->cause == KZ_CAUSE_OWN_MOVED_IN;
+}
+
+/* Returns true if MOVE completes the bulk operation with which the application arrived. Of the
+ * changes to the application itself, only those that enter its date, wishes or place do. Any other
+ * is a decision that the family must see. */
+static bool continues_arrival(const struct kz_daily_summary *summary, const struct kz_step *step,
+                              const struct kz_move *move)
+{
+    const struct kz_day_cause *lines = summary->causes;
+
+    if (summary->count == 0 || !is_bulk_arrival(&lines[0].move) ||
+        move->bulk != lines[0].move.bulk || step->time - lines[0].time >= KZ_BULK_ARRIVAL_MS)
+        return false;
+    if (move->cause == KZ_CAUSE_OWN_ATTENDED) {
+        /* An import rests the child until its place is recorded. That rest has no author. */
+        return summary->count == 1 ||
+               (summary->count == 2 && lines[1].move.cause == KZ_CAUSE_OWN_RESTED &&
+                lines[1].move.author == KZ_AUTHOR_UNKNOWN);
+    }
+    return summary->first_open == 0 &&
+           (move->cause < KZ_CAUSE_RATIO || move->cause == KZ_CAUSE_OWN_REDATED ||
+            move->cause == KZ_CAUSE_OWN_WISHED);
+}
+
+static void shift_later_lines(struct kz_daily_summary *summary, size_t line, int32_t by)
+{
+    for (size_t i = line + 1; i < summary->count; i++) {
+        summary->causes[i].before += by;
+        summary->causes[i].after += by;
+    }
+}
+
+static void merge_into_arrival(struct kz_daily_summary *summary, const struct kz_step *step,
+                               const struct kz_move *move)
+{
+    int32_t by = (int32_t)move->after - (int32_t)move->before;
+
+    summary->causes[0].last_index = step->index;
+    if (move->cause == KZ_CAUSE_OWN_ATTENDED) {
+        summary->causes[0].after = 0;
+        summary->count = summary->first_open = 1;
+    } else {
+        summary->causes[0].after += by;
+        shift_later_lines(summary, 0, by);
+    }
+}
+
 static struct kz_day_cause *add(struct kz_daily_summary *summary)
 {
     if (summary->count == summary->capacity) {
@@ -43,6 +93,10 @@ void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_ste
 
     if (summary->count > 0 && summary->causes[summary->count - 1].date != date)
         summary->first_open = summary->count;
+    if (continues_arrival(summary, step, move)) {
+        merge_into_arrival(summary, step, move);
+        return;
+    }
     size_t i = find(summary, move);
     if (i == summary->count) {
         *add(summary) = (struct kz_day_cause){
@@ -62,13 +116,10 @@ void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_ste
     cause->after += by;
     cause->by += is_end ? 0 : by;
     cause->exceeds_count |= kz_move_exceeds_count(move);
-    for (i++; i < summary->count; i++) {
-        summary->causes[i].before += by;
-        summary->causes[i].after += by;
-    }
+    shift_later_lines(summary, i, by);
     /* The application entered or left a queue here, so later position changes must not be merged
      * into the earlier lines. */
-    if (is_end) summary->first_open = summary->count;
+    if (is_end && !is_bulk_arrival(move)) summary->first_open = summary->count;
 }
 
 void kz_daily_summary_finish(struct kz_daily_summary *summary)

@@ -41,7 +41,10 @@ struct kz_daily_summary {
 };
 
 /* Adds MOVE, the next change of the application's position, to the summary. STEP supplies the index
- * and the time of the entry that caused it, so any step of that entry will do. */
+ * and the time of the entry that caused it, so any step of that entry will do.
+ *
+ * If the application arrived through a bulk operation (kz_move_merge_bulk()), the rest of that
+ * operation is merged into the first line, whose `after` is then the position that it gave. */
 void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_step *step,
                            const struct kz_move *move);
 

@@ -153,6 +153,7 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
     struct kz_step step = {
         .type = (uint8_t)entry->type,
         .author = kz_machine_author(machine, entry),
+        .bulk = kz_bulk_of(machine, entry),
         .application = (uint32_t)change->application,
         .applied_at = change->applied_at,
         .state_before = before->state,

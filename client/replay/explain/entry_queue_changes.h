@@ -19,6 +19,7 @@
 #ifndef KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
 #define KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
 
+#include "client/replay/explain/bulk_operation.h"
 #include "statemachine/rules/machine.h"
 
 #include <stdbool.h>
@@ -72,11 +73,12 @@ struct kz_step {
      * and KZ_NOT_WAITING if it has no position. */
     uint8_t set_before;
     uint8_t set_after;
-    uint8_t author : 4; /* The enum kz_author of the entry. */
+    uint8_t author : 3; /* The enum kz_author of the entry. */
+    uint8_t bulk : 2;   /* The enum kz_bulk of the entry. */
     /* The remaining fields hold values as of the end of the step. `category` and `unused` (the
      * number of unused offers) describe the application. The next three describe how the queue's
      * categories take turns, as in struct kz_calling. */
-    uint8_t category : 4;
+    uint8_t category : 3;
     uint8_t unused;
     uint16_t cycle;
     uint8_t first_priority;
@@ -89,6 +91,7 @@ struct kz_step {
     uint32_t detail;
 };
 
+_Static_assert(KZ_AUTHOR_END <= 8 && KZ_CATEGORY_END <= 8, "a step has three bits for each");
 _Static_assert(sizeof(struct kz_step) == 48, "steps are stored in a file and must have no padding");
 
 /* Returns true if STEP changes neither the state of its application nor any position. */

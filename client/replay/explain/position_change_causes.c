@@ -14,6 +14,11 @@
 struct kz_explainer {
     /* Until this time, a `rest` with the family's code may be part of an import. */
     int64_t importing_until;
+    /* The first application of the latest import into this queue, and the time until which a `rest`
+     * of its applications counts as a part of it. */
+    uint32_t import_first;
+    int64_t import_until;
+    enum kz_bulk bulk; /* The bulk operation of the current entry. */
     uint64_t application;
     int64_t applied_at;
     /* The values that determine positions in the application's queue: how many applications wait in
@@ -50,7 +55,20 @@ bool kz_move_exceeds_count(const struct kz_move *move)
 {
     uint32_t distance =
         move->before < move->after ? move->after - move->before : move->before - move->after;
+    /* The changes of a bulk operation go in both directions, so its count says nothing here. */
+    if (move->cause == KZ_CAUSE_IMPORTED || move->cause == KZ_CAUSE_MOVED_IN) return false;
     return move->cause < KZ_CAUSE_RATIO && distance > move->count;
+}
+
+void kz_move_merge_bulk(struct kz_move *move)
+{
+    bool is_import = move->bulk == KZ_BULK_IMPORT;
+
+    if (move->bulk == KZ_BULK_NONE) return;
+    if (move->cause < KZ_CAUSE_RATIO)
+        move->cause = is_import ? KZ_CAUSE_IMPORTED : KZ_CAUSE_MOVED_IN;
+    if (move->cause == KZ_CAUSE_OWN_JOINED)
+        move->cause = is_import ? KZ_CAUSE_OWN_IMPORTED : KZ_CAUSE_OWN_MOVED_IN;
 }
 
 struct kz_explainer *kz_explainer_create(uint64_t application)
@@ -192,6 +210,7 @@ static void add(struct kz_explainer *explainer, enum kz_cause merge_key, struct 
     KZ_ASSERT(explainer->move_count < KZ_MOVES_MAX);
     /* By wishes, a lapse starts a rest even if no call went unanswered (R23). */
     if (move.cause == KZ_CAUSE_OWN_RESTING && move.count == 0) move.cause = KZ_CAUSE_OWN_ON_HOLD;
+    move.bulk = explainer->bulk;
     explainer->last_cause = merge_key;
     explainer->moves[explainer->move_count++] = move;
 }
@@ -215,6 +234,7 @@ void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *en
 {
     memset(&explainer->calling, 0, sizeof explainer->calling);
     memset(explainer->ahead, 0, sizeof explainer->ahead);
+    explainer->import_until = 0;
     explainer->since = entering->index;
     explainer->applied_at = entering->applied_at;
     explainer->set = KZ_NOT_WAITING;
@@ -244,6 +264,22 @@ static enum kz_author take_author(struct kz_explainer *explainer, const struct k
     explainer->importing_until =
         is_entered && step->time < INT64_MAX - IMPORT_MS ? step->time + IMPORT_MS : 0;
     return is_uncertain ? KZ_AUTHOR_UNKNOWN : step->author;
+}
+
+/* Returns the bulk operation of STEP. The `rest` that an import writes with the family's code has
+ * no mark, so it is recognized by its application and its time. */
+static enum kz_bulk take_bulk(struct kz_explainer *explainer, const struct kz_step *step)
+{
+    bool is_importing = step->time < explainer->import_until;
+
+    if (step->type == KZ_APPLICATION && step->bulk == KZ_BULK_IMPORT) {
+        if (!is_importing) explainer->import_first = step->application;
+        explainer->import_until = step->time < INT64_MAX - IMPORT_MS ? step->time + IMPORT_MS : 0;
+    }
+    if (is_importing && step->type == KZ_REST && step->author == KZ_AUTHOR_FAMILY &&
+        step->application >= explainer->import_first)
+        return KZ_BULK_IMPORT;
+    return step->bulk;
 }
 
 static void add_own_step(struct kz_explainer *explainer, const struct kz_step *step,
@@ -329,6 +365,7 @@ bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *ste
     bool is_own = step->application == explainer->application &&
                   (step->index > explainer->since || (step->index == explainer->since && !leaves));
     bool is_note = kz_step_is_note(step);
+    explainer->bulk = take_bulk(explainer, step);
     /* A `wish` that also ends a rest has two moves. */
     if (is_own && (is_note || step->type == KZ_WISH)) add_note(explainer, step);
     if (is_note) return false;

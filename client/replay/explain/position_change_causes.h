@@ -43,8 +43,13 @@ enum kz_cause {
     KZ_CAUSE_ATTENDED,
     KZ_CAUSE_REST_OVER,
     KZ_CAUSE_RENEWED,
+    /* The explainer never returns the causes of bulk operations (kz_move_merge_bulk()). */
+    KZ_CAUSE_IMPORTED,
+    KZ_CAUSE_MOVED_IN,
     KZ_CAUSE_RATIO,
     KZ_CAUSE_OWN_JOINED,
+    KZ_CAUSE_OWN_IMPORTED,
+    KZ_CAUSE_OWN_MOVED_IN,
     KZ_CAUSE_OWN_CALLED,
     KZ_CAUSE_OWN_CLAIMED,
     KZ_CAUSE_OWN_ENROLLED,
@@ -129,6 +134,7 @@ struct kz_move {
     enum kz_cause cause;
     /* The author of the entry. It is unknown if the cause is another application. */
     enum kz_author author;
+    enum kz_bulk bulk; /* The bulk operation of which the entry is a part. */
     /* The positions before and after the move. 0 means that the application is not waiting. */
     uint32_t before;
     uint32_t after;
@@ -157,6 +163,10 @@ struct kz_move {
  * category.
  */
 bool kz_move_exceeds_count(const struct kz_move *move);
+
+/* If MOVE is a part of a bulk operation, and is the arrival of the application or was caused by
+ * another one, replaces its cause with that of the operation. */
+void kz_move_merge_bulk(struct kz_move *move);
 
 /* The maximum number of position changes (struct kz_move) that one ledger entry can produce for one
  * application. A `morning` entry produces the most, because it processes four kinds of expired

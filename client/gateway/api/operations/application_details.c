@@ -55,16 +55,19 @@ static enum kz_audience private_audience(const struct kz_call *call,
 
 static struct kz_past_position find_past_position(struct kz_gateway *gateway,
                                                   const struct kz_application_view *application,
-                                                  int32_t today)
+                                                  int32_t today, int64_t now)
 {
     struct kz_past_position past = {.date = today};
 
     if (application->position == 0) return past;
     if (!kz_past_positions_find(gateway->past_positions, gateway->mirror, application, today,
                                 &past)) {
-        struct kz_daily_summary changes =
-            summarize(gateway, application->number, (struct kz_changes_reader){.causes = 1});
+        const struct kz_changes_reader reader = {.causes = KZ_CAUSES_VERSION};
+        struct kz_daily_summary changes = summarize(gateway, application->number, reader);
         past.position = kz_position_changes_at(&changes, today - KZ_PAST_DAYS, &past.date);
+        /* While a bulk operation runs, the position from which movement counts still changes. */
+        if (changes.count > 0 && now - changes.causes[0].time >= KZ_BULK_ARRIVAL_MS)
+            kz_past_positions_store(gateway->past_positions, application, past);
         kz_daily_summary_finish(&changes);
     }
     return past;
@@ -108,7 +111,7 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
         (void)kz_passed_over_find(kz_change_index_history(changes, application.queue), &application,
                                   view.now - PASSED_OVER_MS, &history.passed_over);
     }
-    history.past = find_past_position(call->gateway, &application, local.date);
+    history.past = find_past_position(call->gateway, &application, local.date, view.now);
     history.proven = kz_entry_last_proved(call->gateway, &application, &history.proven_time);
     if (audience == KZ_ITS_CLERK && call->gateway->population != NULL)
         history.population = read_population_check(call->gateway, number);

@@ -17,8 +17,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The past position of a child who was in another queue on the past date. Replaying this queue
- * cannot determine that position. */
+/* The past position of a child who was in another queue on the past date, or has since arrived
+ * through a bulk operation. Only the child's own history determines that position. */
 #define UNKNOWN UINT32_MAX
 
 struct child {
@@ -174,7 +174,8 @@ static void compute_positions(struct queue *queue, struct kz_queue_history steps
         struct child *child = apply_step(&replay, step);
         if (!is_arrival(step)) continue;
         record_position(&replay, child, date_of(step));
-        if (step->type != KZ_APPLICATION) child->past.position = UNKNOWN;
+        if (step->type != KZ_APPLICATION || step->bulk != KZ_BULK_NONE)
+            child->past.position = UNKNOWN;
     }
     free(replay.sums);
 }
@@ -203,4 +204,14 @@ bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *m
     if (child == NULL || child->past.position == UNKNOWN) return false;
     *out_past = child->past;
     return true;
+}
+
+void kz_past_positions_store(struct kz_past_positions *cache,
+                             const struct kz_application_view *application,
+                             struct kz_past_position past)
+{
+    const struct queue *queue = kz_queue_map_find_or_add(&cache->queues, application->queue);
+    struct child *child = find_child(queue, application->applied_at, application->number);
+
+    if (child != NULL) child->past = past;
 }

@@ -15,8 +15,8 @@ struct kz_past_positions *kz_past_positions_create(void);
 void kz_past_positions_destroy(struct kz_past_positions *cache);
 
 /* Writes to OUT_PAST the queue position that APPLICATION had 30 days before TODAY. Returns false if
- * the application was in a different queue on that date. The caller must then compute the position
- * from the application's own history.
+ * the application was in a different queue on that date, or has since arrived through a bulk
+ * operation. The caller must then compute the position from the application's own history.
  *
  * A lookup costs O(log n) for a queue of n children. The first lookup in a queue on each day fills
  * the cache. That costs O(n log n), or about 20 ms for 100,000 children.
@@ -24,5 +24,10 @@ void kz_past_positions_destroy(struct kz_past_positions *cache);
 bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *mirror,
                             const struct kz_application_view *application, int32_t today,
                             struct kz_past_position *out_past);
+
+/* Keeps PAST until midnight. kz_past_positions_find() must just have failed for APPLICATION. */
+void kz_past_positions_store(struct kz_past_positions *cache,
+                             const struct kz_application_view *application,
+                             struct kz_past_position past);
 
 #endif

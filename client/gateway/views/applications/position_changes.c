@@ -7,6 +7,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#define BULK_CAUSES_VERSION 3 /* Earlier versions show each entry's own cause. */
+
 /* Adds the details of the position change MOVE to OBJECT. The portal inserts them into the sentence
  * that explains the change to the family. For example, if the ratio between the categories changed,
  * the details are the old and the new ratio. */
@@ -69,6 +71,18 @@ static json_t *day_of(const struct kz_day_cause *causes, size_t count)
                      (int)causes->before, "after", (int)causes[count - 1].after, "moves", moves);
 }
 
+/* Returns true if MOVE only repeats the last line, because several holidays were entered at once.
+ */
+static bool repeats_day_off(const struct kz_daily_summary *changes, const struct kz_step *step,
+                            const struct kz_move *move)
+{
+    if (changes->count == 0 || (move->cause != KZ_CAUSE_OWN_LAST_DAY_MOVED &&
+                                move->cause != KZ_CAUSE_OWN_TRANSFER_LAST_DAY_MOVED))
+        return false;
+    const struct kz_day_cause *last = &changes->causes[changes->count - 1];
+    return last->move.cause == move->cause && step->time - last->time < KZ_BULK_ARRIVAL_MS;
+}
+
 void kz_position_changes_take(struct kz_daily_summary *changes, struct kz_changes_reader reader,
                               const struct kz_step *step, const struct kz_move *move)
 {
@@ -76,11 +90,13 @@ void kz_position_changes_take(struct kz_daily_summary *changes, struct kz_change
     /* A corrected identity could hand an old date to another child, so everybody sees it (R52). */
     bool may_see_note = reader.sees_private || move->cause == KZ_CAUSE_OWN_IDENTIFIED;
 
-    shown.cause = kz_cause_in_version(move->cause, reader.causes);
+    if (reader.causes >= BULK_CAUSES_VERSION) kz_move_merge_bulk(&shown);
+    shown.cause = kz_cause_in_version(shown.cause, reader.causes);
     if (shown.cause == KZ_CAUSE_END || (kz_cause_is_note(move->cause) && !may_see_note)) return;
     if (move->cause > KZ_CAUSE_RATIO && !reader.sees_private) shown.count = 0;
     if (!reader.sees_private && move->cause == KZ_CAUSE_OWN_RESTING)
         shown.cause = kz_cause_in_version(KZ_CAUSE_OWN_ON_HOLD, reader.causes);
+    if (reader.causes >= BULK_CAUSES_VERSION && repeats_day_off(changes, step, &shown)) return;
     kz_daily_summary_take(changes, step, &shown);
 }
 
