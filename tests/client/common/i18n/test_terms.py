@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Checks that no catalogue uses a retired term. Each concept has one term in each language."""
+
+import json
+import pathlib
+import re
+import unittest
+
+CATALOGUES = pathlib.Path(__file__).resolve().parents[4] / "client/common/i18n"
+
+# For each language, the pattern of a retired term and the term that replaces it.
+RETIRED = {
+    "en": {
+        r"\b(a|your|its) rest\b|\b(resting|rests)\b": "break",
+        r"\bhalt(ed|s)?\b|\bpaused (the|new) lists": "suspended",
+        r"\bstop list": "pause",
+        r"\bclosed (your|the) application": "removed from the queue",
+    },
+    "ru": {
+        r"заявлени\w+ приостановлен|приостановлен\w* заявлени|стоп-лист": "на паузе",
+        r"закрыл\w* (ваше )?заявление": "снято с очереди",
+        r"выбыл\w* из очереди": "отозвано, снято с очереди",
+    },
+    "kk": {
+        r"түйме": "батырма",
+        r"өтініш\w* (уақытша )?тоқтатыл": "кідіріс",
+        r"өтініш\w* жапты": "кезектен шығарылды",
+        r"балабақшадан кет": "шығу",
+    },
+}
+
+
+class Terms(unittest.TestCase):
+    def test_no_catalogue_uses_a_retired_term(self) -> None:
+        found = [
+            f'{file.relative_to(CATALOGUES)}, {group}.{name}: write "{term}", not "{match[0]}"'
+            for language, terms in RETIRED.items()
+            for file in sorted(CATALOGUES.rglob(f"{language}.json"))
+            for group, texts in json.loads(file.read_text(encoding="utf-8")).items()
+            for name, text in texts.items()
+            for pattern, term in terms.items()
+            if (match := re.search(pattern, text, re.IGNORECASE))
+        ]
+        self.assertFalse(found, "\n" + "\n".join(found))
+
+
+if __name__ == "__main__":
+    unittest.main()
