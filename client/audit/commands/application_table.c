@@ -176,7 +176,7 @@ static void write_row(struct kz_csv *csv, const struct kz_machine *machine,
     kz_csv_message(csv, "kind", kz_enum_name(&kz_kind_names, view->queue.kind));
     kz_csv_message(csv, "category", kz_enum_name(&kz_category_names, view->category));
     kz_csv_date(csv, kz_date_at(view->applied_at, territory.utc_offset_minutes, &minutes));
-    kz_csv_message(csv, "listed", kz_enum_name(&kz_application_state_names, view->state));
+    kz_csv_message(csv, "state_cell", kz_enum_name(&kz_application_state_names, view->state));
     if (view->position != 0)
         kz_csv_number(csv, view->position);
     else

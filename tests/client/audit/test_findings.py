@@ -167,7 +167,7 @@ class Findings(audit.Case):
         self.assertEqual(found["Another refused entry"], [again])
         said = self.expect(0, "findings", "--data", self.data).out
         self.assertIn("Something tried without a right: 26\n", said)
-        self.assertIn("unknown 99: Application withdrawn or removed from the queue, № ", said)
+        self.assertIn("unknown 99: Withdrawal of an application, № ", said)
         counts = self.expect(0, "verify", "--data", self.data, "--by", "actor").out
         self.assertRegex(counts, r"(?m)^written by +entries +signed +refused$")
         self.assertRegex(counts, r"(?m)^portal 4 +27 +0 +26$")

@@ -41,8 +41,8 @@ class Passing(Pair):
 
     def test_the_entry_that_removed_the_first_is_named_although_it_was_undone(self):
         for entry_type, fields, undoing, text in [
-                ("rest", {}, "ready", "Break"), ("withdraw", {}, "reinstate", "Application withdrawn"),
-                ("postpone", {"until": "2026-11-01"}, "ready", "Break with an end date"),
+                ("rest", {}, "ready", "Rest"), ("withdraw", {}, "reinstate", "Withdrawal"),
+                ("postpone", {"until": "2026-11-01"}, "ready", "Rest with an end date"),
                 ("attend", {"kindergarten": 8, "evidence": PAPER}, "reinstate", "Record of a place")]:
             with self.subTest(entry_type):
                 self.setUp()

@@ -25,7 +25,7 @@ POLICY = {"evening": "18:00", "morning": "07:00", "first_priority": 1, "general"
           "access_unit": "working", "referral_days": 5, "stop_list_days": 0, "unused_limit": 3,
           "register_closed": False, "by_wishes": True, "transfers": True}
 REFUSED = "Another refused entry"
-LEFT = "Leaving a kindergarten soon after an exchange"
+LEFT = "A departure soon after an exchange"
 CANCELLED = "A family that cancelled three transfers or more"
 WAITS = "A child that attends a kindergarten and also waits"
 ELSEWHERE = "A child that has a place in one town and waits in another"
@@ -126,7 +126,7 @@ class Towns(audit.Case):
         self.add("leave", application=pair[1])
         soon = self.add("leave", after=90 * DAY - MINUTE, application=ring[0])
         self.add("leave", after=MINUTE, application=ring[1])
-        self.assertEqual(self.found(LEFT), {soon: f"Leaving a kindergarten, № {ring[0]}, =Сад 8"})
+        self.assertEqual(self.found(LEFT), {soon: f"Departure from a kindergarten, № {ring[0]}, =Сад 8"})
 
     def test_declines_and_lapses_count_only_against_the_family_that_caused_them(self) -> None:
         fickle, patient = pair = self.attending(7, 8)

@@ -29,6 +29,9 @@ RETIRED = {
     },
 }
 
+# Programs read these texts as values in the auditors' CSV files, so they stay as they were released.
+CSV_VALUES = ("entry", "state_cell")
+
 
 class Terms(unittest.TestCase):
     def test_no_catalogue_uses_a_retired_term(self) -> None:
@@ -37,11 +40,24 @@ class Terms(unittest.TestCase):
             for language, terms in RETIRED.items()
             for file in sorted(CATALOGUES.rglob(f"{language}.json"))
             for group, texts in json.loads(file.read_text(encoding="utf-8")).items()
+            if group not in CSV_VALUES
             for name, text in texts.items()
             for pattern, term in terms.items()
             if (match := re.search(pattern, text, re.IGNORECASE))
         ]
         self.assertFalse(found, "\n" + "\n".join(found))
+
+    def test_the_values_of_csv_files_keep_their_released_terms(self) -> None:
+        released = {
+            "en": ["Rest", "Withdrawal of an application", "resting", "paused", "withdrawn"],
+            "ru": ["Перерыв", "Отзыв заявления", "перерыв", "приостановлено", "отозвано"],
+            "kk": ["Үзіліс", "Өтінішті қайтарып алу", "үзілісте", "тоқтатылған", "қайтарып алынған"],
+        }
+        for language, expected in released.items():
+            words = json.loads((CATALOGUES / "auditors" / f"{language}.json").read_text(encoding="utf-8"))
+            entries = [words["entry"][name] for name in ("rest", "withdraw")]
+            states = [words["state_cell"][name] for name in ("resting", "paused", "withdrawn")]
+            self.assertEqual(entries + states, expected)
 
 
 if __name__ == "__main__":
