@@ -25,7 +25,7 @@ const SHOWN_DAYS_MIN = 30;
 export function findDecisions({ days }: Pick<Changes, "days">, reasons: Reason[] = []): Decision[] {
   return days.flatMap(({ date, moves }) => {
     const ownAt = (index: number) => moves.filter((move) => move.first_index === index && move.cause.startsWith("own_"));
-    const isOnEntry = moves.some(({ cause, author }) => cause === "own_joined" && author === "department");
+    const isOnEntry = moves.some(({ cause, author }) => /^own_(joined|imported|moved_in)$/.test(cause) && author === "department");
     const findUnindexed = (move: Move, type: DecisionType) => {
       const peers = moves.filter((other) => other.cause === move.cause && decidedBy(other)).reverse();
       const stored = reasons.filter((reason) => reason.type === type && reason.time.startsWith(date) && ownAt(reason.index).length === 0);

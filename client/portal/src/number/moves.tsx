@@ -60,6 +60,11 @@ function Line({ date, move, now, decisionAt }: { date: string; move: Move } & Pi
         <Amount move={move} />
         <span>
           {causeOf(move)}
+          {move.before === 0 && move.after > 0 && (
+            <small>
+              {position.title}: {count(move.after)}
+            </small>
+          )}
           {move.author && <small>{authors[move.author]}</small>}
           {move.between && <small>{note.between}</small>}
           <span class="quiet day">
@@ -98,6 +103,7 @@ function Amount({ move }: { move: Move }) {
 }
 
 export function causeOf(move: Move): string {
+  if (move.cause === "own_withdrew" && move.author) return move.author === "family" ? standing.by_family : standing.by_staff;
   return t(causes[move.cause], {
     n: move.count,
     ratio: move.ratio ?? "",

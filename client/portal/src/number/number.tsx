@@ -50,7 +50,7 @@ export const Large = ({ number }: { number: number }) => (
 export function Change({ change }: Pick<Application, "change">) {
   if (!change) return null;
   const { by, days } = change;
-  const time = days === 30 ? t(position.lately, { n: days }) : position.since;
+  const time = t(position.lately, { n: days });
   if (by === 0) {
     return (
       <span class="change quiet">

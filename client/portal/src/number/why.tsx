@@ -11,7 +11,7 @@ import { linesOf, Moves } from "./moves";
 import { Stairs } from "./stairs";
 
 /** The length of a history, unless the request names its start. */
-export const HISTORY_DAYS = 90;
+const HISTORY_DAYS = 90;
 
 interface WhyProps {
   application: Application;
