@@ -86,7 +86,9 @@ function countTorn(sample: Sample, start: number, edge: number, first: number, s
   };
   const [left, right] = childrenBeside(sample, start, edge, first, second);
   const isLeftWhole = (row: Sample[0]): boolean => isWhole(row.cells.slice(start, edge), row.children.some((column) => column < edge) || left.includes(row));
-  const isRightWhole = (row: Sample[0]): boolean => isWhole(row.cells.slice(edge, second + 1), row.children.some((column) => column >= edge && column <= second) || right.includes(row));
+  const isRightWhole = (row: Sample[0]): boolean =>
+    isColumnCount(row.cells.slice(edge, edge + 3)) ||
+    isWhole(row.cells.slice(edge, second + 1), row.children.some((column) => column >= edge && column <= second) || right.includes(row));
   return sample.filter((row) => !isLeftWhole(row)).length + sample.filter((row) => !isRightWhole(row)).length;
 }
 
