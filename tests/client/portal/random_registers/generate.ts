@@ -229,8 +229,8 @@ class Generator {
       const meaning = meaningOf(fact);
       if (meaning === "general") continue;
       // Only a fill can be seen in an empty cell. A merged cell belongs to several children, so it stays unmarked.
-      const first = carrier === "fill" ? cells[0] : name;
-      const marked = { row: cells.filter((_, i) => plan.carriers.category !== "merged" || table.fields[i].topic !== "category"), name: [name], first: [first] }[this.marked];
+      const own = cells.filter((_, i) => plan.carriers.category !== "merged" || table.fields[i].topic !== "category");
+      const marked = { row: own, name: [name], first: [carrier === "fill" ? own[0] : name] }[this.marked];
       if (carrier === "remark") Object.assign(name, { text: name.text + dice.pick([" (R)", " - R", ", R"]).replace("R", pen.say(VALUES[fact])), meaning });
       if (carrier === "comment") name.comment = pen.define(pen.say(VALUES[fact]), meaning);
       if (carrier === "hidden") page.hiddenRows.add(row);

@@ -20,7 +20,7 @@ const SEED_COUNT = process.env.KZ_SHORT ? 60 : 3000;
 /** These seeds have rare layouts that are easy to misread, so every run includes them. */
 const REGRESSION_SEEDS = [
   1251, 2674, 3323, 3669, 3908, 4143, 4443, 4450, 5229, 6713, 6856, 8817, 9216, 9493, 11579, 11717, 11840, 16123, 16250, 16272, 16813, 16941,
-  17531, 17688, 18005, 18152, 18524, 19960,
+  17531, 17688, 18005, 18152, 18524, 19960, 20791,
 ];
 /** An answer can raise new questions, but only a few times. */
 const ROUND_COUNT_MAX = 8;
