@@ -33,7 +33,7 @@ type View = { part: "list"; said?: string } | { part: "edit" | "toggle"; kinderg
 
 function Kindergartens({ session, actor, territory, refresh }: Scope): JSX.Element {
   const asked = useAsk<StoredKindergartens>(storedPath(territory.territory), { authorize: session.authorize });
-  const [view, show] = useState<View>({ part: "list" });
+  const [view, show] = useState<View>({ part: location.hash === "#department" ? "department" : "list" });
   const status = useRef<HTMLParagraphElement>(null);
   const list = asked.value;
   const author = { session, actor };
