@@ -2,21 +2,24 @@
 /* The department's overview shows and saves the figures that kezek-audit computes from the same ledger, and a family
  * sees the groups and the demand that a real gateway publishes. */
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { createHash, randomBytes } from "node:crypto";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 
 import { findBarriers } from "../client/portal/chromium.js";
 import { CODE } from "../client/portal/town.js";
 import { appoint, ask, goTo, inTown, onPhone, reloadUntil, settle, town } from "./story.js";
 
-const { overview: words, area: areaWords } = JSON.parse(readFileSync(new URL("../../client/common/i18n/overview/en.json", import.meta.url)));
+const { overview: words, area: areaWords, unused } = JSON.parse(readFileSync(new URL("../../client/common/i18n/overview/en.json", import.meta.url)));
 const PAGE = "/en/staff/overview";
 const YEAR = 2024;
 
 const sum = (values) => values.reduce((total, value) => total + value, 0);
 const waitingOf = (one) => [one.count, one.out_of_turn, one.first_priority, one.general, one.without_wishes];
-const placesOf = (one) => [one.free, one.reported, one.capacity, one.attending];
+const placesOf = (one) => [one.called, one.free, one.reported, one.capacity, one.attending];
+const emptyOf = ({ open, unreported }) => open + unreported;
 const districtOf = ({ district }) => district ?? words.no_district;
 
 function referralsOf({ made, enrolled, lapsed, declined, revoked, withdrawn }) {
@@ -25,7 +28,7 @@ function referralsOf({ made, enrolled, lapsed, declined, revoked, withdrawn }) {
 }
 
 function demandOf(name, supply, queues) {
-  const missing = sum(queues.map((queue) => Math.max(queue.supply.first - queue.supply.free, 0)));
+  const missing = sum(queues.map((queue) => Math.max(queue.supply.first + queue.supply.called - queue.supply.free, 0)));
   return [name, missing, supply.first, supply.any, ...placesOf(supply)];
 }
 
@@ -34,6 +37,7 @@ function tablesOf({ date, waiting, categories, queues, districts, kindergartens,
   const waited = (name, one) => [name, one.count, one.median_days, ...one.waits];
   const names = ["Out of turn", "First priority", "No priority"];
   const [busyQueues, busyDistricts] = [queues, districts].map((rows) => rows.filter((row) => row.waiting.count > 0));
+  const waitingIn = (year) => queues.find((row) => row.birth_year === year).waiting.count;
   const weeksSince = (day) => day && Math.floor((Date.parse(date) - Date.parse(day)) / (7 * 86_400_000));
   return {
     waiting: busyQueues.map((row) => [row.birth_year, ...waitingOf(row.waiting)]),
@@ -45,11 +49,13 @@ function tablesOf({ date, waiting, categories, queues, districts, kindergartens,
       ...busyDistricts.map((row) => waited(districtOf(row), row.waiting)),
     ],
     year: months.map((row) => [`${row.month}-01`, row.waiting, row.applied, row.imported, row.reinstated, row.enrolled, row.placed_outside, row.withdrawn]),
-    missing: queues.map((row) => [row.birth_year, Math.max(row.waiting.count - row.supply.free, 0), row.waiting.count, ...placesOf(row.supply)]),
+    missing: queues.map((row) => [row.birth_year, Math.max(row.waiting.count + row.supply.called - row.supply.free, 0), row.waiting.count, ...placesOf(row.supply)]),
     "missing-districts": districts.map((row) => demandOf(districtOf(row), row.supply, row.queues)),
     "missing-kindergartens": kindergartens.map((row) => demandOf(row.name, row.supply, row.queues)),
     empty: kindergartens.flatMap((row) =>
-      row.queues.filter(({ supply }) => supply.open > 0).map((queue) => [row.name, row.district, queue.birth_year, queue.supply.open, queue.free_since])),
+      row.queues
+        .filter(({ supply }) => emptyOf(supply) > 0)
+        .map(({ birth_year: year, supply, free_since: since }) => [row.name, row.district, year, supply.open, supply.unreported, waitingIn(year), since])),
     silent: kindergartens.map((row) => [row.name, row.district, row.last_report ?? "Never", weeksSince(row.last_report)]),
     lapsed: months.map((row) => [`${row.month}-01`, ...referralsOf(row.referrals)]),
     "lapsed-kindergartens": kindergartens.filter((row) => row.referrals.made > 0).map((row) => [row.name, ...referralsOf(row.referrals)]),
@@ -90,7 +96,7 @@ test("every table is shown and saved with the figures of kezek-audit", () =>
 
       const weeks = tablesOf(audited).silent.map((row) => row[3]);
       const silent = [weeks.filter((one) => one >= 4).length, weeks.filter((one) => one === null).length];
-      const keys = [audited.waiting.count, audited.waiting.median_days, audited.supply.open, ...silent, audited.referrals.lapsed];
+      const keys = [audited.waiting.count, audited.waiting.median_days, emptyOf(audited.supply), ...silent, audited.referrals.lapsed];
       assert.equal(await page.locator(".areas").count(), 0, "a single town has no wider overview");
       assert.deepEqual(await page.locator(".tiles b").allInnerTexts(), keys.map(String));
       assert.deepEqual(await page.locator("#waiting li text").allTextContents(), tablesOf(audited).waiting.map((row) => String(row[1])));
@@ -136,7 +142,7 @@ function areaTablesOf({ parts, queues }) {
     parts: rowsOf((part) => [...waitingOf(part.waiting), part.territories, part.last_reports.count]),
     missing: queues.map((row) => [row.birth_year, row.missing, row.waiting.count, ...placesOf(row.supply)]),
     "missing-parts": rowsOf((part) => [part.missing, part.waiting.count, ...placesOf(part.supply)]),
-    empty: rowsOf((part) => [part.supply.open], parts.filter((part) => part.supply.open > 0)),
+    empty: rowsOf((part) => [part.supply.open, part.supply.unreported, part.waiting.count], parts.filter((part) => emptyOf(part.supply) > 0)),
     silent: rowsOf((part) => silentOf(part.last_reports)),
     "lapsed-parts": rowsOf((part) => referralsOf(part.referrals), parts.filter((part) => part.referrals.made > 0)),
   };
@@ -160,7 +166,7 @@ test("the country's overview has the figures of kezek-audit, and leads down to a
         assert.deepEqual(heading[1], [areaWords.area, areaWords.country]);
       }
       const { waiting, supply, last_reports: reports, referrals, parts } = audited;
-      const keys = [waiting.count, waiting.median_days, supply.open, ...silentOf(reports).slice(0, 2), referrals.lapsed];
+      const keys = [waiting.count, waiting.median_days, emptyOf(supply), ...silentOf(reports).slice(0, 2), referrals.lapsed];
       assert.deepEqual(await page.locator(".tiles b").allInnerTexts(), keys.map(String));
       assert.deepEqual(await page.locator("#parts tfoot td").allInnerTexts(), [...waitingOf(waiting), audited.territories, reports.count].map(String));
       assert.deepEqual(await findBarriers(page), []);
@@ -234,7 +240,19 @@ test("a family sees first the kindergartens whose details name a group for its c
       assert.deepEqual(await findBarriers(page), []);
     })));
 
-test("an empty town says so, and a failed read is not shown as an empty town", () =>
+/** Adds the kindergarten 1 with one group for 26 children. */
+async function addGroup() {
+  const folder = mkdtempSync(join(tmpdir(), "kezek-details-"));
+  try {
+    writeFileSync(join(folder, "details.json"), JSON.stringify({ groups: [{ name: "Күн", birth_year: YEAR, capacity: 26 }] }));
+    await town.kezek("kindergarten", "set", 1, "--territory", 1, "--name", "Күншуақ", "--open", "true");
+    await town.kezek("details", "set", 1, join(folder, "details.json"), "--kindergarten", 1);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+test("an empty town says so, a failed read is not shown as one, and its first group's capacity is compared", () =>
   inTown("empty", () =>
     onPhone(async (page) => {
       await appoint(page, 3, "--role", "clerk");
@@ -247,4 +265,27 @@ test("an empty town says so, and a failed read is not shown as an empty town", (
       await page.getByRole("button", { name: "Try again" }).click();
       await settle(page);
       await reloadUntil(page.getByText(words.empty));
+
+      await addGroup();
+      await page.reload();
+      await reloadUntil(page.getByText(unused.none_known));
+      assert.deepEqual((await page.locator(".tiles b").allInnerTexts()).slice(2, 5), ["—", "0", "1"]);
+      for (let i = 0; i < 29; i++) {
+        const { index } = await town.write("apply", "--territory", 1, "--birth-year", YEAR, "--kind", "ordinary", "--category", "general", "--child", randomBytes(16).toString("hex"));
+        if (i < 20) await town.kezek("attend", index, 1, "--evidence", "5b".repeat(16));
+      }
+      await page.reload();
+      await reloadUntil(page.locator("#empty").getByText(/^6\splaces stand empty/));
+      assert.deepEqual(await page.locator("#empty tbody tr > *").allInnerTexts(), ["Күншуақ", "—", String(YEAR), "0", "6", "9", "—"]);
+
+      await onPhone(async (head) => {
+        await appoint(head, 4, "--role", "kindergarten", "--kindergarten", 1);
+        await goTo(head, "/en/staff/kindergarten");
+        await reloadUntil(head.locator("form.report"));
+        await head.locator("form.report").getByLabel(String(YEAR), { exact: true }).check();
+        await head.getByLabel("5+").check();
+        await head.fill("#exactly", "22");
+        await head.keyboard.press("Enter");
+        await head.getByText(/room for only\s6\smore/).waitFor();
+      });
     })));

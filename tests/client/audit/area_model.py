@@ -106,9 +106,9 @@ class Areas:
         rows: dict[Queue, list[Json]] = {}
         for number in numbers:
             for row in self.figures[number]["queues"]:
-                count = row["waiting"]["count"]
+                count, supply = row["waiting"]["count"], row["supply"]
                 rows.setdefault((row["birth_year"], row["kind"]), []).append(
-                    {"supply": row["supply"], "waiting": count, "missing": max(0, count - row["supply"]["free"])})
+                    {"supply": supply, "waiting": count, "missing": max(0, count + supply["called"] - supply["free"])})
         return {queue: {"birth_year": queue[0], "kind": queue[1]} | total(rows[queue])
                 for queue in sorted(rows, key=lambda queue: (queue[0], queue[1] != "ordinary"))}
 
@@ -147,7 +147,7 @@ class Areas:
             **{one: self.country.name(numbers[0], one, "ru") if LEVELS.index(one) >= LEVELS.index(level) else None
                for one in ("district", "region")},
             "from_contacts_file": 0, "wait_months": overview_model.WAIT_MONTHS, "report_weeks": REPORT_WEEKS,
-            "states": self.summed(numbers, "states"),
+            "states": self.summed(numbers, "states"), "room_unknown": self.summed(numbers, "room_unknown"),
             "waiting_before": self.course(numbers, range(latest.months[0] - 1, latest.months[0]))[0],
             "months": [self.month(numbers, month) for month in latest.months],
             "categories": [{"category": name, "waiting": self.waiting(numbers, category=name)}

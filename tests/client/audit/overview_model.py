@@ -34,7 +34,7 @@ DISTRICTS = [{"kk": "Есіл", "ru": "Есиль"}, "=Алматы", None]
 
 def details_of(number: int) -> Json:
     """Returns the details that the kindergarten with this number has in every ledger."""
-    groups = [{"name": "a", "birth_year": 2022, "capacity": 20 + number % 7}, {"name": "b", "capacity": 7},
+    groups = [{"name": "a", "birth_year": 2022, "capacity": 2 + number % 7}, {"name": "b", "capacity": 3},
               {"name": "c", "birth_year": 2030, "kind": "correctional", "capacity": 3},
               {"name": "d", "birth_year": 2021}]
     district = DISTRICTS[number % 3]
@@ -136,6 +136,7 @@ class Overview:
         years = {one.birth_year for one in self.applications} | {place[1] for place, _, _ in ledger.reports}
         years |= {one.birth_year for waiting in ledger.waiting_after.values() for one in waiting} | {2022, 2030}
         self.queues = [(year, kind) for year in sorted(years) for kind in ("ordinary", "correctional")]
+        self.rooms = {number: self.room(number) for number in self.numbers}
 
     def district(self, number: int) -> str | None:
         name: Json | str | None = self.details[number].get("district")
@@ -162,6 +163,25 @@ class Overview:
                 "median_days": statistics.median_low(days) if days else None,
                 "waits": [buckets.count(bucket) for bucket in range(len(WAIT_MONTHS))]}
 
+    def room(self, number: int) -> tuple[dict[tuple[int | None, str], int], bool]:
+        """Fills the groups with the children and the free places, one by one. Returns the room that is left for each
+        year and kind, and whether it is fully known."""
+        left: collections.Counter[tuple[int | None, str]] = collections.Counter()
+        for group in self.groups(number):
+            left[group.get("birth_year"), group.get("kind", "ordinary")] += group.get("capacity", 0)
+        taken = [(one.birth_year, one.kind) for one in self.applications
+                 if one.attends == number or (one.referral and one.referral.place[0] == number)
+                 or (one.transfer and one.transfer.destinations == {one.number: number})]
+        taken += [place[1:] for place in self.free.elements() if place[0] == number]
+        is_known = all("capacity" in group for group in self.groups(number)) and all(
+            queue in left or (None, queue[1]) in left for queue in taken)
+        for queue in taken:
+            left[queue if left[queue] > 0 else (None, queue[1])] -= 1
+        capacity = sum(group.get("capacity", 0) for group in self.groups(number))
+        is_recorded = 0 < capacity <= 2 * sum(one.attends == number for one in self.applications) and any(
+            (event[0], event[2]) == (self.territory, "placed_outside") for event in self.ledger.events)
+        return (+left, is_known) if is_recorded else ({}, False)
+
     def supply(self, numbers: list[int], queue: Queue | None = None) -> Json:
         queues = [queue] if queue else self.queues
         places = [(number, *one) for number in numbers for one in queues]
@@ -172,7 +192,11 @@ class Overview:
         capacity = sum(group.get("capacity", 0) for number in numbers for group in self.groups(number)
                        if queue in (None, (group.get("birth_year"), group.get("kind", "ordinary"))))
         attending = sum((one.attends, one.birth_year, one.kind) in places for one in self.applications)
+        called = [one for one in self.applications if one.state == "called" and (one.birth_year, one.kind) in queues]
         return {"first": sum(wishes[0] in numbers for wishes in lists),
+                "called": sum(numbers is self.numbers or bool(set(one.wishes[:1]) & set(numbers)) for one in called),
+                "unreported": sum(count for number in numbers for key, count in self.rooms[number][0].items()
+                                  if queue in (None, key)),
                 "any": sum(bool(set(wishes) & set(numbers)) for wishes in lists),
                 "free": sum(self.free[place] for place in places),
                 "open": sum(self.state.open.get(place, 0) for place in places),
@@ -232,6 +256,8 @@ class Overview:
                      if number not in self.ledger.details and (self.district(number) or self.groups(number))]
         return {"index": self.ledger.model.index, "territory": self.territory, "date": self.today.isoformat(),
                 "from_contacts_file": len(from_file), "wait_months": WAIT_MONTHS,
+                "room_unknown": sum(self.state.kindergartens[number].open and not self.rooms[number][1]
+                                    for number in self.numbers),
                 "states": {state: sum(one.state == state for one in self.applications) for state in LIVE},
                 "waiting": self.waiting(self.children), "supply": self.supply(self.numbers),
                 "referrals": self.referrals(self.months, self.numbers),

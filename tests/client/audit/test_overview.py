@@ -89,6 +89,44 @@ class Overview(audit.Case):
         self.assertEqual(rows, [(1, 2021, 1, 1, None), (1, 2022, 0, 0, "2026-11-18"),
                                 (2, 2021, 0, 1, None), (2, 2022, 1, 1, None)])
 
+    def test_calling_children_does_not_change_the_shortage(self) -> None:
+        story = Told()
+        children = [story.apply_for() for _ in range(93)]
+        story.vacancy(3, 1)
+        bulletin = story.evening("2026-11-15")
+        story.morning("2026-11-16")
+        before = len(story.entries)
+        for child in children[:3]:
+            story.grant(bulletin, child)
+        self.import_text(0, audit.lines_of(*story.entries))
+
+        queues = [self.overview("--area", "country", "--at", at)["queues"][0] for at in (before, before + 3)]
+        self.assertEqual([(one["waiting"]["count"], one["supply"]["called"], one["missing"]) for one in queues],
+                         [(93, 0, 90), (90, 3, 90)])
+
+    def test_room_is_what_children_and_reported_places_leave_of_a_capacity(self) -> None:
+        story = Told()
+        story.expect("ok", "version", rules=5)
+        for number, groups in (1, [{"birth_year": 2022, "capacity": 26}]), (2, [{"capacity": 5}]):
+            story.expect("ok", "details", territory=1, kindergarten=number,
+                         content=json.dumps({"groups": [{"name": "a"} | group for group in groups]}))
+        points = []
+        for number, count in (1, 12), (1, 8), (2, 3):
+            for _ in range(count):
+                story.expect("ok", "attend", application=story.apply_for(), kindergarten=number, evidence="5b" * 16)
+            points.append(len(story.entries))
+        referred = story.apply_for()
+        story.vacancy(2, 1)
+        bulletin = story.evening("2026-11-15")
+        story.morning("2026-11-16")
+        story.grant(bulletin, referred)
+        story.claim("ok", referred, 1)
+        self.import_text(0, audit.lines_of(*story.entries))
+
+        found = [self.overview("--at", at) for at in (*points, len(story.entries))]
+        self.assertEqual([([row["supply"]["unreported"] for row in one["kindergartens"]], one["room_unknown"])
+                          for one in found], [([0, 0], 2), ([6, 0], 1), ([6, 2], 0), ([4, 2], 0)])
+
     def write_village(self) -> None:
         time = audit.TERRITORY["time"]
         entries = [{"type": "version", "rules": 5},
@@ -114,6 +152,7 @@ class Overview(audit.Case):
         self.assertEqual([len(table) for table in tables.values()], [1, 3, 1, 1, 1, 1, 12])
         for rows, cells in (
                 ("queue", {"birth_year": "2021", "waiting": "2", "months_0_to_2": "2", "free": "2", "capacity": ""}),
+                ("kindergarten", {"called": "0", "unreported": "0"}),
                 ("district-queue", {"district": "", "birth_year": "2021", "waiting": "2"}),
                 ("kindergarten-queue", {"name": "'=1+1", "is_open": "1", "open": "0", "free_since": "2026-10-24"}),
                 ("month", {"month": "2026-10-01", "applied": "2", "reported": "2", "referrals_lapsed": "0"})):

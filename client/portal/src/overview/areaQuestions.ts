@@ -9,7 +9,7 @@ import { type Answer, type Cell, inQueue, type Question, ranked, sum } from "./a
 import { pageOfPart, partName } from "./areas";
 import type { AreaFigures, LastReports, Part, QueueName } from "./figures";
 import { byQueue, chartOf, matters, PLACE_COLUMNS, placeCells } from "./shortage";
-import { countSilent, endedOf, lapsedReferrals, REFERRAL_COLUMNS, referralCells, silenceAnswer } from "./unused";
+import { countSilent, EMPTY_COLUMNS, emptyAnswer, emptyCells, endedOf, lapsedReferrals, REFERRAL_COLUMNS, referralCells, silenceAnswer } from "./unused";
 import { byCategory, CATEGORY_NAMES, howChanged, howLong, howMany, WAITING_COLUMNS, waitingCells } from "./waiting";
 
 interface Row extends Omit<Part, "name"> {
@@ -85,18 +85,13 @@ function whereMissing(figures: AreaFigures, queue?: QueueName): Answer {
 }
 
 function whereEmpty(figures: AreaFigures, queue?: QueueName): Answer {
-  const supplies = queue ? inQueue(figures.queues, queue).map(({ supply }) => supply) : [figures.supply];
-  const open = sum(supplies.map((supply) => supply.open));
-  const offered = sum(supplies.map((supply) => supply.free)) - open;
-  const more = [offered > 0 && t(unused.offered, { n: offered })];
-  if (open === 0) return { lead: unused.none_empty, more, note: unused.empty_note };
-  const rows = ranked(balancesOf(figures, queue).filter(({ supply }) => supply.open > 0), ({ supply }) => supply.open);
+  const all = balancesOf(figures, queue).map((row) => ({ ...row, values: emptyCells(row.supply) }));
+  const rows = ranked(all.filter(({ values }) => sum(values) > 0), ({ values }) => sum(values));
+  if (rows.length === 0) return emptyAnswer(figures, queue);
   return {
-    lead: t(unused.empty, { n: open }),
-    more,
-    note: unused.empty_note,
-    chart: { type: "stacked", series: [column.empty], bars: rows.map((row) => ({ label: row.name, values: [row.supply.open] })) },
-    table: { columns: [partColumn(figures), column.empty], rows: rows.map((row) => [row.cell, row.supply.open]), total: [words.total, open] },
+    ...emptyAnswer(figures, queue),
+    chart: { type: "stacked", series: EMPTY_COLUMNS, bars: rows.map(({ name, values }) => ({ label: name, values })) },
+    table: { columns: [partColumn(figures), ...EMPTY_COLUMNS, column.waiting], rows: rows.map((row) => [row.cell, ...row.values, row.wanted]) },
     isRanked: true,
   };
 }

@@ -52,10 +52,11 @@ function goTo(event: Event, id: string): void {
 
 /** Each key figure leads to its question. */
 function KeyFigures({ figures, reports, bounds }: KeyFiguresProps<Totals>): JSX.Element {
+  const empty = figures.supply.open + figures.supply.unreported;
   const tiles: [string, number | null, string][] = [
     ["waiting", figures.waiting.count, words.key_waiting],
     ["wait", figures.waiting.median_days, words.key_median],
-    ["empty", figures.supply.open, words.key_empty],
+    ["empty", empty === 0 && figures.room_unknown > 0 ? null : empty, words.key_empty],
     ["silent", countSilent(bounds, reports), words.key_silent],
     ["silent", reports.never, words.key_never],
     ["lapsed", figures.referrals.lapsed, words.key_lapsed],

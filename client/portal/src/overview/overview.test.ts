@@ -18,7 +18,7 @@ const YOUNGER: QueueName = { birth_year: 2024, kind: "ordinary" };
 const referrals = { made: 0, enrolled: 0, declined: 0, lapsed: 0, revoked: 0, withdrawn: 0 };
 const noMonths = Array<number>(12).fill(0);
 
-const supplyOf = (more: Partial<Supply> = {}): Supply => ({ first: 0, any: 0, free: 0, open: 0, reported: 0, capacity: null, attending: null, ...more });
+const supplyOf = (more: Partial<Supply> = {}): Supply => ({ first: 0, any: 0, called: 0, free: 0, open: 0, reported: 0, capacity: null, attending: null, unreported: 0, ...more });
 
 function waitingOf(count: number, withoutWishes = 0): Waiting {
   return { count, out_of_turn: 0, first_priority: 0, general: count, without_wishes: withoutWishes, median_days: count ? 5 : null, waits: [count, 0, 0, 0, 0, 0] };
@@ -36,6 +36,7 @@ function townOf(waiting: Waiting, more: Partial<Figures> = {}): Figures {
     index: 1,
     territory: 1,
     from_contacts_file: 0,
+    room_unknown: 0,
     date: "2026-12-29",
     wait_months: [0, 3, 6, 12, 24, 36],
     states: { waiting: waiting.count, called: 0, referred: 0, resting: 0, paused: 0 },
@@ -85,6 +86,30 @@ test("a free place of another birth year does not reduce the shortage", () => {
   ];
   const answer = ask("missing-kindergartens", townOf(waitingOf(10), { kindergartens }));
   assert.deepEqual([columnOf(answer, 0), columnOf(answer, 1)], [["B", "A"], [7, 1]]);
+});
+
+test("93 children and 3 places leave 90 missing, also when three of the children are called", () => {
+  const supply = supplyOf({ first: 90, called: 3, free: 3 });
+  const town = townOf(waitingOf(90), { kindergartens: [kindergartenOf("A", { supply, queues: [{ ...YOUNGER, supply, free_since: null }] })] });
+  town.queues[0].supply = supply;
+  for (const id of ["missing", "missing-kindergartens"]) assert.deepEqual(columnOf(ask(id, town), 1), [90]);
+});
+
+test("unreported room stands empty, and is listed first where children wait for it", () => {
+  const room = (queue: QueueName, unreported: number) => ({ ...queue, supply: supplyOf({ unreported }), free_since: null });
+  const supply = supplyOf({ unreported: 28 });
+  const town = townOf(waitingOf(9), { supply, kindergartens: [kindergartenOf("A", { supply, queues: [room(OLDER, 20), room(YOUNGER, 6)] })] });
+  const answer = ask("empty", town);
+  assert.equal(answer.lead, t(unused.empty, { n: 28 }));
+  assert.deepEqual([4, 5].map((column) => columnOf(answer, column)), [[6, 2, 20], [9, 9, 0]]);
+  assert.equal(askArea("empty", countryOf({ supply })).lead, answer.lead);
+});
+
+test("no place is said to stand empty only if the room of every kindergarten is known", () => {
+  assert.equal(ask("empty", townOf(waitingOf(9))).lead, unused.none_empty);
+  assert.equal(ask("empty", townOf(waitingOf(9), { room_unknown: 1 })).lead, unused.none_known);
+  assert.equal(ask("empty", townOf(waitingOf(9), { supply: supplyOf({ unreported: 2 }) }), YOUNGER).lead, unused.none_known);
+  assert.equal(askArea("empty", countryOf({ room_unknown: 1 })).lead, unused.none_known);
 });
 
 test("a kindergarten is silent from the 28th day, and a closed one never is", () => {
@@ -140,7 +165,7 @@ test("the months before a town began are not shown as a rise from zero", () => {
 test("a saved table names its territory and date, and leaves an unknown figure empty instead of zero", () => {
   const rows = rowsToSave({ title: "?", subject: { label: "", name: "Ақтау", fileName: "1" }, date: "2026-12-29" }, ask("missing", townOf(waitingOf(1200))).table!);
   assert.deepEqual([rows[1][1], rows[2][1]], ["Ақтау", "2026-12-29"]);
-  assert.deepEqual(rows[5], [2024, 1200, 1200, 0, 0, "", ""]);
+  assert.deepEqual(rows[5], [2024, 1200, 1200, 0, 0, 0, "", ""]);
 });
 
 /** Returns a country of two villages, of which the page has the first. One has 5 children, and the other 5 free places. */

@@ -18,11 +18,12 @@ interface Balance {
   supply: Supply;
 }
 
-export const PLACE_COLUMNS = [column.free, column.reported, column.capacity, column.attending];
+export const PLACE_COLUMNS = [column.called, column.free, column.reported, column.capacity, column.attending];
 
-export const placeCells = ({ free, reported, capacity, attending }: Supply): Cell[] => [free, reported, capacity, attending];
-const lack = (wanted: number, { free }: Supply): number => Math.max(wanted - free, 0);
-export const matters = ({ wanted, supply }: Balance): boolean => wanted + supply.any + supply.free + supply.reported + (supply.capacity ?? 0) + (supply.attending ?? 0) > 0;
+export const placeCells = ({ called, free, reported, capacity, attending }: Supply): Cell[] => [called, free, reported, capacity, attending];
+/** A called child no longer waits, but its place is free until it claims one. */
+const lack = (wanted: number, { called, free }: Supply): number => Math.max(wanted + called - free, 0);
+export const matters = ({ wanted, supply }: Balance): boolean => wanted + supply.any + supply.called + supply.free + supply.reported + (supply.capacity ?? 0) + (supply.attending ?? 0) > 0;
 
 /** Returns the balance of a district or a kindergarten in QUEUE or in all queues, or nothing if it has no figures there. */
 function balanceOf(name: string, whole: { supply: Supply; queues: QueueSupply[] }, queue?: QueueName): Balance[] {

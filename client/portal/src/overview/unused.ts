@@ -6,7 +6,7 @@ import { column, overview as words, unused as say } from "words/overview";
 import { daysBetween } from "../words/dates";
 import { t } from "../words/say";
 import { type Answer, type Cell, dateCell, idleMonths, inQueue, kindergartenName, monthCell, type Question, queueCell, queueName, ranked, sum } from "./answer";
-import type { Figures, Kindergarten, LastReports, QueueName, Referrals, Totals } from "./figures";
+import type { Figures, Kindergarten, LastReports, QueueName, Referrals, Supply, Totals } from "./figures";
 
 /** A kindergarten counts as silent after this many weeks without a report. */
 const SILENT_WEEKS = 4;
@@ -16,22 +16,44 @@ const OUTCOMES = ["enrolled", "lapsed", "declined", "revoked", "withdrawn"] as c
 const OUTCOME_NAMES = [column.enrolled, column.lapsed, column.declined, column.revoked, column.withdrawn];
 export const REFERRAL_COLUMNS = [column.made, ...OUTCOME_NAMES, column.lapsed_share];
 
-function emptyPlaces({ kindergartens }: Figures, queue?: QueueName): Answer {
-  const all = kindergartens.flatMap((kindergarten) => inQueue(kindergarten.queues, queue).map((one) => ({ kindergarten, ...one })));
-  const rows = ranked(all.filter(({ supply }) => supply.open > 0), ({ supply }) => supply.open);
-  const open = sum(rows.map(({ supply }) => supply.open));
-  const offered = sum(all.map(({ supply }) => supply.free)) - open;
-  const stillOffered = offered > 0 && t(say.offered, { n: offered });
-  if (open === 0) return { lead: say.none_empty, more: [stillOffered], note: say.empty_note };
+export const EMPTY_COLUMNS = [column.empty, column.unreported];
+export const emptyCells = ({ open, unreported }: Pick<Supply, "open" | "unreported">): number[] => [open, unreported];
+
+/** Returns the sentences about the empty places of QUEUE, or of all queues. */
+export function emptyAnswer({ queues, supply: whole, room_unknown: unknown }: Totals, queue?: QueueName): Answer {
+  const { free, open, unreported } = (queue ? inQueue(queues, queue)[0]?.supply : whole) ?? { free: 0, open: 0, unreported: 0 };
+  // The room in groups without a birth year belongs to no queue, but may serve this one.
+  const none = unknown + whole.unreported > 0 ? say.none_known : say.none_empty;
   return {
-    lead: t(say.empty, { n: open }),
-    more: [t(say.empty_in, { n: new Set(rows.map(({ kindergarten }) => kindergarten)).size }), stillOffered],
+    lead: open + unreported > 0 ? t(say.empty, { n: open + unreported }) : none,
+    more: [unreported > 0 && t(say.unreported, { n: unreported }), free > open && t(say.offered, { n: free - open }), unknown > 0 && t(say.room_unknown, { n: unknown })],
     note: say.empty_note,
-    chart: { type: "stacked", series: [column.empty], bars: rows.map((row) => ({ label: `${kindergartenName(row.kindergarten)} · ${queueName(row)}`, values: [row.supply.open] })) },
+  };
+}
+
+/** Returns a row for each queue of KINDERGARTEN, and one for its groups without a birth year. */
+function emptyRows(figures: Figures, kindergarten: Kindergarten, queue?: QueueName) {
+  const rows = inQueue(kindergarten.queues, queue).map((one) => {
+    const waiting = inQueue(figures.queues, one)[0]?.waiting.count ?? 0;
+    return { ...one.supply, kindergarten, name: queueName(one), cell: queueCell(one), waiting, since: one.free_since };
+  });
+  const unreported = kindergarten.supply.unreported - sum(rows.map((row) => row.unreported));
+  const mixed = { open: 0, unreported, kindergarten, name: say.mixed, cell: say.mixed, waiting: figures.waiting.count, since: null };
+  return queue ? rows : [...rows, mixed];
+}
+
+/** The rows that could serve the most waiting children come first. */
+function emptyPlaces(figures: Figures, queue?: QueueName): Answer {
+  const all = figures.kindergartens.flatMap((one) => emptyRows(figures, one, queue)).filter((row) => sum(emptyCells(row)) > 0);
+  const rows = ranked(ranked(all, (row) => sum(emptyCells(row))), (row) => Math.min(sum(emptyCells(row)), row.waiting));
+  if (rows.length === 0) return emptyAnswer(figures, queue);
+  return {
+    ...emptyAnswer(figures, queue),
+    chart: { type: "stacked", series: EMPTY_COLUMNS, bars: rows.map((row) => ({ label: `${kindergartenName(row.kindergarten)} · ${row.name}`, values: emptyCells(row) })) },
     table: {
-      columns: [tableWords.kindergarten, column.district, tableWords.birth_year, column.empty, column.free_since],
-      rows: rows.map((row) => [kindergartenName(row.kindergarten), row.kindergarten.district, queueCell(row), row.supply.open, row.free_since && dateCell(row.free_since)]),
-      total: [words.total, "", "", open, ""],
+      columns: [tableWords.kindergarten, column.district, tableWords.birth_year, ...EMPTY_COLUMNS, column.waiting, column.free_since],
+      rows: rows.map((row) => [kindergartenName(row.kindergarten), row.kindergarten.district, row.cell, ...emptyCells(row), row.waiting, row.since && dateCell(row.since)]),
+      total: [words.total, "", "", sum(rows.map((row) => row.open)), sum(rows.map((row) => row.unreported)), "", ""],
     },
     isRanked: true,
   };

@@ -68,7 +68,7 @@ static void add_queue(struct kz_area_overview *overview, uint32_t part, uint32_t
                       const struct kz_overview_queue *queue, bool is_behind)
 {
     struct kz_overview_queue *sum = kz_overview_find_or_add_queue(overview->sum, queue->id);
-    int64_t lack = queue->waiting.count - queue->supply.free;
+    int64_t lack = (int64_t)queue->waiting.count + queue->supply.called - queue->supply.free;
     uint32_t missing = lack > 0 ? (uint32_t)lack : 0;
 
     if (overview->cells[number] == NULL)
@@ -93,6 +93,7 @@ static void add_territory(struct kz_area_overview *overview, const struct kz_ove
 
     KZ_ASSERT(territory->index == sum->index && territory->date <= sum->date);
     sum->from_contacts_file += territory->from_contacts_file;
+    sum->room_unknown += territory->room_unknown;
     add_counts(sum->states, territory->states, KZ_APPLICATION_STATE_END);
     add_waiting(&sum->waiting, &territory->waiting, is_behind);
     add_waiting(&sum->districts[part].waiting, &territory->waiting, is_behind);

@@ -31,11 +31,13 @@ struct kz_waiting_figures {
 struct kz_supply_figures {
     uint32_t first;
     uint32_t any;
+    uint32_t called; /* With this first wish, or in the sum of a queue also without a list. */
     int64_t free;
     int64_t open;
     int64_t reported; /* It is negative if more places were taken back than reported. */
     int64_t capacity; /* 0 if it is unknown. */
     int64_t attending;
+    int64_t unreported; /* The capacity that is known to be neither taken nor free. */
 };
 
 enum kz_referral_event {
@@ -68,6 +70,15 @@ struct kz_overview_kindergarten {
     uint32_t mixed_capacity; /* The capacity of its groups without a birth year. */
     int32_t last_report;     /* A date, or 0 for never. */
     uint32_t referrals[KZ_REFERRAL_EVENT_END];
+
+    int64_t capacity;          /* Of all its groups. */
+    int64_t attending;         /* In all queues. */
+    bool has_unknown_capacity; /* A group states none, or a child or place has no group. */
+    /* For each kind, whether it has a group without a birth year, and the capacity of such groups
+     * less the children and the free places for which the groups of their year have no room. */
+    bool has_mixed_group[KZ_KIND_END];
+    int64_t mixed_room[KZ_KIND_END];
+    int64_t mixed_unreported;
 };
 
 struct kz_overview_district {
@@ -79,6 +90,7 @@ struct kz_overview_district {
 struct kz_overview_cell {
     struct kz_supply_figures supply;
     int32_t free_since; /* A date, or 0 if there is no free place. */
+    uint32_t expected;  /* The children that hold a place by a referral or a single transfer. */
 };
 
 /* The demand of one queue in one district. */
@@ -111,7 +123,9 @@ struct kz_overview {
     int32_t date;
     int32_t utc_offset_minutes;
     bool has_attendance;
+    bool has_attend_entry; /* Staff have recorded a child that had its place already (R43). */
     uint32_t from_contacts_file;
+    uint32_t room_unknown; /* The open kindergartens whose room is not fully known. */
     /* The last application date with which a child has waited long enough for each bucket. */
     int32_t wait_dates[KZ_OVERVIEW_WAITS];
 

@@ -73,6 +73,7 @@ static void count_step(struct kz_overview *overview, const struct kz_walked_step
 
     count_change(overview, &walked->before, slot, -1);
     count_change(overview, walked->after, slot, 1);
+    overview->has_attend_entry |= step->type == KZ_ATTEND;
     if (slot == 0 || step->state_before == step->state_after) return;
 
     month->applied += step->type == KZ_APPLICATION && step->applied_at == step->time;
@@ -140,6 +141,19 @@ void kz_overview_remember_wait(struct kz_overview *overview, struct kz_overview_
     overview->first_child[child.days] = overview->child_count;
 }
 
+/* A called child's place is still free. A referred child's place is neither free nor attended. */
+static void count_holder(struct kz_overview *overview, const struct kz_queue_member *member)
+{
+    struct kz_overview_queue *queue = overview->queues[overview->queue];
+
+    if (member->state == KZ_REFERRED)
+        queue->cells[kz_overview_find_kindergarten(overview, member->referred_to)].expected++;
+    else if (member->state == KZ_CALLED && member->wishes[0] == 0)
+        queue->supply.called++;
+    else if (member->state == KZ_CALLED)
+        queue->cells[kz_overview_find_kindergarten(overview, member->wishes[0])].supply.called++;
+}
+
 static void count_member(struct kz_overview *overview, const struct kz_queue_member *member)
 {
     struct kz_waiting_figures *groups[GROUPS];
@@ -147,6 +161,7 @@ static void count_member(struct kz_overview *overview, const struct kz_queue_mem
 
     if (member->state == KZ_NOT_HERE) return;
     overview->states[member->state]++;
+    count_holder(overview, member);
     if (member->state != KZ_WAITING) return;
 
     struct kz_overview_child child = describe(overview, member);
@@ -197,17 +212,47 @@ void kz_overview_add_supply(struct kz_supply_figures *sum, const struct kz_suppl
 {
     sum->first += part->first;
     sum->any += part->any;
+    sum->called += part->called;
     sum->free += part->free;
     sum->open += part->open;
     sum->reported += part->reported > 0 ? part->reported : 0;
     sum->capacity += part->capacity;
     sum->attending += part->attending;
+    sum->unreported += part->unreported;
+}
+
+/* Returns false if most of the children of KINDERGARTEN are probably not in the ledger. Otherwise
+ * a town that records only its new enrolments would seem to have nearly empty kindergartens. */
+static bool is_attendance_known(const struct kz_overview *overview,
+                                const struct kz_overview_kindergarten *kindergarten)
+{
+    return overview->has_attend_entry && kindergarten->capacity > 0 &&
+           2 * kindergarten->attending >= kindergarten->capacity;
+}
+
+/* Compares one capacity in QUEUE with the children and the free places of that kindergarten. */
+static void count_room(struct kz_overview *overview, struct kz_overview_queue *queue,
+                       uint32_t place)
+{
+    struct kz_overview_kindergarten *kindergarten = &overview->kindergartens[place];
+    struct kz_overview_cell *cell = &queue->cells[place];
+    uint8_t kind = queue->id.kind;
+    int64_t room =
+        cell->supply.capacity - cell->supply.attending - cell->expected - cell->supply.free;
+
+    if (room > 0 && is_attendance_known(overview, kindergarten)) cell->supply.unreported = room;
+    if (room >= 0) return;
+    kindergarten->mixed_room[kind] += room;
+    if (cell->supply.capacity == 0 && !kindergarten->has_mixed_group[kind])
+        kindergarten->has_unknown_capacity = true;
 }
 
 static void sum_queue(struct kz_overview *overview, struct kz_overview_queue *queue)
 {
-    for (uint32_t place = 0; place < overview->kindergarten_count; place++)
+    for (uint32_t place = 0; place < overview->kindergarten_count; place++) {
+        count_room(overview, queue, place);
         kz_overview_add_supply(&queue->supply, &queue->cells[place].supply);
+    }
     KZ_ASSERT(queue->supply.first == queue->waiting.count - queue->waiting.without_wishes);
     queue->supply.any = queue->supply.first;
     kz_overview_add_supply(&overview->supply, &queue->supply);
@@ -216,9 +261,15 @@ static void sum_queue(struct kz_overview *overview, struct kz_overview_queue *qu
 static void sum_kindergartens(struct kz_overview *overview)
 {
     for (uint32_t place = 0; place < overview->kindergarten_count; place++) {
-        overview->supply.capacity += overview->kindergartens[place].mixed_capacity;
+        struct kz_overview_kindergarten *one = &overview->kindergartens[place];
+        bool is_known = is_attendance_known(overview, one);
+        for (unsigned kind = 0; kind < KZ_KIND_END && is_known; kind++)
+            one->mixed_unreported += one->mixed_room[kind] > 0 ? one->mixed_room[kind] : 0;
+        overview->supply.capacity += one->mixed_capacity;
+        overview->supply.unreported += one->mixed_unreported;
+        overview->room_unknown += one->is_open && (one->has_unknown_capacity || !is_known);
         for (unsigned i = 0; i < KZ_REFERRAL_EVENT_END; i++)
-            overview->referrals[i] += overview->kindergartens[place].referrals[i];
+            overview->referrals[i] += one->referrals[i];
     }
 }
 
@@ -250,7 +301,6 @@ static bool advance_queue(struct kz_overview *overview, const struct kz_change_i
         count_member(overview, &walk->members[overview->member_count++]);
     if (*budget == 0) return false;
     kz_queue_walk_finish(walk);
-    sum_queue(overview, queue);
     return true;
 }
 
@@ -261,6 +311,8 @@ bool kz_overview_count_history(struct kz_overview *overview, const struct kz_cha
     for (; overview->queue < KZ_OVERVIEW_QUEUES; overview->queue++)
         if (overview->queues[overview->queue] != NULL && !advance_queue(overview, changes, budget))
             return false;
+    for (uint32_t i = 0; i < KZ_OVERVIEW_QUEUES; i++)
+        if (overview->queues[i] != NULL) sum_queue(overview, overview->queues[i]);
     sum_kindergartens(overview);
     return true;
 }

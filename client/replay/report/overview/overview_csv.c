@@ -8,7 +8,7 @@
 #include <string.h>
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
-#define PARTS_MAX    6
+#define PARTS_MAX    7
 
 struct overview_column {
     const char *title;  /* NULL ends a list of columns. */
@@ -92,6 +92,9 @@ static const struct overview_column supply[] = {{"first_wish", "supply", "first"
                                                 INNER("supply", "capacity"),
                                                 INNER("supply", "attending"),
                                                 END};
+/* These come last, so that the columns of earlier releases keep their positions. */
+static const struct overview_column more_supply[] = {INNER("supply", "called"),
+                                                     INNER("supply", "unreported"), END};
 static const struct overview_column referrals[] = {REFERRALS("made"),
                                                    REFERRALS("enrolled"),
                                                    REFERRALS("declined"),
@@ -110,20 +113,26 @@ struct kz_overview_table {
 };
 
 static const struct kz_overview_table tables[] = {
-    {"queue", "queues", false, {queue, waiting, supply}},
+    {"queue", "queues", false, {queue, waiting, supply, more_supply}},
     {"category", "categories", false, {category, waiting}},
-    {"district", "districts", false, {district, waiting, supply}},
-    {"district-queue", "districts", true, {district, queue, count, supply}},
-    {"kindergarten", "kindergartens", false, {kindergarten, supply, referrals}},
-    {"kindergarten-queue", "kindergartens", true, {kindergarten, queue, supply, since}},
+    {"district", "districts", false, {district, waiting, supply, more_supply}},
+    {"district-queue", "districts", true, {district, queue, count, supply, more_supply}},
+    {"kindergarten", "kindergartens", false, {kindergarten, supply, referrals, more_supply}},
+    {"kindergarten-queue",
+     "kindergartens",
+     true,
+     {kindergarten, queue, supply, since, more_supply}},
     {"month", "months", false, {month, referrals}},
 };
 
 static const struct kz_overview_table area_tables[] = {
-    {"queue", "queues", false, {queue, waiting, supply, missing}},
+    {"queue", "queues", false, {queue, waiting, supply, missing, more_supply}},
     {"category", "categories", false, {category, waiting}},
-    {"part", "parts", false, {part, waiting, supply, missing, referrals, last_reports}},
-    {"part-queue", "parts", true, {part, queue, count, supply, missing}},
+    {"part",
+     "parts",
+     false,
+     {part, waiting, supply, missing, referrals, last_reports, more_supply}},
+    {"part-queue", "parts", true, {part, queue, count, supply, missing, more_supply}},
     {"month", "months", false, {month, referrals}},
 };
 

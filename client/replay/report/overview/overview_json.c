@@ -61,7 +61,7 @@ json_t *kz_overview_json_waiting(const struct kz_waiting_figures *waiting)
 
 static bool is_empty(const struct kz_supply_figures *supply)
 {
-    return supply->any == 0 && supply->free == 0 && supply->reported <= 0 &&
+    return supply->any == 0 && supply->called == 0 && supply->free == 0 && supply->reported <= 0 &&
            supply->capacity == 0 && supply->attending == 0;
 }
 
@@ -72,11 +72,13 @@ json_t *kz_overview_json_supply(const struct kz_overview *overview,
 
     set_number(object, "first", supply->first);
     set_number(object, "any", supply->any);
+    set_number(object, "called", supply->called);
     set_number(object, "free", supply->free);
     set_number(object, "open", supply->open);
     set_number(object, "reported", supply->reported > 0 ? supply->reported : 0);
     set_number_if(object, "capacity", supply->capacity, supply->capacity > 0);
     set_number_if(object, "attending", supply->attending, overview->has_attendance);
+    set_number(object, "unreported", supply->unreported);
     return object;
 }
 
@@ -167,6 +169,7 @@ static json_t *describe_district(const struct kz_overview *overview, uint32_t nu
         if (overview->kindergartens[place].district != number) continue;
         open_count += overview->kindergartens[place].is_open;
         total.capacity += overview->kindergartens[place].mixed_capacity;
+        total.unreported += overview->kindergartens[place].mixed_unreported;
     }
     for (uint32_t i = 0; i < KZ_OVERVIEW_QUEUES; i++) {
         const struct kz_overview_queue *queue = overview->queues[i];
@@ -190,7 +193,8 @@ static json_t *describe_district(const struct kz_overview *overview, uint32_t nu
 static json_t *describe_kindergarten(const struct kz_overview *overview, uint32_t place)
 {
     const struct kz_overview_kindergarten *kindergarten = &overview->kindergartens[place];
-    struct kz_supply_figures total = {.capacity = kindergarten->mixed_capacity};
+    struct kz_supply_figures total = {.capacity = kindergarten->mixed_capacity,
+                                      .unreported = kindergarten->mixed_unreported};
     json_t *queues = json_array();
 
     for (uint32_t i = 0; i < KZ_OVERVIEW_QUEUES; i++) {
@@ -249,6 +253,7 @@ void kz_overview_json_add_totals(json_t *object, const struct kz_overview *overv
                   describe_queues(overview, missing));
     int failed = json_object_update_new(object, totals);
     KZ_ASSERT(failed == 0);
+    set_number(object, "room_unknown", overview->room_unknown);
 }
 
 json_t *kz_overview_to_json(const struct kz_overview *overview)

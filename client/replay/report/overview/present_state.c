@@ -75,8 +75,12 @@ static bool read_details(struct kz_overview *overview, uint32_t place, const jso
     /* The contacts file is not validated, so its district can be any value. */
     if (json_string_length(district) > 0) kindergarten->district_name = json_incref(district);
     for (; kindergarten->is_open && kz_details_group_at(details, count, &group); count++) {
+        kindergarten->capacity += group.capacity;
+        kindergarten->has_unknown_capacity |= group.capacity == 0;
         if (group.birth_year == 0) {
             kindergarten->mixed_capacity += group.capacity;
+            kindergarten->has_mixed_group[group.kind] = true;
+            kindergarten->mixed_room[group.kind] += group.capacity;
         } else {
             struct kz_queue_id id = {overview->territory, group.birth_year, group.kind};
             kz_overview_find_or_add_queue(overview, id)->cells[place].supply.capacity +=
@@ -111,11 +115,17 @@ static void read_queues(struct kz_overview *overview, const struct kz_overview_s
     for (uint32_t i = 0; i < snapshot->totals_count; i++) {
         const struct kz_place_totals *totals = &snapshot->totals[i];
         struct kz_overview_queue *queue = kz_overview_find_or_add_queue(overview, totals->queue);
-        struct kz_supply_figures *supply =
-            &queue->cells[kz_overview_find_kindergarten(overview, totals->kindergarten)].supply;
+        uint32_t place = kz_overview_find_kindergarten(overview, totals->kindergarten);
+        struct kz_supply_figures *supply = &queue->cells[place].supply;
         supply->free = totals->free;
         supply->open = totals->open;
         supply->attending = totals->attending;
+        overview->kindergartens[place].attending += totals->attending;
+    }
+    for (uint32_t i = 0; i < snapshot->arrival_count; i++) {
+        const struct kz_snapshot_arrival *arrival = &snapshot->arrivals[i];
+        uint32_t place = kz_overview_find_kindergarten(overview, arrival->kindergarten);
+        kz_overview_find_or_add_queue(overview, arrival->queue)->cells[place].expected++;
     }
 }
 

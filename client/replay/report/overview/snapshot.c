@@ -64,6 +64,31 @@ static void copy_totals(struct kz_overview_snapshot *snapshot, const struct kz_m
     }
 }
 
+/* An exchange is left out, because each of its kindergartens gives one child and gets one. */
+static void copy_arrivals(struct kz_overview_snapshot *snapshot, const struct kz_machine *machine)
+{
+    struct kz_transfer_fields members;
+    struct kz_application_view view;
+    uint64_t child = 0;
+    uint32_t capacity = 0;
+
+    for (uint32_t i = 0; i < snapshot->kindergarten_count; i++) {
+        uint32_t number = snapshot->kindergartens[i].number;
+        for (uint32_t skip = 0;
+             skip < kz_machine_children(machine, number, KZ_CHILDREN_ARRIVING, skip, &child, 1);
+             skip++) {
+            bool exists = kz_machine_transfer(machine, child, &members) &&
+                          kz_machine_application(machine, child, &view);
+            KZ_ASSERT(exists);
+            if (members.partner != 0) continue;
+            snapshot->arrivals = kz_alloc_reserve(snapshot->arrivals, snapshot->arrival_count,
+                                                  &capacity, sizeof *snapshot->arrivals);
+            snapshot->arrivals[snapshot->arrival_count++] =
+                (struct kz_snapshot_arrival){number, view.queue};
+        }
+    }
+}
+
 void kz_overview_snapshot_init(struct kz_overview_snapshot *snapshot,
                                const struct kz_overview_source *source, uint32_t territory)
 {
@@ -83,6 +108,7 @@ void kz_overview_snapshot_init(struct kz_overview_snapshot *snapshot,
     copy_kindergartens(snapshot, source);
     copy_queues(snapshot, machine);
     copy_totals(snapshot, machine);
+    copy_arrivals(snapshot, machine);
 }
 
 void kz_overview_snapshot_finish(struct kz_overview_snapshot *snapshot)
@@ -94,5 +120,6 @@ void kz_overview_snapshot_finish(struct kz_overview_snapshot *snapshot)
     free(snapshot->kindergartens);
     free(snapshot->queues);
     free(snapshot->totals);
+    free(snapshot->arrivals);
     *snapshot = (struct kz_overview_snapshot){.index = 0};
 }

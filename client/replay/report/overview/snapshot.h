@@ -15,6 +15,12 @@ struct kz_snapshot_kindergarten {
     json_t *details;
 };
 
+/* A child that has taken a free place by a single transfer, and does not attend there yet. */
+struct kz_snapshot_arrival {
+    uint32_t kindergarten;
+    struct kz_queue_id queue;
+};
+
 struct kz_overview_snapshot {
     uint64_t index;
     int64_t time;
@@ -27,6 +33,8 @@ struct kz_overview_snapshot {
     uint32_t queue_count;
     struct kz_place_totals *totals;
     uint32_t totals_count;
+    struct kz_snapshot_arrival *arrivals;
+    uint32_t arrival_count;
 };
 
 /* Copies TERRITORY, which must exist. The cost does not depend on the other territories. */
