@@ -73,7 +73,7 @@ test("a number is typed once, is used only as the family allows, and each kind o
 
     state.failure = undefined;
     await page.keyboard.press("Enter");
-    await page.locator("#telling h2:focus").waitFor();
+    await page.locator("h1:focus").waitFor();
     assert.deepEqual(await page.locator("#telling li b").allInnerTexts(), [PHONE.address, MAIL.address, `А••• ${PHONE.address}`]);
     assert.doesNotMatch(await page.evaluate(() => JSON.stringify([localStorage, sessionStorage])), /Айгүл|0000067/);
   }));

@@ -62,7 +62,6 @@ export function Section({ application, child, outage, onAddresses }: SectionProp
   if (problem?.status === 401 || problem?.status === 404) return null;
   return (
     <section id="telling" class="screen telling">
-      <h2 tabIndex={-1}>{value?.ways.length === 0 ? words.title : telling.title}</h2>
       {!value && !problem && <p class="quiet">{network.loading}</p>}
       <div role="status">
         {current && <p>{outlookOf(current, application)}</p>}
@@ -91,7 +90,7 @@ function Contacts({ application, child, answer, onAnswer, revoked }: ContactsPro
   // The pressed button disappears, so the focus goes to the first field or back to the heading.
   function toggle() {
     setOpen(!isOpen);
-    requestAnimationFrame(() => document.querySelector<HTMLElement>(isOpen ? "#telling h2" : "#contact-phone")?.focus());
+    requestAnimationFrame(() => document.querySelector<HTMLElement>(isOpen ? "h1" : "#contact-phone")?.focus());
   }
   return (
     <>

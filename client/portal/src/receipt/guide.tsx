@@ -18,7 +18,7 @@ import { Button } from "../parts/button";
 import { NotLoaded } from "../parts/failed";
 import { Frame } from "../parts/frame";
 import { Heading } from "../parts/heading";
-import { useForms } from "../position/loader";
+import { useLater } from "../parts/later";
 
 /** The step's number, and the way forward. */
 export interface Guidance {
@@ -39,7 +39,7 @@ export function useGuide(child: Child, application: Application | undefined, tow
 
   const names = findLaterSteps(town, family.hasNotifications);
   const current = names?.find((name) => PREFIX + name === wanted) ?? "code";
-  const forms = useForms(current !== "code");
+  const forms = useLater(() => import("./forms"), current !== "code");
   const page = `/${language}/n/${child.application}`;
   const hasMovedOn = !!application && application.state !== "waiting";
   const hasEnded = application?.state === "enrolled" || application?.state === "withdrawn";
