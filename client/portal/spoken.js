@@ -48,7 +48,8 @@ function titles(file) {
 }
 
 /** Groups of the heaviest pages. No code may enumerate their keys. */
-const TREE_SHAKEN = ["apply", "button", "demo", "form", "frame", "network", "persistence", "position", "refused", "staff", "state", "turn", "wait"];
+const TREE_SHAKEN = ["apply", "button", "decided", "demo", "form", "frame", "network", "objecting", "persistence", "places", "position", "receipt",
+  "referral", "refused", "staff", "standing", "state", "turn", "wait", "when", "wishes"];
 
 /** From a namespace import, esbuild bundles only the sentences that are used. That does not help a file that computes a key. */
 const bindingOf = (source, group, name) => (TREE_SHAKEN.includes(group) && !source.includes(`${name}[`) ? `* as ${name}` : name);
