@@ -29,6 +29,7 @@ RETIRED = {
     },
 }
 
+PLACEHOLDER = re.compile(r"\{\w+\}")
 # Programs read these texts as values in the auditors' CSV files, so they stay as they were released.
 CSV_VALUES = ("entry", "state_cell")
 
@@ -43,7 +44,7 @@ class Terms(unittest.TestCase):
             if group not in CSV_VALUES
             for name, text in texts.items()
             for pattern, term in terms.items()
-            if (match := re.search(pattern, text, re.IGNORECASE))
+            if (match := re.search(pattern, PLACEHOLDER.sub("", text), re.IGNORECASE))
         ]
         self.assertFalse(found, "\n" + "\n".join(found))
 
