@@ -56,6 +56,9 @@ async function entriesOf(act) {
 
 const typesOf = (entries) => entries.map(({ type }) => type).sort();
 
+/** Returns the causes of the moves that the family sees in its history. */
+const causesOf = async (number) => (await ask(`applications/${number}/changes?causes=3`)).body.days.flatMap(({ moves }) => moves.map(({ cause }) => cause));
+
 async function checkLook(page) {
   assert.deepEqual(await findBarriers(page), []);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
@@ -132,6 +135,7 @@ test("a register with places is imported across an interruption, corrected, rest
     await appoint(page, 13, "--role", "administrator");
     const numbers = await importWithInterruption(page);
     await checkLetters(page);
+    for (const number of numbers) assert.deepEqual(await causesOf(number), ["own_imported"]);
 
     await town.write("reclassify", numbers[4], "out_of_turn", "--evidence", "5b".repeat(16));
     await town.write("withdraw", numbers[5]);
@@ -162,6 +166,9 @@ test("a register with places is imported across an interruption, corrected, rest
     assert.deepEqual(await entriesOf(() => correct(page)), []);
     await sees(page, words.ledger.changed);
 
+    // The gateway may answer a request without a signature from its cache, which is made to last here.
+    const cached = (await ask("territories/1")).body;
+    await page.route("**/territories/1", (route) => (route.request().headers().authorization ? route.continue() : route.fulfill({ json: cached })));
     await press(page, words.register.to_letters);
     await press(page, words.register.close);
     await press(page, words.register.close_yes);
@@ -282,6 +289,7 @@ test("wishes are imported once, and an import into the wrong town is undone and 
     await appoint(page, 14, "--role", "administrator", "--territory", 0);
     const { applications, saved } = await importWishes(page);
     const numbers = applications.map(({ index }) => index);
+    assert.deepEqual(await causesOf(numbers[2]), ["own_imported"]);
 
     const code = saved.match(/\d{4}(-\d{4}){9}/)[0].replace(/-/g, "");
     assert.equal((await ask(`applications/${numbers[0]}/wish`, { code, body: { kindergartens: [] } })).status, 200);

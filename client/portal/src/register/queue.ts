@@ -170,10 +170,12 @@ export async function compare(checked: Checked, job: Job): Promise<Ledger> {
   const matched = new Set(children.map(({ known }) => known?.application));
   const others = active.filter(({ application }) => !matched.has(application));
   const { gone, missing } = await compareOthers(others, checked, pseudonyms, job);
+  // Without a signature, the gateway's cache could still show a register as open that has just been closed.
+  const signed = { authorize: job.session.authorize };
   const [{ rules }, { settings }, { kindergartens }] = await Promise.all([
     read<Config>("config", job),
-    read<Territory>(`territories/${territory}`, job),
-    read<Schemas["Kindergartens"]>(`territories/${territory}/kindergartens`, job),
+    read<Territory>(`territories/${territory}`, job, signed),
+    read<Schemas["Kindergartens"]>(`territories/${territory}/kindergartens`, job, signed),
   ]);
   const { register_closed: isClosed, by_wishes: isByWishes = false } = settings;
   const numbers = new Map(missing.length > 0 ? [...pseudonyms].map(([iin, child]) => [child, iin]) : []);
