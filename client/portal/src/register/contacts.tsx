@@ -1,29 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Imports the parents' names and telephone numbers, if the department chooses so. The browser stores neither the choice nor
  * the data. The notifier never replaces a contact, so sending the same file again resumes an interrupted run. */
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { contacts as words, register } from "words/register";
+import { useMemo, useState } from "preact/hooks";
+import { contacts as words } from "words/register";
 
 import { ask } from "../data/ask";
-import { save } from "../data/files";
 import type { Schemas } from "../data/schemas";
 import { isShortened, phonesIn } from "../desk/phones";
 import { Button } from "../parts/button";
 import { forParts } from "../staff/bulk";
 import { Refused } from "../staff/refused";
-import { useWork, Working } from "../staff/working";
-import { begin, t } from "../words/say";
-import { rowName } from "./faults";
+import { Working } from "../staff/working";
+import { t } from "../words/say";
 import type { Present } from "./ledger/known";
-import { Tick } from "./ledger/listing";
-import type { Job } from "./queue";
-import { sheetOf } from "./sheet";
+import { Listing, Tick } from "./ledger/listing";
+import { type Job, useJob } from "./queue";
 
 /** The most contacts that one request can have. */
 const BATCH_MAX = 20;
 const REQUESTS_AT_ONCE = 2;
-/** More rows than these are only in the saved list. */
-const ROWS_SHOWN = 10;
 
 interface Contact {
   application: number;
@@ -73,20 +68,19 @@ export function Contacts(props: ContactsProps) {
   );
 }
 
-function Sending({ imported, job, onSaved }: ContactsProps) {
-  const work = useWork("register");
+/** Removing the tick stops the run, because it has a job of its own. */
+function Sending({ imported, job: { session, actor, town }, onSaved }: ContactsProps) {
+  const { job, work } = useJob({ session, actor, territory: town });
   const [total, setTotal] = useState<Answer>();
-  const isStopped = useRef(false);
   const { contacts, wrong } = useMemo(() => readContacts(imported), [imported]);
 
-  useEffect(() => () => void (isStopped.current = true), []); // Removing the tick stops the run.
-
-  async function send() {
+  async function send(begin: (sentence: string) => void): Promise<void> {
+    begin(words.sending);
     const sum: Answer = { stored: [], kept: [], refused: [] };
     setTotal(undefined);
     await forParts(contacts, BATCH_MAX, work, REQUESTS_AT_ONCE, async (batch) => {
-      if (isStopped.current) return;
-      const answer = await ask<Answer>(`territories/${job.town.territory}/contacts`, { body: { contacts: batch }, authorize: job.session.authorize });
+      if (job.signal.aborted) return;
+      const answer = await ask<Answer>(`territories/${town.territory}/contacts`, { body: { contacts: batch }, authorize: session.authorize });
       sum.stored.push(...answer.stored);
       sum.kept.push(...answer.kept);
       sum.refused.push(...answer.refused);
@@ -94,52 +88,20 @@ function Sending({ imported, job, onSaved }: ContactsProps) {
     setTotal(sum);
     onSaved([...sum.stored, ...sum.kept]);
   }
-  const start = () =>
-    work.run((announce) => {
-      announce(words.sending);
-      return send();
-    });
 
   const reasons = new Map(total?.refused.map(({ application, detail }) => [application, detail]));
   const refused = imported.flatMap((child) => (reasons.has(child.known.application) ? { child, why: t(words.refused, { why: reasons.get(child.known.application)! }) } : []));
+  const lines = [...wrong, ...refused].sort((a, b) => a.child.row - b.child.row).map(({ child, why }) => ({ row: child, text: `${child.phone}: ${why}` }));
   return (
     <>
       {contacts.length === 0 && <p class="note">{words.none}</p>}
-      {contacts.length > 0 && work.sentence === undefined && <Button onClick={start}>{t(words.send, { n: contacts.length })}</Button>}
+      {contacts.length > 0 && work.sentence === undefined && <Button onClick={() => work.run(send)}>{t(words.send, { n: contacts.length })}</Button>}
       <Working {...work} />
       <Refused problem={work.problem} />
       <p class="bold note" role="status">
         {total && t(words.done, { stored: total.stored.length, kept: total.kept.length })}
       </p>
-      <SkippedRows rows={[...wrong, ...refused].sort((a, b) => a.child.row - b.child.row)} />
-    </>
-  );
-}
-
-function SkippedRows({ rows }: { rows: Skipped[] }) {
-  if (rows.length === 0) return null;
-  function saveList() {
-    const headings = [register.what, register.origin, register.name, register.parent, register.phone];
-    const lines = rows.map(({ child, why }) => [why, rowName(child), child.name, child.parent, child.phone]);
-    save(new Blob([sheetOf([headings, ...lines])], { type: "text/csv" }), "kezek-phones.csv");
-  }
-  return (
-    <>
-      <p class="bold note">{t(words.skipped, { n: rows.length })}</p>
-      <p>{words.skipped_how}</p>
-      <ul class="rows">
-        {rows.slice(0, ROWS_SHOWN).map(({ child, why }) => (
-          <li key={child.known.application} class="entry">
-            <div>
-              <p>{`${begin(rowName(child))}: ${child.phone}`}</p>
-              <p class="quiet">{why}</p>
-            </div>
-          </li>
-        ))}
-      </ul>
-      <Button icon="save" onClick={saveList}>
-        {words.save}
-      </Button>
+      <Listing title={words.skipped} how={words.skipped_how} lines={lines} file="kezek-phones.csv" isOpen />
     </>
   );
 }

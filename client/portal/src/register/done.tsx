@@ -5,25 +5,24 @@ import { table } from "words";
 import { register } from "words/register";
 
 import type { Territory } from "../data/answers";
-import { ask, Problem } from "../data/ask";
+import { ask } from "../data/ask";
 import { groupsOf } from "../data/code";
-import { save } from "../data/files";
 import type { Schemas } from "../data/schemas";
-import { Button, Way } from "../parts/button";
-import { Confirm } from "../parts/confirm";
+import { Button } from "../parts/button";
 import { Select } from "../parts/select";
 import { getsProtection } from "../settings/protection";
-import type { Actor } from "../staff/answers";
 import { policyOf } from "../staff/policy";
 import { PublicAddress, useSite } from "../staff/publicAddress";
 import { Refused } from "../staff/refused";
-import type { Session } from "../staff/session";
+import { useWork, Working } from "../staff/working";
 import { useWriting } from "../staff/writing";
 import { count, t } from "../words/say";
+import { Confirming } from "./confirming";
+import { SaveList } from "./faults";
 import { forgetAll } from "./kept";
 import type { Present } from "./ledger/known";
 import type { Addressee } from "./letters";
-import type { Ledger } from "./queue";
+import type { Job, Ledger } from "./queue";
 import { sheetOf } from "./sheet";
 
 /** More pages at once are too much for some printers and computers. */
@@ -36,73 +35,59 @@ interface DoneProps {
   reachable: Set<number>;
   /** Of this file: the children that the queue has, those still to be brought in, and the rows that can not come in. */
   counts: { present: number; missing: number; left: number };
-  session: Session;
-  actor: Actor;
-  town: Territory;
+  job: Job;
 }
 
-export function Done({ children, ledger, reachable, counts, session, actor, town }: DoneProps) {
+export function Done({ children, ledger, reachable, counts, job }: DoneProps) {
+  const forget = () => forgetAll().then(() => location.reload());
   return (
     <div class="columns">
       {children.length > 0 && (
         <div>
-          <Letters children={children} reachable={reachable} session={session} town={town} />
+          <Letters children={children} reachable={reachable} job={job} />
         </div>
       )}
       <div>
         {children.length > 0 && <List children={children} ledger={ledger} />}
-        <Close counts={counts} ledger={ledger} session={session} actor={actor} town={town} />
-        {children.length > 0 && <Forget />}
+        <Close counts={counts} ledger={ledger} job={job} />
+        {children.length > 0 && <Confirming label={register.forget} question={register.forget} act={register.forget} onYes={forget}>{register.forget_how}</Confirming>}
       </div>
     </div>
   );
 }
 
 function List({ children, ledger }: Pick<DoneProps, "children" | "ledger">) {
-  const saveList = () => {
+  const sheet = () => {
     const headings = [register.number, register.name, register.phone, table.application, register.code, table.kindergarten];
     const names = new Map(ledger.kindergartens.map(({ kindergarten, name }) => [kindergarten, name]));
     const lines = children.map(({ number, name, phone, known, code }) => [number, name, phone, known.application, groupsOf(code).flat().join("-"), names.get(known.attends ?? 0) ?? ""]);
-    save(new Blob([sheetOf([headings, ...lines])], { type: "text/csv" }), "kezek-codes.csv");
+    return sheetOf([headings, ...lines]);
   };
   return (
     <section>
       <h3>{register.list}</h3>
       <p>{register.list_how}</p>
-      <Button icon="save" onClick={saveList}>
-        {register.save}
-      </Button>
+      <SaveList file="kezek-codes.csv" sheet={sheet}>{register.save}</SaveList>
     </section>
   );
 }
 
 /** Reads the territory again, because its settings may have been changed in another tab. */
-function useCurrent({ territory }: Territory, { authorize }: Session): { problem?: Problem; withCurrent: (act: (town: Territory) => Promise<void>) => Promise<void> } {
-  const [problem, setProblem] = useState<Problem>();
-  async function withCurrent(act: (town: Territory) => Promise<void>): Promise<void> {
-    setProblem(undefined);
-    try {
-      await act(await ask<Territory>(`territories/${territory}`, { authorize }));
-    } catch (error) {
-      if (!(error instanceof Problem)) throw error;
-      setProblem(error);
-    }
-  }
-  return { problem, withCurrent };
-}
+const readAgain = ({ town, session: { authorize } }: Job) => ask<Territory>(`territories/${town.territory}`, { authorize });
 
-export function Letters({ children, reachable, session, town }: Pick<DoneProps, "reachable" | "session" | "town"> & { children: Addressee[] }) {
+export function Letters({ children, reachable, job }: Pick<DoneProps, "reachable" | "job"> & { children: Addressee[] }) {
   const [first, setFirst] = useState(0);
   const [site, setSite] = useSite();
-  const { problem, withCurrent } = useCurrent(town, session);
+  const work = useWork("register");
   const chosen = children.slice(first, first + LETTERS_MAX);
   const damaged = children.find(({ name }) => name.includes("?"));
   const starts = children.flatMap((_, i) => (i % LETTERS_MAX === 0 ? [i] : []));
   const label = (from: number) => `${count(from + 1)}\u2009–\u2009${count(Math.min(from + LETTERS_MAX, children.length))}`;
   const print = () =>
-    withCurrent(async (current) => {
+    work.run(async () => {
+      const town = await readAgain(job);
       const { kindergartens } = await ask<Schemas["Kindergartens"]>(`territories/${town.territory}/kindergartens`);
-      (await import("./letters")).printLetters(chosen, { town: current, kindergartens, site, reachable });
+      (await import("./letters")).printLetters(chosen, { town, kindergartens, site, reachable });
     });
   return (
     <section>
@@ -127,26 +112,25 @@ export function Letters({ children, reachable, session, town }: Pick<DoneProps, 
       <Button filled icon="print" onClick={print}>
         {t(damaged ? register.print_anyway : register.print, { n: chosen.length })}
       </Button>
-      <Refused problem={problem} />
+      <Working {...work} />
+      <Refused problem={work.problem} />
     </section>
   );
 }
 
-/** A closed register stays closed, so this waits for the whole file, and asks. */
-function Close({ counts, ledger, session, actor, town }: Omit<DoneProps, "children" | "reachable">) {
-  const [isAsking, setAsking] = useState(false);
-  const [isClosed, setClosed] = useState(ledger.isClosed);
-  const { problem, withCurrent } = useCurrent(town, session);
+/** A closed register stays closed, so this waits for the whole file and for an import in another tab, and asks. */
+function Close({ counts, ledger, job }: Omit<DoneProps, "children" | "reachable">) {
+  const { session, actor, town } = job;
+  const [isClosed, setClosed] = useState(ledger.settings.register_closed);
+  const work = useWork("register");
   const writing = useWriting(session, actor);
-  const isProtecting = getsProtection(town.settings, ledger.rules);
+  const isProtecting = getsProtection(ledger.settings, ledger.rules);
 
   async function close() {
-    await withCurrent(async ({ settings }) => {
-      const protection = isProtecting && getsProtection(settings, ledger.rules) && { protect_deadlines: true };
-      const policy = policyOf(town.territory, settings, { register_closed: true, ...protection });
-      if (await writing.send("policies", policy, { seen: settings })) setClosed(true);
-    });
-    setAsking(false);
+    const { settings } = await readAgain(job);
+    const protection = isProtecting && getsProtection(settings, ledger.rules) && { protect_deadlines: true };
+    const policy = policyOf(town.territory, settings, { register_closed: true, ...protection });
+    if (await writing.send("policies", policy, { seen: settings })) setClosed(true);
   }
   return (
     <section>
@@ -155,37 +139,19 @@ function Close({ counts, ledger, session, actor, town }: Omit<DoneProps, "childr
         <p role="status">{t(register.is_closed, { town: town.name })}</p>
       ) : counts.missing > 0 ? (
         <p>{t(register.close_later, { n: counts.missing })}</p>
-      ) : isAsking ? (
-        <Confirm question={t(register.close_sure, { town: town.name })} act={register.close_yes} onYes={close} onNo={() => setAsking(false)}>
-          <p>{t(register.close_present, { n: counts.present })}</p>
-          {counts.left > 0 && <p class="bold">{t(register.close_left, { n: counts.left })}</p>}
-          <p>{register.close_for_ever}</p>
-          {isProtecting && <p>{register.close_protects}</p>}
-        </Confirm>
       ) : (
         <>
           <p>{register.close_how}</p>
-          <Button onClick={() => setAsking(true)}>{register.close}</Button>
+          <Confirming label={register.close} question={t(register.close_sure, { town: town.name })} act={register.close_yes} onYes={() => work.run(close)}>
+            <p>{t(register.close_present, { n: counts.present })}</p>
+            {counts.left > 0 && <p class="bold">{t(register.close_left, { n: counts.left })}</p>}
+            <p>{register.close_for_ever}</p>
+            {isProtecting && <p>{register.close_protects}</p>}
+          </Confirming>
         </>
       )}
-      <Refused problem={problem ?? writing.problem} town={town.name} />
+      <Working {...work} />
+      <Refused problem={work.problem ?? writing.problem} town={town.name} />
     </section>
-  );
-}
-
-function Forget() {
-  const [isAsking, setAsking] = useState(false);
-  const forget = () => forgetAll().then(() => location.reload());
-  if (!isAsking) {
-    return (
-      <Way icon="leave" onClick={() => setAsking(true)}>
-        {register.forget}
-      </Way>
-    );
-  }
-  return (
-    <Confirm question={register.forget} act={register.forget} onYes={forget} onNo={() => setAsking(false)}>
-      {register.forget_how}
-    </Confirm>
   );
 }

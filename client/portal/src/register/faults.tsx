@@ -89,10 +89,9 @@ export function Counted({ count, detail, children }: { count: number; detail?: s
   );
 }
 
-export function SaveFaults({ faults }: { faults: Fault[] }): JSX.Element {
-  return (
-    <Button icon="save" onClick={() => save(new Blob([listOf(faults)], { type: "text/csv" }), "kezek-rows.csv")}>
-      {register.save_wrong}
-    </Button>
-  );
-}
+/** A button that saves the CSV text that SHEET returns. */
+export const SaveList = ({ file, sheet, children }: { file: string; sheet: () => string; children: string }): JSX.Element => (
+  <Button icon="save" onClick={() => save(new Blob([sheet()], { type: "text/csv" }), file)}>
+    {children}
+  </Button>
+);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Shows the questions about a register: those that need an answer, and folded below them what was answered or taken for granted. */
 import type { JSX } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { category } from "words";
 import { asking, meaning, usage } from "words/layout";
 import { register } from "words/register";
@@ -12,11 +12,11 @@ import { begin, t } from "../words/say";
 import { columnName, rowsName, shorten } from "./faults";
 import { restKeyOf } from "./layout/asking";
 import { groupBy } from "./layout/marks";
+import { PAGE_SIZE, Paged } from "./ledger/listing";
 import type { Answers, Column, Question, Role } from "./model";
 import { Fold, Row, Table } from "./step";
 
-/** A group shows this many questions at first, and as many more on request. */
-const PAGE_SIZE = 20;
+const SIMILAR_SHOWN = 20;
 /** With this many questions, a group offers one answer for all. */
 const MANY = 3;
 
@@ -78,7 +78,7 @@ function hintsOf(question: Question): string[] {
     ...(about === "role" ? columns.slice(0, candidates).map((column) => `${columnName(column)}: ${examplesOf(column)}`) : []),
     about === "column" ? examplesOf(columns[0]) : "",
     about === "section" && context && !question.follows ? t(asking.after, { text: shorten(context) }) : "",
-    similar.length > 0 ? t(asking.similar, { n: similar.length, list: similar.slice(0, PAGE_SIZE).map(shorten).join(" · ") }) : "",
+    similar.length > 0 ? t(asking.similar, { n: similar.length, list: similar.slice(0, SIMILAR_SHOWN).map(shorten).join(" · ") }) : "",
     begin(rowsName(rows)),
     suggestion && answer === undefined ? t(asking.suggested, { answer: optionName(question, suggestion) }) : "",
   ];
@@ -113,28 +113,15 @@ function Asked({ question, onAnswer }: { question: Question } & Pick<AnswerProps
 }
 
 function Group({ questions, answers, onAnswer }: { questions: Question[] } & AnswerProps): JSX.Element {
-  const [shown, setShown] = useState(PAGE_SIZE);
   // Among the thousands of values of a column of notes, those with a suggestion matter most.
   const ordered = questions.length > PAGE_SIZE ? [...questions.filter((one) => one.suggestion), ...questions.filter((one) => !one.suggestion)] : questions;
   const rest = questions.filter(({ key, group, guess, suggestion }) => group && !guess && !suggestion && !(key in answers));
   const restKey = restKeyOf(questions[0].group ?? "");
-  const restLabel = t(asking.rest, { n: rest.length });
   return (
     <>
-      {ordered.slice(0, shown).map((question) => (
-        <Asked key={question.key} question={question} onAnswer={onAnswer} />
-      ))}
-      {questions.length > shown && (
-        <tr>
-          <td colSpan={3}>
-            <Button onClick={() => setShown(shown + PAGE_SIZE)}>{t(asking.more, { n: questions.length - shown })}</Button>
-          </td>
-        </tr>
-      )}
+      <Paged items={ordered} Around={Table}>{(question) => <Asked key={question.key} question={question} onAnswer={onAnswer} />}</Paged>
       {rest.length >= (restKey in answers ? 1 : MANY) && (
-        <Row label={restLabel}>
-          <Select id={restKey} label={restLabel} value={answers[restKey]} options={optionsOf(rest[0])} onChange={(value) => onAnswer({ [restKey]: value })} />
-        </Row>
+        <Select id={restKey} label={t(asking.rest, { n: rest.length })} value={answers[restKey]} options={optionsOf(rest[0])} onChange={(value) => onAnswer({ [restKey]: value })} />
       )}
     </>
   );
@@ -142,11 +129,11 @@ function Group({ questions, answers, onAnswer }: { questions: Question[] } & Ans
 
 function Groups({ id, questions, ...answering }: { id?: string; questions: Question[] } & AnswerProps): JSX.Element {
   return (
-    <Table id={id}>
+    <div id={id}>
       {[...groupBy(questions, ({ group, about }) => group ?? about)].map(([name, alike]) => (
         <Group key={name} questions={alike} {...answering} />
       ))}
-    </Table>
+    </div>
   );
 }
 

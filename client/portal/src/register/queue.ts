@@ -3,7 +3,7 @@
  * import after any failure. */
 import { useEffect, useMemo } from "preact/hooks";
 
-import type { Kind, Kindergarten, Territory } from "../data/answers";
+import type { Kind, Kindergarten, Settings, Territory } from "../data/answers";
 import { ask, type Question } from "../data/ask";
 import type { Config } from "../data/config";
 import { readIin } from "../data/iin";
@@ -26,17 +26,11 @@ const CHILDREN_MAX = 1000;
 /** The first version of the rules that records a child's place. */
 const ATTENDANCE_RULES = 5;
 
-export interface Town {
-  territory: number;
-  /** The town's time, which has its offset. */
-  now: string;
-}
-
 /** Whoever brings in a register, where, and who wants to know how far it is. */
 export interface Job {
   session: Session;
   actor: Actor;
-  town: Town;
+  town: Territory;
   /** The file's fingerprint, which is the evidence of its entries. */
   mark: string;
   tell: Tell;
@@ -45,7 +39,7 @@ export interface Job {
 }
 
 /** Returns a job that is aborted when its component disappears, and the work that shows its progress. */
-export function useJob({ session, actor, territory }: Scope, mark = ""): { job: Job; work: Work } {
+export function useJob({ session, actor, territory }: Omit<Scope, "refresh">, mark = ""): { job: Job; work: Work } {
   const work = useWork("register");
   const controller = useMemo(() => new AbortController(), []);
   useEffect(() => () => controller.abort(), []);
@@ -54,8 +48,7 @@ export function useJob({ session, actor, territory }: Scope, mark = ""): { job: 
 
 export interface Ledger extends Comparison {
   kindergartens: Kindergarten[];
-  isClosed: boolean;
-  isByWishes: boolean;
+  settings: Settings;
   /** The identity numbers that this browser knows, by pseudonym. It is filled only if children are missing. */
   numbers: Map<string, string>;
 }
@@ -177,7 +170,6 @@ export async function compare(checked: Checked, job: Job): Promise<Ledger> {
     read<Territory>(`territories/${territory}`, job, signed),
     read<Schemas["Kindergartens"]>(`territories/${territory}/kindergartens`, job, signed),
   ]);
-  const { register_closed: isClosed, by_wishes: isByWishes = false } = settings;
   const numbers = new Map(missing.length > 0 ? [...pseudonyms].map(([iin, child]) => [child, iin]) : []);
-  return { children, gone, missing, now, rules, hasAttendance: rules >= ATTENDANCE_RULES, kindergartens, isClosed, isByWishes, numbers };
+  return { children, gone, missing, now, rules, hasAttendance: rules >= ATTENDANCE_RULES, kindergartens, settings, numbers };
 }

@@ -4,21 +4,19 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { category } from "words";
 import { reconciled } from "words/layout";
+import { register } from "words/register";
 import { kindergarten } from "words/staff";
 
 import type { Settings } from "../data/answers";
-import { save } from "../data/files";
-import { Button } from "../parts/button";
+import { Table } from "../reorganising/parts";
 import { fullDate } from "../words/dates";
-import { begin, count, t } from "../words/say";
-import { columnName, Counted, Reasons, rowName, rowsName, SaveFaults, shorten } from "./faults";
+import { t } from "../words/say";
+import { columnName, Counted, listOf, Reasons, rowName, rowsName, SaveList, shorten } from "./faults";
 import { Listing } from "./ledger/listing";
 import type { Checked, Unused } from "./model";
-import { sheetOf } from "./sheet";
 import { Fold } from "./step";
 import { type QueueTotals, totalsOf } from "./totals";
 
-const UNUSED_SHOWN = 30;
 const CATEGORIES = ["out_of_turn", "first_priority", "general"] as const;
 
 const queueName = ({ birth_year, kind }: QueueTotals): string => (kind === "ordinary" ? String(birth_year) : `${birth_year}, ${kindergarten[kind].toLowerCase()}`);
@@ -41,7 +39,7 @@ function Numbers({ checked }: { checked: Checked }): JSX.Element {
       {numberless.length > 0 && <p class="bold note">{t(reconciled.numberless, { n: numberless.length })}</p>}
       {numberless.length > 0 && <Reasons faults={numberless} />}
       {faults.length > 0 && <p class="quiet">{reconciled.correct}</p>}
-      {faults.length > 0 && <SaveFaults faults={faults} />}
+      {faults.length > 0 && <SaveList file="kezek-rows.csv" sheet={() => listOf(faults)}>{register.save_wrong}</SaveList>}
     </section>
   );
 }
@@ -56,32 +54,12 @@ function Totals({ queues }: { queues: QueueTotals[] }): JSX.Element {
   const hasAttending = queues.some(({ attending }) => attending > 0);
   const figuresOf = ({ waiting, attending }: QueueTotals): number[] => [...CATEGORIES.map((name) => waiting[name]), ...(hasAttending ? [attending] : [])];
   const sums = queues.map(figuresOf).reduce((sum, figures) => sum.map((figure, i) => figure + figures[i]));
-  const lines: [string, number[]][] = [...queues.map((queue): [string, number[]] => [queueName(queue), figuresOf(queue)]), [reconciled.total, sums]];
+  const rows = [...queues.map((queue) => [queueName(queue), ...figuresOf(queue)]), [reconciled.total, ...sums]];
   const headings = [reconciled.year, ...CATEGORIES.map((name) => reconciled[name]), ...(hasAttending ? [reconciled.placed] : [])];
   return (
     <section id="totals">
       <h3>{reconciled.totals}</h3>
-      <table class="order">
-        <thead>
-          <tr>
-            {headings.map((heading) => (
-              <th key={heading} scope="col">
-                {heading}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {lines.map(([name, figures], i) => (
-            <tr key={name} class={i === queues.length ? "bold" : undefined}>
-              <th scope="row">{name}</th>
-              {figures.map((figure, column) => (
-                <td key={column}>{count(figure)}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Table head={headings} rows={rows} />
     </section>
   );
 }
@@ -116,31 +94,10 @@ function describe({ what, text, count: n, column, sheet }: Unused): string {
   return t(reconciled[`unused_${what}`], { text: shorten(text), n, sheet, column: column ? columnName(column) : "", examples });
 }
 
-function UnusedContent({ unused }: { unused: Unused[] }): JSX.Element {
-  const saveAll = (): void => {
-    const lines = unused.map((one) => [begin(rowName(one)), describe(one)]);
-    save(new Blob([sheetOf(lines)], { type: "text/csv" }), "kezek-unused.csv");
-  };
-  return (
-    <Fold id="unused" title={`${reconciled.unused}: ${count(unused.length)}`}>
-      <p class="quiet">{unused.length > 0 ? reconciled.unused_how : reconciled.all_used}</p>
-      {unused.slice(0, UNUSED_SHOWN).map((one, i) => (
-        <p key={i} class="note">
-          {describe(one)} <span class="quiet">{begin(rowName(one))}</span>
-        </p>
-      ))}
-      {unused.length > UNUSED_SHOWN && (
-        <Button icon="save" onClick={saveAll}>
-          {t(reconciled.save_unused, { n: unused.length })}
-        </Button>
-      )}
-    </Fold>
-  );
-}
-
 export function Reconciliation({ checked, settings }: { checked: Checked; settings: Settings }): JSX.Element {
   const queues = useMemo(() => totalsOf(checked.children, settings), [checked, settings.first_priority, settings.general]);
   const { unnumbered, misnumbered } = checked;
+  const unused = useMemo(() => checked.unused.map((row) => ({ row, text: describe(row) })), [checked]);
   return (
     <>
       <div class="columns">
@@ -151,7 +108,7 @@ export function Reconciliation({ checked, settings }: { checked: Checked; settin
       {unnumbered.length > 0 && <p class="notice note">{t(reconciled.unnumbered, { n: unnumbered.length, rows: rowsName(unnumbered) })}</p>}
       <WithoutNumber checked={checked} settings={settings} />
       <First queues={queues} settings={settings} />
-      <UnusedContent unused={checked.unused} />
+      <Listing id="unused" title={`${reconciled.unused}: {n}`} how={reconciled.unused_how} lines={unused} file="kezek-unused.csv" />
     </>
   );
 }

@@ -38,7 +38,7 @@ export function Reprint({ saved, onBack, ...scope }: Scope & { saved: Saved[]; o
       <Working {...work} />
       <Refused problem={work.problem} />
       {children && children.length < saved.length && <p class="notice">{t(register.void_codes, { n: saved.length - children.length, town: scope.territory.name })}</p>}
-      {!!children?.length && <Letters children={children} reachable={new Set()} session={scope.session} town={scope.territory} />}
+      {!!children?.length && <Letters children={children} reachable={new Set()} job={job} />}
     </Screen>
   );
 }

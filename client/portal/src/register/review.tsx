@@ -87,7 +87,7 @@ function Steps({ name, sheets, mark, grounds, onBack, ...scope }: ReviewProps & 
           <Working {...work} />
         </Screen>
       )}
-      {compared && <Outcome {...compared} checked={checked} job={job} town={territory} isBusy={isBusy} onAct={run} onBack={() => setCompared(undefined)} />}
+      {compared && <Outcome {...compared} checked={checked} job={job} isBusy={isBusy} onAct={run} onBack={() => setCompared(undefined)} />}
       {!compared && !isBusy && (
         <Screen step="questions" onBack={onBack}>
           <p class="bold">{t(chooser.chosen, { name })}</p>

@@ -51,8 +51,8 @@ export function Fold({ title, id, isOpen, children }: { title: string; id?: stri
   );
 }
 
-export const Table = ({ id, children }: { id?: string; children: ComponentChildren }): JSX.Element => (
-  <table id={id} class="asked">
+export const Table = ({ children }: { children: ComponentChildren }): JSX.Element => (
+  <table class="asked">
     <tbody>{children}</tbody>
   </table>
 );

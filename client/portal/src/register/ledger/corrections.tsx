@@ -1,30 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Shows how a file differs from the ledger, and lets the administrator choose the corrections by kind and by child. */
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
-import { category as categories, kind as kinds, listed } from "words";
+import { category as categories, listed } from "words";
 import { corrections as words, doubt, effect, ledger as common, obstacle, subject as subjects } from "words/importing";
 
-import { Button } from "../../parts/button";
-import { Confirm } from "../../parts/confirm";
+import { queueName } from "../../reorganising/parts";
 import { fullDate } from "../../words/dates";
 import { count, t } from "../../words/say";
+import { Confirming } from "../confirming";
+import { SaveList } from "../faults";
 import type { Ledger } from "../queue";
 import { type Correction, lowersCategory, type Subject, SUBJECTS } from "./differences";
-import { type Known, localDay } from "./known";
-import { type Line, Listing, nameOf, Paged, saveLines, Tick } from "./listing";
+import { localDay } from "./known";
+import { type Line, Listing, nameOf, Paged, sheetOfLines, Tick } from "./listing";
 import { idOf, isPicked, pickAll, type Picks } from "./picks";
 
 /** Returns the old value, the new value and the effect on the child. */
 function describe({ subject, known, wanted, kindergarten }: Correction, { now, kindergartens }: Ledger): [string, string, string] {
   const attending = (number?: number): string => t(words.attends, { name: kindergartens.find((one) => one.kindergarten === number)?.name ?? "" });
   const standing = known.attends ? attending(known.attends) : listed[known.state];
-  const queueOf = ({ birth_year, kind }: Pick<Known, "birth_year" | "kind">): string => `${birth_year}, ${kinds[kind]}`;
   if (!wanted) return known.attends ? [standing, words.no_place, effect.leaves] : [standing, listed.withdrawn, known.state === "referred" ? effect.returns_place : effect.withdraws];
   const moves = wanted.applied_ms < known.applied_ms ? effect.earlier : effect.later;
   if (subject === "date") return [fullDate(localDay(known.applied_ms, now)), fullDate(wanted.day), moves];
   if (subject === "order") return [t(words.old_order, { date: fullDate(wanted.day) }), words.new_order, effect.order];
-  if (subject === "queue") return [queueOf(known), queueOf(wanted), effect.queue];
+  if (subject === "queue") return [queueName(known), queueName(wanted), effect.queue];
   if (subject === "returns") return [standing, listed.waiting, known.attends ? effect.loses_place : effect.returns];
   if (subject === "attends") return [standing, kindergarten ? attending(kindergarten) : words.has_place, known.state === "enrolled" ? effect.moves : effect.attends];
   return [categories[known.category], categories[wanted.category], lowersCategory(known, wanted) ? effect.lower : effect.higher];
@@ -91,7 +90,6 @@ interface CorrectionsProps extends Pick<GroupProps, "corrections" | "ledger" | "
 
 export function Corrections({ corrections, town, isMain, onCorrect, ...shared }: CorrectionsProps): JSX.Element {
   const { ledger, picks } = shared;
-  const [isAsking, setAsking] = useState(false);
   const possible = corrections.filter((correction) => !correction.obstacle);
   const picked = possible.filter((correction) => isPicked(correction, picks));
   const grouped = (some: Correction[]): [Subject, Correction[]][] =>
@@ -108,25 +106,18 @@ export function Corrections({ corrections, town, isMain, onCorrect, ...shared }:
           {grouped(possible).map(([subject, own]) => (
             <Group key={subject} subject={subject} corrections={own} {...shared} />
           ))}
-          <Button icon="save" onClick={() => saveLines(possible.map((one) => lineOf(one, ledger)), "kezek-differences.csv")}>
-            {common.save}
-          </Button>
+          <SaveList file="kezek-differences.csv" sheet={() => sheetOfLines(possible.map((one) => lineOf(one, ledger)))}>{common.save}</SaveList>
           {picked.length > 0 && (
-            <Button filled={isMain} onClick={() => setAsking(true)}>
-              {t(words.correct, { n: picked.length })}
-            </Button>
+            <Confirming filled={isMain} label={t(words.correct, { n: picked.length })} question={t(words.sure, { n: picked.length, town })} act={words.yes} onYes={() => onCorrect(picked)}>
+              {grouped(picked).map(([subject, own]) => (
+                <p key={subject}>{`${subjects[subject]}: ${count(own.length)}`}</p>
+              ))}
+              {doubted > 0 && <p class="bold">{t(words.undoes, { n: doubted })}</p>}
+              {unmentioned > 0 && <p class="bold">{t(words.removes, { n: unmentioned })}</p>}
+              <p>{words.recorded}</p>
+            </Confirming>
           )}
         </section>
-      )}
-      {isAsking && picked.length > 0 && (
-        <Confirm question={t(words.sure, { n: picked.length, town })} act={words.yes} onYes={() => onCorrect(picked)} onNo={() => setAsking(false)}>
-          {grouped(picked).map(([subject, own]) => (
-            <p key={subject}>{`${subjects[subject]}: ${count(own.length)}`}</p>
-          ))}
-          {doubted > 0 && <p class="bold">{t(words.undoes, { n: doubted })}</p>}
-          {unmentioned > 0 && <p class="bold">{t(words.removes, { n: unmentioned })}</p>}
-          <p>{words.recorded}</p>
-        </Confirm>
       )}
       <Listing title={words.impossible} lines={impossible} file="kezek-not-corrected.csv" />
     </>

@@ -6,19 +6,17 @@ import { table } from "words";
 import { ledger } from "words/importing";
 import { register } from "words/register";
 
-import { save } from "../../data/files";
-import { Button } from "../../parts/button";
 import { t } from "../../words/say";
-import { rowName } from "../faults";
+import { rowName, SaveList } from "../faults";
 import type { Position } from "../model";
 import { sheetOf } from "../sheet";
 import { Fold } from "../step";
 
-const PAGE_SIZE = 10;
+export const PAGE_SIZE = 10;
 
-/** A child in a list, and what the list says about it. */
+/** A child or a row in a list, and what the list says about it. */
 export interface Line {
-  row?: Position & { name: string };
+  row?: Position & { name?: string };
   iin?: string;
   application?: number;
   text: string;
@@ -27,10 +25,11 @@ export interface Line {
 export const nameOf = ({ row, iin, application }: Omit<Line, "text">): string =>
   [row?.name || iin, row && rowName(row), application && t(ledger.application, { application: String(application) })].filter(Boolean).join(" · ");
 
-export function saveLines(lines: Line[], file: string): void {
+/** Returns the LINES as CSV for Excel. */
+export function sheetOfLines(lines: Line[]): string {
   const headings = [register.origin, register.name, register.iin, table.application, ledger.remark];
   const rows = lines.map(({ row, iin = "", application = "", text }) => [row ? rowName(row) : "", row?.name ?? "", iin, application, text]);
-  save(new Blob([sheetOf([headings, ...rows])], { type: "text/csv" }), file);
+  return sheetOf([headings, ...rows]);
 }
 
 export function Tick({ id, isOn, onChange, children }: { id: string; isOn: boolean; onChange: (isOn: boolean) => void; children: ComponentChildren }): JSX.Element {
@@ -69,10 +68,10 @@ export function Paged<T>({ items, Around = Fragment, children: draw }: PagedProp
 }
 
 /** The LINES, folded under TITLE, which has their number as {n}. */
-export function Listing({ title, lines, file, how, isOpen }: { title: string; lines: Line[]; file: string; how?: string; isOpen?: boolean }): JSX.Element | null {
+export function Listing({ lines, file, how, ...fold }: { id?: string; title: string; lines: Line[]; file: string; how?: string; isOpen?: boolean }): JSX.Element | null {
   if (lines.length === 0) return null;
   return (
-    <Fold title={t(title, { n: lines.length })} isOpen={isOpen}>
+    <Fold {...fold} title={t(fold.title, { n: lines.length })}>
       {how && <p>{how}</p>}
       <Paged items={lines}>
         {(line, i) => (
@@ -83,9 +82,7 @@ export function Listing({ title, lines, file, how, isOpen }: { title: string; li
           </p>
         )}
       </Paged>
-      <Button icon="save" onClick={() => saveLines(lines, file)}>
-        {ledger.save}
-      </Button>
+      <SaveList file={file} sheet={() => sheetOfLines(lines)}>{ledger.save}</SaveList>
     </Fold>
   );
 }

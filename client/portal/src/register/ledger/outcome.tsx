@@ -6,13 +6,12 @@ import { button } from "words";
 import { ledger as words, obstacle, places as placeWords } from "words/importing";
 import { register } from "words/register";
 
-import type { Territory } from "../../data/answers";
 import { useNotifications } from "../../data/config";
 import { Button } from "../../parts/button";
-import { Confirm } from "../../parts/confirm";
 import { refusalOf } from "../../staff/refused";
 import { WISHES_MAX } from "../../wishes/wished";
 import { t } from "../../words/say";
+import { Confirming } from "../confirming";
 import { Contacts } from "../contacts";
 import { Done } from "../done";
 import type { Checked, Fault } from "../model";
@@ -63,7 +62,7 @@ function Warnings({ ledger, places, town, otherTown }: { ledger: Ledger; places:
   const counts: [string, number][] = [
     [placeWords.place_unanswered, countUnanswered(places, "place")],
     [placeWords.wish_unanswered, countUnanswered(places, "wish")],
-    [words.no_wishes, ledger.isByWishes ? 0 : wishing.length],
+    [words.no_wishes, ledger.settings.by_wishes ? 0 : wishing.length],
     [words.long_lists, lists.filter(({ list }) => list.length > WISHES_MAX).length],
     [words.own_lists, lists.filter(({ child, list }) => hasOwnList(child) && list.join() !== child.known?.wishes?.join()).length],
   ];
@@ -78,21 +77,18 @@ function Warnings({ ledger, places, town, otherTown }: { ledger: Ledger; places:
 
 /** A register was closed so that nobody gets an old date unnoticed, so adding to it asks first. */
 function Bring({ children, lists, town, isClosed, onYes }: { children: Compared[]; lists: number; town: string; isClosed: boolean; onYes: () => void }): JSX.Element {
-  const [isAsking, setAsking] = useState(false);
   const [placed, unfinished] = [children.filter(({ attends }) => attends !== undefined).length, children.filter(isUnfinished).length];
+  const label = `${children.length > 0 ? t(register.bring, { n: children.length }) : t(register.bring_lists, { n: lists })} (${town})`;
   return (
     <section>
       <h3>{t(words.into, { town })}</h3>
       {unfinished > 0 && <p class="error">{t(words.unfinished, { n: unfinished })}</p>}
       {children.length > 0 && <p>{t(words.new, { waiting: children.length - placed, placed })}</p>}
       {lists > 0 && <p>{t(words.lists, { n: lists })}</p>}
-      <Button filled onClick={isClosed && children.length > 0 ? () => setAsking(true) : onYes}>
-        {`${children.length > 0 ? t(register.bring, { n: children.length }) : t(register.bring_lists, { n: lists })} (${town})`}
-      </Button>
-      {isAsking && (
-        <Confirm question={words.closed} act={words.closed_yes} onYes={onYes} onNo={() => setAsking(false)}>
-          {words.closed_how}
-        </Confirm>
+      {isClosed && children.length > 0 ? (
+        <Confirming filled label={label} question={words.closed} act={words.closed_yes} onYes={onYes}>{words.closed_how}</Confirming>
+      ) : (
+        <Button filled onClick={onYes}>{label}</Button>
       )}
     </section>
   );
@@ -104,7 +100,6 @@ interface OutcomeProps {
   /** The other territory that the file's titles name. */
   otherTown?: string;
   job: Job;
-  town: Territory;
   isBusy: boolean;
   /** Runs ACT, and then compares again. */
   onAct: (act: Act) => void;
@@ -124,7 +119,7 @@ function useWrites({ ledger, job, onAct }: OutcomeProps, { kindergartenOf, wishO
   const bringAll = (children: Compared[], hasLists: boolean): void =>
     onAct(async (begin, compare) => {
       begin(register.bringing);
-      const refusals = await bring(children, kindergartenOf, ledger.isClosed, job);
+      const refusals = await bring(children, kindergartenOf, ledger.settings.register_closed, job);
       if (!hasLists || job.signal.aborted) return report(refusals);
       begin(register.comparing);
       const current = await compare();
@@ -148,7 +143,7 @@ function useWrites({ ledger, job, onAct }: OutcomeProps, { kindergartenOf, wishO
 }
 
 export function Outcome(props: OutcomeProps): JSX.Element | null {
-  const { checked, ledger, otherTown, job, town, isBusy, onBack } = props;
+  const { checked, ledger, otherTown, job, job: { town }, isBusy, onBack } = props;
   const hasNotifier = useNotifications();
   const places = usePlaces(ledger, town.territory);
   const { toBring, ready, barred, wishing, present, ours, codeless, waiting } = useMemo(() => divide(ledger, places), [places]);
@@ -192,10 +187,10 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
       <Screen step={step} onBack={hasNames ? goTo("kindergartens") : onBack}>
         {progress}
         <Listing title={words.refused} lines={refused ?? []} file="kezek-refused.csv" isOpen />
-        <Reconciliation checked={checked} settings={town.settings} />
+        <Reconciliation checked={checked} settings={ledger.settings} />
         <Listing title={words.barred} lines={barred} file="kezek-not-imported.csv" isOpen />
         <Warnings ledger={ledger} places={places} town={town.name} otherTown={otherTown} />
-        {hasNew && <Bring children={ready} lists={wishing.length} town={town.name} isClosed={ledger.isClosed} onYes={() => bringAll(ready, wishing.length > 0)} />}
+        {hasNew && <Bring children={ready} lists={wishing.length} town={town.name} isClosed={ledger.settings.register_closed} onYes={() => bringAll(ready, wishing.length > 0)} />}
         <Corrections corrections={corrections} ledger={ledger} town={town.name} isMain={!hasNew} picks={picks} onPicks={setPicks} onCorrect={correctAll} />
         {present.length > 0 && (
           <Button filled={!hasNew && !hasPicked} onClick={goTo("letters")}>
@@ -213,7 +208,7 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
       {progress}
       {hasNotifier && waiting.length > 0 && <Contacts imported={waiting} job={job} onSaved={(saved) => setReachable(new Set(saved))} />}
       {codeless.length > 0 && <Renew children={codeless} hasNotifier={hasNotifier} onYes={renewAll} />}
-      <Done children={ours} reachable={reachable} counts={counts} ledger={ledger} session={job.session} actor={job.actor} town={town} />
+      <Done children={ours} reachable={reachable} counts={counts} ledger={ledger} job={job} />
     </Screen>
   );
 }

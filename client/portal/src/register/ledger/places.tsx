@@ -42,7 +42,7 @@ const plain = (text: string): string => text.toLowerCase().replace(/\s+/g, " ").
 const placeKey = ({ attends, child, kind }: Compared): string => (attends ? `text ${plain(attends)}` : `child ${child} ${kind}`);
 const wishKey = (text: string): string => `wish ${plain(text)}`;
 
-function findQuestions({ children, kindergartens, hasAttendance, isByWishes }: Ledger): Map<string, Question> {
+function findQuestions({ children, kindergartens, hasAttendance, settings }: Ledger): Map<string, Question> {
   const match = makeMatcher(kindergartens);
   const questions = new Map<string, Question>();
   function add(key: string, topic: Topic, text: string, child: Compared): void {
@@ -51,7 +51,7 @@ function findQuestions({ children, kindergartens, hasAttendance, isByWishes }: L
   }
   for (const child of children.filter((one) => one.child)) {
     const { attends, known, wishes = [] } = child;
-    if (attends === undefined && isByWishes) for (const text of wishes) add(wishKey(text), "wish", text, child);
+    if (attends === undefined && settings.by_wishes) for (const text of wishes) add(wishKey(text), "wish", text, child);
     if (attends !== undefined && hasAttendance && (attends || !known?.attends)) add(placeKey(child), "place", attends, child);
   }
   return questions;

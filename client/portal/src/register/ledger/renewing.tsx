@@ -4,17 +4,15 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { register } from "words/register";
 
-import { Button } from "../../parts/button";
-import { Confirm } from "../../parts/confirm";
 import { t } from "../../words/say";
+import { Confirming } from "../confirming";
 import { Fold } from "../step";
 import { isCodeInUse, type Present } from "./known";
 import { nameOf, Paged, Tick } from "./listing";
 
-/** CHILDREN are those whose codes this browser lacks. The question appears below the button, out of reach of a double click. */
+/** CHILDREN are those whose codes this browser lacks. */
 export function Renew({ children, hasNotifier, onYes }: { children: Present[]; hasNotifier: boolean; onYes: (picked: Present[]) => void }): JSX.Element {
   const [picked, setPicked] = useState(new Set<Present>());
-  const [isAsking, setAsking] = useState(false);
   const unused = children.filter(({ known }) => !isCodeInUse(known));
   const pick = (child: Present) => (isOn: boolean) => setPicked(new Set(isOn ? [...picked, child] : [...picked].filter((one) => one !== child)));
   return (
@@ -35,11 +33,10 @@ export function Renew({ children, hasNotifier, onYes }: { children: Present[]; h
             </Tick>
           )}
         </Paged>
-        {picked.size > 0 && <Button onClick={() => setAsking(true)}>{t(register.new_codes, { n: picked.size })}</Button>}
-        {picked.size > 0 && isAsking && (
-          <Confirm question={t(register.renew_sure, { n: picked.size })} act={register.renew_yes} onYes={() => onYes([...picked])} onNo={() => setAsking(false)}>
+        {picked.size > 0 && (
+          <Confirming label={t(register.new_codes, { n: picked.size })} question={t(register.renew_sure, { n: picked.size })} act={register.renew_yes} onYes={() => onYes([...picked])}>
             {register.renew_ends} {hasNotifier && register.renew_erases}
-          </Confirm>
+          </Confirming>
         )}
       </Fold>
     </section>
