@@ -112,10 +112,12 @@ async function checkLetters(page) {
   assert.deepEqual(letters.map((text) => text.includes(wordsOf("ru").attending_letter.title)), FIRST.map((row) => row[STATUS] !== ""));
   assert.ok(letters.every((text) => text.includes("kezek.example.kz") && !text.includes("127.0.0.1")));
   if (!process.env.KEZEK_PICTURES) return;
+  const viewport = page.viewportSize();
   await page.setViewportSize({ width: 794, height: 1123 });
   await page.emulateMedia({ media: "print" });
   await page.locator(".letter").last().screenshot({ path: `${process.env.KEZEK_PICTURES}/letter.png` });
   await page.emulateMedia({ media: null });
+  await page.setViewportSize(viewport);
 }
 
 const SECOND = [
@@ -257,26 +259,43 @@ async function checkOtherBrowser(page, numbers, saved) {
   assert.deepEqual(offered, numbers.slice(2));
 }
 
-/** Undoes the import across an interruption, while a clerk changes the child LATE after the preview. */
-async function undoImport(page, staying, late) {
-  async function preview(count) {
-    await goTo(page, `/en/staff/register?territory=${WRONG_TOWN}`);
-    await press(page, words.register.past);
-    await press(page, words.undoing.undo);
-    await page.getByRole("button", { name: fill(words.undoing.yes, { n: count, town: "Үштөбе" }) }).waitFor();
+/** Undoes the import across a lost response and an interruption, while a clerk changes two children after the preview. A COLLEAGUE
+ * is faster with the last child. */
+async function undoImport(page, colleague, numbers) {
+  async function preview(viewer, count) {
+    await goTo(viewer, `/en/staff/register?territory=${WRONG_TOWN}`);
+    await press(viewer, words.register.past);
+    await press(viewer, words.undoing.undo);
+    await viewer.getByRole("button", { name: fill(words.undoing.yes, { n: count, town: "Үштөбе" }) }).waitFor();
   }
-  await preview(6);
-  assert.match(await page.innerText("details"), new RegExp(`${staying[0]}\\s+${words.since.family}[^]*${staying[1]}\\s+${words.since.department}`));
+  await preview(page, 6);
+  assert.match(await page.innerText("details"), new RegExp(`${numbers[0]}\\s+${words.since.family}[^]*${numbers[1]}\\s+${words.since.department}`));
   await checkLook(page);
-  await page.route("**/leave", (route) => route.fulfill({ status: 403, json: { type: "not_allowed", title: "…" } }));
-  await page.route(`**/${late}/withdraw`, (route) => town.write("wish", late, 13).then(() => route.continue()));
+  const before = (number, ...entry) => page.route(`**/${number}/withdraw`, (route) => town.write(...entry).then(() => route.continue()));
+  await before(numbers[2], "wish", numbers[2], 13);
+  await before(numbers[3], "twin", numbers[3], numbers[2], "--evidence", "5b".repeat(16));
+  await page.route(`**/${numbers[4]}/withdraw`, (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  const retried = page.waitForResponse(`**/${numbers[4]}/withdraw`);
+  await page.route("**/leave", (route) => retried.then(() => route.fulfill({ status: 403, json: { type: "not_allowed", title: "…" } })));
   await press(page, words.undoing.yes);
+  assert.equal((await retried).status(), 200);
   await page.locator(".error[role=alert]").waitFor();
   await page.unroute("**/leave");
-  await preview(1);
+
+  await preview(page, 1);
+  let hold = () => {};
+  const held = new Promise((resolve) => (hold = resolve));
+  await page.route("**/leave", hold);
   await press(page, words.undoing.yes);
+  const route = await held;
+  assert.equal(await page.getByRole("button", { name: "Back" }).count(), 0);
+  await preview(colleague, 1);
+  await press(colleague, words.undoing.yes);
+  await sees(colleague, words.undoing.done);
+  await route.continue();
+  await page.getByText(fill(words.undoing.counts, { n: 4, untouched: 0 })).waitFor();
   await page.getByText(fill(words.undoing.done, { n: 1 })).waitFor();
-  await page.getByText(fill(words.undoing.counts, { n: 3, untouched: 0 })).waitFor();
+  await page.getByText(fill(words.undoing.staying, { n: 4 })).waitFor();
 }
 
 test("wishes are imported once, and an import into the wrong town is undone and repeated with its dates", () =>
@@ -301,16 +320,16 @@ test("wishes are imported once, and an import into the wrong town is undone and 
     await onPhone(async (other) => {
       await appoint(other, 15, "--role", "administrator", "--territory", WRONG_TOWN);
       await checkOtherBrowser(other, numbers, saved);
-      const undone = await entriesOf(() => undoImport(other, numbers, numbers[2]));
-      assert.deepEqual(typesOf(undone), ["leave", "wish", "withdraw", "withdraw", "withdraw", "withdraw"]);
-      assert.ok(undone.every(({ type, request }) => type === "wish" || request.startsWith("6b7a722f")));
+      const undone = await entriesOf(() => undoImport(other, page, numbers));
+      assert.deepEqual(typesOf(undone), ["leave", "twin", "wish", "withdraw", "withdraw", "withdraw"]);
+      assert.ok(undone.every(({ type, request }) => type === "wish" || type === "twin" || request.startsWith("6b7a722f")));
     });
 
     const datesOf = (some) => some.map(({ applied_at }) => applied_at);
     const importAgain = (name) => entriesOf(() => press(page, name).then(() => sees(page, words.ledger.same)));
     await checkTitled(page, WRONG_TOWN);
-    const again = await importAgain("Bring in: 5 (Үштөбе)");
-    assert.deepEqual([datesOf(applicationsOf(again)), listsOf(again).length], [datesOf(applications.slice(3)), 4]);
+    const again = await importAgain("Bring in: 4 (Үштөбе)");
+    assert.deepEqual([datesOf(applicationsOf(again)), listsOf(again).length], [datesOf(applications.slice(4)), 3]);
 
     // The other town's answers do not apply here, so the same questions are asked.
     await openTitled(page, RIGHT_TOWN);

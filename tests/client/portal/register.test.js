@@ -23,7 +23,7 @@ function makeQueue() {
   const enter = ({ headers, body }) => {
     const request = headers["idempotency-key"];
     const record = Buffer.from(JSON.parse(body).record, "base64");
-    const one = { child: hex(record, 56, 72), secret: hex(record, 72, 88), ...importedFrom(record) };
+    const one = { child: hex(record, 56, 72), secret: hex(record, 72, 88), wishes: [], ...importedFrom(record) };
     if (!requests.has(request)) {
       if (known.some(({ child, kind }) => child === one.child && kind === one.kind)) return { status: 409, body: { type: "duplicate", title: "…", status: 409 } };
       const application = 1000 + known.length;
@@ -242,6 +242,7 @@ test("only the ticked children get new codes, after a question, and a family's o
   const renew = ({ body }) => {
     const record = Buffer.from(JSON.parse(body).record, "base64");
     const one = known.find(({ application }) => application === Number(record.readBigInt64LE(32)));
+    if ("wishes" in JSON.parse(body).seen) return { status: 412, body: { type: "changed", title: "…", status: 412 } }; // Version 3 has none.
     secrets.push(one.application);
     one.secret = hex(record, 40, 56);
     return accepted({ ...one, position: 1 });

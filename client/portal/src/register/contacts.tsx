@@ -28,11 +28,8 @@ interface Contact {
 
 type Answer = Schemas["ImportedContacts"];
 
-/** A child whose contact is not imported. */
-interface Skipped {
-  child: Present;
-  why: string;
-}
+const skipped = (child: Present, why: string) => ({ row: child, text: `${child.phone}: ${why}` });
+type Skipped = ReturnType<typeof skipped>;
 
 /** A row without a telephone number is neither a contact nor a mistake. */
 function readContacts(children: Present[]): { contacts: Contact[]; wrong: Skipped[] } {
@@ -41,7 +38,7 @@ function readContacts(children: Present[]): { contacts: Contact[]; wrong: Skippe
   for (const child of children.filter(({ phone }) => /\d/.test(phone))) {
     const [phone] = phonesIn(child.phone);
     if (phone) contacts.push({ application: child.known.application, name: child.parent.replace(/\s+/g, " ").trim() || words.unnamed, phone });
-    else wrong.push({ child, why: isShortened(child.phone) ? words.shortened : words.wrong_phone });
+    else wrong.push(skipped(child, isShortened(child.phone) ? words.shortened : words.wrong_phone));
   }
   return { contacts, wrong };
 }
@@ -90,8 +87,8 @@ function Sending({ imported, job: { session, actor, town }, onSaved }: ContactsP
   }
 
   const reasons = new Map(total?.refused.map(({ application, detail }) => [application, detail]));
-  const refused = imported.flatMap((child) => (reasons.has(child.known.application) ? { child, why: t(words.refused, { why: reasons.get(child.known.application)! }) } : []));
-  const lines = [...wrong, ...refused].sort((a, b) => a.child.row - b.child.row).map(({ child, why }) => ({ row: child, text: `${child.phone}: ${why}` }));
+  const refused = imported.flatMap((child) => (reasons.has(child.known.application) ? skipped(child, t(words.refused, { why: reasons.get(child.known.application)! })) : []));
+  const lines = [...wrong, ...refused].sort((a, b) => a.row.row - b.row.row);
   return (
     <>
       {contacts.length === 0 && <p class="note">{words.none}</p>}

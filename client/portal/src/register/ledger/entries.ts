@@ -2,21 +2,26 @@
 /** Writes the entries of an import. The entries of one child are written in order, and each leaves a state from which the next
  * comparison continues. */
 import { newKey, type Problem } from "../../data/ask";
+import type { Config } from "../../data/config";
 import type { Schemas } from "../../data/schemas";
 import { drawCode, hashCode } from "../../data/secret";
 import type { Command } from "../../record/record";
 import { forAll, isRefusal, writeOnce, WRITES } from "../../staff/bulk";
 import { keepAll, recallAll } from "../kept";
 import { groupBy } from "../layout/marks";
-import { codeKey, type Job } from "../queue";
+import { codeKey, type Job, read } from "../queue";
 import type { Correction, KindergartenOf } from "./differences";
 import { type Compared, type Known, localTime, type Present } from "./known";
 import { listToWrite, type WishOf } from "./wishes";
 
 /** The beginning of each request id, as in statemachine/record/import_request.h. */
 const REQUEST_PREFIX = "6b7a722f";
+/** The first version of the rules that has wishes and twins. Under an earlier one, a precondition on them never holds. */
+const WISH_RULES = 4;
 
 type Write = <T>(path: string, command: Command, besides?: object) => Promise<T>;
+/** Returns the precondition that the application is still as KNOWN describes it, and has TWINS if they are given. */
+type SeenOf = (known: Known, twins?: number[]) => object;
 
 /** An entry that the rules refused, with the child or the correction that it was for. */
 export interface Refusal<T> {
@@ -25,13 +30,18 @@ export interface Refusal<T> {
 }
 
 /** Calls ACT for all ITEMS. Each run has request ids of its own, so a correction can be made, undone and made again. */
-async function writeAll<T>(items: T[], job: Job, act: (item: T, write: Write) => Promise<unknown>, together = WRITES): Promise<Refusal<T>[]> {
+async function writeAll<T>(items: T[], job: Job, act: (item: T, write: Write, seenOf: SeenOf) => Promise<unknown>, together = WRITES): Promise<Refusal<T>[]> {
+  if (job.signal.aborted) return [];
+  const { rules } = await read<Config>("config", job);
+  const seenOf: SeenOf = ({ state, category, birth_year, kind, applied_ms, attends, wishes }, twins) => ({
+    seen: { state, category, birth_year, kind, applied_at: localTime(applied_ms, job.town.now), attends, ...(rules >= WISH_RULES && { wishes, twins }) },
+  });
   const occasion = newKey();
   const refusals: Refusal<T>[] = [];
   await forAll(items, job, together, async (item) => {
     if (job.signal.aborted) return;
     try {
-      await act(item, (path, command, besides) => writeOnce(path, command, job, occasion, besides, REQUEST_PREFIX));
+      await act(item, (path, command, besides) => writeOnce(path, command, job, occasion, besides, REQUEST_PREFIX), seenOf);
     } catch (problem) {
       if (!isRefusal(problem)) throw problem;
       refusals.push({ item, problem });
@@ -44,11 +54,6 @@ type Change = Command & { application: number };
 
 const change = (write: Write, command: Change, besides?: object): Promise<unknown> =>
   write(`applications/${command.application}/${command.type}`, command, besides);
-
-/** Returns the precondition that the application is still as KNOWN describes it. */
-const seenOf = ({ state, category, birth_year, kind, applied_ms, attends, wishes }: Known, { town }: Job): object => ({
-  seen: { state, category, birth_year, kind, applied_at: localTime(applied_ms, town.now), attends, wishes },
-});
 
 /** Ends the application, or removes the place that it has. */
 const endingOf = ({ application, attends }: Known): Change => ({ type: attends ? "leave" : "withdraw", application });
@@ -102,24 +107,27 @@ export async function wish(children: Compared[], wishOf: WishOf, job: Job): Prom
   const queues = groupBy(due.sort((a, b) => a.known.position! - b.known.position!), ({ known }) => `${known.birth_year} ${known.kind}`);
   let done = 0;
   const whole: Job = { ...job, tell: ({ problem }) => job.tell({ done, all: due.length, problem }) };
-  async function writeList(child: Present, write: Write): Promise<void> {
+  async function writeList(child: Present, write: Write, seenOf: SeenOf): Promise<void> {
     const [first, second = 0, third = 0, fourth = 0, fifth = 0] = listToWrite(child, wishOf)!;
-    await change(write, { type: "wish", application: child.known.application, first, second, third, fourth, fifth }, seenOf(child.known, job));
+    await change(write, { type: "wish", application: child.known.application, first, second, third, fourth, fifth }, seenOf(child.known));
     done++;
   }
-  return (await Promise.all([...queues.values()].map((queue) => writeAll(queue, whole, writeList, 1)))).flat();
+  // Unlike Promise.all(), this reports a failure only when no queue is still being written.
+  const refusals: Refusal<Compared>[][] = [];
+  await forAll([...queues.values()], { tell: () => {} }, WRITES, async (queue) => void refusals.push(await writeAll(queue, whole, writeList, 1)));
+  return refusals.flat();
 }
 
-/** Ends the APPLICATIONS, each with one entry. One that has changed since it was read is refused. Throws: a Problem that concerns
- * all entries. */
+/** Ends the APPLICATIONS, each with one entry. One that has changed or got a twin since it was read is refused. Throws: a Problem
+ * that concerns all entries. */
 export const undo = (applications: Known[], job: Job): Promise<Refusal<Known>[]> =>
-  writeAll(applications, job, (known, write) => change(write, endingOf(known), seenOf(known, job)));
+  writeAll(applications, job, (known, write, seenOf) => change(write, endingOf(known), seenOf(known, [])));
 
 /** Gives new codes to the children. Throws: a Problem that concerns all entries. */
 export async function renew(children: Present[], job: Job): Promise<Refusal<Compared>[]> {
   const codes = await giveCodes(children, job);
-  return writeAll(children, job, async (child, write) =>
-    change(write, { type: "secret", application: child.known.application, secret_hash: await hashCode(codes.get(child)!) }, seenOf(child.known, job)),
+  return writeAll(children, job, async (child, write, seenOf) =>
+    change(write, { type: "secret", application: child.known.application, secret_hash: await hashCode(codes.get(child)!) }, seenOf(child.known)),
   );
 }
 
@@ -142,8 +150,8 @@ const comesFirst = ({ subject, known, wanted }: Correction): number => Number(su
 /** Writes the corrections, which are in the order of SUBJECTS for each application. An application that has changed since it was
  * compared is refused. Throws: a Problem that concerns all entries. */
 export function correct(corrections: Correction[], job: Job): Promise<Refusal<Correction[]>[]> {
-  return writeAll([...groupBy(corrections, ({ known }) => known).values()], job, async (own, write) => {
+  return writeAll([...groupBy(corrections, ({ known }) => known).values()], job, async (own, write, seenOf) => {
     const commands = [...own].sort((a, b) => comesFirst(b) - comesFirst(a)).flatMap((correction) => commandsOf(correction, job.mark));
-    for (const [i, command] of commands.entries()) await change(write, command, i === 0 ? seenOf(own[0].known, job) : {});
+    for (const [i, command] of commands.entries()) await change(write, command, i === 0 ? seenOf(own[0].known) : {});
   });
 }

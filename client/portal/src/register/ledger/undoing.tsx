@@ -17,7 +17,7 @@ import { Screen } from "../step";
 import { undo } from "./entries";
 import { groupByImport, type Imported, isUntouched } from "./imports";
 import { type Known, localTime } from "./known";
-import { type Line, Listing } from "./listing";
+import { Listing } from "./listing";
 
 function timeOf([{ imported }]: Imported[], now: string): string {
   const time = localTime(imported.time_ms, now);
@@ -26,79 +26,76 @@ function timeOf([{ imported }]: Imported[], now: string): string {
 
 const whyOf = ({ authors = [] }: Known): string => authors.map((author) => since[author as keyof typeof since]).join(" ");
 
-/** NUMBERS has the identity numbers that this browser knows, by pseudonym. */
-const lineOf = ({ application, child }: Known, text: string, numbers: Map<string, string>): Line => ({ application, iin: numbers.get(child), text });
-
-function Preview({ town, children, staying, onYes }: { town: string; children: Known[]; staying: Line[]; onYes: () => void }): JSX.Element {
-  const placed = children.filter(({ attends }) => attends).length;
-  return (
-    <>
-      <ul class="rows">
-        <Counted count={children.length - placed}>{words.waiting}</Counted>
-        <Counted count={placed}>{words.placed}</Counted>
-      </ul>
-      <Listing title={words.staying} how={words.staying_how} lines={staying} file="kezek-not-undone.csv" isOpen />
-      {children.length > 0 && (
-        <>
-          <p class="note">{words.effect}</p>
-          <p class="note">{words.afterwards}</p>
-          <Button filled onClick={onYes}>
-            {t(words.yes, { n: children.length, town })}
-          </Button>
-        </>
-      )}
-    </>
-  );
-}
-
 export function Imports({ onBack, ...scope }: Scope & { onBack: () => void }): JSX.Element {
   const { name: town, now } = scope.territory;
   const { job, work } = useJob(scope);
   const [active, setActive] = useState<Known[]>();
   const [numbers, setNumbers] = useState(new Map<string, string>());
   const [chosen, setChosen] = useState<Imported[]>();
-  const [result, setResult] = useState<{ count: number; staying: Line[] }>();
+  const [result, setResult] = useState<{ count: number; staying: Known[]; refused: Map<number, string> }>();
   const imports = useMemo(() => [...groupByImport(active ?? [], now).values()].reverse(), [active]);
 
-  async function load(begin: (sentence: string) => void): Promise<void> {
+  async function load(begin: (sentence: string) => void): Promise<Known[]> {
     begin(words.progress);
     setNumbers(new Map([...(await recallAll("pseudonyms"))].map(([iin, child]) => [child, iin])));
-    setActive(await listActive(job));
+    const all = await listActive(job);
+    setActive(all);
+    return all;
   }
-  useEffect(() => void work.run(load), []);
+  useEffect(() => void work.run(async (begin) => void (await load(begin))), []);
 
-  /** Reads the ledger again first, because `seen` does not notice a new code, or a change that was reversed. */
+  /** Reads the ledger again first, because `seen` does not notice a new code, or a change that was reversed. The result is read from
+   * the ledger too: a child whose entry was refused does not stay if another administrator has just removed it. */
   function start(previewed: Known[]): void {
     setChosen(undefined);
     setActive(undefined);
+    setResult(undefined);
     work.run(async (begin) => {
       begin(words.progress);
       const own = new Set(previewed.map(({ application }) => application));
-      const current = (await listActive(job)).filter(({ application }) => own.has(application));
-      const untouched = current.filter(isUntouched);
-      const refusals = await undo(untouched, job);
-      const refused = refusals.map(({ item, problem }) => lineOf(item, refusalOf(problem, undefined, { changed: words.changed }), numbers));
-      setResult({ count: untouched.length - refusals.length, staying: [...stayingOf(current), ...refused] });
-      await load(begin);
+      const isOwn = ({ application }: Known): boolean => own.has(application);
+      const refusals = await undo((await listActive(job)).filter(isOwn).filter(isUntouched), job);
+      const refused = new Map(refusals.map(({ item, problem }) => [item.application, refusalOf(problem, undefined, { changed: words.changed })]));
+      const staying = (await load(begin)).filter(isOwn);
+      setResult({ count: own.size - staying.length, staying, refused });
     });
   }
-  const stayingOf = (children: Known[]): Line[] => children.flatMap((known) => (isUntouched(known) ? [] : lineOf(known, whyOf(known), numbers)));
+  function listStaying(children: Known[]): JSX.Element {
+    const lines = children.map((known) => ({ application: known.application, iin: numbers.get(known.child), text: whyOf(known) || (result?.refused.get(known.application) ?? "") }));
+    return <Listing title={words.staying} how={words.staying_how} lines={lines} file="kezek-not-undone.csv" isOpen />;
+  }
 
   if (chosen) {
+    const untouched = chosen.filter(isUntouched);
+    const placed = untouched.filter(({ attends }) => attends).length;
     return (
       <Screen title={t(words.sure, { town, time: timeOf(chosen, now) })} onBack={() => setChosen(undefined)}>
-        <Preview town={town} children={chosen.filter(isUntouched)} staying={stayingOf(chosen)} onYes={() => start(chosen)} />
+        <ul class="rows">
+          <Counted count={untouched.length - placed}>{words.waiting}</Counted>
+          <Counted count={placed}>{words.placed}</Counted>
+        </ul>
+        {listStaying(chosen.filter((known) => !isUntouched(known)))}
+        {untouched.length > 0 && (
+          <>
+            <p class="note">{words.effect}</p>
+            <p class="note">{words.afterwards}</p>
+            <Button filled onClick={() => start(chosen)}>
+              {t(words.yes, { n: untouched.length, town })}
+            </Button>
+          </>
+        )}
       </Screen>
     );
   }
+  // Leaving the screen would stop an undo halfway without a word, so there is no way back while it runs.
   return (
-    <Screen title={t(words.title, { town })} onBack={onBack}>
+    <Screen title={t(words.title, { town })} onBack={work.sentence === undefined ? onBack : undefined}>
       <Working {...work} />
       <Refused problem={work.problem} />
       <p class="bold" role="status">
         {result && t(words.done, { n: result.count })}
       </p>
-      <Listing title={words.staying} how={words.staying_how} lines={result?.staying ?? []} file="kezek-not-undone.csv" isOpen />
+      {listStaying(result?.staying ?? [])}
       {active && <p class="note">{imports.length > 0 ? words.how : words.none}</p>}
       <ul class="rows note">
         {imports.map((own) => (
