@@ -111,6 +111,13 @@ test("an unknown column blocks the import until it is dismissed or its values ar
   assert.deepEqual([standingsOf(checked)[0], checked.gone.map(({ iin }) => iin), wrongsOf(checked)], ["А out_of_turn", [IINS[2]], ["2 left"]]);
 });
 
+test("a column of language, sex, address or nationality needs no answer, unless a word in it could affect the queue", () => {
+  const openWith = (heading: string, last = "каз"): string[] => openOf(checkRows(`${HEADINGS};${heading}`, child(1, "рус"), child(2, "рус"), child(3, last)));
+  const headings = "Язык обучения;Язык группы;Желаемый язык;Оқыту тілі;Language of instruction;Пол;Жынысы;Адрес регистрации;Национальность;Ұлты;Гражданство";
+  assert.deepEqual(headings.split(";").flatMap((heading) => openWith(heading)), []);
+  assert.deepEqual([openWith("Язык", "каз, коррекционная"), openWith("Язык и ПМПК")], [["column Язык: 1 2 3"], ["column Язык и ПМПК: 1 2 3"]]);
+});
+
 test("a known word beside an unknown one is not taken for granted", () => {
   assert.deepEqual(openOf(checkRows(`${HEADINGS};Льгота`, child(1, "многодетная (истекла)"), child(2, "Многодетная семья"))), ["value многодетная (истекла): 1"]);
   assert.deepEqual(openOf(checkRows(`${HEADINGS};Прежняя льгота`, child(1, "многодетная"))), ["column Прежняя льгота: 1"]);

@@ -64,6 +64,7 @@ const TOPICS: [Topic | undefined, RegExp][] = [
   ["parent", new RegExp(`^(?=.*(${ADULT.source}))(?=.*(${NAME.source}))|^(родител[ьи]|заявитель|ата-?\\s?анасы|parents?)$`)],
   ["privilege", new RegExp(`^(?!.*(дат|к.ні|date)).*(${anyOf(PRIVILEGE, OUT_OF_TURN, FIRST_PRIORITY)})`)],
   ["harmless", /^пол( |$)|жынысы|gender|^sex|адрес|мекен|address|жительств|прожива|возраст|^жасы|^age|место рожд|свидетельств|mail|эл.* почта/],
+  ["harmless", /^(желаемый )?язык|^национальност|^гражданств|^language|(^| )(тілі?|[ұ?]лты|азаматты.ы|language|nationality|citizenship)$/],
   ["harmless", new RegExp(`^(?=.*(${ADULT.source}))(?=.*(иин|жсн|iin|рожд|ту.ан|birth))`)],
   [undefined, ADULT],
   ["iin", /иин|жсн|\biin\b|identity|индивидуальн.* номер|жеке с.йкест/],
@@ -88,8 +89,9 @@ const withoutApplied = remover("дат|день|врем|подач|заявле
 const withoutPrivilege = remover(`${anyOf(PRIVILEGE, OUT_OF_TURN, FIRST_PRIORITY)}|${OWNERS}|прав|вид|наличи|...ы.ы|т.рі|right`, PARTICLES);
 const withoutGroup = remover("групп|топ|тобы|т.рі|group|вид|тип|очеред|kind|type", PARTICLES);
 const withoutHarmless = remover(
-  `${OWNERS}|адрес|домашн|фактич|мест|жительств|прожива|прописк|возраст|рожд|свидетельств|номер|почт|электрон|мекен|жай|т.р.ылы.ты|жынысы|жасы|ту.ан|жсн|иин|дата|gender|address|home|birth|date|e?mail`,
-  `${PARTICLES}|пол|эл|e|sex|age|iin|фио`,
+  `${OWNERS}|желаемый язык|язык групп|язык|обучен|воспитан|тіл|о.ыту|т.рбие|language|instruction|национальн|.лты|nationality|гражданств|азаматты|citizenship|` +
+    `адрес регистрац|адрес|домашн|фактич|мест|жительств|прожива|прописк|возраст|рожд|свидетельств|номер|почт|электрон|мекен|жай|т.р.ылы.ты|жынысы|жасы|ту.ан|жсн|иин|дата|gender|address|home|birth|date|e?mail`,
+  `${PARTICLES}|пол|о.у|эл|e|sex|age|iin|фио`,
 );
 
 /** Whether the page knows every word of HEADING, given its topic. "Дата обновления заявления" is not such a heading. */
