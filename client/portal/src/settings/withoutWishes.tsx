@@ -14,7 +14,7 @@ export function WithoutWishes({ session, territory }: { session: Session; territ
   const n = asked.value?.queues.reduce((sum, { without_wishes = 0 }) => sum + without_wishes, 0);
   return (
     <div id="without-wishes" class="note" role="status">
-      {n !== undefined && <p class="bold">{n > 0 ? t(words.without_wishes, { n }) : words.all_have_wishes}</p>}
+      {n !== undefined && <p class="bold">{t(words.without_wishes, { n })}</p>}
       {n === undefined && !asked.problem && <p>{network.loading}</p>}
       {n === undefined && asked.problem && <p class="bold">{words.without_wishes_unknown}</p>}
       {n !== 0 && <p>{words.without_wishes_how}</p>}
