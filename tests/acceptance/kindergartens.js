@@ -208,10 +208,11 @@ test("closing shows whom it affects, and asks again if more would be lost", asyn
 test("the department's details keep the keys that the form does not have", async () => {
   await setDetails(0, { name: { ru: "Экибастуз" }, later: 1 });
   await press(first, kindergartens.change_department);
-  await first.fill("#phone", "+7 7187 00-00-00");
+  await first.fill("#phone", "abc12");
   await first.fill("#birth_years", "2021");
   await press(first, kindergartens.save);
-  await first.locator(".summary", { hasText: fault.years }).waitFor();
+  await first.locator(".summary", { hasText: fault.years }).filter({ hasText: fault.phone }).waitFor();
+  await first.fill("#phone", "+7 7187 00-00-00");
   await first.fill("#birth_years-to", "2026");
   await press(first, kindergartens.save);
   await first.locator(".foot", { hasText: /7187/ }).waitFor();

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { KINDERGARTEN_TEXTS, kindergartenFaults, rebase, territoryFaults, tidy, tidyTerritory } from "./content";
+import { KINDERGARTEN_TEXTS, kindergartenFaults, phoneFaults, rebase, territoryFaults, tidy, tidyTerritory } from "./content";
 import { excessOf, keyOf, shortNameOf } from "./names";
 
 test("tidying keeps unknown keys and other languages, and drops only what is empty", () => {
@@ -16,6 +16,11 @@ test("what the gateway would refuse is found with its field", () => {
   assert.deepEqual(kindergartenFaults({ address: "ә".repeat(300), later: "x".repeat(2500) }), [["", "size"]]);
   assert.deepEqual(territoryFaults({ url: "www.bilim.kz", birth_years: { from: 2025, to: 2021 } }).map(String), ["url,url", "birth_years,years"]);
   assert.deepEqual(territoryFaults({ url: "https://bilim.kz", birth_years: { from: 2021, to: 2021 } }), []);
+});
+
+test("a new telephone number needs five digits, and a stored one may stay", () => {
+  const phones = ["abc12", "12-34", { kk: "2-12-34", ru: "нет" }, "2-12-34", undefined, "109"];
+  assert.deepEqual(phones.map((phone) => phoneFaults({ phone }, { phone: 109 }).length), [1, 1, 1, 0, 0, 0]);
 });
 
 test("a territory's grounds and objections are tidied and validated", () => {
@@ -42,6 +47,8 @@ test("a short name is limited in bytes, and is derived from a legal name", () =>
     ["Государственное коммунальное казённое предприятие «Ясли-сад № 7» акимата района", "Ясли-сад № 7"],
     ["КГКП «Детский сад №15 отдела образования»", "Детский сад №15"],
     ["ТОО Детский сад Умка при университете", "Детский сад Умка"],
+    ['Мини-центр при КГУ "Средняя школа №9"', "Мини-центр (Средняя школа № 9)"],
+    ["«№ 9 орта мектеп» КММ жанындағы шағын орталық", "Шағын орталық (орта мектеп № 9)"],
   ])
     assert.equal(shortNameOf(legal), short);
   assert.equal(excessOf(shortNameOf("ә".repeat(500))), 0);

@@ -19,8 +19,9 @@ export const CONTENT_SIZE_MAX = 3072;
 export const GROUP_COUNT_MAX = 40;
 export const GROUND_COUNT_MAX = 30;
 const TEXT_LENGTH_MAX = 300;
+const PHONE_DIGITS_MIN = 5;
 
-export type Fault = "long" | "signs" | "url" | "languages" | "group_name" | "group" | "many_groups" | "ground" | "many_grounds" | "days" | "years" | "size";
+export type Fault = "long" | "signs" | "phone" | "url" | "languages" | "group_name" | "group" | "many_groups" | "ground" | "many_grounds" | "days" | "years" | "size";
 
 export const isObject = (value: unknown): value is Content => typeof value === "object" && value !== null && !Array.isArray(value);
 export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
@@ -124,6 +125,12 @@ export function territoryFaults(content: Content): Faults {
     ...storedGroundsOf(content).map((ground, i): [string, Fault | undefined] => [`grounds.${i}`, groundFault(ground)]),
   ]);
 }
+
+export const isPhone = (text: string): boolean => text.replace(/\D/g, "").length >= PHONE_DIGITS_MIN;
+
+/** The gateway accepts any text as a telephone number, so a STORED one does not block other changes. */
+export const phoneFaults = ({ phone }: Content, stored: Content): Faults =>
+  isSame(phone, tidyText(stored.phone)) || versionsOf(phone).every(isPhone) ? [] : [["phone", "phone"]];
 
 /** Returns the keys whose values differ. */
 export const differingKeys = (a: Content, b: Content): string[] => Object.keys({ ...a, ...b }).filter((key) => !isSame(a[key], b[key]));

@@ -6,19 +6,17 @@ import { network } from "words";
 import { fact, kindergartens as words } from "words/kindergartens";
 
 import { ask, Problem, useAsk } from "../data/ask";
-import { Button } from "../parts/button";
-import { Errors, useErrors } from "../parts/errors";
+import { useErrors } from "../parts/errors";
 import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
-import { Refused } from "../staff/refused";
 import { t } from "../words/say";
 import { Conflict } from "./changes";
-import { CONTENT_SIZE_MAX, isObject, isSame, objectionsOf, rebase, sizeOf, stringOf, TERRITORY_TEXTS, territoryFaults, tidyTerritory } from "./content";
+import { CONTENT_SIZE_MAX, isObject, isSame, objectionsOf, phoneFaults, rebase, sizeOf, stringOf, TERRITORY_TEXTS, territoryFaults, tidyTerritory } from "./content";
 import type { Author } from "./create";
-import { type ContentProps, errorsOf, numberOf, TextField } from "./fields";
+import { type ContentProps, DetailsForm, errorsOf, numberOf, TextField, TextFields } from "./fields";
 import { GroundFields } from "./grounds";
 import { Heading } from "./heading";
-import { saveDetails, useSaving } from "./saving";
+import { saveDetails } from "./saving";
 import type { Content, StoredDetails, StoredKindergartens } from "./stored";
 
 interface DepartmentProps {
@@ -65,9 +63,8 @@ function Form({ author, stored, onDone }: DepartmentProps & { stored: StoredDeta
   const [base, setBase] = useState(stored);
   const [draft, setDraft] = useState(stored.content);
   const [outdated, setOutdated] = useState<{ before: Content; after: Content }>();
-  const saving = useSaving();
   const content = tidyTerritory(draft);
-  const { errors, errorOf, isRight } = useErrors(errorsOf(territoryFaults(content)));
+  const { errorOf, ...checked } = useErrors(errorsOf([...phoneFaults(content, base.content), ...territoryFaults(content)]));
   const years = isObject(draft.birth_years) ? draft.birth_years : {};
   const fields = { content: draft, errorOf, onChange: (part: Content) => setDraft({ ...draft, ...part }) };
 
@@ -87,25 +84,10 @@ function Form({ author, stored, onDone }: DepartmentProps & { stored: StoredDeta
     }
     onDone(words.department_saved);
   }
-  function submit(event: Event): void {
-    event.preventDefault();
-    if (isRight()) saving.run(save);
-  }
   return (
-    <form onSubmit={submit} noValidate>
+    <DetailsForm {...checked} onSave={save}>
       {outdated && <Conflict {...outdated} />}
-      <Errors errors={errors} />
-      {TERRITORY_TEXTS.map((key) => (
-        <TextField
-          key={key}
-          id={key}
-          label={fact[key]}
-          error={errorOf(key)}
-          value={draft[key]}
-          isTranslatable={key !== "phone" && key !== "url"}
-          onChange={(value) => setDraft({ ...draft, [key]: value })}
-        />
-      ))}
+      <TextFields keys={TERRITORY_TEXTS} {...fields} />
       <div class="field">
         <h3>{fact.birth_years}</h3>
         <p class="quiet">{words.years_hint}</p>
@@ -117,13 +99,6 @@ function Form({ author, stored, onDone }: DepartmentProps & { stored: StoredDeta
       <ObjectionFields {...fields} />
       <GroundFields {...fields} />
       <Room content={content} />
-      <p class="quiet note" id="save" tabIndex={-1}>
-        {words.public}
-      </p>
-      <Refused problem={saving.problem} />
-      <Button filled disabled={saving.isBusy}>
-        {words.save}
-      </Button>
-    </form>
+    </DetailsForm>
   );
 }

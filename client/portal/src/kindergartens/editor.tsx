@@ -5,18 +5,17 @@ import { useMemo, useState } from "preact/hooks";
 import { fact, fault, kindergartens as words } from "words/kindergartens";
 
 import { Problem } from "../data/ask";
-import { Button, Way } from "../parts/button";
-import { Errors, useErrors } from "../parts/errors";
+import { Way } from "../parts/button";
+import { useErrors } from "../parts/errors";
 import { Field } from "../parts/field";
-import { Refused } from "../staff/refused";
 import { t } from "../words/say";
 import { Conflict } from "./changes";
-import { isSame, KINDERGARTEN_TEXTS, kindergartenFaults, oneLine, rebase, tidy, versionsOf } from "./content";
+import { isSame, KINDERGARTEN_TEXTS, kindergartenFaults, oneLine, phoneFaults, rebase, tidy, versionsOf } from "./content";
 import { type Author, kindergartenCreator, readKindergartens } from "./create";
-import { errorsOf, GroupFields, LanguageFields, TextField } from "./fields";
+import { DetailsForm, errorsOf, GroupFields, LanguageFields, TextFields } from "./fields";
 import { Heading } from "./heading";
 import { excessOf, keyOf } from "./names";
-import { saveDetails, saveKindergarten, useSaving } from "./saving";
+import { saveDetails, saveKindergarten } from "./saving";
 import type { Content, StoredKindergarten, StoredKindergartens } from "./stored";
 
 interface EditorProps {
@@ -47,14 +46,14 @@ export function Editor({ author, list, stored, onDone, onToggle }: EditorProps):
   const [draft, setDraft] = useState(base.content);
   const [outdated, setOutdated] = useState<{ before: Content; after: Content }>();
   const create = useMemo(() => kindergartenCreator(author, list), []);
-  const saving = useSaving();
 
   const name = typedName === base.name ? base.name : oneLine(typedName);
   const content = tidy(draft, KINDERGARTEN_TEXTS);
   const hasNewDetails = !isSame(content, tidy(base.content, KINDERGARTEN_TEXTS));
   const wrongName = nameError(name, base, list);
-  const { errors, errorOf, isRight } = useErrors([...(wrongName ? [{ id: "name", text: wrongName }] : []), ...(hasNewDetails ? errorsOf(kindergartenFaults(content)) : [])]);
-  const change = (part: Content): void => setDraft({ ...draft, ...part });
+  const faults = hasNewDetails ? [...phoneFaults(content, base.content), ...kindergartenFaults(content)] : [];
+  const { errorOf, ...checked } = useErrors([...(wrongName ? [{ id: "name", text: wrongName }] : []), ...errorsOf(faults)]);
+  const fields = { content: draft, errorOf, onChange: (part: Content) => setDraft({ ...draft, ...part }) };
   const districts = [...new Set(list.kindergartens.flatMap((one) => versionsOf(one.content.district)))];
 
   async function save(): Promise<void> {
@@ -77,46 +76,23 @@ export function Editor({ author, list, stored, onDone, onToggle }: EditorProps):
     }
     onDone(t(stored ? words.saved : words.added, { name }));
   }
-  function submit(event: Event): void {
-    event.preventDefault();
-    if (isRight()) saving.run(save);
-  }
   return (
     <section>
       <Heading title={stored ? base.name : words.new} onBack={onDone} />
       {!base.open && <p class="bold">{words.is_closed}</p>}
       {outdated && <Conflict {...outdated} />}
-      <form onSubmit={submit} noValidate>
-        <Errors errors={errors} />
+      <DetailsForm {...checked} onSave={save}>
         <Field id="name" label={fact.name} hint={words.name_hint} error={errorOf("name")} value={typedName} onInput={setName} />
         {has_details ? (
           <>
-            {KINDERGARTEN_TEXTS.map((key) => (
-              <TextField
-                key={key}
-                id={key}
-                label={fact[key]}
-                hint={key === "district" && districts.length > 0 ? t(words.districts, { districts: districts.slice(0, 12).join(", ") }) : undefined}
-                error={errorOf(key)}
-                value={draft[key]}
-                isTranslatable={key !== "phone"}
-                onChange={(value) => change({ [key]: value })}
-              />
-            ))}
-            <LanguageFields content={draft} errorOf={errorOf} onChange={change} />
-            <GroupFields content={draft} errorOf={errorOf} onChange={change} />
+            <TextFields keys={KINDERGARTEN_TEXTS} hints={districts.length > 0 ? { district: t(words.districts, { districts: districts.slice(0, 12).join(", ") }) } : {}} {...fields} />
+            <LanguageFields {...fields} />
+            <GroupFields {...fields} />
           </>
         ) : (
           <p class="notice note">{words.older_rules}</p>
         )}
-        <p class="quiet note" id="save" tabIndex={-1}>
-          {words.public}
-        </p>
-        <Refused problem={saving.problem} />
-        <Button filled disabled={saving.isBusy}>
-          {words.save}
-        </Button>
-      </form>
+      </DetailsForm>
       {stored && (
         <div class="note">
           <Way icon={base.open ? "cross" : "undo"} onClick={onToggle}>

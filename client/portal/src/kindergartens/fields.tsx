@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The form fields for the values of a `details` entry. Each edits the stored value in place, so unknown keys are kept. */
-import type { JSX } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { kind, speech } from "words";
 import { fact, fault, kindergartens as words } from "words/kindergartens";
 
 import { Button } from "../parts/button";
+import { Errors, type useErrors } from "../parts/errors";
 import { Field } from "../parts/field";
 import { Select } from "../parts/select";
+import { Refused } from "../staff/refused";
 import { begin, t } from "../words/say";
-import { type Faults, GROUP_COUNT_MAX, groupsOf, isObject, languageOf, LANGUAGES, languagesOf, stringOf } from "./content";
+import { type Faults, GROUP_COUNT_MAX, groupsOf, isObject, languageOf, LANGUAGES, languagesOf, stringOf, type TextKey } from "./content";
+import { useSaving } from "./saving";
 import type { Content } from "./stored";
 
 export function labelOf(key: string): string {
@@ -73,6 +76,11 @@ export interface ContentProps {
   content: Content;
   errorOf: (id: string) => string | undefined;
   onChange: (part: Content) => void;
+}
+
+export function TextFields({ keys, hints = {}, content, errorOf, onChange }: ContentProps & { keys: readonly TextKey[]; hints?: { [key in TextKey]?: string } }): JSX.Element {
+  const fieldOf = (key: TextKey): TextProps => ({ id: key, label: fact[key], hint: hints[key], error: errorOf(key), value: content[key], onChange: (value) => onChange({ [key]: value }) });
+  return <>{keys.map((key) => <TextField key={key} {...fieldOf(key)} isTranslatable={key !== "phone" && key !== "url"} />)}</>;
 }
 
 export function LanguageFields({ content, errorOf, onChange }: ContentProps): JSX.Element {
@@ -142,5 +150,23 @@ export function GroupFields({ content, errorOf, onChange }: ContentProps): JSX.E
         </Button>
       )}
     </div>
+  );
+}
+
+/** Calls ON_SAVE if the form has no errors, and shows the Problem that it throws. */
+export function DetailsForm({ errors, isRight, onSave, children }: Omit<ReturnType<typeof useErrors>, "errorOf"> & { onSave: () => Promise<void>; children: ComponentChildren }): JSX.Element {
+  const saving = useSaving();
+  function submit(event: Event): void {
+    event.preventDefault();
+    if (isRight()) saving.run(onSave);
+  }
+  return (
+    <form onSubmit={submit} noValidate>
+      <Errors errors={errors} />
+      {children}
+      <p class="quiet note" id="save" tabIndex={-1}>{words.public}</p>
+      <Refused problem={saving.problem} />
+      <Button filled disabled={saving.isBusy}>{words.save}</Button>
+    </form>
   );
 }

@@ -31,7 +31,7 @@ export function readYears(text: string): number[] {
   );
 }
 
-export function groupText({ name, birth_year, kind, language, capacity }: Content): string {
+function groupText({ name, birth_year, kind, language, capacity }: Content): string {
   const facts = [birth_year, speech[language as Language], capacity, kind === "correctional" && fact.special].filter(Boolean);
   return facts.length > 0 ? `${shown(name)} (${facts.join(", ")})` : shown(name);
 }

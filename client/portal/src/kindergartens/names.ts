@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The short name of a kindergarten, which families see: its limit, its comparison, and its derivation from a legal name. */
 import { fold } from "../words/names";
+import { begin } from "../words/say";
 import { oneLine } from "./content";
 
 /** KZ_NAME_SIZE_MAX of the rules. */
@@ -48,12 +49,15 @@ export function partsOfName(name: string): { number: string; title: string } {
   return { number: number?.[1] ?? "", title: titles.find((text) => text && !OWNER.test(text)) ?? "" };
 }
 
-/** Proposes a short name, such as "№ 5 «Балапан»". */
+const bareOf = (name: string): string => oneLine(name.replace(LEGAL_FORM, " ").replace(/[«»"“”„]/g, " "));
+
+/** Proposes a short name, such as "№ 5 «Балапан»". A centre at a school does not take the school's number and title as its own. */
 export function shortNameOf(legal: string): string {
-  const { number, title } = partsOfName(legal);
+  const [centre, school = ""] = legal.includes(" жанындағы ") ? legal.split(" жанындағы ").reverse() : legal.split(" при ");
+  const isHosted = !partsOfName(centre).title && partsOfName(school).title !== "";
+  const { number, title } = partsOfName(isHosted ? school : legal);
+  if (isHosted) return fitted(`${begin(bareOf(centre))} (${title}`, `${number && ` № ${number}`})`);
   if (GENERIC.test(title)) return fitted(title, number && ` № ${number}`);
   if (title) return fitted(`${number && `№ ${number} `}«${title}`, "»");
-  const bare = oneLine(legal.replace(LEGAL_FORM, " "));
-  const own = bare.split(/\s(?:при|акимата|отдела|управления|аппарата)\s/i)[0].replace(/^.*(әкімдігінің|бөлімінің|басқармасының)\s/i, "");
-  return fitted(oneLine(own.replace(/[«»"“”„]/g, " ")) || legal);
+  return fitted(bareOf(legal).split(/\s(?:при|акимата|отдела|управления|аппарата)\s/i)[0].replace(/^.*(әкімдігінің|бөлімінің|басқармасының)\s/i, "") || legal);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies the cells of a listing to a kindergarten's details. An empty or unreadable cell changes nothing. */
 import { fold } from "../../words/names";
-import { groupFault, groupsOf, isObject, isSame, type Language, languageOf, LANGUAGES, languagesOf, oneLine, stringOf, textFault, versionsOf } from "../content";
+import { groupFault, groupsOf, isObject, isPhone, isSame, type Language, languageOf, LANGUAGES, languagesOf, oneLine, stringOf, textFault, versionsOf } from "../content";
 import { factText, isSpecial, readGroups, readLanguages, readYears, withStored } from "../groups";
 import type { Content } from "../stored";
 import { TRANSLATED } from "./headings";
@@ -9,7 +9,7 @@ import type { Cell, Place, Row } from "./rows";
 
 /** Something in a row that is not written, although the rest of the row is. */
 export interface Remark extends Place {
-  kind: "long" | "signs" | "spoiled" | "languages" | "groups" | "stays_open" | "stays_closed";
+  kind: "long" | "signs" | "spoiled" | "phone" | "languages" | "groups" | "stays_open" | "stays_closed";
   text: string;
 }
 
@@ -22,7 +22,7 @@ const INCLUDING = /^.*?(в т\.? ?ч\.?|в том числе|из них|оны�
 const YES = /^(\d+|[+vx✓]|да|есть|иа|бар|yes|true|истина)$/;
 
 /** Returns STORED with TEXT as its version in LANGUAGE. The versions in other languages are kept. */
-export function withText(stored: unknown, text: string, language?: Language): unknown {
+function withText(stored: unknown, text: string, language?: Language): unknown {
   const versions = versionsOf(stored).map(oneLine);
   if (isObject(stored) && language) return oneLine(stringOf(stored[language])) === text ? stored : { ...stored, [language]: text };
   if (versions.includes(text)) return stored;
@@ -38,7 +38,7 @@ function applyTexts(content: Content, cells: Cell[], remark: Remarking): void {
       const text = parts.join(", ");
       if (!text || versionsOf(content[key]).map(oneLine).includes(text) && !language) continue;
       const fault = parts.some((part) => SPOILED.test(part)) ? "spoiled" : (textFault(text) as "long" | "signs" | undefined);
-      if (fault) remark(fault, text);
+      if (fault || (key === "phone" && !isPhone(text))) remark(fault ?? "phone", text);
       else content[key] = withText(content[key], text, language);
     }
   }

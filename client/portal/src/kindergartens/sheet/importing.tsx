@@ -13,12 +13,12 @@ import { t } from "../../words/say";
 import { type Author, readKindergartens } from "../create";
 import { Heading } from "../heading";
 import type { StoredKindergartens } from "../stored";
-import { compare, isSettled, makePlan, ROW_COUNT_MAX } from "./plan";
+import { compare, hasNoTable, isSettled, makePlan, ROW_COUNT_MAX } from "./plan";
 import { Columns, Questions } from "./questions";
 import { Review, Totals } from "./review";
 import type { Decisions } from "./rows";
 import { findTables } from "./tables";
-import { writePlan, type Written } from "./write";
+import { type Refusals, writePlan } from "./write";
 
 export interface ImportProps {
   author: Author;
@@ -61,7 +61,7 @@ function File({ author, list, onRead, onDone, opened: { sheets, mark }, work }: 
     return { roles, answers: last === mark ? answers : {}, written };
   });
   const [names, setNames] = useState(decisions.written);
-  const [refused, setRefused] = useState<Written["refused"]>([]);
+  const [refused, setRefused] = useState<Refusals>([]);
   const [isTried, setTried] = useState(false);
   const tables = useMemo(() => findTables(sheets), [sheets]);
   const comparison = useMemo(() => compare(tables, decisions, list), [tables, decisions, list]);
@@ -79,8 +79,8 @@ function File({ author, list, onRead, onDone, opened: { sheets, mark }, work }: 
       begin(words.writing);
       try {
         const result = await writePlan(plan, list, author, work.tell);
-        setRefused(result.refused);
-        if (result.refused.length === 0) onDone(t(words.done, { added: plan.added.length, changed: plan.changed.length }));
+        setRefused(result);
+        if (result.length === 0) onDone(t(words.done, { added: plan.added.length, changed: plan.changed.length }));
       } finally {
         // If this fails too, writing the outdated plan again is harmless: the gateway refuses what has been written.
         await readKindergartens(author.session, list.territory).then(onRead, () => {});
@@ -91,6 +91,7 @@ function File({ author, list, onRead, onDone, opened: { sheets, mark }, work }: 
   if (work.sentence !== undefined) return null;
   return (
     <>
+      {hasNoTable(plan) && <p class="error" role="alert">{words.no_table}</p>}
       <div class="columns">
         <Columns tables={tables} decisions={decisions} onDecide={decide} />
         <div>
@@ -107,7 +108,7 @@ function File({ author, list, onRead, onDone, opened: { sheets, mark }, work }: 
         )}
         <Refused problem={work.problem} />
         {!isSettled(plan) && <p class={isTried ? "error bold" : "bold"}>{words.unsettled}</p>}
-        {isSettled(plan) && !hasWork && <p class="bold">{plan.unchanged.length > 0 ? words.nothing : words.no_kindergartens}</p>}
+        {isSettled(plan) && !hasWork && !hasNoTable(plan) && <p class="bold">{plan.unchanged.length > 0 ? words.nothing : words.no_kindergartens}</p>}
         {hasWork && (
           <>
             <p class="quiet">{kindergartens.public}</p>

@@ -14,7 +14,7 @@ import { previewGroups } from "../groups";
 import type { Content, StoredKindergarten, StoredKindergartens } from "../stored";
 import { tableOf } from "./export";
 import { guessRoles } from "./headings";
-import { compare, isSettled, type Item, makePlan, type Plan } from "./plan";
+import { compare, hasNoTable, isSettled, type Item, makePlan, type Plan } from "./plan";
 import type { Decisions, Question } from "./rows";
 import { findTables } from "./tables";
 
@@ -207,4 +207,9 @@ test("after an interruption anywhere, a random file completes the same list and 
     assert.deepEqual(whole, applied(listOf(), added), text);
     assert.equal(planOf([sheet(text)], whole, answer).unchanged.length, added.length, text);
   }
+});
+
+test("plain text has no table, and a telephone without digits is not written", () => {
+  const plans = ["not excel", "Название|Телефон\nБалапан|abc12", "Название|Телефон"].map((text) => planOf([sheet(text)]));
+  assert.deepEqual([plans.map(hasNoTable), plans[1].added[0].content, plans[1].remarks[0].kind], [[true, false, false], {}, "phone"]);
 });

@@ -146,6 +146,10 @@ export function makePlan({ items, keptNames, ...rest }: Comparison, names: Parti
   return plan;
 }
 
+/** Whether the file has text, but no column of names anywhere. */
+export const hasNoTable = ({ added, changed, unchanged, leftOut }: Plan): boolean =>
+  added.length + changed.length + unchanged.length === 0 && leftOut.some(({ reason }) => reason === "no_names") && leftOut.every(({ reason }) => ["no_names", "heading", "title"].includes(reason));
+
 export const isAnswered = ({ questions }: Plan): boolean => questions.every(({ answer }) => answer !== undefined);
 
 /** Whether the user has answered every question and corrected every name. */

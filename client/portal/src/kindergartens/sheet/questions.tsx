@@ -43,9 +43,9 @@ function TableColumns({ tables, index, decisions, onDecide }: Deciding & { table
   return (
     <div class="note">
       {sheets.length > 0 && <h3>{sheets.join(", ")}</h3>}
-      {columns.length > unused.length && (
-        <p>{t(words.used, { columns: columns.filter((one) => !unused.includes(one)).map(({ label, column }) => `${label} → ${ROLE_OPTIONS.find(({ value }) => value === roles[column])?.label}`).join("; ") })}</p>
-      )}
+      {columns.filter((one) => !unused.includes(one)).map(({ label, column }) => (
+        <p key={column}><span class="quiet">{label}</span> → {ROLE_OPTIONS.find(({ value }) => value === roles[column])?.label}</p>
+      ))}
       <p class={unused.length > 0 ? "bold" : undefined}>{unused.length > 0 ? t(words.unused, { columns: unused.map(({ label }) => label).join("; ") }) : words.all_used}</p>
       <details>
         <summary class="plain">{words.correct_columns}</summary>
