@@ -174,7 +174,7 @@ void kz_phrase_add_value(struct kz_phrase *phrase, enum kz_value_format format, 
     case KZ_VALUE_ROLE: add_enum(phrase, "role", &kz_role_names, value); break;
     case KZ_VALUE_CATEGORY: add_enum(phrase, "category", &kz_category_names, value); break;
     case KZ_VALUE_KIND: add_enum(phrase, "kind", &kz_kind_names, value); break;
-    case KZ_VALUE_STATE: add_enum(phrase, "listed", &kz_application_state_names, value); break;
+    case KZ_VALUE_STATE: add_enum(phrase, "state_cell", &kz_application_state_names, value); break;
     case KZ_VALUE_ACCESS_UNIT: add_enum(phrase, "value", &kz_access_unit_names, value); break;
     case KZ_VALUE_KINDERGARTEN: add_kindergarten(phrase, (uint32_t)value); break;
     }
