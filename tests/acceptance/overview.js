@@ -233,7 +233,7 @@ test("a family sees first the kindergartens whose details name a group for its c
       const rows = await page.locator("#wishes .rows .way").allInnerTexts();
       const seen = rows.map((row) => [row.match(/\d/)[0], row.match(/has (a|no) group/)?.[1]].join(" ").trim());
       assert.deepEqual(seen, ["1 a", "2 a", "3 a", "5 a", "6 a", "7", "4 no"]);
-      for (const row of rows) assert.match(row, /Demand is .*about\s\d+/);
+      for (const row of rows) assert.match(row, /Demand\b.*about\s\d+/);
       await page.locator("#wishes .rows .way").last().click();
       await page.locator(".wanted .back").waitFor();
       if (process.env.KEZEK_PICTURES) await page.locator("#wishes").screenshot({ path: `${process.env.KEZEK_PICTURES}/demand-listed.png` });

@@ -35,7 +35,7 @@ async function subscribe(family, application) {
   await family.locator("form:not(:has(:disabled))", { hasText: telling.wrong_program }).waitFor();
   await enter(family, "#contact-phone", "8 (701) 000-00-67");
   await family.getByText(telling.asked).waitFor();
-  await family.getByText(telling.not_reached).waitFor();
+  await family.getByText(telling.confirm_first).waitFor();
   const [{ to, text }] = await town.texts(1);
   assert.equal(to, "+77010000067");
   await family.evaluate((fragment) => (location.hash = fragment), text.match(/#confirm=\w+/)[0]);

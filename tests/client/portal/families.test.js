@@ -105,6 +105,7 @@ test("the focus moves together with the page, so that it interrupts nothing that
 test("a year of birth that no kindergarten takes is asked about", async () => {
   await visit("/kk/apply", town(), async (page) => {
     await page.fill("#iin", "300715500121");
+    await page.getByText("туған балаларға ғана қабылданады").waitFor();
     await page.click("form .filled");
     await page.locator(".summary").getByText("Туған жылын таңдаңыз").waitFor();
   });

@@ -95,7 +95,7 @@ test("one numbered sequence leads from the form to a page on which nothing is le
     await (await atStep(page, 4)).click();
     await reload(page);
     await (await atStep(page, 5)).click();
-    await page.getByText("Семьи со списком выбирают первыми").waitFor();
+    await page.getByText("Со списком вы получите место").waitFor();
     for (const number of [2, 3, 4, 5]) await press(page, `№ ${number} «Сад»`);
     await assertOnFirstScreen(page.getByRole("button", { name: "Отправить список" }));
     await page.click(".filled");

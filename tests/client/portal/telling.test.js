@@ -194,7 +194,7 @@ test("a confirmation link needs no code, survives a notifier that is down, and l
     await page.getByText("nothing has changed").waitFor();
     state.failure = undefined;
     await press(page, "Try again");
-    const said = page.getByText("The address is confirmed");
+    const said = page.getByText("Notifications are switched on");
     await said.waitFor();
     const { y, height } = await said.boundingBox();
     assert.ok(y >= 0 && y + height <= 640, `a phone shows it at once, not at ${y}`);

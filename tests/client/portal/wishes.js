@@ -144,7 +144,7 @@ test("kindergartens with a group for the child come first, with their demand, an
   const { answers, told } = wishingTown();
   const kindergartens = [
     { kindergarten: 1, group: "unknown", families: { from: 0, to: 9 } },
-    { kindergarten: 2, group: "yes", families: { from: 50, to: null } },
+    { kindergarten: 2, group: "yes", families: { from: 25, to: null } },
     { kindergarten: 3, group: "no", families: { from: 10, to: 24 } },
   ];
   const path = "territories/1/demand?birth_year=2022&kind=ordinary";
@@ -157,7 +157,7 @@ test("kindergartens with a group for the child come first, with their demand, an
       return rows.map((row) => row.replace(/\n.*көшесі.*/, "").replace(/\s+/g, " ").trim());
     };
     assert.deepEqual(await offered(), [
-      "Күншуақ It has a group for the child. Demand is high: about 50 families or more.",
+      "Күншуақ It has a group for the child. Demand: about 25 families or more.",
       "Балапан Demand is low: up to about 10 families.",
       "Айгөлек It has no group for the child at present. Demand is moderate: about 10 to 25 families.",
     ]);

@@ -72,9 +72,9 @@ export function Iin({ answers, errors, onAnswer, town }: QuestionProps & { town?
       {isWhole && !adult && (
         <div class="born">
           {birth.date && !isLastCentury && <p role="status">{t(apply.born, { date: fullDate(birth.date) })}</p>}
-          {named && !offered(birth.year) && (
+          {(named || birth.date) && !offered(birth.year) && (
             <p class="bold" role="status">
-              {t(apply.year_not_taken, { years: [...new Set([named.from, years[years.length - 1] ?? named.to])].join("–") })}
+              {t(apply.year_not_taken, { years: [...new Set([named?.from ?? years[0], years[years.length - 1] ?? named?.to])].join("–") })}
             </p>
           )}
           <Choice

@@ -76,7 +76,8 @@ export function Section({ application, child, outage, onAddresses }: SectionProp
 
 /** Promises notifications only to a family that they reach. A family with a deadline is never told that it can relax. */
 function outlookOf({ ways, addresses }: Addresses, { state, family }: Application): string {
-  if (!addresses.some(isWorking)) return ways.length > 0 ? telling.not_reached : telling.not_offered;
+  const isAsked = addresses.some(({ confirmed, outcome }) => !confirmed && outcome !== "failed");
+  if (!addresses.some(isWorking)) return isAsked ? telling.confirm_first : ways.length > 0 ? telling.not_reached : telling.not_offered;
   const hasDeadline = state === "called" || state === "referred" || !!family?.transfer;
   return `${hasDeadline ? telling.how_deadline : state === "enrolled" ? telling.how_transfer : telling.how} ${telling.hours}`;
 }

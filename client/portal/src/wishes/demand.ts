@@ -28,7 +28,8 @@ export interface Demand {
 }
 
 function describeRange({ from, to }: Range): string {
-  const level = from < 10 ? words.low : from < 50 ? words.moderate : from < 250 ? words.high : words.very_high;
+  // The highest range has no upper limit, so it cannot be called moderate.
+  const level = to === null && from < 50 ? words.open_ended : from < 10 ? words.low : from < 50 ? words.moderate : from < 250 ? words.high : words.very_high;
   const families = to === null ? t(words.at_least, { from }) : from === 0 ? t(words.at_most, { to: to + 1 }) : t(words.between, { from, to: to + 1 });
   return t(level, { families });
 }
