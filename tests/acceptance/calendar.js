@@ -53,7 +53,7 @@ test("the staff page warns of missing holidays, and one confirmation enters a ye
   assert.deepEqual(written.slice(0, 3), ["all 2026-12-16 false", "all 2027-01-01 false", "all 2027-01-04 false"]);
   assert.equal(await chief.locator("#forgotten").count(), 0);
   assert.equal(await chief.locator("#year td.holiday").count(), 13);
-  assert.match(await chief.locator("#holidays .tick").innerText(), /Capital Day/);
+  assert.match(await chief.locator("#holidays .checkbox").innerText(), /Capital Day/);
 });
 
 test("a decree moves a day, and wrong dates are refused before anything is written", async () => {

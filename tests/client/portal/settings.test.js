@@ -37,6 +37,7 @@ test("a setting is for everybody, from its meaning to what it would have done (m
       await page.fill("#access_days", "1");
       await page.click(".tried .button");
       await page.locator(".tried table").waitFor();
+      assert.equal(await page.locator(".tried caption").evaluate((caption) => getComputedStyle(caption).textAlign), "start");
       assert.deepEqual(await findBarriers(page), [], language);
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320, language);
       assert.doesNotMatch(await page.innerText("body"), /[{}]|undefined|NaN/, language);

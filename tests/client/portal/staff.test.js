@@ -240,6 +240,15 @@ test("a device is registered at the first press, whatever the browser asks its u
   });
 });
 
+test("the demonstration says so if the browser cannot keep a key", async () => {
+  await visit(BLANK, office([], { config: { ...town().config, demo: true } }), async (page) => {
+    await page.addInitScript(() => (IDBObjectStore.prototype.add = () => {}));
+    await goTo(page, "/en/staff");
+    await page.getByRole("button", { name: "Enter as a clerk" }).click();
+    await page.locator(".notice [role=alert]", { hasText: "keep a key" }).waitFor({ timeout: 10_000 });
+  });
+});
+
 test("what a browser keeps since the first release goes on working", async () => {
   const wanted = { key_hash: OTHER_HASH, role: "kindergarten", territory: 1, kindergarten: 3 };
   const remembers = { "kezek.wanted": wanted };

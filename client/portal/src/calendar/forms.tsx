@@ -6,6 +6,7 @@ import { days as words, holiday as names } from "words/calendar";
 
 import { readDay } from "../desk/day";
 import { Button } from "../parts/button";
+import { Checkbox } from "../parts/checkbox";
 import { Choice } from "../parts/choice";
 import { useErrors } from "../parts/errors";
 import { Field } from "../parts/field";
@@ -48,16 +49,13 @@ export function HolidaysForm({ calendar, isGeneral, onPlan }: FormProps): JSX.El
     <form onSubmit={submit}>
       <p>{words.holidays_how}</p>
       {missing.map((holiday) => (
-        <div class="tick" key={holiday.date}>
-          <label>
-            <input type="checkbox" checked={isTicked(holiday)} onChange={() => setTicks({ ...ticks, [holiday.date]: !isTicked(holiday) })} />
-            <span>
-              <b>{nameOf(holiday.date)}</b>
-              <br />
-              {remarkOn(holiday)}
-            </span>
-          </label>
-        </div>
+        <Checkbox
+          key={holiday.date}
+          id={`holiday-${holiday.date}`}
+          label={[<b>{nameOf(holiday.date)}</b>, <br />, remarkOn(holiday)]}
+          isChecked={isTicked(holiday)}
+          onChange={(isChecked) => setTicks({ ...ticks, [holiday.date]: isChecked })}
+        />
       ))}
       <Button disabled={!missing.some(isTicked)}>{words.go_on}</Button>
     </form>

@@ -1,22 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The actions that apply to an application: the likely one as a button, and the others under their headings. */
 import type { JSX } from "preact";
-import { network } from "words";
 import { act_group as headings, desk } from "words/desk";
 
-import type { Application, Bulletins } from "../data/answers";
+import type { Bulletins } from "../data/answers";
 import { useAsk } from "../data/ask";
 import type { Config } from "../data/config";
 import { useTowns } from "../data/territories";
 import { Button } from "../parts/button";
-import { Failed } from "../parts/failed";
+import { Pending } from "../parts/failed";
 import { territoriesOf } from "../staff/scope";
 import { type Act, actsOf, GROUPS, hintsOf, likelyAct } from "./acts";
 import type { FormProps } from "./form";
 import { freePlacesFor } from "./related";
 
-interface ActListProps extends Pick<FormProps, "session" | "actor" | "settings" | "hasNotifier"> {
-  application: Application;
+interface ActListProps extends Pick<FormProps, "application" | "session" | "actor" | "settings" | "hasNotifier"> {
   /** The page already has its primary button, which prints a slip. */
   hasSlips: boolean;
   onChoose: (act: Act) => void;
@@ -27,12 +25,11 @@ export function ActList({ application, session, actor, settings, hasNotifier, ha
   const config = useAsk<Config>("config");
   const bulletins = useAsk<Bulletins>(`bulletins?territory=${application.territory}`);
   const towns = useTowns();
-  if (!config.value && config.problem) return <Failed {...config} />;
   // The list appears at once, so that no action moves under the pointer. If the places or towns are unknown, the form decides.
-  if (![config, bulletins, towns].every(({ value, problem }) => value || problem)) return <p role="status">{network.loading}</p>;
+  if (!config.value || ![bulletins, towns].every(({ value, problem }) => value || problem)) return <Pending {...config} />;
 
   const office = {
-    rules: config.value!.rules,
+    rules: config.value.rules,
     settings,
     isAdministrator: actor.role === "administrator",
     hasNotifier,

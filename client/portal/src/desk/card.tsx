@@ -10,28 +10,19 @@ import { type Kindergartens, useKindergartens } from "../data/kindergartens";
 import { fullName, useTerritory } from "../data/territories";
 import { Way } from "../parts/button";
 import { type Fact, Facts } from "../parts/facts";
-import type { Actor } from "../staff/answers";
 import { Reach } from "../staff/reach";
-import type { Session } from "../staff/session";
-import type { Writing } from "../staff/writing";
 import { dayWeekday, fullDate } from "../words/dates";
 import { begin, count, t } from "../words/say";
 import { ActList } from "./actList";
 import type { Act } from "./acts";
 import { appliedOn } from "./applied";
-import type { Printed } from "./form";
+import type { FormProps, Printed } from "./form";
 import { type Loaded, WithForms } from "./later";
 import { Referral } from "./referral";
 import { isAttending, isLive, isReachable, wishesOf } from "./related";
 import { markedName, WishList } from "./wishList";
 
-interface CardProps {
-  application: Application;
-  /** The child's day of birth, or its year. */
-  born: string;
-  session: Session;
-  actor: Actor;
-  writing: Writing;
+interface CardProps extends Pick<FormProps, "application" | "born" | "session" | "actor" | "writing"> {
   forms: Loaded;
   /** Changes each time the application is read again. */
   revision: number;
@@ -92,7 +83,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
         {isOurs && hasNotifier && isReachable(application) && (
           <Reach key={`reach ${revision}`} session={session} application={application.application} now={application.as_of} isReferred={application.state === "referred" || application.family?.transfer?.confirmed === false} />
         )}
-        {forms && "History" in forms && <forms.History key={revision} application={application} session={session} isOurs={isOurs} />}
+        {forms && <forms.History key={revision} application={application} session={session} isOurs={isOurs} />}
         <Way icon="info" href={`/${language}/n/${application.application}`} detail={desk.explain_how}>
           {desk.explain}
         </Way>

@@ -5,6 +5,7 @@ import { attended, desk, renewal_outcome as outcomes } from "words/desk";
 import type { Application } from "../data/answers";
 import { useKindergartens } from "../data/kindergartens";
 import { Button } from "../parts/button";
+import { Table } from "../staff/table";
 import { fullDate } from "../words/dates";
 import { begin } from "../words/say";
 import { appliedOn } from "./applied";
@@ -43,24 +44,7 @@ export function Changed({ before, now, onClose }: { before: Application; now: Ap
     <section class="summary" role="alert">
       <h3>{desk.changed}</h3>
       <p>{desk.nothing_written}</p>
-      <table>
-        <thead>
-          <tr>
-            <td />
-            <th scope="col">{desk.before}</th>
-            <th scope="col">{desk.now}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {lines.map(([name, valueOf]) => (
-            <tr key={name}>
-              <th scope="row">{name}</th>
-              <td>{valueOf(before)}</td>
-              <td class={valueOf(before) === valueOf(now) ? undefined : "bold back"}>{valueOf(now)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Table head={["", desk.before, desk.now]} rows={lines.map(([name, valueOf]) => [name, valueOf(before), valueOf(now)])} changeClass="bold back" />
       <Button filled onClick={onClose}>
         {desk.look_again}
       </Button>

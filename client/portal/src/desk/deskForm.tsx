@@ -5,10 +5,10 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
 import { desk } from "words/desk";
 
-import { Problem } from "../data/ask";
 import { Button } from "../parts/button";
 import { Checkbox } from "../parts/checkbox";
 import { Errors, useErrors } from "../parts/errors";
+import { useAction } from "../staff/action";
 import { Refused } from "../staff/refused";
 import type { Writing } from "../staff/writing";
 import { Paper } from "./fields";
@@ -40,7 +40,7 @@ export interface DeskFormProps {
 export function DeskForm({ title, writing, town, wrong, paper, then, seen, better, isWaiting, label = desk.write, onWrite, onClose, children }: DeskFormProps): JSX.Element {
   const [typed, setTyped] = useState("");
   const [isSeen, setSeen] = useState(false);
-  const [problem, setProblem] = useState<Problem>();
+  const { problem, run } = useAction();
   const heading = useRef<HTMLHeadingElement>(null);
   const mistakes = Object.entries({ ...wrong, ...(paper && { paper: !typed.trim() && desk.paper_missing }), seen: seen && !isSeen && desk.seen_missing });
   const { errors, errorOf, isRight } = useErrors(mistakes.flatMap(([id, text]) => (text ? { id, text } : [])));
@@ -49,12 +49,7 @@ export function DeskForm({ title, writing, town, wrong, paper, then, seen, bette
 
   function submit(event: Event): void {
     event.preventDefault();
-    if (isWaiting || !isRight()) return;
-    setProblem(undefined);
-    writing.once(() => onWrite(typed)).catch((error) => {
-      if (!(error instanceof Problem)) throw error;
-      setProblem(error);
-    });
+    if (!isWaiting && isRight()) void run(() => writing.once(() => onWrite(typed)));
   }
   return (
     <form class="card edged" onSubmit={submit} noValidate>

@@ -4,21 +4,21 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { network } from "words";
 
-import { Problem } from "../data/ask";
-import { Failed } from "../parts/failed";
+import { NotLoaded } from "../parts/failed";
 import type * as Forms from "./forms";
 
-export type Loaded = typeof Forms | Problem | undefined;
+/** It is null if the forms could not be loaded. */
+export type Loaded = typeof Forms | null | undefined;
 
 export function useForms(isNeeded: boolean): Loaded {
   const [forms, setForms] = useState<Loaded>();
   useEffect(() => {
-    if (isNeeded) import("./forms").then(setForms, () => setForms(new Problem("offline", network.offline)));
+    if (isNeeded) import("./forms").then(setForms, () => setForms(null));
   }, [isNeeded]);
   return forms;
 }
 
 export function WithForms({ forms, children }: { forms: Loaded; children: (forms: typeof Forms) => ComponentChildren }) {
-  if (forms instanceof Problem) return <Failed problem={forms} again={() => location.reload()} />;
+  if (forms === null) return <NotLoaded />;
   return forms ? <>{children(forms)}</> : <p role="status">{network.loading}</p>;
 }

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Says what an application's state allows, and reads its twins. */
-import { useEffect, useState } from "preact/hooks";
-
 import type { Application, Bulletins, Category, Settings } from "../data/answers";
-import { ask, type Problem } from "../data/ask";
+import { ask } from "../data/ask";
 import { mayTake } from "../data/lists";
+import { useRead } from "../staff/read";
 import type { Session } from "../staff/session";
 
 /** From the lowest to the highest. */
@@ -43,15 +42,6 @@ export function freePlacesFor(application: Application, { lists }: Bulletins): M
 /** `value` is undefined until all twins have been read. */
 export function useTwins(application: Application, { authorize }: Session) {
   const numbers = application.family?.twins ?? [];
-  const [answer, setAnswer] = useState<{ value?: Application[]; problem?: Problem }>({});
-  const [attempt, setAttempt] = useState(0);
-  useEffect(() => {
-    let isCurrent = true;
-    Promise.all(numbers.map((number) => ask<Application>(`applications/${number}`, { authorize }))).then(
-      (value) => isCurrent && setAnswer({ value }),
-      (problem) => isCurrent && setAnswer({ problem }),
-    );
-    return () => void (isCurrent = false);
-  }, [application, attempt]);
-  return { value: numbers.length > 0 ? answer.value : [], problem: answer.problem, again: () => setAttempt(attempt + 1) };
+  const read = useRead(() => Promise.all(numbers.map((number) => ask<Application>(`applications/${number}`, { authorize }))), application);
+  return { ...read, value: numbers.length > 0 ? read.value : [] };
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The form in which a clerk enters a family's list of wishes (R31). The list is written for the child's twins too. */
 import { useState } from "preact/hooks";
-import { button, network } from "words";
+import { button } from "words";
 import { desk, list as words } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { Button } from "../parts/button";
-import { Failed } from "../parts/failed";
+import { Pending } from "../parts/failed";
 import { ActForm } from "./actForm";
 import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
@@ -19,7 +19,7 @@ export function Wishing(props: FormProps) {
   if (twins.value) return <WishForm {...props} sharing={[props.application, ...twins.value]} />;
   return (
     <>
-      {twins.problem ? <Failed {...twins} /> : <p role="status">{network.loading}</p>}
+      <Pending {...twins} />
       <Button onClick={() => props.onClose()}>{button.cancel}</Button>
     </>
   );

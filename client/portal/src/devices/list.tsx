@@ -93,7 +93,7 @@ export function DeviceList({ session, title, isRemoved, revision, children: draw
         </>
       )}
       <Failed {...asked} />
-      <ul class="rows">{hasResult && page.actors.map((device) => <li key={device.number}>{draw(device)}</li>)}</ul>
+      <ul class="rows note">{hasResult && page.actors.map((device) => <li key={device.number}>{draw(device)}</li>)}</ul>
       {hasResult && page.count > PAGE_SIZE && (
         <div class="pairs">
           {first > 1 && <Button onClick={() => turnTo(Math.max(1, first - PAGE_SIZE))}>{words.previous}</Button>}

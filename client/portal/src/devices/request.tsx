@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The request of a new device, which an administrator allows after comparing its 16 digits by phone. */
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
 import { auditor_access } from "words/download";
 import { allow } from "words/staff";
 
-import { ask, type Problem, useAsk } from "../data/ask";
+import { ask, useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import { useTerritory } from "../data/territories";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { actorRequest } from "../record/actorRequest";
+import { useAction } from "../staff/action";
 import type { Actor } from "../staff/answers";
 import { Digits } from "../staff/digits";
 import { isGlobalAdministrator } from "../staff/gate";
@@ -39,14 +39,12 @@ export function Request({ session, actor, wanted, onAllowed }: RequestProps): JS
   const gardens = useAsk<Schemas["Kindergartens"]>(wanted.territory && wanted.kindergarten ? `territories/${wanted.territory}/kindergartens` : null);
   const garden = gardens.value?.kindergartens.find(({ kindergarten }) => kindergarten === wanted.kindergarten);
   const writing = useWriting(session, actor);
-  const [problem, setProblem] = useState<Problem>();
+  const { isBusy, problem, run } = useAction();
   const isIn = ({ actors }: DevicePage) => actors.some(({ territory, kindergarten }) => [0, wanted.territory].includes(territory) && kindergarten === wanted.kindergarten);
 
   /** Asks for a free number only now: an entry with a number that was taken meanwhile would replace that actor. */
   async function add(): Promise<void> {
-    setProblem(undefined);
-    const now = await ask<DevicePage>(path, question).catch(setProblem);
-    if (!now) return;
+    const now = await ask<DevicePage>(path, question);
     const number = now.next_number;
     if (isIn(now) || (await writing.send("actors", { type: "actor", number, ...wanted }, {}, actorRequest(number)))) onAllowed();
     else asked.again();
@@ -62,7 +60,7 @@ export function Request({ session, actor, wanted, onAllowed }: RequestProps): JS
       {wanted.role === "auditor" && <p class="note">{auditor_access.reads}</p>}
       <Failed {...asked} />
       <Refused problem={problem ?? writing.problem} better={{ invalid: allow.last_administrator, conflict: allow.taken }} />
-      <Button filled disabled={writing.isBusy || !asked.value} onClick={() => writing.once(add)}>
+      <Button filled disabled={isBusy || !asked.value} onClick={() => run(add)}>
         {allow.allow}
       </Button>
     </section>

@@ -7,7 +7,7 @@ import { describeForgotten } from "../calendar/warning";
 import { Failed } from "../parts/failed";
 import { staffPage } from "../staff/territoryGate";
 import type { Progress } from "./progress";
-import { statusOf, type Task } from "./tasks";
+import { type Status, statusOf, type Task } from "./tasks";
 
 const PAGES: Record<Task, string> = {
   department: "kindergartens",
@@ -18,6 +18,8 @@ const PAGES: Record<Task, string> = {
   clerks: "allow",
   heads: "allow",
 };
+
+const STATUS_CLASSES: Partial<Record<Status["state"], string>> = { done: "forward", todo: "task-todo", unknown: "error" };
 
 export function TaskList({ territory = 0, name, tasks, facts, isFirstDay, problem, again }: Progress): JSX.Element {
   const all = tasks.map((task) => ({ task, ...statusOf(task, facts) }));
@@ -36,7 +38,7 @@ export function TaskList({ territory = 0, name, tasks, facts, isFirstDay, proble
                 <a href={staffPage(PAGES[task], territory) + (task === "department" ? "#department" : "")} aria-describedby={`${task}-status`}>
                   {words[task]}
                 </a>
-                <span id={`${task}-status`} class={`task-${state}`}>
+                <span id={`${task}-status`} class={`small ${STATUS_CLASSES[state] ?? ""}`}>
                   {text}
                 </span>
                 <p class="quiet">{(task === "holidays" && forgotten) || words[`${task}_how`]}</p>

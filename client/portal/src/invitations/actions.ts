@@ -5,7 +5,7 @@ import { ask, Problem } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import { actorRequest } from "../record/actorRequest";
 import type { Actor } from "../staff/answers";
-import { forAll, forParts, type Tell, WRITES } from "../staff/bulk";
+import { forAll, forParts, patiently, type Tell, WRITES } from "../staff/bulk";
 import { prepareWrite, type Session } from "../staff/session";
 import { type Invitations, listPath, type Row } from "./answers";
 import { makeSecret } from "./link";
@@ -37,13 +37,7 @@ function post<T>(action: string, items: object[], job: Job, onPart: (done: T[]) 
   });
 }
 
-export async function readRows(job: Job): Promise<Invitations> {
-  let list: Invitations = { index: 0, kindergartens: [] };
-  await forAll([listPath(job.territory)], job, 1, async (path) => {
-    list = await ask<Invitations>(path, { authorize: job.session.authorize });
-  });
-  return list;
-}
+export const readRows = (job: Job): Promise<Invitations> => patiently(job, () => ask(listPath(job.territory), { authorize: job.session.authorize }));
 
 /** Creates a link for each of ROWS, and passes those that the gateway has stored to ON_LINKS. Returns their number. */
 export async function createLinks(rows: Row[], job: Job, onLinks: (links: NewLink[]) => void): Promise<number> {

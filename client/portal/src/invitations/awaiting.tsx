@@ -11,6 +11,7 @@ import type { Schemas } from "../data/schemas";
 import { keep, recall } from "../data/store";
 import { Button } from "../parts/button";
 import { Digits } from "../staff/digits";
+import { Alert } from "../staff/refused";
 import { openSession } from "../staff/session";
 import type { LinkStatus } from "./answers";
 
@@ -72,11 +73,7 @@ export function Awaiting({ invited, onApproved }: { invited: Invited; onApproved
       <p role="status" class={isApproved ? "note bold forward" : "note bold"}>
         {status ? words[status.state] : !problem && words.checking}
       </p>
-      {problem && (
-        <p class="error note" role="alert">
-          {problem} {words.retrying}
-        </p>
-      )}
+      <Alert text={problem && `${problem} ${words.retrying}`} />
       {status?.state === "waiting" && (
         <>
           <p class="note">{words.may_close}</p>

@@ -7,6 +7,7 @@ import { invitations as words } from "words/invitations";
 import type { Kindergarten } from "../data/answers";
 import { keep, recall } from "../data/store";
 import { Button } from "../parts/button";
+import { Checkbox } from "../parts/checkbox";
 import { Confirm } from "../parts/confirm";
 import { digitsOf } from "../staff/key";
 import { fullDate, hour } from "../words/dates";
@@ -88,12 +89,7 @@ export function WaitingDevices({ rows, details, territory, isBusy, onCancel, onA
       <ul class="rows note">
         {[...doubtful, ...plain].map((row) => (
           <li key={row.kindergarten} class="invited">
-            <div class="tick">
-              <label>
-                <input type="checkbox" checked={isTicked(row)} disabled={isBusy} onChange={({ currentTarget }) => choose([row], currentTarget.checked)} />
-                <b>{row.name}</b>
-              </label>
-            </div>
+            <Checkbox id={`waiting-${row.kindergarten}`} label={<b>{row.name}</b>} isChecked={isTicked(row)} disabled={isBusy} onChange={(choice) => choose([row], choice)} />
             <Facts row={row} phone={details.get(row.kindergarten)?.phone} all={rows} />
             {rejected === row.invitation.version && !isBusy ? (
               <Confirm question={words.reject_sure} act={words.reject} onYes={() => onCancel(row)} onNo={() => setRejected(undefined)}>

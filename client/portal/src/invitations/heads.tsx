@@ -9,7 +9,7 @@ import { progress } from "words/staff";
 import { type Problem, useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
-import { Failed } from "../parts/failed";
+import { Failed, Pending } from "../parts/failed";
 import { Refused } from "../staff/refused";
 import { type Scope, staffPage } from "../staff/territoryGate";
 import { useWork, Working } from "../staff/working";
@@ -107,10 +107,7 @@ export function Heads({ scope: { session, actor, territory }, held, revision, on
       return (after) => after.filter(({ kindergarten, invitation: one }) => one?.state === "approved" && devices.has(`${kindergarten} ${one.device?.key_hash}`)).length;
     });
 
-  if (!list.value || !details.value) {
-    const failed = [list, details].find(({ value, problem }) => !value && problem);
-    return failed ? <Failed {...failed} /> : <p role="status">{network.loading}</p>;
-  }
+  if (!list.value || !details.value) return <Pending {...(list.value ? details : list)} />;
   if (rows.length === 0) {
     return (
       <p class="note">

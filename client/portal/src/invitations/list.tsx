@@ -5,6 +5,7 @@ import { useState } from "preact/hooks";
 import { invitations as words } from "words/invitations";
 
 import { Button } from "../parts/button";
+import { Checkbox } from "../parts/checkbox";
 import { Confirm } from "../parts/confirm";
 import { Field } from "../parts/field";
 import { Select } from "../parts/select";
@@ -76,12 +77,7 @@ export function KindergartenList({ rows, isBusy, onCreate, onCancel }: ListProps
       <ul class="rows note">
         {found.slice(0, isWhole ? undefined : FIRST_ROWS).map((row) => (
           <li key={row.kindergarten} class="invited">
-            <div class="tick">
-              <label>
-                <input type="checkbox" checked={numbers.has(row.kindergarten)} onChange={({ currentTarget }) => choose([row], currentTarget.checked)} />
-                <b>{row.name}</b>
-              </label>
-            </div>
+            <Checkbox id={`chosen-${row.kindergarten}`} label={<b>{row.name}</b>} isChecked={numbers.has(row.kindergarten)} onChange={(isChosen) => choose([row], isChosen)} />
             <p class="quiet">{describe(row)}</p>
           </li>
         ))}

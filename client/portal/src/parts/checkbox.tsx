@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A checkbox with which a person confirms a statement. */
-import type { VNode } from "preact";
+/** A checkbox that confirms a statement or chooses a row. */
+import type { ComponentChildren, VNode } from "preact";
 
 interface CheckboxProps {
   id: string;
-  label: string;
+  label: ComponentChildren;
   isChecked: boolean;
   onChange: (isChecked: boolean) => void;
   error?: string;
+  disabled?: boolean;
 }
 
-export function Checkbox({ id, label, isChecked, onChange, error }: CheckboxProps): VNode {
+export function Checkbox({ id, label, isChecked, onChange, error, disabled }: CheckboxProps): VNode {
   return (
     <div class="checkbox">
       {error && (
@@ -19,7 +20,7 @@ export function Checkbox({ id, label, isChecked, onChange, error }: CheckboxProp
         </p>
       )}
       <label>
-        <input type="checkbox" id={id} checked={isChecked} onChange={() => onChange(!isChecked)} aria-invalid={!!error} aria-describedby={error && `${id}-error`} />
+        <input type="checkbox" id={id} checked={isChecked} disabled={disabled} onChange={() => onChange(!isChecked)} aria-invalid={!!error} aria-describedby={error && `${id}-error`} />
         <span>{label}</span>
       </label>
     </div>

@@ -15,5 +15,8 @@ export function Failed({ problem, again }: Pick<Asked<unknown>, "problem" | "aga
   );
 }
 
+/** Replaces an answer that has not arrived: with its failure, or else with the message that it is loading. */
+export const Pending = (asked: Pick<Asked<unknown>, "problem" | "again">) => (asked.problem ? <Failed {...asked} /> : <p role="status">{network.loading}</p>);
+
 /** Stands in for a part of the page that could not be loaded. Chromium repeats a failed import() only after a reload. */
 export const NotLoaded = () => <Failed problem={new Problem("offline", network.offline)} again={() => location.reload()} />;

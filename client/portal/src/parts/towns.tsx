@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The choice of a territory: a list in a small installation, and a search in a large one. */
 import type { VNode } from "preact";
-import { network } from "words";
 
 import type { Town } from "../data/answers";
 import { byName } from "../words/names";
 import { Choice } from "./choice";
-import { Failed } from "./failed";
+import { Pending } from "./failed";
 import { Select } from "./select";
 import { marksOf, nameOf, TownSearch, type TownSearchProps } from "./townSearch";
 
@@ -19,7 +18,7 @@ export function TownChooser(props: TownChooserProps): VNode | null {
   const { towns, id, label, value, error, buttons, except } = props;
   if (!towns.value) {
     if (value) return null;
-    return towns.problem ? <Failed {...towns} /> : <p role="status">{network.loading}</p>;
+    return <Pending {...towns} />;
   }
   if (!towns.few) return <TownSearch {...props} />;
 

@@ -4,8 +4,8 @@ import { reorganising as words, years as sentences } from "words/reorganising";
 
 import type { Contacts, State, Territory } from "../data/answers";
 import { birthYears, isSchoolAge } from "../data/years";
-import { forAll, WRITES } from "../staff/bulk";
-import { changeDetails, concernsOne, end, type Job, patiently, type Refusals, refusalsAmong } from "./job";
+import { forAll, patiently, WRITES } from "../staff/bulk";
+import { changeDetails, concernsOne, end, type Job, type Refusals, refusalsAmong } from "./job";
 import { type Listed, readCurrent } from "./listing";
 
 const LAST_YEAR = 2199;

@@ -13,10 +13,11 @@ import { Checkbox } from "../parts/checkbox";
 import { Choice } from "../parts/choice";
 import { Confirm } from "../parts/confirm";
 import { Field } from "../parts/field";
+import { Table } from "../staff/table";
 import { begin, t } from "../words/say";
 import { type Closing, isClosed, readKept, yearsAfter } from "./closing";
 import { groupBy, type Listed, queueKey } from "./listing";
-import { Points, queueName, saveSheet, Table } from "./parts";
+import { Points, queueName, saveSheet } from "./parts";
 
 const STATES: State[] = ["waiting", "resting", "paused", "called", "referred", "enrolled"];
 const stateName = (state: State): string => (state === "enrolled" ? words.attending : begin(listed[state]));

@@ -7,7 +7,7 @@ import { ask, Problem } from "../data/ask";
 import type { Content, StoredDetails } from "../kindergartens/stored";
 import type { Command } from "../record/record";
 import type { Actor } from "../staff/answers";
-import { forAll, isRefusal, type Tell, writeOnce } from "../staff/bulk";
+import { isRefusal, patiently, type Tell, writeOnce } from "../staff/bulk";
 import type { Session } from "../staff/session";
 import { t } from "../words/say";
 import type { Listed } from "./listing";
@@ -37,15 +37,6 @@ export const concernsOne = (problem: unknown): problem is Problem => isRefusal(p
 export function refusalsAmong(refusals: Refusals, left: Listed[]): Refusals {
   const numbers = new Set(left.map(({ application }) => application));
   return new Map([...refusals].filter(([number]) => numbers.has(number)));
-}
-
-/** Calls ACT until the gateway has answered it. Throws: a Problem. */
-export async function patiently<T>(job: Job, act: () => Promise<T>): Promise<T> {
-  let result!: T;
-  await forAll([act], job, 1, async () => {
-    result = await act();
-  });
-  return result;
 }
 
 export const write = (job: Job, command: ApplicationCommand, besides = {}): Promise<unknown> =>

@@ -4,10 +4,11 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { move as words, obstacle as obstacles, reorganising } from "words/reorganising";
 
+import { Table } from "../staff/table";
 import { t } from "../words/say";
 import { groupBy } from "./listing";
 import type { Survey } from "./moving";
-import { Applications, Points, queueName, Table } from "./parts";
+import { Applications, Points, queueName } from "./parts";
 import { isPassing, type Move, type Obstacle, wishesOf } from "./plan";
 import { setbacksOf } from "./setback";
 

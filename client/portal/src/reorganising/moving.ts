@@ -7,12 +7,12 @@ import type { Application, Territory } from "../data/answers";
 import { ask, Problem } from "../data/ask";
 import { readKindergartens } from "../kindergartens/create";
 import type { StoredDetails, StoredKindergarten, StoredKindergartens } from "../kindergartens/stored";
-import { forAll, writeOnce, WRITES } from "../staff/bulk";
+import { forAll, patiently, writeOnce, WRITES } from "../staff/bulk";
 import { policyOf } from "../staff/policy";
 import type { Session } from "../staff/session";
 import { t } from "../words/say";
 import { type Counterpart, createCounterparts, findCounterparts } from "./counterparts";
-import { changeDetails, concernsOne, end, type Job, patiently, type Refusals, refusalsAmong, write } from "./job";
+import { changeDetails, concernsOne, end, type Job, type Refusals, refusalsAmong, write } from "./job";
 import { groupBy, type Listed, type Listing, queueKey, readCurrent } from "./listing";
 import { arrival, copiedFacts, type Destination, isPassing, type Move, planMoves, preferences, settling, twinning } from "./plan";
 

@@ -2,51 +2,25 @@
 /** The parts that the pages of both reorganizations use. */
 import { language } from "calendar";
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
 import { kind as kinds } from "words";
 import { reorganising as words } from "words/reorganising";
 
-import { newKey, Problem } from "../data/ask";
+import { newKey } from "../data/ask";
 import { save } from "../data/files";
 import { sheetOf } from "../register/sheet";
 import { refusalOf } from "../staff/refused";
+import type { Cell } from "../staff/table";
 import type { Scope } from "../staff/territoryGate";
 import { useWork, type Work, Working } from "../staff/working";
-import { count, t } from "../words/say";
+import { t } from "../words/say";
 import type { Job, Refusals } from "./job";
 import { groupBy, type QueueName } from "./listing";
 
 const NUMBERS_SHOWN = 30;
 
-export type Cell = string | number;
-
 export const queueName = ({ birth_year, kind }: QueueName): string => `${birth_year}, ${kinds[kind]}`;
 
 export const saveSheet = (name: string, rows: Cell[][]): void => save(new Blob([sheetOf(rows)], { type: "text/csv" }), name);
-
-export interface Read<T> {
-  value?: T;
-  problem?: Problem;
-  again: () => void;
-}
-
-/** Calls READ once, and again on request. No value is returned while it runs, so that nobody acts on old figures. */
-export function useRead<T>(read: () => Promise<T>): Read<T> {
-  const [turn, setTurn] = useState(0);
-  const [result, setResult] = useState<{ turn: number; value?: T; problem?: Problem }>();
-  useEffect(() => {
-    let isCurrent = true;
-    read().then(
-      (value) => isCurrent && setResult({ turn, value }),
-      (problem) => {
-        if (!(problem instanceof Problem)) throw problem;
-        if (isCurrent) setResult({ turn, problem });
-      },
-    );
-    return () => void (isCurrent = false);
-  }, [turn]);
-  return { ...(result?.turn === turn ? result : {}), again: () => setTurn((last) => last + 1) };
-}
 
 /** Like useWork(), but gives ACT a job in the scope's territory. Calls ON_END after it, whether or not it succeeded. */
 export function useJob({ session, actor }: Scope, onEnd: () => void): { work: Work; isBusy: boolean; start: (act: (job: Job) => Promise<void>) => void } {
@@ -62,36 +36,6 @@ export const Running = ({ work }: { work: Work }): JSX.Element => (
     <Working {...work} />
   </section>
 );
-
-/** The first cell of each row is its heading. A table that is wider than the screen scrolls. */
-export function Table({ head, rows }: { head: string[]; rows: Cell[][] }): JSX.Element {
-  const text = (cell: Cell): string => (typeof cell === "number" ? count(cell) : cell);
-  return (
-    <div class="tried wide" role="group" tabIndex={0} aria-label={head.join(", ")}>
-      <table>
-        <thead>
-          <tr>
-            {head.map((name) => (
-              <th key={name} scope="col">
-                {name}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(([name, ...cells], row) => (
-            <tr key={row}>
-              <th scope="row">{text(name)}</th>
-              {cells.map((cell, i) => (
-                <td key={i}>{text(cell)}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
-  );
-}
 
 /** Lists those of SENTENCES that apply. */
 export const Points = ({ sentences }: { sentences: (string | false | undefined)[] }): JSX.Element => (

@@ -48,7 +48,7 @@ const childKey = ({ child, kind }: Listed): string => `${child} ${kind}`;
 export const betterCategory = (a: Category, b: Category): Category => (CATEGORIES.indexOf(a) < CATEGORIES.indexOf(b) ? a : b);
 
 /** The evidence of the entries of a move is not a hash. It names the old application, so that an auditor can compare. */
-export const evidenceOf = ({ application }: Listed): string => toHex(fromText("kezek/moved/")) + application.toString(16).padStart(8, "0");
+const evidenceOf = ({ application }: Listed): string => toHex(fromText("kezek/moved/")) + application.toString(16).padStart(8, "0");
 
 const hasCode = ({ secret }: Listed): boolean => /[^0]/.test(secret);
 

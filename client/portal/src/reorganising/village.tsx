@@ -2,7 +2,7 @@
 /** The forms that close a territory to new applications, move its children into another one, and reopen it. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { kind as kinds, network, problem as problems } from "words";
+import { kind as kinds, problem as problems } from "words";
 import { move as words, reorganising } from "words/reorganising";
 
 import type { Territory } from "../data/answers";
@@ -11,8 +11,9 @@ import type { Config } from "../data/config";
 import { useTerritory, useTowns } from "../data/territories";
 import { Button, Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
-import { Failed } from "../parts/failed";
+import { Failed, Pending } from "../parts/failed";
 import { TownChooser } from "../parts/towns";
+import { useRead } from "../staff/read";
 import { Refused } from "../staff/refused";
 import { actorIn } from "../staff/scope";
 import { type Scope, staffPage } from "../staff/territoryGate";
@@ -21,7 +22,7 @@ import { changeDetails, type Job, type Refusals } from "./job";
 import { readMoved } from "./listing";
 import { MoveEffect, Staying } from "./moveEffect";
 import { isVacated, moveTerritory, survey } from "./moving";
-import { RefusedEntries, Running, saveSheet, useJob, useRead } from "./parts";
+import { RefusedEntries, Running, saveSheet, useJob } from "./parts";
 
 /** The parts of the page are removed while a job runs, so each reads the ledger again afterwards. */
 export function Village(scope: Scope): JSX.Element {
@@ -49,7 +50,7 @@ export function Village(scope: Scope): JSX.Element {
     });
 
   if (isBusy) return <Running work={work} />;
-  if (!config.value) return config.problem ? <Failed {...config} /> : <p role="status">{network.loading}</p>;
+  if (!config.value) return <Pending {...config} />;
   if (config.value.rules < 5) return <p>{`${words.older_rules} ${problems.older_rules}`}</p>;
   return (
     <>
@@ -65,7 +66,7 @@ export function Village(scope: Scope): JSX.Element {
           <TownChooser towns={towns} id="into" label={words.into} value={chosen} except={village.territory} onChange={choose} />
         </section>
       )}
-      {into !== undefined && !town && (asked.problem ? <Failed {...asked} /> : <p role="status">{network.loading}</p>)}
+      {into !== undefined && !town && <Pending {...asked} />}
       {town && !townActor && <p>{t(words.needs_both, { town: town.name })}</p>}
       {town && townActor && (
         <Move key={town.territory} {...{ scope, town }} onMove={() => run((job) => moveTerritory(job, { ...job, actor: townActor }, village.territory, town.territory))} />
@@ -107,7 +108,7 @@ function Ask({ act, question, how, filled, onYes }: { act: string; question: str
 function Move({ scope, town, onMove }: { scope: Scope; town: Territory; onMove: () => void }): JSX.Element {
   const { session, territory: village } = scope;
   const read = useRead(() => survey(session, village.territory, town.territory));
-  if (!read.value) return read.problem ? <Failed {...read} /> : <p role="status">{network.loading}</p>;
+  if (!read.value) return <Pending {...read} />;
 
   const { moves, counterparts, openKindergartens } = read.value;
   const movable = moves.filter(({ obstacle }) => !obstacle).length;

@@ -5,9 +5,10 @@ import type { Settings } from "../data/answers";
 import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
 import { Select } from "../parts/select";
+import { Alert } from "../staff/refused";
 import type { Name, Setting, Typed } from "./settings";
 
-interface EditProps {
+export interface EditProps {
   of: Setting;
   now: Settings;
   typed: Typed;
@@ -54,11 +55,7 @@ export function Edit({ of, now, typed, wrong, onType }: EditProps) {
           return (
             <div key={name}>
               <Select label={setting.hour} options={hoursWith(String(now[name])).map((value) => ({ value, label: value }))} {...common} />
-              {wrong[name] && (
-                <p class="error" role="alert">
-                  {wrong[name]}
-                </p>
-              )}
+              <Alert text={wrong[name]} />
             </div>
           );
         }

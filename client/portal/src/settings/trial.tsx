@@ -3,11 +3,13 @@ import { useState } from "preact/hooks";
 import { trial as words } from "words/settings";
 
 import type { Settings } from "../data/answers";
-import { ask, Problem } from "../data/ask";
+import { ask } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
+import { useAction } from "../staff/action";
 import { Refused } from "../staff/refused";
 import type { Session } from "../staff/session";
+import { Table } from "../staff/table";
 import { fullDate } from "../words/dates";
 import { count, t } from "../words/say";
 
@@ -24,27 +26,14 @@ interface TrialProps {
 /** What other settings would have done in the town's last months. */
 export function Trial({ session, territory, now, wanted }: TrialProps) {
   const [tried, setTried] = useState<Tried>();
-  const [problem, setProblem] = useState<Problem>();
-  const [isBusy, setBusy] = useState(false);
-
-  async function run() {
-    setBusy(true);
-    setProblem(undefined);
-    try {
-      setTried(await ask<Tried>(`territories/${territory}/trial`, { authorize: session.authorize, body: wanted }));
-    } catch (error) {
-      if (!(error instanceof Problem)) throw error;
-      setProblem(error);
-    } finally {
-      setBusy(false);
-    }
-  }
+  const { isBusy, problem, run } = useAction();
+  const request = async () => setTried(await ask<Tried>(`territories/${territory}/trial`, { authorize: session.authorize, body: wanted }));
   return (
     <div class="tried">
       <h3>{words.title}</h3>
       {!tried && <p>{words.intro}</p>}
       {!tried && (
-        <Button disabled={isBusy} onClick={run}>
+        <Button disabled={isBusy} onClick={() => run(request)}>
           {words.try}
         </Button>
       )}
@@ -71,25 +60,6 @@ function Compared({ from, to, was, with: wanted }: Tried & { was: Figures; with:
     [words.most_days, ({ most_days }) => days(most_days)],
     [words.left, ({ left }) => count(left)],
   ];
-  return (
-    <table>
-      <caption>{t(words.period, { from: fullDate(from!), to: fullDate(to!) })}</caption>
-      <thead>
-        <tr>
-          <td />
-          <th scope="col">{words.was}</th>
-          <th scope="col">{words.with}</th>
-        </tr>
-      </thead>
-      <tbody>
-        {rows.map(([name, write]) => (
-          <tr key={name}>
-            <th scope="row">{name}</th>
-            <td>{write(was)}</td>
-            <td class={write(was) === write(wanted) ? undefined : "bold"}>{write(wanted)}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  );
+  const caption = t(words.period, { from: fullDate(from!), to: fullDate(to!) });
+  return <Table caption={caption} head={["", words.was, words.with]} rows={rows.map(([name, write]) => [name, write(was), write(wanted)])} changeClass="bold" />;
 }

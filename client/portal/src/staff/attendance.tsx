@@ -10,11 +10,10 @@ import { Facts } from "../parts/facts";
 import { dayWeekday } from "../words/dates";
 import { count, t } from "../words/say";
 import type { Attending, OwnKindergarten } from "./answers";
+import type { SectionProps } from "./coming";
 import { Departure, type Departed } from "./departure";
 import { queueName } from "./report";
 import { type Matches, Search } from "./search";
-import type { Session } from "./session";
-import type { Writing } from "./writing";
 
 const FIRST_ROWS = 10;
 const MORE_ROWS = 50;
@@ -31,16 +30,7 @@ export function Wishing({ own: { wishing = [] } }: { own: OwnKindergarten }) {
   );
 }
 
-interface AttendanceProps {
-  session: Session;
-  own: OwnKindergarten;
-  town?: string;
-  writing: Writing;
-  /** Loads the list again. */
-  onChange: () => void;
-}
-
-export function Attendance({ session, own, town, writing, onChange }: AttendanceProps) {
+export function Attendance({ session, own, town, writing, onChange }: SectionProps) {
   /** The form keeps its child, because the list loses it as soon as the first of two entries is written. */
   const [chosen, choose] = useState<Attending>();
   const [departed, setDeparted] = useState<Departed>();
@@ -75,9 +65,7 @@ export function Attendance({ session, own, town, writing, onChange }: Attendance
   );
 }
 
-interface ListProps {
-  session: Session;
-  own: OwnKindergarten;
+interface ListProps extends Pick<SectionProps, "session" | "own"> {
   attending: Attending[];
   title: string;
   onChoose: (child: Attending) => void;

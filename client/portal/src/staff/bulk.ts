@@ -50,6 +50,15 @@ export async function forAll<T>(items: T[], { tell }: { tell: Tell }, together: 
   if (errors.length > 0) throw errors[0];
 }
 
+/** Calls ACT until the gateway has answered it. Throws: a Problem. */
+export async function patiently<T>(job: { tell: Tell }, act: () => Promise<T>): Promise<T> {
+  let result!: T;
+  await forAll([act], job, 1, async () => {
+    result = await act();
+  });
+  return result;
+}
+
 export const partsOf = <T>(items: T[], size: number): T[][] =>
   Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
 

@@ -31,7 +31,8 @@ type Expected = Referred | Arriving;
 
 const isArriving = (child: Expected): child is Arriving => "confirmed" in child;
 
-interface ComingProps {
+/** What the sections of the head's page get. */
+export interface SectionProps {
   session: Session;
   own: OwnKindergarten;
   town?: string;
@@ -40,7 +41,7 @@ interface ComingProps {
   onChange: () => void;
 }
 
-export function Coming({ session, own, town, writing, onChange }: ComingProps) {
+export function Coming({ session, own, town, writing, onChange }: SectionProps) {
   const [open, setOpen] = useState<{ application: number; part: Part }>();
   const [matches, setMatches] = useState<Matches>();
   const [isWhole, setWhole] = useState(false);

@@ -11,11 +11,11 @@ import { newKey } from "../data/ask";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
 import { t } from "../words/say";
-import type { Attending, OwnKindergarten } from "./answers";
+import type { Attending } from "./answers";
+import type { SectionProps } from "./coming";
 import { Refused } from "./refused";
 import { queueName } from "./report";
 import { expectDeparture } from "./transferNews";
-import type { Writing } from "./writing";
 
 /** What the list says after the form has closed. */
 export interface Departed {
@@ -23,11 +23,8 @@ export interface Departed {
   isRefused?: boolean;
 }
 
-interface DepartureProps {
+interface DepartureProps extends Pick<SectionProps, "own" | "town" | "writing"> {
   child: Attending;
-  own: OwnKindergarten;
-  town?: string;
-  writing: Writing;
   onClose: (outcome: Departed) => void;
 }
 

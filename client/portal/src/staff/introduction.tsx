@@ -13,6 +13,7 @@ import { Awaiting, keepInvited, recallInvited } from "../invitations/awaiting";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
 import { Failed } from "../parts/failed";
+import { useShare } from "../parts/share";
 import { TownChooser } from "../parts/towns";
 import { byName } from "../words/names";
 import { begin } from "../words/say";
@@ -20,6 +21,7 @@ import type { Role } from "./answers";
 import { Digits } from "./digits";
 import { ensureKey } from "./key";
 import { LongSelect } from "./longSelect";
+import { Alert } from "./refused";
 import { linkOf, type Wanted } from "./wanted";
 
 const POLL_MS = 10_000;
@@ -90,11 +92,7 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
       {lacksGardens && <p class="note">{staff.no_kindergartens}</p>}
       {isOne && <Failed {...gardens} />}
       {isOne && !lacksGardens && <LongSelect key={town} id="kindergarten" label={staff.kindergarten} value={kindergarten} options={options} onChange={setKindergarten} />}
-      {isUnkept && (
-        <p class="error" role="alert">
-          {staff.no_storage}
-        </p>
-      )}
+      <Alert text={isUnkept && staff.no_storage} />
       <Button filled disabled={!(isAuditor || town || towns.few?.length) || lacksGardens}>
         {staff.introduce}
       </Button>
@@ -109,22 +107,12 @@ interface WaitingProps {
 }
 
 function Waiting({ wanted, onChecked, onOther }: WaitingProps) {
-  const [isCopied, setCopied] = useState(false);
+  const [isCopied, share] = useShare(`${location.origin}/${language}/staff/allow${linkOf(wanted)}`);
   useEffect(() => {
     const timer = setInterval(onChecked, POLL_MS);
     return () => clearInterval(timer);
   }, [onChecked]);
 
-  async function share() {
-    const url = `${location.origin}/${language}/staff/allow${linkOf(wanted)}`;
-    try {
-      if (navigator.share) return await navigator.share({ url });
-      await navigator.clipboard.writeText(url);
-      setCopied(true);
-    } catch {
-      // The menu was closed.
-    }
-  }
   return (
     <div class="card">
       <h2>{staff.asked}</h2>

@@ -8,14 +8,11 @@ import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
 import { t } from "../words/say";
 import type { OwnKindergarten, OwnPlaces } from "./answers";
+import type { SectionProps } from "./coming";
 import { Refused } from "./refused";
 import { queueName } from "./report";
-import type { Writing } from "./writing";
 
-interface PlacesProps {
-  own: OwnKindergarten;
-  town?: string;
-  writing: Writing;
+interface PlacesProps extends Pick<SectionProps, "own" | "town" | "writing"> {
   onChange: (own: OwnKindergarten) => void;
 }
 
@@ -26,16 +23,11 @@ interface Group {
   places: OwnPlaces[];
 }
 
-function groupsOf(places: OwnPlaces[]): Group[] {
-  const groups = new Map<string, Group>();
-  for (const place of places) {
-    const name = queueName(place);
-    const group = groups.get(name) ?? { name, free: 0, places: [] };
-    group.free += place.free;
-    group.places.push(place);
-    groups.set(name, group);
-  }
-  return [...groups.values()];
+function groupsOf(all: OwnPlaces[]): Group[] {
+  return [...new Set(all.map(queueName))].map((name) => {
+    const places = all.filter((place) => queueName(place) === name);
+    return { name, places, free: places.reduce((sum, { free }) => sum + free, 0) };
+  });
 }
 
 export function Places({ own, town, writing, onChange }: PlacesProps) {
@@ -94,10 +86,8 @@ function statesOf({ places }: Group): string {
 
 const CHIPS = 5;
 
-interface TakeBackProps {
+interface TakeBackProps extends Pick<SectionProps, "town" | "writing"> {
   group: Group;
-  town?: string;
-  writing: Writing;
   onTake: (count: number) => void;
 }
 

@@ -12,7 +12,7 @@ import { daysBetween, nearTime } from "../words/dates";
 import { deliveryOf } from "../words/delivery";
 import { t } from "../words/say";
 import type { ReachStatus } from "./answers";
-import { refusalOf } from "./refused";
+import { Alert, refusalOf } from "./refused";
 import type { Session } from "./session";
 
 const REFRESH_MS = 30_000;
@@ -71,11 +71,7 @@ function Family({ session: { authorize }, application, now, isReferred }: ReachP
       {shown && !shown.has_contact && refusal !== reach.no_contact && <p class="small">{reach.no_contact}</p>}
       {shown?.has_contact && <Look contact={contact} onPress={contact ? () => setContact(undefined) : look} />}
       {shown && isReferred && <Reminder status={shown} now={now} refusal={refusal} onRemind={remind} />}
-      {(problem || refusal) && (
-        <p class="error" role="alert">
-          {problem ? refusalOf(problem) : refusal}
-        </p>
-      )}
+      <Alert text={problem ? refusalOf(problem) : refusal} />
       {problem && <Button onClick={again}>{button.again}</Button>}
     </div>
   );

@@ -23,13 +23,14 @@ export function refusalOf({ type, title, more }: Problem, town?: string, better:
   return town ? `${town}. ${sentence}` : sentence;
 }
 
+/** An error message, if there is one. */
+export const Alert = ({ text }: { text?: string | false }) => (text ? <p class="error note" role="alert">{text}</p> : null);
+
 export function Refused({ problem, town, better }: { problem?: Problem; town?: string; better?: Record<string, string> }) {
   if (!problem) return null;
   return (
     <>
-      <p class="error" role="alert">
-        {refusalOf(problem, town, better)}
-      </p>
+      <Alert text={refusalOf(problem, town, better)} />
       <Again problem={problem} />
     </>
   );

@@ -7,15 +7,16 @@ import { work as words, work_column as columns, work_reason as reasons } from "w
 import { save } from "../data/files";
 import { Way } from "../parts/button";
 import { sheetOf } from "../register/sheet";
+import type { Read } from "../staff/read";
 import { dayMonth } from "../words/dates";
 import { begin, t } from "../words/say";
-import { itemsOf, type Read, type WorkItem, type WorkPage } from "./pages";
+import { itemsOf, type WorkItem, type WorkPage } from "./pages";
 import { Rows, Section, type SectionProps } from "./section";
 
 const FIRST_ROWS = 10;
 
 interface ItemsProps extends Omit<SectionProps, "count" | "problem"> {
-  read: Read<WorkPage>;
+  read: Read<WorkPage[]>;
   /** The reasons of the items that belong here. */
   about: WorkItem["reason"][];
   /** The territory's present time. */
@@ -25,7 +26,7 @@ interface ItemsProps extends Omit<SectionProps, "count" | "problem"> {
   actions?: Partial<Record<WorkItem["reason"], string>>;
 }
 
-export function Items({ read: { pages, problem }, about, now, nameOf, actions, children, ...section }: ItemsProps): JSX.Element {
+export function Items({ read: { value: pages, problem }, about, now, nameOf, actions, children, ...section }: ItemsProps): JSX.Element {
   const items = itemsOf(pages ?? [], about);
 
   function detailOf({ birth_year, reason, kindergarten, last_day }: WorkItem): string {

@@ -6,9 +6,9 @@ import { lapses as words } from "words/work";
 
 import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
+import type { Read } from "../staff/read";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
-import type { Read } from "./pages";
 import { Rows, Section } from "./section";
 
 const FIRST_ROWS = 3;
@@ -16,13 +16,13 @@ const FIRST_ROWS = 3;
 export type Lapsed = Schemas["Lapses"]["applications"][number];
 
 interface LapsesProps {
-  read: Read<Schemas["Lapses"]>;
+  read: Read<Schemas["Lapses"][]>;
   again: () => void;
   nameOf: (kindergarten: number) => string;
   onUndo: (morning: Lapsed[]) => void;
 }
 
-export function Lapses({ read: { pages, problem }, again, nameOf, onUndo }: LapsesProps): JSX.Element {
+export function Lapses({ read: { value: pages, problem }, again, nameOf, onUndo }: LapsesProps): JSX.Element {
   const all = pages?.flatMap(({ applications }) => applications) ?? [];
   const dates = [...new Set(all.map(({ lapse }) => lapse.date))].sort().reverse();
   const mornings = dates.map((date) => all.filter(({ lapse }) => lapse.date === date));

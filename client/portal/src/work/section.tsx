@@ -3,12 +3,11 @@
 import { language } from "calendar";
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
-import { network } from "words";
 import { work as words } from "words/work";
 
 import type { Problem } from "../data/ask";
 import { Button, Way } from "../parts/button";
-import { Failed } from "../parts/failed";
+import { Pending } from "../parts/failed";
 import { t } from "../words/say";
 
 const MORE_ROWS = 100;
@@ -29,7 +28,7 @@ export interface SectionProps {
 export const Section = ({ id, title, how, count, problem, again, children }: SectionProps): JSX.Element => (
   <section id={id}>
     <h2>{count === undefined ? title : t(words.counted, { title, n: count })}</h2>
-    {problem ? <Failed problem={problem} again={again} /> : <p role={count === undefined ? "status" : undefined}>{count === undefined ? network.loading : count > 0 ? how : words.none}</p>}
+    {count === undefined ? <Pending problem={problem} again={again} /> : <p>{count > 0 ? how : words.none}</p>}
     {Boolean(count) && children}
   </section>
 );

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For administrators: the coming year's days off, and the forms that enter holidays, decrees and local days off. */
 import type { JSX } from "preact";
-import { network } from "words";
 import { calendar as page, days as words } from "words/calendar";
 
 import type { Calendar } from "../../calendar/days";
@@ -11,7 +10,7 @@ import { HolidayWarning } from "../../calendar/warning";
 import { Year } from "../../calendar/year";
 import { ask, useAsk } from "../../data/ask";
 import type { Config } from "../../data/config";
-import { Failed } from "../../parts/failed";
+import { Failed, Pending } from "../../parts/failed";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 
 export const title = page.title;
@@ -31,10 +30,7 @@ function Days({ scope }: { scope: Scope }): JSX.Element {
   const config = useAsk<Config>("config");
   const calendar = asked.value;
 
-  if (!calendar || !config.value) {
-    const failed = [asked, config].find(({ problem }) => problem);
-    return failed ? <Failed {...failed} /> : <p role="status">{network.loading}</p>;
-  }
+  if (!calendar || !config.value) return <Pending {...(calendar ? config : asked)} />;
   const hasLocalDays = config.value.rules >= 5;
   const hasHolidays = hasLocalDays || scope.actor.territory === 0;
   const common = { scope, calendar, reload: () => ask<Calendar>(path, question).then(asked.take, asked.again) };

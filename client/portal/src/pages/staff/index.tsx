@@ -15,6 +15,7 @@ import { KeyAtRisk } from "../../devices/persistence";
 import { Button, Way } from "../../parts/button";
 import { Failed } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
+import { useAction } from "../../staff/action";
 import type { Role } from "../../staff/answers";
 import { Digits } from "../../staff/digits";
 import { isGlobalAdministrator, useSession } from "../../staff/gate";
@@ -23,6 +24,7 @@ import { Invitation } from "../../staff/invitation";
 import { useInvitationLink } from "../../staff/invitationLink";
 import { ensureKey } from "../../staff/key";
 import { hasPages, Menu } from "../../staff/menu";
+import { Alert } from "../../staff/refused";
 
 export const title = staff.title;
 
@@ -92,35 +94,27 @@ function Demonstration({ onKnown }: { onKnown: () => void }) {
   const config = useConfig();
   const town = useTowns({ isNeeded: Boolean(config?.demo) }).value?.territories[0]?.territory;
   const gardens = useAsk<Schemas["Kindergartens"]>(config?.demo && town ? `territories/${town}/kindergartens` : null);
-  const [problem, setProblem] = useState("");
+  const { problem, run } = useAction();
   const garden = gardens.value?.kindergartens.find(({ open }) => open)?.kindergarten;
   if (!config?.demo || !town) return null;
 
   async function enter(role: Role) {
-    const { spki } = await ensureKey();
+    const { spki } = await ensureKey().catch(() => Promise.reject(new Problem("no_key", staff.no_storage)));
     const scope = role === "administrator" || role === "auditor" ? {} : { territory: town, kindergarten: role === "kindergarten" ? garden : undefined };
-    try {
-      await ask("demo/staff", { body: { key: toBase64(spki), role, ...scope } });
-      onKnown();
-    } catch (error) {
-      setProblem(error instanceof Problem ? error.title : String(error));
-    }
+    await ask("demo/staff", { body: { key: toBase64(spki), role, ...scope } });
+    onKnown();
   }
   return (
     <section class="notice">
       <h2>{staff.demo}</h2>
       <p>{staff.demo_note}</p>
-      {problem && (
-        <p class="error" role="alert">
-          {problem}
-        </p>
-      )}
-      <Button disabled={!gardens.value && !gardens.problem} onClick={() => enter("kindergarten")}>
+      <Alert text={problem?.title} />
+      <Button disabled={!gardens.value && !gardens.problem} onClick={() => run(() => enter("kindergarten"))}>
         {staff.as_kindergarten}
       </Button>
-      <Button onClick={() => enter("clerk")}>{staff.as_clerk}</Button>
-      <Button onClick={() => enter("administrator")}>{staff.as_administrator}</Button>
-      <Button onClick={() => enter("auditor")}>{staff.as_auditor}</Button>
+      <Button onClick={() => run(() => enter("clerk"))}>{staff.as_clerk}</Button>
+      <Button onClick={() => run(() => enter("administrator"))}>{staff.as_administrator}</Button>
+      <Button onClick={() => run(() => enter("auditor"))}>{staff.as_auditor}</Button>
     </section>
   );
 }

@@ -7,7 +7,7 @@
  * 3. The secret is kept only in memory. */
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { button, network } from "words";
+import { network } from "words";
 import { join as words } from "words/invitations";
 import { staff } from "words/staff";
 
@@ -19,9 +19,12 @@ import type { LinkStatus } from "../../invitations/answers";
 import { Awaiting, type Invited, keepInvited, recallInvited } from "../../invitations/awaiting";
 import { readSecret } from "../../invitations/link";
 import { Button } from "../../parts/button";
+import { Pending } from "../../parts/failed";
 import { Department, Frame } from "../../parts/frame";
+import { useAction } from "../../staff/action";
 import { useInvitationLink } from "../../staff/invitationLink";
 import { ensureKey, loadKey } from "../../staff/key";
+import { Alert } from "../../staff/refused";
 import { sessionOf } from "../../staff/session";
 import { fullDate } from "../../words/dates";
 import { t } from "../../words/say";
@@ -72,26 +75,17 @@ interface LinkProps {
 function Link({ fragment, department, onTerritory }: LinkProps): JSX.Element {
   const secret = readSecret(fragment);
   const [status, setStatus] = useState<LinkStatus>();
-  const [problem, setProblem] = useState<Problem>();
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, problem, run } = useAction();
 
-  async function act(action: "open" | "use"): Promise<void> {
-    if (!secret) return;
-    setBusy(true);
-    setProblem(undefined);
-    try {
+  const act = (action: "open" | "use"): Promise<void> =>
+    run(async () => {
+      if (!secret) return;
       if (action === "use") keepInvited(status); // The response may be lost.
       const next = await send(action, secret);
       if (next.state === "waiting") keepInvited(next);
       onTerritory(next.territory);
       setStatus(next);
-    } catch (error) {
-      if (!(error instanceof Problem)) throw error;
-      setProblem(error);
-    } finally {
-      setBusy(false);
-    }
-  }
+    });
   useEffect(() => void act("open"), []);
 
   if (!secret || problem?.type === "not_found") {
@@ -106,34 +100,22 @@ function Link({ fragment, department, onTerritory }: LinkProps): JSX.Element {
       </>
     );
   }
-  if (!status && !problem) return <p role="status">{network.loading}</p>;
-  if (status?.state === "waiting" || status?.state === "approved") return <Awaiting invited={status} />;
-  const failure = problem && (
-    <p class="error note" role="alert">
-      {problem.title}
-    </p>
-  );
+  if (!status) return <Pending problem={problem} again={() => void act("open")} />;
+  if (status.state === "waiting" || status.state === "approved") return <Awaiting invited={status} />;
   return (
     <section class="card">
-      {status && <h2>{status.name}</h2>}
-      {!status && (
-        <>
-          {failure}
-          <Button onClick={() => void act("open")}>{button.again}</Button>
-        </>
-      )}
-      {status?.state === "valid" && (
+      <h2>{status.name}</h2>
+      {status.state === "valid" ? (
         <>
           <p class="note">{words.offer}</p>
           <BeforeInvitation fragment={fragment} />
-          {failure}
+          <Alert text={problem?.title} />
           <Button filled disabled={isBusy} onClick={() => void act("use")}>
             {staff.introduce}
           </Button>
           <p class="quiet">{words.which_browser}</p>
         </>
-      )}
-      {status && status.state !== "valid" && (
+      ) : (
         <div role="alert">
           <p class="error note">{t(words[status.state], { date: fullDate(status.last_day) })}</p>
           <div class="note">{department}</div>

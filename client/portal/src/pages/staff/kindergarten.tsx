@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For the head of a kindergarten: report free places, see who is coming and who attends, enrol, record departures. */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { network } from "words";
 import { arrival, kindergarten } from "words/staff";
 
 import type { Bulletins } from "../../data/answers";
@@ -10,7 +9,7 @@ import { useLive } from "../../data/live";
 import { useTerritory } from "../../data/territories";
 import { KeyAtRisk } from "../../devices/persistence";
 import { Way } from "../../parts/button";
-import { Failed } from "../../parts/failed";
+import { Failed, Pending } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
 import type { Actor, OwnKindergarten } from "../../staff/answers";
 import { Attendance, Wishing } from "../../staff/attendance";
@@ -66,8 +65,7 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
   if (!own) {
     return (
       <Frame band={<h1>{title}</h1>}>
-        <p role="status">{!asked.problem && network.loading}</p>
-        <Failed {...asked} />
+        <Pending {...asked} />
       </Frame>
     );
   }

@@ -4,19 +4,17 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { button, problem as problems } from "words";
 import { settings as words } from "words/settings";
 
-import type { Settings, Territory } from "../../data/answers";
+import type { Settings } from "../../data/answers";
 import { useRules } from "../../data/config";
 import { Button } from "../../parts/button";
-import { Edit } from "../../settings/edit";
+import { Edit, type EditProps } from "../../settings/edit";
 import { getsProtection } from "../../settings/protection";
 import { changesOf, fromTo, type Name, PROTECTION, read, SETTINGS, type Setting, type Typed, wrongIn } from "../../settings/settings";
 import { Trial } from "../../settings/trial";
 import { WithoutWishes } from "../../settings/withoutWishes";
-import type { Actor } from "../../staff/answers";
 import { policyOf } from "../../staff/policy";
 import { Refused } from "../../staff/refused";
-import type { Session } from "../../staff/session";
-import { TerritoryGate } from "../../staff/territoryGate";
+import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 import { useWriting } from "../../staff/writing";
 
 export const title = words.title;
@@ -25,32 +23,13 @@ export function Page() {
   const rules = useRules();
   return (
     <TerritoryGate role="administrator" title={title} intro={words.intro}>
-      {({ session, actor, territory, refresh }) => (
-        <Rules
-          session={session}
-          actor={actor}
-          town={territory}
-          rules={rules}
-          onWritten={(settings) => refresh({ ...territory, settings })}
-          onChanged={() => refresh()}
-        />
-      )}
+      {(scope) => <Rules {...scope} rules={rules} />}
     </TerritoryGate>
   );
 }
 
-interface RulesProps {
-  session: Session;
-  actor: Actor;
-  town: Territory;
-  /** The version that holds. */
-  rules: number;
-  onWritten: (settings: Settings) => void;
-  /** Somebody else was faster. */
-  onChanged: () => void;
-}
-
-function Rules({ session, actor, town, rules, onWritten, onChanged }: RulesProps) {
+/** RULES is the active version of the rules. */
+function Rules({ session, actor, territory: town, refresh, rules }: Scope & { rules: number }) {
   const { territory, settings: now } = town;
   const [chosen, setChosen] = useState<Typed>({});
   const [last, setLast] = useState<Setting>();
@@ -75,12 +54,12 @@ function Rules({ session, actor, town, rules, onWritten, onChanged }: RulesProps
   async function write() {
     const different = Object.entries(wanted).filter(([name, value]) => now[name as Name] !== value);
     const policy = policyOf(territory, now, Object.fromEntries(different));
-    if (!(await writing.send("policies", policy, { seen: now }))) return onChanged();
+    if (!(await writing.send("policies", policy, { seen: now }))) return refresh(); // Somebody else may have been faster.
     shown.current = wanted;
     setBefore(undefined);
     setChosen({});
     setWritten(true);
-    onWritten(wanted);
+    refresh({ ...town, settings: wanted });
   }
   /** Takes what was typed for ONE; nothing: it stays as it is. */
   function type(one: Setting, more: Typed) {
@@ -147,13 +126,9 @@ const Changes = ({ old, now }: { old: Settings; now: Settings }) => (
   </ul>
 );
 
-interface RowProps {
-  of: Setting;
+interface RowProps extends Omit<EditProps, "onType"> {
   /** The version that holds. */
   rules: number;
-  now: Settings;
-  typed: Typed;
-  wrong: Typed;
   onType: (typed: Typed) => void;
 }
 

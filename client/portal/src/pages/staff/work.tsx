@@ -2,7 +2,6 @@
 /** For clerks and administrators: the applications that need somebody's attention today. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { network } from "words";
 import { desk } from "words/desk";
 import { work as words, work_action as actions } from "words/work";
 
@@ -11,13 +10,14 @@ import type { Schemas } from "../../data/schemas";
 import { isSchoolAge } from "../../data/years";
 import { Button, Way } from "../../parts/button";
 import { Facts } from "../../parts/facts";
-import { Failed } from "../../parts/failed";
+import { Pending } from "../../parts/failed";
+import { useRead } from "../../staff/read";
 import { type Scope, staffPage, TerritoryGate } from "../../staff/territoryGate";
 import { dayMonth } from "../../words/dates";
 import { count, t } from "../../words/say";
 import { Items } from "../../work/items";
 import { type Lapsed, Lapses } from "../../work/lapses";
-import { type LedgerPage, usePages } from "../../work/pages";
+import { type LedgerPage, readAll } from "../../work/pages";
 import { Renewals } from "../../work/renewals";
 import { Section } from "../../work/section";
 
@@ -39,14 +39,13 @@ const IRREGULAR_ACTIONS = {
 
 function WorkList(scope: Scope): JSX.Element {
   const { territory, now } = scope.territory;
-  const [round, setRound] = useState(0);
-  const { pages, problem } = usePages<LedgerPage>(`territories/${territory}/work`, scope.session, round);
-  const unreached = usePages(`territories/${territory}/contacts/unreached`, scope.session, round);
-  const irregular = usePages(`territories/${territory}/work/irregular`, scope.session, round);
-  const lapses = usePages<Schemas["Lapses"]>(`territories/${territory}/work/lapses`, scope.session, round);
+  const work = useRead(() => readAll<LedgerPage>(`territories/${territory}/work`, scope.session));
+  const unreached = useRead(() => readAll(`territories/${territory}/contacts/unreached`, scope.session));
+  const irregular = useRead(() => readAll(`territories/${territory}/work/irregular`, scope.session));
+  const lapses = useRead(() => readAll<Schemas["Lapses"]>(`territories/${territory}/work/lapses`, scope.session));
   const [undoing, setUndoing] = useState<Lapsed[]>();
   const { nameOf } = useKindergartens(territory);
-  const again = (): void => setRound(round + 1);
+  const again = (): void => [work, unreached, irregular, lapses].forEach((read) => read.again());
   const common = { now, nameOf, again };
 
   function closeRenewals(): void {
@@ -55,13 +54,13 @@ function WorkList(scope: Scope): JSX.Element {
   }
 
   if (undoing) return <Renewals rows={undoing} scope={scope} onClose={closeRenewals} />;
-  if (!pages) return problem ? <Failed problem={problem} again={again} /> : <p role="status">{network.loading}</p>;
-  const dueBy = dayMonth(pages[0].due_by, now);
+  if (!work.value) return <Pending {...work} again={again} />;
+  const dueBy = dayMonth(work.value[0].due_by, now);
   return (
     <>
       <div class="columns">
         <div>
-          <Items id="deadline" title={words.deadline} how={t(words.deadline_how, { date: dueBy })} read={{ pages }} about={["deadline"]} {...common} />
+          <Items id="deadline" title={words.deadline} how={t(words.deadline_how, { date: dueBy })} read={work} about={["deadline"]} {...common} />
           <Lapses read={lapses} again={again} nameOf={nameOf} onUndo={setUndoing} />
           {unreached.problem?.type === "not_found" ? (
             <section id="unreached">
@@ -72,11 +71,11 @@ function WorkList(scope: Scope): JSX.Element {
           )}
         </div>
         <div>
-          <Items id="closed" title={words.closed} how={words.closed_how} read={{ pages }} about={["closed_referral", "closed_list"]} {...common} />
+          <Items id="closed" title={words.closed} how={words.closed_how} read={work} about={["closed_referral", "closed_list"]} {...common} />
           <Items id="irregular" title={words.irregular} how={words.irregular_how} read={irregular} about={["territory_closed", "birth_year_closed", "before_opening"]} actions={IRREGULAR_ACTIONS} {...common}>
             <p>{t(words.irregular_keep, { correct: desk.correct })}</p>
           </Items>
-          <SchoolAge pages={pages} scope={scope} again={again} />
+          <SchoolAge pages={work.value} scope={scope} again={again} />
         </div>
       </div>
       <Way icon="undo" onClick={again}>

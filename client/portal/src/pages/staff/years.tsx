@@ -2,18 +2,18 @@
 /** An administrator closes the birth years that have reached school age. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { network } from "words";
 import { reorganising_pages as pages, years as words } from "words/reorganising";
 
 import { ask } from "../../data/ask";
 import type { Config } from "../../data/config";
 import { lastSchoolYear } from "../../data/years";
-import { Failed } from "../../parts/failed";
+import { Pending } from "../../parts/failed";
 import { closeYears } from "../../reorganising/closing";
 import { ClosingForm } from "../../reorganising/closingForm";
 import type { Refusals } from "../../reorganising/job";
 import { readCurrent } from "../../reorganising/listing";
-import { RefusedEntries, Running, useJob, useRead } from "../../reorganising/parts";
+import { RefusedEntries, Running, useJob } from "../../reorganising/parts";
+import { useRead } from "../../staff/read";
 import { Refused } from "../../staff/refused";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 import { t } from "../../words/say";
@@ -51,8 +51,7 @@ function Years(scope: Scope): JSX.Element {
         </p>
       )}
       <RefusedEntries refusals={result?.refusals} />
-      <Failed {...read} />
-      {!value && !read.problem && <p role="status">{network.loading}</p>}
+      {!value && <Pending {...read} />}
       {value && (
         <ClosingForm
           {...value}
