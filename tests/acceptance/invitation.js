@@ -230,7 +230,7 @@ const CASES = {
     await onPhone(async (page) => {
       const link = await invite();
       await accept(page, link);
-      const listed = page.waitForResponse(/api\/v1\/actors\?/);
+      const listed = page.waitForResponse(/api\/v1\/actors\?key_hash=/); // The staff page lists the clerks too.
       await goTo(page, `/en/staff/allow#${"a".repeat(64)}-clerk-1-0`);
       const taken = (await (await listed).json()).next_number;
       await setActor(taken, "auditor", "b".repeat(64));
