@@ -24,7 +24,6 @@ export const rowName = ({ sheet, row }: Position): string => onSheet(sheet, t(re
 
 /** Names the first ranges of ROWS, which are in the order of the file: "rows 5–20, 31". */
 export function rowsName(rows: Position[]): string {
-  if (rows.length === 1) return rowName(rows[0]);
   const ranges: (Position & { last: number })[] = [];
   let named = 0;
   for (const { sheet, row } of rows) {
@@ -36,7 +35,7 @@ export function rowsName(rows: Position[]): string {
   }
   const names = [...groupBy(ranges, ({ sheet }) => sheet)].map(([sheet, own]) => {
     const list = own.map(({ row, last }) => (row === last ? row + 1 : `${row + 1}–${last + 1}`)).join(", ");
-    return onSheet(sheet, t(reconciled.rows, { list }));
+    return own.length === 1 && own[0].row === own[0].last ? rowName(own[0]) : onSheet(sheet, t(reconciled.rows, { list }));
   });
   return named < rows.length ? t(reconciled.and_more, { rows: names.join("; "), n: rows.length - named }) : names.join("; ");
 }

@@ -6,7 +6,7 @@ import { zipSync } from "fflate";
 
 import { makeIin, makeRegister, to1251, toCsv, toXlsx, withTitles } from "../../../../tests/client/portal/registers.js";
 import { type Answers, check, type Checked, survey } from "./check";
-import { letterOf } from "./faults";
+import { letterOf, rowName, rowsName } from "./faults";
 import { readFile, type Sheet } from "./file";
 
 const TODAY = "2026-11-24T10:00:00+05:00";
@@ -62,6 +62,7 @@ test("headings are found below titles, in three languages and in two rows", () =
   assert.deepEqual(columnsOf("№;ФИО родителя;ИИН родителя;Дата рождения ребенка;ИИН ребенка;Дата постановки на учет", `1;А Б;909999400012;1.1.2022;${iins[0]};1.1.2023`), { number: 0, parent: 1, born: 3, iin: 4, applied: 5 });
   assert.deepEqual(columnsOf("а;б", "Айша;229999500015"), { iin: 1 });
   assert.deepEqual([0, 25, 26, 700].map(letterOf), ["A", "Z", "AA", "ZY"]);
+  assert.equal(rowsName([{ sheet: "A", row: 11 }, { sheet: "B", row: 11 }]), `${rowName({ sheet: "A", row: 11 })}; ${rowName({ sheet: "B", row: 11 })}`);
 });
 
 test("each set of letters that Excel has is read, and old or foreign files are named", () => {
