@@ -2,7 +2,7 @@
 /** Imports the parents' names and telephone numbers, if the department chooses so. The browser stores neither the choice nor
  * the data. The notifier never replaces a contact, so sending the same file again resumes an interrupted run. */
 import { useMemo, useState } from "preact/hooks";
-import { contacts as words } from "words/register";
+import { contacts as words, register } from "words/register";
 
 import { ask } from "../data/ask";
 import type { Schemas } from "../data/schemas";
@@ -12,9 +12,11 @@ import { forParts } from "../staff/bulk";
 import { Refused } from "../staff/refused";
 import { Working } from "../staff/working";
 import { t } from "../words/say";
+import { rowName } from "./faults";
 import type { Present } from "./ledger/known";
 import { Listing, Tick } from "./ledger/listing";
 import { type Job, useJob } from "./queue";
+import { sheetOf } from "./sheet";
 
 /** The most contacts that one request can have. */
 const BATCH_MAX = 20;
@@ -28,8 +30,11 @@ interface Contact {
 
 type Answer = Schemas["ImportedContacts"];
 
-const skipped = (child: Present, why: string) => ({ row: child, text: `${child.phone}: ${why}` });
+const skipped = (child: Present, why: string) => ({ row: child, why, text: `${child.phone}: ${why}` });
 type Skipped = ReturnType<typeof skipped>;
+
+const sheetOfSkipped = (lines: Skipped[]): string =>
+  sheetOf([[register.what, register.origin, register.name, register.parent, register.phone], ...lines.map(({ row, why }) => [why, rowName(row), row.name, row.parent, row.phone])]);
 
 /** A row without a telephone number is neither a contact nor a mistake. */
 function readContacts(children: Present[]): { contacts: Contact[]; wrong: Skipped[] } {
@@ -98,7 +103,7 @@ function Sending({ imported, job: { session, actor, town }, onSaved }: ContactsP
       <p class="bold note" role="status">
         {total && t(words.done, { stored: total.stored.length, kept: total.kept.length })}
       </p>
-      <Listing title={words.skipped} how={words.skipped_how} lines={lines} file="kezek-phones.csv" isOpen />
+      <Listing title={words.skipped} how={words.skipped_how} lines={lines} file="kezek-phones.csv" sheet={() => sheetOfSkipped(lines)} isOpen />
     </>
   );
 }

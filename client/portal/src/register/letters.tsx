@@ -53,7 +53,7 @@ const Letter = ({ child, town: { contacts, settings, now }, kindergartens, site,
   return (
     <article class="letter">
       <p>
-        <b>{name}</b> {number && `№ ${number}`}
+        <b>{name}</b> {number && `(${kazakh.old_number} · ${russian.old_number}: ${number})`}
       </p>
       {told(kazakh, kazakhAttending, "kk")}
       <div class="keys">

@@ -10,10 +10,11 @@ import { kindergarten } from "words/staff";
 import type { Settings } from "../data/answers";
 import { Table } from "../reorganising/parts";
 import { fullDate } from "../words/dates";
-import { t } from "../words/say";
+import { begin, t } from "../words/say";
 import { columnName, Counted, listOf, Reasons, rowName, rowsName, SaveList, shorten } from "./faults";
 import { Listing } from "./ledger/listing";
 import type { Checked, Unused } from "./model";
+import { sheetOf } from "./sheet";
 import { Fold } from "./step";
 import { type QueueTotals, totalsOf } from "./totals";
 
@@ -108,7 +109,7 @@ export function Reconciliation({ checked, settings }: { checked: Checked; settin
       {unnumbered.length > 0 && <p class="notice note">{t(reconciled.unnumbered, { n: unnumbered.length, rows: rowsName(unnumbered) })}</p>}
       <WithoutNumber checked={checked} settings={settings} />
       <First queues={queues} settings={settings} />
-      <Listing id="unused" title={`${reconciled.unused}: {n}`} how={reconciled.unused_how} lines={unused} file="kezek-unused.csv" />
+      <Listing id="unused" title={`${reconciled.unused}: {n}`} how={reconciled.unused_how} lines={unused} file="kezek-unused.csv" sheet={() => sheetOf(unused.map(({ row, text }) => [begin(rowName(row)), text]))} />
     </>
   );
 }

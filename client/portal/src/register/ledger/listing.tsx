@@ -67,8 +67,19 @@ export function Paged<T>({ items, Around = Fragment, children: draw }: PagedProp
   );
 }
 
+interface ListingProps {
+  id?: string;
+  title: string;
+  lines: Line[];
+  file: string;
+  /** Returns the content of FILE, if that has columns of its own. */
+  sheet?: () => string;
+  how?: string;
+  isOpen?: boolean;
+}
+
 /** The LINES, folded under TITLE, which has their number as {n}. */
-export function Listing({ lines, file, how, ...fold }: { id?: string; title: string; lines: Line[]; file: string; how?: string; isOpen?: boolean }): JSX.Element | null {
+export function Listing({ lines, file, how, sheet = () => sheetOfLines(lines), ...fold }: ListingProps): JSX.Element | null {
   if (lines.length === 0) return null;
   return (
     <Fold {...fold} title={t(fold.title, { n: lines.length })}>
@@ -82,7 +93,7 @@ export function Listing({ lines, file, how, ...fold }: { id?: string; title: str
           </p>
         )}
       </Paged>
-      <SaveList file={file} sheet={() => sheetOfLines(lines)}>{ledger.save}</SaveList>
+      <SaveList file={file} sheet={sheet}>{ledger.save}</SaveList>
     </Fold>
   );
 }
