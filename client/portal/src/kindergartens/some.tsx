@@ -11,7 +11,7 @@ export function Some<T>({ items, first, children }: { items: T[]; first: number;
   const [isWhole, setWhole] = useState(false);
   return (
     <>
-      <ul class="rows columns full">{(isWhole ? items : items.slice(0, first)).map(children)}</ul>
+      <ul class="rows columns">{(isWhole ? items : items.slice(0, first)).map(children)}</ul>
       {!isWhole && items.length > first && <Button onClick={() => setWhole(true)}>{t(words.show_all, { n: items.length })}</Button>}
     </>
   );

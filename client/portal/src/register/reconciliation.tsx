@@ -8,7 +8,7 @@ import { register } from "words/register";
 import { kindergarten } from "words/staff";
 
 import type { Settings } from "../data/answers";
-import { Table } from "../reorganising/parts";
+import { Table } from "../staff/table";
 import { fullDate } from "../words/dates";
 import { begin, t } from "../words/say";
 import { columnName, Counted, listOf, Reasons, rowName, rowsName, SaveList, shorten } from "./faults";

@@ -16,8 +16,6 @@ import { t } from "../words/say";
 import type { Job, Refusals } from "./job";
 import { groupBy, type QueueName } from "./listing";
 
-export { Table } from "../staff/table";
-
 const NUMBERS_SHOWN = 30;
 
 export const queueName = ({ birth_year, kind }: QueueName): string => `${birth_year}, ${kinds[kind]}`;

@@ -59,7 +59,7 @@ function Kindergartens({ session, actor, territory, refresh }: Scope): JSX.Eleme
             {view.said}
           </p>
           <Failed {...asked} />
-          <div class="rows columns full">
+          <div class="rows columns">
             <Way icon="list" detail={words.import_detail} onClick={() => show({ part: "import" })}>
               {words.import}
             </Way>

@@ -6,6 +6,7 @@ import { table } from "words";
 import { ledger } from "words/importing";
 import { register } from "words/register";
 
+import { Checkbox } from "../../parts/checkbox";
 import { t } from "../../words/say";
 import { rowName, SaveList } from "../faults";
 import type { Position } from "../model";
@@ -33,14 +34,7 @@ export function sheetOfLines(lines: Line[]): string {
 }
 
 export function Tick({ id, isOn, onChange, children }: { id: string; isOn: boolean; onChange: (isOn: boolean) => void; children: ComponentChildren }): JSX.Element {
-  return (
-    <div class="tick">
-      <label>
-        <input id={id} type="checkbox" checked={isOn} onChange={({ currentTarget }) => onChange(currentTarget.checked)} />
-        <span>{children}</span>
-      </label>
-    </div>
-  );
+  return <Checkbox id={id} label={children} isChecked={isOn} onChange={onChange} />;
 }
 
 interface PagedProps<T> {
