@@ -122,7 +122,7 @@ describe("the audit page", () => {
     assert.deepEqual(positions.slice(5), [`1 ${last}`, `2 ${first}`, `3 ${second}`, "… 27 more applications"]);
     assert.equal(await page.locator("mark").count(), 2);
     await page.click(".favour + .favour summary");
-    await assertShows(".favour + .favour details .columns > :last-child", `1 № ${children[2]} Gained`, `— № ${children[1]} Passed Resting`);
+    await assertShows(".favour + .favour details .columns > :last-child", `1 № ${children[2]} Gained`, `— № ${children[1]} Passed On a break`);
     await assertAccessible();
 
     await press(`№ ${children[29]}`);

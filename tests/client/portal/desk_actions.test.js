@@ -405,7 +405,7 @@ test("where nobody answers, a clerk is told that nobody knows, and asks again wi
     await page.click("#seen");
     await page.locator("form.card .filled").dblclick();
     await page.getByText("жазылған-жазылмағаны белгісіз").waitFor();
-    assert.ok(await page.getByRole("button", { name: "Бас тарту" }).isDisabled());
+    assert.ok(await page.getByRole("button", { name: "Болдырмау" }).isDisabled());
     isThere = true;
     await page.getByRole("button", { name: "Қайталап көру" }).click();
     await page.locator(".slip").waitFor();

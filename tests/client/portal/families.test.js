@@ -291,7 +291,7 @@ test("a family that leaves is asked once more", async () => {
   const answers = town({ [`applications/${NUMBER}/withdraw`]: ({ headers }) => left.push(headers.authorization) && accepted({ ...waiting, state: "withdrawn", position: 0 }) });
   const act = async (page) => {
     await openView(page, "leave");
-    await page.getByRole("link", { name: "Бас тарту" }).click();
+    await page.getByRole("link", { name: "Болдырмау" }).click();
     await settle(page);
     assert.deepEqual(left, []);
     await openView(page, "leave");

@@ -106,7 +106,7 @@ test("a change can be taken back, and a wrong one is not offered", async () => {
     await page.fill("#unused_limit", "300");
     await page.getByText("0–255 аралығындағы санды жазыңыз.").waitFor();
     assert.equal(await page.locator(".notice").count(), 0);
-    await row(page, "Үзіліске дейінгі пайдаланылмаған шақырулар").getByRole("button", { name: "Бас тарту" }).click();
+    await row(page, "Үзіліске дейінгі пайдаланылмаған шақырулар").getByRole("button", { name: "Болдырмау" }).click();
     await change(page, "Бос орындар тізімі");
     await page.selectOption("#evening", "06:30");
     await page.getByText("Тізім шығатын уақыт орындар берілетін уақыттан кейін болуы керек.").waitFor();

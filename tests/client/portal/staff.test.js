@@ -264,7 +264,7 @@ test("kindergartens choose among the years that families have, and are asked bef
     assert.equal((await page.innerText("#year div")).replace(/\s+/g, " "), "2019 2020 2021 2022 2023 2024 2025 2026");
     await reportMany(page);
     await page.getByText("Бос орын саны: 555. Дұрыс па?").waitFor();
-    await page.getByRole("button", { name: "Бас тарту" }).click();
+    await page.getByRole("button", { name: "Болдырмау" }).click();
     assert.deepEqual(sent, []);
     await page.click(".report .filled");
     await page.getByRole("button", { name: "Бос орынды хабарлау: 555" }).click();
