@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import { findBarriers } from "../client/portal/chromium.js";
 import { answerAboutPlaces, makeIin } from "../client/portal/registers.js";
+import { inspect } from "./department.js";
 import { appoint, ask, fill, goTo, onPhone, town } from "./story.js";
 
 const HEADINGS = ["№", "Ф.И.О. ребёнка", "ИИН", "Дата рождения", "Дата подачи заявления", "Льгота", "Группа", "Статус", "Детский сад"];
@@ -138,6 +139,10 @@ test("a register with places is imported across an interruption, corrected, rest
     const numbers = await importWithInterruption(page);
     await checkLetters(page);
     for (const number of numbers) assert.deepEqual(await causesOf(number), ["own_imported"]);
+    await inspect(page, "imported-history", `/n/${numbers[4]}#why`, async (language) => {
+      const { cause, position } = read(".", language);
+      await page.locator(".moves li", { hasText: cause.own_imported }).getByText(`${position.title}: 5`).waitFor();
+    });
 
     await town.write("reclassify", numbers[4], "out_of_turn", "--evidence", "5b".repeat(16));
     await town.write("withdraw", numbers[5]);

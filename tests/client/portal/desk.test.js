@@ -411,7 +411,7 @@ test("the import sends contacts only if chosen, lists wrong numbers, resumes, an
     assert.equal(store.requests, 0);
     store.limit = 20;
     await send(page);
-    for (const text of ["(too_many)", "Row 5: 7.701E+10", contacts.shortened, "Row 6: 701"]) await sees(page, text);
+    for (const text of ["(too_many)", "row 5", `7.701E+10: ${contacts.shortened}`, "row 6", `701: ${contacts.wrong_phone}`]) await sees(page, text);
     await settle(page);
 
     store.limit = Infinity;
