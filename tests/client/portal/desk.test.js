@@ -450,7 +450,7 @@ const SCREENS = [
   ["desk", () => makeTown([child(NUMBER)], { first: { contact: CONTACT } }), (page, words) => open(page, words.desk.contact), "#contact-phone"],
   ["desk", () => makeTown([referredToClosed()]), (page) => find(page), ".slip .bold"],
   ["settings", () => ({ answers: makeSettings() }), chooseWishes, "#without-wishes .bold"],
-  ["register", makeImport, (page, words) => importRegister(page, words).then(() => page.check("#with-contacts")), "#contacts li"],
+  ["register", makeImport, (page, words) => importRegister(page, words).then(() => page.check("#with-contacts")), "#contacts details .note"],
 ];
 
 test("each of these screens is accessible and fits a narrow phone (matrix)", async () => {
