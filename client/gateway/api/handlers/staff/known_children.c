@@ -26,7 +26,7 @@ struct known {
         uint32_t index;
         bool is_by_import;
     } changes[FACT_END];
-    /* Who has changed the application otherwise than by an import. */
+    /* The authors of the application's changes, excluding those of imports. */
     bool authors[KZ_AUTHOR_END];
 };
 
