@@ -3,7 +3,7 @@
 import { useEffect, useState } from "preact/hooks";
 
 /** Returns what LOAD imports, once it is needed and loaded, or null if it could not be loaded. */
-export function useLater<Module>(load: () => Promise<Module>, isNeeded: boolean): Module | null | undefined {
+export function useLater<Module>(load: () => Promise<Module>, isNeeded = true): Module | null | undefined {
   const [module, setModule] = useState<Module | null>();
   useEffect(() => {
     if (isNeeded) load().then(setModule, () => setModule(null));

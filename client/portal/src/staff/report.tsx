@@ -10,6 +10,7 @@ import { Choice } from "../parts/choice";
 import { Confirm } from "../parts/confirm";
 import { Field } from "../parts/field";
 import { NextHour } from "../parts/frame";
+import { useLater } from "../parts/later";
 import { nearTime } from "../words/dates";
 import { t } from "../words/say";
 import type { OwnKindergarten } from "./answers";
@@ -40,14 +41,13 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
   const [isTried, setTried] = useState(false);
   const [isAsking, setAsking] = useState(false);
   const [done, setDone] = useState("");
-  const [check, setCheck] = useState<typeof import("../kindergartens/room")>();
+  const check = useLater(() => import("../kindergartens/room")); // The page's script is at its size limit.
   const places = count === MANY ? Number(exactly) : count;
   const isNumber = places !== undefined && Number.isInteger(places) && places >= 1 && places <= PLACES_MAX;
   const countError = count === MANY ? t(kindergarten.wrong_count, { n: PLACES_MAX }) : kindergarten.choose_count;
   const groups = useKindergartens(own.territory).find(own.kindergarten)?.groups ?? [];
   const room = (year && check?.roomFor(year, kind, groups, own)) ?? Infinity;
 
-  useEffect(() => void import("../kindergartens/room").then(setCheck, () => {}), []); // The page's script is at its size limit.
   useEffect(() => setDone(""), [own.next_evening]); // What was reported is in a list by now.
   useEffect(() => setAsking(false), [places, year, kind]);
 

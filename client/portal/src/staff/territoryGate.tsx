@@ -2,7 +2,7 @@
 /** The frame of a staff page that works in one territory, with the choice among those that the device serves. */
 import { language } from "calendar";
 import { type ComponentChildren, type ComponentProps, Fragment, type JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { network } from "words";
 import { staff } from "words/staff";
 
@@ -11,6 +11,7 @@ import { keep, recall } from "../data/store";
 import { useTerritory } from "../data/territories";
 import { Failed, NotLoaded } from "../parts/failed";
 import { Frame } from "../parts/frame";
+import { useLater } from "../parts/later";
 import type { TownChooser } from "../parts/towns";
 import type { Actor, Role } from "./answers";
 import { Gate } from "./gate";
@@ -58,8 +59,7 @@ export function firstChoice(): number | undefined {
 
 /** Loads the chooser after the page, because most devices serve one territory and never show it. */
 function LaterChooser(props: ComponentProps<typeof TownChooser>): JSX.Element {
-  const [loaded, setLoaded] = useState<{ TownChooser: typeof TownChooser } | null>();
-  useEffect(() => void import("../parts/towns").then(setLoaded, () => setLoaded(null)), []);
+  const loaded = useLater(() => import("../parts/towns"));
   if (loaded === undefined) return <p role="status">{!props.value && network.loading}</p>;
   return loaded ? <loaded.TownChooser {...props} /> : <NotLoaded />;
 }

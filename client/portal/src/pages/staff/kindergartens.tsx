@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For administrators: the kindergartens of a territory, and the details of its department. */
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { network } from "words";
 import { kindergartens as words } from "words/kindergartens";
 
@@ -16,6 +16,7 @@ import type { ImportProps } from "../../kindergartens/sheet/importing";
 import { type StoredKindergartens, storedPath } from "../../kindergartens/stored";
 import { Way } from "../../parts/button";
 import { Failed, NotLoaded } from "../../parts/failed";
+import { useLater } from "../../parts/later";
 import { sheetOf } from "../../register/sheet";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 
@@ -84,8 +85,7 @@ function Kindergartens({ session, actor, territory, refresh }: Scope): JSX.Eleme
 }
 
 function LaterImport(props: ImportProps): JSX.Element {
-  const [loaded, setLoaded] = useState<{ Import: (props: ImportProps) => JSX.Element } | null>();
-  useEffect(() => void import("../../kindergartens/sheet/importing").then(setLoaded, () => setLoaded(null)), []);
+  const loaded = useLater(() => import("../../kindergartens/sheet/importing"));
   if (loaded === undefined) return <p role="status">{network.loading}</p>;
   return loaded ? <loaded.Import {...props} /> : <NotLoaded />;
 }

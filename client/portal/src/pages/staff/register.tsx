@@ -6,9 +6,9 @@ import { chooser } from "words/layout";
 import { register } from "words/register";
 
 import { Way } from "../../parts/button";
+import { useLater } from "../../parts/later";
 import { FileChooser, type Opened } from "../../register/fileChooser";
 import { recallAll } from "../../register/kept";
-import type * as Loaded from "../../register/review";
 import { Screen } from "../../register/step";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 import { t } from "../../words/say";
@@ -28,13 +28,12 @@ function Register(scope: Scope): JSX.Element {
   const [isListing, setListing] = useState(false);
   const [kept, setKept] = useState(0);
   // The code that works on a file would make the page too heavy, so it follows. It is null if it could not be loaded.
-  const [loaded, setLoaded] = useState<typeof Loaded | null>();
+  const loaded = useLater(() => import("../../register/review"));
   // A failed assertion must not leave a page that looks complete.
   const [failure, reset] = useErrorBoundary();
 
   const countOwn = (codes: Map<string, string>): number => [...codes.keys()].filter((key) => key.startsWith(`${scope.territory.territory} `)).length;
   useEffect(() => void recallAll("codes").then((codes) => setKept(countOwn(codes)), () => {}), [opened]);
-  useEffect(() => void import("../../register/review").then(setLoaded, () => setLoaded(null)), []);
 
   function open(file?: Opened): void {
     reset();
