@@ -11,7 +11,7 @@ file(CONFIGURE OUTPUT include/client/gateway/openapi.h
 kz_library(kz_gateway_base
     options.c static_files.c
     base/cluster_clock.c base/jws.c base/language.c base/rate_limit.c
-    details/directory.c details/search_text.c details/territory_index.c
+    details/directory.c details/kindergarten_facts.c details/search_text.c details/territory_index.c
     http/admission.c http/connection.c http/cors.c http/curl_transfers.c http/exchange.c http/fair_queue.c
     http/ip_address.c http/request.c http/response.c http/server.c http/shares.c http/stream.c
     invitations/file_format.c invitations/invitation.c invitations/store.c
@@ -54,7 +54,8 @@ kz_library(kz_gateway
     api/handlers/staff/staff.c api/handlers/staff/whatif.c api/handlers/staff/work_list.c
     api/operations/application_details.c api/operations/child_lookup.c api/operations/ledger_scan.c
     api/operations/forbidden_commands.c api/operations/invitation_access.c api/operations/place_availability_times.c
-    api/operations/preconditions.c api/operations/refusal_reasons.c api/operations/submit.c
+    api/operations/preconditions.c api/operations/refusal_reasons.c api/operations/section_checks.c
+    api/operations/submit.c
     api/services/notifier_probe.c api/services/population_register.c api/services/pseudonym_readiness.c
     api/services/voter_probe.c api/services/write_probe.c
     api/state/actor_last_activity.c

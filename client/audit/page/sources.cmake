@@ -17,11 +17,11 @@ add_sources(log batch checkpoint leaves state_digest_tracker tlog_tiles files/di
     ledger_file/format ledger_file/reader)
 add_sources(log/merkle proof queue_position_tree tiles tree)
 add_sources(client/common crypto/ed25519_spki crypto/verifier_key i18n/catalogue process/option_parser)
-add_sources(client/common/json encoding_detection entry_format field_text json_writer value_parse)
+add_sources(client/common/json details_content encoding_detection entry_format field_text json_writer value_parse)
 add_sources(client/lib/trust cluster_file voter_history witness_policy)
 add_sources(client/cli/arguments when_option)
 add_sources(client/replay explain/* favour/*)
-add_sources(client/replay/history application_history change_index rows_by_queue state_at_entry time_search
+add_sources(client/replay/history application_history change_index rows_by_queue sections state_at_entry time_search
     wish_and_place_rows)
 add_sources(client/replay/proof checkpoint_verifier ledger_voters proof_reader proof_text signed_checkpoint
     witness_verdict witnessed_checkpoint)

@@ -16,6 +16,7 @@
 #define GROUPS_MAX          40
 #define CAPACITY_MAX        999
 #define GROUNDS_MAX         30
+#define LANGUAGES_MAX       12
 #define DAYS_MAX            365
 
 static const char *const languages[] = {"kk", "ru", "en"};
@@ -25,6 +26,9 @@ enum type {
     URL,
     LANGUAGE,
     LANGUAGES,
+    LANGUAGE_NAMES,
+    SECTION,
+    PROFILE,
     KIND,
     BIRTH_YEAR,
     BIRTH_YEARS,
@@ -44,8 +48,14 @@ static const char *const requirements[] = {
               "object with such a text for at least one of kk, ru and en"),
     [URL] = ("must be a web address of at most 300 characters that begins with https:// or "
              "http://, or an object with such an address for at least one of kk, ru and en"),
-    [LANGUAGE] = "must be kk, ru or en",
-    [LANGUAGES] = "must be an array of kk, ru and en, without repetitions",
+    [LANGUAGE] = "must be a language code of ISO 639 in lower case, such as kk, ru or uz",
+    [LANGUAGES] = ("must be an array of at most 12 language codes of ISO 639 in lower case, such "
+                   "as kk, ru or uz, without repetitions"),
+    [LANGUAGE_NAMES] = "must be an array of at most 12 objects, each with a language and a name",
+    [SECTION] = ("must be an object whose parent is a kindergarten number, and whose language is a "
+                 "code such as kk, ru or uz"),
+    [PROFILE] = ("must be speech, hearing, sight, movement, development, intellect, autism or "
+                 "complex"),
     [KIND] = "must be ordinary or correctional",
     [BIRTH_YEAR] = "must be a year between 2000 and 2199",
     [BIRTH_YEARS] = ("must be an object whose from and to are years between 2000 and 2199, with "
@@ -86,14 +96,34 @@ static const struct details_key territory_keys[] = {
 };
 
 static const struct details_key kindergarten_keys[] = {
-    {"address", TEXT, true},           {"phone", TEXT, true},       {"district", TEXT, true},
-    {"languages", LANGUAGES, true},    {"legal_name", TEXT, false}, {"groups", GROUPS, false},
-    {"replaces", KINDERGARTEN, false}, {NULL, TEXT, false},
+    {"address", TEXT, true},
+    {"phone", TEXT, true},
+    {"district", TEXT, true},
+    {"languages", LANGUAGES, true},
+    {"legal_name", TEXT, false},
+    {"groups", GROUPS, false},
+    {"replaces", KINDERGARTEN, false},
+    {"section", SECTION, false},
+    {"language_names", LANGUAGE_NAMES, false},
+    {NULL, TEXT, false},
+};
+
+static const struct details_key section_keys[] = {
+    {"parent", KINDERGARTEN, false},
+    {"language", LANGUAGE, false},
+    {NULL, TEXT, false},
+};
+
+static const struct details_key language_name_keys[] = {
+    {"language", LANGUAGE, false},
+    {"name", TEXT, false},
+    {NULL, TEXT, false},
 };
 
 static const struct details_key group_keys[] = {
     {"name", TEXT, false},         {"birth_year", BIRTH_YEAR, false}, {"kind", KIND, false},
-    {"language", LANGUAGE, false}, {"capacity", CAPACITY, false},     {NULL, TEXT, false},
+    {"language", LANGUAGE, false}, {"capacity", CAPACITY, false},     {"profile", PROFILE, false},
+    {NULL, TEXT, false},
 };
 
 static const struct details_key ground_keys[] = {
@@ -110,6 +140,8 @@ static const struct details_key objection_keys[] = {
 
 /* The keys of each type that is an object, or an array of objects, with a table of its own. */
 static const struct details_key *const inner_keys[COUNT(requirements)] = {
+    [LANGUAGE_NAMES] = language_name_keys,
+    [SECTION] = section_keys,
     [GROUPS] = group_keys,
     [GROUNDS] = ground_keys,
     [OBJECTIONS] = objection_keys,
@@ -253,11 +285,14 @@ static bool is_translated(const json_t *value, bool (*is_valid_string)(const jso
     return has_text;
 }
 
+/* The code of the country, "kz", is a common mistake for "kk", and names no language. */
 static bool is_language(const json_t *value)
 {
-    for (size_t i = 0; json_is_string(value) && i < COUNT(languages); i++)
-        if (strcmp(json_string_value(value), languages[i]) == 0) return true;
-    return false;
+    const char *code = json_string_value(value);
+    size_t size = json_string_length(value);
+
+    return size >= 2 && size < KZ_LANGUAGE_CODE_SIZE &&
+           strspn(code, "abcdefghijklmnopqrstuvwxyz") == size && strcmp(code, "kz") != 0;
 }
 
 static bool are_languages(const json_t *list)
@@ -267,7 +302,17 @@ static bool are_languages(const json_t *list)
         for (size_t earlier = 0; earlier < i; earlier++)
             if (json_equal(json_array_get(list, earlier), json_array_get(list, i))) return false;
     }
-    return json_is_array(list);
+    return json_is_array(list) && json_array_size(list) <= LANGUAGES_MAX;
+}
+
+static bool are_language_names(const json_t *list)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *item = json_array_get(list, i);
+        if (json_object_get(item, "language") == NULL || json_object_get(item, "name") == NULL)
+            return false;
+    }
+    return json_is_array(list) && json_array_size(list) <= LANGUAGES_MAX;
 }
 
 static bool is_between(const json_t *value, json_int_t min, json_int_t max)
@@ -291,6 +336,12 @@ static bool is_closure(const json_t *value)
     return json_is_object(value) && (town == NULL || is_between(town, 1, UINT32_MAX));
 }
 
+static bool is_section(const json_t *value)
+{
+    return is_between(json_object_get(value, "parent"), 1, UINT32_MAX) &&
+           is_language(json_object_get(value, "language"));
+}
+
 static bool are_named_groups(const json_t *list)
 {
     for (size_t i = 0; i < json_array_size(list); i++)
@@ -309,14 +360,27 @@ static bool are_grounds(const json_t *list)
     return json_is_array(list) && json_array_size(list) <= GROUNDS_MAX;
 }
 
+static bool is_one_of(const json_t *value, const char *const *names, size_t count)
+{
+    for (size_t i = 0; json_is_string(value) && i < count; i++)
+        if (strcmp(json_string_value(value), names[i]) == 0) return true;
+    return false;
+}
+
+static bool is_profile(const json_t *value)
+{
+    static const char *const profiles[] = {"speech",      "hearing",   "sight",  "movement",
+                                           "development", "intellect", "autism", "complex"};
+
+    return is_one_of(value, profiles, COUNT(profiles));
+}
+
 static bool is_ground_id(const json_t *value)
 {
     static const char *const ids[] = {"service", "large",   "disability", "orphan",
                                       "needs",   "teacher", "medical"};
 
-    for (size_t i = 0; json_is_string(value) && i < COUNT(ids); i++)
-        if (strcmp(json_string_value(value), ids[i]) == 0) return true;
-    return false;
+    return is_one_of(value, ids, COUNT(ids));
 }
 
 static bool is_privilege(const json_t *value)
@@ -338,6 +402,9 @@ static bool has_type(const json_t *value, enum type type)
     case URL: return is_translated(value, is_url_string);
     case LANGUAGE: return is_language(value);
     case LANGUAGES: return are_languages(value);
+    case LANGUAGE_NAMES: return are_language_names(value);
+    case SECTION: return is_section(value);
+    case PROFILE: return is_profile(value);
     case KIND:
         return json_is_string(value) && kz_enum_name_find(&kz_kind_names, json_string_value(value),
                                                           json_string_length(value), &kind);
@@ -463,6 +530,18 @@ json_t *kz_details_localize(const json_t *content, enum kz_details_subject subje
         if (served != NULL) (void)json_object_set_new(localized, key->name, served);
     }
     return localized;
+}
+
+struct kz_details_section kz_details_section_of(const json_t *content)
+{
+    const json_t *value = json_object_get(content, "section");
+    const json_t *language = json_object_get(value, "language");
+    struct kz_details_section section = {.parent = 0};
+
+    if (!is_section(value)) return section;
+    section.parent = (uint32_t)json_integer_value(json_object_get(value, "parent"));
+    memcpy(section.language, json_string_value(language), json_string_length(language));
+    return section;
 }
 
 bool kz_details_group_at(const json_t *details, size_t index, struct kz_details_group *out_group)

@@ -14,6 +14,7 @@
 #include <jansson.h>
 
 #define KZ_DETAILS_PROBLEM_SIZE 256
+#define KZ_LANGUAGE_CODE_SIZE   4 /* A code of ISO 639 has two or three letters. */
 
 enum kz_details_subject { KZ_DETAILS_OF_TERRITORY, KZ_DETAILS_OF_KINDERGARTEN };
 
@@ -28,8 +29,8 @@ json_t *kz_details_parse(struct kz_text text, char out_problem[static KZ_DETAILS
  * 0, for TERRITORY. Returns NULL if there is none, or if FILE is NULL. */
 json_t *kz_details_find_in_file(const json_t *file, uint32_t territory, uint32_t kindergarten);
 
-/* Returns a new array with the keys of CONTENT, and of its groups, grounds and objections, that are
- * not specified for SUBJECT. */
+/* Returns a new array with the keys of CONTENT, and of the objects in it, that are not
+ * specified for SUBJECT. */
 json_t *kz_details_unknown_keys(json_t *content, enum kz_details_subject subject);
 
 /* Returns true if every known key of CONTENT has a valid value. Otherwise describes the first
@@ -44,6 +45,15 @@ bool kz_details_check(const json_t *content, enum kz_details_subject subject,
  * are omitted if they lack LANGUAGE, so that existing files keep their meaning. */
 json_t *kz_details_localize(const json_t *content, enum kz_details_subject subject,
                             const char *language, bool is_from_file);
+
+/* The value of a kindergarten's key `section`. It counts only as section_entry.h describes. */
+struct kz_details_section {
+    uint32_t parent;
+    char language[KZ_LANGUAGE_CODE_SIZE];
+};
+
+/* Returns the `section` of CONTENT, which may be NULL. It is zero if it is missing or invalid. */
+struct kz_details_section kz_details_section_of(const json_t *content);
 
 /* The facts about one element of a kindergarten's `groups`. */
 struct kz_details_group {

@@ -9,7 +9,7 @@
 #ifndef KZ_DETAILS_DIRECTORY_H
 #define KZ_DETAILS_DIRECTORY_H
 
-#include "statemachine/rules/machine.h"
+#include "client/replay/history/change_index.h"
 
 #include <jansson.h>
 
@@ -30,6 +30,13 @@ bool kz_directory_load_file(struct kz_details_directory *directory, const char *
 json_t *kz_directory_find(struct kz_details_directory *directory, const struct kz_machine *machine,
                           uint32_t territory, uint32_t kindergarten, const char *language);
 
+/* Returns what people read about KINDERGARTEN, which must exist: the optional members of the schema
+ * Kindergarten of openapi.json. A section has its share of its parent's details, and the member
+ * `section`. The result has the same owner and lifetime as that of kz_directory_find(). */
+json_t *kz_directory_facts(struct kz_details_directory *directory, const struct kz_machine *machine,
+                           const struct kz_change_index *changes, uint32_t kindergarten,
+                           const char *language);
+
 /* Returns a new reference to the unchecked content for KINDERGARTEN or, if that is 0, for
  * TERRITORY, or NULL if there is none. It bypasses the cache. */
 json_t *kz_directory_parse(const struct kz_details_directory *directory,
@@ -43,9 +50,11 @@ uint64_t kz_directory_stamp(const struct kz_details_directory *directory,
                             const struct kz_territory_fields *territory);
 
 /* Returns the details as they are stored, for editing. The result is a new object in the schema
- * StoredDetails of openapi.json. */
+ * StoredDetails of openapi.json. Its key `section` is the one that counts, so that an administrator
+ * who edits the content does not confirm what a head has written there. */
 json_t *kz_directory_read_stored(const struct kz_details_directory *directory,
-                                 const struct kz_machine *machine, uint32_t territory,
+                                 const struct kz_machine *machine,
+                                 const struct kz_change_index *changes, uint32_t territory,
                                  uint32_t kindergarten);
 
 #endif

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_explain
     application_map.c bulk_operation.c cause_names.c daily_position_changes.c entry_queue_changes.c passed_over.c
-    position_change_causes.c
-    LINKS kz_statemachine)
+    position_change_causes.c section_entry.c
+    LINKS kz_json kz_statemachine)

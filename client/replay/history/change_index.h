@@ -5,12 +5,12 @@
  *
  * The file is an append-only sequence of 48-byte rows. A seal is a commit record for the steps
  * before it. An entry's steps may be followed by rows about wishes and places
- * (wish_and_place_rows.h), which this module treats as the steps of separate queues.
+ * (wish_and_place_rows.h) and sections (sections.h), which it treats as steps of separate queues.
  *
  *     header | step | step | … | seal | step | … | seal
  *
  *     row     offset  size  field
- *     header       0     8  "trail 6" and a zero byte
+ *     header       0     8  "trail 7" and a zero byte
  *                  8     8  device of the ledger file
  *                 16     8  inode of the ledger file
  *                 24    16  creation time of the ledger file: seconds, nanoseconds

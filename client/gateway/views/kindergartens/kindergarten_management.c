@@ -24,8 +24,8 @@ static bool is_unused(const struct kz_view *view, uint32_t number)
 static json_t *stored_kindergarten(const struct kz_view *view,
                                    const struct kz_kindergarten_fields *fields)
 {
-    json_t *item = kz_directory_read_stored(view->directory, view->machine, fields->territory,
-                                            fields->kindergarten);
+    json_t *item = kz_directory_read_stored(view->directory, view->machine, view->changes,
+                                            fields->territory, fields->kindergarten);
 
     (void)json_object_set_new(item, "name", json_stringn(fields->name.bytes, fields->name.size));
     (void)json_object_set_new(item, "open", json_boolean(fields->open));

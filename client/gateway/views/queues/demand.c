@@ -6,6 +6,7 @@
 #include "client/gateway/details/directory.h"
 #include "client/gateway/views/base/queue_map.h"
 #include "client/gateway/views/queues/demand_counts.h"
+#include "client/replay/history/sections.h"
 #include "client/replay/history/wish_and_place_rows.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
@@ -106,8 +107,8 @@ static json_t *describe_range(struct kz_demand_counts *counts, uint32_t kinderga
 
 static json_t *describe(const struct kz_view *view, struct cached_demand *cached, uint32_t number)
 {
-    const json_t *details = kz_directory_find(view->directory, view->machine,
-                                              cached->queue.territory, number, view->language);
+    const json_t *details =
+        kz_directory_facts(view->directory, view->machine, view->changes, number, view->language);
     bool has_reported = (int32_t)*reported_by(cached, number) > 0;
 
     return json_pack("{sI ss so}", "kindergarten", (json_int_t)number, "group",
@@ -133,6 +134,11 @@ static json_t *describe_open(const struct kz_view *view, struct cached_demand *c
     for (uint32_t cursor = 0;
          kz_machine_next_kindergarten(view->machine, cached->queue.territory, &cursor, &fields);) {
         if (!fields.open) continue;
+        /* Special groups have no sections. */
+        if (cached->queue.kind != KZ_ORDINARY &&
+            kz_sections_parent(view->changes, view->machine, fields.kindergarten) !=
+                fields.kindergarten)
+            continue;
         numbers = kz_alloc_reserve(numbers, count, &capacity, sizeof *numbers);
         numbers[count++] = fields.kindergarten;
     }

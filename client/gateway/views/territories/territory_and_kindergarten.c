@@ -59,8 +59,8 @@ json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory)
                       kindergarten.name.bytes, (size_t)kindergarten.name.size, "open",
                       (int)kindergarten.open);
         (void)json_object_update(item,
-                                 kz_directory_find(view->directory, view->machine, territory,
-                                                   kindergarten.kindergarten, view->language));
+                                 kz_directory_facts(view->directory, view->machine, view->changes,
+                                                    kindergarten.kindergarten, view->language));
         (void)json_array_append_new(list, item);
     }
     return json_pack("{sI sI so}", "index", (json_int_t)kz_machine_applied(view->machine),

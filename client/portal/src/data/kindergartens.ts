@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The kindergartens of a territory, first as this phone last saw them and then as they are. */
+import type { Kind } from "./answers";
 import { useKept } from "./kept";
 import type { Schemas } from "./schemas";
+import { titleOf } from "./sections";
 
 export type Kindergartens = ReturnType<typeof useKindergartens>;
 
-/** Requests nothing without a territory. */
-export function useKindergartens(territory?: number) {
+/** Requests nothing without a territory. The names are those for places of KIND. */
+export function useKindergartens(territory?: number, kind?: Kind) {
   const asked = useKept<Schemas["Kindergartens"]>(territory ? `territories/${territory}/kindergartens` : null);
   const all = asked.value?.kindergartens ?? [];
   const find = (number: number | null) => all.find(({ kindergarten }) => kindergarten === number);
@@ -14,7 +16,10 @@ export function useKindergartens(territory?: number) {
     ...asked,
     all,
     find,
-    nameOf: (number: number) => find(number)?.name ?? "…",
+    nameOf: (number: number) => {
+      const found = find(number);
+      return found ? titleOf(found, kind) : "…";
+    },
     isClosed: (number: number) => find(number)?.open === false,
   };
 }

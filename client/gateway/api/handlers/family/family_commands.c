@@ -5,6 +5,7 @@
 #include "client/gateway/api/handlers/family/decline_and_stop.h"
 #include "client/gateway/api/handlers/family/place_claims.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/operations/section_checks.h"
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/api/state/family_code_index.h"
 #include "client/gateway/views/applications/ending.h"
@@ -116,6 +117,7 @@ void kz_post_postpone(struct kz_call *call)
 void kz_post_wish(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
+    struct kz_application_view application;
     uint32_t wishes[KZ_WISHES_MAX] = {0};
     bool is_signed = call->command != NULL;
 
@@ -133,6 +135,10 @@ void kz_post_wish(struct kz_call *call)
                        "preference, or [] for none");
         return;
     }
+    if (is_signed) memcpy(wishes, call->command->entry.wish.kindergartens, sizeof wishes);
+    if (kz_machine_application(view.machine, call->numbers[0], &application) &&
+        !kz_section_check_kind(call, application.queue.kind, wishes, KZ_WISHES_MAX))
+        return;
     struct kezek_command command = {
         .first = wishes[0],
         .second = wishes[1],

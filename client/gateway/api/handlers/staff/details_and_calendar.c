@@ -3,6 +3,7 @@
  * (R12, R53). */
 #include "client/common/json/details_content.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/operations/section_checks.h"
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/details/directory.h"
 #include "statemachine/base/assert.h"
@@ -15,7 +16,8 @@ void kz_get_territory_details(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
     kz_reply(call, 200,
-             kz_directory_read_stored(view.directory, view.machine, (uint32_t)call->numbers[0], 0));
+             kz_directory_read_stored(view.directory, view.machine, view.changes,
+                                      (uint32_t)call->numbers[0], 0));
 }
 
 void kz_get_kindergarten_details(struct kz_call *call)
@@ -26,7 +28,7 @@ void kz_get_kindergarten_details(struct kz_call *call)
 
     KZ_ASSERT(exists);
     kz_reply(call, 200,
-             kz_directory_read_stored(view.directory, view.machine, fields.territory,
+             kz_directory_read_stored(view.directory, view.machine, view.changes, fields.territory,
                                       fields.kindergarten));
 }
 
@@ -71,7 +73,8 @@ void kz_post_details(struct kz_call *call)
         kz_reply_error(call, "invalid", problem);
     } else if (is_outdated(call, details)) {
         kz_reply_problem(call, &changed);
-    } else if (kz_write_begin_edit(call, details->territory, details->kindergarten)) {
+    } else if (kz_section_check_details(call) &&
+               kz_write_begin_edit(call, details->territory, details->kindergarten)) {
         kz_write_submit_signed(call, kz_write_reply_index);
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers for the staff endpoints: devices, settings, and kindergartens' free places. */
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/operations/section_checks.h"
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/api/state/cluster_identity.h"
 #include "client/gateway/views/staff/actors.h"
@@ -78,5 +79,10 @@ static void on_places(struct kz_call *call)
 
 void kz_post_places(struct kz_call *call)
 {
-    kz_write_submit_signed(call, on_places);
+    const struct kz_entry *entry = &call->command->entry;
+
+    /* Places that are in the wrong section can always be taken back. */
+    if (entry->type == KZ_RETRACT ||
+        kz_section_check_kind(call, entry->places.kind, &entry->places.kindergarten, 1))
+        kz_write_submit_signed(call, on_places);
 }

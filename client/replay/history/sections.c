@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Builds and reads the rows about sections in the queue change index. */
+#include "client/replay/history/sections.h"
+
+#include "client/replay/explain/section_entry.h"
+
+#include <stddef.h>
+#include <string.h>
+
+#define SECTION_ROWS 0xc0 /* The `kind` of these rows. */
+
+struct section_row {
+    uint32_t kindergarten;
+    uint32_t parent; /* 0 if the entry names no section. */
+    char language[KZ_LANGUAGE_CODE_SIZE];
+    uint32_t zero_1;
+    uint32_t index;
+    uint32_t application; /* Always 0. */
+    uint32_t territory;
+    uint16_t list; /* The low bits of `kindergarten`, in the place of a step's birth year. */
+    uint8_t kind;
+    uint8_t zero_2[17];
+};
+
+_Static_assert(sizeof(struct section_row) == sizeof(struct kz_step) &&
+                   offsetof(struct section_row, index) == offsetof(struct kz_step, index) &&
+                   offsetof(struct section_row, territory) == offsetof(struct kz_step, territory) &&
+                   offsetof(struct section_row, kind) == offsetof(struct kz_step, kind),
+               "the index reads a section row as a step");
+
+bool kz_sections_add_row(struct kz_steps *rows, const struct kz_machine *machine,
+                         const struct kz_entry *entry)
+{
+    struct kz_details_section section;
+
+    if (!kz_section_entry_read(machine, entry, &section)) return true;
+    struct section_row row = {
+        .kindergarten = entry->details.kindergarten,
+        .parent = section.parent,
+        .index = (uint32_t)kz_machine_applied(machine),
+        .territory = entry->details.territory,
+        .list = (uint16_t)entry->details.kindergarten,
+        .kind = SECTION_ROWS,
+    };
+    memcpy(row.language, section.language, sizeof row.language);
+    struct kz_step *added = kz_steps_push(rows);
+    if (added != NULL) memcpy(added, &row, sizeof *added);
+    return added != NULL;
+}
+
+/* Returns what an administrator last wrote for KINDERGARTEN of TERRITORY, up to the entry TO. */
+static struct kz_section read_written(const struct kz_change_index *changes, uint32_t territory,
+                                      uint32_t kindergarten, uint64_t to)
+{
+    const struct kz_queue_history history = kz_change_index_history(
+        changes, (struct kz_queue_id){territory, (uint16_t)kindergarten, SECTION_ROWS});
+    struct kz_section section = {.parent = 0};
+    struct section_row row;
+
+    for (uint32_t i = history.count; i > 0; i--) {
+        memcpy(&row, kz_queue_history_at(history, i - 1), sizeof row);
+        if (row.kindergarten != kindergarten || row.index > to) continue;
+        bool is_same = row.parent == section.parent &&
+                       memcmp(row.language, section.language, sizeof row.language) == 0;
+        if (row.parent == 0 || (section.parent != 0 && !is_same)) break;
+        section.parent = row.parent;
+        section.since = row.index;
+        memcpy(section.language, row.language, sizeof section.language);
+    }
+    return section;
+}
+
+bool kz_sections_find(const struct kz_change_index *changes, const struct kz_machine *machine,
+                      uint32_t kindergarten, struct kz_section *out_section)
+{
+    struct kz_kindergarten_fields fields;
+    uint64_t to = kz_machine_applied(machine);
+
+    if (!kz_machine_kindergarten(machine, kindergarten, &fields)) return false;
+    struct kz_section section = read_written(changes, fields.territory, kindergarten, to);
+    if (section.parent == 0 ||
+        read_written(changes, fields.territory, section.parent, to).parent != section.parent)
+        return false;
+    *out_section = section;
+    return true;
+}
+
+uint32_t kz_sections_parent(const struct kz_change_index *changes, const struct kz_machine *machine,
+                            uint32_t kindergarten)
+{
+    struct kz_section section;
+
+    return kz_sections_find(changes, machine, kindergarten, &section) ? section.parent
+                                                                      : kindergarten;
+}
+
+bool kz_sections_next_part(const struct kz_change_index *changes, const struct kz_machine *machine,
+                           uint32_t kindergarten, uint32_t *cursor,
+                           struct kz_kindergarten_fields *out_part)
+{
+    struct kz_section section;
+
+    if (!kz_machine_kindergarten(machine, kindergarten, out_part)) return false;
+    if (!kz_sections_find(changes, machine, kindergarten, &section)) return (*cursor)++ == 0;
+    uint32_t territory = out_part->territory;
+    uint64_t to = kz_machine_applied(machine);
+    while (kz_machine_next_kindergarten(machine, territory, cursor, out_part))
+        if (read_written(changes, territory, out_part->kindergarten, to).parent == section.parent)
+            return true;
+    return false;
+}
