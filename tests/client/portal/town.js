@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /* A small town as kezek-gateway would answer: Көктал, where application 97188 waits as number 42. */
+import { readFileSync } from "node:fs";
+
 export const NUMBER = 97188;
 export const CODE = "2103060685294028731657363698840123331093";
 
@@ -120,10 +122,48 @@ const kindergartens = ["Балапан", "Күншуақ", "Айгөлек"].map
   name,
   open: true,
   district: "Орталық",
-  languages: ["kk"],
   address: `Бәйтерек көшесі, ${i + 1}`,
   phone: "8 (7000) 0-00-10",
 }));
+
+/** Returns the list of a town with languages, as the gateway sends it to a page in READER's language. Балапан has a Kazakh section
+ * (1, the parent) with two special groups, and a Russian one (4). Күншуақ (2) is Russian, and Айгөлек (3) names no language. */
+export function withSections(reader = "en") {
+  const words = JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${reader}.json`, import.meta.url), "utf8"));
+  const named = (language) => ({ language, name: words.speech[language] });
+  const teaching = (language) => ({ languages: [language], taught_in: [named(language)] });
+  const group = (name, language, profile) => ({
+    name,
+    birth_year: 2022,
+    kind: profile ? "correctional" : "ordinary",
+    language,
+    taught_in: named(language),
+    profile,
+  });
+  const [balapan, kunshuak, aigolek] = kindergartens;
+  const section = (language) => ({
+    ...balapan,
+    ...teaching(language),
+    section: {
+      parent: 1,
+      language,
+      name: balapan.name,
+      title: words.section.title.replace("{name}", balapan.name).replace("{language}", words.speech[language]),
+      since: 211000,
+    },
+  });
+  return [
+    { ...section("kk"), groups: [group("Ботақан", "kk"), group("Тілашар", "kk", "speech"), group("Радуга", "ru", "sight")] },
+    { ...kunshuak, ...teaching("ru"), groups: [group("Солнышко", "ru"), group("Речецветик", "ru", "speech")] },
+    aigolek,
+    { ...section("ru"), kindergarten: 4, name: "Балапан (орысша)", groups: [group("Ромашка", "ru")] },
+  ];
+}
+
+/** Answers for town() that replace its kindergartens with those of withSections(). */
+export const sections = (reader) => ({
+  "territories/1/kindergartens": { index, territory: 1, kindergartens: withSections(reader) },
+});
 
 const list = {
   bulletin: BULLETIN,
