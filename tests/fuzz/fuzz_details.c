@@ -37,6 +37,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         KZ_ASSERT(kz_utf8_is_printable(problem, strlen(problem)));
         check_served(content, subject);
     }
+    const struct kz_details_section section = kz_details_section_of(content);
+    KZ_ASSERT((section.parent == 0) == (strlen(section.language) == 0));
     json_decref(content);
     return 0;
 }

@@ -90,7 +90,8 @@ class Details(unittest.TestCase):
         tag = self.town.ask("GET", public)[1]["ETag"]
         content = {"legal_name": {"kk": "МКҚК", "en": "Ltd"}, "groups": [GROUP | {"later": 1}], "later": {"a": "<b>"}}
         entry = self.write(1, content, self.head, seen={"entry": 0})[1]["index"]
-        self.assertEqual(self.served(1), {"legal_name": "Ltd", "groups": [GROUP | {"name": "Солнышко"}]})
+        group = GROUP | {"name": "Солнышко", "taught_in": {"language": "ru", "name": "Russian"}}
+        self.assertEqual(self.served(1), {"legal_name": "Ltd", "groups": [group]})
         self.assertEqual((self.served(1, "ru")["legal_name"], self.served(3)), ("МКҚК", {"phone": "3"}))
         self.assertEqual(self.head.read(path)[1], stored | {"source": "ledger", "entry": entry, "content": content})
         self.town.wait_for(lambda: "legal_name" in self.town.get(public)[1]["kindergartens"][0])
