@@ -19,6 +19,7 @@ kz_library(kz_gateway_base
     pseudonyms/client.c pseudonyms/document.c pseudonyms/iin.c pseudonyms/key_file.c
     pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/applications/application.c views/applications/calendar_reminder.c views/applications/ending.c
+    views/applications/changed_wishes.c
     views/applications/forecast.c views/applications/last_step.c views/applications/position_changes.c
     views/base/date_text.c views/base/local_time.c views/base/page.c views/base/queue_map.c
     views/kindergartens/children.c views/kindergartens/kindergarten_management.c views/kindergartens/places.c

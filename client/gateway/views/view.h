@@ -121,6 +121,7 @@ struct kz_view_history {
     uint64_t proven;
     int64_t proven_time;
     struct kz_passed_over passed_over; /* Its index is 0 if the application was not passed over. */
+    uint32_t changed_wishes[KZ_WISHES_MAX]; /* See changed_wishes.h. Unused elements are 0. */
     const char *population; /* The value of `family.population`, or NULL to omit that member. */
 };
 

@@ -21,6 +21,8 @@
      offsetof(row, kind) == offsetof(struct kz_step, kind))
 
 _Static_assert(IS_LIKE_STEP(struct kz_wish_row), "the index reads a wish row as a step");
+_Static_assert(offsetof(struct kz_wish_row, application) == offsetof(struct kz_step, application),
+               "a search reads the application of a wish row as that of a step");
 _Static_assert(IS_LIKE_STEP(struct kz_place_row), "the index reads a place row as a step");
 
 static bool push(struct kz_steps *rows, const void *row)
@@ -131,4 +133,19 @@ bool kz_index_rows_place_at(const struct kz_change_index *changes, struct kz_que
 {
     queue.kind += PLACE_ROWS;
     return read_row(changes, queue, position, to, out_row);
+}
+
+uint64_t kz_index_rows_last_wishes(const struct kz_change_index *changes,
+                                   const struct kz_application_view *application, uint64_t from)
+{
+    struct kz_queue_id list = application->queue;
+
+    list.kind += WISH_ROWS;
+    const struct kz_queue_history history = kz_change_index_history(changes, list);
+    for (uint32_t i = history.count; i > 0; i--) {
+        const struct kz_step *row = kz_queue_history_at(history, i - 1);
+        if (row->index <= from) break;
+        if (row->application == application->number) return row->index;
+    }
+    return 0;
 }

@@ -62,4 +62,9 @@ bool kz_index_rows_wish_at(const struct kz_change_index *changes, struct kz_queu
 bool kz_index_rows_place_at(const struct kz_change_index *changes, struct kz_queue_id queue,
                             uint32_t position, uint64_t to, struct kz_place_row *out_row);
 
+/* Returns the index of the entry that has the latest wish row of APPLICATION, or 0 if there is none
+ * after the entry FROM. The cost is linear in the number of later wish rows of its queue. */
+uint64_t kz_index_rows_last_wishes(const struct kz_change_index *changes,
+                                   const struct kz_application_view *application, uint64_t from);
+
 #endif

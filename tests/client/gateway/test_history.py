@@ -106,6 +106,31 @@ class History(Case):
         self.town.write("policy", "set", 1, "--by-wishes", "false")
         self.assertIsNone(self.passed_over(skipped))
 
+    def test_a_wish_is_changed_from_its_new_language_until_the_list_is_sent_again(self) -> None:
+        def section(kindergarten: int, parent: int, language: str) -> None:
+            content = json.dumps({"section": {"parent": parent, "language": language}})
+            story.expect("ok", "details", territory=1, kindergarten=kindergarten, content=content)
+
+        story = WishesStory()
+        story.expect("ok", "version", rules=5)
+        declined = story.family(2, 1)
+        old, resent, between, corrected = (story.family(3, 2, 1) for _ in range(4))
+        other, special = story.family(2), story.family(1, kind="correctional")
+        section(1, 1, "kk")
+        story.wish(between, 3, 2, 1)
+        section(3, 1, "ru")
+        story.wish(resent, 3, 2, 1)
+        late = story.family(1, 3)
+        section(1, 1, "kk")
+        story.offer(17, [2], declined)
+        story.expect("ok", "decline", application=declined)
+        story.expect("ok", "correct", application=corrected, birth_year=2021, kind="ordinary")
+        self.serve(story)
+        expected = {old: [3, 1], corrected: [3, 1], between: [3], declined: [1]}
+        for number in old, resent, between, corrected, declined, other, special, late:
+            self.assertEqual(self.as_family(f"applications/{number}")["family"].get("changed_wishes"),
+                             expected.get(number), number)
+
     def test_passing_over_follows_the_ratio_and_includes_called_families_that_claim(self) -> None:
         story = WishesStory()
         general = story.family(1)

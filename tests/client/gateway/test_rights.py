@@ -21,6 +21,7 @@ CALLERS = ["family", "clerk", "partner", "unregistered", "anonymous"] if "KZ_SHO
 PRIVATE = {
     "family": r'"family":\{',
     "wishes": r'"wishes":\[|"renewed":',
+    "changed_wishes": r'"changed_wishes":',
     "history": r'"own_wished"',
     "entry": r'"entry":"',
     "deadline": r"UID:(papers|transfer)",

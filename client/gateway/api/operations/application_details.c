@@ -6,6 +6,7 @@
 #include "client/gateway/api/state/entry_times.h"
 #include "client/gateway/api/state/past_position_cache.h"
 #include "client/gateway/api/state/recent_entries.h"
+#include "client/gateway/views/applications/changed_wishes.h"
 #include "client/gateway/views/applications/position_changes.h"
 #include "client/gateway/views/base/date_text.h"
 #include "statemachine/record/date.h"
@@ -106,10 +107,13 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
         if (!kz_auth_is_head(call, application.attends)) application.attends = 0;
         if (!kz_auth_is_head(call, application.destination)) application.destination = 0;
     }
-    if (audience >= KZ_ITS_FAMILY && local.policy.by_wishes == KZ_SETTING_ON) {
+    if (audience >= KZ_ITS_FAMILY) {
         const struct kz_change_index *changes = kz_mirror_changes(call->gateway->mirror);
-        (void)kz_passed_over_find(kz_change_index_history(changes, application.queue), &application,
-                                  view.now - PASSED_OVER_MS, &history.passed_over);
+        kz_changed_wishes_find(changes, view.machine, &application, history.changed_wishes);
+        if (local.policy.by_wishes == KZ_SETTING_ON)
+            (void)kz_passed_over_find(kz_change_index_history(changes, application.queue),
+                                      &application, view.now - PASSED_OVER_MS,
+                                      &history.passed_over);
     }
     history.past = find_past_position(call->gateway, &application, local.date, view.now);
     history.proven = kz_entry_last_proved(call->gateway, &application, &history.proven_time);

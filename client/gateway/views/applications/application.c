@@ -193,12 +193,12 @@ bool kz_view_has_attendance(const struct kz_view *view)
     return kz_machine_rules(view->machine) >= KZ_RULES_WITH_ATTENDANCE;
 }
 
-static char *put_wishes(char *out, const struct kz_application_view *application)
+static char *put_wishes(char *out, const char *name, const uint32_t wishes[static KZ_WISHES_MAX])
 {
-    out = stpcpy(kz_put_key(out, "wishes"), "[");
-    for (unsigned i = 0; i < KZ_WISHES_MAX && application->wishes[i] != 0; i++) {
+    out = stpcpy(kz_put_key(out, name), "[");
+    for (unsigned i = 0; i < KZ_WISHES_MAX && wishes[i] != 0; i++) {
         if (i > 0) *out++ = ',';
-        out = kz_put_unsigned(out, application->wishes[i]);
+        out = kz_put_unsigned(out, wishes[i]);
     }
     return stpcpy(out, "]");
 }
@@ -311,8 +311,12 @@ static char *put_family(char *out, const struct kz_view *view,
     if (kz_view_has_wishes(view)) {
         out = put_bool(out, "extended", is_referred && application->extended);
         out = put_twins(out, view->machine, application);
-        if (audience >= KZ_ITS_FAMILY)
-            out = put_passed_over(put_wishes(out, application), &history->passed_over);
+        if (audience >= KZ_ITS_FAMILY) {
+            out = put_wishes(out, "wishes", application->wishes);
+            if (history->changed_wishes[0] != 0)
+                out = put_wishes(out, "changed_wishes", history->changed_wishes);
+            out = put_passed_over(out, &history->passed_over);
+        }
     }
     if (kz_view_has_attendance(view)) {
         out = application->attends == 0 ? put_null(out, "attends")

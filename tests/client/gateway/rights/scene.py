@@ -98,6 +98,9 @@ class History(stories.Smooth):
             number = self.apply_for(**queue_of("moving"))
             self.write("attend", application=number, kindergarten=2, evidence=EVIDENCE)
             self.write("wish", application=number, **amends.wish_fields([1]))
+        for kindergarten in 2, 3:  # Each becomes its own only section, which changes the wishes for it.
+            self.write("details", territory=1, kindergarten=kindergarten,
+                       content=json.dumps({"section": {"parent": kindergarten, "language": "kk"}}))
 
     def join(self, state):
         code, replaced = portal.Code(), portal.Code()
