@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads, tidies and validates the content of a `details` entry. The limits are those of docs/reference/details.md. */
 import { language } from "calendar";
+import { profile as profiles, speech } from "words";
 
 import { fromText } from "../bytes";
 import { BUILT_IN_GROUNDS } from "../data/grounds";
 import type { Content } from "./stored";
 
+/** The languages in which a text can be written. A group can be taught in any language. */
 export const LANGUAGES = ["kk", "ru", "en"] as const;
 export type Language = (typeof LANGUAGES)[number];
 
@@ -15,13 +17,22 @@ export type TextKey = (typeof KINDERGARTEN_TEXTS)[number] | (typeof TERRITORY_TE
 
 export const PRIVILEGES = ["out_of_turn", "first_priority"] as const;
 
+export type Profile = keyof typeof profiles;
+export const PROFILES = Object.keys(profiles) as Profile[];
+
+/** The codes of the languages that the catalogue names. */
+export const NAMED_LANGUAGES = Object.keys(speech);
+
 export const CONTENT_SIZE_MAX = 3072;
 export const GROUP_COUNT_MAX = 40;
 export const GROUND_COUNT_MAX = 30;
+const LANGUAGE_COUNT_MAX = 12;
 const TEXT_LENGTH_MAX = 300;
 const PHONE_DIGITS_MIN = 5;
 
-export type Fault = "long" | "signs" | "phone" | "url" | "languages" | "group_name" | "group" | "many_groups" | "ground" | "many_grounds" | "days" | "years" | "size";
+export type Fault =
+  | "long" | "signs" | "phone" | "url" | "languages" | "language_names" | "group_name" | "group" | "group_section" | "many_groups"
+  | "ground" | "many_grounds" | "days" | "years" | "size";
 
 export const isObject = (value: unknown): value is Content => typeof value === "object" && value !== null && !Array.isArray(value);
 export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
@@ -40,7 +51,21 @@ export const groupsOf = ({ groups }: Content): Content[] => (Array.isArray(group
 export const storedGroundsOf = ({ grounds }: Content): Content[] => (Array.isArray(grounds) ? grounds.filter(isObject) : []);
 export const objectionsOf = ({ objections }: Content): Content => (isObject(objections) ? objections : {});
 export const sizeOf = (content: Content): number => fromText(JSON.stringify(content)).length;
-export const languagesOf = ({ languages }: Content): Language[] => LANGUAGES.filter((one) => Array.isArray(languages) && languages.includes(one));
+
+/** Whether VALUE has the form of a code of ISO 639. The code of the country, "kz", is a common mistake for "kk". */
+export const isLanguageCode = (value: unknown): value is string => typeof value === "string" && /^[a-z]{2,3}$/.test(value) && value !== "kz";
+
+/** Returns the codes of the languages of teaching, in the order of the catalogue. Other languages come last. */
+export function languagesOf({ languages }: Content): string[] {
+  const codes = Array.isArray(languages) ? languages.filter(isLanguageCode) : [];
+  return [...new Set([...NAMED_LANGUAGES.filter((one) => codes.includes(one)), ...codes])];
+}
+
+export const languageNamesOf = ({ language_names: names }: Content): Content[] => (Array.isArray(names) ? names.filter(isObject) : []);
+
+/** Returns the name of the language CODE. CONTENT names the languages that the catalogue does not. */
+export const languageName = (code: string, content: Content): string =>
+  (speech as Record<string, string>)[code] ?? (shown(languageNamesOf(content).find((one) => one.language === code)?.name) || code);
 
 /** Returns the language that TEXT appears to be in. Kazakh without any of its own letters counts as Russian. */
 export const languageOf = (text: string): Language => (/[әғқңөұүһі]/i.test(text) ? "kk" : /[а-я]/i.test(text) ? "ru" : "en");
@@ -56,11 +81,12 @@ function tidyText(text: unknown): unknown {
   return versionsOf(tidied).length > 0 ? tidied : undefined;
 }
 
-/** Returns CONTENT with its TEXTS and its groups' names on one line each, and without the empty ones. Other keys stay. */
+/** Returns CONTENT with its TEXTS and the names in it on one line each, and without the empty ones. Other keys stay. */
 export function tidy(content: Content, texts: readonly TextKey[]): Content {
   const tidied = { ...content };
   for (const key of texts) tidied[key] = tidyText(content[key]);
   if (Array.isArray(content.groups)) tidied.groups = groupsOf(content).map((group) => ({ ...group, name: tidyText(group.name) }));
+  if (Array.isArray(content.language_names)) tidied.language_names = languageNamesOf(content).map((one) => ({ ...one, name: tidyText(one.name) }));
   return JSON.parse(JSON.stringify(tidied)) as Content;
 }
 
@@ -80,12 +106,11 @@ export function textFault(text: unknown): Fault | undefined {
 
 const isBetween = (value: unknown, least: number, most: number): boolean => Number.isInteger(value) && Number(value) >= least && Number(value) <= most;
 const isYear = (value: unknown): boolean => isBetween(value, 2000, 2199);
-const isLanguage = (value: unknown): boolean => LANGUAGES.some((one) => one === value);
 
-export function groupFault({ name, birth_year = 2000, kind = "ordinary", language: spoken = "kk", capacity = 1 }: Content): Fault | undefined {
+export function groupFault({ name, birth_year = 2000, kind = "ordinary", language: spoken = "kk", capacity = 1, profile = "speech" }: Content): Fault | undefined {
   if (name === undefined) return "group_name";
-  const isValid = isYear(birth_year) && (kind === "ordinary" || kind === "correctional") && isLanguage(spoken) && isBetween(capacity, 1, 999);
-  return textFault(name) ?? (isValid ? undefined : "group");
+  const isValid = isYear(birth_year) && (kind === "ordinary" || kind === "correctional") && isLanguageCode(spoken) && isBetween(capacity, 1, 999);
+  return textFault(name) ?? (isValid && PROFILES.some((one) => one === profile) ? undefined : "group");
 }
 
 function groundFault({ id, category, name, document }: Content): Fault | undefined {
@@ -103,9 +128,12 @@ function faultsOf(content: Content, texts: readonly TextKey[], others: [string, 
 
 /** Returns the reasons for which the gateway would refuse the tidied CONTENT of a kindergarten. */
 export function kindergartenFaults(content: Content): Faults {
-  const { languages = [], groups = [] } = content;
+  const { languages = [], language_names: names = [], groups = [] } = content;
+  const isList = (list: unknown, valid: unknown[]): boolean => Array.isArray(list) && list.length === valid.length && list.length <= LANGUAGE_COUNT_MAX;
+  const validNames = languageNamesOf(content).filter((one) => isLanguageCode(one.language) && one.name !== undefined && !textFault(one.name));
   return faultsOf(content, KINDERGARTEN_TEXTS, [
-    ["languages", !(Array.isArray(languages) && languages.length === languagesOf(content).length) && "languages"],
+    ["languages", !isList(languages, languagesOf(content)) && "languages"],
+    ["language_names", !isList(names, validNames) && "language_names"],
     ["groups", !(Array.isArray(groups) && groups.length <= GROUP_COUNT_MAX) && "many_groups"],
     ...groupsOf(content).map((group, i): [string, Fault | undefined] => [`groups.${i}`, groupFault(group)]),
   ]);

@@ -17,12 +17,19 @@ export interface Author {
 export const readKindergartens = (session: Session, territory: number): Promise<StoredKindergartens> =>
   ask<StoredKindergartens>(storedPath(territory), { authorize: session.authorize });
 
+/** Creates a kindergarten under the next number of SEEN. Throws: a Problem, of the type `conflict` if any kindergarten has
+ * taken that number since SEEN was read. */
+export async function createNext({ session, actor }: Author, seen: Pick<StoredKindergartens, "territory" | "next_number">, name: string, open: boolean): Promise<void> {
+  const { territory, next_number: kindergarten } = seen;
+  await prepareWrite(session, actor, "kindergartens", { type: "kindergarten", kindergarten, territory, open, name }, kindergartenRequest(kindergarten))();
+}
+
 /** Returns a function that creates an open kindergarten in the territory of SEEN, and returns its number. Call it for
  * one name at a time. It throws a Problem; if mayHaveArrived(), call it again with the same name.
  *
  * SEEN is the list from which the caller concluded that the kindergarten is missing. If one of that name has appeared
  * since, its number is returned instead. No number is skipped unseen, so two devices never both add the same name. */
-export function kindergartenCreator({ session, actor }: Author, seen: StoredKindergartens): (name: string) => Promise<number> {
+export function kindergartenCreator(author: Author, seen: StoredKindergartens): (name: string) => Promise<number> {
   const { territory } = seen;
   const known = new Set(seen.kindergartens.map((one) => one.kindergarten));
   let appeared: StoredKindergarten[] = [];
@@ -30,15 +37,14 @@ export function kindergartenCreator({ session, actor }: Author, seen: StoredKind
 
   async function tryNext(name: string): Promise<number | undefined> {
     const kindergarten = next;
-    const command = { type: "kindergarten", kindergarten, territory, open: true, name } as const;
     try {
-      await prepareWrite(session, actor, "kindergartens", command, kindergartenRequest(kindergarten))();
+      await createNext(author, { territory, next_number: kindergarten }, name, true);
       next = (kindergarten + 1) >>> 0 || 1;
       return kindergarten;
     } catch (problem) {
       if (!(problem instanceof Problem) || problem.type !== "conflict") throw problem;
     }
-    const now = await readKindergartens(session, territory);
+    const now = await readKindergartens(author.session, territory);
     if (now.next_number === kindergarten) throw new Problem("busy", network.busy, 503); // The gateway is behind.
     appeared = now.kindergartens;
     next = now.next_number;

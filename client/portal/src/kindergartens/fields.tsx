@@ -95,7 +95,7 @@ export function LanguageFields({ content, errorOf, onChange }: ContentProps): JS
             <input
               type="checkbox"
               checked={chosen.includes(one)}
-              onChange={() => onChange({ languages: LANGUAGES.filter((other) => chosen.includes(other) !== (other === one)) })}
+              onChange={() => onChange({ languages: chosen.includes(one) ? chosen.filter((other) => other !== one) : [...chosen, one] })}
             />
             <span>{begin(speech[one])}</span>
           </label>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Languages and groups as one line of text, such as "Күншуақ (2022, Kazakh, 25); Ботақан (special)". */
-import { speech } from "words";
+/** Languages and groups as one line of text, such as "Күншуақ (2022, Kazakh, 25); Ботақан (special, speech)". */
+import { profile as profiles } from "words";
 import { fact, preview } from "words/kindergartens";
 
 import { fold } from "../words/names";
-import { t } from "../words/say";
-import { groupsOf, isObject, type Language, LANGUAGES, languagesOf, oneLine, shown, stringOf, versionsOf } from "./content";
+import { begin, t } from "../words/say";
+import { type Faults, groupsOf, isLanguageCode, isObject, type Language, languageName, languageNamesOf, LANGUAGES, languagesOf, oneLine, PROFILES, shown, stringOf, versionsOf } from "./content";
 import type { Content } from "./stored";
 
 const SPOKEN: [RegExp, Language[]][] = [
@@ -31,31 +31,52 @@ export function readYears(text: string): number[] {
   );
 }
 
-function groupText({ name, birth_year, kind, language, capacity }: Content): string {
-  const facts = [birth_year, speech[language as Language], capacity, kind === "correctional" && fact.special].filter(Boolean);
+function groupText(group: Content, content: Content): string {
+  const { name, birth_year, language, capacity } = group;
+  const profile = PROFILES.find((one) => one === group.profile);
+  const special = isSpecial(group) ? [fact.special, profile && profiles[profile]] : [];
+  const facts = [birth_year, isLanguageCode(language) && languageName(language, content), capacity, ...special].filter(Boolean);
   return facts.length > 0 ? `${shown(name)} (${facts.join(", ")})` : shown(name);
 }
 
 /** Returns the value of KEY for a person to read. A text is given in all its languages. */
 export function factText(content: Content, key: string): string {
   const value = content[key];
-  if (key === "groups") return groupsOf(content).map(groupText).join("; ");
-  if (key === "languages") return languagesOf(content).map((one) => speech[one]).join(", ");
+  if (key === "groups") return groupsOf(content).map((group) => groupText(group, content)).join("; ");
+  if (key === "languages") return languagesOf(content).map((one) => languageName(one, content)).join(", ");
+  if (key === "language_names") return languageNamesOf(content).flatMap(({ name }) => versionsOf(name)).join(", ");
+  if (key === "section" && isObject(value)) return languageName(stringOf(value.language), content);
   if (key === "birth_years" && isObject(value)) return `${stringOf(value.from)}–${stringOf(value.to)}`;
   return versionsOf(value).join(" / ");
 }
 
 export const isSpecial = ({ kind }: Content): boolean => kind === "correctional";
 
-/** Returns what families will read about the groups of CONTENT, by the rule in docs/reference/details.md. */
-export function previewGroups(content: Content): string {
-  const groups = groupsOf(content);
+/** Returns the ordinary groups of CONTENT that have none of the languages of its SECTIONS. Without sections, there are none. */
+export const sectionFaults = (content: Content, sections: string[]): Faults =>
+  groupsOf(content).flatMap((group, i): Faults =>
+    sections.length > 0 && !isSpecial(group) && !sections.some((one) => one === group.language) ? [[`groups.${i}`, "group_section"]] : [],
+  );
+
+function previewOf(groups: Content[]): string {
   const yearsOf = (some: Content[]): number[] => [...new Set(some.map(({ birth_year }) => Number(birth_year ?? 0)))].sort();
   const ordinary = yearsOf(groups.filter((group) => !isSpecial(group)));
   const present = [...ordinary.filter(Boolean), ...yearsOf(groups.filter(isSpecial)).filter(Boolean).map((year) => `${year} (${fact.special})`)];
   const absent = ordinary[0] ? readYears(`${ordinary[0]}-${Math.max(...ordinary)}`).filter((year) => !ordinary.includes(year)) : [];
   if (present.length === 0) return groups.length > 0 ? preview.unknown : "";
   return [t(preview.present, { years: present.join(", ") }), absent.length > 0 && t(preview.absent, { years: absent.join(", ") })].filter(Boolean).join(" ");
+}
+
+/** Returns what families will read about the groups of CONTENT, by the rule in docs/reference/details.md. SECTIONS are the
+ * languages of its sections, beginning with the parent's. */
+export function previewGroups(content: Content, sections: string[] = []): string {
+  const groups = groupsOf(content);
+  if (sections.length === 0) return previewOf(groups);
+  const sectionOf = (group: Content): unknown => (isSpecial(group) ? undefined : group.language) ?? sections[0];
+  return sections
+    .map((code) => [begin(languageName(code, content)), previewOf(groups.filter((group) => sectionOf(group) === code))])
+    .flatMap(([name, text]) => (text ? [`${name}: ${text}`] : []))
+    .join(" ");
 }
 
 function readFact(text: string): Content | undefined {

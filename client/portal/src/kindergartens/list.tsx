@@ -10,7 +10,7 @@ import { Button } from "../parts/button";
 import { useFilter } from "../places/filter";
 import { byName } from "../words/names";
 import { t } from "../words/say";
-import { languagesOf, shown, versionsOf } from "./content";
+import { LANGUAGES, languagesOf, shown, versionsOf } from "./content";
 import { Some } from "./some";
 import type { StoredKindergarten } from "./stored";
 
@@ -19,7 +19,7 @@ const FIRST_COUNT = 30;
 /** The families' filter searches the address, so it is given all the texts that staff search by. */
 function searchable({ kindergarten, name, open, content }: StoredKindergarten): Kindergarten {
   const texts = [content.legal_name, content.address, content.phone].flatMap(versionsOf);
-  return { kindergarten, name, open, address: [...texts, open ? "" : fact.closed].join(" "), district: shown(content.district), languages: languagesOf(content) };
+  return { kindergarten, name, open, address: [...texts, open ? "" : fact.closed].join(" "), district: shown(content.district), languages: LANGUAGES.filter((one) => languagesOf(content).includes(one)) };
 }
 
 export function List({ all, onEdit }: { all: StoredKindergarten[]; onEdit: (kindergarten: number) => void }): JSX.Element {
