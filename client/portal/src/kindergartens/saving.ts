@@ -7,11 +7,22 @@ import { newKey, Problem } from "../data/ask";
 import { writeOnce } from "../staff/bulk";
 import type { Author } from "./create";
 import type { Content, StoredDetails, StoredKindergarten } from "./stored";
+import { sectionName, type Whole } from "./whole";
 
 /** Calls with the same OCCASION are one request. Throws: a Problem. */
 export function saveKindergarten(author: Author, seen: StoredKindergarten, change: { name?: string; open?: boolean }, occasion = newKey()): Promise<unknown> {
   const { kindergarten, territory, name, open } = seen;
   return writeOnce("kindergartens", { type: "kindergarten", kindergarten, territory, name, open, ...change }, author, occasion, { seen: { name, open } });
+}
+
+/** Renames a kindergarten and its sections. The parent comes last, so an interrupted renaming is still to be done.
+ * Throws: a Problem. */
+export async function renameWhole(author: Author, { parent, sections }: Pick<Whole, "parent" | "sections">, name: string, occasion = newKey()): Promise<void> {
+  for (const { language, stored } of sections.slice(1)) {
+    const own = sectionName({ ...parent, name }, language);
+    if (stored.name !== own) await saveKindergarten(author, stored, { name: own }, occasion);
+  }
+  if (parent.name !== name) await saveKindergarten(author, parent, { name }, occasion);
 }
 
 /** Calls with the same OCCASION are one request. Throws: a Problem. */
