@@ -2,7 +2,10 @@
 /* Builds the JSON for actors, and finds unused actor numbers. */
 #include "client/gateway/views/staff/actors.h"
 
+#include "client/gateway/details/directory.h"
 #include "client/gateway/views/territories/territory_search.h"
+#include "client/replay/history/head_rights.h"
+#include "client/replay/history/sections.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/actor_request.h"
 
@@ -25,6 +28,42 @@ void kz_view_add_other_roles(const struct kz_view *view, const struct kz_actor_f
     while (kz_machine_next_actor_of_key(view->machine, actor->key_hash, other.number, &other))
         count += other.number != actor->number && other.role != KZ_ROLE_NONE;
     (void)json_object_set_new(item, "other_roles", json_integer(count));
+}
+
+void kz_view_add_section(const struct kz_view *view, const struct kz_actor_fields *actor,
+                         json_t *item)
+{
+    struct kz_section section;
+
+    if (!kz_sections_find(view->changes, view->machine, actor->kindergarten, &section)) return;
+    const json_t *facts = kz_directory_facts(view->directory, view->machine, view->changes,
+                                             actor->kindergarten, view->language);
+    (void)json_object_set(item, "section", json_object_get(facts, "section"));
+}
+
+json_t *kz_view_missing_sections(const struct kz_view *view,
+                                 const uint8_t key_hash[static KZ_HASH_SIZE], uint32_t kindergarten)
+{
+    struct kz_kindergarten_fields part;
+    uint32_t parent = kz_sections_parent(view->changes, view->machine, kindergarten);
+    uint32_t cursor = 0;
+    json_t *missing = json_array();
+
+    while (kz_sections_next_part(view->changes, view->machine, kindergarten, &cursor, &part)) {
+        if (kz_head_rights_actor(view->machine, key_hash, part.kindergarten) != 0) continue;
+        size_t position = part.kindergarten == parent ? 0 : json_array_size(missing);
+        (void)json_array_insert_new(missing, position, json_integer(part.kindergarten));
+    }
+    return missing;
+}
+
+bool kz_view_next_device_actor(const struct kz_view *view, const struct kz_actor_fields *actor,
+                               struct kz_actor_fields *part)
+{
+    while (kz_head_rights_next(view->changes, view->machine, actor->key_hash, actor->kindergarten,
+                               part))
+        if (part->territory == actor->territory) return true;
+    return false;
 }
 
 void kz_view_add_kindergarten_name(const struct kz_view *view, const struct kz_actor_fields *actor,

@@ -12,6 +12,8 @@ interface Search {
   text?: string;
   role?: Role;
   key_hash?: string;
+  kindergarten?: number;
+  merge_sections?: boolean;
 }
 
 /** The path is signed, so it must be encoded as the browser sends it. encodeURIComponent() would leave an apostrophe. */

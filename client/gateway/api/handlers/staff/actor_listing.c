@@ -8,6 +8,8 @@
 #include "client/gateway/api/state/actor_last_activity.h"
 #include "client/gateway/views/staff/actor_search.h"
 #include "client/gateway/views/staff/actors.h"
+#include "client/replay/history/head_rights.h"
+#include "client/replay/history/sections.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
@@ -24,6 +26,8 @@ struct actor_query {
     uint8_t role;
     bool has_key;
     uint8_t key_hash[KZ_HASH_SIZE];
+    uint32_t kindergarten; /* It is 0 if the actors need not be heads. */
+    bool merges_sections;
     struct kz_page_request page;
 };
 
@@ -50,7 +54,9 @@ struct actor_matches {
 /* Reads all parameters except the page. Returns NULL on success, or an error message. */
 static const char *read_filters(const struct kz_http_request *request, struct actor_query *out)
 {
-    static const char *const names[] = {"text", "role", "key_hash"};
+    static const char *const names[] = {"text", "role", "key_hash", "kindergarten",
+                                        "merge_sections"};
+    int64_t number = 0;
     char value[KZ_HTTP_HEAD_SIZE_MAX];
 
     *out = (struct actor_query){.is_paged = false};
@@ -65,6 +71,12 @@ static const char *read_filters(const struct kz_http_request *request, struct ac
     out->has_key = kz_http_request_field(request, "key_hash", value, sizeof value);
     if (out->has_key && !kz_hex_read(value, out->key_hash, KZ_HASH_SIZE))
         return "key_hash: must be 64 hexadecimal digits";
+    if (!kz_http_query_number(request->query, "kindergarten", 1, UINT32_MAX, &number))
+        return "kindergarten: must be a number from 1 to 4294967295";
+    out->kindergarten = (uint32_t)number;
+    out->merges_sections = kz_http_request_field(request, "merge_sections", value, sizeof value);
+    if (out->merges_sections && strcmp(value, "true") != 0)
+        return "merge_sections: must be true, or be omitted";
     return NULL;
 }
 
@@ -151,9 +163,44 @@ static json_t *describe(const struct kz_call *call, const struct kz_view *view,
     int64_t since = read_times(call, view, actor->number, &last);
 
     kz_view_add_other_roles(view, actor, row);
+    kz_view_add_section(view, actor, row);
     (void)json_object_set_new(row, "since", day_of(view, actor->territory, since));
     (void)json_object_set_new(row, "last_entry", day_of(view, actor->territory, last));
     return row;
+}
+
+/* Returns true if a merged list shows ACTOR in the row of an actor with a lower number. */
+static bool is_merged(const struct kz_view *view, const struct kz_actor_fields *actor)
+{
+    struct kz_actor_fields first = {.number = 0};
+
+    return actor->role == KZ_ROLE_KINDERGARTEN && kz_view_next_device_actor(view, actor, &first) &&
+           first.number != actor->number;
+}
+
+/* Makes ROW, which describes the head ACTOR, describe all actors of its device. */
+static void merge_sections(const struct kz_call *call, const struct kz_view *view,
+                           const struct kz_actor_fields *actor, json_t *row)
+{
+    struct kz_actor_fields part = {.number = 0};
+    json_t *numbers = json_array();
+    int64_t latest = 0;
+
+    while (kz_view_next_device_actor(view, actor, &part)) {
+        int64_t last = 0;
+        (void)read_times(call, view, part.number, &last);
+        if (last > latest) latest = last;
+        (void)json_array_append_new(numbers, json_integer(part.number));
+    }
+    json_int_t other_roles = json_integer_value(json_object_get(row, "other_roles")) -
+                             (json_int_t)(json_array_size(numbers) - 1);
+    bool were_revoked = kz_head_rights_were_revoked(view->changes, view->machine, actor->key_hash,
+                                                    actor->kindergarten);
+    (void)json_object_update_new(
+        row, json_pack("{so so sb sI so}", "section_actors", numbers, "missing_sections",
+                       kz_view_missing_sections(view, actor->key_hash, actor->kindergarten),
+                       "is_being_removed", were_revoked, "other_roles", other_roles, "last_entry",
+                       day_of(view, actor->territory, latest)));
 }
 
 /* ---- Lists ---- */
@@ -182,8 +229,13 @@ static int compare_matches(const void *left_match, const void *right_match)
     return compare_numbers(&left->ordinal, &right->ordinal);
 }
 
-static bool passes_filters(const struct actor_query *query, const struct kz_actor_fields *actor)
+static bool passes_filters(const struct kz_view *view, const struct actor_query *query,
+                           const struct kz_actor_fields *actor)
 {
+    if (query->kindergarten != 0 &&
+        kz_sections_parent(view->changes, view->machine, actor->kindergarten) !=
+            kz_sections_parent(view->changes, view->machine, query->kindergarten))
+        return false;
     return (!query->has_role || actor->role == query->role) &&
            (!query->has_key || memcmp(actor->key_hash, query->key_hash, KZ_HASH_SIZE) == 0);
 }
@@ -204,8 +256,10 @@ static struct actor_matches find_matches(const struct kz_call *call, const struc
     for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
         if ((actor.role == KZ_ROLE_NONE) != wants_removed || !administers(own, actor.territory))
             continue;
+        if (query->merges_sections && is_merged(view, &actor)) continue;
         matches.total++;
-        uint32_t score = passes_filters(query, &actor) ? kz_actor_search_score(search, &actor) : 0;
+        uint32_t score =
+            passes_filters(view, query, &actor) ? kz_actor_search_score(search, &actor) : 0;
         if (score == 0) continue;
         matches.items =
             kz_alloc_reserve(matches.items, matches.count, &capacity, sizeof *matches.items);
@@ -233,6 +287,8 @@ static json_t *list_page(const struct kz_call *call, const struct kz_view *view,
             kz_machine_actor_at(view->machine, matches.items[page->cursor - 1 + i].ordinal, &actor);
         KZ_ASSERT(exists);
         json_t *row = describe(call, view, &actor);
+        if (query->merges_sections && actor.role == KZ_ROLE_KINDERGARTEN)
+            merge_sections(call, view, &actor, row);
         kz_view_add_kindergarten_name(view, &actor, row);
         kz_view_add_territory_names(view, &actor, row);
         (void)json_array_append_new(rows, row);

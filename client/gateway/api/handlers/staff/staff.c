@@ -5,6 +5,7 @@
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/api/state/cluster_identity.h"
 #include "client/gateway/views/staff/actors.h"
+#include "client/replay/history/head_rights.h"
 #include "statemachine/base/hex.h"
 
 #include <time.h>
@@ -31,6 +32,7 @@ void kz_get_staff(struct kz_call *call)
         if (actor.role == KZ_ROLE_NONE) continue;
         json_t *item = kz_view_actor(&actor);
         kz_view_add_kindergarten_name(&view, &actor, item);
+        kz_view_add_section(&view, &actor, item);
         (void)json_array_append_new(actors, item);
     }
     kz_reply(call, 200,
@@ -47,9 +49,33 @@ static void on_actor(struct kz_call *call)
     kz_reply(call, 200, kz_view_actor(&call->command->entry.actor_entry));
 }
 
+/* Returns true if ACTOR gives a present head a section that its key lacks, and has not lost. */
+static bool adds_section(const struct kz_view *view, const struct kz_actor_fields *actor)
+{
+    struct kz_actor_fields other = {.number = 0};
+    const uint8_t *key_hash = actor->key_hash;
+    uint32_t section = actor->kindergarten;
+
+    return kz_head_rights_next(view->changes, view->machine, key_hash, section, &other) &&
+           kz_head_rights_actor(view->machine, key_hash, section) == 0 &&
+           !kz_head_rights_were_revoked(view->changes, view->machine, key_hash, section);
+}
+
 void kz_post_actor(struct kz_call *call)
 {
-    kz_write_submit_signed(call, on_actor);
+    const struct kz_view view = kz_call_view(call);
+    const json_t *condition = json_object_get(call->body, "adds_section");
+
+    if (condition != NULL && !json_is_boolean(condition)) {
+        kz_reply_error(call, "invalid", "adds_section: must be true or false");
+    } else if (json_is_true(condition) && !kz_call_is_in_ledger(call) &&
+               !adds_section(&view, &call->command->entry.actor_entry)) {
+        kz_reply_error(call, "changed",
+                       "adds_section: the key is not a head of this kindergarten, is being "
+                       "removed, or has this section already; list its actors again");
+    } else {
+        kz_write_submit_signed(call, on_actor);
+    }
 }
 
 /* ---- Settings ---- */
