@@ -8,6 +8,7 @@ import type { Territory } from "../data/answers";
 import { ask } from "../data/ask";
 import { groupsOf } from "../data/code";
 import type { Schemas } from "../data/schemas";
+import { titleOf } from "../data/sections";
 import { Button } from "../parts/button";
 import { Select } from "../parts/select";
 import { getsProtection } from "../settings/protection";
@@ -59,8 +60,9 @@ export function Done({ children, ledger, reachable, counts, job }: DoneProps) {
 function List({ children, ledger }: Pick<DoneProps, "children" | "ledger">) {
   const sheet = () => {
     const headings = [register.number, register.name, register.phone, table.application, register.code, table.kindergarten];
-    const names = new Map(ledger.kindergartens.map(({ kindergarten, name }) => [kindergarten, name]));
-    const lines = children.map(({ number, name, phone, known, code }) => [number, name, phone, known.application, groupsOf(code).flat().join("-"), names.get(known.attends ?? 0) ?? ""]);
+    const places = new Map(ledger.kindergartens.map((one) => [one.kindergarten, one]));
+    const placeOf = ({ attends = 0, kind }: Present["known"]) => (places.has(attends) ? titleOf(places.get(attends)!, kind) : "");
+    const lines = children.map(({ number, name, phone, known, code }) => [number, name, phone, known.application, groupsOf(code).flat().join("-"), placeOf(known)]);
     return sheetOf([headings, ...lines]);
   };
   return (

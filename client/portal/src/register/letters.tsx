@@ -4,9 +4,12 @@ import { generate } from "lean-qr";
 
 import { attending_letter as kazakhAttending } from "../../../common/i18n/importing/kk.json";
 import { attending_letter as russianAttending } from "../../../common/i18n/importing/ru.json";
+import { section as kazakhSection, speech as kazakhSpeech } from "../../../common/i18n/kk.json";
 import { letter as kazakh } from "../../../common/i18n/register/kk.json";
 import { letter as russian } from "../../../common/i18n/register/ru.json";
-import type { Kindergarten, Territory } from "../data/answers";
+import { section as russianSection, speech as russianSpeech } from "../../../common/i18n/ru.json";
+import type { Kind, Kindergarten, Territory } from "../data/answers";
+import { titleOf } from "../data/sections";
 import type { Site } from "../data/site";
 import { CodeDigits } from "../parts/code";
 import { printAlone } from "../parts/paper";
@@ -16,6 +19,13 @@ import { localDay, type Present } from "./ledger/known";
 
 /** "05.03.2021", as both languages write it. */
 const dayOf = (day: string) => day.split("-").reverse().join(".");
+
+/** Like titleOf(), but in the language of one half of the letter. The gateway's title is in the page's language. */
+function titleIn(lang: string, place: Kindergarten, kind: Kind): string {
+  const [{ title }, names]: [typeof kazakhSection, Partial<Record<string, string>>] = lang === "kk" ? [kazakhSection, kazakhSpeech] : [russianSection, russianSpeech];
+  const language = kind === "ordinary" && place.section && names[place.section.language];
+  return language ? t(title, { name: place.section!.name, language }) : titleOf(place, kind);
+}
 
 export type Addressee = Pick<Present, "name" | "number" | "code" | "known">;
 
@@ -30,13 +40,13 @@ export interface Setting {
 
 const Letter = ({ child, town: { contacts, settings, now }, kindergartens, site, reachable }: Setting & { child: Addressee }) => {
   const { name, number, code } = child;
-  const { application, applied_ms, attends, wishes } = child.known;
+  const { application, applied_ms, attends, wishes, kind } = child.known;
   const place = kindergartens.find(({ kindergarten }) => kindergarten === attends);
   const told = (letter: typeof kazakh, attending: typeof kazakhAttending, lang: string) =>
     place ? (
       <div lang={lang}>
         <h2>{attending.title}</h2>
-        <p>{t(attending.moved, { site: site.name, name: place.name })}</p>
+        <p>{t(attending.moved, { site: site.name, name: titleIn(lang, place, kind) })}</p>
         <p>{attending.nothing}</p>
         <p>{attending.code}</p>
         {settings.transfers && <p>{attending.transfers}</p>}

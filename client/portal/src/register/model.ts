@@ -27,6 +27,8 @@ export interface Child extends Position {
   /** The kindergartens that the family asked for, as the file writes them, the most wanted first. It is absent if there are none.
    * A child that has a place can have wishes too, which are usually those from before it got the place. */
   wishes?: string[];
+  /** The language of instruction, as the file writes it. It is absent if the file has none. */
+  language?: string;
   /** The child attends, and the file has no application date for it. `day` is then today, and must not correct the ledger. */
   isUndated?: true;
 }
@@ -93,8 +95,8 @@ export type Meaning = (typeof MEANINGS)[number];
 
 /** What a column without a role is used for. `values` asks what each of its values means. `attends`: a filled cell names the
  * kindergarten in which the child has a place. `kindergarten`: it names the kindergarten, but other marks say who has a place.
- * `wishes`: it names the kindergartens that the family asked for. */
-export const USES = ["ignore", "values", "wishes", "attends", "kindergarten"] as const;
+ * `wishes`: it names the kindergartens that the family asked for. `language`: the language of instruction, which selects a section. */
+export const USES = ["ignore", "values", "wishes", "attends", "kindergarten", "language"] as const;
 export type Use = (typeof USES)[number];
 
 export const ROLES = ["number", "name", "iin", "born", "applied", "time", "phone", "parent"] as const;

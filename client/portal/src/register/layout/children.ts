@@ -15,7 +15,7 @@ import type { Applicant } from "./order";
 import { withoutIin } from "./remarks";
 import type { Standing } from "./standings";
 import { distinctOf, type Line, type Table } from "./tables";
-import { isSerialHeading } from "./vocabulary";
+import { isNothing, isSerialHeading, isWishedFor } from "./vocabulary";
 import { wishesIn } from "./wishes";
 
 /** A line with the cells and the number that count for it. */
@@ -151,6 +151,12 @@ export class ChildReader {
     return answer === "iin" ? date : born;
   }
 
+  /** The language that a family once asked for does not say in which one its child has a place. */
+  private readLanguage({ line: { table }, cells, standing }: Row): string {
+    const columns = this.readings.get(table)!.languages.filter((index) => standing.state !== "attends" || !isWishedFor(table.headings[index] ?? ""));
+    return [...new Set(columns.map((index) => cells[index] ?? "").filter((text) => !isNothing(text)))].join(" / ");
+  }
+
   /** Returns the child, or the reason against it with the day that the reason names. */
   private readChild(row: Row): Applicant | [Wrong, string?] {
     const { line, standing, name } = row;
@@ -175,6 +181,8 @@ export class ChildReader {
     const child: Child = { sheet: line.sheet, row: line.row, number, name, phone, parent, iin: row.iin!, birth_year, kind, category, day, order: 0 };
     if (standing.state === "attends") child.attends = standing.kindergarten;
     if (isUndated) child.isUndated = true;
+    const language = this.readLanguage(row);
+    if (language) child.language = language;
     for (const index of this.readings.get(line.table)!.wishes) addWishes(child, wishesIn(row.cells[index] ?? ""));
     return { child, line, time: time || undefined, isSerial: this.serial.has(line.table) };
   }
@@ -207,6 +215,8 @@ export class ChildReader {
     for (const row of later) {
       this.note(row, "twice", first.child.day, first.line);
       addWishes(first.child, row.child.wishes);
+      const { language } = row.child;
+      if (language && language !== first.child.language) first.child.language = [first.child.language, language].filter(Boolean).join(" / ");
     }
     first.child.category = this.askAbout("twice", rows, rows.map(({ child }) => child.category)) as Category;
     if (first.child.attends === "") first.child.attends = rows.find(({ child }) => child.attends)?.child.attends ?? "";

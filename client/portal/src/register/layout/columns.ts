@@ -10,7 +10,7 @@ import { REMARKS } from "./remarks";
 import { type Choice, nameColumnsOf, NO_COLUMN, profile, type Profile, proposeRoles } from "./roles";
 import { groupSimilar } from "./similar";
 import { type Line, SMALL_TABLE, type Table } from "./tables";
-import { fromAttendance, hasSign, isPlainHeading, mentionsWishes, type Proposal, proposeForValue, suggestMeaning } from "./vocabulary";
+import { fromAttendance, hasSign, isLanguageHeading, isPlainHeading, mentionsWishes, type Proposal, proposeForValue, suggestMeaning } from "./vocabulary";
 import { byChoice, remarkInWishes } from "./wishes";
 
 /** What the answers make of a table's columns. */
@@ -23,6 +23,8 @@ export interface Reading {
   kindergartens: { index: number; use: Use }[];
   /** The columns of wishes, the first choice first. */
   wishes: number[];
+  /** The columns of the language of instruction. */
+  languages: number[];
   /** The columns whose values are marks. */
   valued: Set<number>;
   unused: Unused[];
@@ -69,6 +71,7 @@ export class TableColumns {
     const isAnnounced = (topic === "privilege" || topic === "group") && isPlainHeading(heading, topic);
     if (isAnnounced || topic === "status") return isHidden || this.isShared ? { suggestion: "values" } : { guess: "values" };
     if (hasSign(heading) || topic === "privilege" || filled.some(({ cells }) => hasSign(cells[index]))) return { suggestion: "values" };
+    if (isLanguageHeading(heading)) return isHidden || this.isShared ? { suggestion: "language" } : { guess: "language" };
     if (topic === "kindergarten") return { suggestion: mentionsWishes(heading) ? "wishes" : undefined };
 
     const { length } = this.table.lines;
@@ -134,7 +137,7 @@ export class TableColumns {
   read(asker: Asker): Reading {
     const roles = Object.fromEntries(ROLES.map((role) => [role, this.askRole(role, asker)])) as Record<Role, number>;
     const nameColumns = nameColumnsOf(this.profiles, roles.name);
-    const reading: Reading = { roles, nameColumns, marks: [], kindergartens: [], wishes: [], valued: new Set(), unused: [] };
+    const reading: Reading = { roles, nameColumns, marks: [], kindergartens: [], wishes: [], languages: [], valued: new Set(), unused: [] };
     for (const one of this.profiles.filter(({ filled }) => filled.length > 0)) {
       const { column, filled } = one;
       const role = nameColumns.includes(column.index) ? "name" : ROLES.find((name) => roles[name] === column.index);
@@ -142,6 +145,7 @@ export class TableColumns {
       if (role || use === "values") reading.marks = reading.marks.concat(this.marksOf(one, role));
       if (use === "wishes") reading.marks = reading.marks.concat(this.marksOf(one, use));
       if (use === "wishes") reading.wishes.push(column.index);
+      if (use === "language") reading.languages.push(column.index);
       if (use === "values") reading.valued.add(column.index);
       if (use === "attends" || use === "kindergarten") reading.kindergartens.push({ index: column.index, use });
       if (use === "ignore") reading.unused.push({ what: "column", sheet: filled[0].sheet, row: filled[0].row, text: column.heading, count: filled.length, column });

@@ -111,6 +111,13 @@ test("an unknown column blocks the import until it is dismissed or its values ar
   assert.deepEqual([standingsOf(checked)[0], checked.gone.map(({ iin }) => iin), wrongsOf(checked)], ["А out_of_turn", [IINS[2]], ["2 left"]]);
 });
 
+test("the language of instruction is read, but a family's own language is not, nor a wished one for a child that has a place", () => {
+  const languagesOf = (heading: string): unknown[] =>
+    answerAll([sheetOf("", `${HEADINGS};Статус;${heading}`, child(1, "в очереди", "рус"), child(2, "зачислен", "каз"), child(3, "в очереди", "-"))], { column: "ignore" }).children.map(({ language }) => language);
+  for (const heading of ["Язык обучения", "Язык воспитания и обучения", "Оқыту тілі", "Language of instruction"]) assert.deepEqual(languagesOf(heading), ["рус", "каз", undefined], heading);
+  assert.deepEqual([languagesOf("Желаемый язык"), languagesOf("Язык семьи")], [["рус", undefined, undefined], [undefined, undefined, undefined]]);
+});
+
 test("a column of language, sex, address or nationality needs no answer, unless a word in it could affect the queue", () => {
   const openWith = (heading: string, last = "каз"): string[] => openOf(checkRows(`${HEADINGS};${heading}`, child(1, "рус"), child(2, "рус"), child(3, last)));
   const headings = "Язык обучения;Язык группы;Желаемый язык;Оқыту тілі;Language of instruction;Пол;Жынысы;Адрес регистрации;Национальность;Ұлты;Гражданство";

@@ -100,6 +100,14 @@ export function isPlainHeading(heading: string, topic: "applied" | "privilege" |
   return heading !== "" && without(heading) === "" && (topic !== "harmless" || topicOf(heading) === topic);
 }
 
+const withoutInstruction = remover(`${WISH.source}|язык|обучен|воспитан|групп|тіл|о.ыту|т.рбие|топ|language|instruction|group`, `${PARTICLES}|о.у`);
+
+/** Whether HEADING announces the language of instruction. "Язык семьи" does not. */
+export const isLanguageHeading = (heading: string): boolean => /язык|тіл|language/.test(plainOf(heading)) && withoutInstruction(heading) === "";
+
+/** Whether HEADING announces what a family asks for, as opposed to what the child has. */
+export const isWishedFor = (heading: string): boolean => WISH.test(plainOf(heading));
+
 const withoutPhoneWords = remover(
   `${OWNERS}|телефон|моб|сот|домашн|рабоч|бабушк|дедушк|вац?т?сап|whats|phone|mobile|.ялы|ж.мыс|.жесі|атасы|апасы|\\d`,
   `${PARTICLES}|тел|дом|раб|доп|или|нет|нету|жо.|.й|ана|.ке|.же|ата|апа|no|none|or|home|work|mum|mom|dad`,

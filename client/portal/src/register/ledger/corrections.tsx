@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { category as categories, listed } from "words";
 import { corrections as words, doubt, effect, ledger as common, obstacle, subject as subjects } from "words/importing";
 
+import { titleOf } from "../../data/sections";
 import { queueName } from "../../reorganising/parts";
 import { fullDate } from "../../words/dates";
 import { count, t } from "../../words/say";
@@ -17,7 +18,10 @@ import { idOf, isPicked, pickAll, type Picks } from "./picks";
 
 /** Returns the old value, the new value and the effect on the child. */
 function describe({ subject, known, wanted, kindergarten }: Correction, { now, kindergartens }: Ledger): [string, string, string] {
-  const attending = (number?: number): string => t(words.attends, { name: kindergartens.find((one) => one.kindergarten === number)?.name ?? "" });
+  function attending(number: number): string {
+    const place = kindergartens.find((one) => one.kindergarten === number);
+    return t(words.attends, { name: place ? titleOf(place, known.kind) : "" });
+  }
   const standing = known.attends ? attending(known.attends) : listed[known.state];
   if (!wanted) return known.attends ? [standing, words.no_place, effect.leaves] : [standing, listed.withdrawn, known.state === "referred" ? effect.returns_place : effect.withdraws];
   const moves = wanted.applied_ms < known.applied_ms ? effect.earlier : effect.later;

@@ -15,7 +15,7 @@ import { findUndone, groupByImport } from "./imports";
 import { makeMatcher } from "./kindergartenNames";
 import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./known";
 import { isPicked, pickAll } from "./picks";
-import { listToWrite, SKIPPED } from "./wishes";
+import { listToWrite } from "./wishes";
 
 const NOW = "2026-11-24T10:00:00+05:00";
 const QUEUE = { birth_year: 2022, kind: "ordinary", category: "general" } as const;
@@ -163,7 +163,7 @@ test("a kindergarten without a number is recognised by its legal name, and is su
 });
 
 test("a list has five different kindergartens at most, and never replaces what a family or a clerk has set", () => {
-  const wishOf = (text: string): number | undefined => (text === "?" ? undefined : text === "-" ? SKIPPED : Number(text));
+  const wishOf = (text: string): number[] | undefined => (text === "?" ? undefined : text === "-" ? [] : [Number(text)]);
   const list = (wishes: string, known: Partial<Known> = {}, more: Partial<Child> = {}): string | undefined =>
     listToWrite(compared(row({ wishes: [...wishes], ...more }), application({ wishes: [], ...known })), wishOf)?.join("");
   assert.deepEqual([list("2-21"), list("7654321"), list("21", { wishes: [2] })], ["21", "76543", "21"]);

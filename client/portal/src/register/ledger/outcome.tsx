@@ -23,8 +23,9 @@ import { type Correction, findCorrections, isUnfinished, isUnrelated } from "./d
 import { bring, correct, type Refusal, renew, wish } from "./entries";
 import { type Compared, isActive, isCodeInUse, isLive, type Present } from "./known";
 import { type Line, Listing } from "./listing";
+import { countSpread, countUnanswered } from "./naming";
 import { isPicked, type Picks } from "./picks";
-import { countUnanswered, type Places, PlacesForm, usePlaces } from "./places";
+import { type Places, PlacesForm, usePlaces } from "./places";
 import { Renew } from "./renewing";
 import { hasOwnList, listToWrite, wishedBy } from "./wishes";
 
@@ -63,6 +64,7 @@ function Warnings({ ledger, places, town, otherTown }: { ledger: Ledger; places:
     [placeWords.place_unanswered, countUnanswered(places, "place")],
     [placeWords.wish_unanswered, countUnanswered(places, "wish")],
     [words.no_wishes, ledger.settings.by_wishes ? 0 : wishing.length],
+    [words.spread_lists, countSpread(places)],
     [words.long_lists, lists.filter(({ list }) => list.length > WISHES_MAX).length],
     [words.own_lists, lists.filter(({ child, list }) => hasOwnList(child) && list.join() !== child.known?.wishes?.join()).length],
   ];
@@ -154,7 +156,7 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
   const [chosen, setChosen] = useState<{ step: Step; of: Ledger }>();
   if (isBusy) return null;
 
-  const hasNames = places.questions.length > 0;
+  const hasNames = places.names.length > 0;
   const hasNew = ready.length + wishing.length > 0;
   const hasPicked = corrections.some((correction) => !correction.obstacle && isPicked(correction, picks));
   const unsettled = countUnanswered(places, "place") + countUnanswered(places, "wish");

@@ -1,109 +1,118 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settles which kindergartens the file names as places and as wishes. It asks once for each text that is not certain, and once for
- * each child with a place for which the file names none. The browser remembers the answers for the territory's later files. */
+/** The questions about the kindergartens and sections that the file names. The browser remembers the answers for the territory's
+ * later files. */
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { places as words } from "words/importing";
 
 import type { Kindergarten } from "../../data/answers";
+import { titleOf } from "../../data/sections";
 import { keep, recall } from "../../data/store";
+import { Select } from "../../parts/select";
 import { LongSelect } from "../../staff/longSelect";
-import { byName } from "../../words/names";
-import { t } from "../../words/say";
+import { count, t } from "../../words/say";
 import { shorten } from "../faults";
+import { groupBy } from "../layout/marks";
 import type { Ledger } from "../queue";
 import { Fold, Row, Table } from "../step";
-import type { KindergartenOf } from "./differences";
-import { makeMatcher, type Match } from "./kindergartenNames";
-import type { Compared } from "./known";
 import { nameOf, Paged } from "./listing";
-import { SKIPPED, type WishOf } from "./wishes";
+import { type Answers, EACH_SECTION, findNames, type NameQuestion, type Question, type SectionQuestion, settle, type Settled, type Topic } from "./naming";
+import { SKIPPED } from "./wishes";
 
-type Topic = "place" | "wish";
-
-interface Question extends Match {
-  key: string;
-  topic: Topic;
-  text: string;
-  children: Compared[];
-}
-
-export interface Places {
-  questions: Question[];
-  /** The open kindergartens by name. */
-  open: Kindergarten[];
-  answerOf: (question: Question) => number | undefined;
+export interface Places extends Settled {
   answer: (questions: Question[], kindergarten: number) => void;
-  kindergartenOf: KindergartenOf;
-  wishOf: WishOf;
-}
-
-const plain = (text: string): string => text.toLowerCase().replace(/\s+/g, " ").trim();
-const placeKey = ({ attends, child, kind }: Compared): string => (attends ? `text ${plain(attends)}` : `child ${child} ${kind}`);
-const wishKey = (text: string): string => `wish ${plain(text)}`;
-
-function findQuestions({ children, kindergartens, hasAttendance, settings }: Ledger): Map<string, Question> {
-  const match = makeMatcher(kindergartens);
-  const questions = new Map<string, Question>();
-  function add(key: string, topic: Topic, text: string, child: Compared): void {
-    if (!questions.has(key)) questions.set(key, { key, topic, text, children: [], ...match(text) });
-    questions.get(key)!.children.push(child);
-  }
-  for (const child of children.filter((one) => one.child)) {
-    const { attends, known, wishes = [] } = child;
-    if (attends === undefined && settings.by_wishes) for (const text of wishes) add(wishKey(text), "wish", text, child);
-    if (attends !== undefined && hasAttendance && (attends || !known?.attends)) add(placeKey(child), "place", attends, child);
-  }
-  return questions;
 }
 
 export function usePlaces(ledger: Ledger, territory: number): Places {
   const name = `register.kindergartens.${territory}`;
-  const [answers, setAnswers] = useState(() => recall<Record<string, number>>(name) ?? {});
-  const questions = useMemo(() => findQuestions(ledger), [ledger]);
-  return useMemo(() => {
-    const open = ledger.kindergartens.filter((one) => one.open).sort((a, b) => byName(a.name, b.name));
-    const numbers = new Set([SKIPPED, ...open.map(({ kindergarten }) => kindergarten)]);
-    const answerOf = ({ key, certain }: Question): number | undefined => (numbers.has(answers[key]) ? answers[key] : certain?.kindergarten);
-    const find = (key: string): number | undefined => (questions.has(key) ? answerOf(questions.get(key)!) : undefined);
-    const answer: Places["answer"] = (asked, kindergarten) => {
-      const next = { ...recall<Record<string, number>>(name), ...Object.fromEntries(asked.map(({ key }) => [key, kindergarten])) };
-      keep(name, next);
-      setAnswers(next);
-    };
-    return { questions: [...questions.values()], open, answerOf, answer, kindergartenOf: (child) => find(placeKey(child)), wishOf: (text) => find(wishKey(text)) };
-  }, [questions, answers]);
+  const [answers, setAnswers] = useState(() => recall<Answers>(name) ?? {});
+  const named = useMemo(() => findNames(ledger), [ledger]);
+  const answer: Places["answer"] = (asked, kindergarten) => {
+    const next = { ...answers, ...recall<Answers>(name), ...Object.fromEntries(asked.map(({ key }) => [key, kindergarten])) };
+    keep(name, next);
+    setAnswers(next);
+  };
+  return useMemo(() => ({ ...settle(named, answers), answer }), [named, answers]);
 }
-
-/** Returns the number of children with a name that has no answer yet. */
-export const countUnanswered = ({ questions, answerOf }: Places, topic: Topic): number =>
-  new Set(questions.filter((one) => one.topic === topic && answerOf(one) === undefined).flatMap(({ children }) => children)).size;
 
 const optionsOf = (kindergartens: Kindergarten[]): { value: number; label: string }[] =>
   kindergartens.map(({ kindergarten, name, address }) => ({ value: kindergarten, label: address ? `${name}, ${address}` : name }));
 
-function Asked({ id, question, places }: { id: string; question: Question; places: Places }): JSX.Element {
-  const { similar, topic, text, children } = question;
-  const label = text ? t(words.text, { text: shorten(text) }) : t(words.unnamed, { child: nameOf({ row: children[0], iin: children[0].iin }) });
+const childOf = ({ children: [child] }: Question): string => nameOf({ row: child, iin: child.iin });
+
+/** Returns a text such as "Kazakh: 12" for each section that the children of a question get. */
+function countsBySection({ topic, text, children, answer }: NameQuestion, { open, kindergartenOf, wishOf }: Places): string[] {
+  const sections = open.find(({ kindergarten, section }) => section && kindergarten === answer)?.sections ?? [];
+  const ordinary = sections.length > 0 ? children.filter(({ kind }) => kind === "ordinary") : [];
+  const numbers = groupBy(ordinary.flatMap((child) => (topic === "place" ? kindergartenOf(child) : wishOf(text, child))), (number) => number);
+  return sections.flatMap(({ kindergarten, taught_in }) => (numbers.has(kindergarten) ? `${taught_in![0].name}: ${count(numbers.get(kindergarten)!.length)}` : []));
+}
+
+function AskedName({ id, question, places }: { id: string; question: NameQuestion; places: Places }): JSX.Element {
+  const { similar, topic, text, children, answer } = question;
+  const label = text ? t(words.text, { text: shorten(text) }) : t(words.unnamed, { child: childOf(question) });
   const options = optionsOf([...similar, ...places.open.filter((one) => !similar.includes(one))]);
   const skip = topic === "wish" ? [{ value: SKIPPED, label: words.skip }] : [];
-  const value = places.answerOf(question);
   return (
-    <Row label={label} hints={t(words.children, { n: children.length })} isOpen={value === undefined}>
-      <LongSelect id={id} label={label} value={value} options={[...skip, ...options]} onChange={(chosen) => places.answer([question], chosen)} />
+    <Row label={label} hints={[t(words.children, { n: children.length }), ...countsBySection(question, places)].join(" · ")} isOpen={answer === undefined}>
+      <LongSelect id={id} label={label} value={answer} options={[...skip, ...options]} onChange={(chosen) => places.answer([question], chosen)} />
     </Row>
   );
 }
 
+function sectionOptions({ options, whole }: SectionQuestion): { value: number; label: string }[] {
+  const labelOf = (value: number): string =>
+    value === EACH_SECTION ? words.each_section : value === SKIPPED ? words.skip : titleOf(whole.sections.find(({ kindergarten }) => kindergarten === value)!);
+  return options.map((value) => ({ value, label: labelOf(value) }));
+}
+
+function AskedSection({ id, question, places }: { id: string; question: SectionQuestion; places: Places }): JSX.Element {
+  const { topic, whole, language, children, answer } = question;
+  const given = language ? t(words.text, { text: shorten(language) }) : words.no_language;
+  const [label, hints] = topic === "place" ? [childOf(question), given] : [`${whole.name}: ${given}`, t(words.children, { n: children.length })];
+  return (
+    <Row label={label} hints={hints} isOpen={answer === undefined}>
+      <Select id={id} label={label} value={answer} options={sectionOptions(question)} onChange={(chosen) => places.answer([question], chosen)} />
+    </Row>
+  );
+}
+
+/** The children of one kindergarten can get one answer, so each kindergarten has a table of its own. All wishes share one. */
+function Sections({ places, topic }: { places: Places; topic: Topic }): JSX.Element | null {
+  const tables = groupBy(places.sections.filter((one) => one.topic === topic), ({ whole }) => (topic === "place" ? whole.kindergarten : 0));
+  if (tables.size === 0) return null;
+  return (
+    <div id={`${topic}-sections`} class="note">
+      <h4>{words[`${topic}_sections`]}</h4>
+      <p>{words[`${topic}_sections_how`]}</p>
+      {[...tables].map(([number, questions]) => {
+        const rest = questions.filter(({ answer }) => topic === "place" && answer === undefined);
+        const [{ whole }] = questions;
+        return (
+          <div key={number}>
+            {topic === "place" && <p class="bold note">{whole.name}</p>}
+            <Paged items={questions} Around={Table}>
+              {(question, i) => <AskedSection key={question.key} id={`section-${number}-${i}`} question={question} places={places} />}
+            </Paged>
+            {rest.length > 1 && (
+              <Select id={`section-${number}-all`} label={t(words.section_all, { name: whole.name, n: rest.length })} value={undefined} options={sectionOptions(rest[0])} onChange={(value: number) => places.answer(rest, value)} />
+            )}
+          </div>
+        );
+      })}
+    </div>
+  );
+}
+
 export function PlacesForm({ places, topic }: { places: Places; topic: Topic }): JSX.Element | null {
-  const questions = places.questions.filter((one) => one.topic === topic);
+  const questions = places.names.filter((one) => one.topic === topic);
   if (questions.length === 0) return null;
   const [recognised, asked] = [questions.filter(({ certain }) => certain), questions.filter(({ certain }) => !certain)];
-  const rest = asked.filter((question) => places.answerOf(question) === undefined && (topic === "wish" || !question.text));
+  const rest = asked.filter(({ answer, text }) => answer === undefined && (topic === "wish" || !text));
   const options = topic === "wish" ? [{ value: SKIPPED, label: words.skip }] : optionsOf(places.open);
-  const table = (some: Question[], prefix: string): JSX.Element => (
+  const table = (some: NameQuestion[], prefix: string): JSX.Element => (
     <Paged items={some} Around={Table}>
-      {(question, i) => <Asked key={question.key} id={`${prefix}-${i}`} question={question} places={places} />}
+      {(question, i) => <AskedName key={question.key} id={`${prefix}-${i}`} question={question} places={places} />}
     </Paged>
   );
   return (
@@ -115,10 +124,11 @@ export function PlacesForm({ places, topic }: { places: Places; topic: Topic }):
         <LongSelect id={`${topic}-all`} label={t(words[`${topic}_all`], { n: rest.length })} value={undefined} options={options} onChange={(value: number) => places.answer(rest, value)} />
       )}
       {recognised.length > 0 && (
-        <Fold title={t(words.recognised, { n: recognised.length })} isOpen={asked.length === 0}>
+        <Fold title={t(words.recognised, { n: recognised.length })} isOpen={asked.length === 0 && !places.sections.some((one) => one.topic === topic)}>
           {table(recognised, `known-${topic}`)}
         </Fold>
       )}
+      <Sections places={places} topic={topic} />
     </section>
   );
 }

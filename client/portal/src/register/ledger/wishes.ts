@@ -6,13 +6,14 @@ import type { Compared } from "./known";
 /** The answer for a name that is left out of the lists. */
 export const SKIPPED = 0;
 
-/** Returns the kindergarten that a wish names, or SKIPPED, or undefined while that is not known. */
-export type WishOf = (text: string) => number | undefined;
+/** Returns the kindergarten or the sections that a wish of CHILD means, which are none if it is skipped, or undefined while they are
+ * not known. */
+export type WishOf = (text: string, child: Compared) => number[] | undefined;
 
 /** Returns the child's kindergartens in order and each once, however many they are. It is empty while a name has no answer. */
-export function wishedBy({ wishes = [], attends }: Compared, wishOf: WishOf): number[] {
-  const numbers = attends === undefined ? wishes.map(wishOf) : [];
-  return numbers.includes(undefined) ? [] : [...new Set(numbers as number[])].filter((number) => number !== SKIPPED);
+export function wishedBy(child: Compared, wishOf: WishOf): number[] {
+  const numbers = child.attends === undefined ? (child.wishes ?? []).flatMap((text) => wishOf(text, child)) : [];
+  return numbers.includes(undefined) ? [] : [...new Set(numbers as number[])];
 }
 
 /** Whether the application's list is not the file's to set. A reinstatement, which changes `place`, empties the list (R16a), and a
