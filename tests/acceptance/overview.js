@@ -280,6 +280,7 @@ test("an empty town says so, a failed read is not shown as one, and its first gr
 
       await onPhone(async (head) => {
         await appoint(head, 4, "--role", "kindergarten", "--kindergarten", 1);
+        await head.route("**/territories/1/kindergartens", (route) => route.abort()); // The check must not depend on it.
         await goTo(head, "/en/staff/kindergarten");
         await reloadUntil(head.locator("form.report"));
         await head.locator("form.report").getByLabel(String(YEAR), { exact: true }).check();

@@ -57,13 +57,11 @@ test("the page asks before it enrols a child whose identity number points to ano
   });
 });
 
-test("a report of more places than the group has room for needs a confirmation", () => {
+test("a report of more places than the group has room for needs a confirmation, whatever the public list says", () => {
   const attending = Array.from({ length: 20 }, (_, i) => ({ application: 100 + i, birth_year: 2021, kind: "ordinary", leaving: null }));
-  const state = { ...own, attending, arriving: [], wishing: [] };
-  const { "territories/1/kindergartens": listed } = town();
-  const kindergartens = [{ kindergarten: 3, name: own.name, open: true, groups: [{ birth_year: 2021, capacity: 26 }] }];
+  const state = { ...own, attending, arriving: [], wishing: [], groups: [{ birth_year: 2021, capacity: 26 }] };
   let reports = 0;
-  const answers = office(head, { "kindergartens/3": state, "territories/1/kindergartens": { ...listed, kindergartens }, vacancies: () => ++reports && state });
+  const answers = office(head, { "kindergartens/3": state, vacancies: () => ++reports && state });
   return work(PAGE, answers, async (page) => {
     const form = page.locator("form.report");
     async function report(places) {
@@ -80,6 +78,17 @@ test("a report of more places than the group has room for needs a confirmation",
     await form.getByRole("button").first().click();
     await form.getByRole("status").getByText("2021").waitFor();
     assert.equal(reports, 2);
+
+    // Enter follows the last digit before the browser has painted it.
+    await form.getByLabel("2021", { exact: true }).check();
+    await form.getByLabel("5+").check();
+    await page.locator("#exactly").evaluate(async (field) => {
+      field.value = "22";
+      field.dispatchEvent(new Event("input"));
+      await Promise.resolve();
+      field.form.requestSubmit();
+    });
+    await form.getByText("Free places: 22.").waitFor();
   });
 });
 

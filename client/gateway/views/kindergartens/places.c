@@ -3,6 +3,7 @@
  * overview. */
 #include "client/gateway/views/view.h"
 
+#include "client/gateway/details/directory.h"
 #include "client/gateway/views/kindergartens/children.h"
 #include "client/gateway/views/kindergartens/referrals.h"
 #include "statemachine/base/infallible_allocation.h"
@@ -229,6 +230,10 @@ json_t *kz_view_own_kindergarten(const struct kz_view *view, const struct kz_cha
         kz_json_instant(&local, local.next_evening), "next_morning",
         kz_json_instant(&local, local.next_morning), "halted", local.policy.halted == KZ_SETTING_ON,
         "places", own);
+    json_t *facts =
+        kz_directory_facts(view->directory, view->machine, changes, kindergarten, view->language);
+    (void)json_object_update_new(object,
+                                 json_pack("{sO*}", "groups", json_object_get(facts, "groups")));
     (void)json_object_update_new(object, kz_view_referrals(view, changes, kindergarten));
     (void)json_object_update_new(object, kz_view_children(view, kindergarten));
     return object;

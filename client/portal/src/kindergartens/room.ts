@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Compares the capacity of a kindergarten's groups with the places that are taken or already reported. */
-import { room as words } from "words/kindergartens";
-
 import type { Group, Kind } from "../data/answers";
 import type { OwnKindergarten } from "../staff/answers";
 
 type Places = Pick<OwnKindergarten, "places" | "referred" | "attending" | "arriving">;
-
-export const sentenceFor = (room: number): string => (room > 0 ? words.left : words.none);
 
 /** Returns how many more places fit into the GROUPS for YEAR and KIND, or undefined if their capacity is unknown. Groups
  * without a year take the children for whom the groups of their own year have no room. */

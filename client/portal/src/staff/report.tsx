@@ -3,14 +3,13 @@ import { useEffect, useState } from "preact/hooks";
 import { kindergarten } from "words/staff";
 
 import type { Kind } from "../data/answers";
-import { useKindergartens } from "../data/kindergartens";
 import { birthYears } from "../data/years";
+import { roomFor } from "../kindergartens/room";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
 import { Confirm } from "../parts/confirm";
 import { Field } from "../parts/field";
 import { NextHour } from "../parts/frame";
-import { useLater } from "../parts/later";
 import { nearTime } from "../words/dates";
 import { t } from "../words/say";
 import type { OwnKindergarten } from "./answers";
@@ -39,23 +38,22 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
   const [count, setCount] = useState<number>();
   const [exactly, setExactly] = useState(String(MANY));
   const [isTried, setTried] = useState(false);
-  const [isAsking, setAsking] = useState(false);
+  /** The answers that the head is asked to confirm. The question disappears when one of them changes. */
+  const [doubted, setDoubted] = useState("");
   const [done, setDone] = useState("");
-  const check = useLater(() => import("../kindergartens/room")); // The page's script is at its size limit.
   const places = count === MANY ? Number(exactly) : count;
   const isNumber = places !== undefined && Number.isInteger(places) && places >= 1 && places <= PLACES_MAX;
   const countError = count === MANY ? t(kindergarten.wrong_count, { n: PLACES_MAX }) : kindergarten.choose_count;
-  const groups = useKindergartens(own.territory).find(own.kindergarten)?.groups ?? [];
-  const room = (year && check?.roomFor(year, kind, groups, own)) ?? Infinity;
+  const room = (year && roomFor(year, kind, own.groups ?? [], own)) ?? Infinity;
+  const answers = [year, kind, places].join();
 
   useEffect(() => setDone(""), [own.next_evening]); // What was reported is in a list by now.
-  useEffect(() => setAsking(false), [places, year, kind]);
 
   function submit(event: Event) {
     event.preventDefault();
     setTried(true);
     setDone("");
-    if (isNumber && places > Math.min(room, USUAL_MAX) && year !== undefined) setAsking(true);
+    if (isNumber && places > Math.min(room, USUAL_MAX) && year !== undefined) setDoubted(answers);
     else report();
   }
   async function report() {
@@ -69,6 +67,7 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
     setCount(undefined);
     setExactly(String(MANY));
     setTried(false);
+    setDoubted("");
   }
 
   return (
@@ -102,14 +101,14 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
         error={isTried && !isNumber ? countError : undefined}
       />
       {count === MANY && <Field id="exactly" label={kindergarten.exactly} value={exactly} onInput={setExactly} maxLength={4} digits />}
-      {isAsking && isNumber ? (
+      {doubted === answers && isNumber ? (
         <Confirm
           question={t(kindergarten.sure, { n: places })}
           act={t(kindergarten.report_count, { n: places })}
           onYes={report}
-          onNo={() => setAsking(false)}
+          onNo={() => setDoubted("")}
         >
-          {places > room ? t(check!.sentenceFor(room), { n: room }) : kindergarten.sure_how}
+          {places > room ? `${t(room > 0 ? kindergarten.room_left : kindergarten.room_none, { n: room })} ${kindergarten.room_how}` : kindergarten.sure_how}
         </Confirm>
       ) : (
         <Button filled disabled={writing.isBusy}>
