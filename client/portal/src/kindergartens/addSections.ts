@@ -2,9 +2,10 @@
 /** Adds sections to a kindergarten. What is left to write is derived from the ledger, so a repeated call, from any browser,
  * finishes an interrupted one. Each write depends on the state that was read, so concurrent calls add each section once. */
 import { network } from "words";
-import { dividing as words } from "words/kindergartens";
+import { dividing as words, kindergartens } from "words/kindergartens";
 
 import { Problem } from "../data/ask";
+import { grantSections } from "../invitations/sectionRights";
 import { KINDERGARTEN_TEXTS, kindergartenFaults, languagesOf, tidy } from "./content";
 import { type Author, createNext, readKindergartens } from "./create";
 import { saveDetails, saveKindergarten } from "./saving";
@@ -40,6 +41,7 @@ async function advance(author: Author, list: StoredKindergartens, whole: Whole, 
   if ((whole.keeper ?? keeper) !== keeper) throw new Problem("other_choice", words.other_choice, 409);
   const missing = languages.find((code) => code !== keeper && ![...sections, ...unfinished].some(({ language }) => language === code));
   if (!missing && unfinished.length === 0) return false;
+  if (!list.has_details) throw new Problem("older_rules", kindergartens.older_rules, 409);
 
   const content = parentContent(whole, addition);
   if (missing) {
@@ -49,6 +51,7 @@ async function advance(author: Author, list: StoredKindergartens, whole: Whole, 
   if (content) await saveDetails(author, parent, content);
   for (const { language, stored } of unfinished)
     if (!sectionOf(stored.content)) await saveDetails(author, stored, { section: { parent: parent.kindergarten, language } });
+  await grantSections(author, parent.territory, parent.kindergarten, unfinished.map(({ stored }) => stored.kindergarten));
   for (const { language, stored } of unfinished) await saveKindergarten(author, stored, { name: sectionName(parent, language), open: whole.open });
   return true;
 }
