@@ -80,6 +80,7 @@ static const struct {
     [KZ_CAUSE_OWN_IDENTIFIED] = {"own_identified", "R52", .since = 2},
     [KZ_CAUSE_OWN_PLACE_RECORDED] = {"own_place_recorded", "R43", .since = 2},
     [KZ_CAUSE_OWN_LEFT] = {"own_left", "R44", .since = 2},
+    [KZ_CAUSE_OWN_REASSIGNED] = {"own_reassigned", "R44", .since = 3},
     [KZ_CAUSE_OWN_CALL_CANCELLED] = {"own_call_cancelled", "R57", .since = 3},
     [KZ_CAUSE_OWN_REFERRAL_CANCELLED] = {"own_referral_cancelled", "R57", .since = 3},
     [KZ_CAUSE_OWN_ENROLLED_ELSEWHERE] = {"own_enrolled_elsewhere", "R42", .since = 2},

@@ -90,6 +90,7 @@ enum kz_cause {
     KZ_CAUSE_OWN_IDENTIFIED,
     KZ_CAUSE_OWN_PLACE_RECORDED,
     KZ_CAUSE_OWN_LEFT,
+    KZ_CAUSE_OWN_REASSIGNED, /* Only the gateway finds it (reassignments.h). */
     KZ_CAUSE_OWN_CALL_CANCELLED,
     KZ_CAUSE_OWN_REFERRAL_CANCELLED,
     /* The entries of the remaining causes can name other applications (kz_cause_is_shared()). */

@@ -5,8 +5,8 @@
  *
  * The file is an append-only sequence of 48-byte rows. A seal is a commit record for the steps
  * before it. An entry's steps may be followed by rows about wishes and places
- * (wish_and_place_rows.h), sections (sections.h) and actors (head_rights.h), which it treats as
- * steps of separate queues.
+ * (wish_and_place_rows.h), sections (sections.h), actors (head_rights.h) and attendance
+ * (reassignments.h), which it treats as steps of separate queues.
  *
  *     header | step | step | … | seal | step | … | seal
  *

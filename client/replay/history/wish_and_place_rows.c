@@ -3,6 +3,7 @@
 #include "client/replay/history/wish_and_place_rows.h"
 
 #include "client/replay/history/head_rights.h"
+#include "client/replay/history/reassignments.h"
 #include "client/replay/history/sections.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
@@ -104,7 +105,9 @@ bool kz_index_rows_read(struct kz_steps *rows, const struct kz_machine *machine,
     if (!kz_steps_read(rows, machine, entry)) return false;
     uint32_t step_count = rows->count;
     if (!add_wishes(rows, machine, entry) || !add_places(rows, machine, entry) ||
-        !kz_sections_add_row(rows, machine, entry) || !kz_head_rights_add_row(rows, machine, entry))
+        !kz_sections_add_row(rows, machine, entry) ||
+        !kz_head_rights_add_row(rows, machine, entry) ||
+        !kz_reassignments_add_row(rows, machine, entry))
         return false;
     *out_step_count = step_count;
     return true;

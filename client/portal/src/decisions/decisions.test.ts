@@ -38,6 +38,11 @@ test("a removal that was undone is not the reason for a later withdrawal", () =>
   assert.equal(findEnding(history(...undone, move("own_withdrew", 7)), [reason(5, "withdraw")])!.reason, undefined);
 });
 
+test("a reassignment is announced as a decision, although its entry is a departure", () => {
+  const recent = selectRecent(findDecisions(history(move("own_left", 3), move("own_place_recorded", 4), move("own_reassigned", 5))), DATE);
+  assert.deepEqual(recent.map(({ type, index }) => [type, index]), [["leave", 5]]);
+});
+
 test("a declined transfer gets a reason only if the match is certain", () => {
   const twice = history(move("own_transfer_declined", null), move("own_transfer_declined", null));
   const indexes = (...stored: number[]) => findDecisions(twice, stored.map((index) => reason(index, "decline"))).map(({ index }) => index);

@@ -52,7 +52,7 @@ function isAdverse({ type, move, effects, reason, isOnEntry }: Decision): boolea
 /** Returns the adverse decisions that a live application's page shows at NOW. An ending is omitted, because it was undone. */
 export function selectRecent(decisions: Decision[], now: string, contacts?: Contacts): Decision[] {
   const days = Math.max(SHOWN_DAYS_MIN, contacts?.objections?.days ?? 0);
-  return decisions.filter((it) => it.type !== "withdraw" && it.type !== "leave" && isAdverse(it) && daysBetween(it.date, now) <= days);
+  return decisions.filter((it) => it.type !== "withdraw" && it.move.cause !== "own_left" && isAdverse(it) && daysBetween(it.date, now) <= days);
 }
 
 /** Returns the decision that ended an application, unless it was restored since, or the family ended it itself. */

@@ -5,6 +5,7 @@ import type { Move } from "../data/answers";
 const ENTRY_TYPES = {
   own_withdrew: "withdraw",
   own_left: "leave",
+  own_reassigned: "leave",
   own_declined: "decline",
   own_transfer_declined: "decline",
   own_revoked: "revoke",

@@ -149,7 +149,8 @@ class Explanations(audit.Case):
         self.data = self.place / "version-6"
         causes |= self.compare(every_cause_of_version_6().entries)
         self.data = self.place / "version-5"
-        causes |= {"imported", "own_imported", "moved_in", "own_moved_in"}  # Only the gateway merges bulk operations.
+        # Only the gateway merges several entries into one move.
+        causes |= {"imported", "own_imported", "moved_in", "own_moved_in", "own_reassigned"}
         self.assertEqual(causes | self.compare(every_cause_of_version_5().entries), set(WORDS["en"]["cause"]))
 
     def test_the_differences_add_up(self):

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Builds and reads the rows about the department's `leave` and `attend` entries. */
+#include "client/replay/history/reassignments.h"
+
+#include "client/replay/history/sections.h"
+
+#include <stddef.h>
+#include <string.h>
+
+#define ATTENDANCE_ROWS 0xc4 /* The `kind` of these rows. */
+
+struct attendance_row {
+    int64_t time;
+    uint32_t kindergarten; /* The one that the child left, or now attends. */
+    uint32_t actor;
+    uint32_t index;
+    uint32_t application;
+    uint32_t territory;
+    uint16_t list; /* The low byte of `application`, in the place of a step's birth year. */
+    uint8_t kind;
+    uint8_t type; /* KZ_LEAVE or KZ_ATTEND. */
+    uint8_t zero[16];
+};
+
+_Static_assert(sizeof(struct attendance_row) == sizeof(struct kz_step) &&
+                   offsetof(struct attendance_row, index) == offsetof(struct kz_step, index) &&
+                   offsetof(struct attendance_row, territory) ==
+                       offsetof(struct kz_step, territory) &&
+                   offsetof(struct attendance_row, kind) == offsetof(struct kz_step, kind),
+               "the index reads an attendance row as a step");
+
+bool kz_reassignments_add_row(struct kz_steps *rows, const struct kz_machine *machine,
+                              const struct kz_entry *entry)
+{
+    struct kz_machine_change change;
+    uint32_t cursor = 0;
+
+    if ((entry->type != KZ_LEAVE && entry->type != KZ_ATTEND) ||
+        !kz_machine_next_change(machine, &cursor, &change) || change.before.state != KZ_ENROLLED ||
+        kz_machine_author(machine, entry) != KZ_AUTHOR_DEPARTMENT)
+        return true;
+    const struct attendance_row row = {
+        .time = kz_machine_time(machine),
+        .kindergarten = entry->type == KZ_LEAVE ? change.before.attends : change.after.attends,
+        .actor = entry->actor,
+        .index = (uint32_t)kz_machine_applied(machine),
+        .application = (uint32_t)change.application,
+        .territory = change.after.queue.territory,
+        .list = (uint8_t)change.application,
+        .kind = ATTENDANCE_ROWS,
+        .type = (uint8_t)entry->type,
+    };
+    struct kz_step *added = kz_steps_push(rows);
+    if (added != NULL) memcpy(added, &row, sizeof *added);
+    return added != NULL;
+}
+
+/* Returns the parent of the kindergarten of ROW, or 0 unless it has been the same section since
+ * before the entry INDEX. */
+static uint32_t parent_since(const struct kz_change_index *changes,
+                             const struct kz_machine *machine, const struct attendance_row *row,
+                             uint64_t index)
+{
+    struct kz_section section;
+
+    return kz_sections_find(changes, machine, row->kindergarten, &section) && section.since < index
+               ? section.parent
+               : 0;
+}
+
+bool kz_reassignments_find(const struct kz_change_index *changes, const struct kz_machine *machine,
+                           const struct kz_application_view *application, uint64_t to,
+                           struct kz_reassignment *out_reassignment)
+{
+    const struct kz_queue_history history = kz_change_index_history(
+        changes, (struct kz_queue_id){application->queue.territory, (uint8_t)application->number,
+                                      ATTENDANCE_ROWS});
+    struct attendance_row leave = {.index = 0};
+    struct attendance_row next = {.index = 0};
+    struct attendance_row row;
+
+    for (uint32_t i = history.count; i > 0 && leave.index == 0; i--) {
+        memcpy(&row, kz_queue_history_at(history, i - 1), sizeof row);
+        if (row.application != application->number || row.index > kz_machine_applied(machine))
+            continue;
+        *(row.type == KZ_LEAVE && row.index <= to ? &leave : &next) = row;
+    }
+    uint32_t parent = leave.index == 0 ? 0 : parent_since(changes, machine, &leave, leave.index);
+    if (parent == 0) return false;
+    bool is_complete = next.type == KZ_ATTEND && next.actor == leave.actor &&
+                       next.time - leave.time <= KZ_REASSIGNMENT_MS &&
+                       next.kindergarten != leave.kindergarten &&
+                       parent_since(changes, machine, &next, leave.index) == parent;
+    *out_reassignment = (struct kz_reassignment){
+        .leave_index = leave.index,
+        .leave_time = leave.time,
+        .attend_index = is_complete ? next.index : 0,
+        .destination = is_complete ? next.kindergarten : 0,
+    };
+    return true;
+}
