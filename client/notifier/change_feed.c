@@ -6,6 +6,7 @@
 
 #include "client/notifier/territory_pass.h"
 #include "client/replay/explain/passed_over.h"
+#include "client/replay/explain/section_entry.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
@@ -151,6 +152,7 @@ static void collect(struct kz_change_feed *feed, uint32_t territory, uint32_t wo
 void kz_change_feed_add_entry(struct kz_change_feed *feed, const struct kz_mirror_entry *entry)
 {
     const struct kz_entry *fields = entry->entry;
+    struct kz_details_section section;
 
     if (entry->result != KZ_RESULT_OK) return;
     if (fields->type == KZ_WISH) add_own_list(feed, entry);
@@ -163,6 +165,12 @@ void kz_change_feed_add_entry(struct kz_change_feed *feed, const struct kz_mirro
     case KZ_MORNING: collect(feed, fields->clock.territory, CHECK); break;
     case KZ_POLICY: collect(feed, fields->policy.territory, CHECK); break;
     case KZ_KINDERGARTEN: collect(feed, fields->kindergarten.territory, CHECK); break;
+    case KZ_DETAILS:
+        if (kz_section_entry_read(kz_mirror_machine(feed->mirror), fields, &section) &&
+            section.parent != 0)
+            collect(feed, fields->details.territory, CHECK);
+        break;
+    case KZ_VERSION_ENTRY: /* The notifications about sections wait for version 6. */
     case KZ_CALENDAR: collect(feed, 0, CHECK); break;
     case KZ_LOCAL_CALENDAR: collect(feed, fields->local_calendar.territory, CHECK); break;
     default: check_application(feed, kz_record_application(fields)); break;
@@ -174,7 +182,9 @@ void kz_change_feed_add_entry(struct kz_change_feed *feed, const struct kz_mirro
 void kz_change_feed_start(struct kz_change_feed *feed)
 {
     const struct kz_machine *machine = kz_mirror_machine(feed->mirror);
-    const struct kz_view view = {.machine = machine, .now = kz_machine_time(machine)};
+    const struct kz_view view = {.machine = machine,
+                                 .now = kz_machine_time(machine),
+                                 .changes = kz_mirror_changes(feed->mirror)};
     struct kz_subscription *subscription = NULL;
     struct kz_situation situation;
     struct kz_queue_view queue;

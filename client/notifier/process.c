@@ -282,6 +282,7 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
     for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
         process->requests.has_channel[channel] = dispatcher_options.senders[channel].send != NULL;
     process->retention = (struct kz_retention){.database = process->requests.database,
+                                               .changes = kz_mirror_changes(process->mirror),
                                                .log = kz_mirror_log(process->mirror),
                                                .current_state = current_state,
                                                .context = process};

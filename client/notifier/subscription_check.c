@@ -12,6 +12,8 @@
 #define UNCONFIRMED_MS (7 * DAY_MS)
 /* The time after which an address is erased even if its final notification was not accepted. */
 #define ENDED_MS (30 * DAY_MS)
+/* The interval at which a subscription is checked while its application may resume. */
+#define RESUMPTION_POLL_MS 2000
 /* Daytime, in minutes after the territory's midnight. */
 #define DAYTIME_BEGIN (7 * 60)
 #define DAYTIME_END   (22 * 60)
@@ -118,6 +120,9 @@ enum kz_status kz_subscription_check(struct kz_subscription_store *store,
 
     out_check->due = due;
     out_check->daytime = is_just_requested ? 0 : next_daytime(&situation->local);
+    if (out_check->daytime == 0 && due == KZ_NOTIFICATION_LEFT &&
+        kz_application_may_resume(&situation->view, &situation->application))
+        out_check->daytime = now + RESUMPTION_POLL_MS;
     out_check->must_erase = is_quiet || has_expired(subscription, now);
     return status;
 }

@@ -9,7 +9,7 @@
 
 struct kz_subscription_check {
     enum kz_notification due;
-    int64_t daytime;  /* The cluster's time from which it may be sent, or 0 for now. */
+    int64_t daytime;  /* The cluster's time of the next check, or 0 if it may be sent now. */
     bool has_changed; /* The subscription was updated, and the caller must store it. */
     bool must_erase;  /* It has expired, or staff ended the application quietly. */
 };

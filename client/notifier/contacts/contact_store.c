@@ -86,7 +86,8 @@ enum kz_status kz_contact_write(struct kz_database *database,
 
 /* The obsolete contacts among at most DELETIONS_MAX rows. */
 struct obsolete_contacts {
-    const struct kz_machine *machine;
+    const struct kz_view *view;
+    bool has_kept;
     uint64_t last_read; /* The application of the last row, or 0 if there was no row. */
     size_t count;
     struct kz_sql_value applications[DELETIONS_MAX];
@@ -95,10 +96,16 @@ struct obsolete_contacts {
 static void on_candidate(void *context, const struct kz_sql_value *columns)
 {
     struct obsolete_contacts *found = context;
+    struct kz_application_view application;
 
     found->last_read = (uint64_t)columns[APPLICATION].integer;
-    if (is_obsolete(found->machine, columns))
+    if (!is_obsolete(found->view->machine, columns)) return;
+    if (kz_machine_application(found->view->machine, found->last_read, &application) &&
+        kz_application_may_resume(found->view, &application)) {
+        found->has_kept = true;
+    } else {
         found->applications[found->count++] = columns[APPLICATION];
+    }
 }
 
 static enum kz_status delete_all(struct kz_database *database,
@@ -112,23 +119,26 @@ static enum kz_status delete_all(struct kz_database *database,
     return kz_database_end(database, status, error);
 }
 
-enum kz_status kz_contact_delete_obsolete(struct kz_database *database,
-                                          const struct kz_machine *machine, uint64_t first,
-                                          uint64_t last, struct kz_error *error)
+enum kz_status kz_contact_delete_obsolete(struct kz_database *database, const struct kz_view *view,
+                                          uint64_t first, uint64_t last, bool *out_has_kept,
+                                          struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
+    bool has_kept = false;
 
     while (status == KZ_OK && first <= last) {
         const struct kz_sql_value parameters[] = {KZ_SQL_INTEGER_OF(first), KZ_SQL_INTEGER_OF(last),
                                                   KZ_SQL_INTEGER_OF(DELETIONS_MAX)};
-        struct obsolete_contacts found = {.machine = machine};
+        struct obsolete_contacts found = {.view = view};
         status = kz_database_select(
             database,
             "SELECT * FROM contacts WHERE application BETWEEN ? AND ? ORDER BY application LIMIT ?",
             parameters, 3, on_candidate, &found, error);
         if (status == KZ_OK && found.count > 0) status = delete_all(database, &found, error);
+        has_kept |= found.has_kept;
         if (found.last_read == 0) break;
         first = found.last_read + 1;
     }
+    if (status == KZ_OK) *out_has_kept = has_kept;
     return status;
 }

@@ -4,9 +4,9 @@
 #ifndef KZ_NOTIFIER_CONTACTS_CONTACT_STORE_H
 #define KZ_NOTIFIER_CONTACTS_CONTACT_STORE_H
 
+#include "client/gateway/views/view.h"
 #include "client/notifier/contacts/typed_text.h"
 #include "client/notifier/store/database.h"
-#include "statemachine/rules/machine.h"
 
 struct kz_family_contact {
     uint64_t application;
@@ -30,10 +30,11 @@ enum kz_status kz_contact_write(struct kz_database *database,
                                 const struct kz_family_contact *contacts, size_t count,
                                 struct kz_error *error);
 
-/* Deletes the contacts of the applications FIRST to LAST that are obsolete in MACHINE. The deletion
- * is durable after the next kz_database_maintain(). */
-enum kz_status kz_contact_delete_obsolete(struct kz_database *database,
-                                          const struct kz_machine *machine, uint64_t first,
-                                          uint64_t last, struct kz_error *error);
+/* Deletes the contacts of the applications FIRST to LAST that are obsolete in VIEW. The deletion is
+ * durable after the next kz_database_maintain(). A contact is kept while its application may resume
+ * (kz_application_may_resume()), and OUT_HAS_KEPT says whether there was one. */
+enum kz_status kz_contact_delete_obsolete(struct kz_database *database, const struct kz_view *view,
+                                          uint64_t first, uint64_t last, bool *out_has_kept,
+                                          struct kz_error *error);
 
 #endif

@@ -2,7 +2,8 @@
 /* Deletes contacts as soon as they are obsolete, and the staff log and reasons as they expire.
  *
  * An entry that ends an application or replaces its code deletes the contact at once. A sweep over
- * all contacts catches everything else. It runs at startup, once a day, and after a failure. */
+ * all contacts catches everything else. It runs at startup, once a day, and after a failure.
+ * It also runs an hour after a contact was kept because its child may be being reassigned. */
 #ifndef KZ_NOTIFIER_CONTACTS_RETENTION_H
 #define KZ_NOTIFIER_CONTACTS_RETENTION_H
 
@@ -11,20 +12,23 @@
 
 #include <uv.h>
 
+struct kz_change_index;
 struct kz_log;
 
-/* The owner sets the first four fields and zeroes the others. */
+/* The owner sets the first five fields and zeroes the others. */
 struct kz_retention {
     struct kz_database *database;
-    struct kz_log *log; /* The mirror's ledger. */
+    /* The mirror's change index and ledger. */
+    const struct kz_change_index *changes;
+    struct kz_log *log;
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
      * while the mirror is behind the cluster. */
     const struct kz_machine *(*current_state)(void *context, int64_t *out_now);
     void *context;
 
     uv_timer_t timer;
-    int64_t swept_at;   /* The time of the last sweep, or 0 if one is due. */
-    uint64_t io_errors; /* The database's count at that time. */
+    int64_t sweep_at;   /* The time of the next sweep, or 0 if one is due. */
+    uint64_t io_errors; /* The database's count at the last sweep. */
     bool is_failure_logged;
 };
 

@@ -12,6 +12,7 @@ static bool leads_to(const struct kz_step *step, const void *context)
     if (row != NULL && row->notification == notification) return true;
     switch (notification) {
     case KZ_NOTIFICATION_CATEGORY: return step->type == KZ_RECLASSIFY;
+    case KZ_NOTIFICATION_REASSIGNED: return step->type == KZ_LEAVE;
     case KZ_NOTIFICATION_NEW_CODE: return step->type == KZ_SECRET;
     case KZ_NOTIFICATION_LIST_CHANGED: return step->type == KZ_WISH || step->type == KZ_REINSTATE;
     case KZ_NOTIFICATION_TRANSFER_STOPPED: return step->type == KZ_WISH || step->type == KZ_DECLINE;
@@ -33,7 +34,7 @@ static bool has_cause(const struct kz_application_view *application,
     for (size_t i = 0; i < kz_transition_count; i++)
         if (kz_transitions[i].notification == notification && kz_transitions[i].after != 0)
             return true;
-    return notification == KZ_NOTIFICATION_NEW_CODE ||
+    return notification == KZ_NOTIFICATION_NEW_CODE || notification == KZ_NOTIFICATION_REASSIGNED ||
            notification == KZ_NOTIFICATION_LIST_CHANGED ||
            notification == KZ_NOTIFICATION_TRANSFER_STOPPED;
 }

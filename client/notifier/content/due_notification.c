@@ -2,8 +2,11 @@
 /* Compares an application with what its family knows, and finds the notification that is due. */
 #include "client/notifier/content/due_notification.h"
 
+#include "client/gateway/views/applications/changed_wishes.h"
 #include "client/gateway/views/applications/last_step.h"
 #include "client/notifier/content/transitions.h"
+#include "client/replay/history/reassignments.h"
+#include "client/replay/history/sections.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
 #include "statemachine/record/date.h"
@@ -26,6 +29,7 @@ _Static_assert(KZ_WISHES_MAX == 5, "CLOSED_WISHES has one bit for each wish");
  * reads that it lost one place before it reads that it has another. */
 static const enum kz_notification events[] = {
     KZ_NOTIFICATION_UNDONE,
+    KZ_NOTIFICATION_REASSIGNED,
     KZ_NOTIFICATION_TURN_MISSED,
     KZ_NOTIFICATION_LAPSED,
     KZ_NOTIFICATION_RENEWED,
@@ -53,6 +57,12 @@ static const enum kz_notification events[] = {
      BIT(KZ_NOTIFICATION_TRANSFER_COMPLETED) | BIT(KZ_NOTIFICATION_TRANSFER_LAPSED) |             \
      BIT(KZ_NOTIFICATION_TRANSFER_STOPPED))
 
+/* The notifications about sections. Earlier releases refuse a store that records one as sent, so
+ * they wait for version 6 of the rules, after which an operator cannot return to those releases. */
+#define ABOUT_SECTIONS                                                          \
+    (BIT(KZ_NOTIFICATION_WISH_LANGUAGE) | BIT(KZ_NOTIFICATION_PLACE_LANGUAGE) | \
+     BIT(KZ_NOTIFICATION_REASSIGNED))
+
 /* ---- The situation ---- */
 
 bool kz_application_has_ended(const struct kz_application_view *application)
@@ -61,6 +71,17 @@ bool kz_application_has_ended(const struct kz_application_view *application)
     KZ_ASSERT(application->destination == 0 || application->wishes[0] != 0);
     return application->state == KZ_WITHDRAWN ||
            (application->state == KZ_ENROLLED && application->wishes[0] == 0);
+}
+
+bool kz_application_may_resume(const struct kz_view *view,
+                               const struct kz_application_view *application)
+{
+    struct kz_reassignment found;
+
+    return application->state == KZ_ENROLLED && kz_application_has_ended(application) &&
+           kz_reassignments_find(view->changes, view->machine, application, UINT64_MAX, &found) &&
+           view->now - found.leave_time <= KZ_REASSIGNMENT_MS &&
+           application->attends == found.destination;
 }
 
 bool kz_application_owes_documents(const struct kz_application_view *application)
@@ -88,6 +109,7 @@ bool kz_situation_read(const struct kz_view *view, uint64_t application,
     struct kz_situation situation = {.view = *view, .application = {.number = application}};
     const uint32_t *wishes = situation.application.wishes;
     struct kz_kindergarten_fields wish;
+    struct kz_reassignment reassignment;
 
     if (application > kz_machine_applied(machine) ||
         !kz_machine_territory_at(machine, 1, &situation.local.territory, &situation.local.policy))
@@ -101,6 +123,10 @@ bool kz_situation_read(const struct kz_view *view, uint64_t application,
             situation.closed_wishes |= 1U << i;
     (void)kz_machine_kindergarten(machine, kindergarten_of(&situation.application),
                                   &situation.kindergarten);
+    situation.is_reassigned = situation.application.attends != 0 &&
+                              kz_reassignments_find(view->changes, machine, &situation.application,
+                                                    UINT64_MAX, &reassignment) &&
+                              reassignment.destination == situation.application.attends;
     *out_situation = situation;
     return true;
 }
@@ -259,18 +285,70 @@ static void refresh_lapse(struct kz_notified_state *notified, const struct kz_si
         notified->pending &= ~BIT(KZ_NOTIFICATION_RENEWED);
 }
 
+/* Returns true if KINDERGARTEN became a section, or changed its language, after the entry INDEX. */
+static bool has_new_language(const struct kz_view *view, uint32_t kindergarten, uint64_t index)
+{
+    struct kz_section section;
+
+    return kz_sections_find(view->changes, view->machine, kindergarten, &section) &&
+           section.since > index;
+}
+
+/* Notes the sections that are newer than NOTIFIED. The entry that makes a section has no step, so
+ * it is noted exactly once only because NOTIFIED is moved past it afterwards. */
+static void note_languages(struct kz_notified_state *notified, const struct kz_situation *situation)
+{
+    const struct kz_application_view *application = &situation->application;
+    const struct kz_view *view = &situation->view;
+
+    for (unsigned i = 0; i < KZ_WISHES_MAX && application->wishes[i] != 0; i++)
+        if (has_new_language(view, application->wishes[i], notified->index))
+            notified->pending |= BIT(KZ_NOTIFICATION_WISH_LANGUAGE);
+    if (has_new_language(view, situation->kindergarten.kindergarten, notified->index))
+        notified->pending |= BIT(KZ_NOTIFICATION_PLACE_LANGUAGE);
+    /* The notification of a referral or a transfer that is still to be sent has the language. */
+    if (notified->turn == 0 || notified->turn != kz_application_turn(application) ||
+        application->queue.kind != KZ_ORDINARY ||
+        !has_new_language(view, situation->kindergarten.kindergarten, 0))
+        notified->pending &= ~BIT(KZ_NOTIFICATION_PLACE_LANGUAGE);
+}
+
+static bool can_change_list(const struct kz_application_view *application)
+{
+    return kz_application_turn(application) == 0 && application->state != KZ_PAUSED; /* R31, R47 */
+}
+
+/* Drops unsent news about the language of a wish if the list was sent after that change. */
+static void refresh_wish_language(struct kz_notified_state *notified,
+                                  const struct kz_situation *situation)
+{
+    uint32_t changed[KZ_WISHES_MAX];
+
+    if ((notified->pending & BIT(KZ_NOTIFICATION_WISH_LANGUAGE)) == 0 ||
+        !can_change_list(&situation->application))
+        return;
+    kz_changed_wishes_find(situation->view.changes, situation->view.machine,
+                           &situation->application, changed);
+    if (changed[0] == 0) notified->pending &= ~BIT(KZ_NOTIFICATION_WISH_LANGUAGE);
+}
+
 /* Moves NOTIFIED to the last entry, and drops what is no longer true. */
 static void refresh(struct kz_notified_state *notified, const struct kz_situation *situation)
 {
     const struct kz_application_view *application = &situation->application;
     uint16_t years = years_of(situation);
 
+    note_languages(notified, situation);
     notified->index = kz_machine_applied(situation->view.machine);
     notified->time = kz_machine_time(situation->view.machine);
+    if ((notified->pending & BIT(KZ_NOTIFICATION_LEFT)) != 0)
+        notified->pending |= BIT(KZ_NOTIFICATION_REASSIGNED);
+    if (!situation->is_reassigned) notified->pending &= ~BIT(KZ_NOTIFICATION_REASSIGNED);
     notified->pending &= ~ENDINGS; /* The application has wishes again, or was reinstated. */
     /* Every entry that ends a turn is an event. Without one, a restore has removed the turn. */
-    if (notified->turn != 0 && kz_application_turn(application) == 0 && notified->pending == 0)
-        notified->pending = BIT(KZ_NOTIFICATION_UNDONE);
+    if (notified->turn != 0 && kz_application_turn(application) == 0 &&
+        (notified->pending & ~ABOUT_SECTIONS) == 0)
+        notified->pending |= BIT(KZ_NOTIFICATION_UNDONE);
     if (notified->list != list_of(application)) {
         replace_list(notified, list_of(application));
         /* A `decline` shortens the list (R18, R50), and has its own notification. */
@@ -279,6 +357,7 @@ static void refresh(struct kz_notified_state *notified, const struct kz_situatio
             notified->pending |= BIT(KZ_NOTIFICATION_LIST_CHANGED);
     }
     refresh_lapse(notified, situation);
+    refresh_wish_language(notified, situation);
     if (application->state != KZ_RESTING) notified->pending &= ~BIT(KZ_NOTIFICATION_RESTING);
     if (application->state != KZ_WAITING)
         notified->pending &= ~(BIT(KZ_NOTIFICATION_BACK) | BIT(KZ_NOTIFICATION_PASSED_OVER));
@@ -332,6 +411,15 @@ static bool is_morning_due(const struct kz_situation *situation)
     return (count > 0 && due[0].type == KZ_MORNING) || (count > 1 && due[1].type == KZ_MORNING);
 }
 
+/* Returns true if NOTIFIED has NOTIFICATION pending, and it may be sent. */
+static bool is_pending(const struct kz_situation *situation,
+                       const struct kz_notified_state *notified, enum kz_notification notification)
+{
+    return (notified->pending & BIT(notification)) != 0 &&
+           ((BIT(notification) & ABOUT_SECTIONS) == 0 ||
+            kz_machine_rules(situation->view.machine) >= KZ_RULES_WITH_RENEWAL);
+}
+
 static enum kz_notification find_condition(const struct kz_situation *situation,
                                            const struct kz_notified_state *notified)
 {
@@ -347,9 +435,12 @@ static enum kz_notification find_condition(const struct kz_situation *situation,
     if ((unknown & CLOSED_PLACE) != 0) return KZ_NOTIFICATION_PLACE_CLOSED;
     if (is_last_day_near(situation) && application->last_day != notified->last_day)
         return KZ_NOTIFICATION_LAST_DAY;
-    /* The rest concerns a family that waits for a turn, and so can change its list (R31, R47). */
-    if (turn != 0 || application->state == KZ_PAUSED) return KZ_NOTIFICATION_NONE;
+    if (is_pending(situation, notified, KZ_NOTIFICATION_PLACE_LANGUAGE))
+        return KZ_NOTIFICATION_PLACE_LANGUAGE;
+    if (!can_change_list(application)) return KZ_NOTIFICATION_NONE;
     if ((unknown & CLOSED_WISHES) != 0) return KZ_NOTIFICATION_WISH_CLOSED;
+    if (is_pending(situation, notified, KZ_NOTIFICATION_WISH_LANGUAGE))
+        return KZ_NOTIFICATION_WISH_LANGUAGE;
     if (application->state == KZ_ENROLLED) return KZ_NOTIFICATION_NONE;
     if ((unknown & NO_LIST) != 0) return KZ_NOTIFICATION_LIST_NEEDED;
     return years_of(situation) > notified->years ? KZ_NOTIFICATION_YEAR : KZ_NOTIFICATION_NONE;
@@ -378,7 +469,7 @@ enum kz_notification kz_notification_find(const struct kz_situation *situation,
     if (final != KZ_NOTIFICATION_NONE) return final;
     refresh(notified, situation);
     for (size_t i = 0; i < sizeof events / sizeof events[0]; i++)
-        if ((notified->pending & BIT(events[i])) != 0) return events[i];
+        if (is_pending(situation, notified, events[i])) return events[i];
     enum kz_notification condition = find_condition(situation, notified);
     return is_premature(condition, situation) ? KZ_NOTIFICATION_NONE : condition;
 }

@@ -28,6 +28,8 @@ struct kz_situation {
     /* The kindergarten of the referral, the destination of the transfer, or else the one that the
      * child attends. Its number is 0 if there is none. */
     struct kz_kindergarten_fields kindergarten;
+    /* True if the department has reassigned the child to the section that it attends. */
+    bool is_reassigned;
     /* The dispatcher sets these two for the notification that is due: the result of
      * kz_cause_find(), and whether staff have given a reason for that entry. */
     const struct kz_step *cause;
@@ -37,6 +39,12 @@ struct kz_situation {
 /* Returns true if APPLICATION waits for nothing: it is withdrawn, or it is enrolled and has neither
  * wishes nor a transfer. The notifier keeps no data about the family of such an application. */
 bool kz_application_has_ended(const struct kz_application_view *application);
+
+/* Returns true if APPLICATION has ended, but perhaps only for a moment: within the last hour, the
+ * department recorded that the child left a section. A reassignment then records the new section
+ * and enters the wishes again, so the family's data must be kept, and nothing may be sent yet. */
+bool kz_application_may_resume(const struct kz_view *view,
+                               const struct kz_application_view *application);
 
 /* Returns true if the family of APPLICATION has to bring documents to a kindergarten, for a
  * referral or for a transfer in which it is not confirmed yet. */

@@ -48,6 +48,9 @@ const char *kz_notification_name(enum kz_notification notification)
         [KZ_NOTIFICATION_RENEWED] = "renewed",
         [KZ_NOTIFICATION_TURN_CANCELLED] = "turn_cancelled",
         [KZ_NOTIFICATION_REFERRAL_CANCELLED] = "referral_cancelled",
+        [KZ_NOTIFICATION_WISH_LANGUAGE] = "wish_language",
+        [KZ_NOTIFICATION_PLACE_LANGUAGE] = "place_language",
+        [KZ_NOTIFICATION_REASSIGNED] = "reassigned",
     };
 
     KZ_ASSERT(notification < KZ_NOTIFICATION_END);

@@ -7,8 +7,10 @@
  * variant for the entry that caused it: TEXT_on_TYPE or TEXT_by_AUTHOR. */
 #include "client/notifier/content/templates.h"
 
+#include "client/gateway/views/applications/changed_wishes.h"
 #include "client/gateway/views/applications/ending.h"
 #include "client/gateway/views/base/date_text.h"
+#include "client/notifier/content/place_name.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
@@ -17,13 +19,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#define PARAGRAPH_SIZE 1024
-#define NAME_SIZE      128 /* A name in the ledger has at most 120 bytes. */
+#define LIST_SIZE      (KZ_WISHES_MAX * (KZ_PLACE_TITLE_SIZE + 2))
+#define PARAGRAPH_SIZE (LIST_SIZE + 1024)
 /* The longest address that an e-mail includes. The contacts file has no limit of its own, and a
  * longer one could displace the links at the end of the text. */
 #define DETAIL_SIZE_MAX 1200
 #define SCHEME          "https://"
-/* The characters in one part of a text message that is not plain ASCII. */
+/* The characters in one part of a text message that is plain ASCII, and of any other. */
+#define SMS_ASCII_MAX   160
 #define SMS_UNICODE_MAX 70
 
 #define BIT(name) KZ_NOTIFICATION_BIT(KZ_NOTIFICATION_##name)
@@ -36,6 +39,7 @@ struct draft {
     const char *name; /* The name of its texts in the catalogue. */
     bool is_reorganization;
     const struct kz_situation *situation;
+    struct kz_view view; /* That of the situation, with the directory and the language. */
     const struct kz_catalogue *catalogue;
     /* The details of the kindergarten, or NULL if the message does not ask for documents. */
     const json_t *details;
@@ -51,11 +55,14 @@ struct draft {
     char year[8];
     char kind[128];
     char category[128];
-    char town[NAME_SIZE];
-    char new_town[NAME_SIZE]; /* The territory and the application in which the child continues. */
+    char town[KZ_PLAIN_NAME_SIZE];
+    /* The territory and the application in which the child continues. */
+    char new_town[KZ_PLAIN_NAME_SIZE];
     char successor[24];
-    char kindergarten[NAME_SIZE];
-    char closed[KZ_WISHES_MAX * (NAME_SIZE + 2)];
+    struct kz_place_name place;
+    char wishes[LIST_SIZE]; /* The wishes that the notification is about. */
+    /* The language of those wishes or else of the place, or "" if they do not have the same. */
+    char language[KZ_PLAIN_NAME_SIZE];
 };
 
 static void format(const struct draft *draft, const char *group, const char *name,
@@ -66,10 +73,10 @@ static void format(const struct draft *draft, const char *group, const char *nam
         {"n", draft->position},          {"date", draft->date},
         {"applied", draft->applied},     {"year", draft->year},
         {"kind", draft->kind},           {"category", draft->category},
-        {"town", draft->town},           {"kindergarten", draft->kindergarten},
-        {"closed", draft->closed},       {"until", draft->until},
+        {"town", draft->town},           {"kindergarten", draft->place.title},
+        {"wishes", draft->wishes},       {"until", draft->until},
         {"new_town", draft->new_town},   {"successor", draft->successor},
-        {"days", draft->objection_days},
+        {"days", draft->objection_days}, {"language", draft->language},
     };
     kz_catalogue_format(draft->catalogue, group, name, values, sizeof values / sizeof values[0],
                         out, PARAGRAPH_SIZE);
@@ -87,6 +94,7 @@ static const char *phase_name(const struct draft *draft)
 
     if (application->destination != 0) return application->confirmed ? "confirmed" : "moving";
     if (application->until != 0) return "postponed";
+    if (kz_application_has_ended(application)) return "ended";
     return application->owed ? "owed" : state_name(draft);
 }
 
@@ -110,7 +118,8 @@ static enum kz_author author_of(const struct draft *draft)
 static bool names_department(const struct draft *draft)
 {
     const uint64_t set = BIT(CATEGORY) | BIT(QUEUE) | BIT(DATE) | BIT(IDENTITY) | BIT(ATTENDING) |
-                         BIT(RENEWED) | BIT(TURN_CANCELLED) | BIT(REFERRAL_CANCELLED);
+                         BIT(RENEWED) | BIT(TURN_CANCELLED) | BIT(REFERRAL_CANCELLED) |
+                         BIT(REASSIGNED);
 
     return (KZ_NOTIFICATION_BIT(draft->notification) & set) != 0 || draft->is_reorganization;
 }
@@ -121,7 +130,7 @@ static bool is_adverse(const struct draft *draft)
     const uint64_t set = BIT(WITHDRAWN) | BIT(LEFT) | BIT(DECLINED) | BIT(REVOKED) | BIT(OWED) |
                          BIT(RESTING) | BIT(CATEGORY) | BIT(QUEUE) | BIT(DATE) | BIT(ATTENDING) |
                          BIT(TURN_CANCELLED) | BIT(REFERRAL_CANCELLED) | BIT(TRANSFER_DECLINED) |
-                         BIT(TRANSFER_CANCELLED) | BIT(TRANSFER_STOPPED);
+                         BIT(TRANSFER_CANCELLED) | BIT(TRANSFER_STOPPED) | BIT(REASSIGNED);
 
     return (KZ_NOTIFICATION_BIT(draft->notification) & set) != 0 &&
            (author_of(draft) == KZ_AUTHOR_DEPARTMENT || author_of(draft) == KZ_AUTHOR_KINDERGARTEN);
@@ -167,6 +176,19 @@ static void format_news(const struct draft *draft, const char *group,
     format_with_author(draft, group, has_text(draft, group, specific) ? specific : name, out);
 }
 
+/* Formats the text NAME_named of GROUP, which names the language and no kindergarten. Returns false
+ * if the notification has no such text, or is not about one language. */
+static bool format_named(const struct draft *draft, const char *group,
+                         char out[static PARAGRAPH_SIZE])
+{
+    char name[64];
+
+    (void)snprintf(name, sizeof name, "%s_named", draft->name);
+    if (draft->language[0] == '\0' || !has_text(draft, group, name)) return false;
+    format(draft, group, name, out);
+    return true;
+}
+
 /* Returns true if the text of the notification leaves open what the family should do now. */
 static bool needs_advice(const struct draft *draft)
 {
@@ -178,10 +200,13 @@ static bool needs_advice(const struct draft *draft)
     case KZ_NOTIFICATION_TRANSFER:
     case KZ_NOTIFICATION_LAST_DAY:
     case KZ_NOTIFICATION_RENEWED:
+    case KZ_NOTIFICATION_PLACE_LANGUAGE:
     case KZ_NOTIFICATION_DEADLINE: return true;
+    case KZ_NOTIFICATION_REASSIGNED:
     case KZ_NOTIFICATION_CONFIRM: return false;
     case KZ_NOTIFICATION_YEAR:
     case KZ_NOTIFICATION_WISH_CLOSED:
+    case KZ_NOTIFICATION_WISH_LANGUAGE:
     case KZ_NOTIFICATION_LIST_NEEDED:
     case KZ_NOTIFICATION_PASSED_OVER: return state == KZ_RESTING;
     default: /* A turn, a referral or a transfer has its own notification. */
@@ -215,41 +240,52 @@ static void format_paragraph(const struct draft *draft, char out[static PARAGRAP
 
 /* ---- The values of the placeholders ---- */
 
-/* Appends NAME to the text in OUT. A name in the ledger may contain control characters, which would
- * let it pose as further lines of the message. */
-static void append_name(char *out, struct kz_text name)
+static struct kz_place_name name_of(const struct draft *draft, uint32_t kindergarten)
 {
-    char *end = out + strlen(out);
+    return kz_place_name_of(&draft->view, draft->catalogue, kindergarten,
+                            draft->situation->application.queue.kind);
+}
 
-    KZ_ASSERT(name.size < NAME_SIZE);
-    for (size_t i = 0; i < name.size; i++)
-        end[i] = (unsigned char)name.bytes[i] < ' ' ? (char)' ' : name.bytes[i];
-    end[name.size] = '\0';
+/* Lists the wishes that have a new language, or else those that are closed. */
+static void read_wishes(struct draft *draft)
+{
+    const struct kz_situation *situation = draft->situation;
+    uint32_t wishes[KZ_WISHES_MAX];
+    size_t size = 0;
+
+    for (unsigned i = 0; i < KZ_WISHES_MAX; i++)
+        wishes[i] =
+            (situation->closed_wishes & (1U << i)) != 0 ? situation->application.wishes[i] : 0;
+    if (draft->notification == KZ_NOTIFICATION_WISH_LANGUAGE)
+        kz_changed_wishes_find(draft->view.changes, draft->view.machine, &situation->application,
+                               wishes);
+    for (unsigned i = 0; i < KZ_WISHES_MAX; i++) {
+        if (wishes[i] == 0) continue;
+        const struct kz_place_name wish = name_of(draft, wishes[i]);
+        if (size == 0) memcpy(draft->language, wish.language, sizeof draft->language);
+        if (strcmp(draft->language, wish.language) != 0) draft->language[0] = '\0';
+        size += (size_t)snprintf(draft->wishes + size, sizeof draft->wishes - size, "%s%s",
+                                 size == 0 ? "" : ", ", wish.title);
+    }
 }
 
 static void read_names(struct draft *draft)
 {
-    const struct kz_situation *situation = draft->situation;
-    struct kz_kindergarten_fields wish;
-
-    append_name(draft->town, situation->local.territory.name);
-    append_name(draft->kindergarten, situation->kindergarten.name);
-    for (unsigned i = 0; i < KZ_WISHES_MAX; i++) {
-        if ((situation->closed_wishes & (1U << i)) == 0 ||
-            !kz_machine_kindergarten(situation->view.machine, situation->application.wishes[i],
-                                     &wish))
-            continue;
-        if (draft->closed[0] != '\0') append_name(draft->closed, (struct kz_text){", ", 2});
-        append_name(draft->closed, wish.name);
+    kz_plain_name_write(draft->situation->local.territory.name, draft->town);
+    draft->place = name_of(draft, draft->situation->kindergarten.kindergarten);
+    if (draft->notification == KZ_NOTIFICATION_WISH_CLOSED ||
+        draft->notification == KZ_NOTIFICATION_WISH_LANGUAGE) {
+        read_wishes(draft);
+    } else {
+        memcpy(draft->language, draft->place.language, sizeof draft->language);
     }
 }
 
 /* Chooses the texts of the notification. A family must not read that its child left the queue or
- * the kindergarten if the department moved the child, or closed its birth year. */
-static void choose_texts(struct draft *draft, const char *language)
+ * the kindergarten if the department moved or reassigned the child, or closed its birth year. */
+static void choose_texts(struct draft *draft)
 {
     const struct kz_situation *situation = draft->situation;
-    struct kz_view view = situation->view;
     struct kz_territory_fields town;
     struct kz_policy_fields policy;
 
@@ -257,12 +293,16 @@ static void choose_texts(struct draft *draft, const char *language)
     if (draft->notification != KZ_NOTIFICATION_WITHDRAWN &&
         draft->notification != KZ_NOTIFICATION_LEFT)
         return;
-    view.language = language;
-    struct kz_ending ending = kz_ending_find(&view, &situation->application);
+    if (situation->is_reassigned) {
+        draft->is_reorganization = true;
+        draft->name = kz_notification_name(KZ_NOTIFICATION_REASSIGNED);
+        return;
+    }
+    struct kz_ending ending = kz_ending_find(&draft->view, &situation->application);
     draft->is_reorganization = ending.reason != KZ_ENDING_NONE;
     if (draft->is_reorganization) draft->name = kz_ending_name(ending.reason);
     if (!kz_machine_territory(situation->view.machine, ending.territory, &town, &policy)) return;
-    append_name(draft->new_town, town.name);
+    kz_plain_name_write(town.name, draft->new_town);
     if (ending.has_same_code) {
         (void)snprintf(draft->successor, sizeof draft->successor, "%" PRIu64, ending.successor);
     } else {
@@ -397,12 +437,11 @@ static void write_mail(const struct draft *draft, const char *portal, const char
  * kindergarten's name. */
 static void write_push(const struct draft *draft, struct kz_notification_text *message)
 {
-    const char *name = draft->name;
     char news[PARAGRAPH_SIZE];
     char advice[PARAGRAPH_SIZE];
 
-    if (has_text(draft, "push", name)) {
-        format_with_author(draft, "push", name, news);
+    if (has_text(draft, "push", draft->name)) {
+        if (!format_named(draft, "push", news)) format_news(draft, "push", news);
     } else {
         format_paragraph(draft, news);
     }
@@ -412,7 +451,7 @@ static void write_push(const struct draft *draft, struct kz_notification_text *m
                    advice[0] == '\0' ? "" : " ", advice);
 }
 
-/* Returns true if TEXT is not plain ASCII and needs more than one part as a text message. */
+/* Returns true if TEXT needs more than one part as a text message. */
 static bool exceeds_one_part(const char *text)
 {
     size_t count = 0;
@@ -420,7 +459,7 @@ static bool exceeds_one_part(const char *text)
 
     for (; text[size] != '\0'; size++)
         count += ((unsigned char)text[size] & 0xC0) != 0x80;
-    return count != size && count > SMS_UNICODE_MAX;
+    return count > (count == size ? SMS_ASCII_MAX : SMS_UNICODE_MAX);
 }
 
 /* Replaces the dates of DRAFT with short ones. Only the end of a rest can be years away. */
@@ -436,25 +475,37 @@ static void shorten_dates(struct draft *draft)
     (void)snprintf(draft->until, sizeof draft->until, "%02d.%02d.%d", day, month, year);
 }
 
-/* A text message has a short date and a link without the language. If it still does not fit into
- * one part, the link also loses its scheme, which phones do not need. */
-static void write_sms(struct draft *draft, const char *portal, struct kz_notification_text *message)
+/* Writes a text message with the sentence TEXT and a link without the language. If it does not fit
+ * into one part, the link also loses its scheme, which phones do not need. */
+static void write_sms_text(const struct draft *draft, const char *text, const char *portal,
+                           struct kz_notification_text *message)
 {
-    char text[PARAGRAPH_SIZE];
     bool is_confirmation = draft->notification == KZ_NOTIFICATION_CONFIRM;
     const char *path = is_confirmation ? message->link : strchr(message->link + 1, '/');
 
-    shorten_dates(draft);
-    if (is_place_closed(draft) && needs_advice(draft)) {
-        format(draft, "sms", "place_closed", text); /* The other texts ask for the documents. */
-    } else {
-        format_news(draft, "sms", text);
-    }
     (void)snprintf(message->short_text, sizeof message->short_text, "%s %s%s", text, portal, path);
     if (!is_confirmation && exceeds_one_part(message->short_text) &&
         strncmp(portal, SCHEME, strlen(SCHEME)) == 0)
         (void)snprintf(message->short_text, sizeof message->short_text, "%s %s%s", text,
                        portal + strlen(SCHEME), path);
+}
+
+/* A text message names the language only if it still has one part then. */
+static void write_sms(struct draft *draft, const char *portal, struct kz_notification_text *message)
+{
+    char text[PARAGRAPH_SIZE];
+
+    shorten_dates(draft);
+    if (!is_place_closed(draft) && format_named(draft, "sms", text)) {
+        write_sms_text(draft, text, portal, message);
+        if (!exceeds_one_part(message->short_text)) return;
+    }
+    if (is_place_closed(draft) && needs_advice(draft)) {
+        format(draft, "sms", "place_closed", text); /* The other texts ask for the documents. */
+    } else {
+        format_news(draft, "sms", text);
+    }
+    write_sms_text(draft, text, portal, message);
 }
 
 void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification notification,
@@ -463,13 +514,17 @@ void kz_notification_text_write(const struct kz_subscription *to, enum kz_notifi
                                 const struct kz_catalogue *catalogue, const char *portal,
                                 struct kz_notification_text *out_message)
 {
-    struct draft draft = {
-        .notification = notification, .situation = situation, .catalogue = catalogue};
+    struct draft draft = {.notification = notification,
+                          .situation = situation,
+                          .view = situation->view,
+                          .catalogue = catalogue};
     struct kz_notification_text *message = out_message;
     bool is_confirmation = notification == KZ_NOTIFICATION_CONFIRM;
     char token[2 * KZ_ID_SIZE + 1];
 
-    choose_texts(&draft, languages[to->language]);
+    draft.view.directory = directory;
+    draft.view.language = languages[to->language];
+    choose_texts(&draft);
     read_values(&draft);
     if (is_adverse(&draft)) {
         draft.department =
@@ -481,9 +536,9 @@ void kz_notification_text_write(const struct kz_subscription *to, enum kz_notifi
                        (unsigned)(uint16_t)json_integer_value(days));
     } else if (needs_advice(&draft) && kz_application_owes_documents(&situation->application) &&
                !is_place_closed(&draft)) {
-        draft.details = kz_directory_find(
-            directory, situation->view.machine, situation->application.queue.territory,
-            situation->kindergarten.kindergarten, languages[to->language]);
+        draft.details =
+            kz_directory_facts(directory, situation->view.machine, situation->view.changes,
+                               situation->kindergarten.kindergarten, languages[to->language]);
     }
     (void)kz_hex_write(to->token, KZ_ID_SIZE, token);
     message->to = to;

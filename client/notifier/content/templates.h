@@ -14,7 +14,8 @@
 
 struct kz_notification_text {
     const struct kz_subscription *to;
-    char summary[2048]; /* The subject of an e-mail, or the text of a push message. */
+    char summary[KZ_NOTIFICATION_TEXT_SIZE]; /* The subject of an e-mail, or the text of a push
+                                                message. */
     /* The path of the page that the message links to, for example /kk/n/97188. */
     char link[128];
     /* The URL that ends the subscription on a POST (RFC 8058). It is empty in a final notification
@@ -26,8 +27,8 @@ struct kz_notification_text {
 };
 
 /* Writes the texts of NOTIFICATION about SITUATION for the subscription TO. DIRECTORY supplies the
- * kindergarten's address. CATALOGUE is the message catalogue of the subscription's language. PORTAL
- * is the portal's URL, without a trailing slash. */
+ * kindergarten's address and language. CATALOGUE is the message catalogue of the subscription's
+ * language. PORTAL is the portal's URL, without a trailing slash. */
 void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification notification,
                                 const struct kz_situation *situation,
                                 struct kz_details_directory *directory,

@@ -4,7 +4,7 @@
 #include "tests/statemachine/base/testing.h"
 
 #include "client/notifier/dispatcher.h"
-#include "client/replay/history/change_index.h"
+#include "client/replay/history/wish_and_place_rows.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <stdlib.h>
@@ -55,11 +55,12 @@ static void send_mail(void *context, const struct kz_notification_text *message,
 static void apply(struct kz_entry entry)
 {
     struct kz_steps steps = {.count = 0};
+    uint32_t step_count = 0;
 
     assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
-    assert_true(kz_steps_read(&steps, town.machine, &entry));
+    assert_true(kz_index_rows_read(&steps, town.machine, &entry, &step_count));
     assert_int_equal(kz_change_index_add(&changes, steps.items, steps.count, NULL), KZ_OK);
-    for (uint32_t i = 0; i < steps.count; i++)
+    for (uint32_t i = 0; i < step_count; i++)
         if (steps.items[i].application == family)
             address->recurred |= kz_notified_add_step(&address->notified, &steps.items[i]);
     kz_steps_finish(&steps);
@@ -114,7 +115,7 @@ static struct kz_channel_metrics metrics(void)
     return kz_dispatcher_metrics(dispatcher).channels[KZ_CHANNEL_MAIL];
 }
 
-static int set_up(void **state)
+static int set_up_with_rules(uint32_t rules)
 {
     struct kz_error error;
     struct kz_entry version = town_entry(KZ_VERSION_ENTRY);
@@ -126,7 +127,6 @@ static int set_up(void **state)
         .portal = "https://kezek.example.kz",
         .current_state = current_state,
     };
-    (void)state;
     (void)snprintf(directory, sizeof directory, "/tmp/kezek-dispatcher-XXXXXX");
     if (mkdtemp(directory) == NULL ||
         kz_subscription_store_open(directory, &store, &error) != KZ_OK)
@@ -146,13 +146,25 @@ static int set_up(void **state)
     address->language = 2;
     address->is_confirmed = true;
     address->address = strdup("a@example.kz");
-    version.version.rules = kz_rules_known();
+    version.version.rules = rules;
     apply(version);
     secret.secret = (struct kz_secret_fields){family, {1}};
     apply(secret);
     (void)kz_machine_secret(town.machine, family, address->code_hash);
     kz_dispatcher_mark_notified(dispatcher, address);
     return 0;
+}
+
+static int set_up(void **state)
+{
+    (void)state;
+    return set_up_with_rules(kz_rules_known());
+}
+
+static int set_up_version_5(void **state)
+{
+    (void)state;
+    return set_up_with_rules(KZ_RULES_WITH_ATTENDANCE);
 }
 
 static int tear_down(void **state)
@@ -576,6 +588,72 @@ static void the_author_is_found_in_an_earlier_queue(void **state)
     assert_non_null(strstr(check(), "no longer held for you. This happened automatically"));
 }
 
+/* Makes KINDERGARTEN a section of kindergarten 1. MORE is further members of its details. */
+static void make_section(uint32_t kindergarten, const char *language, const char *more)
+{
+    struct kz_entry entry = town_entry(KZ_DETAILS);
+    char content[1024];
+    int size = snprintf(content, sizeof content,
+                        "{\"section\":{\"parent\":1,\"language\":\"%s\"}%s}", language, more);
+
+    entry.details = (struct kz_details_fields){1, kindergarten, {content, (uint32_t)size}};
+    apply(entry);
+}
+
+static void wish_for(uint32_t first, uint32_t second)
+{
+    struct kz_entry entry = town_entry(KZ_WISH);
+
+    entry.wish = (struct kz_wish_fields){family, {first, second}};
+    apply(entry);
+    (void)check();
+}
+
+static void news_of_a_section_waits_until_earlier_releases_cannot_return(void **state)
+{
+    struct kz_entry version = town_entry(KZ_VERSION_ENTRY);
+    (void)state;
+    wish_for(1, 0);
+    make_section(1, "kk", "");
+    assert_string_equal(check(), "");
+    version.version.rules = KZ_RULES_WITH_RENEWAL;
+    apply(version);
+    assert_non_null(strstr(check(), "only these groups: Garden (Kazakh groups)."));
+    assert_string_equal(check(), "");
+}
+
+static void news_of_a_section_is_dropped_if_the_list_is_sent_again_at_night(void **state)
+{
+    (void)state;
+    wish_for(1, 0);
+    pass_time(0, 23);
+    make_section(1, "kk", "");
+    assert_string_equal(check(), "");
+    wish_for(1, 0);
+    pass_time(1, 7);
+    apply_to_family(KZ_REST);
+    assert_non_null(strstr(wait_for_mail(), "on a break"));
+    assert_null(strstr(accepted, "Kazakh"));
+}
+
+static void the_language_survives_the_longest_names(void **state)
+{
+    struct kz_entry rename = town_entry(KZ_KINDERGARTEN);
+    char name[KZ_NAME_SIZE_MAX];
+    char more[512];
+    (void)state;
+    memset(name, 'N', sizeof name);
+    rename.kindergarten = (struct kz_kindergarten_fields){1, 1, {name, sizeof name}, true};
+    apply(rename);
+    wish_for(1, 2);
+    (void)snprintf(more, sizeof more,
+                   ",\"language_names\":[{\"language\":\"sah\",\"name\":\"%0300d\"}]", 0);
+    make_section(1, "az", more);
+    make_section(2, "sah", "");
+    assert_non_null(strstr(check(), "NN (Azerbaijani groups), NN"));
+    assert_non_null(strstr(accepted, "NN (sah groups). If that suits you"));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -609,6 +687,11 @@ int main(void)
         TEST(a_lapse_after_a_renewal_is_sent),
         TEST(a_correction_reports_the_cancelled_referral_and_the_new_queue),
         TEST(the_author_is_found_in_an_earlier_queue),
+        cmocka_unit_test_setup_teardown(
+            news_of_a_section_waits_until_earlier_releases_cannot_return, set_up_version_5,
+            tear_down),
+        TEST(news_of_a_section_is_dropped_if_the_list_is_sent_again_at_night),
+        TEST(the_language_survives_the_longest_names),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -6,6 +6,7 @@
 #include "client/notifier/content/cause.h"
 #include "client/notifier/content/templates.h"
 #include "client/notifier/content/transitions.h"
+#include "client/replay/history/wish_and_place_rows.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <inttypes.h>
@@ -54,8 +55,11 @@ static struct kz_situation situation_of(const struct family *family)
 
 static void index_steps(const struct kz_entry *entry)
 {
-    assert_true(kz_steps_read(&steps, town.machine, entry));
+    uint32_t step_count = 0;
+
+    assert_true(kz_index_rows_read(&steps, town.machine, entry, &step_count));
     assert_int_equal(kz_change_index_add(&changes, steps.items, steps.count, NULL), KZ_OK);
+    steps.count = step_count;
 }
 
 static void destroy_town(void)
@@ -83,15 +87,18 @@ static void check_languages(enum kz_notification notification, struct kz_situati
                    notification == KZ_NOTIFICATION_TRANSFER;
 
     char link[32];
-    /* The limits hold for a number of six digits. */
+    char portal[64];
+    /* The limits hold for a number of six digits, so a shorter one gets a longer host name. */
     size_t missing = strlen(".kz/n/123456") - (size_t)snprintf(link, sizeof link, ".kz/n/%" PRIu64,
                                                                situation.application.number);
+    (void)snprintf(portal, sizeof portal, "https://%.*s%s", (int)missing, "wwwww",
+                   strrchr(PORTAL, '/') + 1);
 
     for (uint8_t language = 0; language < KZ_SUBSCRIPTION_LANGUAGES; language++) {
         struct kz_subscription to = {.language = language, .channel = KZ_CHANNEL_PROGRAM};
         const struct kz_catalogue *catalogue = catalogues[language];
 
-        kz_notification_text_write(&to, notification, &situation, directory, catalogue, PORTAL,
+        kz_notification_text_write(&to, notification, &situation, directory, catalogue, portal,
                                    &text);
         size_t count = count_characters(text.short_text);
         bool is_ascii = count == strlen(text.short_text);
@@ -99,7 +106,7 @@ static void check_languages(enum kz_notification notification, struct kz_situati
             assert_in_range(count, 40, 70);
             count -= strlen("https://");
         }
-        assert_in_range(count + missing, 40, is_ascii ? 160 : 70);
+        assert_in_range(count, 40, is_ascii ? 160 : 70);
         assert_non_null(strstr(text.short_text, link));
         if (has_day && (situation.application.state == KZ_CALLED || situation.kindergarten.open))
             assert_true(strcspn(text.short_text, "0123") < strcspn(text.short_text, "/"));
@@ -200,7 +207,8 @@ static void check_family(struct family *family, const struct kz_entry *entry)
 {
     /* These conditions wait while they do not concern the family, so they can follow any change. */
     const uint64_t postponed = BIT(KZ_NOTIFICATION_YEAR) | BIT(KZ_NOTIFICATION_WISH_CLOSED) |
-                               BIT(KZ_NOTIFICATION_LIST_NEEDED);
+                               BIT(KZ_NOTIFICATION_LIST_NEEDED) |
+                               BIT(KZ_NOTIFICATION_WISH_LANGUAGE);
     const struct kz_application_view application = situation_of(family).application;
     bool has_moved = entry->type == KZ_WISH;
     uint64_t demanded = note_steps(family, &has_moved);
@@ -286,6 +294,13 @@ static struct kz_entry entry_of_territory(enum kz_entry_type type)
     } else if (type == KZ_KINDERGARTEN) {
         entry.kindergarten =
             (struct kz_kindergarten_fields){kindergarten, 1, {"Garden", 6}, below(3) != 0};
+    } else if (type == KZ_DETAILS) {
+        static char content[64];
+        /* The second language has the longest name in the catalogue. */
+        int size = snprintf(content, sizeof content,
+                            "{\"section\":{\"parent\":%" PRIu32 ",\"language\":\"%s\"}}",
+                            kindergarten, below(2) == 0 ? "kk" : "az");
+        entry.details = (struct kz_details_fields){1, kindergarten, {content, (uint32_t)size}};
     } else if (type == KZ_VACANCY || type == KZ_RETRACT) {
         entry.places = (struct kz_places_fields){kindergarten, 2021, KZ_ORDINARY, 1};
     }
@@ -507,6 +522,29 @@ static uint64_t add_child(uint32_t territory, uint16_t birth_year, uint8_t child
     return kz_machine_applied(town.machine);
 }
 
+static void the_texts_of_a_reassignment_fit_each_channel(void **state)
+{
+    static const char *const languages[] = {"kk", "ru", "en"};
+    (void)state;
+
+    for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
+        catalogues[i] = kz_catalogue_open(languages[i]);
+    directory = kz_directory_create();
+    town = town_create();
+    struct kz_situation situation =
+        situation_of(&(struct family){.application = town_application(&town, KZ_GENERAL)});
+    situation.application.state = KZ_ENROLLED;
+    situation.is_reassigned = true;
+    check_languages(KZ_NOTIFICATION_LEFT, situation);
+    situation.application.wishes[0] = 1;
+    check_languages(KZ_NOTIFICATION_REASSIGNED, situation);
+
+    destroy_town();
+    kz_directory_destroy(directory);
+    for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
+        kz_catalogue_close(catalogues[i]);
+}
+
 static void a_reorganization_is_not_reported_as_a_withdrawal(void **state)
 {
     static const char *const languages[] = {"kk", "ru", "en"};
@@ -564,6 +602,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_entry_type_has_a_row),
         cmocka_unit_test(the_table_has_exactly_the_transitions_of_the_rules),
+        cmocka_unit_test(the_texts_of_a_reassignment_fit_each_channel),
         cmocka_unit_test(a_reorganization_is_not_reported_as_a_withdrawal),
         cmocka_unit_test(the_manual_describes_every_notification),
     };
