@@ -48,32 +48,43 @@ function titles(file) {
 }
 
 /** Groups of the heaviest pages. No code may enumerate their keys. */
-const TREE_SHAKEN = ["apply", "button", "decided", "demo", "form", "frame", "network", "objecting", "persistence", "places", "position", "receipt",
-  "referral", "refused", "staff", "standing", "state", "turn", "wait", "when", "wishes"];
+const TREE_SHAKEN = ["about", "apply", "button", "check", "choice", "closure", "decided", "demand", "demo", "filtering", "form", "frame", "network",
+  "objecting", "persistence", "places", "position", "receipt", "referral", "refused", "staff", "standing", "state", "task", "teaching", "town",
+  "town_search", "turn", "twins", "views", "wait", "when", "wishes"];
 
-/** From a namespace import, esbuild bundles only the sentences that are used. That does not help a file that computes a key. */
-const bindingOf = (source, group, name) => (TREE_SHAKEN.includes(group) && !source.includes(`${name}[`) ? `* as ${name}` : name);
+const fileOf = (folder, language) => fileURLToPath(new URL(`../common/i18n${folder}/${language}.json`, import.meta.url));
 
-/** Imports each group of a catalogue as a module of its own. esbuild puts a module into one chunk, so otherwise a page
- * would load at once the sentences of the code that it loads later. */
-const importGroups = (source) =>
+/** Returns the statement that binds a group to NAME in SOURCE. A tree-shaken group becomes an enum, whose members esbuild
+ * inlines, so each sentence goes into the chunk of the code that uses it. That does not help a file that computes a key.
+ * Any other group is a module of its own, which esbuild puts into one chunk. */
+function bindGroup(source, language, folder, group, name) {
+  if (!TREE_SHAKEN.includes(group) || source.includes(`${name}[`)) return `import ${name} from "group:${folder}#${group}";`;
+  const members = Object.entries(readCatalogue(fileOf(folder, language))[group]).map(([key, text]) => `"${key}" = ${JSON.stringify(text)}`);
+  return `const enum ${name} { ${members.join(", ")} }`;
+}
+
+const importGroups = (source, language) =>
   source.replace(/^import \{([^}]+)\} from "words((?:\/\w+)?)";/gm, (_, names, folder) =>
-    [...names.matchAll(/(\w+)(?: as (\w+))?/g)].map(([, name, as = name]) => `import ${bindingOf(source, name, as)} from "group:${folder}#${name}";`).join(" "),
+    [...names.matchAll(/(\w+)(?: as (\w+))?/g)].map(([, group, name = group]) => bindGroup(source, language, folder, group, name)).join(" "),
   );
 
 /** Lets esbuild omit from a browser's script what a page shows only when the build renders it. */
 const forPlatform = (source, platform) => (platform === "node" ? source : source.replaceAll('typeof document === "undefined"', "false"));
 
-const readSource = memoize((path, platform) => importGroups(forPlatform(readFileSync(path, "utf8"), platform)));
+/** Compiles JSX into calls of createElement(), which are shorter than those of the automatic runtime. */
+const CLASSIC_JSX = '/* @jsxRuntime classic @jsx jsxElement @jsxFrag jsxFragment */ import { createElement as jsxElement, Fragment as jsxFragment } from "preact";';
+
+const readSource = memoize((path, platform, language) =>
+  (path.endsWith("x") ? CLASSIC_JSX : "") + importGroups(forPlatform(readFileSync(path, "utf8"), platform), language));
 const calendarText = memoize((language) => JSON.stringify(calendar(language)));
 
 /** An esbuild plugin. */
 export const spoken = (language) => ({
   name: "spoken",
   setup(build) {
-    const words = (folder) => fileURLToPath(new URL(`../common/i18n${folder}/${language}.json`, import.meta.url));
+    const words = (folder) => fileOf(folder, language);
     build.onLoad({ filter: /\.tsx?$/ }, ({ path }) => ({
-      contents: readSource(path, build.initialOptions.platform),
+      contents: readSource(path, build.initialOptions.platform, language),
       loader: path.endsWith("x") ? "tsx" : "ts",
     }));
     build.onResolve({ filter: /^group:/ }, ({ path }) => ({ path: path.slice("group:".length), namespace: "group" }));

@@ -46,6 +46,6 @@ export function areEqual(a: Uint8Array, b: Uint8Array): boolean {
 
 export async function sha256(bytes: Bytes): Promise<Bytes> {
   // Browsers offer their own for https, and to pages of the same machine.
-  if (!(crypto.subtle as unknown)) return (await import("@noble/hashes/sha2")).sha256(bytes) as Bytes;
+  if (!(crypto.subtle as unknown)) return (await import("./sha256")).sha256(bytes) as Bytes;
   return new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
 }

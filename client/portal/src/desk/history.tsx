@@ -8,7 +8,7 @@ import { desk, stored_reasons as words } from "words/desk";
 import type { Application, Changes } from "../data/answers";
 import { useAsk } from "../data/ask";
 import { useReasons } from "../decisions/reasons";
-import { Moves } from "../number/moves";
+import { Moves } from "../number/history";
 import { Button, Way } from "../parts/button";
 import type { Session } from "../staff/session";
 import { fullDate, hour } from "../words/dates";

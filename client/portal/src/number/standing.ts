@@ -6,8 +6,18 @@ import { standing } from "words/families";
 import type { Application } from "../data/answers";
 import { t } from "../words/say";
 
+/** A computed key would load the whole group. */
+const STATES = {
+  called: standing.called,
+  referred: standing.referred,
+  resting: standing.resting,
+  paused: standing.paused,
+  enrolled: standing.enrolled,
+  withdrawn: standing.withdrawn,
+};
+
 export function standingOf(application: Application): string {
   if (application.ended_by && application.state === "withdrawn") return application.ended_by === "family" ? standing.by_family : standing.by_staff;
-  if (application.state !== "waiting") return standing[application.state];
+  if (application.state !== "waiting") return STATES[application.state];
   return application.position === 1 ? position.first : t(standing.ahead, { n: application.position - 1 });
 }

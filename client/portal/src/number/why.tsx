@@ -7,7 +7,8 @@ import type { Application, Changes } from "../data/answers";
 import { Button } from "../parts/button";
 import { addDays, fullDate } from "../words/dates";
 import { t } from "../words/say";
-import { linesOf, Moves } from "./moves";
+import { Moves } from "./history";
+import { linesOf } from "./moves";
 import { Stairs } from "./stairs";
 
 /** The length of a history, unless the request names its start. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Bitmap2D } from "lean-qr";
+import type { Bitmap2D } from "lean-qr/nano";
 
 /** A QR code, black on white: one path, a module being one unit. Scanners need the free edge of four. */
 export function Qr({ code, label }: { code: Bitmap2D; label: string }) {

@@ -15,6 +15,6 @@ export async function isSignedBy(key: Bytes, signature: Bytes, text: Bytes): Pro
   const imported = await importKey(key);
   if (imported) return crypto.subtle.verify("Ed25519", imported, signature, text);
   const { hashes, verifyAsync } = await import("@noble/ed25519");
-  if (!(crypto.subtle as unknown)) hashes.sha512Async = async (text) => (await import("@noble/hashes/sha2")).sha512(text) as Bytes;
+  if (!(crypto.subtle as unknown)) hashes.sha512Async = async (text) => (await import("./sha512")).sha512(text) as Bytes;
   return verifyAsync(signature, text, key, { zip215: false }).catch(() => false);
 }
