@@ -233,7 +233,7 @@ function city() {
     name: i === 300 ? "№ 7 Айгөлек" : `Балапан ${i + 1}`,
     open: true,
     district: DISTRICTS[i % 3],
-    languages: i % 2 ? ["ru"] : ["kk"],
+    taught_in: [i % 2 ? { language: "ru", name: "орысша" } : { language: "kk", name: "қазақша" }],
     address: `Бөгенбай батыр көшесі, ${i + 1}`,
   }));
   const [list] = answers.bulletins.lists;
@@ -254,7 +254,7 @@ test("one of 420 kindergartens is found by its name, district and language", asy
       assert.match(await rows.first().innerText(), /№ 7 Айгөлек/);
       await page.fill("#search", "");
       await page.selectOption("#district", "Есіл");
-      await page.selectOption("#language", { label: "орысша" });
+      await page.getByLabel("Орысша", { exact: true }).check();
       await page.getByText("70 балабақша табылды.").waitFor();
       await page.fill("#search", "Жұлдыз");
       await page.getByText("Мұндай балабақша табылмады.").waitFor();

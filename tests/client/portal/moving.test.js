@@ -14,7 +14,7 @@ const IIN = "229999500015";
 const TRANSFER = { destination: 2, last_day: "2026-11-27", confirmed: false, extended: false };
 const DETAILS = {
   legal_name: "«Күншуақ» <b>бөбекжайы</b> КМҚК",
-  groups: [{ name: "Гүлдер", birth_year: 2022, language: "kk", capacity: 25 }, { name: "Жұлдыз", birth_year: 2021 }],
+  groups: [{ name: "Гүлдер", birth_year: 2022, taught_in: { language: "kk", name: "Kazakh" }, capacity: 25 }, { name: "Жұлдыз", birth_year: 2021 }],
 };
 const enrolled = { ...called, state: "enrolled", sentence: "enrolled", bulletin: null, last_day: null };
 const resting = { ...enrolled, state: "resting", sentence: "resting" };
@@ -98,14 +98,14 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     const details = await page.innerText("main");
     assert.match(details, /<b>бөбекжайы<\/b>[^]*Гүлдер[^]*birth certificate[^]*has not confirmed yet[^]*do not give up your place/);
     assert.doesNotMatch(details, /Жұлдыз/);
-    await press(page, "We do not want this kindergarten");
-    await press(page, "Decline the kindergarten");
-    await shows(page, "You declined the kindergarten");
+    await press(page, "We do not want this place");
+    await press(page, "Decline the place");
+    await shows(page, "You declined the place");
     await shows(page, "We go on looking");
 
     answers[PATH].family.transfer = { ...TRANSFER, destination: 3, confirmed: true };
     await reload(page);
-    await shows(page, "The new kindergarten has confirmed");
+    await shows(page, "The kindergarten has confirmed");
     await openView(page, "place");
     await press(page, "We no longer want to move");
     await press(page, "Stop the transfer");
@@ -156,8 +156,8 @@ test("a refusal is shown only while it is true, and the end of a transfer is exp
     // Another phone declines first.
     refuse("decline", 412, "changed", undefined, { transfer: null, wishes: [3] });
     await openView(page, "place");
-    await press(page, "We do not want this kindergarten");
-    await press(page, "Decline the kindergarten");
+    await press(page, "We do not want this place");
+    await press(page, "Decline the place");
     await shows(page, "Refused: changed");
     await openView(page, "wishes");
     await page.locator("#wishes .notice").waitFor();
@@ -270,7 +270,7 @@ const SCREENS = [
   [/nothing to do with you[^]*We go on looking/, "cancelled", PAGE, ended("own_transfer_cancelled", { wishes: [2] }), null, ".next .button"],
   [/did not confirm your documents[^]*send a new list/, "lapsed", PAGE, ended("own_transfer_lapsed"), null, ".present .where"],
   [/did not have the place/, "revoked", PAGE, ended("own_transfer_revoked", { wishes: [2] }), null, ".next .button"],
-  [/new kindergarten was closed[^]*replace them/, "destination-closed", PAGE, ended("own_transfer_closed", { wishes: [2] }, { closed: 2 }), null, ".next .button"],
+  [/new kindergarten or group was closed[^]*replace them/, "destination-closed", PAGE, ended("own_transfer_closed", { wishes: [2] }, { closed: 2 }), null, ".next .button"],
   [/^(?![^]*is safe)[^]*Your kindergarten is closed/, "own-closed", PAGE, () => townWith({ wishes: [2] }, { closed: 1 }), null, ".next .button"],
   [/has left[^]*please apply again/, "left", PAGE, ended("own_left", { attends: null }), null, ".next"],
   [/enrolled with another application/, "elsewhere", PAGE, ended("own_enrolled_elsewhere", { attends: null }), null, ".next"],

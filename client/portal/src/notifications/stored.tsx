@@ -4,9 +4,9 @@ import { useState } from "preact/hooks";
 import { contact as words, telling } from "words/addresses";
 
 import type { Address, Addresses, Application } from "../data/answers";
-import { useKept } from "../data/kept";
+import { useKindergartens } from "../data/kindergartens";
+import { wholeNameOf } from "../data/sections";
 import { canPush } from "../data/push";
-import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { nearTime } from "../words/dates";
@@ -77,8 +77,11 @@ export function Stored({ application, answer: { ways, addresses, contact, contac
 
 function Looks({ looks, application }: { looks: Addresses["looks"]; application: Application }) {
   const needsNames = looks.some(({ kindergarten }) => kindergarten !== null);
-  const known = useKept<Schemas["Kindergartens"]>(needsNames ? `territories/${application.territory}/kindergartens` : null);
-  const nameOf = (number: number) => known.value?.kindergartens.find(({ kindergarten }) => kindergarten === number)?.name ?? words.kindergarten;
+  const { find } = useKindergartens(needsNames ? application.territory : undefined);
+  const nameOf = (number: number) => {
+    const found = find(number);
+    return found ? wholeNameOf(found) : words.kindergarten;
+  };
   return (
     <details class="disclosure">
       <summary>{words.looks}</summary>

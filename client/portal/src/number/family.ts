@@ -9,6 +9,7 @@ import { useKindergartens } from "../data/kindergartens";
 import { isWorking } from "../notifications/reach";
 import { hasOtherList, lacksCode, useTwins } from "../wishes/twins";
 import { useWished } from "../wishes/wished";
+import { useChangedWishes } from "./changedWishes";
 import type { ListFacts, Reach } from "./progress";
 
 export type Family = ReturnType<typeof useFamily>;
@@ -23,7 +24,9 @@ function reachOf({ ways, addresses }: Addresses): Reach {
 export function useFamily(application: Application | undefined, child: Child | undefined, town: Territory | undefined, again: () => void) {
   const sent = child && (application?.state === "waiting" || application?.state === "resting") ? application.family?.wishes : undefined;
   const wished = useWished(application, child, application, again);
-  const kindergartens = useKindergartens(sent || application?.family?.attends || application?.family?.kindergarten ? application!.territory : undefined);
+  const hasKindergarten = sent || application?.family?.attends || application?.family?.kindergarten;
+  const kindergartens = useKindergartens(hasKindergarten ? application!.territory : undefined, application?.kind);
+  const changed = useChangedWishes(child && application, kindergartens);
   const twins = useTwins(sent && application);
   const { exists: hasNotifications, outage } = useNotifier(!!child);
   const [addresses, onAddresses] = useState<Addresses>();
@@ -42,5 +45,5 @@ export function useFamily(application: Application | undefined, child: Child | u
       isComplete: kindergartens.isAnswered && twins.all.every((twin) => twin.application),
     };
   }
-  return { hasList: !!sent, wished, kindergartens, twins, list, hasNotifications, reach, outage, onAddresses };
+  return { hasList: !!sent, wished, changed, kindergartens, twins, list, hasNotifications, reach, outage, onAddresses };
 }

@@ -10,6 +10,7 @@ import type { Kindergartens } from "../data/kindergartens";
 import { About } from "../parts/about";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
+import { describeTeaching } from "../parts/teaching";
 import { dayWeekday } from "../words/dates";
 import { address, rich } from "../words/say";
 import { LastDays } from "./days";
@@ -33,9 +34,11 @@ interface WhereProps {
 export function Where({ application, kindergarten, kindergartens, isFull }: WhereProps): VNode {
   const place = kindergartens.find(kindergarten);
   if (!place) return <Failed {...kindergartens} />;
+  const teaching = describeTeaching(place, application, { isBrief: kindergarten === application.family?.attends });
   return (
     <div class="where">
-      <b>{place.name}</b>
+      <b>{kindergartens.nameOf(place.kindergarten)}</b>
+      {teaching && <span>{teaching}</span>}
       {place.address && <span>{address(place.address)}</span>}
       {place.phone && <a href={`tel:${place.phone.replace(/[^+\d]/g, "")}`}>{place.phone}</a>}
       {isFull && <About kindergarten={place} queue={application} />}

@@ -5,7 +5,7 @@
 /** `unknown` means that the answer has not arrived, and `not_offered` that the town sends no notifications. */
 export type Reach = "unknown" | "not_offered" | "none" | "unreached" | "reached";
 
-export type Task = "unsent" | "choose" | "closed" | "twin" | "passed" | "some_closed" | "notify" | "unreached";
+export type Task = "unsent" | "choose" | "closed" | "twin" | "changed" | "passed" | "some_closed" | "notify" | "unreached";
 
 /** The facts about a family's list in a town that assigns places by wishes. */
 export interface ListFacts {
@@ -36,10 +36,12 @@ function findAdvice({ isPassedOver, closedCount }: ListFacts): Task | undefined 
   return closedCount > 0 ? "some_closed" : undefined;
 }
 
-/** Returns the most urgent task. LIST is omitted in a town where families choose when they are called. */
-export function findTask(list: ListFacts | undefined, reach: Reach): Task | undefined {
+/** Returns the most urgent task. LIST is omitted in a town where families choose when they are called. HAS_CHANGED
+ * says that a wish now means only one language, and that the family has not accepted that. */
+export function findTask(list: ListFacts | undefined, reach: Reach, hasChanged = false): Task | undefined {
   const task = list && findListTask(list);
   if (task) return task;
+  if (hasChanged) return "changed";
   if (reach === "none") return "notify";
   if (reach === "unreached") return "unreached";
   return list && (findAdvice(list) ?? (list.twin && "twin"));

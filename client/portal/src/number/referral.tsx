@@ -4,8 +4,10 @@ import { useState } from "preact/hooks";
 import { button, referral } from "words";
 import { referred, views } from "words/families";
 
+import { isSection } from "../data/sections";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
+import { labelOf } from "../parts/teaching";
 import { t } from "../words/say";
 import { Deadline, Papers, Where } from "./place";
 import type { OwnSituation } from "./situation";
@@ -31,12 +33,13 @@ export const ReferralDetails = (own: OwnSituation) => (
   <>
     <Where application={own.application} kindergarten={own.application.family!.kindergarten} kindergartens={own.family.kindergartens} isFull />
     <Papers {...own} />
+    {own.application.kind === "correctional" && <p>{referral.unsuitable}</p>}
     <Unwanted {...own} />
   </>
 );
 
 /** "We do not want this place": says what that means, and asks once more. */
-function Unwanted({ application, territory, child, sending }: OwnSituation) {
+function Unwanted({ application, territory, child, sending, family: { kindergartens } }: OwnSituation) {
   const [isAsking, ask] = useState(false);
   const family = application.family!;
   const limit = territory?.settings.unused_limit ?? 0;
@@ -47,14 +50,16 @@ function Unwanted({ application, territory, child, sending }: OwnSituation) {
       </Button>
     );
   }
+  const isOneLanguage = isSection(kindergartens.find(family.kindergarten), application.kind);
   const confirm = () => {
     location.hash = "";
     sending.send(`applications/${application.application}/decline`, {}, child.code);
   };
   return (
     <Confirm question={referral.decline} act={button.decline} onYes={confirm} onNo={() => ask(false)}>
+      <p class="bold">{labelOf(kindergartens, family.kindergarten!, application)}</p>
       <p>{referral.decline_how}</p>
-      {family.wishes?.includes(family.kindergarten!) && <p>{referral.leaves}</p>}
+      {family.wishes?.includes(family.kindergarten!) && <p>{isOneLanguage ? referral.groups_leave : referral.leaves}</p>}
       {family.by_grant && limit > 0 && <p>{t(referral.counts, { n: family.unused + 1, all: limit })}</p>}
     </Confirm>
   );

@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { task as tasks } from "words/families";
 
 import { Button } from "../parts/button";
+import { labelOf } from "../parts/teaching";
 import { WISHES_MAX } from "../wishes/wished";
 import { dayMonth } from "../words/dates";
 import { t } from "../words/say";
@@ -20,8 +21,8 @@ interface TasksProps extends Situation {
 }
 
 /** Shows only the most urgent task. */
-export function Tasks({ application, family: { list, reach }, idle, outlook }: TasksProps) {
-  const task = findTask(list, reach);
+export function Tasks({ application, family: { list, reach, changed }, idle, outlook }: TasksProps) {
+  const task = findTask(list, reach, changed.list.length > 0);
   if (!task && !isDone(list, reach)) return <>{idle}</>;
   const isAboutAddress = task === "notify" || task === "unreached";
   const passedOver = application.family?.passed_over;
@@ -40,11 +41,27 @@ export function Tasks({ application, family: { list, reach }, idle, outlook }: T
   );
 }
 
+/** Names the wishes that now mean only one language, and lets the family accept that without sending its list again. */
+export function ChangedWishes({ family: { changed, kindergartens } }: Situation) {
+  if (changed.list.length === 0) return null;
+  const accept = () => {
+    changed.accept();
+    location.hash = "";
+  };
+  return (
+    <section class="notice screen">
+      <p>{t(tasks.changed_which, { names: changed.list.map(kindergartens.nameOf).join(", ") })}</p>
+      <Button onClick={accept}>{tasks.changed_accept}</Button>
+    </section>
+  );
+}
+
 /** Says that later families got places, and where. */
 export function PassedOver({ application, family }: Situation) {
   if (!family.list?.isPassedOver || family.list.sent.length === 0) return null;
   const { date, kindergartens: numbers } = application.family!.passed_over!;
-  const { all, nameOf, isClosed } = family.kindergartens;
+  const { all, isClosed } = family.kindergartens;
+  const nameOf = (number: number) => labelOf(family.kindergartens, number, application);
   const names = numbers.slice(0, NAMES_MAX).map((one) => (isClosed(one) ? t(tasks.now_closed, { name: nameOf(one) }) : nameOf(one)));
   return (
     <section class="notice">

@@ -40,7 +40,7 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
   const { territory, birth_year, kind, family } = application;
   const claim = useSending(`claim.${child.application}`, again, again);
   const list = wishesOf(application).slice(0, WISHES_MAX);
-  const kindergartens = useKindergartens(list[0] && territory);
+  const kindergartens = useKindergartens(list[0] && territory, kind);
   const places = useKept<Bulletins>(list[0] ? `bulletins?territory=${territory}` : null);
   // Other families take places meanwhile.
   useEffect(() => {
@@ -63,7 +63,7 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
         <h2>{list.length > 0 ? turn.nothing_free : turn.no_stars}</h2>
       ) : (
         <div class="wishes">
-          <ListedChoice rank={rank} kindergarten={list[rank]} kindergartens={kindergartens}>
+          <ListedChoice rank={rank} kindergarten={list[rank]} kindergartens={kindergartens} queue={application}>
             {free(list[rank]) > 0 && <small>{t(turn.free, { n: free(list[rank]) })}</small>}
           </ListedChoice>
         </div>

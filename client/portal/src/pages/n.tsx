@@ -214,7 +214,7 @@ function Known({ isWrongCode, problem, most, more, ...known }: KnownProps) {
           <p>{position.wrong_code_how}</p>
         </section>
       )}
-      {!view && <Menu titles={titles} reach={family.reach} />}
+      {!view && <Menu titles={titles} family={family} />}
       {view && view !== "telling" && forms === null && <NotLoaded />}
       {view && view !== "telling" && forms && <forms.Content key={view === "decision" ? decisionCount : view} {...situation} {...{ view, most }} onMore={more} />}
       {own && titles.telling && (

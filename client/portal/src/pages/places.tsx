@@ -81,7 +81,7 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
   const [chosen, choose] = useState<Kindergarten>();
   useLayoutEffect(() => choose(undefined), [child]); // It was meant for another one.
 
-  const known = useKindergartens(territory);
+  const known = useKindergartens(territory, kind);
   const kindergartens = known.all;
   const { application, again: askForChild } = useApplication(child, asked);
   const wished = useWished({ territory, birth_year: year, kind }, child, application, askForChild);
@@ -104,7 +104,8 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
     .sort((a, b) => rank(a) - rank(b));
   const hasNoKindergarten = known.isAnswered && answer.lists.length === 0 && !kindergartens.some(({ open }) => open);
   const listed = new Set(lists.flatMap((list) => list.places.map(({ kindergarten }) => kindergarten)));
-  const { fields, fitting, isAll } = useFilter(kindergartens.filter(({ kindergarten }) => listed.has(kindergarten)));
+  const withPlaces = kindergartens.filter(({ kindergarten }) => listed.has(kindergarten));
+  const { fields, fitting, isFiltered } = useFilter(withPlaces, { town: kindergartens, queue: whose, isOwnDevice: true });
   return (
     <Frame
       territory={town ?? null}
@@ -135,22 +136,21 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
         onYear={(birth_year) => change({ birth_year, kind })}
         onKind={(kind) => change({ birth_year: year, kind })}
       />
-      {child && <Claim child={child} isNamed={offered.length > 0} claim={claim} chosen={chosen} onClosed={() => choose(undefined)} />}
+      {child && <Claim child={child} isNamed={offered.length > 0} queue={whose} claim={claim} chosen={chosen} onClosed={() => choose(undefined)} />}
       {fields}
       {lists.map((list) => (
         <PlaceList
           key={`${list.bulletin}${list.state}`}
-          {...{ list, now, kindergartens, application }}
+          {...{ list, now, kindergartens, fitting, isFiltered, application }}
           stars={wished.list}
           first={firstWished}
           onStar={wished.isOnWay ? undefined : (kindergarten) => wished.change(toggle(wished.list, kindergarten))}
-          wanted={isAll ? undefined : fitting}
           onChoose={claim.state === "idle" ? choose : undefined}
         />
       ))}
       {application && takesList && <Wishes key={application.application} kindergartens={known} {...{ application, wished, twins, byWishes }} />}
       {lists.length > 0 && town && !town.contacts.closed && isTurnAhead && !takesList && (
-        <Stars wished={wished} kindergartens={known} child={application?.state === "withdrawn" ? undefined : child} byWishes={byWishes} isTomorrow={lists[0].state === "published"} />
+        <Stars wished={wished} kindergartens={known} kind={kind} child={application?.state === "withdrawn" ? undefined : child} byWishes={byWishes} isTomorrow={lists[0].state === "published"} />
       )}
       <Door />
     </Frame>

@@ -2,12 +2,13 @@
 /** A town's figures, open to all: its queues, the settings in words, the kindergartens. */
 import { language } from "calendar";
 import { useState } from "preact/hooks";
-import { button, check, kind as kinds, network, places, speech, town as words } from "words";
+import { button, check, kind as kinds, network, places, town as words } from "words";
 import { about } from "words/families";
 
 import type { Queue, Queues, Settings, Territory } from "../data/answers";
 import { useKept } from "../data/kept";
-import type { Schemas } from "../data/schemas";
+import { useKindergartens } from "../data/kindergartens";
+import { byParent, wholeOf } from "../data/sections";
 import { Large } from "../number/number";
 import { About } from "../parts/about";
 import { Button, Way } from "../parts/button";
@@ -17,6 +18,7 @@ import { Failed } from "../parts/failed";
 import { Frame } from "../parts/frame";
 import { Icon } from "../parts/icons";
 import { usePageTown } from "../parts/pageTown";
+import { describeTeaching } from "../parts/teaching";
 import { useFilter } from "../places/filter";
 import { dayMonth, hour } from "../words/dates";
 import { byName } from "../words/names";
@@ -133,26 +135,31 @@ const FIRST = 10;
 const MORE = 100;
 
 function Gardens({ territory }: { territory: number }) {
-  const { value } = useKept<Schemas["Kindergartens"]>(`territories/${territory}/kindergartens`);
+  const { value, all } = useKindergartens(territory);
   const [most, setMost] = useState(FIRST);
-  const { fields, fitting } = useFilter(value?.kindergartens ?? []);
+  const wholes = byParent(all).map((parts) => ({ ...wholeOf(parts), hasSections: !!parts[0].section }));
+  const { fields, fitting, isFiltered } = useFilter(wholes);
   if (!value) return null;
   const gardens = [...fitting].sort((a, b) => byName(a.name, b.name));
   return (
     <section>
-      <h2>{t(words.kindergartens, { n: value.kindergartens.filter(({ open }) => open).length })}</h2>
+      <h2>{t(words.kindergartens, { n: wholes.filter(({ open }) => open).length })}</h2>
       {fields}
       <ul class="rows gardens">
-        {gardens.slice(0, most).map(({ kindergarten, name, open, address, phone, district, languages, ...details }) => (
-          <li key={kindergarten}>
-            <b>{name}</b>
-            {!open && <span class="quiet"> · {words.closed}</span>}
-            <p class="quiet">{[district, languages?.map((spoken) => speech[spoken]).join(", ")].filter(Boolean).join(" · ")}</p>
-            {address && <p class="quiet">{writeAddress(address)}</p>}
-            {phone && <a href={`tel:${phone.replace(/[^+\d]/g, "")}`}>{phone}</a>}
-            <About kindergarten={{ kindergarten, name, open, ...details }} />
-          </li>
-        ))}
+        {gardens.slice(0, most).map((garden) => {
+          const { kindergarten, name, open, address, phone, district, hasSections } = garden;
+          return (
+            <li key={kindergarten}>
+              <b>{name}</b>
+              {!open && <span class="quiet"> · {words.closed}</span>}
+              <p class="quiet">{describeTeaching(garden, undefined, { isFiltered, isBrief: hasSections })}</p>
+              <p class="quiet">{district}</p>
+              {address && <p class="quiet">{writeAddress(address)}</p>}
+              {phone && <a href={`tel:${phone.replace(/[^+\d]/g, "")}`}>{phone}</a>}
+              <About kindergarten={garden} />
+            </li>
+          );
+        })}
       </ul>
       {gardens.length > most && <Button onClick={() => setMost(most + MORE)}>{button.more}</Button>}
     </section>

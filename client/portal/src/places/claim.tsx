@@ -4,7 +4,10 @@ import { button, network, places } from "words";
 import type { Kindergarten } from "../data/answers";
 import type { Child } from "../data/children";
 import type { Sending } from "../data/sending";
+import { titleOf } from "../data/sections";
+import type { ChildOf } from "../data/teaching";
 import { Confirm } from "../parts/confirm";
+import { describeTeaching } from "../parts/teaching";
 import { t } from "../words/say";
 import { nameOf } from "./whose";
 
@@ -12,6 +15,7 @@ interface ClaimProps {
   child: Child;
   /** The phone has others too. */
   isNamed: boolean;
+  queue: ChildOf;
   claim: Sending;
   /** The one that the family pressed "Choose" at. */
   chosen?: Kindergarten;
@@ -19,7 +23,7 @@ interface ClaimProps {
 }
 
 /** Asks once more, sends the choice, and says what became of it. */
-export function Claim({ child, isNamed, claim, chosen, onClosed }: ClaimProps) {
+export function Claim({ child, isNamed, queue, claim, chosen, onClosed }: ClaimProps) {
   const send = () => {
     claim.send(`applications/${child.application}/claim`, { kindergartens: [chosen!.kindergarten] }, child.code);
     onClosed();
@@ -35,12 +39,13 @@ export function Claim({ child, isNamed, claim, chosen, onClosed }: ClaimProps) {
       {chosen && (
         <Confirm
           key={chosen.kindergarten}
-          question={t(places.choose, { name: chosen.name })}
+          question={t(places.choose, { name: titleOf(chosen, queue.kind) })}
           act={button.choose}
           onYes={send}
           onNo={onClosed}
         >
           {isNamed && <p class="bold">{nameOf(child)}</p>}
+          <p>{describeTeaching(chosen, queue)}</p>
           {places.choose_how}
         </Confirm>
       )}

@@ -1,71 +1,67 @@
 // SPDX-License-Identifier: Apache-2.0
+/** Filters kindergartens by language and profile and, if there are many, by words and district. */
 import { useState } from "preact/hooks";
-import { places, speech } from "words";
+import { places } from "words";
+import { filtering } from "words/families";
 
 import type { Kindergarten } from "../data/answers";
+import { byParent, parentOf, wholeNameOf } from "../data/sections";
+import { fitOf, optionsOf } from "../data/teaching";
 import { Field } from "../parts/field";
 import { Select } from "../parts/select";
 import { byName, hasWords } from "../words/names";
 import { t } from "../words/say";
+import { type NeedsOptions, useNeeds } from "./needs";
 
 /** Fewer are seen at a glance. */
 const MANY = 12;
 
-interface Wanted {
-  text: string;
-  district: string;
-  language: string;
+/** Whether each word of TEXT is in the name, the number or the address, in any order. */
+function isFound(one: Kindergarten, text: string, district: string): boolean {
+  const words = `${wholeNameOf(one)} ${parentOf(one)} ${one.address ?? ""} ${one.district ?? ""}`;
+  return hasWords(words, text) && (!district || one.district === district);
 }
 
-/** Whether each word is in the name, the number or the address, in any order. */
-function fits({ kindergarten, name, address, district, languages }: Kindergarten, wanted: Wanted): boolean {
-  return (
-    hasWords(`${name} ${kindergarten} ${address ?? ""} ${district ?? ""}`, wanted.text) &&
-    (!wanted.district || district === wanted.district) &&
-    (!wanted.language || !!languages?.some((spoken) => spoken === wanted.language))
-  );
-}
+/** Returns the fields, and the kindergartens that are not ruled out. `isFiltered` says that a language or profile is chosen,
+ * and `isUncertain` that a kindergarten has not published enough to be compared with it. */
+export function useFilter<T extends Kindergarten>(all: T[], options: Partial<NeedsOptions> = {}) {
+  const { prefix = "", queue } = options;
+  const [text, setText] = useState("");
+  const [district, setDistrict] = useState("");
+  const { needs, fields: needFields } = useNeeds({ town: all, ...options });
+  const isSearched = !!text.trim() || !!district;
+  const isFiltered = needs.languages.length > 0 || !!needs.profile;
+  const fit = (one: Kindergarten) => fitOf(optionsOf(one, queue), needs);
+  const found = isSearched ? all.filter((one) => isFound(one, text, district)) : all;
+  const fitting = isFiltered ? found.filter((one) => fit(one) !== "no") : found;
 
-/** Chooses among many kindergartens by words, district and language. The fields' ids begin with PREFIX, so that a page can
- * have two searches. Returns: the fields, and those that fit. */
-export function useFilter(all: Kindergarten[], prefix = "") {
-  const [wanted, want] = useState<Wanted>({ text: "", district: "", language: "" });
-  const isAll = !wanted.text.trim() && !wanted.district && !wanted.language;
-  const fitting = isAll ? all : all.filter((kindergarten) => fits(kindergarten, wanted));
-  const districts = [...new Set(all.map(({ district }) => district ?? "").filter(Boolean))].sort(byName);
-  const languages = [...new Set(all.flatMap((kindergarten) => kindergarten.languages ?? []))];
-  const fields = all.length > MANY && (
-    <section class="screen" role="search">
-      <Field id={`${prefix}search`} label={places.search} value={wanted.text} onInput={(text) => want({ ...wanted, text })} maxLength={60} />
-      {districts.length > 1 && (
-        <Few id={`${prefix}district`} label={places.district} value={wanted.district} options={districts.map((name) => [name, name])} onChange={(district) => want({ ...wanted, district })} />
-      )}
-      {languages.length > 1 && (
-        <Few
-          id={`${prefix}language`}
-          label={places.language}
-          value={wanted.language}
-          options={languages.map((spoken) => [spoken, speech[spoken]])}
-          onChange={(language) => want({ ...wanted, language })}
-        />
-      )}
+  const isMany = byParent(all).length > MANY;
+  const districts = [...new Set(all.map((one) => one.district ?? "").filter(Boolean))].sort(byName);
+  const status = [
+    isSearched && found.length === 0 && places.not_found,
+    isSearched && fitting.length > 0 && t(places.found, { n: byParent(fitting).length }),
+    found.length > fitting.length && t(filtering.hidden, { n: found.length - fitting.length }),
+  ];
+  // The status is printed, so that a filtered list does not pass for a complete one.
+  const fields = (isMany || (all.length > 0 && needFields)) && (
+    <section role={isMany ? "search" : undefined}>
+      <div class="screen">
+        {isMany && <Field id={`${prefix}search`} label={places.search} value={text} onInput={setText} maxLength={60} />}
+        {isMany && districts.length > 1 && (
+          <Select
+            id={`${prefix}district`}
+            label={places.district}
+            value={district}
+            options={["", ...districts].map((value) => ({ value, label: value || places.any }))}
+            onChange={setDistrict}
+          />
+        )}
+        {needFields}
+      </div>
       <p role="status" class="quiet">
-        {!isAll && (fitting.length > 0 ? t(places.found, { n: fitting.length }) : places.not_found)}
+        {status.filter(Boolean).join(" ")}
       </p>
     </section>
   );
-  return { fields, fitting, isAll };
+  return { fields, fitting, isFiltered, isUncertain: (one: Kindergarten) => isFiltered && fit(one) === "unknown" };
 }
-
-interface FewProps {
-  id: string;
-  label: string;
-  value: string;
-  options: [string, string][];
-  onChange: (value: string) => void;
-}
-
-/** One of some, or all. */
-const Few = ({ options, onChange, ...rest }: FewProps) => (
-  <Select {...rest} options={[["", places.any], ...options].map(([value, label]) => ({ value, label }))} onChange={onChange} />
-);

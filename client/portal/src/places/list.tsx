@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "preact/hooks";
-import { button, places, speech } from "words";
+import { button, places } from "words";
 
 import type { Application, Kindergarten, List } from "../data/answers";
 import { mayTake } from "../data/lists";
+import { byParent, parentOf, titleOf, wholeNameOf, wholeOf } from "../data/sections";
 import { About } from "../parts/about";
 import { Button } from "../parts/button";
 import { Star } from "../parts/star";
+import { describeTeaching } from "../parts/teaching";
 import { daysBetween } from "../words/dates";
 import { byName } from "../words/names";
 import { address, t } from "../words/say";
+import { nameGroups } from "./groups";
 
 /** So many are seen at first, and so many more at each press. All are printed. */
 const ROWS = 20;
@@ -18,8 +21,10 @@ interface ListProps {
   list: List;
   now: string;
   kindergartens: Kindergarten[];
-  /** Only these, when the family looks for some. */
-  wanted?: Kindergarten[];
+  /** Those that the filter leaves. */
+  fitting: Kindergarten[];
+  /** The family has chosen a language or a profile. */
+  isFiltered: boolean;
   /** This phone's child in that queue. */
   application?: Application;
   /** By wish. */
@@ -32,62 +37,78 @@ interface ListProps {
   onChoose?: (kindergarten: Kindergarten) => void;
 }
 
-/** The kindergartens of one list: free places, name and address, star or "Choose". */
-export function PlaceList({ list, now, kindergartens, wanted, application, stars, first, onStar, onChoose }: ListProps) {
+type Row = Kindergarten & { free: number };
+
+/** The kindergartens of one list, each once: name and address, and the free places of each section with a star or "Choose". */
+export function PlaceList(props: ListProps) {
+  const { list, now, kindergartens, fitting, isFiltered, application, first } = props;
   const [most, setMost] = useState(ROWS);
-  const rank = (kindergarten: number) => (first.indexOf(kindergarten) + 1 || Infinity);
-  const byNumber = new Map((wanted ?? kindergartens).map((one) => [one.kindergarten, one]));
+  const rank = ({ kindergarten }: Row) => first.indexOf(kindergarten) + 1 || Infinity;
+  const byNumber = new Map(kindergartens.map((one) => [one.kindergarten, one]));
+  const wanted = new Set(fitting.map((one) => one.kindergarten));
   const rows = list.places
-    .filter((place) => !wanted || byNumber.has(place.kindergarten))
-    .map((place) => ({
-      free: place.free,
-      ...(byNumber.get(place.kindergarten) ?? {
-        kindergarten: place.kindergarten,
-        name: `№ ${place.kindergarten}`,
-        open: true,
-      }),
-    }))
-    .sort((a, b) => (rank(a.kindergarten) === rank(b.kindergarten) ? byName(a.name, b.name) : rank(a.kindergarten) - rank(b.kindergarten)));
-  if (rows.length === 0) return null;
-  const isOffered = application && mayTake(list, application);
+    .filter(({ kindergarten }) => wanted.has(kindergarten) || !byNumber.has(kindergarten))
+    .map(({ kindergarten, free }): Row => ({ kindergarten, name: `№ ${kindergarten}`, open: true, ...byNumber.get(kindergarten), free }))
+    .sort((a, b) => (rank(a) === rank(b) ? byName(wholeNameOf(a), wholeNameOf(b)) : rank(a) - rank(b)));
+  const wholes = byParent(rows);
+  if (wholes.length === 0) return null;
   return (
     <section>
       <h2>{headingOf(list, now, application)}</h2>
       <ul class="rows places">
-        {rows.map((row, i) => {
-          const order = stars.indexOf(row.kindergarten) + 1;
+        {wholes.map((parts, i) => {
+          const [row] = parts;
+          const isAlone = parts.length === 1;
           return (
-            <li key={row.kindergarten} class={i < most ? undefined : "paper"}>
+            <li key={parentOf(row)} class={i < most ? undefined : "paper"}>
               <div>
-                <b>{row.name}</b>
-                <p>{t(places.free, { n: row.free })}</p>
-                <p class="quiet">{[row.district, row.languages?.map((name) => speech[name]).join(", ")].filter(Boolean).join(" · ")}</p>
+                <b>{isAlone ? titleOf(row, list.kind) : wholeNameOf(row)}</b>
+                {isAlone && <p>{t(places.free, { n: row.free })}</p>}
+                <p class="quiet">{describeTeaching(row, list, { isFiltered })}</p>
+                <p class="quiet">{row.district}</p>
                 <p class="quiet">{address(row.address)}</p>
-                <About kindergarten={row} queue={list} />
+                <About kindergarten={wholeOf(parts)} queue={list} />
+                {!isAlone && (
+                  <ul>
+                    {parts.map((part) => (
+                      <li key={part.kindergarten}>
+                        <div>
+                          <b>{nameGroups(part)}</b>
+                          <p>{t(places.free, { n: part.free })}</p>
+                        </div>
+                        <Act {...props} row={part} />
+                      </li>
+                    ))}
+                  </ul>
+                )}
               </div>
-              {isOffered && onChoose && (
-                <button type="button" class="button" onClick={() => onChoose(row)}>
-                  {button.choose} <span class="unseen">{row.name}</span>
-                </button>
-              )}
-              {!isOffered && application?.state !== "called" && (
-                <button
-                  type="button"
-                  class="star-button screen"
-                  aria-pressed={order > 0}
-                  disabled={!onStar}
-                  onClick={() => onStar!(row.kindergarten)}
-                >
-                  <Star order={order} />
-                  <span class="unseen">{t(places.star, { name: row.name })}</span>
-                </button>
-              )}
+              {isAlone && <Act {...props} row={row} />}
             </li>
           );
         })}
       </ul>
-      {rows.length > most && <Button onClick={() => setMost(most + 2 * ROWS)}>{button.more}</Button>}
+      {wholes.length > most && <Button onClick={() => setMost(most + 2 * ROWS)}>{button.more}</Button>}
     </section>
+  );
+}
+
+/** "Choose" if the family may take the place now, and otherwise a star. */
+function Act({ row, list, application, stars, onStar, onChoose }: ListProps & { row: Row }) {
+  const name = titleOf(row, list.kind);
+  const order = stars.indexOf(row.kindergarten) + 1;
+  if (application && mayTake(list, application)) {
+    return onChoose ? (
+      <button type="button" class="button" onClick={() => onChoose(row)}>
+        {button.choose} <span class="unseen">{name}</span>
+      </button>
+    ) : null;
+  }
+  if (application?.state === "called") return null;
+  return (
+    <button type="button" class="star-button screen" aria-pressed={order > 0} disabled={!onStar} onClick={() => onStar!(row.kindergarten)}>
+      <Star order={order} />
+      <span class="unseen">{t(places.star, { name })}</span>
+    </button>
   );
 }
 
@@ -95,7 +116,7 @@ function headingOf(list: List, now: string, application?: Application): string {
   if (list.state === "priority" && application?.state === "called") {
     return t(mayTake(list, application) ? places.yours : places.others, { n: list.free });
   }
-  if (list.state !== "published") return t(places[list.state], { n: list.free });
+  if (list.state !== "published") return t(list.state === "open" ? places.open : places.priority, { n: list.free });
   const isToday = list.choose_at !== null && daysBetween(now, list.choose_at) === 0;
   return t(isToday ? places.today : places.tomorrow, { n: list.free });
 }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
 import { button, places, position } from "words";
+import { filtering } from "words/families";
 
+import type { Kind } from "../data/answers";
 import type { Child } from "../data/children";
 import { saveReminder } from "../data/files";
 import type { Kindergartens } from "../data/kindergartens";
+import { isSection } from "../data/sections";
 import { Button } from "../parts/button";
 import { toggle, type Wished } from "../wishes/wished";
 import { t } from "../words/say";
@@ -12,6 +15,7 @@ import { t } from "../words/say";
 interface StarsProps {
   wished: Wished;
   kindergartens: Kindergartens;
+  kind: Kind;
   child?: Child;
   isTomorrow: boolean;
   /** Places go by the lists that families have sent. */
@@ -19,10 +23,12 @@ interface StarsProps {
 }
 
 /** What the stars are for, and what to do until then. */
-export function Stars({ wished: { list, change }, kindergartens, child, isTomorrow, byWishes }: StarsProps) {
+export function Stars({ wished: { list, change }, kindergartens, kind, child, isTomorrow, byWishes }: StarsProps) {
+  const hasSections = kindergartens.all.some((one) => one.open && isSection(one, kind));
   return (
     <section class="notice screen">
-      <h2>{t(places.stars, { n: list.length })}</h2>
+      <h2>{t(hasSections ? places.stars_used : places.stars, { n: list.length })}</h2>
+      {hasSections && <p>{filtering.each}</p>}
       <p>{byWishes ? places.once_sent : isTomorrow ? places.once_tomorrow : places.once}</p>
       {list.filter(kindergartens.isClosed).map((closed) => (
         <p key={closed}>

@@ -9,7 +9,7 @@ import { BreakForm } from "../number/break";
 import { Leaving } from "../number/leaving";
 import { ReferralDetails } from "../number/referral";
 import type { Situation } from "../number/situation";
-import { PassedOver } from "../number/tasks";
+import { ChangedWishes, PassedOver } from "../number/tasks";
 import { Wait } from "../number/wait";
 import { Why } from "../number/why";
 import { TransferList } from "../transfer/list";
@@ -36,16 +36,17 @@ export function Content({ view, most, onMore, ...situation }: ContentProps): VNo
       </>
     );
   }
-  if (view === "wishes" && family.hasList) {
+  if (view === "wishes") {
     return (
       <>
+        <ChangedWishes {...situation} />
         <PassedOver {...situation} />
-        <Wishes {...family} application={application} byWishes={territory?.settings.by_wishes} />
+        {family.hasList ? <Wishes {...family} application={application} byWishes={territory?.settings.by_wishes} /> : <TransferList {...situation} />}
       </>
     );
   }
   const place = application.state === "referred" ? ReferralDetails : MoveDetails;
-  const Own = { decision: Decisions, place, wishes: TransferList, break: BreakForm, leave: Leaving }[view];
+  const Own = { decision: Decisions, place, break: BreakForm, leave: Leaving }[view];
   return <Own {...situation} child={child!} />;
 }
 

@@ -3,20 +3,20 @@
 import type { VNode } from "preact";
 import { views } from "words/families";
 
-import type { Reach } from "../number/progress";
+import type { Family } from "../number/family";
 import { Way } from "../parts/button";
-import type { Titles, View } from "./view";
+import type { Titles } from "./view";
 
 const ICONS = { wishes: "list", telling: "mail", why: "info", more: "print", break: "clock", leave: "leave" } as const;
 
-export function Menu({ titles, reach }: { titles: Titles; reach: Reach }): VNode {
-  const labelOf = (view: View) => (view === "telling" && reach === "unreached" ? views.unreached : titles[view]);
+export function Menu({ titles, family: { reach, changed } }: { titles: Titles; family: Family }): VNode {
+  const warnings: Titles = { telling: reach === "unreached" && views.unreached, wishes: changed.list.length > 0 && views.changed };
   const listed = (Object.keys(ICONS) as (keyof typeof ICONS)[]).filter((view) => titles[view]);
   return (
     <div class="rows open screen menu">
       {listed.map((view) => (
         <Way key={view} icon={ICONS[view]} href={`#${view}`}>
-          {labelOf(view)}
+          {warnings[view] || titles[view]}
         </Way>
       ))}
     </div>

@@ -5,6 +5,7 @@ import { button } from "words";
 import { views } from "words/families";
 
 import { useFragment } from "../data/fragment";
+import { isSection } from "../data/sections";
 import type { Situation } from "../number/situation";
 
 export type View = "decision" | "place" | "wishes" | "telling" | "why" | "more" | "break" | "leave";
@@ -18,10 +19,11 @@ export function findViews({ application, territory, child, family }: Situation):
   const isOpen = !!child && state !== "enrolled" && state !== "withdrawn";
   const hasTransferList = !!attends && !transfer && (wishes.length > 0 || !!territory?.settings.transfers);
   const mayRest = isOpen && (state === "waiting" || state === "called");
+  const transferTitle = isSection(family.kindergartens.find(attends ?? null), application.kind) ? views.transfer_language : views.transfer;
   return {
     decision: (isOpen || !!attends) && views.decision,
     place: (!!transfer || (isOpen && state === "referred" && !!application.family)) && views.place,
-    wishes: hasTransferList ? views.transfer : family.hasList && views.wishes,
+    wishes: hasTransferList ? transferTitle : family.hasList && views.wishes,
     // The notifier keeps addresses only while a family waits for something.
     telling: family.hasNotifications && (isOpen || (!!attends && wishes.length > 0)) && views.telling,
     why: state === "waiting" ? views.forecast : views.history,

@@ -5,6 +5,7 @@ import { moving, standing } from "words/families";
 
 import { Where } from "../number/place";
 import type { Situation } from "../number/situation";
+import { labelOf } from "../parts/teaching";
 import { findNews } from "./news";
 
 export function Attendance({ application, family: { kindergartens }, changes }: Situation): VNode {
@@ -18,7 +19,7 @@ export function Attendance({ application, family: { kindergartens }, changes }: 
       {!!attends && (
         <div class="present">
           <p>{transfer ? moving.for_now : moving.present}</p>
-          {transfer ? <p class="bold">{kindergartens.nameOf(attends)}</p> : <Where application={application} kindergarten={attends} kindergartens={kindergartens} />}
+          {transfer ? <p class="bold">{labelOf(kindergartens, attends, application)}</p> : <Where application={application} kindergarten={attends} kindergartens={kindergartens} />}
         </div>
       )}
     </>

@@ -31,7 +31,7 @@ export function TransferList({ application, territory, family }: Situation): VNo
       ) : (
         <>
           <p>{moving.frozen}</p>
-          <Order list={sent} kindergartens={kindergartens} />
+          <Order list={sent} kindergartens={kindergartens} queue={application} />
           <p role="status">{wished.isUnsent ? network.unsent : wished.problem}</p>
         </>
       )}

@@ -5,18 +5,22 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { moving, views } from "words/families";
 
+import { parentOf } from "../data/sections";
 import { Deadline, Papers, Where } from "../number/place";
 import type { OwnSituation } from "../number/situation";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
+import { labelOf } from "../parts/teaching";
 import { dayWeekday } from "../words/dates";
 import { rich } from "../words/say";
 
 export function Move({ application, family }: OwnSituation): VNode {
   const { destination, last_day: lastDay, confirmed } = application.family!.transfer!;
+  const [from, to] = [application.family!.attends!, destination].map(family.kindergartens.find);
+  const papers = from && to && parentOf(from) === parentOf(to) ? moving.papers_within : moving.papers;
   return (
     <>
-      <h2 aria-live="polite">{confirmed ? moving.confirmed : moving.papers}</h2>
+      <h2 aria-live="polite">{confirmed ? moving.confirmed : papers}</h2>
       {family.wished.isTooLate && (
         <p class="error" role="alert">
           {moving.too_late}
@@ -51,7 +55,7 @@ export function MoveDetails(own: OwnSituation): VNode {
 }
 
 /** The family declines this kindergarten, or stops altogether. Both are asked once more. */
-function Declining({ application, child, sending }: OwnSituation): VNode {
+function Declining({ application, child, sending, family: { kindergartens } }: OwnSituation): VNode {
   const [asking, ask] = useState<"decline" | "stop">();
   if (!asking) {
     return (
@@ -73,6 +77,7 @@ function Declining({ application, child, sending }: OwnSituation): VNode {
   };
   return (
     <Confirm question={moving[`${asking}_question`]} act={moving[`${asking}_act`]} onYes={confirm} onNo={() => ask(undefined)}>
+      {asking === "decline" && <p class="bold">{labelOf(kindergartens, application.family!.transfer!.destination, application)}</p>}
       {moving[`${asking}_how`]} {asking === "decline" && application.family!.wishes!.length > 1 && moving.decline_others}
     </Confirm>
   );

@@ -8,6 +8,7 @@ import { button } from "words";
 import { moving, task } from "words/families";
 
 import type { Territory } from "../data/answers";
+import { isSection } from "../data/sections";
 import { FinalDecision } from "../decisions/notices";
 import { findTask } from "../number/progress";
 import type { OwnSituation } from "../number/situation";
@@ -83,32 +84,36 @@ function NoPlace({ territory, news }: { territory?: Territory; news?: News }): V
 /** The child attends a kindergarten and is in no transfer: what happened last, and then what the family can do. */
 function Staying({ application, territory, family, news }: OwnSituation & { news?: News }): VNode {
   const { attends, wishes = [] } = application.family!;
-  const { isClosed } = family.kindergartens;
+  const { find, isClosed } = family.kindergartens;
   const isOffered = territory?.settings.transfers;
   const isPaused = territory && (!isOffered || territory.settings.halted);
   const hasList = wishes.length > 0;
   const isChanged = isOffered && !family.wished.isSent;
   const hasLostPlace = isClosed(attends!);
+  const hasLanguages = isSection(find(attends!), application.kind);
+  const offer = hasLanguages ? moving.offer_language : moving.offer;
+  const mustCheck = family.changed.list.length > 0;
   const ending = news?.ending;
   const isOutdated = ending === "destination_closed" && !wishes.some(isClosed); // Polling omits the kindergartens.
   useEffect(() => void (isOutdated && family.kindergartens.again()), [isOutdated, application]);
   const isLooking = hasList && !isPaused && !isChanged && !wishes.every(isClosed);
-  const addressTask = isLooking && findTask(undefined, family.reach);
+  const addressTask = isLooking && !mustCheck && findTask(undefined, family.reach);
 
   let heading: string | undefined;
   let text: string | undefined;
   if (isChanged) [heading, text] = [task.unsent, task.unsent_how];
   else if (hasList && isPaused) [heading, text] = [moving.paused, moving.paused_how];
   else if (hasList && wishes.every(isClosed)) [heading, text] = [task.closed, moving.all_closed];
+  else if (mustCheck) [heading, text] = [task.changed, task.changed_how];
   else if (hasList) [heading, text] = [moving.looking, ending ? moving.goes_on : moving.looking_how];
-  else if (isOffered && hasLostPlace) [heading, text] = [moving.offer, moving.closed_list];
-  else if (isOffered) [heading, text] = [moving.offer, ending && ending !== "completed" ? moving.ask_again : moving.offer_how];
+  else if (isOffered && hasLostPlace) [heading, text] = [offer, moving.closed_list];
+  else if (isOffered) [heading, text] = [offer, ending && ending !== "completed" ? moving.ask_again : moving.offer_how];
 
   return (
     <>
       {hasLostPlace ? (
         <>
-          <h2>{moving.closed}</h2>
+          <h2>{hasLanguages ? moving.groups_closed : moving.closed}</h2>
           <p>
             {moving.closed_how} <a href={`/${language}/apply`}>{button.join}</a>
           </p>
@@ -122,8 +127,8 @@ function Staying({ application, territory, family, news }: OwnSituation & { news
       {isLooking && family.reach === "not_offered" && <p>{moving.look_often}</p>}
       {addressTask && <p>{moving.notify_how}</p>}
       {heading && (
-        <Button filled={isLooking ? !!addressTask : !isPaused && !news} href={addressTask ? "#telling" : "#wishes"}>
-          {addressTask ? task.to_telling : hasList || isChanged ? task.to_list : moving.another}
+        <Button filled={isLooking ? !!addressTask || mustCheck : !isPaused && !news} href={addressTask ? "#telling" : "#wishes"}>
+          {addressTask ? task.to_telling : hasList || isChanged ? task.to_list : hasLanguages ? moving.another_language : moving.another}
         </Button>
       )}
     </>

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "preact/hooks";
 import { button } from "words";
-import { choice, demand as words, wishes } from "words/families";
+import { choice, demand as words, filtering, wishes } from "words/families";
 
 import type { Kindergarten } from "../data/answers";
+import { byParent, isSection, parentOf, takesKind, titleOf, wholeNameOf } from "../data/sections";
 import { Button, Way } from "../parts/button";
+import { describeTeaching } from "../parts/teaching";
 import { useFilter } from "../places/filter";
+import { nameGroups } from "../places/groups";
 import { byName } from "../words/names";
 import type { Demand } from "./demand";
 
@@ -14,46 +17,70 @@ const ROWS = 8;
 const GROUP_RANKS = { yes: 1, unknown: 2, no: 3 };
 
 interface AddingProps {
+  /** The kindergartens and sections that are not on the list. */
   all: Kindergarten[];
+  /** All kindergartens and sections of the town. */
+  town?: Kindergarten[];
+  /** The family chooses on its own device, which then remembers its languages. */
+  isOwnDevice?: boolean;
   /** The kindergartens that had places when the family was passed over. They come first. */
   hadPlaces: number[];
   demand: Demand;
   onAdd: (kindergarten: number) => void;
 }
 
-/** All kindergartens of the town that are not on the list, to be found and added. Those with a group for the child come
- * before the others. Closed ones come last, and say so. */
-export function Adding({ all, hadPlaces, demand, onAdd }: AddingProps) {
-  const rank = ({ kindergarten, open }: Kindergarten) => (!open ? 4 : hadPlaces.includes(kindergarten) ? 0 : GROUP_RANKS[demand.groupIn(kindergarten)]);
+const placeOf = ({ district, address }: Kindergarten) => [district, address].filter(Boolean).join(" · ");
+
+/** The kindergartens that can be added, each once, with one choice for each open section. Those with a group for the child
+ * come before the others. Those that may not meet the family's needs follow. Closed ones come last, and say so. */
+export function Adding({ all, town = all, isOwnDevice, hadPlaces, demand, onAdd }: AddingProps) {
+  const { queue } = demand;
+  const kind = queue?.kind ?? "ordinary";
   const [most, setMost] = useState(ROWS);
-  const { fields, fitting } = useFilter(all, "new-");
+  const openParents = new Set(town.filter((one) => one.open && takesKind(one, kind)).map(parentOf));
+  const offered = all.filter((one) => takesKind(one, kind) && (one.open || !openParents.has(parentOf(one))));
+  const { fields, fitting, isFiltered, isUncertain } = useFilter(offered, { prefix: "new-", town, queue, isOwnDevice });
+  const rank = (one: Kindergarten) =>
+    !one.open ? 5 : isUncertain(one) ? 4 : hadPlaces.includes(one.kindergarten) ? 0 : GROUP_RANKS[demand.groupIn(one.kindergarten)];
+  const wholes = byParent([...fitting].sort((a, b) => rank(a) - rank(b) || byName(wholeNameOf(a), wholeNameOf(b))));
+
+  /** A choice below the name of its kindergarten does not repeat that name or the address. */
+  const drawChoice = (one: Kindergarten, isBelowName?: boolean) => {
+    const { kindergarten } = one;
+    return (
+      <Way key={kindergarten} icon="plus" onClick={() => onAdd(kindergarten)}>
+        {isBelowName && <span class="unseen">{wholeNameOf(one)}: </span>}
+        {isBelowName ? nameGroups(one) : titleOf(one, kind)}
+        <small>
+          {[!isBelowName && placeOf(one), hadPlaces.includes(kindergarten) && wishes.had_places].filter(Boolean).join(" · ")}
+          <span class="own-line">{describeTeaching(one, queue, { isFiltered })}</span>
+          {demand.groupIn(kindergarten) === "yes" && <span class="own-line forward">{words.group}</span>}
+          {demand.groupIn(kindergarten) === "no" && <span class="own-line back">{words.no_group}</span>}
+          <span class="own-line">{demand.describe(kindergarten)}</span>
+        </small>
+      </Way>
+    );
+  };
   return (
     <>
       {fields}
+      {fitting.some((one) => one.open && isSection(one, kind)) && <p class="demand">{filtering.each}</p>}
       {demand.remark && <p class="quiet demand">{demand.remark}</p>}
       <div class="rows">
-        {[...fitting]
-          .sort((a, b) => rank(a) - rank(b) || byName(a.name, b.name))
-          .slice(0, most)
-          .map(({ kindergarten, name, address, district, open }) =>
-            open ? (
-              <Way key={kindergarten} icon="plus" onClick={() => onAdd(kindergarten)}>
-                {name}
-                <small>
-                  {[district, address, hadPlaces.includes(kindergarten) && wishes.had_places].filter(Boolean).join(" · ")}
-                  {demand.groupIn(kindergarten) === "yes" && <span class="own-line forward">{words.group}</span>}
-                  {demand.groupIn(kindergarten) === "no" && <span class="own-line back">{words.no_group}</span>}
-                  <span class="own-line">{demand.describe(kindergarten)}</span>
-                </small>
-              </Way>
-            ) : (
-              <p key={kindergarten} class="choice">
-                {name} <small class="quiet">{choice.closed}</small>
+        {wholes.slice(0, most).map((parts) => {
+          const [first] = parts;
+          if (first.open && parts.length === 1) return drawChoice(first);
+          return (
+            <div key={first.kindergarten}>
+              <p class="choice">
+                {wholeNameOf(first)} <small class="quiet">{first.open ? placeOf(first) : choice.closed}</small>
               </p>
-            ),
-          )}
+              {first.open && parts.map((part) => drawChoice(part, true))}
+            </div>
+          );
+        })}
       </div>
-      {fitting.length > most && <Button onClick={() => setMost(most + 2 * ROWS)}>{button.more}</Button>}
+      {wholes.length > most && <Button onClick={() => setMost(most + 2 * ROWS)}>{button.more}</Button>}
     </>
   );
 }

@@ -4,22 +4,31 @@ import type { ComponentChildren } from "preact";
 import { choice } from "words/families";
 
 import type { Kindergartens } from "../data/kindergartens";
+import { isSection } from "../data/sections";
+import type { ChildOf } from "../data/teaching";
+import { describeTeaching } from "../parts/teaching";
 
 interface ChoiceProps {
   /** Counted from 0. */
   rank: number;
   kindergarten: number;
   kindergartens: Kindergartens;
+  /** Adds the languages and profiles that a child of this queue would get. */
+  queue?: ChildOf;
   /** What is said about the kindergarten unless it is closed. */
   children?: ComponentChildren;
 }
 
-export function ListedChoice({ rank, kindergarten, kindergartens, children }: ChoiceProps) {
+export function ListedChoice({ rank, kindergarten, kindergartens, queue, children }: ChoiceProps) {
+  const one = kindergartens.find(kindergarten);
+  const teaching = one && queue && describeTeaching(one, queue);
+  const closed = isSection(one, queue?.kind ?? "ordinary") ? choice.groups_closed : choice.closed;
   return (
     <div class="choice">
       <span class="quiet">{choice.ranks.split(",")[rank]}</span>
       <b>{kindergartens.nameOf(kindergarten)}</b>
-      {kindergartens.isClosed(kindergarten) ? <small class="error">{choice.closed}</small> : children}
+      {teaching && <small>{teaching}</small>}
+      {kindergartens.isClosed(kindergarten) ? <small class="error">{closed}</small> : children}
     </div>
   );
 }

@@ -20,6 +20,7 @@ type Range = Schemas["DemandRange"];
 type Answer = Schemas["Demand"];
 
 export interface Demand {
+  queue?: ChildQueue;
   groupIn: (kindergarten: number) => HasGroup;
   /** Returns the sentence that says how sought after a kindergarten is, if that is published. */
   describe: (kindergarten: number) => string | undefined;
@@ -43,6 +44,7 @@ export function useDemand(queue?: ChildQueue): Demand {
   const hasGroups = [...rows.values()].some(({ group }) => group === "yes");
   const remarks = isCurrent ? [hasGroups && words.order, value.as_of ? words.how : words.too_few] : [queue && problem && words.failed];
   return {
+    queue,
     groupIn: (kindergarten) => rows.get(kindergarten)?.group ?? "unknown",
     describe: (kindergarten) => {
       const range = rows.get(kindergarten)?.families;

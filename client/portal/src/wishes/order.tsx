@@ -3,6 +3,7 @@ import { useRef, useState } from "preact/hooks";
 import { demand as words, wishes } from "words/families";
 
 import type { Kindergartens } from "../data/kindergartens";
+import type { ChildOf } from "../data/teaching";
 import { Icon } from "../parts/icons";
 import { t } from "../words/say";
 import { ListedChoice } from "./choice";
@@ -12,13 +13,15 @@ interface OrderProps {
   list: number[];
   kindergartens: Kindergartens;
   demand?: Demand;
+  /** It is needed only without DEMAND. */
+  queue?: ChildOf;
   /** There unless the list is on its way. */
   onChange?: (list: number[]) => void;
 }
 
 /** The list in its order, which the family changes by dragging a row, or by buttons. Rows have no keys: their elements stay,
  * with the finger and the focus on them, and what they say moves. */
-export function Order({ list, kindergartens, demand, onChange }: OrderProps) {
+export function Order({ list, kindergartens, demand, queue = demand?.queue, onChange }: OrderProps) {
   const { nameOf } = kindergartens;
   const rows = useRef<HTMLOListElement>(null);
   const [held, hold] = useState<number>();
@@ -57,7 +60,7 @@ export function Order({ list, kindergartens, demand, onChange }: OrderProps) {
           <span class="grip" {...(onChange && grip(i))}>
             {onChange && list.length > 1 && <Icon name="grip" />}
           </span>
-          <ListedChoice rank={i} kindergarten={kindergarten} kindergartens={kindergartens}>
+          <ListedChoice rank={i} kindergarten={kindergarten} kindergartens={kindergartens} queue={queue}>
             {demand?.describe(kindergarten) && <small class="quiet">{demand.describe(kindergarten)}</small>}
             {demand?.groupIn(kindergarten) === "no" && <small class="back">{words.listed_without_group}</small>}
           </ListedChoice>

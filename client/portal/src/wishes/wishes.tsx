@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { network } from "words";
-import { wishes } from "words/families";
+import { filtering, wishes } from "words/families";
 
 import type { Application } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
+import { isSection } from "../data/sections";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
+import { labelOf } from "../parts/teaching";
 import { t } from "../words/say";
 import { Adding } from "./adding";
 import { useDemand } from "./demand";
@@ -54,7 +56,8 @@ export function Wishes({ byWishes, ...props }: WishesProps) {
 /** The list with the ways to change and send it. It belongs inside the section #wishes. */
 export function ListForm({ application, wished, kindergartens, twins }: Omit<WishesProps, "byWishes">) {
   const { list, offer, change, send, isSent, isOnWay, isUnsent, problem } = wished;
-  const { all, nameOf } = kindergartens;
+  const { all, find } = kindergartens;
+  const nameOf = (number: number) => labelOf(kindergartens, number, application);
   const known = application.family?.wishes ?? [];
   const [isAdding, add] = useState(false);
   const demand = useDemand(application);
@@ -100,12 +103,16 @@ export function ListForm({ application, wished, kindergartens, twins }: Omit<Wis
       {twins.all.map((twin) => (
         <TwinList key={twin.number} own={application} writes={twinWrites} again={twins.again} {...{ twin, wished, nameOf }} />
       ))}
-      {!isOnWay && list.length >= WISHES_MAX && <p class="quiet">{wishes.full}</p>}
+      {!isOnWay && list.length >= WISHES_MAX && (
+        <p class="quiet">{list.some((number) => isSection(find(number), application.kind)) ? `${wishes.is_full} ${filtering.each}` : wishes.full}</p>
+      )}
       {!isOnWay &&
         list.length < WISHES_MAX &&
         (isAdding ? (
           <Adding
             all={all.filter((one) => !list.includes(one.kindergarten) && one.kindergarten !== application.family?.attends)}
+            town={all}
+            isOwnDevice
             hadPlaces={application.family?.passed_over?.kindergartens ?? []}
             demand={demand}
             onAdd={(added) => change(toggle(list, added))}
