@@ -3,26 +3,9 @@
 import { profile as profiles } from "words";
 import { fact, preview } from "words/kindergartens";
 
-import { fold } from "../words/names";
 import { begin, t } from "../words/say";
-import { type Faults, groupsOf, isLanguageCode, isObject, type Language, languageName, languageNamesOf, LANGUAGES, languagesOf, oneLine, PROFILES, shown, stringOf, versionsOf } from "./content";
+import { type Faults, groupsOf, isLanguageCode, isObject, languageName, languageNamesOf, languagesOf, PROFILES, shown, stringOf, versionsOf } from "./content";
 import type { Content } from "./stored";
-
-const SPOKEN: [RegExp, Language[]][] = [
-  [/^(каз|гос|мемлекет|kk$|kz$|kaz)/, ["kk"]],
-  [/^(рус|орыс|ru$|rus)/, ["ru"]],
-  [/^(анг|агылшын|en$|eng)/, ["en"]],
-  [/^(смеш|аралас|двуязыч|mixed)/, ["kk", "ru"]],
-  [/^(и|с|на|жане|мен|and|яз|язык.*|тил.*|обучени.|language.?)$/, []],
-];
-export const SPECIAL = /спец|коррекц|логопед|арнай|тузет|special|correction/;
-
-/** Returns the languages that TEXT names, or undefined if it has any other word. */
-export function readLanguages(text: string): Language[] | undefined {
-  const named = (fold(text).match(/\p{L}+/gu) ?? []).map((word) => SPOKEN.find(([pattern]) => pattern.test(word))?.[1]);
-  const languages = LANGUAGES.filter((one) => named.some((some) => some?.includes(one)));
-  return named.includes(undefined) || languages.length === 0 ? undefined : languages;
-}
 
 /** Returns the birth years in TEXT. "2020–2022" has three. */
 export function readYears(text: string): number[] {
@@ -77,38 +60,4 @@ export function previewGroups(content: Content, sections: string[] = []): string
     .map((code) => [begin(languageName(code, content)), previewOf(groups.filter((group) => sectionOf(group) === code))])
     .flatMap(([name, text]) => (text ? [`${name}: ${text}`] : []))
     .join(" ");
-}
-
-function readFact(text: string): Content | undefined {
-  const languages = readLanguages(text);
-  if (/^20\d\d(?!\d)[^\d]*$/.test(text)) return { birth_year: parseInt(text) };
-  if (/^\d{1,3}( ?(мест|орын|place)\S*)?$/.test(text)) return { capacity: parseInt(text) };
-  if (languages?.length === 1) return { language: languages[0] };
-  return SPECIAL.test(fold(text)) ? { kind: "correctional" } : undefined;
-}
-
-function readGroup(text: string): Content[] {
-  const [, name, inside] = /^(.+?) ?\(([^()]+)\)$/.exec(text) ?? [];
-  const facts = inside?.split(",").map((one) => readFact(one.trim()));
-  if (facts && !facts.includes(undefined)) return [Object.assign({ name }, ...facts) as Content];
-  const kind = SPECIAL.test(fold(text)) ? { kind: "correctional" } : {};
-  const years = readYears(text);
-  if (years.length <= 1) return [{ name: text, ...(years[0] && { birth_year: years[0] }), ...kind }];
-  return years.map((birth_year) => ({ name: /\p{L}{3}/u.test(text) ? text : String(birth_year), birth_year, ...kind }));
-}
-
-/** Reads a list of groups that semicolons, line breaks or commas separate. */
-export const readGroups = (text: string): Content[] =>
-  text.split(/[;\n]/.test(text) ? /[;\n]/ : /,(?![^()]*\))/).map(oneLine).filter(Boolean).flatMap(readGroup);
-
-/** Returns the groups READ, each with what its STORED namesake has and a cell cannot express: translations and unknown keys. */
-export function withStored(read: Content[], stored: Content[]): Content[] {
-  const left = new Set(stored);
-  return read.map((group) => {
-    const namesakes = [...left].filter(({ name }) => versionsOf(name).includes(stringOf(group.name)));
-    const old = namesakes.find(({ birth_year }) => birth_year === group.birth_year) ?? namesakes[0];
-    if (!old) return group;
-    left.delete(old);
-    return { ...old, ...group, name: old.name };
-  });
 }

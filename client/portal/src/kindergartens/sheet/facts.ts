@@ -1,19 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies the cells of a listing to a kindergarten's details. An empty or unreadable cell changes nothing. */
 import { fold } from "../../words/names";
-import { groupFault, groupsOf, isObject, isPhone, isSame, type Language, languageOf, LANGUAGES, languagesOf, oneLine, stringOf, textFault, versionsOf } from "../content";
-import { factText, isSpecial, readGroups, readLanguages, readYears, withStored } from "../groups";
+import { groupFault, groupsOf, isObject, isPhone, isSame, type Language, languageOf, LANGUAGES, NAMED_LANGUAGES, oneLine, stringOf, textFault, versionsOf } from "../content";
+import { factText, isSpecial, readYears } from "../groups";
 import type { Content } from "../stored";
+import type { Whole } from "../whole";
+import { itemsOf, profilesIn, readGroups, readSpecial, withStored } from "./groupWords";
 import { TRANSLATED } from "./headings";
-import type { Cell, Place, Row } from "./rows";
+import { applyLanguages, languagesOfRow, ownNamesOf } from "./languages";
+import type { OwnName } from "./languageWords";
+import type { Account, Cell, Remark, Remarking, Row } from "./rows";
 
-/** Something in a row that is not written, although the rest of the row is. */
-export interface Remark extends Place {
-  kind: "long" | "signs" | "spoiled" | "phone" | "languages" | "groups" | "stays_open" | "stays_closed";
-  text: string;
+/** What the facts of all listings share. */
+export interface Reading {
+  account: Account;
+  remarks: Remark[];
+  /** The languages that the territory's kindergartens have named themselves. */
+  ownNames: OwnName[];
 }
 
-type Remarking = (kind: Remark["kind"], text: string) => void;
+/** A row with its languages, and the function that records its remarks. */
+interface Line extends Row {
+  languages: OwnName[];
+  remark: Remarking;
+}
 
 /** Excel turns 25-03-12 into a date, and shortens a long number. */
 const SPOILED = /^\d{4}-\d\d-\d\d( |$)|^\d\d\.\d\d\.\d{4}$|^\d[.,]\d+E\+\d+$|^#[A-ZА-Я/0]+[!?]?$/i;
@@ -44,13 +54,14 @@ function applyTexts(content: Content, cells: Cell[], remark: Remarking): void {
   }
 }
 
-/** Returns the groups that a row names. A row with one group may give its year and capacity in columns of their own. */
-function namedGroups({ cells }: Row, remark: Remarking): Content[] {
+/** Returns the groups that a row names. A row with one group may give its year, capacity and profile in columns of their own. */
+function namedGroups({ cells, remark }: Line, own: OwnName[]): Content[] {
   const textOf = (wanted: string): string => cells.filter(({ role }) => role === wanted).map(({ text }) => text).join("\n");
   const [text, years, capacity] = [textOf("groups"), readYears(textOf("birth_years")), textOf("capacity")];
   const isCount = /^\d{1,3}$/.test(text);
-  let groups = isCount || NO.test(fold(text)) ? [] : readGroups(text);
+  let groups = isCount || NO.test(fold(text)) ? [] : readGroups(text, own);
   if (isCount) remark("groups", text);
+  if (groups.length === 1) groups = [{ ...groups[0], ...readSpecial(oneLine(textOf("profile"))) }];
   if (groups.length === 1 && years.length > 0) groups = years.map((birth_year) => ({ ...groups[0], birth_year }));
   if (groups.length === 1 && capacity) groups = [{ ...groups[0], capacity: Number(capacity) }];
   else if (capacity) remark("groups", capacity);
@@ -59,45 +70,66 @@ function namedGroups({ cells }: Row, remark: Remarking): Content[] {
   return [];
 }
 
+/** Returns a special group for each profile that a cell names, or else that its heading names. */
+function specialGroups({ heading, text }: Cell): Content[] {
+  const name = YES.test(fold(oneLine(text))) ? heading.replace(INCLUDING, "") || oneLine(text) : oneLine(text);
+  const groupsIn = (words: string, as: string): Content[] => profilesIn(words).map((profile) => ({ name: as, kind: "correctional", profile }));
+  const candidates = [itemsOf(text).flatMap((item) => groupsIn(item, item)), groupsIn(heading, name), [{ name, kind: "correctional" }]];
+  return candidates.find(({ length }) => length > 0)!;
+}
+
 /** Returns the groups whose existence a row marks, without naming them. */
-function markedGroups({ cells }: Row, remark: Remarking): Content[] {
-  return cells.flatMap(({ role, heading, text: raw }): Content[] => {
-    const text = oneLine(raw);
-    if (!["birth_years", "year", "special"].includes(role) || NO.test(fold(text))) return [];
-    const years = readYears(role === "year" ? heading : text);
-    const name = YES.test(fold(text)) ? heading.replace(INCLUDING, "") || text : text;
-    const groups = role === "special" ? [{ name, kind: "correctional" }] : years.map((birth_year) => ({ name: String(birth_year), birth_year }));
+function markedGroups({ cells, remark }: Line): Content[] {
+  return cells.flatMap((cell): Content[] => {
+    const [{ role, heading }, text] = [cell, oneLine(cell.text)];
+    // A column of profiles also has values such as "общеразвивающая".
+    const isSpecialMark = role === "special" || (role === "profile" && itemsOf(cell.text).some(readSpecial));
+    if (!(isSpecialMark || role === "birth_years" || role === "year") || NO.test(fold(text))) return [];
+    const groups = isSpecialMark ? specialGroups(cell) : readYears(role === "year" ? heading : text).map((birth_year) => ({ name: String(birth_year), birth_year }));
     if (groups.length > 0 && !groups.some((group) => groupFault(group))) return groups;
     remark("groups", text);
     return [];
   });
 }
 
-/** Named groups replace the stored ones. A marked group is added unless there is one of its year or kind. */
-function applyGroups(content: Content, rows: Row[], remarkOn: (row: Row) => Remarking): void {
+/** Adds MARKED to GROUPS unless one of them has its year or its profile. A special namesake without a profile gets the profile. */
+function addMarked(groups: Content[], marked: Content): void {
+  const { name, profile, birth_year, language } = marked;
+  const hasLanguage = (group: Content): boolean => !language || (group.language ?? language) === language;
+  const covers = (group: Content): boolean =>
+    isSpecial(marked) ? isSpecial(group) && (!profile || group.profile === profile) : !isSpecial(group) && group.birth_year === birth_year && hasLanguage(group);
+  if (groups.some(covers)) return;
+  const at = groups.findIndex((group) => profile && isSpecial(group) && !group.profile && versionsOf(group.name).includes(stringOf(name)));
+  if (at < 0) groups.push(marked);
+  else groups[at] = { ...groups[at], profile };
+}
+
+/** Named groups replace the stored ones. Where the rows differ in their languages, a row's only language is that of its groups. */
+function applyGroups(content: Content, lines: Line[], own: OwnName[]): void {
   const stored = groupsOf(content);
-  const isAsStored = rows.length === 1 && rows[0].cells.some(({ role, text }) => role === "groups" && oneLine(text) === oneLine(factText(content, "groups")));
-  const named = isAsStored ? [] : rows.flatMap((row) => namedGroups(row, remarkOn(row)));
+  const codesOf = (some: Line[]): string[] => [...new Set(some.flatMap(({ languages }) => languages.map(({ language }) => language)))];
+  const isMixed = codesOf(lines).length > 1;
+  const gather = (read: (line: Line) => Content[]): Content[] =>
+    lines.flatMap((line) => read(line).map((group) => (isMixed && codesOf([line]).length === 1 ? { ...group, language: group.language ?? codesOf([line])[0] } : group)));
+
+  const isAsStored = lines.length === 1 && lines[0].cells.some(({ role, text }) => role === "groups" && oneLine(text) === oneLine(factText(content, "groups")));
+  const named = isAsStored ? [] : gather((line) => namedGroups(line, own));
   const groups = named.length > 0 ? withStored(named, stored) : [...stored];
-  for (const marked of rows.flatMap((row) => markedGroups(row, remarkOn(row))))
-    if (!groups.some((group) => (marked.kind ? isSpecial(group) : !isSpecial(group) && group.birth_year === marked.birth_year))) groups.push(marked);
+  for (const marked of gather(markedGroups)) addMarked(groups, marked);
   if (!isSame(groups, stored)) content.groups = groups;
 }
 
-function applyLanguages(content: Content, rows: Row[], remarkOn: (row: Row) => Remarking): void {
-  const named = rows.flatMap((row) =>
-    row.cells.filter(({ role }) => role === "languages").flatMap(({ text }) => readLanguages(text) ?? (remarkOn(row)("languages", oneLine(text)), [])),
-  );
-  const languages = languagesOf({ languages: named });
-  if (languages.length > 0 && !isSame(languages, languagesOf(content))) content.languages = languages;
-}
-
-/** Returns STORED with the facts of ROWS, which describe one kindergarten. Appends to REMARKS. */
-export function applyFacts(stored: Content, rows: Row[], remarks: Remark[]): Content {
-  const content = { ...stored };
-  const remarkOn = ({ sheet, row }: Row): Remarking => (kind, text) => void remarks.push({ sheet, row, kind, text });
-  applyTexts(content, rows[0].cells, remarkOn(rows[0]));
-  applyLanguages(content, rows, remarkOn);
-  applyGroups(content, rows, remarkOn);
+/** Returns the details of WHOLE, which is undefined for a new kindergarten, with the facts of ROWS. */
+export function applyFacts(whole: Whole | undefined, rows: Row[], { account, remarks, ownNames }: Reading): Content {
+  const content = { ...whole?.parent.content };
+  const own = [...ownNamesOf(content), ...ownNames];
+  const lines = rows.map((one): Line => {
+    const remark: Remarking = (kind, text) => void remarks.push({ sheet: one.sheet, row: one.row, kind, text });
+    return { ...one, remark, languages: languagesOfRow(one, own, account, remark) };
+  });
+  const named = lines.flatMap(({ languages }) => languages);
+  applyTexts(content, lines[0].cells, lines[0].remark);
+  applyGroups(content, lines, [...own, ...named.filter(({ language }) => !NAMED_LANGUAGES.includes(language))]);
+  applyLanguages(content, named, whole, lines[0].remark);
   return content;
 }

@@ -2,10 +2,10 @@
 /** Guesses the role of each column in a table of kindergartens from its heading, in Kazakh, Russian or English. */
 import { fold } from "../../words/names";
 import { type Language, LANGUAGES, oneLine } from "../content";
-import { SPECIAL } from "../groups";
+import { SPECIAL } from "./groupWords";
 
 export const TRANSLATED = ["legal_name", "address", "phone", "district"] as const;
-const PLAIN = ["name", "own_number", ...TRANSLATED, "languages", "groups", "birth_years", "year", "special", "capacity", "state", "number"] as const;
+const PLAIN = ["name", "own_number", ...TRANSLATED, "languages", "groups", "birth_years", "year", "special", "profile", "capacity", "state", "number"] as const;
 export type PlainRole = (typeof PLAIN)[number];
 /** `number` is the ledger's, and `own_number` is part of a name. A `year` column has a birth year in its heading. */
 export type Role = "none" | PlainRole | `${(typeof TRANSLATED)[number]}:${Language}`;
@@ -22,6 +22,7 @@ const HEADINGS: [PlainRole | "none", RegExp][] = [
   ["none", /ф\.? ?и\.? ?о|аты-жони|e-?mail|электрон|почт|пошта|сайт|web|отдел|болим|department/],
   ["own_number", new RegExp(`^(№|номер) ${KINDERGARTEN}$|^${KINDERGARTEN} (№|номири|number|no\\.?)$`)],
   ["year", /^\D*20\d\d\D*(г\.? ?р|рожд|туган|ж\.? ?т|born)|^((групп|топ|group)\D*)?20\d\d( ?[гж]\.?| год| жыл)?$/],
+  ["profile", /^(профил|бейин|profile)|(вид|тип|профиль) (спец\S* )?(групп|нарушен)|топ(тын)? (тури|бейини)|kind of group/],
   ["special", new RegExp(`^(?!.*специалист).*(${SPECIAL.source})`)],
   ["capacity", /(мест|вместимость).* групп|топтагы орын|places in.* group/],
   ["none", /кол-?во|количеств|число|всего|(^| )саны|number of/],
@@ -68,7 +69,7 @@ export function guessRoles(headings: string[]): Role[] {
     const base = found[i] === "name" && languages.size > 1 && !found.includes("legal_name") ? "legal_name" : found[i];
     const language = markOf(heading) ?? (languages.size > 1 && !hasMarks && base !== "phone" ? wordsOf(heading) : undefined);
     const role = (language && TRANSLATED.some((one) => one === base) ? `${base}:${language}` : base) as Role;
-    if (taken.has(role) && !/^(phone|year|special|groups)/.test(role) && !(role === "address" && /(^| )(дом|уй)$/.test(plain(heading)))) return "none";
+    if (taken.has(role) && !/^(phone|year|special|profile|groups)/.test(role) && !(role === "address" && /(^| )(дом|уй)$/.test(plain(heading)))) return "none";
     taken.add(role);
     return role;
   });

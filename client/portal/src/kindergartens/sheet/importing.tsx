@@ -76,9 +76,8 @@ function File({ author, list, onRead, onDone, opened: { sheets, mark }, work }: 
     keep(keptName, { ...decisions, written: names, mark } satisfies Kept);
     decide({ written: names });
     work.run(async (begin) => {
-      begin(words.writing);
       try {
-        const result = await writePlan(plan, list, author, work.tell);
+        const result = await writePlan(plan, list, author, begin, work.tell);
         setRefused(result);
         if (result.length === 0) onDone(t(words.done, { added: plan.added.length, changed: plan.changed.length }));
       } finally {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Gathers the rows of a file into one listing for each kindergarten. A kindergarten may have a row for each of its groups. */
+/** Gathers the rows of a file into one listing for each kindergarten. A kindergarten may have a row for each of its groups or
+ * languages. */
 import { oneLine } from "../content";
 import { fitted, isLegalName, keyOf, shortNameOf } from "../names";
 import type { Account, Row } from "./rows";
@@ -23,7 +24,7 @@ export interface Listing {
   hasNamesake: boolean;
 }
 
-const GROUP_ROLES = /^(groups|birth_years|capacity|year|special|languages)$/;
+const GROUP_ROLES = /^(groups|birth_years|capacity|year|special|profile|languages)$/;
 
 /** Returns the cells of ROLE in all languages. */
 const textsOf = ({ cells }: Row, role: string): string[] => cells.filter((cell) => cell.role.split(":")[0] === role).map(({ text }) => oneLine(text));
@@ -47,12 +48,12 @@ function listingOf(row: Row): Listing | undefined {
   return { id, rows: [row], number, written, legalNames, addresses, district, short, distinct: fitted(short, ` (${addition})`), hasNamesake: false };
 }
 
-/** Whether ROW adds groups to LISTING, and contradicts it in nothing. */
+/** Whether ROW adds groups or a language to LISTING, and contradicts it in nothing. */
 function addsGroups(listing: Listing, row: Row): boolean {
   const [first] = listing.rows;
   const groupsOf = (one: Row): string => one.cells.filter(({ role }) => GROUP_ROLES.test(role)).map(({ text }) => text).join("\n");
   const agrees = row.cells.every(({ role, text }) => GROUP_ROLES.test(role) || first.cells.some((cell) => cell.role === role && keyOf(cell.text) === keyOf(text)));
-  return agrees && row.cells.some(({ role }) => role === "groups" || role === "birth_years") && listing.rows.every((one) => groupsOf(one) !== groupsOf(row));
+  return agrees && row.cells.some(({ role }) => ["groups", "birth_years", "languages"].includes(role)) && listing.rows.every((one) => groupsOf(one) !== groupsOf(row));
 }
 
 /** Returns the listings of ROWS. Rows without a name, and repeated ones, are recorded in ACCOUNT. */

@@ -9,11 +9,14 @@ import { readFile } from "../../register/file";
 import { plainSheet, type Sheet } from "../../register/grid";
 import { sheetOf } from "../../register/sheet";
 import { t } from "../../words/say";
-import { kindergartenFaults } from "../content";
+import { groupsOf, kindergartenFaults } from "../content";
 import { previewGroups } from "../groups";
 import type { Content, StoredKindergarten, StoredKindergartens } from "../stored";
 import { tableOf } from "./export";
+import { readSpecial } from "./groupWords";
 import { guessRoles } from "./headings";
+import { UNDIVIDED, UNLISTED } from "./languages";
+import { readLanguages } from "./languageWords";
 import { compare, hasNoTable, isSettled, type Item, makePlan, type Plan } from "./plan";
 import type { Decisions, Question } from "./rows";
 import { findTables } from "./tables";
@@ -40,7 +43,8 @@ function planOf(sheets: Sheet[], list = listOf(), answer?: (question: Question) 
 /** Returns LIST after ITEMS were written. */
 function applied(list: StoredKindergartens, items: Item[]): StoredKindergartens {
   const all = [...list.kindergartens];
-  for (const { stored: old, name, content } of items) {
+  for (const { whole, name, content } of items) {
+    const old = whole?.parent;
     assert.deepEqual(kindergartenFaults(content), []);
     if (old) all[all.indexOf(old)] = { ...old, name, content };
     else all.push(stored(all.length + 1, name, content));
@@ -71,11 +75,11 @@ test("a department's list is read, and every doubt is a question", () => {
   const plan = planOf([sheet(CITY)], listOf(), ({ kind }) => ({ section: "no_district", namesake: "take" })[kind as string] ?? "skip");
   assert.deepEqual(contentsOf(plan.added), {
     "№ 5 «Балапан»": { legal_name: LEGAL, address: "ул. Абая, 1", phone: "25-03-12", district: "Алматинский район", languages: ["kk", "ru"] },
-    "Арман (ул. Абая, 2)": { address: "ул. Абая, 2", district: "Алматинский район" },
+    "Арман (ул. Абая, 2)": { address: "ул. Абая, 2", district: "Алматинский район", languages: ["ug"] },
     "Арман (ул. Сейфуллина, 9)": { address: "ул. Сейфуллина, 9" },
   });
   assert.equal(reasonsOf(plan), "1 title, 2 heading, 3 heading, 4 section, 7 duplicate, 8 total, 9 section, 11 no_name, 12 declined");
-  assert.deepEqual(plan.remarks.map(({ row, kind }) => `${row} ${kind}`), ["6 spoiled", "6 languages"]);
+  assert.deepEqual(plan.remarks.map(({ row, kind }) => `${row} ${kind}`), ["6 spoiled"]);
 });
 
 test("hidden and struck-out rows, and the names of sheets, are asked about", () => {
@@ -107,7 +111,7 @@ test("the actual address is preferred to the registered one", () => {
 
 test("groups come from columns of years, from a list, or from one row each", () => {
   const marks = sheet("Наименование | Группы по году рождения | | Коррекционные группы\n| 2021 | 2022\nАрман | 2 | 0 | логопедическая");
-  assert.deepEqual(planOf([marks]).added[0].content.groups, [{ name: "2021", birth_year: 2021 }, { name: "логопедическая", kind: "correctional" }]);
+  assert.deepEqual(planOf([marks]).added[0].content.groups, [{ name: "2021", birth_year: 2021 }, { name: "логопедическая", kind: "correctional", profile: "speech" }]);
   const list = sheet("Name | Groups\nArman | Sun (2022, Kazakh, 25), Moon (special)");
   assert.deepEqual(planOf([list]).added[0].content.groups, [{ name: "Sun", birth_year: 2022, language: "kk", capacity: 25 }, { name: "Moon", kind: "correctional" }]);
   const rows = sheet("Детский сад | Адрес | Группа | Год рождения | Мест в группе\nАрман | Абая 1 | Күн | 2021 | 20\n | | Ай | 2022 | 25");
@@ -116,7 +120,7 @@ test("groups come from columns of years, from a list, or from one row each", () 
 
 test("the preview denies a group only for a year between two listed ones", () => {
   const [{ content }] = planOf([sheet("Наименование | Кол-во групп | в т.ч. логопедические группы\nАрман | 6 | 1")]).added;
-  assert.deepEqual(content.groups, [{ name: "логопедические группы", kind: "correctional" }]);
+  assert.deepEqual(content.groups, [{ name: "логопедические группы", kind: "correctional", profile: "speech" }]);
   assert.deepEqual([previewGroups(content), previewGroups({})], [preview.unknown, ""]);
 
   const groups = [{ birth_year: 2024 }, { birth_year: 2021 }, { birth_year: 2022, kind: "correctional" }];
@@ -151,7 +155,7 @@ const exported = (list: StoredKindergartens, edit = (text: string): string => te
 
 test("the exported list comes back unchanged, and its headings are understood in every language", () => {
   const plan = planOf(exported(RICH), RICH);
-  assert.deepEqual([plan.unchanged.length, plan.questions, plan.remarks, reasonsOf(plan)], [RICH.kindergartens.length, [], [], "1 heading"]);
+  assert.deepEqual([plan.unchanged.length, isSettled(plan), plan.remarks, reasonsOf(plan)], [RICH.kindergartens.length, true, [], "1 heading"]);
   for (const language of ["kk", "ru", "en"]) {
     const [{ fact }, { speech }] = ["kindergartens/", ""].map((folder) => JSON.parse(readFileSync(`../common/i18n/${folder}${language}.json`, "utf8")) as Record<string, Record<string, string>>);
     const roles = ["name", "legal_name", "legal_name:ru", "address", "address:kk", "phone", "phone:en", "district", "district:kk", "languages", "groups", "state", "number"];
@@ -161,7 +165,7 @@ test("the exported list comes back unchanged, and its headings are understood in
 
 test("an edited export changes only what was edited, and a changed name is a question", () => {
   const sheets = exported(RICH, (text) => text.replace("улица Абая, 1", "улица Абая, 2").replace("Күн (2022); А; (б) (арнайы)", "Күн (2022, 30)").replace("ГККП  Бота", "Ботақан").replace("Барлығы бірге", "Жаңа"));
-  assert.deepEqual(planOf(sheets, RICH).questions.map(({ kind }) => kind), ["same"]);
+  assert.deepEqual(planOf(sheets, RICH).questions.map(({ kind }) => kind), ["same", "divide"]);
   assert.deepEqual(contentsOf(planOf(sheets, RICH, () => "same").changed), {
     "007": { ...RICH.kindergartens[0].content, address: { kk: "Абай көшесі, 1", ru: "улица Абая, 2", de: "x" } },
     "=Арман": { groups: [{ name: { kk: "Күн", ru: "Солнце" }, birth_year: 2022, later: 1, capacity: 30 }] },
@@ -189,7 +193,7 @@ test("after an interruption anywhere, a random file completes the same list and 
   let seed = 1;
   const below = (count: number): number => (seed = (seed * 48271) % 2147483647) % count;
   const pick = (...texts: string[]): string => texts[below(texts.length)];
-  const answer = ({ kind, options }: Question): string => (kind === "same" ? "other" : options[0]);
+  const answer = ({ kind, options }: Question): string => (kind === "same" ? "other" : kind === "divide" ? UNDIVIDED : options[0]);
   for (let run = 0; run < 60; run++) {
     const line = (): string => {
       const title = pick("Арман", "Бота", "Гүлдер", "Нұр");
@@ -212,4 +216,93 @@ test("after an interruption anywhere, a random file completes the same list and 
 test("plain text has no table, and a telephone without digits is not written", () => {
   const plans = ["not excel", "Название|Телефон\nБалапан|abc12", "Название|Телефон"].map((text) => planOf([sheet(text)]));
   assert.deepEqual([plans.map(hasNoTable), plans[1].added[0].content, plans[1].remarks[0].kind], [[true, false, false], {}, "phone"]);
+});
+
+const catalogueOf = (language: string): Record<string, Record<string, string>> => JSON.parse(readFileSync(`../common/i18n/${language}.json`, "utf8")) as Record<string, Record<string, string>>;
+
+test("every language and every profile of the catalogue is read in each of its languages", () => {
+  for (const { speech, profile } of ["kk", "ru", "en"].map(catalogueOf)) {
+    for (const [code, name] of Object.entries(speech)) assert.deepEqual(readLanguages(name), [code], name);
+    for (const [key, name] of Object.entries(profile)) assert.deepEqual(readSpecial(name), { kind: "correctional", profile: key }, name);
+  }
+  const cells = { "ұйғыр тілі": "ug", "смеш.": "kk ru", "каз., русс.": "kk ru", "гос.": "kk", "на узбекском языке": "uz", "Рус-нем": "ru de", "қазақ және орыс тілдері": "kk ru" };
+  for (const [text, codes] of Object.entries(cells)) assert.equal(readLanguages(text)?.join(" "), codes, text);
+  for (const text of ["туркменский", "Казахстан", "Русалочка", "язык"]) assert.equal(readLanguages(text), undefined, text);
+});
+
+test("an unknown language is a question, and gets a code and a name or is left out with a remark", () => {
+  const sheets = [sheet("Название | Язык\nАрман | каз/туркменский\nБота | казахский с изучением английского")];
+  assert.deepEqual(planOf(sheets).questions.map(({ subject, answer }) => [subject, answer]), [["туркменский", undefined], ["казахский с изучением английского", undefined]]);
+  const { added } = planOf(sheets, listOf(), ({ kind, subject }) => (kind === "code" ? "tk" : subject === "туркменский" ? UNLISTED : "kk"));
+  assert.deepEqual(contentsOf(added), { Арман: { languages: ["kk", "tk"], language_names: [{ language: "tk", name: "туркменский" }] }, Бота: { languages: ["kk"] } });
+  assert.deepEqual(planOf(sheets, listOf(), () => "skip").remarks.map(({ kind }) => kind), ["languages", "languages"]);
+  assert.deepEqual(planOf([sheet("Название | Язык\nГүл | Туркменский")], applied(listOf(), added)).added[0].content, { languages: ["tk"], language_names: added[0].content.language_names });
+});
+
+test("a profile is read from a heading, a cell or a name, and an ordinary group's name gives none", () => {
+  const profilesOf = (text: string, list?: StoredKindergartens): unknown => {
+    const { added, changed } = planOf([sheet(text)], list);
+    return groupsOf([...added, ...changed][0].content).map(({ kind = "ordinary", profile = kind }) => profile).join(" ");
+  };
+  assert.equal(profilesOf("Название | Группы ОНР | ЗПР | по зрению | Группы РАС\nАрман | 1 | 2 | да | 0"), "speech development sight");
+  assert.equal(profilesOf("Название | Специальные группы\nАрман | 2 (ОНР), слух и зрение"), "speech hearing sight");
+  assert.equal(profilesOf("Название | Группы\nАрман | Логопедическая (2022); Ай (ЗПР); Интеллектуалы; Речецветик; Күн (развитие речи); Расти"), "speech development ordinary ordinary ordinary ordinary");
+  assert.equal(profilesOf("Название | Группа | Вид группы\nАрман | Ай | НОДА\nАрман | Күн | общеразвивающая"), "movement ordinary");
+  const earlier = listOf(stored(1, "Арман", { groups: [{ name: "логопедические группы", kind: "correctional" }] }));
+  assert.equal(profilesOf("Название | в т.ч. логопедические группы\nАрман | 1", earlier), "speech");
+});
+
+test("a new kindergarten gets a section for each language, from one row or from one row each", () => {
+  const files = ["Название | Язык\nАрман | рус/каз", "Название | Язык\nАрман | каз\nАрман | рус", "Название\nАрман (каз.)\nАрман (рус. группы)", "Название | Группы\nАрман | Ай (каз); Күн (рус)"];
+  for (const text of files) {
+    const { added, questions } = planOf([sheet(text)]);
+    assert.deepEqual([added.map(({ name, division }) => [name, division]), questions], [[["Арман", { keeper: "kk", languages: ["ru"] }]], []], text);
+  }
+  const rows = planOf([sheet("Название | Год рождения | Язык\nАрман | 2022 | каз\n | 2022 | рус\nБота | 2022 | рус\nГүл | 2022 | смешанный")]);
+  assert.deepEqual(rows.added.map(({ content }) => groupsOf(content).map(({ language }) => language)), [["kk", "ru"], [undefined], [undefined]]);
+  assert.deepEqual([rows.added[1].division, rows.remarks.map(({ row, kind }) => `${row} ${kind}`)], [undefined, ["5 stray_groups"]]);
+});
+
+test("an existing kindergarten gets sections only by a decision, which is required if the file changes its languages", () => {
+  const sheets = [sheet("Название | Язык\nАрман | каз/рус")];
+  const [single, mixed] = [["kk"], ["kk", "ru"]].map((languages) => listOf(stored(1, "Арман", { languages })));
+  assert.deepEqual([isSettled(planOf(sheets, single)), planOf(sheets, single, () => UNDIVIDED).changed[0].division], [false, undefined]);
+  assert.deepEqual(planOf(sheets, single, () => "ru").changed[0].division, { keeper: "ru", languages: ["kk"] });
+  const { unchanged, questions } = planOf(sheets, mixed);
+  assert.deepEqual([unchanged.length, questions[0].answer], [1, UNDIVIDED]);
+  assert.deepEqual(planOf(sheets, mixed, undefined, { answers: { [questions[0].id]: "kk" } }).changed[0].division, { keeper: "kk", languages: ["ru"] });
+});
+
+const partOf = (language: string): Content => ({ section: { parent: 1, language } });
+const FACTS = {
+  ...{ address: "Абая 1", languages: ["kk", "ru", "tk"], language_names: [{ language: "tk", name: { kk: "түрікменше", ru: "туркменский" } }], ...partOf("kk") },
+  groups: [{ name: "Ай", language: "kk" }, { name: "Ай", language: "tk" }, { name: "Логопедическая", kind: "correctional" }, { name: "Күн", kind: "correctional", profile: "movement" }],
+};
+const DIVIDED = listOf(stored(1, "Арман", FACTS, false), stored(2, "Арман (орысша)", partOf("ru")), stored(3, "Арман (түрікменше)", partOf("tk")), stored(4, "Бота (каз)"));
+
+test("a kindergarten with sections is one row of the export, which comes back unchanged", () => {
+  assert.deepEqual(tableOf(DIVIDED.kindergartens).slice(1).map((row) => [row[0], ...row.slice(-2)]), [["Арман", factWords.open, 1], ["Бота (каз)", factWords.open, 4]]);
+  // The second file is as a page in another language writes it.
+  for (const sheets of [exported(DIVIDED), exported(DIVIDED, (text) => text.replace(/түрікменше/g, "туркменский").replace(/арнайы/g, "special"))]) {
+    const plan = planOf(sheets, DIVIDED);
+    assert.deepEqual([plan.unchanged.length, plan.questions, plan.remarks, plan.absent], [2, [], [], []]);
+  }
+});
+
+test("a section is never missing, similar or a row of its own, and no file removes it", () => {
+  assert.deepEqual(planOf([sheet("Название\nБота (каз)")], DIVIDED).absent.map(({ name }) => name), ["Арман"]);
+  const own = planOf([sheet("Название | Номер в Kezek\nАрман | 1\nАрман (орысша) | 2\nГүл")], DIVIDED);
+  assert.deepEqual([own.unchanged.map(({ places }) => places.length), own.questions], [[2], []]);
+  const plan = planOf([sheet("Название | Адрес | Язык\nАрман | Абая 2 | каз, туркменский")], DIVIDED);
+  assert.deepEqual([contentsOf(plan.changed), plan.remarks.map(({ kind }) => kind)], [{ Арман: { ...FACTS, address: "Абая 2" } }, ["section_stays"]]);
+});
+
+test("a further section needs a decision, and an interrupted addition does not", () => {
+  const more = [sheet("Название | Язык\nАрман | каз, рус, туркменский, узб")];
+  assert.deepEqual([isSettled(planOf(more, DIVIDED)), planOf(more, DIVIDED, () => "kk").changed[0].division], [false, { keeper: "kk", languages: ["uz"] }]);
+  const languages = ["kk", "ru"];
+  for (const list of [listOf(stored(1, "Арман", { languages, ...partOf("kk") })), listOf(stored(1, "Арман", { languages }), stored(2, "Арман (орысша) [1: kk+ru]", {}, false))]) {
+    const { changed, questions } = planOf([sheet("Название | Язык\nАрман | каз/рус")], list);
+    assert.deepEqual([changed[0].division, questions], [{ keeper: "kk", languages: ["ru"] }, []]);
+  }
 });

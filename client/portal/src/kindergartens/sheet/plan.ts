@@ -3,30 +3,35 @@
  *
  * Invariants:
  * 1. Every row with text is in exactly one item of the plan, or is left out with a reason.
- * 2. The plan depends only on the file, the decisions and the ledger. Once it is written, the same file changes nothing. */
+ * 2. The plan depends only on the file, the decisions and the ledger. Once it is written, the same file changes nothing.
+ * 3. A listing describes a whole kindergarten, whose facts are its parent's. No section is changed, closed or removed. */
 import { differingKeys, isObject, KINDERGARTEN_TEXTS, kindergartenFaults, oneLine, tidy, versionsOf } from "../content";
 import { excessOf, keyOf } from "../names";
 import type { Content, StoredKindergarten, StoredKindergartens } from "../stored";
+import { type Whole, wholesOf } from "../whole";
 import { unifyDistricts } from "./districts";
-import { applyFacts, type Remark } from "./facts";
+import { applyFacts, type Reading } from "./facts";
+import { type Division, divisionOf, liftSections, ownNamesOf, sectionsAfter, strayGroups } from "./languages";
 import { gatherListings, type Listing } from "./listings";
 import { aliasesOf, matchListings } from "./matching";
-import { Account, type Decisions, type LeftOut, type Place, type Question, type Reason, readRows } from "./rows";
+import { Account, type Decisions, type LeftOut, type Place, type Question, type Reason, readRows, type Remark } from "./rows";
 import type { Table } from "./tables";
 
 /** The rows of all sheets together. A larger file is something other than one territory's kindergartens. */
 export const ROW_COUNT_MAX = 10_000;
+const NUMBER_MAX = 2 ** 32 - 1;
 
 export interface Item {
   /** The id of its listing. */
   id: string;
   places: Place[];
   /** Undefined for a new kindergarten. */
-  stored?: StoredKindergarten;
+  whole?: Whole;
   name: string;
   content: Content;
   /** The keys of the content that change. */
   changed: string[];
+  division?: Division;
   /** The name in the file, if the short name was derived from it or has to be corrected. */
   source?: string;
   /** Why the short name must be corrected before anything is written. */
@@ -44,23 +49,22 @@ export interface Plan {
   absent: StoredKindergarten[];
 }
 
-interface Planning {
-  account: Account;
+interface Planning extends Reading {
   seen: StoredKindergartens;
-  remarks: Remark[];
   /** The stored districts that have translations, by each of their spellings. */
   districts: Map<string, unknown>;
 }
 
-const isNaming = ({ name, stored }: Item): boolean => name !== stored?.name;
+const isNaming = ({ name, whole }: Item): boolean => name !== whole?.parent.name;
 
-function contentOf(listing: Listing, stored: StoredKindergarten | undefined, { seen, remarks, districts }: Planning): Content {
-  const before = stored?.content ?? {};
+function contentOf(listing: Listing, whole: Whole | undefined, planning: Planning): Content {
+  const { seen, districts } = planning;
+  const before = whole?.parent.content ?? {};
   if (!seen.has_details) return before;
   const [first, ...others] = listing.rows;
-  const isLegal = listing.written !== listing.short && listing.written !== oneLine(stored?.name ?? "") && listing.legalNames.length === 0;
+  const isLegal = listing.written !== listing.short && listing.written !== oneLine(whole?.parent.name ?? "") && listing.legalNames.length === 0;
   const cells = isLegal ? [...first.cells, { role: "legal_name" as const, heading: "", text: listing.written }] : first.cells;
-  const content = applyFacts(before, [{ ...first, cells }, ...others], remarks);
+  const content = applyFacts(whole, [{ ...first, cells }, ...others], planning);
   if (content.district !== before.district) content.district = districts.get(content.district as string) ?? content.district;
   return content;
 }
@@ -72,21 +76,27 @@ function nameOf(listing: Listing, stored: StoredKindergarten, account: Account):
 }
 
 /** Returns the item for LISTING, or undefined if it has recorded its rows as left out. */
-function itemOf(listing: Listing, stored: StoredKindergarten | undefined, planning: Planning): Item | undefined {
-  const { account, remarks } = planning;
+function itemOf(listing: Listing, whole: Whole | undefined, planning: Planning): Item | undefined {
+  const { account, remarks, seen } = planning;
+  const stored = whole?.parent;
   const [first, ...others] = listing.rows;
   const leave = (rows: typeof others, reason: Reason): undefined => void rows.forEach((row) => account.leave(row, reason));
   const { sheet, row, closed } = first;
 
   if (!stored && closed && !account.confirm(first, "closed", closed)) return leave(others, "declined");
-  if (stored && stored.open === Boolean(closed)) remarks.push({ sheet, row, kind: stored.open ? "stays_open" : "stays_closed", text: closed || stored.name });
-  const applied = contentOf(listing, stored, planning);
+  if (whole && whole.open === Boolean(closed)) remarks.push({ sheet, row, kind: whole.open ? "stays_open" : "stays_closed", text: closed || whole.parent.name });
+  const applied = contentOf(listing, whole, planning);
   const changed = differingKeys(stored?.content ?? {}, applied);
   const content = changed.length > 0 ? tidy(applied, KINDERGARTEN_TEXTS) : applied;
-  const [fault] = changed.length > 0 ? kindergartenFaults(content) : [];
-  if (fault) return leave(listing.rows, fault[1] === "size" || fault[1] === "many_groups" ? "too_large" : "bad_stored");
+  const division = seen.has_details ? divisionOf(whole, content, first, account) : undefined;
+  // The parent's details must also have room for `section`.
+  const section = division && { section: { parent: stored?.kindergarten ?? NUMBER_MAX, language: division.keeper } };
+  const [fault] = changed.length > 0 || division ? kindergartenFaults({ ...tidy(content, KINDERGARTEN_TEXTS), ...section }) : [];
+  if (fault) return leave(listing.rows, fault[1] === "size" || fault[1] === "many_groups" || changed.includes(fault[0]) ? "too_large" : "bad_stored");
+  const strays = division || changed.includes("groups") ? strayGroups(content, sectionsAfter(whole, division)) : [];
+  if (strays.length > 0) remarks.push({ sheet, row, kind: "stray_groups", text: strays.join(", ") });
   const places = listing.rows.map((one) => ({ sheet: one.sheet, row: one.row }));
-  return { id: listing.id, places, stored, name: stored ? nameOf(listing, stored, account) : listing.short, content, changed };
+  return { id: listing.id, places, whole, name: stored ? nameOf(listing, stored, account) : listing.short, content, changed, division };
 }
 
 /** A plan before the user's corrections of the short names. They are applied separately, because that is cheap. */
@@ -98,23 +108,28 @@ export interface Comparison extends Omit<Plan, "added" | "changed" | "unchanged"
 
 export function compare(tables: Table[], decisions: Decisions, seen: StoredKindergartens): Comparison {
   const account = new Account(decisions);
-  const translated = seen.kindergartens.map(({ content }) => content.district).filter(isObject);
+  const wholes = new Map(wholesOf(seen.kindergartens).map((whole) => [whole.parent, whole]));
+  const parents = [...wholes.keys()];
+  const translated = parents.map(({ content }) => content.district).filter(isObject);
   const districts = new Map(translated.flatMap((district) => versionsOf(district).map((text) => [text, district] as const)));
-  const planning: Planning = { account, seen, remarks: [], districts };
+  const planning: Planning = { account, seen, remarks: [], districts, ownNames: parents.flatMap(({ content }) => ownNamesOf({ language_names: content.language_names })) };
   const rows = readRows(tables, account);
-  if (seen.has_details) unifyDistricts(rows, seen.kindergartens, account);
+  if (seen.has_details) {
+    unifyDistricts(rows, parents, account);
+    liftSections(rows, [...wholes.values()]);
+  }
   const listings = gatherListings(rows, account);
-  const matches = matchListings(listings, seen.kindergartens, account);
+  const matches = matchListings(listings, parents, account);
 
   const items: Comparison["items"] = [];
   for (const listing of listings) {
     const match = matches.get(listing)!;
     if (match === "unanswered") for (const row of listing.rows) account.leave(row, match);
-    const item = match !== "unanswered" && itemOf(listing, match === "new" ? undefined : match, planning);
+    const item = match !== "unanswered" && itemOf(listing, match === "new" ? undefined : wholes.get(match), planning);
     if (item) items.push([item, listing]);
   }
   const matched = new Set(matches.values());
-  const renamed = new Set(items.filter(([item]) => isNaming(item)).map(([item]) => item.stored));
+  const renamed = new Set(items.filter(([item]) => isNaming(item)).map(([item]) => item.whole?.parent));
   const sheets = tables.map(({ sheet }) => sheet.name);
   return {
     items,
@@ -122,7 +137,7 @@ export function compare(tables: Table[], decisions: Decisions, seen: StoredKinde
     leftOut: account.leftOut.sort((a, b) => sheets.indexOf(a.sheet) - sheets.indexOf(b.sheet) || a.row - b.row),
     remarks: planning.remarks,
     questions: [...account.questions.values()],
-    absent: seen.kindergartens.filter((one) => one.open && !matched.has(one)),
+    absent: parents.filter((one) => wholes.get(one)!.open && !matched.has(one)),
   };
 }
 
@@ -140,7 +155,7 @@ export function makePlan({ items, keptNames, ...rest }: Comparison, names: Parti
     return { ...item, name, fault, source: fault || item.id in names || name !== written ? written || legalNames[0] || short : undefined };
   }
   for (const [item, listing] of items) {
-    const list = !item.stored ? plan.added : isNaming(item) || item.changed.length > 0 ? plan.changed : plan.unchanged;
+    const list = !item.whole ? plan.added : isNaming(item) || item.changed.length > 0 || item.division ? plan.changed : plan.unchanged;
     list.push(isNaming(item) ? named(item, listing) : item);
   }
   return plan;

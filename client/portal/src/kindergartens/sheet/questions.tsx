@@ -4,14 +4,16 @@ import type { JSX } from "preact";
 import { speech } from "words";
 import { answer as answerWords, question as questionWords, role as roleWords, sheet as words } from "words/kindergartens";
 
+import { Field } from "../../parts/field";
 import { Select } from "../../parts/select";
 import { letterOf } from "../../register/faults";
 import { t } from "../../words/say";
-import { type Language, oneLine } from "../content";
+import { type Language, languageName, oneLine } from "../content";
 import { DIFFERENT } from "./districts";
 import { type PlainRole, type Role, ROLES } from "./headings";
+import { UNDIVIDED, UNLISTED } from "./languages";
 import { placesText } from "./places";
-import { type Decisions, type Question, rolesOf } from "./rows";
+import { type Decisions, type Question, type QuestionKind, rolesOf } from "./rows";
 import type { Table } from "./tables";
 
 interface Deciding {
@@ -23,6 +25,9 @@ const ROLE_OPTIONS = ROLES.map((value) => {
   const [plain, language] = value.split(":") as [PlainRole | "none", Language?];
   return { value, label: language ? `${roleWords[plain]} (${speech[language]})` : roleWords[plain] };
 });
+
+/** More open questions of one kind than this can get one answer. */
+const MANY = 3;
 
 const shortened = (text: string): string => (text.length > 60 ? `${text.slice(0, 60)}…` : text);
 
@@ -76,33 +81,60 @@ export function Columns({ tables, ...deciding }: Deciding & { tables: Table[] })
 
 function optionText({ kind }: Question, option: string): string {
   if (kind === "district") return option === DIFFERENT ? answerWords.different : t(answerWords.spelling, { spelling: option });
+  if (kind === "language" && option !== UNLISTED) return option === "skip" ? answerWords.no_language : languageName(option, {});
+  if (kind === "divide" && option !== UNDIVIDED) return t(answerWords.keeper, { language: languageName(option, {}) });
+  if (kind === "extend" && option !== UNDIVIDED) return answerWords.extend;
   if (kind === "sheet" && option !== "district") return option === "skip" ? answerWords.skip : answerWords.take;
   return answerWords[kind === "section" && option === "skip" ? "skip_below" : (option as keyof typeof answerWords)];
 }
 
+function Asked({ id, question, typed = "", onAnswer }: { id: string; question: Question; typed?: string; onAnswer: (answer: string) => void }): JSX.Element {
+  const { kind, subject, other = "", options, answer, places } = question;
+  const label = t(questionWords[kind], { subject, other });
+  return (
+    <div>
+      {kind === "code" ? (
+        <Field id={id} label={label} value={typed} maxLength={3} error={answer ? undefined : words.code_how} onInput={(code) => onAnswer(code.toLowerCase())} />
+      ) : (
+        <Select
+          id={id}
+          label={label}
+          value={answer === undefined ? undefined : options.indexOf(answer)}
+          options={options.map((option, value) => ({ value, label: optionText(question, option) }))}
+          onChange={(value) => onAnswer(options[value])}
+        />
+      )}
+      <p class="quiet">{shortened(placesText(places))}</p>
+    </div>
+  );
+}
+
 export function Questions({ questions, decisions, onDecide }: Deciding & { questions: Question[] }): JSX.Element | null {
-  const openMatches = questions.filter(({ kind, answer }) => kind === "same" && answer === undefined);
+  const openOf = (wanted: QuestionKind): Question[] => questions.filter(({ kind, answer }) => kind === wanted && answer === undefined);
+  const [openMatches, openDivisions] = [openOf("same"), openOf("divide")];
+  const common = openDivisions[0]?.options.filter((option) => openDivisions.every(({ options }) => options.includes(option)));
   const decide = (some: Question[], answer: string): void => onDecide({ answers: { ...decisions.answers, ...Object.fromEntries(some.map(({ id }) => [id, answer])) } });
   if (questions.length === 0) return null;
   return (
     <section id="questions">
       <h2>{words.questions}</h2>
-      {openMatches.length > 3 && (
+      {openMatches.length > MANY && (
         <button type="button" class="plain" onClick={() => decide(openMatches, "same")}>
           {t(words.all_same, { n: openMatches.length })}
         </button>
       )}
+      {questions.some(({ kind }) => kind === "divide") && <p>{words.divide_how}</p>}
+      {openDivisions.length > MANY && (
+        <Select
+          id="divide-all"
+          label={t(words.all_divided, { n: openDivisions.length })}
+          value={undefined}
+          options={common.map((value) => ({ value, label: optionText(openDivisions[0], value) }))}
+          onChange={(answer: string) => decide(openDivisions, answer)}
+        />
+      )}
       {questions.map((one, i) => (
-        <div key={one.id}>
-          <Select
-            id={`question-${i}`}
-            label={t(questionWords[one.kind], { subject: one.subject, other: one.other ?? "" })}
-            value={one.answer === undefined ? undefined : one.options.indexOf(one.answer)}
-            options={one.options.map((option, value) => ({ value, label: optionText(one, option) }))}
-            onChange={(value) => decide([one], one.options[value])}
-          />
-          <p class="quiet">{shortened(placesText(one.places))}</p>
-        </div>
+        <Asked key={one.id} id={`question-${i}`} question={one} typed={decisions.answers[one.id]} onAnswer={(answer) => decide([one], answer)} />
       ))}
     </section>
   );

@@ -7,9 +7,11 @@ import { Field } from "../../parts/field";
 import type { Sheet } from "../../register/grid";
 import { count, t } from "../../words/say";
 import { Changes } from "../changes";
+import { languageName, languagesOf } from "../content";
 import { factText, previewGroups } from "../groups";
 import { excessOf } from "../names";
 import { Some } from "../some";
+import { sectionsAfter } from "./languages";
 import { placesText } from "./places";
 import { isAnswered, type Item, type Plan } from "./plan";
 import type { LeftOut } from "./rows";
@@ -50,6 +52,18 @@ function NameField({ item, names, onName }: Naming & { item: Item }): JSX.Elemen
   return <Field id={id} label={fact.name} hint={item.source} error={error} value={names[item.id] ?? item.name} onInput={(name) => onName(item.id, name)} />;
 }
 
+/** Says which sections an item gets, or that families cannot choose among its languages. */
+function Sections({ item: { whole, division, content } }: { item: Item }): JSX.Element | null {
+  const namesOf = (codes: string[]): string => codes.map((code) => languageName(code, content)).join(", ");
+  if (!division) return whole?.open && !whole.keeper && languagesOf(content).length > 1 ? <p class="small">{words.undivided}</p> : null;
+  if (!whole) return <p class="small bold">{t(words.sections, { languages: namesOf(sectionsAfter(whole, division)) })}</p>;
+  return (
+    <p class="small">
+      <b>{t(words.new_sections, { languages: namesOf(division.languages) })}</b> {whole.sections.length === 0 && t(words.keeper, { language: namesOf([division.keeper]) })}
+    </p>
+  );
+}
+
 function Items({ id, title, note, items, ...naming }: Naming & { id: string; title: string; note?: string | false; items: Item[] }): JSX.Element | null {
   const lastFaulty = items.map((item) => Boolean(item.fault || item.id in naming.names)).lastIndexOf(true);
   if (items.length === 0) return null;
@@ -62,13 +76,14 @@ function Items({ id, title, note, items, ...naming }: Naming & { id: string; tit
           <li class="entry" key={placesText(item.places)}>
             <div>
               <p class="quiet">{placesText(item.places)}</p>
-              {item.source === undefined ? <b>{item.stored?.name ?? item.name}</b> : <NameField item={item} {...naming} />}
-              {item.stored ? (
-                <Changes before={{ ...item.stored.content, name: item.stored.name }} after={{ ...item.content, name: item.name }} />
+              {item.source === undefined ? <b>{item.whole?.parent.name ?? item.name}</b> : <NameField item={item} {...naming} />}
+              {item.whole ? (
+                <Changes before={{ ...item.whole.parent.content, name: item.whole.parent.name }} after={{ ...item.content, name: item.name }} />
               ) : (
-                <p class="small">{item.changed.map((key) => factText(item.content, key)).filter((text) => text !== item.source).join(" · ")}</p>
+                <p class="small">{item.changed.filter((key) => key !== "language_names").map((key) => factText(item.content, key)).filter((text) => text !== item.source).join(" · ")}</p>
               )}
-              <p class="quiet">{previewGroups(item.content)}</p>
+              <Sections item={item} />
+              <p class="quiet">{previewGroups(item.content, sectionsAfter(item.whole, item.division))}</p>
             </div>
           </li>
         )}

@@ -2,7 +2,7 @@
 /** Decides which rows of the tables describe kindergartens. Every other row is left out with a reason. */
 import { lookAt, type Sheet } from "../../register/grid";
 import { fold } from "../../words/names";
-import { oneLine } from "../content";
+import { isLanguageCode, oneLine } from "../content";
 import { isAboutChildren, type Role } from "./headings";
 import { looksLikeName, type Table } from "./tables";
 
@@ -22,16 +22,27 @@ export interface LeftOut extends Place {
   first?: Place;
 }
 
-export type QuestionKind = "section" | "sheet" | "hidden_sheet" | "hidden" | "struck" | "letters" | "closed" | "namesake" | "same" | "district";
+/** Something in a row that is not written, although the rest of the row is. */
+export interface Remark extends Place {
+  kind: "long" | "signs" | "spoiled" | "phone" | "languages" | "groups" | "stays_open" | "stays_closed" | "section_stays" | "stray_groups";
+  text: string;
+}
+
+export type Remarking = (kind: Remark["kind"], text: string) => void;
+
+/** `section` is about a subheading of the table. `divide` and `extend` are about a kindergarten's first and further sections. */
+export type QuestionKind =
+  | "section" | "sheet" | "hidden_sheet" | "hidden" | "struck" | "letters" | "closed" | "namesake" | "same" | "district" | "language" | "code" | "divide" | "extend";
 
 export interface Question {
   id: string;
   kind: QuestionKind;
   /** The text that the question is about. */
   subject: string;
-  /** For `same`, the name of the stored kindergarten. */
+  /** For `same`, the name of the stored kindergarten. For `divide` and `extend`, the languages without a section. */
   other?: string;
   places: Place[];
+  /** A `code` is typed, and has none. */
   options: string[];
   /** The user's answer, or else a guess. Nothing is written while a question has neither. */
   answer?: string;
@@ -56,7 +67,8 @@ export class Account {
   ask(about: Pick<Question, "kind" | "subject" | "other" | "options">, place?: Place, guess?: string): string | undefined {
     const id = [about.kind, about.subject, about.other ?? ""].join("\n");
     const given = this.decisions.answers[id];
-    const question = this.questions.get(id) ?? { ...about, id, places: [], answer: about.options.includes(given) ? given : guess };
+    const isValid = about.kind === "code" ? isLanguageCode(given) : about.options.includes(given);
+    const question = this.questions.get(id) ?? { ...about, id, places: [], answer: isValid ? given : guess };
     this.questions.set(id, question);
     if (place) question.places.push({ sheet: place.sheet, row: place.row });
     return question.answer;
@@ -141,7 +153,7 @@ function maySection(cells: string[], roles: Role[], isBare: boolean): boolean {
   if (text === undefined || others.length > 0) return false;
   const isNamed = cells.some((cell, i) => isNameRole(roles[i]) && oneLine(textOf(cell)) === text);
   const hasNumber = cells.some((cell) => /^\d+\.?$/.test(cell));
-  if (!isNamed) return !cells.some((cell, i) => cell && isNameRole(roles[i])) && !/^(address|phone|lang|groups|birth|special)/.test(roles[cells.findIndex(Boolean)]);
+  if (!isNamed) return !cells.some((cell, i) => cell && isNameRole(roles[i])) && !/^(address|phone|lang|groups|birth|special|profile)/.test(roles[cells.findIndex(Boolean)]);
   return isDistrict(text) || !(hasNumber || looksLikeName(text) || (isBare && !/сады|организации|балабакшалар|kindergartens|:$/.test(fold(text))));
 }
 
