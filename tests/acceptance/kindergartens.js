@@ -9,10 +9,12 @@ import { test } from "node:test";
 import { findBarriers, require } from "../client/portal/chromium.js";
 import { makeIin, toXlsx } from "../client/portal/registers.js";
 import { press, wordsOf } from "./department.js";
-import { appoint, fill, goTo, openPhone, settle, town } from "./story.js";
+import { appoint, ask, fill, goTo, openPhone, settle, town } from "./story.js";
 
 const { kindergartens, sheet, closing, fault, answer, grounds } = wordsOf("kindergartens");
 const COUNT = Number(process.env.KEZEK_KINDERGARTENS ?? 420);
+const MIXED_EVERY = Number(process.env.KEZEK_MIXED_EVERY ?? 30);
+const SECTION_COUNT = Math.ceil(COUNT / MIXED_EVERY);
 const DISTRICTS = ["Алматинский район", "Есильский район", "Сарыаркинский район"];
 const TITLES = ["Балдәурен", "Ақбота", "Еркетай", "Нұрбөбек", "Шұғыла", "Жұлдыз", "Балбөбек"];
 
@@ -22,7 +24,7 @@ function workbookOf(count, first = 101) {
   for (let i = 0; i < count; i++) {
     if (i % Math.ceil(count / 3) === 0) rows.push([DISTRICTS[i / Math.ceil(count / 3)]]);
     const name = `Государственное коммунальное казённое предприятие «Ясли-сад № ${first + i} «${TITLES[i % 7]}» акимата города`;
-    rows.push([`${i + 1}`, name, `улица Абая, ${first + i}`, `+7 7172 00-${1000 + i}`, "Үлгі А.", i % 2 ? "казахский" : "смешанный", "2", `${i % 2}`]);
+    rows.push([`${i + 1}`, name, `улица Абая, ${first + i}`, `+7 7172 00-${1000 + i}`, "Үлгі А.", i % MIXED_EVERY ? "казахский" : "смешанный", "2", `${i % 2}`]);
   }
   rows.push(["", "Частные сады"], ["", "Итого", `${count}`]);
   return Buffer.from(toXlsx(rows, require("fflate").zipSync));
@@ -97,18 +99,19 @@ test("a city's list comes in, although a response is lost and the page is closed
   await openPage(first);
   await first.unrouteAll({ behavior: "ignoreErrors" });
   await choose(first, workbook);
-  assert.deepEqual(await totalsOf(first), [COUNT - 3, 1, 2, 7]);
+  assert.deepEqual(await totalsOf(first), [COUNT - 3, 2, 1, 7]);
   const began = performance.now();
   await press(first, sheet.write);
   await first.getByText(/The import is complete/).waitFor({ timeout: 0 });
   context.diagnostic(`${COUNT} kindergartens were written in ${Math.round(performance.now() - began)} ms`);
 
   const [created, details] = [await entriesAfter(before, "kindergarten"), await entriesAfter(before, "details")];
-  assert.deepEqual([created.length, details.length], [COUNT, COUNT]);
+  assert.deepEqual([created.length, details.length], [COUNT + 2 * SECTION_COUNT, COUNT + SECTION_COUNT]);
   assert.deepEqual(created.slice(0, 3).map(({ kindergarten, name }) => `${kindergarten} ${name}`), ["4 № 101 «Балдәурен»", "5 № 102 «Ақбота»", "6 Third"]);
   assert.deepEqual(JSON.parse(details[0].content), {
     legal_name: "Государственное коммунальное казённое предприятие «Ясли-сад № 101 «Балдәурен» акимата города",
     ...{ address: "улица Абая, 101", phone: "+7 7172 00-1000", district: DISTRICTS[0], languages: ["kk", "ru"], groups: [{ name: "2022", birth_year: 2022 }] },
+    section: { parent: 4, language: "kk" },
   });
 });
 
@@ -133,8 +136,8 @@ test("two administrators with one file, and another town with its own, import at
   await Promise.all(pages.map((page) => press(page, sheet.write)));
   for (const page of pages) await page.getByText(/The import is complete/).or(page.getByText(sheet.nothing)).waitFor();
   const rows = await Promise.all([1, 2].map((territory) => town.write("kindergarten", "list", territory)));
-  assert.deepEqual(rows.map((some) => new Set(some.map(({ name }) => name)).size), [COUNT + 15, 12]);
-  assert.deepEqual(rows.map((some) => some.length), [COUNT + 15, 12], `after entry ${before}`);
+  assert.deepEqual(rows.map((some) => new Set(some.map(({ name }) => name)).size), [COUNT + SECTION_COUNT + 16, 13]);
+  assert.deepEqual(rows.map((some) => some.length), [COUNT + SECTION_COUNT + 16, 13], `after entry ${before}`);
   await villager.context().close();
 });
 
@@ -290,6 +293,30 @@ test("every part is accessible in each language", async () => {
     await first.click("#columns summary");
     await look(first, `import-${language}`);
   }
+});
+
+test("a sheet gives an existing kindergarten its sections after a decision, and names a language of its own", async () => {
+  const text = "Название;Язык обучения;Группы по зрению\n№ 104 «Нұрбөбек»;каз/рус\nДостық;өзбек, туркменский;1";
+  const names = { kk: "орысша", ru: "русский", en: "Russian" };
+  for (const [language, width] of [["kk", 360], ["ru", 1366], ["en", 1366]]) {
+    const words = wordsOf("kindergartens", language);
+    await first.setViewportSize({ width, height: 640 });
+    await openPage(first, language);
+    await choose(first, Buffer.from(text), language);
+    await first.selectOption("#question-0", { label: fill(words.answer.keeper, { language: names[language] }) });
+    await first.selectOption("#question-1", { label: words.answer.unlisted });
+    await first.fill("#question-2", "TK");
+    await look(first, `import-sections-${language}`);
+  }
+  await press(first, sheet.write);
+  await first.getByText(/The import is complete/).waitFor();
+  const listed = (await ask("territories/1/kindergartens")).body.kindergartens.filter(({ name }) => /^(№ 104|Достық)/.test(name));
+  assert.deepEqual(listed.map(({ name, open, section, groups = [] }) => [name, open, section.language, ...groups.flatMap(({ profile }) => profile ?? [])]).sort(), [
+    ["Достық (туркменский)", true, "tk"],
+    ["Достық", true, "uz", "sight"],
+    ["№ 104 «Нұрбөбек» (қазақша)", true, "kk"],
+    ["№ 104 «Нұрбөбек»", true, "ru"],
+  ]);
 });
 
 test("under older rules the page says what needs version 5, and writes the name", async () => {

@@ -14,7 +14,7 @@ import { ask, childrenOf, fill, goTo, onPhone, openPhone, reloadUntil, settle, t
 const read = (language) => JSON.parse(readFileSync(new URL(`../../client/common/i18n/reorganising/${language}.json`, import.meta.url)));
 const { move, obstacle, years } = read("en");
 const { closure, ended, ending, staff, telling } = WORDS.en;
-const [TOWN, VILLAGE, GARDEN] = [1, 2, 201];
+const [TOWN, VILLAGE, GARDEN, SECTION] = [1, 2, 201, 202];
 const EVIDENCE = ["--evidence", "ab".repeat(16)];
 const MOVE_PAGE = `/staff/move?territory=${VILLAGE}`;
 
@@ -113,8 +113,11 @@ test("the effect of a move is shown before anything is written", async () => {
   await town.kezek("territory", "set", VILLAGE, "--name", "Көктал", "--utc-offset-minutes", 300);
   await town.kezek("kindergarten", "set", GARDEN, "--territory", VILLAGE, "--name", "№ 1 «Бөбек»", "--open", "true");
   const file = join(mkdtempSync(join(tmpdir(), "kezek-details-")), "details.json");
-  writeFileSync(file, '{"phone": "+7 718 700 00 01"}');
-  await town.kezek("details", "set", VILLAGE, file, "--kindergarten", GARDEN).finally(() => rmSync(dirname(file), { recursive: true }));
+  await town.kezek("kindergarten", "set", SECTION, "--territory", VILLAGE, "--name", "№ 1 «Бөбек» (орысша)", "--open", "true");
+  writeFileSync(file, JSON.stringify({ phone: "+7 718 700 00 01", languages: ["kk", "ru"], section: { parent: GARDEN, language: "kk" } }));
+  await town.kezek("details", "set", VILLAGE, file, "--kindergarten", GARDEN);
+  writeFileSync(file, JSON.stringify({ section: { parent: GARDEN, language: "ru" } }));
+  await town.kezek("details", "set", VILLAGE, file, "--kindergarten", SECTION).finally(() => rmSync(dirname(file), { recursive: true }));
   old.referred = await apply(VILLAGE, 2023, "2023-02-01");
   for (const name of ["plain", "twin", "otherTwin", "resting", "postponed", "attending"]) old[name] = await apply(VILLAGE, 2022, "2023-03-01");
   old.privileged = await apply(VILLAGE, 2022, "2023-05-01", { category: "first_priority" });
@@ -123,10 +126,10 @@ test("the effect of a move is shown before anything is written", async () => {
   for (const date of ["2022-12-01", "2023-06-01", "2025-01-01"]) await apply(TOWN, 2022, date);
   await town.write("twin", old.twin.application, old.otherTwin.application, ...EVIDENCE);
   await town.write("twin", old.otherTwin.application, old.twin.application, ...EVIDENCE);
-  await town.write("wish", old.resting.application, GARDEN);
+  await town.write("wish", old.resting.application, SECTION, GARDEN);
   await town.write("rest", old.resting.application);
   await town.write("postpone", old.postponed.application, "2027-09-01");
-  await town.write("attend", old.attending.application, GARDEN, ...EVIDENCE);
+  await town.write("attend", old.attending.application, SECTION, ...EVIDENCE);
   await town.write("policy", "set", TOWN, "--register-closed", "true");
   await town.write("vacancy", GARDEN, 2023, "ordinary", 1);
   await town.pass_night("2026-11-24T18:00:01+05:00", "2026-11-25T10:00:00+05:00");
@@ -162,7 +165,7 @@ test("after every interruption each child is in one territory at least, and in t
     await goTo(page, `/en${MOVE_PAGE}`);
     if (runs === 0) await page.selectOption("#into", String(TOWN));
     const name = await page.locator(".filled").innerText();
-    isCut = await interrupt(page, runs < 4 ? 1 : 3, name, name);
+    isCut = await interrupt(page, runs < 7 ? 1 : 3, name, name);
     for (const [one, { applied_at, state, attends }] of was) {
       const now = await lookUp(one.application);
       if (now.state !== state || now.attends !== attends) assert.equal((await lookUp(await successorOf(one))).applied_at, applied_at);
@@ -170,8 +173,12 @@ test("after every interruption each child is in one territory at least, and in t
   }
   assert.ok(runs > 10);
 
-  const [counterpart, ...others] = (await ask(`territories/${TOWN}/kindergartens`)).body.kindergartens.filter(({ replaces }) => replaces);
-  assert.deepEqual([counterpart.name, counterpart.phone, others], ["№ 1 «Бөбек» (Көктал)", "+7 718 700 00 01", []]);
+  const arrived = (await ask(`territories/${TOWN}/kindergartens`)).body.kindergartens.filter(({ name }) => name.includes("Бөбек"));
+  const [counterpart, russian] = arrived;
+  assert.deepEqual(arrived.map(({ name, open, phone, replaces, section }) => [name, open, phone, replaces, section.parent, section.language]), [
+    ["№ 1 «Бөбек» (Көктал)", true, "+7 718 700 00 01", GARDEN, counterpart.kindergarten, "kk"],
+    ["№ 1 «Бөбек» (Көктал) (орысша)", true, "+7 718 700 00 01", undefined, counterpart.kindergarten, "ru"],
+  ]);
   const now = {};
   for (const [name, one] of Object.entries(moving)) {
     now[name] = (await ask(`applications/${await successorOf(one)}`, { code: one.code })).body;
@@ -179,7 +186,7 @@ test("after every interruption each child is in one territory at least, and in t
   }
   assert.deepEqual([now.privileged, now.plain, now.twin, now.otherTwin].map(({ position }) => position), [1, 3, 4, 5]);
   assert.deepEqual([now.twin.family.twins, now.otherTwin.family.twins], [[now.otherTwin.application], [now.twin.application]]);
-  assert.deepEqual([now.resting.family.wishes, now.attending.family.attends], [[counterpart.kindergarten], counterpart.kindergarten]);
+  assert.deepEqual([now.resting.family.wishes, now.attending.family.attends], [[russian.kindergarten, counterpart.kindergarten], russian.kindergarten]);
   assert.equal(now.postponed.family.until, "2027-09-01");
   assert.deepEqual([await stateOf(inBoth), await stateOf(referred)], ["withdrawn", "referred"]);
   assert.match((await town.texts(2))[1].text, /has a new number/);
@@ -193,7 +200,7 @@ test("the referred child moves after its enrolment, the old kindergarten closes,
   await goTo(page, `/en${MOVE_PAGE}`);
   assert.ok(!(await interrupt(page, Infinity, move.resume, move.resume)));
   await sees(page, move.done);
-  assert.equal((await town.entries((await town.index()) - 3)).at(-1).open, false);
+  assert.deepEqual((await town.entries((await town.index()) - 3)).slice(-2).map(({ kindergarten, open }) => [kindergarten, open]), [[GARDEN, false], [SECTION, false]]);
   const [download] = await Promise.all([page.waitForEvent("download"), press(page, move.save)]);
   const rows = readFileSync(await download.path(), "utf8").trim().split("\r\n").slice(1).map((row) => row.split(/[,;]/, 2).map(Number));
   assert.deepEqual(rows.map(([number]) => number), Object.values(old).map(({ application }) => application));

@@ -4,13 +4,21 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { move as words, obstacle as obstacles, reorganising } from "words/reorganising";
 
+import { languageName } from "../kindergartens/content";
 import { Table } from "../staff/table";
 import { t } from "../words/say";
+import { type Counterpart, missingLanguages } from "./counterparts";
 import { groupBy } from "./listing";
 import type { Survey } from "./moving";
 import { Applications, Points, queueName } from "./parts";
 import { isPassing, type Move, type Obstacle, wishesOf } from "./plan";
 import { setbacksOf } from "./setback";
+
+function newNameOf(counterpart: Counterpart): string {
+  const { old, name } = counterpart;
+  const languages = missingLanguages(counterpart).map((code) => languageName(code, old.parent.content)).join(", ");
+  return languages ? t(words.with_sections, { name, languages }) : name;
+}
 
 export function MoveEffect({ survey }: { survey: Survey }): JSX.Element {
   const { village, destination, counterparts, openKindergartens } = survey;
@@ -57,7 +65,7 @@ export function MoveEffect({ survey }: { survey: Survey }): JSX.Element {
           <h2>{words.kindergartens}</h2>
           <p>{survey.moves.some(({ obstacle }) => isPassing(obstacle)) ? words.kindergartens_later : words.kindergartens_how}</p>
           <p>{words.heads}</p>
-          {created.length > 0 && <Table head={[words.old_name, words.new_name]} rows={created.map(({ old, name }) => [old.name, name])} />}
+          {created.length > 0 && <Table head={[words.old_name, words.new_name]} rows={created.map((one) => [one.old.parent.name, newNameOf(one)])} />}
         </section>
       )}
     </>

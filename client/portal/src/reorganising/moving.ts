@@ -11,7 +11,7 @@ import { forAll, patiently, writeOnce, WRITES } from "../staff/bulk";
 import { policyOf } from "../staff/policy";
 import type { Session } from "../staff/session";
 import { t } from "../words/say";
-import { type Counterpart, createCounterparts, findCounterparts } from "./counterparts";
+import { type Counterpart, createCounterparts, findCounterparts, isComplete, numbersOf } from "./counterparts";
 import { changeDetails, concernsOne, end, type Job, type Refusals, refusalsAmong, write } from "./job";
 import { groupBy, type Listed, type Listing, queueKey, readCurrent } from "./listing";
 import { arrival, copiedFacts, type Destination, isPassing, type Move, planMoves, preferences, settling, twinning } from "./plan";
@@ -52,7 +52,7 @@ export async function survey(session: Session, from: number, to: number): Promis
   const destination = {
     town,
     closedAt: village.contacts.closed ? details.entry : Infinity,
-    counterparts: new Map(counterparts.map((one) => [one.old.kindergarten, one.there?.kindergarten ?? 0])),
+    counterparts: numbersOf(counterparts),
   };
   const moves = planMoves(applications, townApplications.applications, destination);
   return { village, destination, moves, counterparts, openKindergartens: old.kindergartens.filter(({ open }) => open), townKindergartens, townApplications };
@@ -122,7 +122,7 @@ export async function moveApplication(inVillage: Job, inTown: Job, { application
   const { session } = inVillage;
   const listOf = async (number: number): Promise<Listed[]> => (await readCurrent(session, number, birth_year, birth_year)).applications;
   const [[village, town], here, there] = await Promise.all([readBoth(session, territory, to), listOf(territory), listOf(to)]);
-  const destination = { town, closedAt: Infinity, counterparts: new Map<number, number>() };
+  const destination = { town, closedAt: Infinity, counterparts: numbersOf([]) };
   const [move] = planMoves(here.filter((old) => old.application === application && !old.attends), there, destination);
   if (!move || isPassing(move.obstacle)) throw new Problem("not_moved", wrongTown.changed);
   if (move.obstacle) throw new Problem("not_moved", wrongTown.has_place);
@@ -143,9 +143,13 @@ export async function moveTerritory(inVillage: Job, inTown: Job, from: number, t
   };
   inVillage.begin(words.preparing);
   await closeVillage(inVillage, from, to);
-  const before = await look();
-  const counterparts = await createCounterparts(inTown, before.counterparts, before.townKindergartens);
-  const { refusals } = await moveChildren(inVillage, inTown, before.moves.filter(({ obstacle }) => !obstacle), before.village, { ...before.destination, counterparts });
+  let before = await look();
+  // The numbers are read from the ledger, because another administrator may have created some of them.
+  while (!before.counterparts.every(isComplete)) {
+    await createCounterparts(inTown, before.counterparts, before.townKindergartens);
+    before = await look();
+  }
+  const { refusals } = await moveChildren(inVillage, inTown, before.moves.filter(({ obstacle }) => !obstacle), before.village, before.destination);
 
   // The kindergartens close last, so that no family is notified that one on its list has closed.
   const after = await look();

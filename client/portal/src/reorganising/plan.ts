@@ -7,7 +7,7 @@
  * 3. No entry takes a turn, a referral or a place from a child. Such a child has an obstacle, and stays for now.
  */
 import { fromText, toHex } from "../bytes";
-import type { Category, Territory } from "../data/answers";
+import type { Category, Kind, Territory } from "../data/answers";
 import type { Command } from "../record/record";
 import { localTime } from "../register/ledger/known";
 import { addDays } from "../words/dates";
@@ -38,8 +38,9 @@ export interface Destination {
   town: Territory;
   /** The index of the entry that closed the village, or Infinity if it is open. */
   closedAt: number;
-  /** The town's kindergarten for each kindergarten of the village that has or will get one. */
-  counterparts: Map<number, number>;
+  /** The town's kindergarten for each kindergarten of the village that has or will get one. An ordinary place is in the section
+   * of the same language, and a special one under the parent's number. */
+  counterparts: Record<Kind, Map<number, number>>;
 }
 
 const CATEGORIES: Category[] = ["out_of_turn", "first_priority", "general"];
@@ -68,7 +69,7 @@ function pair(olds: Listed[], theres: Listed[], destination: Destination): Move[
   if (attending) {
     taken = [placed, waiting].find((there) => there && isCopy(there, attending, destination));
     const isInTheWay = !taken?.attends && theres.some((there) => there !== taken);
-    const isHomeless = !taken?.attends && !destination.counterparts.has(attending.attends!);
+    const isHomeless = !taken?.attends && !destination.counterparts[attending.kind].has(attending.attends!);
     moves.push({ old: attending, there: taken, isOwn: false, obstacle: isInTheWay ? "two_places" : isHomeless ? "closed" : undefined });
   }
   if (live) {
@@ -129,7 +130,7 @@ export function settling({ old, there }: Move, application: number, { town, coun
   if (there && betterCategory(old.category, there.category) !== there.category) {
     commands.push({ type: "reclassify", application, category: old.category, evidence });
   }
-  if (old.attends) commands.push({ type: "attend", application, kindergarten: counterparts.get(old.attends)!, evidence });
+  if (old.attends) commands.push({ type: "attend", application, kindergarten: counterparts[old.kind].get(old.attends)!, evidence });
   return commands;
 }
 
@@ -141,9 +142,10 @@ export function twinning({ old, there }: Move, successors: Map<number, number>):
   return [{ type: "twin", application: successors.get(old.application)!, twin, evidence: evidenceOf(old) }];
 }
 
-/** Returns the wishes that the copy of OLD gets. An attending child can have wishes only where transfers are on (R47). */
+/** Returns the wishes that the copy of OLD gets. An attending child can have wishes only where transfers are on (R47).
+ * Each counterpart occurs once, except for the zeros of those that do not exist yet. */
 export const wishesOf = (old: Listed, { town, counterparts }: Destination): number[] =>
-  old.attends && !town.settings.transfers ? [] : old.wishes.flatMap((wish) => counterparts.get(wish) ?? []);
+  old.attends && !town.settings.transfers ? [] : old.wishes.flatMap((wish) => counterparts[old.kind].get(wish) ?? []).filter((number, i, all) => number === 0 || all.indexOf(number) === i);
 
 /** Returns the entries that give a copy its wishes and its rest. The wishes come first, because they end a rest (R31).
  * The rules cannot start a pause, so a pause becomes a rest that ends on the same morning. */

@@ -6,9 +6,9 @@ import type { Settings, Territory } from "../data/answers";
 import { isSchoolAge } from "../data/years";
 import type { StoredKindergarten } from "../kindergartens/stored";
 import { type Closing, nextStage, readKept, yearsAfter } from "./closing";
-import { findCounterparts } from "./counterparts";
+import { detailsOf, findCounterparts, isComplete, missingLanguages, numbersOf } from "./counterparts";
 import type { Listed } from "./listing";
-import { arrival, copiedFacts, type Destination, planMoves, preferences, settling } from "./plan";
+import { arrival, copiedFacts, type Destination, planMoves, preferences, settling, wishesOf } from "./plan";
 import { positionsOf, setbacksOf } from "./setback";
 
 const NOW = "2026-11-24T10:00:00+05:00";
@@ -26,7 +26,7 @@ const ATTENDS = { state: "enrolled", attends: 7 } as const;
 const into = (settings: Partial<Settings> = {}): Destination => ({
   town: { territory: 1, now: NOW, settings } as Territory,
   closedAt: 50,
-  counterparts: new Map([[7, 17]]),
+  counterparts: { ordinary: new Map([[7, 17]]), correctional: new Map([[7, 17]]) },
 });
 
 /** Returns, for each application of the village, its obstacle or the types of the entries that it needs in the town. */
@@ -133,10 +133,38 @@ test("one child with a privilege can move a family back by four", () => {
   assert.deepEqual(setbacksOf(moves, { queues: [], applications }, RATIO), [{ birth_year: 2022, kind: "ordinary", joining: 1, passed: 2, most: 4 }]);
 });
 
+const garden = (kindergarten: number, name: string, content = {}, open = true): StoredKindergarten => ({ kindergarten, name, open, content }) as StoredKindergarten;
+
 test("a counterpart is found again by its mark or its name, and never taken from the town's own", () => {
-  const garden = (kindergarten: number, name: string, content = {}, open = true): StoredKindergarten => ({ kindergarten, name, open, content }) as StoredKindergarten;
   const village = [garden(1, "A"), garden(2, "B"), garden(3, "C"), garden(4, "D", {}, false), garden(5, "ә".repeat(60))];
   const town = [garden(11, "A"), garden(12, "B (V)"), garden(13, "Renamed", { replaces: 3 })];
-  const found = findCounterparts(village, town, "V").map(({ name, there }) => [name, there?.kindergarten]);
+  const found = findCounterparts(village, town, "V").map(({ name, there }) => [name, there?.parent.kindergarten]);
   assert.deepEqual(found, [["A (V)", undefined], ["B (V)", 12], ["Renamed", 13], [`${"ә".repeat(58)} (5)`, undefined]]);
+});
+
+const partOf = (parent: number, language: string): object => ({ section: { parent, language } });
+const FACTS = { phone: "12345", languages: ["kk", "ru", "uz"] };
+const divided = (...closed: number[]): StoredKindergarten[] =>
+  ["kk", "ru", "uz"].map((language, i) => garden(i + 1, i ? `A (${language})` : "A", { ...(!i && FACTS), ...partOf(1, language) }, !closed.includes(i + 1)));
+
+test("sections arrive under the new parent, whichever entry was the last before an interruption", () => {
+  const [fresh, ...others] = findCounterparts(divided(), [], "V");
+  const parent = garden(11, "A (V)", detailsOf(fresh, 11));
+  assert.deepEqual([others, parent.content], [[], { ...FACTS, ...partOf(11, "kk"), replaces: 1 }]);
+  const [russian, uzbek] = [garden(13, "A (V) (орысша)", partOf(11, "ru")), garden(12, "A (V) (өзбекше)", partOf(11, "uz"))];
+  const towns = [[garden(11, "A (V)")], [parent], [parent, garden(12, "A (V) (өзбекше) [11: kk+uz]", {}, false)], [parent, uzbek], [parent, uzbek, russian]];
+  const found = towns.map((town) => findCounterparts(divided(), town, "V")[0]);
+  assert.deepEqual(found.map((one) => `${one.there?.parent.kindergarten} ${missingLanguages(one).join()} ${isComplete(one)}`), ["11 kk,ru,uz false", "11 ru,uz false", "11 ru,uz false", "11 ru false", "11  true"]);
+  // The village's sections close one after the other.
+  for (const closed of [[], [1], [1, 2, 3]]) assert.deepEqual([...numbersOf(findCounterparts(divided(...closed), towns[4], "V")).ordinary], [[1, 11], [2, 13], [3, 12]]);
+});
+
+test("a closed section stays behind, and special groups still follow the parent", () => {
+  const details = detailsOf(findCounterparts(divided(1), [], "V")[0], 11);
+  assert.deepEqual(details, { ...FACTS, languages: ["ru", "uz"], ...partOf(11, "ru"), replaces: 2 });
+  const counterparts = numbersOf(findCounterparts(divided(1), [garden(11, "Renamed", details), garden(12, "B", partOf(11, "uz"))], "V"));
+  const destination = { ...into(), counterparts };
+  assert.deepEqual((["ordinary", "correctional"] as const).map((kind) => wishesOf(listed(1, { kind, wishes: [1, 3, 2] }), destination)), [[12, 11], [11]]);
+  const places = [listed(1, { ...ATTENDS, attends: 1 }), listed(2, { ...ATTENDS, attends: 1, kind: "correctional" })];
+  assert.deepEqual(plan(places, [], destination), ["closed", "application attend"]);
 });

@@ -18,6 +18,7 @@ import { Refused } from "../staff/refused";
 import { actorIn } from "../staff/scope";
 import { type Scope, staffPage } from "../staff/territoryGate";
 import { t } from "../words/say";
+import { isComplete } from "./counterparts";
 import { changeDetails, type Job, type Refusals } from "./job";
 import { readMoved } from "./listing";
 import { MoveEffect, Staying } from "./moveEffect";
@@ -113,7 +114,7 @@ function Move({ scope, town, onMove }: { scope: Scope; town: Territory; onMove: 
   const { moves, counterparts, openKindergartens } = read.value;
   const movable = moves.filter(({ obstacle }) => !obstacle).length;
   const isBegun = !!village.contacts.closed && counterparts.some(({ there }) => there);
-  const hasWork = !village.contacts.closed?.merged_into || movable > 0 || counterparts.some(({ there }) => !there) || (isVacated(moves) && openKindergartens.length > 0);
+  const hasWork = !village.contacts.closed?.merged_into || movable > 0 || !counterparts.every(isComplete) || (isVacated(moves) && openKindergartens.length > 0);
   const names = { village: village.name, town: town.name };
   return (
     <>
