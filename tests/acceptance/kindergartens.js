@@ -297,7 +297,7 @@ test("every part is accessible in each language", async () => {
 
 test("a sheet gives an existing kindergarten its sections after a decision, and names a language of its own", async () => {
   const text = "Название;Язык обучения;Группы по зрению\n№ 104 «Нұрбөбек»;каз/рус\nДостық;өзбек, туркменский;1";
-  const names = { kk: "орысша", ru: "русский", en: "Russian" };
+  const names = { kk: "қазақша", ru: "казахский", en: "Kazakh" };
   for (const [language, width] of [["kk", 360], ["ru", 1366], ["en", 1366]]) {
     const words = wordsOf("kindergartens", language);
     await first.setViewportSize({ width, height: 640 });
@@ -314,8 +314,8 @@ test("a sheet gives an existing kindergarten its sections after a decision, and 
   assert.deepEqual(listed.map(({ name, open, section, groups = [] }) => [name, open, section.language, ...groups.flatMap(({ profile }) => profile ?? [])]).sort(), [
     ["Достық (туркменский)", true, "tk"],
     ["Достық", true, "uz", "sight"],
-    ["№ 104 «Нұрбөбек» (қазақша)", true, "kk"],
-    ["№ 104 «Нұрбөбек»", true, "ru"],
+    ["№ 104 «Нұрбөбек» (орысша)", true, "ru"],
+    ["№ 104 «Нұрбөбек»", true, "kk"],
   ]);
 });
 

@@ -95,8 +95,12 @@ export function divisionOf(whole: Whole | undefined, content: Content, row: Row,
   if (missing.length === 0 || !whole.open) return finishing;
 
   const about = { subject: `${parent.name} (${parent.kindergarten})`, other: missing.map((code) => languageName(code, content)).join(", ") };
-  const guess = isSame(all, languagesOf(parent.content)) ? UNDIVIDED : undefined;
-  const answer = account.ask({ ...about, kind: keeper ? "extend" : "divide", options: [...(keeper ? [keeper] : missing), UNDIVIDED] }, row, guess);
+  const before = languagesOf(parent.content);
+  const guess = isSame(all, before) ? UNDIVIDED : undefined;
+  // The present wishes and children are for a language that the kindergarten has taught in so far.
+  const taught = missing.filter((code) => before.includes(code));
+  const keepers = keeper ? [keeper] : taught.length > 0 ? taught : missing;
+  const answer = account.ask({ ...about, kind: keeper ? "extend" : "divide", options: [...keepers, UNDIVIDED] }, row, guess);
   return answer && answer !== UNDIVIDED ? { keeper: answer, languages: [...begun, ...missing.filter((code) => code !== answer)] } : finishing;
 }
 

@@ -265,9 +265,10 @@ test("a new kindergarten gets a section for each language, from one row or from 
 
 test("an existing kindergarten gets sections only by a decision, which is required if the file changes its languages", () => {
   const sheets = [sheet("Название | Язык\nАрман | каз/рус")];
-  const [single, mixed] = [["kk"], ["kk", "ru"]].map((languages) => listOf(stored(1, "Арман", { languages })));
+  const [single, mixed] = [["ru"], ["kk", "ru"]].map((languages) => listOf(stored(1, "Арман", { languages })));
   assert.deepEqual([isSettled(planOf(sheets, single)), planOf(sheets, single, () => UNDIVIDED).changed[0].division], [false, undefined]);
   assert.deepEqual(planOf(sheets, single, () => "ru").changed[0].division, { keeper: "ru", languages: ["kk"] });
+  assert.deepEqual([single, mixed].map((list) => planOf(sheets, list).questions[0].options), [["ru", UNDIVIDED], ["kk", "ru", UNDIVIDED]]);
   const { unchanged, questions } = planOf(sheets, mixed);
   assert.deepEqual([unchanged.length, questions[0].answer], [1, UNDIVIDED]);
   assert.deepEqual(planOf(sheets, mixed, undefined, { answers: { [questions[0].id]: "kk" } }).changed[0].division, { keeper: "kk", languages: ["ru"] });
