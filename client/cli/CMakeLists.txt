@@ -2,7 +2,7 @@
 kz_library(kz_cli
     connection_and_errors.c line_input.c output.c query.c refusal_explanation.c restore_config_update.c result_json.c
     subcommands.c voter_history_watch.c
-    actors/activity.c actors/actors.c actors/add.c actors/list.c actors/revoke.c actors/set.c
+    actors/activity.c actors/actors.c actors/add.c actors/list.c actors/revoke.c actors/section_warning.c actors/set.c
     actors/single_administrator_warning.c
     arguments/completion.c arguments/global_options.c arguments/help.c arguments/parameter_help.c arguments/parser.c
     arguments/parameter_texts.c arguments/suggest.c arguments/values.c arguments/when_option.c

@@ -45,6 +45,11 @@ void kz_actors_warn_of_roles(const struct actors *actors,
                              const uint8_t key_hash[static KZ_HASH_SIZE], uint32_t except,
                              const char *name);
 
+/* Prints a warning if the `actor` entry COMMAND makes a head of a kindergarten whose present
+ * details name a section. It prints nothing if they cannot be read. */
+void kz_actors_warn_of_section(struct kezek_connection *connection,
+                               const struct kezek_command *command);
+
 bool kz_actors_is_revoked(const struct kezek_actor *actor);
 bool kz_actors_is_global_administrator(const struct kezek_actor *actor);
 

@@ -124,6 +124,7 @@ int kz_cli_actor_add(const struct cli *cli, const struct subcommand *self)
     if (connection == NULL) return EXIT_USAGE;
 
     code = add(cli, connection, &command, &actors);
+    if (code == EXIT_OK) kz_actors_warn_of_section(connection, &command);
     kz_actors_finish(&actors);
     kezek_disconnect(connection);
     return code;

@@ -47,6 +47,7 @@ int kz_actors_prepare_set(const struct cli *cli, struct kezek_connection *connec
     }
     int code = needs_current_values ? keep_current_values(cli, present, command) : EXIT_OK;
     command->actor = kz_actors_author(actors, cli, connection, command->territory);
+    if (code == EXIT_OK) kz_actors_warn_of_section(connection, command);
     return code;
 }
 

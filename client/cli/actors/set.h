@@ -8,7 +8,7 @@
 /* Fetches ACTORS, and completes COMMAND with its author and, for the role `none` without
  * --territory, with the actor's current territory and key. It refuses a command that would change
  * both the role and the key of an actor, because that probably describes a different person.
- * Reports any error, and returns an exit code. */
+ * It warns if a head would get only one section. Reports any error, and returns an exit code. */
 int kz_actors_prepare_set(const struct cli *cli, struct kezek_connection *connection,
                           struct kezek_command *command, struct actors *actors);
 

@@ -183,6 +183,32 @@ class Revoke(Case):
         self.assertIn("several keys", self.kezek("actor", "revoke", "1" * 16, code=2).stderr)
 
 
+class Sections(Case):
+    def test_a_section_gives_a_warning_but_no_right_and_revoking_ends_all_sections(self):
+        def add_head(kindergarten: int, territory: int = 1) -> subprocess.CompletedProcess:
+            return self.kezek("actor", "add", "--role", "kindergarten", "--territory", territory, "--kindergarten",
+                              kindergarten, "--key-hash", self.key("head"), "-o", "json")
+
+        for number in 7, 8:
+            self.kezek("kindergarten", "set", number, "--territory", 1, "--name", f"No. {number}", "--open", "true")
+        self.assertNotIn("section", add_head(8).stderr)
+        path = self.nodes.directory / "details.jsonl"
+        path.write_text(json.dumps({"type": "details", "request": "ab" * 16, "territory": 1, "kindergarten": 8,
+                                    "content": json.dumps({"section": {"parent": 7, "language": "kk"}})}) + "\n")
+        self.kezek("load", path, by="head")
+        warning = "kindergarten 8 describe it as a section"
+        self.assertIn(warning, add_head(8).stderr)
+        self.assertIn(warning, add_head(8, territory=0).stderr)
+        self.assertIn(warning, self.kezek("actor", "set", 9, "--role", "kindergarten", "--territory", 1,
+                                          "--kindergarten", 8, "--key-hash", made_up("deputy")).stderr)
+        self.assertEqual({actor["kindergarten"] for actor in self.actors().values()} - {0, None}, {8})
+
+        add_head(7)
+        self.assertIn("still actor 10 (kindergarten 7)", self.kezek("actor", "set", 3, "--role", "none").stderr)
+        self.kezek("actor", "revoke", 2)
+        self.assertEqual(self.roles(), {1: "administrator", 2: "none", 3: "none", 9: "kindergarten", 10: "none"})
+
+
 class Activity(Case):
     def write(self, by: str, territory: int = 1, code: int = 0) -> dict:
         return json.loads(self.kezek("policy", "set", territory, "--general", 2, "-o", "json", by=by, code=code).stdout)
