@@ -22,6 +22,7 @@ foreach(name
         ledger_download
         mistakes
         overview
+        head_sections
         heads
         reach
         register

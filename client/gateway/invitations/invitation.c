@@ -2,26 +2,29 @@
 /* Derives the state of an invitation from the ledger. */
 #include "client/gateway/invitations/invitation.h"
 
+#include "client/replay/history/sections.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/actor_request.h"
 
 #include <string.h>
 
-struct kz_invited_device kz_invitation_device(const struct kz_machine *machine,
+struct kz_invited_device kz_invitation_device(const struct kz_change_index *changes,
+                                              const struct kz_machine *machine,
                                               const uint8_t key_hash[static KZ_HASH_SIZE],
                                               uint32_t kindergarten)
 {
     struct kz_invited_device device = {.is_head = false};
     struct kz_actor_fields actor = {.number = 0};
+    uint32_t parent = kz_sections_parent(changes, machine, kindergarten);
 
     while (kz_machine_next_actor_of_key(machine, key_hash, actor.number, &actor)) {
         if (actor.role == KZ_ROLE_NONE) {
             device.removed_count++;
-        } else {
-            device.role_count++;
-        }
-        if (actor.role == KZ_ROLE_KINDERGARTEN && actor.kindergarten == kindergarten)
+        } else if (kz_sections_parent(changes, machine, actor.kindergarten) == parent) {
             device.is_head = true;
+        } else {
+            device.other_role_count++;
+        }
     }
     return device;
 }
@@ -37,21 +40,21 @@ static bool issuer_administers(const struct kz_invitation *invitation,
            memcmp(issuer.key_hash, invitation->issuer_key_hash, KZ_HASH_SIZE) == 0;
 }
 
-/* Returns true if the ledger has accepted the entry that approves the device. The record of its
- * request id shows this even after a later entry has replaced the actor and its key. */
-static bool was_approved(const struct kz_invitation *invitation, const struct kz_machine *machine,
-                         uint32_t territory, int64_t now)
+/* Returns true if the ledger has accepted the entry that approves the device for PART. The record
+ * of its request id shows this even after a later entry has replaced the actor and its key. */
+static bool was_approved_for(const struct kz_invitation *invitation,
+                             const struct kz_machine *machine,
+                             const struct kz_kindergarten_fields *part, int64_t now)
 {
     struct kz_entry entry = {.type = KZ_ACTOR,
                              .actor_entry = {.number = invitation->actor,
                                              .role = KZ_ROLE_KINDERGARTEN,
-                                             .territory = territory,
-                                             .kindergarten = invitation->kindergarten}};
+                                             .territory = part->territory,
+                                             .kindergarten = part->kindergarten}};
     struct kz_outcome outcome;
     uint64_t index = 0;
     enum kz_result result = KZ_RESULT_OK;
 
-    if (invitation->actor == 0) return false;
     memcpy(entry.actor_entry.key_hash, invitation->key_hash, KZ_HASH_SIZE);
     kz_actor_request_make(invitation->actor, entry.request);
     return kz_machine_request(machine, entry.request, now, &index, &result) &&
@@ -59,7 +62,21 @@ static bool was_approved(const struct kz_invitation *invitation, const struct kz
            outcome.result == KZ_RESULT_REPEATED;
 }
 
+static bool was_approved(const struct kz_invitation *invitation,
+                         const struct kz_change_index *changes, const struct kz_machine *machine,
+                         int64_t now)
+{
+    struct kz_kindergarten_fields part;
+    uint32_t cursor = 0;
+
+    if (invitation->actor == 0) return false;
+    while (kz_sections_next_part(changes, machine, invitation->kindergarten, &cursor, &part))
+        if (was_approved_for(invitation, machine, &part, now)) return true;
+    return false;
+}
+
 enum kz_invitation_state kz_invitation_state(const struct kz_invitation *invitation,
+                                             const struct kz_change_index *changes,
                                              const struct kz_machine *machine, int64_t now)
 {
     struct kz_kindergarten_fields kindergarten;
@@ -73,10 +90,10 @@ enum kz_invitation_state kz_invitation_state(const struct kz_invitation *invitat
         return now < invitation->expires_at ? KZ_INVITATION_VALID : KZ_INVITATION_EXPIRED;
     }
     const struct kz_invited_device device =
-        kz_invitation_device(machine, invitation->key_hash, invitation->kindergarten);
+        kz_invitation_device(changes, machine, invitation->key_hash, invitation->kindergarten);
     if (device.is_head) return KZ_INVITATION_APPROVED;
     bool was_removed = device.removed_count > invitation->removed_count ||
-                       was_approved(invitation, machine, kindergarten.territory, now);
+                       was_approved(invitation, changes, machine, now);
     return has_issuer && !was_removed ? KZ_INVITATION_WAITING : KZ_INVITATION_ENDED;
 }
 

@@ -4,10 +4,13 @@
  *
  * The state is never stored. It is derived from the invitation and the ledger, so an approval or a
  * removal through another gateway or the command line has the same effect as one through this
- * gateway. These functions perform no I/O. */
+ * gateway. These functions perform no I/O.
+ *
+ * An invitation is for a whole kindergarten, whichever of its sections it names. */
 #ifndef KZ_INVITATIONS_INVITATION_H
 #define KZ_INVITATIONS_INVITATION_H
 
+#include "client/replay/history/change_index.h"
 #include "statemachine/rules/machine.h"
 
 #define KZ_INVITATION_SECRET_SIZE 16
@@ -39,24 +42,26 @@ enum kz_invitation_state {
     KZ_INVITATION_VALID,    /* The link can be used. */
     KZ_INVITATION_EXPIRED,  /* The link was not used in time. */
     KZ_INVITATION_WAITING,  /* A device has used the link and is not approved yet. */
-    KZ_INVITATION_APPROVED, /* That device is a head of the kindergarten. */
+    KZ_INVITATION_APPROVED, /* That device is a head of at least one section. */
     KZ_INVITATION_ENDED,    /* The issuer or the device was removed, or the retention is over. */
 };
 
 /* What the ledger says about a device's key. */
 struct kz_invited_device {
-    bool is_head;           /* True if it is a head of the kindergarten in question. */
-    uint32_t role_count;    /* The number of its actors that have a role. */
-    uint32_t removed_count; /* The number of its actors that have none. */
+    bool is_head; /* True if it is a head of any section of the kindergarten in question. */
+    uint32_t other_role_count; /* The number of its remaining actors that have a role. */
+    uint32_t removed_count;    /* The number of its actors that have none. */
 };
 
-struct kz_invited_device kz_invitation_device(const struct kz_machine *machine,
+struct kz_invited_device kz_invitation_device(const struct kz_change_index *changes,
+                                              const struct kz_machine *machine,
                                               const uint8_t key_hash[static KZ_HASH_SIZE],
                                               uint32_t kindergarten);
 
 /* Returns the state at the cluster's time NOW. It does not depend on whether the kindergarten is
  * open. */
 enum kz_invitation_state kz_invitation_state(const struct kz_invitation *invitation,
+                                             const struct kz_change_index *changes,
                                              const struct kz_machine *machine, int64_t now);
 
 /* Returns the name of STATE in the HTTP API. */

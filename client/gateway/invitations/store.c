@@ -210,12 +210,14 @@ void kz_invitations_remove(struct kz_invitations *invitations, struct kz_invitat
 }
 
 void kz_invitations_remove_ended(struct kz_invitations *invitations,
+                                 const struct kz_change_index *changes,
                                  const struct kz_machine *machine, int64_t now)
 {
     uint32_t count = 0;
 
     for (uint32_t i = 0; i < invitations->count; i++)
-        if (kz_invitation_state(&invitations->items[i], machine, now) != KZ_INVITATION_ENDED)
+        if (kz_invitation_state(&invitations->items[i], changes, machine, now) !=
+            KZ_INVITATION_ENDED)
             invitations->items[count++] = invitations->items[i];
     invitations->count = count;
 }

@@ -43,6 +43,7 @@ void kz_invitations_remove(struct kz_invitations *invitations, struct kz_invitat
 
 /* Removes the invitations that are KZ_INVITATION_ENDED at the time NOW. */
 void kz_invitations_remove_ended(struct kz_invitations *invitations,
+                                 const struct kz_change_index *changes,
                                  const struct kz_machine *machine, int64_t now);
 
 #endif

@@ -60,6 +60,14 @@ bool kz_head_rights_add_row(struct kz_steps *rows, const struct kz_machine *mach
     return added != NULL;
 }
 
+static struct key_rows rows_of(const struct kz_change_index *changes,
+                               const uint8_t key_hash[static KZ_HASH_SIZE])
+{
+    const struct kz_queue_id list = {ANY_TERRITORY, kz_get_u16(key_hash), ACTOR_ROWS};
+
+    return (struct key_rows){key_hash, kz_change_index_history(changes, list)};
+}
+
 /* Returns false if the row at POSITION is another key's. */
 static bool read_row(const struct key_rows *rows, uint32_t position, struct actor_row *out_row)
 {
@@ -125,8 +133,7 @@ bool kz_head_rights_were_revoked(const struct kz_change_index *changes,
                                  const struct kz_machine *machine,
                                  const uint8_t key_hash[static KZ_HASH_SIZE], uint32_t kindergarten)
 {
-    const struct kz_queue_id list = {ANY_TERRITORY, kz_get_u16(key_hash), ACTOR_ROWS};
-    const struct key_rows rows = {key_hash, kz_change_index_history(changes, list)};
+    const struct key_rows rows = rows_of(changes, key_hash);
     uint32_t parent = kz_sections_parent(changes, machine, kindergarten);
     uint32_t approval = find_approval(&rows, machine, parent);
     struct actor_row row;
@@ -138,4 +145,16 @@ bool kz_head_rights_were_revoked(const struct kz_change_index *changes,
             find_end(&rows, i, &row) > approval)
             return true;
     return false;
+}
+
+uint32_t kz_head_rights_former_kindergarten(const struct kz_change_index *changes,
+                                            const struct kz_actor_fields *actor)
+{
+    const struct key_rows rows = rows_of(changes, actor->key_hash);
+    struct actor_row row;
+
+    for (uint32_t i = rows.history.count; i > 0; i--)
+        if (read_row(&rows, i - 1, &row) && row.number == actor->number && row.kindergarten != 0)
+            return row.kindergarten;
+    return 0;
 }

@@ -35,4 +35,9 @@ bool kz_head_rights_were_revoked(const struct kz_change_index *changes,
                                  const uint8_t key_hash[static KZ_HASH_SIZE],
                                  uint32_t kindergarten);
 
+/* Returns the kindergarten of which the removed ACTOR was last a head with its present key, or 0.
+ */
+uint32_t kz_head_rights_former_kindergarten(const struct kz_change_index *changes,
+                                            const struct kz_actor_fields *actor);
+
 #endif

@@ -39,9 +39,10 @@ export const devices = [
 export const listing =
   (all, next_number = 42) =>
   ({ url }) => {
-    const { text = "", role, key_hash, first = 1, limit } = Object.fromEntries(new URLSearchParams(url.split("?")[1]));
+    const { text = "", role, key_hash, kindergarten, first = 1, limit } = Object.fromEntries(new URLSearchParams(url.split("?")[1]));
     const listed = all.filter((one) => (one.role === "none") === (role === "none"));
-    const matches = listed.filter((one) => one.role === (role ?? one.role) && one.key_hash === (key_hash ?? one.key_hash) && (one.kindergarten_name ?? "").includes(text));
+    const heads = listed.filter((one) => !kindergarten || one.kindergarten === Number(kindergarten));
+    const matches = heads.filter((one) => one.role === (role ?? one.role) && one.key_hash === (key_hash ?? one.key_hash) && (one.kindergarten_name ?? "").includes(text));
     const next = Number(first) + Number(limit);
     const actors = matches.slice(first - 1, next - 1);
     return { index: 211904, next_number, total: listed.length, count: matches.length, next: next <= matches.length ? next : null, actors };

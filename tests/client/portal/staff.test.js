@@ -156,9 +156,10 @@ test("a lost answer is asked for again with the same bytes", async () => {
 test("an administrator compares the digits that the new device shows, and allows it", async () => {
   const sent = [];
   const answers = office(administrator);
-  const known = answers.actors;
+  const known = [...devices];
   answers.actors = ({ body, url }) => {
-    if (!body) return known({ url });
+    if (!body) return listing(known)({ url });
+    known.push({ ...devices[1], number: 42, role: "kindergarten", kindergarten: 3 });
     sent.push(Buffer.from(JSON.parse(body).record, "base64"));
     return actor("kindergarten", { number: 42, kindergarten: 3, key_hash: OTHER_HASH });
   };
@@ -182,6 +183,7 @@ test("a device gets the number that is free when it is allowed, and other roles 
   let free = 42;
   answers.actors = ({ body, url }) => {
     if (!body) return listing(known, free)({ url });
+    known.push({ ...devices[1], number: 43, role: "kindergarten", kindergarten: 3 });
     sent.push(Buffer.from(JSON.parse(body).record, "base64"));
     return actor("kindergarten", { number: 43, kindergarten: 3, key_hash: OTHER_HASH });
   };

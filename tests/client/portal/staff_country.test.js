@@ -53,7 +53,7 @@ test("12,000 devices take one request for each page or search", () =>
     await page.getByText("Garden 50.").waitFor();
     await page.fill("#devices-search", " Garden\t11999 ");
     await page.getByText("Garden 11999.").waitFor();
-    assert.deepEqual(requestsOf(page).slice(before), ["/api/v1/actors?first=26&limit=25", "/api/v1/actors?text=Garden%2011999&first=1&limit=25"]);
+    assert.deepEqual(requestsOf(page).slice(before), ["/api/v1/actors?first=26&merge_sections=true&limit=25", "/api/v1/actors?text=Garden%2011999&first=1&merge_sections=true&limit=25"]);
   }));
 
 test("a failed search for devices shows no rows of the previous search, and a failed refresh keeps the rows", () => {

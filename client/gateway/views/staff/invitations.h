@@ -17,7 +17,18 @@ char *kz_view_invitation_version(const struct kz_invitation *invitation,
 json_t *kz_view_invitation_last_day(const struct kz_local *local,
                                     const struct kz_invitation *invitation);
 
-/* Returns the open kindergartens of the territory LOCAL, with their invitations. */
+/* Returns true if any section of the kindergarten that KINDERGARTEN belongs to is open. */
+bool kz_view_is_any_section_open(const struct kz_view *view, uint32_t kindergarten);
+
+/* Returns the invitation of the kindergarten that KINDERGARTEN belongs to, or NULL if it has none
+ * that has not ended. Kindergartens that were invited separately may have become its sections
+ * since. A waiting device then takes precedence, so that each can be approved in turn. */
+struct kz_invitation *kz_view_find_invitation(const struct kz_view *view,
+                                              struct kz_invitations *invitations,
+                                              uint32_t kindergarten);
+
+/* Returns the open kindergartens of the territory LOCAL, with their invitations. One with sections
+ * is listed once, under its parent's number. */
 json_t *kz_view_invitations(const struct kz_view *view, const struct kz_local *local,
                             struct kz_invitations *invitations);
 

@@ -37,7 +37,7 @@ interface ListProps {
 export function DeviceList({ session, title, isRemoved, revision, children: draw }: ListProps): JSX.Element | null {
   const [typed, setTyped] = useState("");
   const [search, setSearch] = useState<{ text: string; role?: Role; first: number }>({ text: "", role: isRemoved ? "none" : undefined, first: 1 });
-  const asked = useAsk<DevicePage>(devicesPath({ ...search, limit: PAGE_SIZE }), { authorize: session.authorize });
+  const asked = useAsk<DevicePage>(devicesPath({ ...search, merge_sections: true, limit: PAGE_SIZE }), { authorize: session.authorize });
   const heading = useRef<HTMLHeadingElement>(null);
   const page = asked.value;
   const searchOfPage = useMemo(() => search, [page]);

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rows of the lists of devices. */
-import type { JSX } from "preact";
+import { Fragment, type JSX } from "preact";
 import { useState } from "preact/hooks";
 import { button } from "words";
 import { looks } from "words/addresses";
 import { auditor_access } from "words/download";
+import { invitations } from "words/invitations";
 import { allow } from "words/staff";
 
+import { actorsOf, removeHead } from "../invitations/sectionRights";
 import { Button } from "../parts/button";
+import { useAction } from "../staff/action";
 import type { Actor, Role } from "../staff/answers";
 import { isGlobalAdministrator } from "../staff/gate";
 import { digitsOf } from "../staff/key";
@@ -23,26 +26,47 @@ import { Where, Who } from "./who";
 /** The warnings before a removal, for the roles that programs have. An auditor is either a person or a program. */
 const PROGRAM_WARNINGS: Partial<Record<Role, string>> = { portal: allow.sure_program, operator: allow.sure_program, auditor: auditor_access.remove };
 
+/** Looks are recorded for each actor, so a head's device has a list for each section. */
+function DeviceLooks({ session, device }: { session: Session; device: Device }): JSX.Element {
+  return (
+    <>
+      {actorsOf(device).map(({ number, section }) => (
+        <Fragment key={number}>
+          {section && <p class="quiet">{section.title}</p>}
+          <Looks session={session} actor={number} />
+        </Fragment>
+      ))}
+    </>
+  );
+}
+
 interface RegisteredProps {
   session: Session;
   /** The administrator that may remove the device. */
   actor: Actor;
   device: Device;
   hasLooks: boolean;
-  /** SAID is empty if the removal was refused. */
+  /** SAID is empty if the removal failed. */
   onChanged: (said: string) => void;
 }
 
 export function Registered({ session, actor, device, hasLooks, onChanged }: RegisteredProps): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const writing = useWriting(session, actor);
+  const { isBusy, problem, run } = useAction();
   const { number, territory, key_hash, other_roles } = device;
   const isOwn = key_hash === session.key.hash;
   const programWarning = PROGRAM_WARNINGS[device.role];
 
   async function remove(): Promise<void> {
-    const isRemoved = await writing.send("actors", { type: "actor", number, role: "none", territory, kindergarten: 0, key_hash });
-    onChanged(!isRemoved ? "" : other_roles ? t(allow.removed_one, { n: other_roles }) : allow.removed);
+    let said = "";
+    try {
+      if (device.role === "kindergarten") await removeHead({ session, actor }, device);
+      else if (!(await writing.send("actors", { type: "actor", number, role: "none", territory, kindergarten: 0, key_hash }))) return;
+      said = other_roles ? t(allow.removed_one, { n: other_roles }) : allow.removed;
+    } finally {
+      onChanged(said);
+    }
   }
   return (
     <>
@@ -58,8 +82,9 @@ export function Registered({ session, actor, device, hasLooks, onChanged }: Regi
             <br />
             {device.last_entry ? t(allow.last, { date: fullDate(device.last_entry) }) : allow.no_entries}
           </p>
+          {!!device.missing_sections?.length && <p class="error small">{device.is_being_removed ? invitations.half_removed : invitations.half_approved}</p>}
         </div>
-        <button class="plain" type="button" disabled={writing.isBusy} onClick={() => setOpen(!isOpen)} aria-expanded={isOpen}>
+        <button class="plain" type="button" disabled={isBusy} onClick={() => setOpen(!isOpen)} aria-expanded={isOpen}>
           {isOpen ? button.cancel : allow.remove}
         </button>
       </div>
@@ -68,13 +93,13 @@ export function Registered({ session, actor, device, hasLooks, onChanged }: Regi
           {programWarning ? <p>{programWarning}</p> : !other_roles && <p>{allow.sure}</p>}
           {!!other_roles && <p>{t(allow.keeps, { n: other_roles })}</p>}
           {isGlobalAdministrator(device) && !isOwn && <p class="note">{allow.sure_server}</p>}
-          <Refused problem={writing.problem} better={{ invalid: allow.last_administrator }} />
-          <Button disabled={writing.isBusy} onClick={() => writing.once(remove)}>
+          <Refused problem={problem ?? writing.problem} better={{ invalid: allow.last_administrator }} />
+          <Button disabled={isBusy} onClick={() => run(remove)}>
             {allow.remove}
           </Button>
         </div>
       )}
-      {hasLooks && !programWarning && <Looks session={session} actor={number} />}
+      {hasLooks && !programWarning && <DeviceLooks session={session} device={device} />}
     </>
   );
 }
@@ -86,7 +111,7 @@ export function Removed({ session, device }: { session: Session; device: Device 
       <p class="note bold">{digitsOf(device.key_hash)}</p>
       <Where holder={device} />
       <p class="quiet">{t(looks.removed_on, { date: fullDate(device.since) })}</p>
-      <Looks session={session} actor={device.number} />
+      <DeviceLooks session={session} device={device} />
     </>
   );
 }

@@ -7,14 +7,14 @@ import { withNumber } from "../words/names";
 import { begin } from "../words/say";
 import type { Device } from "./answers";
 
-type Holder = Pick<Device, "role" | "territory" | "kindergarten" | "kindergarten_name" | "territory_name" | "district" | "region" | "territory_ambiguous">;
+type Holder = Pick<Device, "role" | "territory" | "kindergarten" | "kindergarten_name" | "section" | "territory_name" | "district" | "region" | "territory_ambiguous">;
 
 /** Names the holder of a device: the kindergarten or else the role, and the territory. A number replaces a missing name. */
 export function Who({ holder }: { holder: Holder }): JSX.Element {
-  const { role, kindergarten, kindergarten_name } = holder;
+  const { role, kindergarten, kindergarten_name, section } = holder;
   return (
     <>
-      <b>{kindergarten_name ?? `${begin(roles[role])}${kindergarten ? ` (${kindergarten})` : ""}`}</b>
+      <b>{section?.name ?? kindergarten_name ?? `${begin(roles[role])}${kindergarten ? ` (${kindergarten})` : ""}`}</b>
       <Where holder={holder} />
     </>
   );

@@ -9,7 +9,8 @@ import { forAll, forParts, patiently, type Tell, WRITES } from "../staff/bulk";
 import { prepareWrite, type Session } from "../staff/session";
 import { type Invitations, listPath, type Row } from "./answers";
 import { makeSecret } from "./link";
-import type { UsedRow } from "./rows";
+import { type Unfinished, unfinishedOf, type UsedRow } from "./rows";
+import { completeHead, removeHead } from "./sectionRights";
 
 const ITEMS_MAX = 400;
 /** How often new actor numbers are requested, when other administrators keep taking them. */
@@ -84,8 +85,20 @@ async function approveOnce(rows: UsedRow[], job: Job): Promise<UsedRow[]> {
   return taken;
 }
 
-/** Makes the devices of ROWS heads of their kindergartens. The next list of invitations shows the outcome. */
+/** Finishes the approval or the removal of DEVICE. Returns false if somebody has begun to remove a device that was being approved. */
+export function finish(device: Unfinished, job: Job): Promise<boolean> {
+  return patiently(job, () => (device.is_being_removed ? removeHead(job, device).then(() => true) : completeHead(job, device)));
+}
+
+/** Makes the devices of ROWS heads of their kindergartens: first of the parent's number, and then of the other sections.
+ * The next list of invitations shows the outcome. */
 export async function approve(rows: UsedRow[], job: Job): Promise<void> {
   let left = rows;
   for (let round = 0; round < ROUNDS_MAX && left.length > 0; round++) left = await approveOnce(left, job);
+
+  const keys = new Map(rows.map(({ kindergarten, invitation }) => [kindergarten, invitation.device.key_hash]));
+  const { kindergartens } = await readRows(job);
+  const lacking = kindergartens.flatMap(unfinishedOf).filter(({ kindergarten, key_hash }) => keys.get(kindergarten) === key_hash);
+  // They go one by one, because each takes the next free actor number.
+  await forAll(lacking, job, 1, async (device) => void (await completeHead(job, device)));
 }

@@ -10,6 +10,7 @@ import { ask, Problem } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import { keep, recall } from "../data/store";
 import { Button } from "../parts/button";
+import type { Actor } from "../staff/answers";
 import { Digits } from "../staff/digits";
 import { Alert } from "../staff/refused";
 import { openSession } from "../staff/session";
@@ -26,20 +27,21 @@ export function keepInvited(link?: Invited): void {
   keep("invited", link && { territory: link.territory, kindergarten: link.kindergarten, name: link.name });
 }
 
-type Status = { state: "waiting"; key_hash: string } | { state: "approved"; actor: number } | { state: "closed" | "ended" };
+type Status = { state: "waiting"; key_hash: string } | { state: "approved" | "partly_approved"; actor: number } | { state: "closed" | "ended" };
 
 /** Reads the invitations before the roles, so that an approval between the two is not taken for a rejection. */
 async function readStatus(kindergarten: number): Promise<Status> {
   const first = await openSession();
   if (!first) return { state: "ended" };
-  const isOurs = (one: { kindergarten: number }): boolean => one.kindergarten === kindergarten;
+  const isOurs = (one: Pick<Actor, "kindergarten" | "section">): boolean => one.kindergarten === kindergarten || one.section?.parent === kindergarten;
   if (!first.actors.some(isOurs)) {
     const state = (await ask<Schemas["InvitationLinks"]>("invitations/own", { authorize: first.authorize })).links.find(isOurs)?.state;
     if (state === "waiting") return { state, key_hash: first.key.hash };
     if (state === "closed") return { state };
   }
   const actor = first.actors.find(isOurs) ?? (await openSession())?.actors.find(isOurs);
-  return actor ? { state: "approved", actor: actor.number } : { state: "ended" };
+  if (!actor) return { state: "ended" };
+  return { state: actor.missing_sections?.length ? "partly_approved" : "approved", actor: actor.number };
 }
 
 export function Awaiting({ invited, onApproved }: { invited: Invited; onApproved?: () => void }): JSX.Element {
@@ -81,7 +83,7 @@ export function Awaiting({ invited, onApproved }: { invited: Invited; onApproved
           <Digits hash={status.key_hash} />
         </>
       )}
-      {status?.state === "approved" && (
+      {status && "actor" in status && (
         <>
           <p class="note">{words.same_browser}</p>
           <Button filled href={`/${language}/staff/kindergarten#${status.actor}`}>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The devices that have used a link: those that await approval, and approved ones whose link somebody else has opened. */
+/** The devices that have used a link: those that await approval, and approved ones whose link somebody else has opened.
+ * It also lists the devices whose approval or removal is unfinished. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { invitations as words } from "words/invitations";
@@ -12,7 +13,7 @@ import { Confirm } from "../parts/confirm";
 import { digitsOf } from "../staff/key";
 import { fullDate, hour } from "../words/dates";
 import { t } from "../words/say";
-import { isDoubtful, type UsedRow } from "./rows";
+import { isDoubtful, type Unfinished, type UsedRow } from "./rows";
 
 const NAMES_MAX = 3;
 
@@ -124,6 +125,32 @@ export function DevicesToReview({ rows, details, isBusy, onCancel }: DevicesProp
                 {words.reviewed}
               </button>
             </div>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+interface UnfinishedProps {
+  devices: Unfinished[];
+  isBusy: boolean;
+  onFinish: (device: Unfinished) => void;
+}
+
+export function UnfinishedDevices({ devices, isBusy, onFinish }: UnfinishedProps): JSX.Element {
+  return (
+    <section id="unfinished" class="notice">
+      <h2>{t(words.unfinished_title, { n: devices.length })}</h2>
+      <ul class="rows note">
+        {devices.map((device) => (
+          <li key={`${device.kindergarten} ${device.key_hash}`}>
+            <p class="bold note">{device.name}</p>
+            <p class="whole">{digitsOf(device.key_hash)}</p>
+            <p>{device.is_being_removed ? words.half_removed : words.half_approved}</p>
+            <Button disabled={isBusy} onClick={() => onFinish(device)}>
+              {device.is_being_removed ? words.finish_removal : words.finish_approval}
+            </Button>
           </li>
         ))}
       </ul>

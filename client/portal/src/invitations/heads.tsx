@@ -6,7 +6,7 @@ import { network } from "words";
 import { invitations as words } from "words/invitations";
 import { progress } from "words/staff";
 
-import { type Problem, useAsk } from "../data/ask";
+import { Problem, useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
 import { Failed, Pending } from "../parts/failed";
@@ -15,12 +15,12 @@ import { type Scope, staffPage } from "../staff/territoryGate";
 import { useWork, Working } from "../staff/working";
 import { byName } from "../words/names";
 import { t } from "../words/say";
-import { approve, cancel, createLinks, type Job, type NewLink, readRows } from "./actions";
+import { approve, cancel, createLinks, finish, type Job, type NewLink, readRows } from "./actions";
 import { type Invitations, listPath, type Row } from "./answers";
-import { DevicesToReview, WaitingDevices } from "./devices";
+import { DevicesToReview, UnfinishedDevices, WaitingDevices } from "./devices";
 import { KindergartenList } from "./list";
 import { loadSheet, NewLinks } from "./newLinks";
-import { isWaiting, needsLink, needsReview, type UsedRow } from "./rows";
+import { isApproved, isWaiting, needsLink, needsReview, type Unfinished, unfinishedOf, type UsedRow } from "./rows";
 
 /** A new link, and whether it has been printed, saved or shown. */
 export type HeldLink = NewLink & { isHandedOut?: boolean };
@@ -35,7 +35,7 @@ interface HeadsProps {
   held: Held;
   /** The list is read again whenever this changes. */
   revision: number;
-  onApproved: () => void;
+  onDevicesChanged: () => void;
 }
 
 interface Outcome {
@@ -45,7 +45,7 @@ interface Outcome {
 }
 
 /** The list is not polled, because a device must not appear ticked just before the administrator presses the button. */
-export function Heads({ scope: { session, actor, territory }, held, revision, onApproved }: HeadsProps): JSX.Element {
+export function Heads({ scope: { session, actor, territory }, held, revision, onDevicesChanged }: HeadsProps): JSX.Element {
   const question = { authorize: session.authorize };
   const list = useAsk<Invitations>(listPath(territory.territory), question);
   const details = useAsk<Schemas["Kindergartens"]>(`territories/${territory.territory}/kindergartens`, question);
@@ -62,7 +62,7 @@ export function Heads({ scope: { session, actor, territory }, held, revision, on
   }, [revision]);
 
   /** Runs ACT on SOME rows, and reads the list again. ACT returns a function that counts its successes in that list. */
-  function run(some: Row[], sentence: string, act: (begin: (sentence: string) => void) => Promise<(after: Row[]) => number>): void {
+  function run(some: unknown[], sentence: string, act: (begin: (sentence: string) => void) => Promise<(after: Row[]) => number>): void {
     setOutcome(undefined);
     status.current?.focus();
     work.run(async (begin) => {
@@ -102,9 +102,14 @@ export function Heads({ scope: { session, actor, territory }, held, revision, on
   const allow = (some: UsedRow[]): void =>
     run(some, words.approved, async (begin) => {
       begin(words.approving);
-      await approve(some, { ...job, tell: work.tell }).finally(onApproved);
+      await approve(some, { ...job, tell: work.tell }).finally(onDevicesChanged);
       const devices = new Set(some.map(({ kindergarten, invitation }) => `${kindergarten} ${invitation.device.key_hash}`));
-      return (after) => after.filter(({ kindergarten, invitation: one }) => one?.state === "approved" && devices.has(`${kindergarten} ${one.device?.key_hash}`)).length;
+      return (after) => after.filter((row) => isApproved(row) && devices.has(`${row.kindergarten} ${row.invitation.device.key_hash}`)).length;
+    });
+  const repair = (device: Unfinished): void =>
+    run([device], device.is_being_removed ? words.removed : words.approved, async () => {
+      if (!(await finish(device, job).finally(onDevicesChanged))) throw new Problem("removed", words.removed_meanwhile);
+      return () => 1;
     });
 
   if (!list.value || !details.value) return <Pending {...(list.value ? details : list)} />;
@@ -124,6 +129,7 @@ export function Heads({ scope: { session, actor, territory }, held, revision, on
   const detailsOf = new Map(details.value.kindergartens.map((one) => [one.kindergarten, one]));
   const waiting = rows.filter(isWaiting);
   const toReview = rows.filter(needsReview);
+  const unfinished = rows.flatMap(unfinishedOf);
   const needy = rows.filter(needsLink);
   return (
     <>
@@ -149,6 +155,7 @@ export function Heads({ scope: { session, actor, territory }, held, revision, on
       </div>
       <Failed {...list} />
       {unused.length > 0 && <NewLinks links={unused} details={detailsOf} territory={territory} onHandedOut={markHandedOut} />}
+      {unfinished.length > 0 && <UnfinishedDevices devices={unfinished} isBusy={isBusy} onFinish={repair} />}
       {toReview.length > 0 && <DevicesToReview rows={toReview} details={detailsOf} isBusy={isBusy} onCancel={(row) => end([row], words.dismissed)} />}
       {waiting.length > 0 && <WaitingDevices rows={waiting} details={detailsOf} territory={territory.territory} isBusy={isBusy} onApprove={allow} onCancel={(row) => end([row], words.rejected)} />}
       <KindergartenList rows={rows} isBusy={isBusy} onCreate={create} onCancel={(some) => end(some, words.cancelled)} />

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import type { Invitation, InvitedDevice, Row } from "./answers";
 import { linkOf, makeSecret, readSecret } from "./link";
-import { isDoubtful, needsLink, stageOf, type UsedRow } from "./rows";
+import { isApproved, isDoubtful, needsLink, stageOf, type UsedRow } from "./rows";
 
 const rowOf = (devices: number, state?: Invitation["state"], device: InvitedDevice | null = null): Row => ({
   kindergarten: 1,
@@ -32,4 +32,9 @@ test("each warning makes a device doubtful", () => {
   const plain = { key_hash: "", used_at: "", tried_again_at: null, other_links: 0, other_roles: 0, was_removed: false };
   const changes = [{}, { tried_again_at: "2026-11-24T10:00:00+05:00" }, { other_links: 1 }, { other_roles: 1 }, { was_removed: true }];
   assert.deepEqual(changes.map((change) => isDoubtful(rowOf(0, "waiting", { ...plain, ...change }) as UsedRow)), [false, true, true, true, true]);
+});
+
+test("an approval is complete only if its own device has all sections", () => {
+  const row = rowOf(2, "approved", { key_hash: "a", used_at: "", tried_again_at: null, other_links: 0, other_roles: 0, was_removed: false });
+  assert.deepEqual(["a", "b"].map((key_hash) => isApproved({ ...row, incomplete: [{ key_hash, is_being_removed: false }] })), [false, true]);
 });

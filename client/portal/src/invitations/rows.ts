@@ -8,6 +8,17 @@ export type Stage = (typeof STAGES)[number];
 /** A kindergarten whose link was used. */
 export type UsedRow = Row & { invitation: Invitation & { device: InvitedDevice } };
 
+/** A device that lacks a section of its kindergarten, because its approval or its removal is unfinished. */
+export type Unfinished = Pick<Row, "kindergarten" | "name"> & NonNullable<Row["incomplete"]>[number];
+
+export const unfinishedOf = ({ kindergarten, name, incomplete = [] }: Row): Unfinished[] => incomplete.map((device) => ({ ...device, kindergarten, name }));
+
+/** Whether the device that used ROW's link is a head of all sections. */
+export function isApproved(row: Row): row is UsedRow {
+  const { invitation } = row;
+  return invitation?.state === "approved" && !unfinishedOf(row).some(({ key_hash }) => key_hash === invitation.device?.key_hash);
+}
+
 /** A pending invitation comes first, because a kindergarten that has a device can be invited for another one. */
 export function stageOf({ devices, invitation }: Row): Stage {
   if (invitation?.state === "waiting") return "waiting";

@@ -9,6 +9,7 @@ import { ask, newKey, Problem } from "../data/ask";
 import { type Device, type DevicePage, devicesPath } from "../devices/answers";
 import type { Author } from "../kindergartens/create";
 import { actorRequest } from "../record/actorRequest";
+import type { Actor } from "../staff/answers";
 import { prepareWrite } from "../staff/session";
 
 /** The gateway's largest page. A kindergarten has fewer devices. */
@@ -20,9 +21,9 @@ export type Head = Pick<Device, "key_hash" | "kindergarten">;
 const readHeads = ({ session }: Author, heads: Partial<Head>): Promise<DevicePage> =>
   ask(devicesPath({ key_hash: heads.key_hash, kindergarten: heads.kindergarten, merge_sections: true, limit: DEVICES_MAX }), { authorize: session.authorize });
 
-export const actorsOf = ({ number, section_actors }: Device): number[] => section_actors ?? [number];
+export const actorsOf = (device: Device): Actor[] => device.section_actors ?? [device];
 
-function revoke({ session, actor }: Author, { territory, key_hash }: Device, number: number): Promise<unknown> {
+function revoke({ session, actor }: Author, { number, territory, key_hash }: Actor): Promise<unknown> {
   return prepareWrite(session, actor, "actors", { type: "actor", number, role: "none", territory, kindergarten: 0, key_hash }, newKey())();
 }
 
@@ -53,9 +54,9 @@ export async function completeHead(author: Author, head: Head, only?: number[]):
     page = await readHeads(author, head);
     if (page.index === index) throw new Problem("busy", network.busy, 503); // The gateway is behind.
     // The gateway cannot see a removal that is written at the same moment.
-    const present = page.actors.flatMap(actorsOf);
-    if (isGranted && !actorsOf(device).every((number) => present.includes(number))) {
-      await revoke(author, device, next_number);
+    const present = page.actors.flatMap(actorsOf).map(({ number }) => number);
+    if (isGranted && !actorsOf(device).every(({ number }) => present.includes(number))) {
+      await revoke(author, { ...device, number: next_number });
       return false;
     }
   }
@@ -75,6 +76,6 @@ export async function removeHead(author: Author, head: Head): Promise<void> {
   for (;;) {
     const { actors } = await readHeads(author, head);
     if (actors.length === 0) return;
-    for (const device of actors) for (const number of actorsOf(device)) await revoke(author, device, number);
+    for (const one of actors.flatMap(actorsOf)) await revoke(author, one);
   }
 }

@@ -7,6 +7,7 @@ import { role as roles, staff } from "words/staff";
 
 import { useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { parentOf } from "../data/sections";
 import { keep, recall } from "../data/store";
 import { useTowns } from "../data/territories";
 import { Awaiting, keepInvited, recallInvited } from "../invitations/awaiting";
@@ -64,7 +65,10 @@ function Who({ onReady }: { onReady: (wanted: Wanted) => void }) {
   const gardens = useAsk<Schemas["Kindergartens"]>(isOne && town ? `territories/${town}/kindergartens` : null);
   // The previous town's list stays in `gardens` until the next one arrives.
   const all = gardens.value?.territory === town ? gardens.value?.kindergartens : undefined;
-  const options = useMemo(() => (all ?? []).map(({ kindergarten: value, name }) => ({ value, label: name })).sort((a, b) => byName(a.label, b.label)), [all]);
+  const options = useMemo(() => {
+    const whole = (all ?? []).filter((one) => parentOf(one) === one.kindergarten);
+    return whole.map(({ kindergarten: value, name }) => ({ value, label: name })).sort((a, b) => byName(a.label, b.label));
+  }, [all]);
   const lacksGardens = isOne && all?.length === 0;
 
   function changeTown(territory: number) {

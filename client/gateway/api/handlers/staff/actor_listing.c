@@ -169,13 +169,58 @@ static json_t *describe(const struct kz_call *call, const struct kz_view *view,
     return row;
 }
 
-/* Returns true if a merged list shows ACTOR in the row of an actor with a lower number. */
+/* Returns the parent of the section that ACTOR had before it was removed, or 0. */
+static uint32_t former_parent(const struct kz_view *view, const struct kz_actor_fields *actor)
+{
+    struct kz_section section = {.parent = 0};
+
+    if (actor->role == KZ_ROLE_NONE)
+        (void)kz_sections_find(view->changes, view->machine,
+                               kz_head_rights_former_kindergarten(view->changes, actor), &section);
+    return section.parent;
+}
+
+/* Like kz_view_next_device_actor(), for a removed ACTOR that had a section of PARENT. */
+static bool next_removed(const struct kz_view *view, const struct kz_actor_fields *actor,
+                         uint32_t parent, struct kz_actor_fields *part)
+{
+    while (kz_machine_next_actor_of_key(view->machine, actor->key_hash, part->number, part))
+        if (part->territory == actor->territory && former_parent(view, part) == parent) return true;
+    return false;
+}
+
+/* Returns true if a merged list has no row for ACTOR. A present device has the row of its first
+ * actor. A removed one has that of its last, once its removal is finished. */
 static bool is_merged(const struct kz_view *view, const struct kz_actor_fields *actor)
 {
     struct kz_actor_fields first = {.number = 0};
+    struct kz_actor_fields later = *actor;
+    uint32_t parent = former_parent(view, actor);
 
-    return actor->role == KZ_ROLE_KINDERGARTEN && kz_view_next_device_actor(view, actor, &first) &&
-           first.number != actor->number;
+    if (actor->role == KZ_ROLE_KINDERGARTEN)
+        return kz_view_next_device_actor(view, actor, &first) && first.number != actor->number;
+    if (parent == 0) return false;
+    return next_removed(view, actor, parent, &later) ||
+           (kz_head_rights_next(view->changes, view->machine, actor->key_hash, parent, &first) &&
+            kz_head_rights_were_revoked(view->changes, view->machine, actor->key_hash, parent));
+}
+
+/* Makes ROW, which describes the removed ACTOR, list all actors that its device had. */
+static void merge_former_sections(const struct kz_view *view, const struct kz_actor_fields *actor,
+                                  json_t *row)
+{
+    struct kz_actor_fields part = {.number = 0};
+    uint32_t parent = former_parent(view, actor);
+
+    if (parent == 0) return;
+    json_t *actors = json_array();
+    while (next_removed(view, actor, parent, &part)) {
+        json_t *item = kz_view_actor(&part);
+        part.kindergarten = kz_head_rights_former_kindergarten(view->changes, &part);
+        kz_view_add_section(view, &part, item);
+        (void)json_array_append_new(actors, item);
+    }
+    (void)json_object_set_new(row, "section_actors", actors);
 }
 
 /* Makes ROW, which describes the head ACTOR, describe all actors of its device. */
@@ -183,21 +228,23 @@ static void merge_sections(const struct kz_call *call, const struct kz_view *vie
                            const struct kz_actor_fields *actor, json_t *row)
 {
     struct kz_actor_fields part = {.number = 0};
-    json_t *numbers = json_array();
+    json_t *actors = json_array();
     int64_t latest = 0;
 
     while (kz_view_next_device_actor(view, actor, &part)) {
         int64_t last = 0;
         (void)read_times(call, view, part.number, &last);
         if (last > latest) latest = last;
-        (void)json_array_append_new(numbers, json_integer(part.number));
+        json_t *item = kz_view_actor(&part);
+        kz_view_add_section(view, &part, item);
+        (void)json_array_append_new(actors, item);
     }
     json_int_t other_roles = json_integer_value(json_object_get(row, "other_roles")) -
-                             (json_int_t)(json_array_size(numbers) - 1);
+                             (json_int_t)(json_array_size(actors) - 1);
     bool were_revoked = kz_head_rights_were_revoked(view->changes, view->machine, actor->key_hash,
                                                     actor->kindergarten);
     (void)json_object_update_new(
-        row, json_pack("{so so sb sI so}", "section_actors", numbers, "missing_sections",
+        row, json_pack("{so so sb sI so}", "section_actors", actors, "missing_sections",
                        kz_view_missing_sections(view, actor->key_hash, actor->kindergarten),
                        "is_being_removed", were_revoked, "other_roles", other_roles, "last_entry",
                        day_of(view, actor->territory, latest)));
@@ -289,6 +336,8 @@ static json_t *list_page(const struct kz_call *call, const struct kz_view *view,
         json_t *row = describe(call, view, &actor);
         if (query->merges_sections && actor.role == KZ_ROLE_KINDERGARTEN)
             merge_sections(call, view, &actor, row);
+        if (query->merges_sections && actor.role == KZ_ROLE_NONE)
+            merge_former_sections(view, &actor, row);
         kz_view_add_kindergarten_name(view, &actor, row);
         kz_view_add_territory_names(view, &actor, row);
         (void)json_array_append_new(rows, row);

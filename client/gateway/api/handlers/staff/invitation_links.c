@@ -27,8 +27,8 @@ static struct kz_invitation *require_invitation(struct kz_call *call, const stru
     }
     kz_sha256(secret, sizeof secret, hash);
     struct kz_invitation *invitation = kz_invitations_find_secret(invitations, hash);
-    if (invitation != NULL &&
-        kz_invitation_state(invitation, view->machine, view->now) != KZ_INVITATION_ENDED)
+    if (invitation != NULL && kz_invitation_state(invitation, view->changes, view->machine,
+                                                  view->now) != KZ_INVITATION_ENDED)
         return invitation;
     kz_budget_spend(call, KZ_LIMIT_UNKNOWN_LINKS);
     kz_reply_error(call, "not_found", "this link is mistyped, or was cancelled or replaced");
@@ -47,7 +47,8 @@ static void use(const struct kz_view *view, struct kz_invitations *invitations,
     for (uint32_t i = 0; i < invitations->count; i++) {
         struct kz_invitation *other = &invitations->items[i];
         if (memcmp(other->key_hash, key_hash, KZ_HASH_SIZE) != 0 ||
-            kz_invitation_state(other, view->machine, view->now) != KZ_INVITATION_WAITING)
+            kz_invitation_state(other, view->changes, view->machine, view->now) !=
+                KZ_INVITATION_WAITING)
             continue;
         other->other_link_count++;
         invitation->other_link_count++;
@@ -55,7 +56,8 @@ static void use(const struct kz_view *view, struct kz_invitations *invitations,
     invitation->used_at = view->now;
     memcpy(invitation->key_hash, key_hash, KZ_HASH_SIZE);
     invitation->removed_count =
-        kz_invitation_device(view->machine, key_hash, invitation->kindergarten).removed_count;
+        kz_invitation_device(view->changes, view->machine, key_hash, invitation->kindergarten)
+            .removed_count;
 }
 
 /* Responds with the state of the link. If MAY_USE, the client's device first uses it if it can. */

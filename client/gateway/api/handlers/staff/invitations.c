@@ -9,6 +9,7 @@
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/invitation_access.h"
 #include "client/gateway/views/staff/actors.h"
+#include "client/replay/history/sections.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
@@ -28,7 +29,8 @@ struct invitation_request {
 
 /* One kindergarten of a change. */
 struct invitation_item {
-    uint32_t kindergarten;
+    uint32_t kindergarten; /* The number in the request, which the response repeats. */
+    uint32_t parent;       /* The number of the whole kindergarten. */
     bool is_open;
     const char *version; /* It is NULL if the administrator saw no invitation. */
     uint8_t secret_hash[KZ_HASH_SIZE];
@@ -79,9 +81,13 @@ static const char *read_item(const struct invitation_request *request, const jso
         return "kindergarten: must be the number of a kindergarten of this territory";
     if (!json_is_string(version) && !json_is_null(version))
         return "version: must be that of the listed invitation, or null if there was none";
-    *out_item = (struct invitation_item){.kindergarten = (uint32_t)number,
-                                         .is_open = kindergarten.open,
-                                         .version = json_string_value(version)};
+    uint32_t parent =
+        kz_sections_parent(request->view.changes, request->view.machine, (uint32_t)number);
+    *out_item =
+        (struct invitation_item){.kindergarten = (uint32_t)number,
+                                 .parent = parent,
+                                 .is_open = kz_view_is_any_section_open(&request->view, parent),
+                                 .version = json_string_value(version)};
     if (has_secret && (hash == NULL || !kz_hex_read(hash, out_item->secret_hash, KZ_HASH_SIZE)))
         return "secret_hash: must be 64 hexadecimal digits";
     return NULL;
@@ -103,8 +109,10 @@ static size_t read_items(struct kz_call *call, const struct invitation_request *
         const char *failure =
             read_item(request, json_array_get(list, i), has_secrets, &out_items[i]);
         for (size_t earlier = 0; failure == NULL && earlier < i; earlier++)
-            if (out_items[earlier].kindergarten == out_items[i].kindergarten)
-                failure = "kindergarten: is named twice";
+            if (out_items[earlier].parent == out_items[i].parent)
+                failure = out_items[earlier].kindergarten == out_items[i].kindergarten
+                              ? "kindergarten: is named twice"
+                              : "kindergarten: is a section of one that is already named";
         if (failure == NULL) continue;
         (void)snprintf(detail, sizeof detail, "kindergartens[%zu].%s", i, failure);
         kz_reply_error(call, "invalid", detail);
@@ -125,15 +133,29 @@ static bool is_as_seen(const struct kz_invitation *invitation, const struct invi
 
 /* ---- Changes ---- */
 
+static void remove_of_all_sections(struct invitation_request *request, uint32_t parent)
+{
+    const struct kz_view *view = &request->view;
+    struct kz_kindergarten_fields part;
+    uint32_t cursor = 0;
+
+    while (kz_sections_next_part(view->changes, view->machine, parent, &cursor, &part)) {
+        struct kz_invitation *invitation =
+            kz_invitations_find(request->invitations, part.kindergarten);
+        if (invitation != NULL) kz_invitations_remove(request->invitations, invitation);
+    }
+}
+
 static json_t *create(struct invitation_request *request, const struct invitation_item *item)
 {
-    const struct kz_invitation *old = kz_invitations_find(request->invitations, item->kindergarten);
+    const struct kz_invitation *old =
+        kz_view_find_invitation(&request->view, request->invitations, item->parent);
     const struct kz_invitation *same =
         kz_invitations_find_secret(request->invitations, item->secret_hash);
     char version[KZ_INVITATION_VERSION_SIZE];
     int32_t last_day = request->local.date + KZ_INVITATION_VALID_DAYS;
     struct kz_invitation invitation = {
-        .kindergarten = item->kindergarten,
+        .kindergarten = item->parent,
         .issuer = request->administrator.number,
         .expires_at = kz_local_time(&request->local, last_day + 1, 0),
     };
@@ -141,9 +163,11 @@ static json_t *create(struct invitation_request *request, const struct invitatio
     memcpy(invitation.issuer_key_hash, request->administrator.key_hash, KZ_HASH_SIZE);
     memcpy(invitation.secret_hash, item->secret_hash, KZ_HASH_SIZE);
     bool is_retry = same != NULL && same == old;
-    if (!is_retry && (same != NULL || !item->is_open || !is_as_seen(old, item) ||
-                      !kz_invitations_put(request->invitations, &invitation)))
-        return NULL;
+    if (!is_retry) {
+        if (same != NULL || !item->is_open || !is_as_seen(old, item)) return NULL;
+        remove_of_all_sections(request, item->parent);
+        if (!kz_invitations_put(request->invitations, &invitation)) return NULL;
+    }
     const struct kz_invitation *stored = is_retry ? old : &invitation;
     return json_pack("{sI ss so}", "kindergarten", (json_int_t)item->kindergarten, "version",
                      kz_view_invitation_version(stored, version), "last_day",
@@ -152,13 +176,11 @@ static json_t *create(struct invitation_request *request, const struct invitatio
 
 static json_t *cancel(struct invitation_request *request, const struct invitation_item *item)
 {
-    struct kz_invitation *invitation =
-        kz_invitations_find(request->invitations, item->kindergarten);
+    const struct kz_invitation *invitation =
+        kz_view_find_invitation(&request->view, request->invitations, item->parent);
 
-    if (invitation != NULL) {
-        if (!is_as_seen(invitation, item)) return NULL;
-        kz_invitations_remove(request->invitations, invitation);
-    }
+    if (invitation != NULL && !is_as_seen(invitation, item)) return NULL;
+    remove_of_all_sections(request, item->parent);
     return json_pack("{sI}", "kindergarten", (json_int_t)item->kindergarten);
 }
 
@@ -176,10 +198,11 @@ static json_t *reserve(struct invitation_request *request, const struct invitati
 {
     const struct kz_view *view = &request->view;
     struct kz_invitation *invitation =
-        kz_invitations_find(request->invitations, item->kindergarten);
+        kz_view_find_invitation(view, request->invitations, item->parent);
 
     if (invitation == NULL || !item->is_open || !is_as_seen(invitation, item) ||
-        kz_invitation_state(invitation, view->machine, view->now) != KZ_INVITATION_WAITING)
+        kz_invitation_state(invitation, view->changes, view->machine, view->now) !=
+            KZ_INVITATION_WAITING)
         return NULL;
     if (!kz_view_is_actor_number_free(view, invitation->actor)) {
         uint32_t number = request->last_number + 1; /* The numbers wrap around. */
@@ -201,7 +224,8 @@ static void apply(struct kz_call *call, change_fn *change)
     if (!begin(call, &request)) return;
     size_t count = read_items(call, &request, change == create, items);
     if (count == 0) return;
-    kz_invitations_remove_ended(request.invitations, request.view.machine, request.view.now);
+    kz_invitations_remove_ended(request.invitations, request.view.changes, request.view.machine,
+                                request.view.now);
     request.last_number = kz_view_highest_actor_number(&request.view);
     json_t *done = json_array();
     for (size_t i = 0; i < count; i++) {

@@ -33,6 +33,10 @@ void kz_get_staff(struct kz_call *call)
         json_t *item = kz_view_actor(&actor);
         kz_view_add_kindergarten_name(&view, &actor, item);
         kz_view_add_section(&view, &actor, item);
+        if (json_object_get(item, "section") != NULL)
+            (void)json_object_set_new(
+                item, "missing_sections",
+                kz_view_missing_sections(&view, actor.key_hash, actor.kindergarten));
         (void)json_array_append_new(actors, item);
     }
     kz_reply(call, 200,

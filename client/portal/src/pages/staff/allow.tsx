@@ -38,8 +38,8 @@ function Devices({ session, first }: { session: Session; first: Actor }): JSX.El
   const [wanted, setWanted] = useState<Wanted>();
   const [done, setDone] = useState("");
   const [revision, setRevision] = useState(0);
-  // An approval refreshes only the list of devices, because the invitations read their own outcome.
-  const [approvals, setApprovals] = useState(0);
+  // The invitations read the outcome of their own actions, so those refresh only the lists of devices.
+  const [actions, setActions] = useState(0);
   // New links are held here, so that they outlive the choice of another territory.
   const [links, change] = useState<HeldLink[]>([]);
   const { scope, choice, failure } = useChosenTerritory(session, "administrator");
@@ -82,18 +82,18 @@ function Devices({ session, first }: { session: Session; first: Actor }): JSX.El
           <p>{invitations.intro}</p>
           {choice}
           {failure}
-          {scope && <Heads key={scope.territory.territory} scope={scope} held={{ links, change }} revision={revision} onApproved={() => setApprovals((last) => last + 1)} />}
+          {scope && <Heads key={scope.territory.territory} scope={scope} held={{ links, change }} revision={revision} onDevicesChanged={() => setActions((last) => last + 1)} />}
         </div>
         <div>
           <section hidden={wanted !== undefined}>
             <h2>{allow.others}</h2>
             <p>{t(allow.others_how, { address: `${site.origin}/staff` })}</p>
           </section>
-          <DeviceList session={session} title={allow.devices} revision={revision + approvals}>
+          <DeviceList session={session} title={allow.devices} revision={revision + actions}>
             {(device) => <Registered session={session} actor={actorFor(device)} device={device} hasLooks={hasLooks} onChanged={onChanged} />}
           </DeviceList>
           {hasLooks && (
-            <DeviceList session={session} title={looks.removed} revision={revision} isRemoved>
+            <DeviceList session={session} title={looks.removed} revision={revision + actions} isRemoved>
               {(device) => <Removed session={session} device={device} />}
             </DeviceList>
           )}
