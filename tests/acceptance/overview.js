@@ -240,13 +240,12 @@ test("a family sees first the kindergartens whose details name a group for its c
       assert.deepEqual(await findBarriers(page), []);
     })));
 
-/** Adds the kindergarten 1 with one group for 26 children. */
-async function addGroup() {
+async function addKindergarten(number, details) {
   const folder = mkdtempSync(join(tmpdir(), "kezek-details-"));
   try {
-    writeFileSync(join(folder, "details.json"), JSON.stringify({ groups: [{ name: "Күн", birth_year: YEAR, capacity: 26 }] }));
-    await town.kezek("kindergarten", "set", 1, "--territory", 1, "--name", "Күншуақ", "--open", "true");
-    await town.kezek("details", "set", 1, join(folder, "details.json"), "--kindergarten", 1);
+    writeFileSync(join(folder, "details.json"), JSON.stringify(details));
+    await town.kezek("kindergarten", "set", number, "--territory", 1, "--name", "Күншуақ", "--open", "true");
+    await town.kezek("details", "set", 1, join(folder, "details.json"), "--kindergarten", number);
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -266,13 +265,16 @@ test("an empty town says so, a failed read is not shown as one, and its first gr
       await settle(page);
       await reloadUntil(page.getByText(words.empty));
 
-      await addGroup();
+      const group = { name: "Күн", birth_year: YEAR, capacity: 26 };
+      await addKindergarten(1, { groups: [group] });
       await page.reload();
       await reloadUntil(page.getByText(unused.none_known));
       assert.deepEqual((await page.locator(".tiles b").allInnerTexts()).slice(2, 5), ["—", "0", "1"]);
+      let waiting;
       for (let i = 0; i < 29; i++) {
         const { index } = await town.write("apply", "--territory", 1, "--birth-year", YEAR, "--kind", "ordinary", "--category", "general", "--child", randomBytes(16).toString("hex"));
         if (i < 20) await town.kezek("attend", index, 1, "--evidence", "5b".repeat(16));
+        else waiting = index;
       }
       await page.reload();
       await reloadUntil(page.locator("#empty").getByText(/^6\splaces stand empty/));
@@ -289,4 +291,17 @@ test("an empty town says so, a failed read is not shown as one, and its first gr
         await head.keyboard.press("Enter");
         await head.getByText(/room for only\s6\smore/).waitFor();
       });
+
+      await addKindergarten(1, { groups: [group, { ...group, capacity: 4, language: "kk" }], section: { parent: 1, language: "ru" } });
+      await addKindergarten(2, { section: { parent: 1, language: "kk" } });
+      await town.kezek("vacancy", "--kindergarten", 1, "--birth-year", YEAR, "--kind", "ordinary", "--places", 2);
+      await town.kezek("wish", waiting, 2);
+      await page.reload();
+      await reloadUntil(page.locator("#missing-languages").getByText("in another language"));
+      const rowsOf = (id, count) => page.locator(`#${id} tbody tr`).evaluateAll((all, n) => all.map((row) => [...row.cells].slice(0, n).map((cell) => cell.textContent).join()), count);
+      assert.deepEqual(await rowsOf("missing-languages", 7), ["Күншуақ,Russian,0,0,0,0,2", "Күншуақ,Kazakh,1,1,1,0,0"]);
+      assert.deepEqual(await rowsOf("missing-kindergartens", 2), ["Күншуақ,1"]);
+      assert.deepEqual(await rowsOf("empty", 5), ["Күншуақ (Russian groups),—,2024,0,4", "Күншуақ (Kazakh groups),—,2024,0,4"]);
+      assert.deepEqual((await page.locator(".tiles b").allInnerTexts()).slice(2, 5), ["8", "0", "0"]);
+      assert.deepEqual(await findBarriers(page), []);
     })));

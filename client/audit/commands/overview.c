@@ -70,7 +70,7 @@ static uint32_t find_territory(const struct overview_request *request,
 
 /* Begins the overview as of the entry AT. Returns an exit code, and prints any error. */
 static int begin(const struct overview_request *request, struct kz_log *log, uint64_t at,
-                 struct overview_result *out_result)
+                 const struct kz_change_index *changes, struct overview_result *out_result)
 {
     struct kz_error error = {.text = ""};
     struct kz_history_state state;
@@ -78,8 +78,8 @@ static int begin(const struct overview_request *request, struct kz_log *log, uin
     if (kz_history_state_open(request->data, log, at, &state, &error) != KZ_OK)
         return kz_report_error(&error);
     struct details_lookup lookup = {.contacts = request->contacts};
-    const struct kz_overview_source source = {state.machine, request->language, find_details,
-                                              &lookup};
+    const struct kz_overview_source source = {state.machine, changes, request->language,
+                                              find_details, &lookup};
     uint32_t territory = find_territory(request, state.machine);
     if (territory != 0 && request->level == KZ_AREA_TERRITORY)
         out_result->of_territory = kz_overview_create(&source, territory);
@@ -129,14 +129,14 @@ static int run(const struct overview_request *request, const struct kz_catalogue
     int exit_code = kz_audit_open(request->data, KZ_LOG_READ_ONLY, &source);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     exit_code = kz_when_find_last(&source, &request->at, (uint32_t)request->territory, &at);
-    if (exit_code == KZ_EXIT_OK) exit_code = begin(request, source.log, at, &result);
     if (exit_code == KZ_EXIT_OK &&
         kz_audit_open_change_index(request->data, source.log, at, &changes, &error) != KZ_OK)
         exit_code = kz_report_error(&error);
     if (exit_code == KZ_EXIT_OK) {
-        json_t *json = complete(&result, &changes);
+        exit_code = begin(request, source.log, at, &changes, &result);
+        json_t *json = exit_code == KZ_EXIT_OK ? complete(&result, &changes) : NULL;
         kz_change_index_close(&changes);
-        print(request, catalogue, json);
+        if (json != NULL) print(request, catalogue, json);
         json_decref(json);
     }
     kz_overview_destroy(result.of_territory);

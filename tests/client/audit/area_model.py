@@ -33,6 +33,8 @@ class Country(overview_model.Ledger):
 
     def __init__(self, seed: int, count: int) -> None:
         super().__init__(seed, count, has_attendance=True)
+        if seed % 2 == 0:
+            self.add_sections()
         self.places = dict.fromkeys(self.state.territories, VILLAGES[107 if seed % 3 == 0 else 101]) | VILLAGES
         month = overview_model.month_of(local_date(self.model.time, 0)) + 2
         end = int(datetime.datetime(month // 12, month % 12 + 1, 1, tzinfo=datetime.UTC).timestamp()) * 1000

@@ -34,8 +34,9 @@ DISTRICTS = [{"kk": "Есіл", "ru": "Есиль"}, "=Алматы", None]
 
 def details_of(number: int) -> Json:
     """Returns the details that the kindergarten with this number has in every ledger."""
-    groups = [{"name": "a", "birth_year": 2022, "capacity": 2 + number % 7}, {"name": "b", "capacity": 3},
-              {"name": "c", "birth_year": 2030, "kind": "correctional", "capacity": 3},
+    groups = [{"name": "a", "birth_year": 2022, "capacity": 2 + number % 7, "language": "ug"},
+              {"name": "b", "capacity": 3},
+              {"name": "c", "birth_year": 2030, "kind": "correctional", "capacity": 3, "language": "ug"},
               {"name": "d", "birth_year": 2021}]
     district = DISTRICTS[number % 3]
     return {"groups": groups[:number % 5]} | ({"district": district} if district else {})
@@ -56,7 +57,10 @@ class Ledger:
         self.events: list[tuple[int, int, str, int]] = []
         """The territory, month, name and kindergarten of each event."""
         self.reports: list[tuple[Place, datetime.date, int]] = []
-        self.free_since: dict[Place, datetime.date] = {}
+        self.free_after: list[tuple[dict[int, datetime.date], set[Place]]] = []
+        """The territories' dates at each accepted entry, and where places were free after it."""
+        self.sections: dict[int, tuple[int, str]] = {}
+        """The parent and the language of each section."""
         self.waiting_after: dict[tuple[int, int], list[Application]] = {}
         self.details: dict[int, Json] = {}
         for index in range(1, count + 1):
@@ -68,6 +72,16 @@ class Ledger:
                 self.details[number] = details_of(number)
                 self.write("details", territory=kindergarten.territory, kindergarten=number,
                            content=json.dumps(self.details[number]))
+
+    def add_sections(self) -> None:
+        """Makes the first two kindergartens of each territory its sections, with the second as the parent."""
+        for territory in self.state.territories:
+            numbers = sorted(number for number, one in self.state.kindergartens.items() if one.territory == territory)
+            for number, language in zip(numbers[:2], ("ug", "ru"), strict=False) if len(numbers) > 1 else ():
+                self.sections[number] = numbers[1], language
+                self.details[number] = details_of(5 * number + 3) if number == numbers[1] else {}
+                self.write("details", territory=territory, kindergarten=number, content=json.dumps(
+                    self.details[number] | {"section": {"parent": numbers[1], "language": language}}))
 
     def write(self, kind: str, **fields: object) -> None:
         entry = {"index": self.model.index + 1, "time": self.model.time, "type": kind, **fields}
@@ -102,8 +116,7 @@ class Ledger:
                 if (one.territory, one.state) == (territory, "waiting")]
             for one in self.waiting_after[territory, month_of(self.today(territory))]:
                 one.wishes = list(one.wishes)
-        self.free_since = {place: self.free_since.get(place) or self.today(self.state.kindergartens[place[0]].territory)
-                           for place in self.free()}
+        self.free_after.append(({number: self.today(number) for number in self.state.territories}, set(self.free())))
         if entry["type"] in ("vacancy", "retract"):
             today = self.today(self.state.kindergartens[entry["kindergarten"]].territory)
             self.reports.append(((entry["kindergarten"], entry["birth_year"], entry["kind"]), today,
@@ -128,6 +141,7 @@ class Overview:
         self.today = ledger.today(territory)
         self.months = range(month_of(self.today) - 11, month_of(self.today) + 1)
         self.numbers = sorted(number for number, one in self.state.kindergartens.items() if one.territory == territory)
+        self.wholes = [number for number in self.numbers if self.parent(number) == number]
         self.details = {number: ledger.details.get(number, contacts.get(number, {})) for number in self.numbers}
         self.applications = self.state.of_territory(territory)
         self.children = [one for one in self.applications if one.state == "waiting"]
@@ -136,17 +150,47 @@ class Overview:
         years = {one.birth_year for one in self.applications} | {place[1] for place, _, _ in ledger.reports}
         years |= {one.birth_year for waiting in ledger.waiting_after.values() for one in waiting} | {2022, 2030}
         self.queues = [(year, kind) for year in sorted(years) for kind in ("ordinary", "correctional")]
-        self.rooms = {number: self.room(number) for number in self.numbers}
+        self.rooms = {number: self.room(number) for number in self.wholes}
+
+    def parent(self, number: int) -> int:
+        return self.ledger.sections.get(number, (number,))[0]
+
+    def parts(self, whole: int) -> list[int]:
+        return [number for number in self.numbers if self.parent(number) == whole]
+
+    def is_open(self, whole: int) -> bool:
+        return any(self.state.kindergartens[number].open for number in self.parts(whole))
 
     def district(self, number: int) -> str | None:
-        name: Json | str | None = self.details[number].get("district")
+        name: Json | str | None = self.details[self.parent(number)].get("district")
         return name["ru"] if isinstance(name, dict) else name
 
     def home(self, child: Application) -> str | None:
         return self.district(child.wishes[0]) if child.wishes else None
 
     def groups(self, number: int) -> list[Json]:
-        return self.details[number].get("groups", []) if self.state.kindergartens[number].open else []
+        whole = self.parent(number)
+        owners = {self.ledger.sections[part][1]: part for part in self.parts(whole) if part in self.ledger.sections}
+        return [group for group in self.details[whole].get("groups", []) if self.state.kindergartens[number].open
+                and number == (whole if "kind" in group else owners.get(group.get("language"), whole))]
+
+    def taken(self, numbers: list[int]) -> list[Queue]:
+        """Returns the queue of each child and each free place that takes up room."""
+        return [(one.birth_year, one.kind) for one in self.applications for number in numbers
+                if one.attends == number or (one.referral and one.referral.place[0] == number)
+                or (one.transfer and one.transfer.destinations == {one.number: number})
+                ] + [place[1:] for place in self.free.elements() if place[0] in numbers]
+
+    def has_recorded_attendance(self) -> bool:
+        """Where there are sections, an `attend` after a `leave` does not count."""
+        left: set[int] = set()
+        for entry in self.ledger.entries:
+            if entry["result"] == "ok" and entry["type"] in ("leave", "attend") and any(
+                    one.number == entry["application"] for one in self.applications):
+                if entry["type"] == "attend" and entry["application"] not in left:
+                    return True
+                left |= {entry["application"]} if self.ledger.sections.keys() & self.numbers else set()
+        return False
 
     def waiting_at(self, month: int) -> list[Application]:
         known = [when for territory, when in self.ledger.waiting_after if territory == self.territory and when <= month]
@@ -167,19 +211,18 @@ class Overview:
         """Fills the groups with the children and the free places, one by one. Returns the room that is left for each
         year and kind, and whether it is fully known."""
         left: collections.Counter[tuple[int | None, str]] = collections.Counter()
-        for group in self.groups(number):
+        parts = self.parts(number)
+        groups = [group for part in parts for group in self.groups(part)]
+        for group in groups:
             left[group.get("birth_year"), group.get("kind", "ordinary")] += group.get("capacity", 0)
-        taken = [(one.birth_year, one.kind) for one in self.applications
-                 if one.attends == number or (one.referral and one.referral.place[0] == number)
-                 or (one.transfer and one.transfer.destinations == {one.number: number})]
-        taken += [place[1:] for place in self.free.elements() if place[0] == number]
-        is_known = all("capacity" in group for group in self.groups(number)) and all(
+        taken = self.taken(parts)
+        is_known = all("capacity" in group for group in groups) and all(
             queue in left or (None, queue[1]) in left for queue in taken)
         for queue in taken:
             left[queue if left[queue] > 0 else (None, queue[1])] -= 1
-        capacity = sum(group.get("capacity", 0) for group in self.groups(number))
-        is_recorded = 0 < capacity <= 2 * sum(one.attends == number for one in self.applications) and any(
-            (event[0], event[2]) == (self.territory, "placed_outside") for event in self.ledger.events)
+        capacity = sum(group.get("capacity", 0) for group in groups)
+        attending = sum(one.attends in parts for one in self.applications)
+        is_recorded = 0 < capacity <= 2 * attending and self.has_recorded_attendance()
         return (+left, is_known) if is_recorded else ({}, False)
 
     def supply(self, numbers: list[int], queue: Queue | None = None) -> Json:
@@ -188,19 +231,20 @@ class Overview:
         lists = [one.wishes for one in self.children if (one.birth_year, one.kind) in queues and one.wishes]
         reported: collections.Counter[Place] = collections.Counter()
         for place, date, count in self.ledger.reports:
-            reported[place] += count if month_of(date) in self.months else 0
+            if place in places and month_of(date) in self.months:
+                reported[self.parent(place[0]), *place[1:]] += count
         capacity = sum(group.get("capacity", 0) for number in numbers for group in self.groups(number)
                        if queue in (None, (group.get("birth_year"), group.get("kind", "ordinary"))))
         attending = sum((one.attends, one.birth_year, one.kind) in places for one in self.applications)
         called = [one for one in self.applications if one.state == "called" and (one.birth_year, one.kind) in queues]
         return {"first": sum(wishes[0] in numbers for wishes in lists),
                 "called": sum(numbers is self.numbers or bool(set(one.wishes[:1]) & set(numbers)) for one in called),
-                "unreported": sum(count for number in numbers for key, count in self.rooms[number][0].items()
-                                  if queue in (None, key)),
+                "unreported": sum(count for number in self.rooms.keys() & numbers
+                                  for key, count in self.rooms[number][0].items() if queue in (None, key)),
                 "any": sum(bool(set(wishes) & set(numbers)) for wishes in lists),
                 "free": sum(self.free[place] for place in places),
                 "open": sum(self.state.open.get(place, 0) for place in places),
-                "reported": sum(max(0, reported[place]) for place in places),
+                "reported": sum(max(0, count) for count in reported.values()),
                 "capacity": capacity or None, "attending": attending if self.state.rules >= 5 else None}
 
     def referrals(self, months: range | list[int], numbers: list[int]) -> Json:
@@ -235,19 +279,41 @@ class Overview:
         children = [one for one in self.children if self.home(one) == name]
         rows = [row | {"waiting": sum((one.birth_year, one.kind) == queue for one in children)}
                 for queue, row in self.by_queue(numbers)]
-        return {"district": name, "kindergartens": sum(self.state.kindergartens[number].open for number in numbers),
+        return {"district": name, "kindergartens": sum(map(self.is_open, self.rooms.keys() & numbers)),
                 "waiting": self.waiting(children), "supply": self.supply(numbers),
                 "months": [sum(self.home(one) == name for one in self.waiting_at(month)) for month in self.months],
                 "queues": [row for row in rows if row["waiting"] or any(row["supply"].values())]}
 
+    def free_since(self, numbers: list[int], queue: Queue) -> str | None:
+        since = None
+        for dates, places in self.ledger.free_after:
+            has_any = any((number, *queue) in places for number in numbers)
+            since = (since or dates[self.territory].isoformat()) if has_any else None
+        return since
+
+    def of_section(self, number: int) -> Json:
+        whole, language = self.ledger.sections[number]
+        rows = []
+        for queue, row in self.by_queue([number]):
+            unreported = self.rooms[whole][0].get(queue, 0)
+            for part in self.parts(whole)[:self.parts(whole).index(number) + 1]:
+                room = (self.supply([part], queue)["capacity"] or 0) - self.taken([part]).count(queue)
+                row["supply"]["unreported"] = max(0, min(room, unreported))
+                unreported -= row["supply"]["unreported"]
+            if queue[1] == "ordinary" and any(row["supply"].values()):
+                rows.append(row | {"free_since": self.free_since([number], queue)})
+        return {"section": number, "kindergarten": whole, "name": self.state.kindergartens[whole].name,
+                "language": language, "language_name": None, "open": self.state.kindergartens[number].open,
+                "queues": rows}
+
     def of_kindergarten(self, number: int) -> Json:
-        dates = [date.isoformat() for place, date, _ in self.ledger.reports if place[0] == number]
-        since = {place[1:]: date.isoformat() for place, date in self.ledger.free_since.items() if place[0] == number}
+        parts = self.parts(number)
+        dates = [date.isoformat() for place, date, _ in self.ledger.reports if place[0] in parts]
         return {"kindergarten": number, "name": self.state.kindergartens[number].name,
-                "open": self.state.kindergartens[number].open, "district": self.district(number),
-                "last_report": max(dates, default=None), "supply": self.supply([number]),
-                "referrals": self.referrals(self.months, [number]),
-                "queues": [row | {"free_since": since.get(queue)} for queue, row in self.by_queue([number])
+                "open": self.is_open(number), "district": self.district(number),
+                "last_report": max(dates, default=None), "supply": self.supply(parts),
+                "referrals": self.referrals(self.months, parts),
+                "queues": [row | {"free_since": self.free_since(parts, queue)} for queue, row in self.by_queue(parts)
                            if any(row["supply"].values())]}
 
     def to_json(self) -> Json:
@@ -256,8 +322,7 @@ class Overview:
                      if number not in self.ledger.details and (self.district(number) or self.groups(number))]
         return {"index": self.ledger.model.index, "territory": self.territory, "date": self.today.isoformat(),
                 "from_contacts_file": len(from_file), "wait_months": WAIT_MONTHS,
-                "room_unknown": sum(self.state.kindergartens[number].open and not self.rooms[number][1]
-                                    for number in self.numbers),
+                "room_unknown": sum(self.is_open(number) and not self.rooms[number][1] for number in self.wholes),
                 "states": {state: sum(one.state == state for one in self.applications) for state in LIVE},
                 "waiting": self.waiting(self.children), "supply": self.supply(self.numbers),
                 "referrals": self.referrals(self.months, self.numbers),
@@ -267,4 +332,5 @@ class Overview:
                                 "waiting": self.waiting([one for one in self.children if one.category == name])}
                                for name in CATEGORIES],
                 "queues": self.of_queues(), "districts": [self.of_district(name) for name in [*names, None]],
-                "kindergartens": [self.of_kindergarten(number) for number in self.numbers]}
+                "kindergartens": [self.of_kindergarten(number) for number in self.wholes],
+                "sections": [self.of_section(number) for number in self.numbers if number in self.ledger.sections]}

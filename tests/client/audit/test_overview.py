@@ -29,6 +29,8 @@ class Overview(audit.Case):
         file.write_text(json.dumps({"kindergartens": contacts}))
         for seed in range(1, SEEDS + 1):
             ledger = overview_model.Ledger(seed, ENTRIES, has_attendance=seed % 2 == 0, has_renewals=seed % 4 == 2)
+            if seed % 6 in (2, 4):
+                ledger.add_sections()
             self.data = self.place / str(seed)
             self.import_text(0, audit.lines_of(*ledger.entries))
             for territory in ledger.state.territories:
@@ -126,6 +128,46 @@ class Overview(audit.Case):
         found = [self.overview("--at", at) for at in (*points, len(story.entries))]
         self.assertEqual([([row["supply"]["unreported"] for row in one["kindergartens"]], one["room_unknown"])
                           for one in found], [([0, 0], 2), ([6, 0], 1), ([6, 2], 0), ([4, 2], 0)])
+
+    def test_a_reassignment_frees_no_room_and_does_not_make_attendance_known(self) -> None:
+        story = Told()
+        story.expect("ok", "version", rules=5)
+        groups = [{"name": "a", "birth_year": 2022, "capacity": 3, "language": code} for code in ("ru", "tkm")]
+        names = [{"language": "tkm", "name": "Takelma"}]
+        for number, content in (1, {"district": "Есіл", "groups": groups, "language_names": names}), (2, {}):
+            section = {"parent": 1, "language": groups[number - 1]["language"]}
+            story.expect("ok", "details", territory=1, kindergarten=number,
+                         content=json.dumps(content | {"section": section}))
+        children = [story.apply_for() for _ in range(4)]
+        story.vacancy(4, 1)
+        bulletin = story.evening("2026-11-15")
+        story.morning("2026-11-16")
+        for child in children:
+            story.grant(bulletin, child)
+        for child in children:
+            story.claim("ok", child, 1)
+            story.expect("ok", "enrol", application=child)
+        points = [len(story.entries)]
+        for child in children[0], story.apply_for(), children[1], children[2]:
+            if child in children:
+                story.expect("ok", "leave", application=child)
+            story.expect("ok", "attend", application=child, kindergarten=2 if child in children else 1,
+                         evidence="5b" * 16)
+            points.append(len(story.entries))
+        self.import_text(0, audit.lines_of(*story.entries))
+
+        found = [self.overview("--at", at) for at in points]
+        self.assertEqual([(one["supply"]["unreported"], one["months"][-1]["placed_outside"],
+                           [section["queues"][0]["supply"]["unreported"] for section in one["sections"]])
+                          for one in found],
+                         [(0, 0, [0, 0]), (0, 0, [0, 0]), (1, 1, [0, 1]), (1, 1, [0, 1]), (1, 1, [1, 0])])
+        self.assertEqual([(one["district"], one["supply"]["capacity"]) for one in found[-1]["kindergartens"]],
+                         [("Есіл", 6)])
+        self.assertEqual([one["language_name"] for one in found[-1]["sections"]], [None, "Takelma"])
+        text = self.expect(0, "overview", "--data", self.data, "--territory", 1, "--by", "section-queue").out
+        self.assertEqual([(row["kindergarten"], row["section"], row["language"], row["attending"])
+                          for row in csv.DictReader(text.lstrip("\ufeff").splitlines())],
+                         [("1", "1", "ru", "2"), ("1", "2", "tkm", "3")])
 
     def write_village(self) -> None:
         time = audit.TERRITORY["time"]

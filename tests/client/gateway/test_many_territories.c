@@ -95,6 +95,7 @@ static void the_list_of_kindergartens_reads_only_its_own_territory(void **state)
     add_kindergarten(&town, 7, 2, true);
     struct kz_view view = view_of(&town);
     view.language = "en";
+    view.changes = &(struct kz_change_index){.file = -1};
     view.directory = kz_directory_create();
     json_t *body = kz_view_kindergartens(&view, 2);
     json_t *expected = json_pack("[{si ss sb} {si ss sb}]", "kindergarten", 9, "name", "Name",
@@ -132,7 +133,7 @@ static void an_area_preloads_only_its_own_territories_and_kindergartens(void **s
     struct town town = two_towns(0);
     struct recording_source recording = {
         .details = {json_pack("{ss}", "district", "A"), json_pack("{ss}", "district", "B")}};
-    const struct kz_overview_source source = {town.machine, "ru", record_details, &recording};
+    const struct kz_overview_source source = {town.machine, NULL, "ru", record_details, &recording};
     const struct {
         enum kz_area_level level;
         uint32_t territory;

@@ -2,12 +2,12 @@
 /** The answer to one of a department's questions, as data: sentences, a chart and a table. The page and the file for Excel
  * are both made from it, so they cannot differ. */
 import { monthsAlone } from "calendar";
-import { kind as kinds, table as tableWords } from "words";
+import { kind as kinds, section as sectionWords, speech, table as tableWords } from "words";
 import { overview as words } from "words/overview";
 
 import { fullDate } from "../words/dates";
 import { begin, t } from "../words/say";
-import type { District, Figures, Kindergarten, Month, QueueName, Totals } from "./figures";
+import type { District, Figures, Kindergarten, KindergartenSection, Month, QueueName, Totals } from "./figures";
 
 /** null is a figure that is not known. An object is shown in words, and saved as a value that Excel can sort. With
  * `href`, it is shown as a link. */
@@ -53,6 +53,8 @@ export interface Question<F = Figures> {
   title: string;
   /** Whether `answer` can be restricted to one queue. */
   hasFilter?: boolean;
+  /** Without it, the question is always shown. */
+  isAsked?: (figures: F) => boolean;
   answer: (figures: F, queue?: QueueName) => Answer;
 }
 
@@ -75,14 +77,31 @@ export const monthCell = (month: string): Cell => ({ shown: `${begin(monthsAlone
 
 export const districtName = ({ district }: District): string => district ?? words.no_district;
 
-export const kindergartenName = ({ name, open }: Kindergarten): string => (open ? name : t(words.closed, { name }));
+export const kindergartenName = ({ name, open }: Pick<Kindergarten, "name" | "open">): string => (open ? name : t(words.closed, { name }));
+
+export const languageName = ({ language, language_name: own }: KindergartenSection): string => (speech as Record<string, string>)[language] ?? own ?? language;
+
+export const sectionName = (section: KindergartenSection): string =>
+  kindergartenName({ name: t(sectionWords.title, { name: section.name, language: languageName(section) }), open: section.open });
+
+/** A row of a kindergarten or of one of its sections, in one queue. */
+type Offer = Kindergarten["queues"][number] & { name: string };
+
+/** Returns the rows of KINDERGARTEN in which a place serves a wish: an ordinary place serves only its own section. */
+export function offersOf({ sections }: Figures, kindergarten: Kindergarten): Offer[] {
+  const own = sections.filter((one) => one.kindergarten === kindergarten.kindergarten);
+  return [
+    ...own.flatMap((one) => one.queues.map((row) => ({ ...row, name: sectionName(one) }))),
+    ...kindergarten.queues.filter(({ kind }) => own.length === 0 || kind !== "ordinary").map((row) => ({ ...row, name: kindergartenName(kindergarten) })),
+  ];
+}
 
 /** Returns FIGURES with the number added to the name of each kindergarten that shares its name with another. */
 export function withDistinctNames(figures: Figures): Figures {
   const counts = new Map<string, number>();
   for (const { name } of figures.kindergartens) counts.set(name, (counts.get(name) ?? 0) + 1);
-  const rename = (one: Kindergarten) => (counts.get(one.name)! > 1 ? { ...one, name: `${one.name} (#${one.kindergarten})` } : one);
-  return { ...figures, kindergartens: figures.kindergartens.map(rename) };
+  const rename = <T extends Kindergarten | KindergartenSection>(one: T) => (counts.get(one.name)! > 1 ? { ...one, name: `${one.name} (#${one.kindergarten})` } : one);
+  return { ...figures, kindergartens: figures.kindergartens.map(rename), sections: figures.sections.map(rename) };
 }
 
 /** Returns how many of the 12 months passed before anything happened in the territory. */

@@ -35,7 +35,7 @@ export function Answers<F extends Totals>({ questions, subject, figures, ...rest
   return (
     <>
       <KeyFigures figures={figures} {...rest} />
-      {questions.map((question) => (
+      {questions.filter(({ isAsked }) => isAsked?.(figures) ?? true).map((question) => (
         <Section key={question.id} {...{ question, figures, subject }} />
       ))}
     </>

@@ -10,6 +10,7 @@ export type Month = Schemas["OverviewMonth"];
 export type QueueSupply = Pick<Schemas["OverviewQueue"], keyof QueueName | "supply">;
 export type District = Schemas["OverviewDistrict"];
 export type Kindergarten = Schemas["OverviewKindergarten"];
+export type KindergartenSection = Schemas["OverviewSection"];
 
 /** The figures that both a territory and an area have. */
 export type Totals = Pick<Figures, keyof Figures & keyof AreaFigures>;

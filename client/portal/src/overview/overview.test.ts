@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { speech } from "words";
 import { area, overview as words, queue_figures as queueWords, shortage, unused } from "words/overview";
 
 import { t } from "../words/say";
-import { type Answer, type Cell, rowsToSave, withDistinctNames } from "./answer";
+import { type Answer, type Cell, rowsToSave, sectionName, withDistinctNames } from "./answer";
 import { AREA_QUESTIONS } from "./areaQuestions";
 import { readAddress } from "./areas";
 import type { AreaFigures, Figures, Kindergarten, QueueName, Supply, Waiting } from "./figures";
@@ -49,6 +50,7 @@ function townOf(waiting: Waiting, more: Partial<Figures> = {}): Figures {
     queues: waiting.count ? [{ ...YOUNGER, waiting, supply: supplyOf(), months }] : [],
     districts: [{ district: null, kindergartens: 0, waiting, supply: supplyOf(), months, queues: [] }],
     kindergartens: [],
+    sections: [],
     ...more,
   };
 }
@@ -198,4 +200,29 @@ test("a table with only some of an area's parts says so, and has no total", () =
 test("a malformed address names no area", () => {
   assert.deepEqual(readAddress("?area=region&territory=7&first=x"), { level: "region", territory: 7, first: undefined });
   for (const search of ["?territory=7", "?area=region", "?area=town&territory=7", "?area=district&territory=7/work"]) assert.equal(readAddress(search), undefined);
+});
+
+test("free places of one language do not hide a shortage in the other, and the kindergarten is listed once", () => {
+  const row = (queue: QueueName, supply: Partial<Supply>) => ({ ...queue, supply: supplyOf(supply), free_since: null });
+  const special = row({ ...YOUNGER, kind: "correctional" }, { free: 1, open: 1 });
+  const section = { kindergarten: 1, name: "Sun", language_name: null, open: true };
+  const town = townOf(waitingOf(8, 2), {
+    kindergartens: [kindergartenOf("Sun", { supply: supplyOf({ first: 6, any: 6, free: 8, open: 4 }), queues: [row(OLDER, { free: 3 }), row(YOUNGER, { first: 6, any: 6, free: 4, open: 3 }), special] })],
+    sections: [
+      { ...section, section: 1, language: "ru", queues: [row(OLDER, { free: 3 }), row(YOUNGER, { first: 1, any: 1, free: 4, open: 3 })] },
+      { ...section, section: 2, language: "tkm", language_name: "Takelma", queues: [row(YOUNGER, { first: 5, any: 5 })] },
+    ],
+  });
+  const [russian, other] = town.sections.map(sectionName);
+  assert.ok(russian.includes(speech.ru) && other.includes("Takelma"));
+
+  const whole = ask("missing-kindergartens", town);
+  assert.deepEqual([columnOf(whole, 0), columnOf(whole, 1)], [["Sun"], [5]]);
+  const languages = ask("missing-languages", town);
+  assert.deepEqual([columnOf(languages, 2), columnOf(languages, 6)], [[0, 5], [7, 0]]);
+  assert.deepEqual([languages.lead, languages.more], [t(shortage.worst, { name: other, n: 5 }), [t(shortage.other_language, { n: 3 }), t(shortage.without_wishes, { n: 2 })]]);
+  assert.deepEqual(columnOf(ask("empty", town), 0), [russian, "Sun"]);
+  assert.deepEqual(columnOf(ask("silent", town), 0), ["Sun"]);
+  const { isAsked } = QUESTIONS.find(({ id }) => id === "missing-languages")!;
+  assert.deepEqual([town, townOf(waitingOf(6))].map(isAsked!), [true, false]);
 });

@@ -4,9 +4,9 @@
 import { table as tableWords } from "words";
 import { column, overview as words, shortage as say } from "words/overview";
 
-import { t } from "../words/say";
-import { type Answer, type Cell, districtName, inQueue, kindergartenName, type Question, queueCell, queueName, ranked, sum } from "./answer";
-import type { Figures, QueueName, QueueSupply, Supply, Totals } from "./figures";
+import { begin, t } from "../words/say";
+import { type Answer, type Cell, districtName, inQueue, kindergartenName, languageName, offersOf, type Question, queueCell, queueName, ranked, sectionName, sum } from "./answer";
+import type { Figures, KindergartenSection, QueueName, QueueSupply, Supply, Totals } from "./figures";
 import { whyNoDistricts } from "./waiting";
 
 /** Demand against supply in one queue, district or kindergarten. */
@@ -25,11 +25,13 @@ export const placeCells = ({ called, free, reported, capacity, attending }: Supp
 const lack = (wanted: number, { called, free }: Supply): number => Math.max(wanted + called - free, 0);
 export const matters = ({ wanted, supply }: Balance): boolean => wanted + supply.any + supply.called + supply.free + supply.reported + (supply.capacity ?? 0) + (supply.attending ?? 0) > 0;
 
-/** Returns the balance of a district or a kindergarten in QUEUE or in all queues, or nothing if it has no figures there. */
-function balanceOf(name: string, whole: { supply: Supply; queues: QueueSupply[] }, queue?: QueueName): Balance[] {
-  const queues = inQueue(whole.queues, queue);
-  const supply = queue ? queues[0]?.supply : whole.supply;
-  return supply ? [{ name, supply, wanted: supply.first, missing: sum(queues.map((one) => lack(one.supply.first, one.supply))) }] : [];
+const missingIn = (rows: QueueSupply[]): number => sum(rows.map(({ supply }) => lack(supply.first, supply)));
+
+/** Returns the balance of a district or a kindergarten in QUEUE or in all queues, or nothing if it has no figures there.
+ * The missing places are counted in each of PARTS. */
+function balanceOf(name: string, whole: { supply: Supply; queues: QueueSupply[] }, queue?: QueueName, parts = whole.queues): Balance[] {
+  const supply = queue ? inQueue(whole.queues, queue)[0]?.supply : whole.supply;
+  return supply ? [{ name, supply, wanted: supply.first, missing: missingIn(inQueue(parts, queue)) }] : [];
 }
 
 export const chartOf = (wanted: string, rows: Balance[]): Answer["chart"] => ({
@@ -86,12 +88,49 @@ function byDistrict(figures: Figures, queue?: QueueName): Answer {
 }
 
 function byKindergarten(figures: Figures, queue?: QueueName): Answer {
-  const balances = figures.kindergartens.flatMap((one) => balanceOf(kindergartenName(one), one, queue));
-  return byWishes(figures, queue, balances, { column: tableWords.kindergarten, note: say.wishes_note, enough: say.enough_for_wishes });
+  const balances = figures.kindergartens.flatMap((one) => balanceOf(kindergartenName(one), one, queue, offersOf(figures, one)));
+  const note = figures.sections.length > 0 ? `${say.wishes_note} ${say.language_note}` : say.wishes_note;
+  return byWishes(figures, queue, balances, { column: tableWords.kindergarten, note, enough: say.enough_for_wishes });
+}
+
+/** The sections of a kindergarten stay together, so that free places of one language appear beside a shortage in another. */
+function byLanguage({ sections, queues: townQueues }: Figures, queue?: QueueName): Answer {
+  const all = sections.map((section) => {
+    const queues = inQueue(section.queues, queue);
+    const counts = (["first", "any", "called", "free", "reported"] as const).map((key) => sum(queues.map(({ supply }) => supply[key])));
+    return { ...section, queues, counts, missing: missingIn(queues) };
+  });
+  const wholes = [...new Set(all.map(({ kindergarten }) => kindergarten))].map((number) => all.filter(({ kindergarten }) => kindergarten === number));
+  const listed = ranked(wholes.filter((parts) => parts.some(({ counts }) => sum(counts) > 0)), (parts) => sum(parts.map(({ missing }) => missing)));
+  if (listed.length === 0) return { lead: say.no_language_figures };
+  const rows = listed.flat();
+  const [worst] = ranked(rows, ({ missing }) => missing);
+  const spare = sum(listed.map(spareBesideShortage));
+  const withoutWishes = sum(inQueue(townQueues, queue).map(({ kind, waiting }) => (kind === "ordinary" ? waiting.without_wishes : 0)));
+  return {
+    lead: worst.missing > 0 ? t(say.worst, { name: sectionName(worst), n: worst.missing }) : say.enough_in_languages,
+    more: [spare > 0 && t(say.other_language, { n: spare }), withoutWishes > 0 && t(say.without_wishes, { n: withoutWishes })],
+    note: `${say.sections_note} ${say.wishes_note}`,
+    table: {
+      columns: [tableWords.kindergarten, column.language, column.missing, column.first, column.any, column.called, column.free, column.reported],
+      rows: rows.map((row) => [kindergartenName(row), begin(languageName(row)), row.missing, ...row.counts]),
+    },
+    isRanked: true,
+  };
+}
+
+/** Returns how many missing places of the SECTIONS of one kindergarten are matched by places of the same birth year in
+ * another of them, beyond all wishes for that one. */
+function spareBesideShortage(sections: KindergartenSection[]): number {
+  const rows = sections.flatMap(({ queues }) => queues);
+  const years = [...new Set(rows.map(({ birth_year: year }) => year))].map((year) => inQueue(rows, { birth_year: year, kind: "ordinary" }));
+  const spareIn = (same: QueueSupply[]) => sum(same.map(({ supply }) => Math.max(supply.free - supply.any - supply.called, 0)));
+  return sum(years.map((same) => Math.min(missingIn(same), spareIn(same))));
 }
 
 export const SHORTAGE_QUESTIONS: Question[] = [
   { id: "missing", title: say.by_queue, answer: (figures) => byQueue(figures, say.queue_note) },
   { id: "missing-districts", title: say.by_district, hasFilter: true, answer: byDistrict },
   { id: "missing-kindergartens", title: say.by_kindergarten, hasFilter: true, answer: byKindergarten },
+  { id: "missing-languages", title: say.by_language, hasFilter: true, isAsked: ({ sections }) => sections.length > 0, answer: byLanguage },
 ];

@@ -5,7 +5,7 @@ import { column, overview as words, unused as say } from "words/overview";
 
 import { daysBetween } from "../words/dates";
 import { t } from "../words/say";
-import { type Answer, type Cell, dateCell, idleMonths, inQueue, kindergartenName, monthCell, type Question, queueCell, queueName, ranked, sum } from "./answer";
+import { type Answer, type Cell, dateCell, idleMonths, inQueue, kindergartenName, monthCell, offersOf, type Question, queueCell, queueName, ranked, sum } from "./answer";
 import type { Figures, Kindergarten, LastReports, QueueName, Referrals, Supply, Totals } from "./figures";
 
 /** A kindergarten counts as silent after this many weeks without a report. */
@@ -31,14 +31,14 @@ export function emptyAnswer({ queues, supply: whole, room_unknown: unknown }: To
   };
 }
 
-/** Returns a row for each queue of KINDERGARTEN, and one for its groups without a birth year. */
+/** Returns a row for each queue of KINDERGARTEN or of its sections, and one for its groups without a birth year. */
 function emptyRows(figures: Figures, kindergarten: Kindergarten, queue?: QueueName) {
-  const rows = inQueue(kindergarten.queues, queue).map((one) => {
+  const rows = inQueue(offersOf(figures, kindergarten), queue).map((one) => {
     const waiting = inQueue(figures.queues, one)[0]?.waiting.count ?? 0;
-    return { ...one.supply, kindergarten, name: queueName(one), cell: queueCell(one), waiting, since: one.free_since };
+    return { ...one.supply, kindergarten, title: one.name, name: queueName(one), cell: queueCell(one), waiting, since: one.free_since };
   });
   const unreported = kindergarten.supply.unreported - sum(rows.map((row) => row.unreported));
-  const mixed = { open: 0, unreported, kindergarten, name: say.mixed, cell: say.mixed, waiting: figures.waiting.count, since: null };
+  const mixed = { open: 0, unreported, kindergarten, title: kindergartenName(kindergarten), name: say.mixed, cell: say.mixed, waiting: figures.waiting.count, since: null };
   return queue ? rows : [...rows, mixed];
 }
 
@@ -49,10 +49,10 @@ function emptyPlaces(figures: Figures, queue?: QueueName): Answer {
   if (rows.length === 0) return emptyAnswer(figures, queue);
   return {
     ...emptyAnswer(figures, queue),
-    chart: { type: "stacked", series: EMPTY_COLUMNS, bars: rows.map((row) => ({ label: `${kindergartenName(row.kindergarten)} · ${row.name}`, values: emptyCells(row) })) },
+    chart: { type: "stacked", series: EMPTY_COLUMNS, bars: rows.map((row) => ({ label: `${row.title} · ${row.name}`, values: emptyCells(row) })) },
     table: {
       columns: [tableWords.kindergarten, column.district, tableWords.birth_year, ...EMPTY_COLUMNS, column.waiting, column.free_since],
-      rows: rows.map((row) => [kindergartenName(row.kindergarten), row.kindergarten.district, row.cell, ...emptyCells(row), row.waiting, row.since && dateCell(row.since)]),
+      rows: rows.map((row) => [row.title, row.kindergarten.district, row.cell, ...emptyCells(row), row.waiting, row.since && dateCell(row.since)]),
       total: [words.total, "", "", sum(rows.map((row) => row.open)), sum(rows.map((row) => row.unreported)), "", ""],
     },
     isRanked: true,

@@ -61,9 +61,10 @@ struct kz_overview_month {
     uint32_t referrals[KZ_REFERRAL_EVENT_END];
 };
 
+/* A kindergarten with all its sections. It has the number of their parent. */
 struct kz_overview_kindergarten {
     uint32_t number;
-    bool is_open;
+    bool is_open; /* True if any section is. */
     json_t *name;
     json_t *district_name;   /* NULL if it has none. */
     uint32_t district;       /* The place of its district in `districts`. */
@@ -81,16 +82,25 @@ struct kz_overview_kindergarten {
     int64_t mixed_unreported;
 };
 
+struct kz_overview_section {
+    uint32_t number;
+    uint32_t place; /* The place of its kindergarten in `kindergartens`. */
+    bool is_open;
+    char language[KZ_LANGUAGE_CODE_SIZE];
+    json_t *language_name; /* NULL unless the kindergarten's details name the language. */
+};
+
 struct kz_overview_district {
     json_t *name; /* It is borrowed from a kindergarten, and NULL for the unknown district. */
     struct kz_waiting_figures waiting;
 };
 
-/* One kindergarten in one queue. */
+/* One kindergarten or one section in one queue. */
 struct kz_overview_cell {
     struct kz_supply_figures supply;
     int32_t free_since; /* A date, or 0 if there is no free place. */
     uint32_t expected;  /* The children that hold a place by a referral or a single transfer. */
+    uint32_t sections_with_places; /* Of a kindergarten, those that have a free place. */
 };
 
 /* The demand of one queue in one district. */
@@ -105,6 +115,7 @@ struct kz_overview_queue {
     struct kz_waiting_figures waiting;
     struct kz_supply_figures supply;      /* The sum of the cells, once the history is counted. */
     struct kz_overview_cell *cells;       /* One for each kindergarten. */
+    struct kz_overview_cell *sections;    /* One for each section. */
     struct kz_district_demand *districts; /* One for each district, or NULL before its walk. */
 };
 
@@ -137,6 +148,8 @@ struct kz_overview {
     struct kz_overview_month months[KZ_OVERVIEW_SLOTS];
     struct kz_overview_kindergarten *kindergartens; /* Sorted by number. */
     uint32_t kindergarten_count;
+    struct kz_overview_section *sections; /* Sorted by number. */
+    uint32_t section_count;
     struct kz_overview_district *districts; /* Sorted by name, with the unknown district last. */
     uint32_t district_count;
     struct kz_overview_queue *queues[KZ_OVERVIEW_QUEUES]; /* NULL for a queue without figures. */
@@ -168,9 +181,15 @@ struct kz_overview *kz_overview_create_from(const struct kz_overview_snapshot *s
 struct kz_overview_queue *kz_overview_find_or_add_queue(struct kz_overview *overview,
                                                         struct kz_queue_id id);
 
-/* Returns the place of the kindergarten NUMBER, which must be in the territory, in
- * `kindergartens`. */
+/* Returns the place in `kindergartens` of the kindergarten that NUMBER is, or is a section of.
+ * NUMBER must be in the territory. */
 uint32_t kz_overview_find_kindergarten(const struct kz_overview *overview, uint32_t number);
+
+/* Finds the cells of QUEUE in which a figure of NUMBER counts: that of its kindergarten and, if it
+ * is a section, its own. Returns how many they are. */
+uint32_t kz_overview_find_cells(const struct kz_overview *overview,
+                                const struct kz_overview_queue *queue, uint32_t number,
+                                struct kz_overview_cell *out_cells[static 2]);
 
 /* ---- history_counts.c ---- */
 

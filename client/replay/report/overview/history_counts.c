@@ -65,6 +65,14 @@ static enum kz_referral_event referral_event_of(const struct kz_step *step)
     }
 }
 
+/* Where there are sections, an `attend` after a `leave` moves a child that was recorded before. It
+ * is no sign that the territory records the children that had their places already. */
+static void note_attendance(struct kz_overview *overview, const struct kz_walked_step *walked)
+{
+    if (walked->step->type == KZ_LEAVE && overview->section_count > 0) walked->after->mark = 1;
+    overview->has_attend_entry |= walked->step->type == KZ_ATTEND && walked->after->mark == 0;
+}
+
 static void count_step(struct kz_overview *overview, const struct kz_walked_step *walked)
 {
     const struct kz_step *step = walked->step;
@@ -73,7 +81,7 @@ static void count_step(struct kz_overview *overview, const struct kz_walked_step
 
     count_change(overview, &walked->before, slot, -1);
     count_change(overview, walked->after, slot, 1);
-    overview->has_attend_entry |= step->type == KZ_ATTEND;
+    note_attendance(overview, walked);
     if (slot == 0 || step->state_before == step->state_after) return;
 
     month->applied += step->type == KZ_APPLICATION && step->applied_at == step->time;
@@ -91,19 +99,32 @@ static void count_step(struct kz_overview *overview, const struct kz_walked_step
 
 /* ---- The places ---- */
 
+static void note_free_places(struct kz_overview_cell *cell, bool has_any, int32_t date)
+{
+    if (!has_any) cell->free_since = 0;
+    if (has_any && cell->free_since == 0) cell->free_since = date;
+}
+
 static void count_place_row(struct kz_overview *overview, const struct kz_place_row *row)
 {
     uint32_t place = kz_overview_find_kindergarten(overview, row->kindergarten);
     struct kz_overview_kindergarten *kindergarten = &overview->kindergartens[place];
-    struct kz_overview_cell *cell = &overview->queues[overview->queue]->cells[place];
+    struct kz_overview_cell *cells[2];
+    uint32_t cell_count = kz_overview_find_cells(overview, overview->queues[overview->queue],
+                                                 row->kindergarten, cells);
     uint32_t slot = slot_of(overview, row->date);
 
-    if (row->free == 0) cell->free_since = 0;
-    if (row->free > 0 && cell->free_since == 0) cell->free_since = row->date;
+    if (cell_count > 1) {
+        cells[0]->sections_with_places -= cells[1]->free_since != 0;
+        cells[0]->sections_with_places += row->free > 0;
+        note_free_places(cells[1], row->free > 0, row->date);
+    }
+    note_free_places(cells[0], row->free > 0 || cells[0]->sections_with_places > 0, row->date);
     if (row->reported != 0 && row->date > kindergarten->last_report)
         kindergarten->last_report = row->date;
     if (slot == 0) return;
-    cell->supply.reported += row->reported;
+    for (uint32_t i = 0; i < cell_count; i++)
+        cells[i]->supply.reported += row->reported;
     overview->months[slot].reported += row->reported;
 }
 
@@ -112,18 +133,25 @@ static void count_place_row(struct kz_overview *overview, const struct kz_place_
 static void count_wishes(struct kz_overview *overview, const struct kz_queue_member *member)
 {
     struct kz_overview_queue *queue = overview->queues[overview->queue];
-    uint32_t districts[KZ_WISHES_MAX];
+    struct kz_overview_cell *cells[2];
+    uint32_t places[KZ_WISHES_MAX];
 
     for (int i = 0; i < KZ_WISHES_MAX && member->wishes[i] != 0; i++) {
-        uint32_t place = kz_overview_find_kindergarten(overview, member->wishes[i]);
+        places[i] = kz_overview_find_kindergarten(overview, member->wishes[i]);
+        uint32_t district = overview->kindergartens[places[i]].district;
+        bool is_new_kindergarten = true;
         bool is_new_district = true;
-        districts[i] = overview->kindergartens[place].district;
-        for (int earlier = 0; earlier < i; earlier++)
-            is_new_district = is_new_district && districts[earlier] != districts[i];
-        queue->cells[place].supply.first += i == 0;
-        queue->cells[place].supply.any++;
-        queue->districts[districts[i]].first += i == 0;
-        queue->districts[districts[i]].any += is_new_district;
+        for (int earlier = 0; earlier < i; earlier++) {
+            is_new_kindergarten &= places[earlier] != places[i];
+            is_new_district &= overview->kindergartens[places[earlier]].district != district;
+        }
+        for (uint32_t j = kz_overview_find_cells(overview, queue, member->wishes[i], cells);
+             j-- > 0;) {
+            cells[j]->supply.first += i == 0;
+            cells[j]->supply.any += j > 0 || is_new_kindergarten;
+        }
+        queue->districts[district].first += i == 0;
+        queue->districts[district].any += is_new_district;
     }
 }
 
@@ -145,13 +173,18 @@ void kz_overview_remember_wait(struct kz_overview *overview, struct kz_overview_
 static void count_holder(struct kz_overview *overview, const struct kz_queue_member *member)
 {
     struct kz_overview_queue *queue = overview->queues[overview->queue];
+    struct kz_overview_cell *cells[2];
 
-    if (member->state == KZ_REFERRED)
-        queue->cells[kz_overview_find_kindergarten(overview, member->referred_to)].expected++;
-    else if (member->state == KZ_CALLED && member->wishes[0] == 0)
+    if (member->state != KZ_REFERRED && member->state != KZ_CALLED) return;
+    uint32_t number = member->state == KZ_REFERRED ? member->referred_to : member->wishes[0];
+    if (number == 0) {
         queue->supply.called++;
-    else if (member->state == KZ_CALLED)
-        queue->cells[kz_overview_find_kindergarten(overview, member->wishes[0])].supply.called++;
+        return;
+    }
+    for (uint32_t i = kz_overview_find_cells(overview, queue, number, cells); i-- > 0;) {
+        cells[i]->expected += member->state == KZ_REFERRED;
+        cells[i]->supply.called += member->state == KZ_CALLED;
+    }
 }
 
 static void count_member(struct kz_overview *overview, const struct kz_queue_member *member)
@@ -230,6 +263,11 @@ static bool is_attendance_known(const struct kz_overview *overview,
            2 * kindergarten->attending >= kindergarten->capacity;
 }
 
+static int64_t room_of(const struct kz_overview_cell *cell)
+{
+    return cell->supply.capacity - cell->supply.attending - cell->expected - cell->supply.free;
+}
+
 /* Compares one capacity in QUEUE with the children and the free places of that kindergarten. */
 static void count_room(struct kz_overview *overview, struct kz_overview_queue *queue,
                        uint32_t place)
@@ -237,8 +275,7 @@ static void count_room(struct kz_overview *overview, struct kz_overview_queue *q
     struct kz_overview_kindergarten *kindergarten = &overview->kindergartens[place];
     struct kz_overview_cell *cell = &queue->cells[place];
     uint8_t kind = queue->id.kind;
-    int64_t room =
-        cell->supply.capacity - cell->supply.attending - cell->expected - cell->supply.free;
+    int64_t room = room_of(cell);
 
     if (room > 0 && is_attendance_known(overview, kindergarten)) cell->supply.unreported = room;
     if (room >= 0) return;
@@ -247,12 +284,30 @@ static void count_room(struct kz_overview *overview, struct kz_overview_queue *q
         kindergarten->has_unknown_capacity = true;
 }
 
+/* Divides each kindergarten's unreported room in QUEUE among those of its sections that have room.
+ * A section's own room can be greater, while its children are still recorded in another one. */
+static void divide_room(const struct kz_overview *overview, struct kz_overview_queue *queue)
+{
+    int64_t *divided = kz_alloc_zeroed((overview->kindergarten_count + 1) * sizeof *divided);
+
+    for (uint32_t i = 0; i < overview->section_count; i++) {
+        uint32_t place = overview->sections[i].place;
+        int64_t left = queue->cells[place].supply.unreported - divided[place];
+        int64_t room = room_of(&queue->sections[i]);
+        if (room <= 0) continue;
+        queue->sections[i].supply.unreported = room < left ? room : left;
+        divided[place] += queue->sections[i].supply.unreported;
+    }
+    free(divided);
+}
+
 static void sum_queue(struct kz_overview *overview, struct kz_overview_queue *queue)
 {
     for (uint32_t place = 0; place < overview->kindergarten_count; place++) {
         count_room(overview, queue, place);
         kz_overview_add_supply(&queue->supply, &queue->cells[place].supply);
     }
+    divide_room(overview, queue);
     KZ_ASSERT(queue->supply.first == queue->waiting.count - queue->waiting.without_wishes);
     queue->supply.any = queue->supply.first;
     kz_overview_add_supply(&overview->supply, &queue->supply);

@@ -18,10 +18,11 @@
 
 struct kz_overview;
 
-/* What an overview is computed from, besides the queue change index. */
+/* What an overview is computed from. */
 struct kz_overview_source {
     const struct kz_machine *machine;
-    const char *language; /* The language of the names. */
+    const struct kz_change_index *changes; /* It must include the machine's last entry. */
+    const char *language;                  /* The language of the names. */
     /* Returns the details of KINDERGARTEN or, if that is 0, of TERRITORY, as kz_details_localize()
      * gives them. The result must be valid until the next call. An overview may take a reference to
      * it, so it must never be changed. */

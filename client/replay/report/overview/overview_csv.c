@@ -48,6 +48,9 @@ static const struct overview_column district[] = {OWN("district"), OWN("kinderga
 static const struct overview_column kindergarten[] = {OWN("kindergarten"),          OWN("name"),
                                                       {"is_open", NULL, "open", 0}, OWN("district"),
                                                       OWN("last_report"),           END};
+static const struct overview_column section[] = {
+    OWN("kindergarten"),          OWN("name"), OWN("section"), OWN("language"),
+    {"is_open", NULL, "open", 0}, END};
 static const struct overview_column part[] = {OWN("territory"), OWN("name"), OWN("territories"),
                                               END};
 static const struct overview_column missing[] = {OWN("missing"), END};
@@ -122,6 +125,7 @@ static const struct kz_overview_table tables[] = {
      "kindergartens",
      true,
      {kindergarten, queue, supply, since, more_supply}},
+    {"section-queue", "sections", true, {section, queue, supply, since, more_supply}},
     {"month", "months", false, {month, referrals}},
 };
 

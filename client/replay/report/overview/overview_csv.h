@@ -7,8 +7,9 @@
 
 #include <jansson.h>
 
-#define KZ_OVERVIEW_TABLES \
-    "queue, category, district, district-queue, kindergarten, kindergarten-queue or month"
+#define KZ_OVERVIEW_TABLES                                                          \
+    "queue, category, district, district-queue, kindergarten, kindergarten-queue, " \
+    "section-queue or month"
 #define KZ_OVERVIEW_AREA_TABLES "queue, category, part, part-queue or month"
 
 struct kz_overview_table;

@@ -190,6 +190,15 @@ static json_t *describe_district(const struct kz_overview *overview, uint32_t nu
                      describe_course(&district->waiting), "queues", queues);
 }
 
+/* Appends CELL of QUEUE to LIST, unless it has no figures. */
+static void append_cell(json_t *list, const struct kz_overview *overview,
+                        const struct kz_overview_queue *queue, const struct kz_overview_cell *cell)
+{
+    if (is_empty(&cell->supply)) return;
+    (void)json_object_set_new(append_queue(list, overview, queue, &cell->supply), "free_since",
+                              date_or_null(cell->free_since));
+}
+
 static json_t *describe_kindergarten(const struct kz_overview *overview, uint32_t place)
 {
     const struct kz_overview_kindergarten *kindergarten = &overview->kindergartens[place];
@@ -199,11 +208,9 @@ static json_t *describe_kindergarten(const struct kz_overview *overview, uint32_
 
     for (uint32_t i = 0; i < KZ_OVERVIEW_QUEUES; i++) {
         const struct kz_overview_queue *queue = overview->queues[i];
-        if (queue == NULL || is_empty(&queue->cells[place].supply)) continue;
-        const struct kz_overview_cell *cell = &queue->cells[place];
-        kz_overview_add_supply(&total, &cell->supply);
-        (void)json_object_set_new(append_queue(queues, overview, queue, &cell->supply),
-                                  "free_since", date_or_null(cell->free_since));
+        if (queue == NULL) continue;
+        kz_overview_add_supply(&total, &queue->cells[place].supply);
+        append_cell(queues, overview, queue, &queue->cells[place]);
     }
     return json_pack("{sI sO sb sO? so so so so}", "kindergarten", (json_int_t)kindergarten->number,
                      "name", kindergarten->name, "open", (int)kindergarten->is_open, "district",
@@ -211,6 +218,24 @@ static json_t *describe_kindergarten(const struct kz_overview *overview, uint32_
                      date_or_null(kindergarten->last_report), "supply",
                      kz_overview_json_supply(overview, &total), "referrals",
                      kz_overview_json_referrals(kindergarten->referrals), "queues", queues);
+}
+
+/* Special groups have no language, so only their kindergarten lists them. */
+static json_t *describe_section(const struct kz_overview *overview, uint32_t slot)
+{
+    const struct kz_overview_section *section = &overview->sections[slot];
+    const struct kz_overview_kindergarten *whole = &overview->kindergartens[section->place];
+    json_t *queues = json_array();
+
+    for (uint32_t i = 0; i < KZ_OVERVIEW_QUEUES; i++) {
+        const struct kz_overview_queue *queue = overview->queues[i];
+        if (queue != NULL && queue->id.kind == KZ_ORDINARY)
+            append_cell(queues, overview, queue, &queue->sections[slot]);
+    }
+    return json_pack("{sI sI sO ss sO? sb so}", "section", (json_int_t)section->number,
+                     "kindergarten", (json_int_t)whole->number, "name", whole->name, "language",
+                     section->language, "language_name", section->language_name, "open",
+                     (int)section->is_open, "queues", queues);
 }
 
 static json_t *describe_category(const struct kz_overview *overview, uint32_t category)
@@ -269,5 +294,7 @@ json_t *kz_overview_to_json(const struct kz_overview *overview)
     (void)json_object_set_new(
         object, "kindergartens",
         describe_each(overview, 0, overview->kindergarten_count, describe_kindergarten));
+    (void)json_object_set_new(
+        object, "sections", describe_each(overview, 0, overview->section_count, describe_section));
     return object;
 }

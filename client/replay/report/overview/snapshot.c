@@ -22,11 +22,14 @@ static void copy_kindergartens(struct kz_overview_snapshot *snapshot,
 
     while (kz_machine_next_kindergarten(source->machine, territory, &cursor, &fields)) {
         uint32_t number = fields.kindergarten;
+        struct kz_section section = {.parent = 0};
+        (void)kz_sections_find(source->changes, source->machine, number, &section);
         snapshot->kindergartens =
             kz_alloc_reserve(snapshot->kindergartens, snapshot->kindergarten_count, &capacity,
                              sizeof *snapshot->kindergartens);
         snapshot->kindergartens[snapshot->kindergarten_count++] = (struct kz_snapshot_kindergarten){
             .number = number,
+            .section = section,
             .is_open = fields.open,
             .is_from_file = kz_machine_details(source->machine, territory, number, &content) == 0,
             .name = json_stringn(fields.name.bytes, fields.name.size),

@@ -5,10 +5,13 @@
 #ifndef KZ_OVERVIEW_SNAPSHOT_H
 #define KZ_OVERVIEW_SNAPSHOT_H
 
+#include "client/replay/history/sections.h"
 #include "client/replay/report/overview/overview.h"
 
+/* A kindergarten of the ledger, which may be a section. */
 struct kz_snapshot_kindergarten {
     uint32_t number;
+    struct kz_section section; /* Its parent is 0 if it is not a section. */
     bool is_open;
     bool is_from_file; /* True if it has no `details` entry. */
     json_t *name;

@@ -69,7 +69,8 @@ static struct kz_overview_source source_of(const struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
 
-    return (struct kz_overview_source){view.machine, view.language, find_details, view.directory};
+    return (struct kz_overview_source){view.machine, view.changes, view.language, find_details,
+                                       view.directory};
 }
 
 /* Removes the first job, and returns its call. */
