@@ -21,12 +21,12 @@ add_sources(client/common/json details_content encoding_detection entry_format f
 add_sources(client/lib/trust cluster_file voter_history witness_policy)
 add_sources(client/cli/arguments when_option)
 add_sources(client/replay explain/* favour/*)
-add_sources(client/replay/history application_history change_index head_rights rows_by_queue sections state_at_entry
-    time_search wish_and_place_rows)
+add_sources(client/replay/history application_history change_index head_rights reassignments rows_by_queue
+    sections state_at_entry time_search wish_and_place_rows)
 add_sources(client/replay/proof checkpoint_verifier ledger_voters proof_reader proof_text signed_checkpoint
     witness_verdict witnessed_checkpoint)
 add_sources(client/replay/report action_text attendance_findings child_index count_map csv csv_guard entry_summary
-    finding_check findings phrase replaced_values transfer_counts journal/* listing/* passing/*)
+    finding_check findings phrase replaced_values section_findings transfer_counts journal/* listing/* passing/*)
 add_sources(client/audit author_counts author_scan change_index_builder checkpoint_checks errors open_ledger options
     overtaking_explanation read_ahead replay result_finder saved_proof_comparison saved_text signature_verification
     statement_lines time_to_index verdict verification verification_statement witness_statement witnessed_note

@@ -16,4 +16,11 @@
 bool kz_section_entry_read(const struct kz_machine *machine, const struct kz_entry *entry,
                            struct kz_details_section *out_section);
 
+/* Returns true if a kindergarten that names PARENT is a section. PARENTS_PARENT is what PARENT
+ * names itself, or 0 if it is not in the same territory. There are therefore no chains. */
+static inline bool kz_section_counts(uint32_t parent, uint32_t parents_parent)
+{
+    return parent != 0 && parents_parent == parent;
+}
+
 #endif

@@ -43,14 +43,14 @@ static bool lacks_document(const struct kz_entry *entry)
 }
 
 /* Sets the author of ACT, which describes ENTRY. Returns false if it has none. */
-static bool find_author(const struct kz_change_log *log, const struct kz_machine *machine,
+static bool find_author(struct kz_change_log *log, const struct kz_machine *machine,
                         const struct kz_entry *entry, struct kz_act *act)
 {
     struct kz_actor_fields writer;
     if (!kz_machine_actor(machine, entry->actor, &writer)) {
         if (!kz_machine_role_may_write(KZ_PORTAL, entry->type)) return true;
     } else if (writer.role != KZ_PORTAL) {
-        act->author = entry->actor;
+        act->author = kz_section_table_author(&log->sections, machine, entry->actor);
         act->role = writer.role;
         return true;
     }
@@ -71,6 +71,7 @@ static void prepare_application(struct kz_change_log *log, const struct kz_machi
         kz_change_log_subject(log, territory, KZ_SUBJECT_APPLICATION, act->application);
     subject->facts = kz_facts_of_application(machine, &log->wishes, act->application);
     if (act->type == KZ_SECRET) subject->code = act;
+    if (act->type == KZ_LEAVE) subject->leave = act;
     if (act->type == KZ_EXTEND && kz_machine_application(machine, act->application, &view) &&
         view.state == KZ_REFERRED) {
         subject->extension = act;
@@ -336,6 +337,21 @@ static void record_exchange(const struct recording *recording,
     }
 }
 
+static void record_sections(const struct recording *recording)
+{
+    struct kz_change_log *log = recording->log;
+    const struct kz_entry *entry = recording->entry;
+    struct kz_section_move move;
+
+    kz_section_table_take(&log->sections, recording->machine, entry);
+    if (!kz_section_moves_take(&log->moves, &log->sections, recording->machine, entry, &move))
+        return;
+    const struct kz_fact_subject *subject =
+        kz_change_log_find(log, &log->applications, (uint32_t)kz_record_application(entry));
+    if (subject != NULL && subject->leave != NULL && subject->leave->index == move.index)
+        subject->leave->is_first_assignment = !move.knew_language;
+}
+
 void kz_attribution_record(struct kz_change_log *log, const struct kz_machine *machine,
                            const struct kz_entry *entry, struct kz_act *act)
 {
@@ -345,6 +361,7 @@ void kz_attribution_record(struct kz_change_log *log, const struct kz_machine *m
 
     kz_wish_table_take(&log->wishes, machine, entry);
     record_territory(&recording);
+    record_sections(&recording);
     if (entry->type == KZ_APPLICATION && act == NULL) return;
     for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
         record_application(&recording, &change);

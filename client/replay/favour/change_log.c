@@ -35,6 +35,8 @@ void kz_change_log_finish(struct kz_change_log *log)
         free(territory->rounds.items);
     }
     kz_wish_table_finish(&log->wishes);
+    kz_section_table_finish(&log->sections);
+    kz_section_moves_finish(&log->moves);
     kz_table_finish(&log->acts);
     kz_table_finish(&log->changes);
     kz_table_finish(&log->subjects);

@@ -9,6 +9,7 @@
 #ifndef KZ_FAVOUR_CHANGE_LOG_H
 #define KZ_FAVOUR_CHANGE_LOG_H
 
+#include "client/replay/explain/section_moves.h"
 #include "client/replay/favour/facts.h"
 #include "statemachine/containers/record_table.h"
 
@@ -21,7 +22,7 @@ struct kz_act {
     const struct kz_act *code; /* For a portal's entry, the `secret` that gave the author access. */
     uint32_t index;
     uint32_t reversal_index; /* The entry at `reversed_at`. */
-    uint32_t author;
+    uint32_t author;         /* See kz_section_table_author(). */
     uint32_t application;
     uint8_t role;
     uint8_t type;
@@ -30,6 +31,8 @@ struct kz_act {
     bool is_reversed_by_author;
     bool has_cancelled;          /* True for a correction that ended a call or a referral (R57). */
     bool is_standing_correction; /* True while its application has not regained the old facts. */
+    /* True for the `leave` of a reassignment whose family could not have known the language. */
+    bool is_first_assignment;
 };
 
 struct kz_fact_change {
@@ -70,6 +73,7 @@ struct kz_fact_subject {
     uint32_t corrected_queue;   /* The queue that it left by that entry. */
     uint8_t corrected_category; /* Its `held_category` at that entry. */
     uint8_t held_category;      /* Its lowest category during its present call or referral. */
+    struct kz_act *leave;       /* Its last `leave`. */
     uint32_t successor;         /* The member that took its place in its last exchange. */
     uint32_t exchanged_place;
     int64_t exchanged_at;
@@ -115,6 +119,8 @@ struct kz_change_log {
     int64_t now;    /* The time of the current entry. */
     uint64_t index; /* Its index. */
     struct kz_wish_table wishes;
+    struct kz_section_table sections;
+    struct kz_section_moves moves;
     struct kz_table acts;
     struct kz_table changes;
     struct kz_table subjects;

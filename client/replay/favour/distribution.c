@@ -22,6 +22,24 @@ static uint32_t places_left(const struct allotment *run, uint32_t kindergarten)
     return places == NULL ? 0 : places->left;
 }
 
+/* Returns true if a family with WISHES has passed over the kindergarten to which SECTION was added.
+ * It could have asked for that kindergarten, so it has not missed the section's opening. */
+static bool has_passed_over(const struct kz_distribution *distribution, const uint32_t *wishes,
+                            uint32_t section)
+{
+    const struct kz_change_log *log = distribution->log;
+    const struct kz_section_record *added = kz_section_table_get(&log->sections, section);
+    uint32_t parent = added->section.parent;
+    const struct kz_fact_subject *whole = kz_change_log_find(log, &log->kindergartens, parent);
+
+    if (parent == section || added->was_joined || whole == NULL || !whole->facts.is_open ||
+        kz_change_log_last(log, whole, KZ_FACT_OPEN) != NULL)
+        return false;
+    for (int i = 0; i < KZ_WISHES_MAX; i++)
+        if (kz_section_table_get(&log->sections, wishes[i])->section.parent == parent) return false;
+    return true;
+}
+
 /* Returns the first wish of CONTENDER that has at least COUNT places left, or 0. */
 static uint32_t first_wish(const struct allotment *run, const struct kz_contender *contender,
                            uint32_t count)
@@ -43,7 +61,8 @@ static uint32_t first_wish(const struct allotment *run, const struct kz_contende
         if (subject->kind == KZ_SUBJECT_KINDERGARTEN && !undone->is_left_out &&
             places_left(run, subject->number) >= count &&
             kz_wish_table_get(&distribution->log->wishes, contender->number)->index <
-                subject->newest->act->index)
+                subject->newest->act->index &&
+            !has_passed_over(distribution, wishes, subject->number))
             return subject->number;
     }
     return 0;

@@ -87,13 +87,22 @@ static bool is_plain_correction(const struct kz_difference *difference)
     return act->is_standing_correction;
 }
 
+/* Returns true if DIFFERENCE is about a child that left after an exchange, but only for another
+ * section of the same kindergarten. */
+static bool is_first_assignment(const struct kz_difference *difference)
+{
+    const struct kz_act *act = difference->acts.items[0];
+    return act->is_first_assignment && act->index == difference->index;
+}
+
 static bool is_selected(const struct kz_difference *difference,
                         const struct kz_favour_options *options)
 {
     if (options->territory != 0 && options->territory != difference->queue.territory) return false;
     for (uint32_t i = 0; i < difference->effects.count; i++)
         if (is_listed_gain(difference->effects.items[i], options->from))
-            return difference->acts.count > 0 && !is_plain_correction(difference);
+            return difference->acts.count > 0 && !is_plain_correction(difference) &&
+                   !is_first_assignment(difference);
     return false;
 }
 

@@ -8,13 +8,13 @@ file(CONFIGURE OUTPUT include/client/replay/report/style.h
 
 kz_library(kz_report
     action_text.c attendance_findings.c child_index.c count_map.c csv.c csv_guard.c entry_summary.c finding_check.c
-    findings.c phrase.c place_flow.c replaced_values.c statistics.c transfer_counts.c
+    findings.c phrase.c place_flow.c replaced_values.c section_findings.c statistics.c transfer_counts.c
     document/charts.c document/findings_section.c document/html_report.c document/html_writer.c
     document/place_flow_section.c document/sections.c document/statistics_csv.c document/transfers_section.c
     document/verdict_section.c document/witness_summary.c
     journal/entry_fields.c journal/journal_writer.c journal/state_difference.c
     passing/pair_history.c passing/passing_reasons.c passing/passing_text.c
-    LINKS kz_statemachine kz_catalogue kz_json kz_proof)
+    LINKS kz_statemachine kz_catalogue kz_explain kz_json kz_proof)
 target_include_directories(kz_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)
 
 kz_library(kz_listing

@@ -121,6 +121,7 @@ static const char *name_of(const struct kz_action *action)
     static const char *const transfers[KZ_SHAPE_END] = {"transfer_single", "transfer_pair",
                                                         "transfer_ring"};
     if (action->is_fingerprint) return "key_fingerprint";
+    if (action->type == KZ_ATTEND && action->change.move.leave != 0) return "reassign";
     if (action->type == KZ_TRANSFER) return transfers[kz_transfer_shape_of(&action->transfer)];
     if (action->was_in_transfer && action->type == KZ_ENROL) return "transfer_enrol";
     if (action->was_in_transfer && action->type == KZ_DECLINE) return "transfer_decline";
@@ -273,6 +274,23 @@ static const char *renewal_of(const struct kz_action *action)
     return action->is_owed ? "owed_in_line" : "waiting_in_line";
 }
 
+static void add_sections(struct kz_phrase *line, const struct kz_details_section pair[static 2])
+{
+    if (kz_section_is_same(pair[0], pair[1])) return;
+    kz_phrase_add_label(next_part(line), "section");
+    kz_phrase_add_section(line, pair[0]);
+    kz_phrase_add(line, " → ");
+    kz_phrase_add_section(line, pair[1]);
+}
+
+static void add_move(struct kz_phrase *line, const struct kz_action *action)
+{
+    if (action->change.move.leave == 0) return;
+    kz_phrase_add_languages(next_part(line), action->change.move.sections);
+    add_value(line, "leave_entry", KZ_VALUE_NUMBER, (int64_t)action->change.move.leave);
+    if (action->change.move.knew_language) add_message(line, "knew_language_in_line");
+}
+
 /* Appends the values that the accepted ACTION replaced, and their replacements. */
 static void add_change(struct kz_phrase *line, const struct kz_action *action)
 {
@@ -296,6 +314,8 @@ static void add_change(struct kz_phrase *line, const struct kz_action *action)
         add_pair(line, "open", KZ_VALUE_FLAG, change->kindergarten.is_open[0],
                  change->kindergarten.is_open[1]);
         break;
+    case KZ_DETAILS: add_sections(line, change->section); break;
+    case KZ_ATTEND: add_move(line, action); break;
     case KZ_RENEW: add_message(line, renewal_of(action)); break;
     case KZ_TWIN:
         if (action->twin == 0) add_message(line, "unlinked_in_line");
@@ -371,20 +391,21 @@ void kz_action_text_effect(const struct kz_catalogue *catalogue, const struct kz
                            const struct kz_action *action, char *out, size_t size)
 {
     struct kz_phrase line = {.catalogue = catalogue, .machine = machine};
-    KZ_ASSERT(size > 0);
     add_action(&line, action);
-    size_t kept = line.size < size ? line.size : size - 1;
-    while (kept > 0 && ((unsigned char)line.text[kept] & 0xc0) == 0x80)
-        kept--;
-    memcpy(out, line.text, kept);
-    out[kept] = 0;
-    kz_phrase_finish(&line);
+    kz_phrase_finish_as_text(&line, out, size);
 }
 
 void kz_action_text_line(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
                          const struct kz_action *action, FILE *out)
 {
     char text[KZ_ACTION_EFFECT_SIZE];
+    kz_action_text_effect(catalogue, machine, action, text, sizeof text);
+    kz_action_text_line_with(catalogue, action, text, out);
+}
+
+void kz_action_text_line_with(const struct kz_catalogue *catalogue, const struct kz_action *action,
+                              const char *text, FILE *out)
+{
     char author[PHRASE_SIZE];
     char date[KZ_DATE_TEXT_SIZE];
     char hour[KZ_HOUR_TEXT_SIZE];
@@ -392,6 +413,5 @@ void kz_action_text_line(const struct kz_catalogue *catalogue, const struct kz_m
     kz_date_format(kz_date_at(action->time, action->utc_offset_minutes, &minutes), date);
     kz_hour_format(minutes, hour);
     kz_action_text_author(catalogue, action, author, sizeof author);
-    kz_action_text_effect(catalogue, machine, action, text, sizeof text);
     (void)fprintf(out, "%10" PRIu64 "  %s %s  %s: %s\n", action->index, date, hour, author, text);
 }

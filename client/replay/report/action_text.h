@@ -41,4 +41,8 @@ void kz_action_text_effect(const struct kz_catalogue *catalogue, const struct kz
 void kz_action_text_line(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
                          const struct kz_action *action, FILE *out);
 
+/* Like kz_action_text_line(), with TEXT in the place of the effect. */
+void kz_action_text_line_with(const struct kz_catalogue *catalogue, const struct kz_action *action,
+                              const char *text, FILE *out);
+
 #endif

@@ -3,6 +3,7 @@
  * child is attached to the entry after which it first applied to them. */
 #include "client/replay/report/attendance_findings.h"
 
+#include "client/replay/report/section_findings.h"
 #include "client/replay/report/transfer_counts.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/import_request.h"
@@ -53,6 +54,8 @@ static void check_child(struct kz_finding_check *check, bool is_local)
     check->failed |= !kz_child_index_add(children, one.child, one.number, &cursor);
     while (kz_child_index_next(children, check->machine, &one, &cursor, &other)) {
         enum kz_finding_kind kind = overlap_of(&one, &other);
+        (void)kz_check_replace(check, &check->findings->compared, (uint32_t)other.number,
+                               (uint32_t)check->action->index);
         if (kind == KZ_FINDING_END || (is_local && kind != KZ_FINDING_ATTENDS_AND_WAITS)) continue;
         struct kz_action action = *check->action;
         action.same_child = other.number;
@@ -108,10 +111,30 @@ static void check_confirmation(struct kz_finding_check *check)
 
 static void check_leave(struct kz_finding_check *check)
 {
-    uint32_t exchanged = kz_check_replace(check, &check->findings->exchanged,
-                                          (uint32_t)check->action->application, 0);
-    if (exchanged != 0 && minute_of(check) - exchanged < LEAVE_PERIOD_DAYS * DAY_MINUTES)
-        kz_check_mark(check, KZ_FINDING_LEFT_AFTER_EXCHANGE);
+    const struct kz_action *action = check->action;
+    uint32_t application = (uint32_t)action->application;
+    uint32_t exchanged = kz_check_replace(check, &check->findings->exchanged, application, 0);
+    (void)kz_check_replace(check, &check->findings->exchanged_before, application, exchanged);
+    if (exchanged != 0 && minute_of(check) - exchanged < LEAVE_PERIOD_DAYS * DAY_MINUTES &&
+        kz_check_mark_as(check, KZ_FINDING_LEFT_AFTER_EXCHANGE, action))
+        (void)kz_check_replace(check, &check->findings->early_leaves, application,
+                               (uint32_t)action->index);
+}
+
+/* The child has not left its kindergarten, so its `leave` is no finding, but a later one can be.
+ * Its other applications need a check only if one of them has changed in between. */
+static void check_reassignment(struct kz_finding_check *check)
+{
+    struct kz_findings *findings = check->findings;
+    uint32_t application = (uint32_t)check->action->application;
+    uint64_t leave = check->action->change.move.leave;
+
+    kz_section_findings_add_move(check);
+    if (kz_check_read(check, &findings->early_leaves, application) == leave)
+        kz_check_unmark(check, KZ_FINDING_LEFT_AFTER_EXCHANGE, leave);
+    (void)kz_check_replace(check, &findings->exchanged, application,
+                           kz_check_read(check, &findings->exchanged_before, application));
+    if (kz_check_read(check, &findings->compared, application) > leave) check_child(check, false);
 }
 
 /* Counts a transfer that was cancelled because of APPLICATION. */
@@ -155,6 +178,10 @@ void kz_attendance_findings_check(struct kz_finding_check *check)
     const struct kz_action *action = check->action;
     switch (action->type) {
     case KZ_ATTEND:
+        if (action->change.move.leave != 0) {
+            check_reassignment(check);
+            break;
+        }
         if (!is_imported(check)) kz_check_mark(check, KZ_FINDING_ATTEND);
         check_child(check, false);
         break;

@@ -3,18 +3,36 @@
 #include "client/replay/report/finding_check.h"
 
 #include <assert.h>
+#include <string.h>
 
 static_assert(KZ_FINDING_END <= 32, "`kinds` has one bit for each kind of finding");
 
-void kz_check_mark_as(struct kz_finding_check *check, enum kz_finding_kind kind,
+bool kz_check_mark_as(struct kz_finding_check *check, enum kz_finding_kind kind,
                       const struct kz_action *action)
 {
     uint32_t kept = check->findings->territory;
     check->kinds |= UINT32_C(1) << kind;
-    if (kept != 0 && kept != action->territory && kept != action->same_child_territory) return;
+    if (kept != 0 && kept != action->territory && kept != action->same_child_territory)
+        return false;
 
     check->findings->counts[kind]++;
     if (check->findings->keeps_actions) KZ_ARRAY_PUSH(check->findings->found[kind], *action);
+    return true;
+}
+
+void kz_check_unmark(struct kz_finding_check *check, enum kz_finding_kind kind, uint64_t index)
+{
+    struct kz_findings *findings = check->findings;
+    struct kz_action *items = findings->found[kind].items;
+    uint32_t end = findings->found[kind].count;
+
+    KZ_ASSERT(findings->counts[kind] > 0);
+    findings->counts[kind]--;
+    if (!findings->keeps_actions) return;
+    while (end > 0 && items[end - 1].index != index)
+        end--;
+    KZ_ASSERT(end > 0);
+    memmove(&items[end - 1], &items[end], (findings->found[kind].count-- - end) * sizeof *items);
 }
 
 void kz_check_mark(struct kz_finding_check *check, enum kz_finding_kind kind)

@@ -19,9 +19,13 @@ struct kz_finding_check {
 void kz_check_mark(struct kz_finding_check *check, enum kz_finding_kind kind);
 
 /* Like kz_check_mark(), but describes the entry by ACTION, which may name other applications than
- * the entry itself does. One entry can be recorded in this way for several applications. */
-void kz_check_mark_as(struct kz_finding_check *check, enum kz_finding_kind kind,
+ * the entry itself does. One entry can be recorded in this way for several applications.
+ * Returns false if the findings of ACTION's territory are not kept. */
+bool kz_check_mark_as(struct kz_finding_check *check, enum kz_finding_kind kind,
                       const struct kz_action *action);
+
+/* Discards the finding of KIND that was kept for the entry INDEX. */
+void kz_check_unmark(struct kz_finding_check *check, enum kz_finding_kind kind, uint64_t index);
 
 /* Both functions return the value of KEY in MAP, or 0 if there is none or memory runs out.
  * kz_check_replace() then stores NUMBER as the new value. */

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Detects the entries that an auditor should review (findings). Those about attendance and
- * transfers are in attendance_findings.c. */
+ * transfers are in attendance_findings.c, and those about sections in section_findings.c. */
 #include "client/replay/report/findings.h"
 
 #include "client/replay/report/attendance_findings.h"
+#include "client/replay/report/section_findings.h"
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
@@ -40,6 +41,9 @@ const char *kz_finding_name(enum kz_finding_kind kind)
         [KZ_FINDING_TAKEN_BACK] = "taken_back",
         [KZ_FINDING_DECLINED] = "declined",
         [KZ_FINDING_ATTEND] = "attend",
+        [KZ_FINDING_REASSIGNED] = "reassigned",
+        [KZ_FINDING_SECTION_CHANGED] = "section_changed",
+        [KZ_FINDING_SECTION_CLAIMED] = "section_claimed",
         [KZ_FINDING_IDENTIFY] = "identify",
         [KZ_FINDING_LEFT_AFTER_EXCHANGE] = "left_after_exchange",
         [KZ_FINDING_CANCELLED_TRANSFERS] = "cancelled_transfers",
@@ -142,23 +146,27 @@ static void check_decline(struct kz_finding_check *check)
 }
 
 /* Records the entries that an actor writes on its first day after a long silence. A forgotten key
- * is the one that is most likely to be in other hands. */
+ * is the one that is most likely to be in other hands. A key's actor for a further section does not
+ * end its silence. */
 static void check_idleness(struct kz_finding_check *check)
 {
     struct kz_findings *findings = check->findings;
     const struct kz_action *action = check->action;
+    struct kz_section_table *sections = &findings->sections;
     uint32_t now = (uint32_t)(action->time / 60000);
 
     if (action->actor != 0) {
-        uint32_t before = kz_check_replace(check, &findings->last_active, action->actor, now);
+        uint32_t author = kz_section_table_author(sections, check->machine, action->actor);
+        uint32_t before = kz_check_replace(check, &findings->last_active, author, now);
         if (before != 0 && now >= before + IDLE_DAYS * DAY_MINUTES)
-            (void)kz_check_replace(check, &findings->woken, action->actor, now);
-        uint32_t woken = kz_check_read(check, &findings->woken, action->actor);
+            (void)kz_check_replace(check, &findings->woken, author, now);
+        uint32_t woken = kz_check_read(check, &findings->woken, author);
         if (woken != 0 && now < woken + DAY_MINUTES) kz_check_mark(check, KZ_FINDING_IDLE_KEY);
     }
-    if (action->type == KZ_ACTOR && action->result == KZ_RESULT_OK)
-        (void)kz_check_replace(check, &findings->last_active, check->entry->actor_entry.number,
-                               now);
+    if (action->type != KZ_ACTOR || action->result != KZ_RESULT_OK) return;
+    uint32_t defined = check->entry->actor_entry.number;
+    (void)kz_section_table_author(sections, check->machine, defined);
+    (void)kz_check_replace(check, &findings->last_active, defined, now);
 }
 
 static void check_protection(struct kz_finding_check *check)
@@ -219,6 +227,7 @@ static void check_accepted(struct kz_finding_check *check)
     case KZ_REVOKE: kz_check_mark(check, KZ_FINDING_REVOKED); break;
     case KZ_REDATE: kz_check_mark(check, KZ_FINDING_REDATED); break;
     case KZ_RENEW: kz_check_mark(check, KZ_FINDING_RENEWED); break;
+    case KZ_DETAILS: kz_section_findings_check_details(check); break;
     case KZ_POLICY: check_protection(check); break;
     case KZ_CALENDAR:
     case KZ_LOCAL_CALENDAR: check_day_off(check); break;
@@ -262,6 +271,7 @@ bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *mac
 {
     if (!kz_actions_read(&findings->actions, machine, entry, result, writer, out_action))
         return false;
+    if (result == KZ_RESULT_OK) kz_section_findings_take(findings, machine, entry, out_action);
     struct kz_finding_check check = {findings, machine, entry, out_action, 0, false};
     check_action(&check);
     *out_kinds = check.kinds;
@@ -277,12 +287,21 @@ void kz_findings_clear(struct kz_findings *findings)
 {
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
         findings->counts[kind] = findings->found[kind].count = 0;
+    for (uint32_t i = 0; i < findings->sittings.count; i++)
+        free(findings->sittings.items[i].moves.items);
+    findings->sittings.count = 0;
+    kz_count_map_finish(&findings->early_leaves);
 }
 
 void kz_findings_finish(struct kz_findings *findings)
 {
+    kz_findings_clear(findings);
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
         free(findings->found[kind].items);
+    free(findings->sittings.items);
+    kz_section_table_finish(&findings->sections);
+    kz_section_moves_finish(&findings->moves);
+    kz_count_map_finish(&findings->compared);
     kz_actions_finish(&findings->actions);
     kz_count_map_finish(&findings->import_ended);
     kz_count_map_finish(&findings->offsets);
@@ -291,6 +310,7 @@ void kz_findings_finish(struct kz_findings *findings)
     kz_count_map_finish(&findings->declined);
     kz_count_map_finish(&findings->cancelled);
     kz_count_map_finish(&findings->exchanged);
+    kz_count_map_finish(&findings->exchanged_before);
     kz_count_map_finish(&findings->last_active);
     kz_count_map_finish(&findings->woken);
     kz_count_map_finish(&findings->mornings);

@@ -5,6 +5,7 @@
 #ifndef KZ_REPORT_FINDINGS_H
 #define KZ_REPORT_FINDINGS_H
 
+#include "client/replay/explain/section_moves.h"
 #include "client/replay/favour/array.h"
 #include "client/replay/report/child_index.h"
 #include "client/replay/report/entry_summary.h"
@@ -38,6 +39,12 @@ enum kz_finding_kind {
     /* A family declined a place that it had been assigned, for the third time or more. */
     KZ_FINDING_DECLINED,
     KZ_FINDING_ATTEND,
+    /* One actor moved children between the sections of one kindergarten, in one sitting. */
+    KZ_FINDING_REASSIGNED,
+    /* An administrator changed or removed a section, or made one of an existing kindergarten. */
+    KZ_FINDING_SECTION_CHANGED,
+    /* A head wrote a `section` that no administrator has written. It has no effect. */
+    KZ_FINDING_SECTION_CLAIMED,
     KZ_FINDING_IDENTIFY,
     /* A child left its kindergarten soon after it had got there by a pair or a ring. */
     KZ_FINDING_LEFT_AFTER_EXCHANGE,
@@ -66,6 +73,14 @@ enum kz_finding_kind {
  * "notice". */
 const char *kz_finding_name(enum kz_finding_kind kind);
 
+/* The reassignments that make up one finding. Each came at most an hour after the one before. */
+struct kz_sitting {
+    uint32_t actor;
+    uint32_t parent;
+    int64_t last_time;
+    KZ_ARRAY(struct kz_action) moves; /* Their `attend` entries, if actions are kept. */
+};
+
 /* The collected findings, and the state that is needed to detect them. A zeroed struct is the
  * initial state. */
 struct kz_findings {
@@ -73,8 +88,15 @@ struct kz_findings {
     bool keeps_actions; /* False to keep only the counts. */
     uint64_t counts[KZ_FINDING_END];
     KZ_ARRAY(struct kz_action) found[KZ_FINDING_END]; /* In the order of the ledger. */
+    KZ_ARRAY(struct kz_sitting) sittings; /* One for each finding of KZ_FINDING_REASSIGNED. */
 
     struct kz_actions actions;
+    struct kz_section_table sections;
+    struct kz_section_moves moves;
+    /* Maps an application to the index of its latest `leave` that is counted as a finding. */
+    struct kz_count_map early_leaves;
+    /* Maps an application to the latest entry that compared another one of its child with it. */
+    struct kz_count_map compared;
     /* Marks the territories that have finished importing the waiting list that they kept before
      * Kezek. The key is the territory's id, and the value is 1. */
     struct kz_count_map import_ended;
@@ -94,9 +116,11 @@ struct kz_findings {
     struct kz_count_map cancelled;
     /* Maps an application to the time, in minutes, at which its latest exchange was completed. */
     struct kz_count_map exchanged;
-    /* Maps an actor to the time, in minutes, of its latest entry or of its latest definition. */
+    struct kz_count_map exchanged_before; /* The same, as it was before its latest `leave`. */
+    /* Maps an author (kz_section_table_author()) to the time, in minutes, of its latest entry or of
+     * its latest definition. */
     struct kz_count_map last_active;
-    /* Maps an actor to the time, in minutes, at which it last wrote after being idle. */
+    /* Maps an author to the time, in minutes, at which it last wrote after being idle. */
     struct kz_count_map woken;
     /* These map a territory to the dates of its latest `morning` and `publish`. */
     struct kz_count_map mornings;

@@ -191,6 +191,32 @@ void kz_phrase_add_wishes(struct kz_phrase *phrase, const uint32_t wishes[static
     }
 }
 
+/* A language that the catalogue lacks is written as its code. */
+static void add_language(struct kz_phrase *phrase, const char *code)
+{
+    if (json_object_get(kz_catalogue_group(phrase->catalogue, "speech"), code) != NULL)
+        kz_phrase_add_message(phrase, "speech", code);
+    else
+        kz_phrase_add_name(phrase, (struct kz_text){.bytes = code, .size = (uint16_t)strlen(code)});
+}
+
+void kz_phrase_add_languages(struct kz_phrase *phrase,
+                             const struct kz_details_section pair[static 2])
+{
+    add_language(phrase, pair[0].language);
+    kz_phrase_add(phrase, " → ");
+    add_language(phrase, pair[1].language);
+}
+
+void kz_phrase_add_section(struct kz_phrase *phrase, struct kz_details_section section)
+{
+    kz_phrase_add_value(phrase, KZ_VALUE_KINDERGARTEN, section.parent);
+    if (section.parent == 0) return;
+    kz_phrase_add(phrase, " (");
+    add_language(phrase, section.language);
+    kz_phrase_add(phrase, ")");
+}
+
 void kz_phrase_add_queue(struct kz_phrase *phrase, uint16_t birth_year, uint8_t kind)
 {
     add_number(phrase, birth_year);
@@ -212,6 +238,17 @@ void kz_phrase_finish_as_cell(struct kz_phrase *phrase, struct kz_csv *csv)
         kz_csv_empty_cell(csv);
     else
         kz_csv_text(csv, phrase->text, phrase->size);
+    kz_phrase_finish(phrase);
+}
+
+void kz_phrase_finish_as_text(struct kz_phrase *phrase, char *out, size_t size)
+{
+    KZ_ASSERT(size > 0 && phrase->text != NULL);
+    size_t kept = phrase->size < size ? phrase->size : size - 1;
+    while (kept > 0 && ((unsigned char)phrase->text[kept] & 0xc0) == 0x80)
+        kept--;
+    memcpy(out, phrase->text, kept);
+    out[kept] = 0;
     kz_phrase_finish(phrase);
 }
 

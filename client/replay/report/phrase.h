@@ -6,6 +6,7 @@
 #ifndef KZ_REPORT_PHRASE_H
 #define KZ_REPORT_PHRASE_H
 
+#include "client/common/json/details_content.h"
 #include "client/replay/report/csv.h"
 #include "statemachine/rules/machine.h"
 
@@ -61,11 +62,22 @@ void kz_phrase_add_value(struct kz_phrase *phrase, enum kz_value_format format, 
 void kz_phrase_add_wishes(struct kz_phrase *phrase, const uint32_t wishes[static KZ_WISHES_MAX]);
 void kz_phrase_add_queue(struct kz_phrase *phrase, uint16_t birth_year, uint8_t kind);
 
+/* Appends the languages of a PAIR of sections, with an arrow between them. */
+void kz_phrase_add_languages(struct kz_phrase *phrase,
+                             const struct kz_details_section pair[static 2]);
+
+/* Appends the parent and the language of SECTION, or a dash if it is none. */
+void kz_phrase_add_section(struct kz_phrase *phrase, struct kz_details_section section);
+
 /* Appends up to KZ_SIGNATURE_SIZE bytes in hexadecimal, or a dash if all are zero. */
 void kz_phrase_add_hex(struct kz_phrase *phrase, const uint8_t *bytes, size_t size);
 
 /* Writes the phrase as the next cell of CSV, and finishes it. */
 void kz_phrase_finish_as_cell(struct kz_phrase *phrase, struct kz_csv *csv);
+
+/* Copies the phrase, which must not be empty, to OUT and finishes it. A text that does not fit ends
+ * at a character boundary. */
+void kz_phrase_finish_as_text(struct kz_phrase *phrase, char *out, size_t size);
 
 /* Frees the text. The phrase is then empty and can be used again. */
 void kz_phrase_finish(struct kz_phrase *phrase);

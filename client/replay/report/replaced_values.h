@@ -5,6 +5,7 @@
 #ifndef KZ_REPORT_REPLACED_VALUES_H
 #define KZ_REPORT_REPLACED_VALUES_H
 
+#include "client/common/json/details_content.h"
 #include "client/replay/report/count_map.h"
 #include "statemachine/record/schema.h"
 #include "statemachine/rules/machine.h"
@@ -36,6 +37,13 @@ union kz_value_change {
         bool is_renamed;
         bool is_open[2];
     } kindergarten;
+    /* Only kz_findings_take() sets the remaining members. */
+    struct kz_details_section section[2]; /* For `details`. */
+    struct {
+        uint64_t leave; /* The index of the `leave`, or 0 if the `attend` is no reassignment. */
+        struct kz_details_section sections[2];
+        bool knew_language; /* See struct kz_section_move. */
+    } move;                 /* For `attend`. */
 };
 
 /* Values of one size, by the number of their object. */

@@ -38,6 +38,8 @@ export interface Author {
 }
 
 export interface Entry {
+  /** Only a finding about reassigned children has these: the `attend` of each child. */
+  entries?: Entry[];
   index: number;
   time: number;
   author: Author;

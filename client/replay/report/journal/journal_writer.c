@@ -2,6 +2,7 @@
 /* Appends the queue and the values of an entry to the cells of its summary. */
 #include "client/replay/report/journal/journal_writer.h"
 
+#include "client/replay/explain/section_table.h"
 #include "client/replay/report/action_text.h"
 #include "client/replay/report/journal/entry_fields.h"
 #include "client/replay/report/journal/state_difference.h"
@@ -47,6 +48,18 @@ static void write_queue(struct kz_csv *csv, const struct kz_action *action)
     kz_csv_message(csv, "kind", kz_enum_name(&kz_kind_names, action->kind));
 }
 
+/* The state machine does not interpret details, so its comparison cannot show a section. */
+static void add_sections(struct kz_phrase sides[static 2], const struct kz_action *action)
+{
+    const struct kz_details_section *pair = action->change.section;
+    if (action->type != KZ_DETAILS || kz_section_is_same(pair[0], pair[1])) return;
+    for (int side = 0; side < 2; side++) {
+        kz_phrase_separate(&sides[side], "; ");
+        kz_phrase_add_label(&sides[side], "section");
+        kz_phrase_add_section(&sides[side], pair[side]);
+    }
+}
+
 void kz_journal_writer_row(struct kz_journal_writer *writer, const struct kz_machine *machine,
                            const struct kz_entry *entry, const struct kz_action *action,
                            uint32_t kinds)
@@ -63,6 +76,7 @@ void kz_journal_writer_row(struct kz_journal_writer *writer, const struct kz_mac
         kz_entry_fields_describe(&sides[1], entry);
     } else if (action->result == KZ_RESULT_OK) {
         kz_state_difference_describe(sides, entry);
+        add_sections(sides, action);
     }
     kz_entry_fields_describe(&fields, entry);
 

@@ -2,8 +2,8 @@
 /* Collects the findings of both sorts in one replay. */
 #include "client/replay/report/listing/listing.h"
 
-#include "client/replay/report/action_text.h"
 #include "client/replay/report/attendance_findings.h"
+#include "client/replay/report/phrase.h"
 
 #include <inttypes.h>
 
@@ -104,6 +104,68 @@ void kz_listing_format_author(const struct kz_listing *listing, const struct kz_
     else
         kz_catalogue_format(listing->catalogue, "favour", "author", fillings, 2, out,
                             KZ_LISTING_TEXT_SIZE);
+}
+
+/* The moves of a sitting that have the same languages as `first`. */
+struct direction {
+    const struct kz_action *first;
+    uint32_t count;
+};
+
+static bool has_languages_of(const struct kz_action *one, const struct kz_action *other)
+{
+    return kz_section_is_same(one->change.move.sections[0], other->change.move.sections[0]) &&
+           kz_section_is_same(one->change.move.sections[1], other->change.move.sections[1]);
+}
+
+static void add_directions(struct kz_phrase *line, const struct kz_sitting *sitting)
+{
+    KZ_ARRAY(struct direction) directions = {0};
+    for (uint32_t i = 0; i < sitting->moves.count; i++) {
+        const struct direction added = {.first = &sitting->moves.items[i]};
+        uint32_t j = 0;
+        while (j < directions.count && !has_languages_of(directions.items[j].first, added.first))
+            j++;
+        if (j == directions.count) KZ_ARRAY_PUSH(directions, added);
+        directions.items[j].count++;
+    }
+    for (uint32_t i = 0; i < directions.count; i++) {
+        kz_phrase_separate(line, ", ");
+        kz_phrase_add_languages(line, directions.items[i].first->change.move.sections);
+        kz_phrase_add(line, ": ");
+        kz_phrase_add_value(line, KZ_VALUE_NUMBER, directions.items[i].count);
+    }
+    free(directions.items);
+}
+
+static void add_count(struct kz_phrase *line, const char *label, uint32_t count)
+{
+    if (count == 0) return;
+    kz_phrase_separate(line, ", ");
+    kz_phrase_add_label(line, label);
+    kz_phrase_add_value(line, KZ_VALUE_NUMBER, count);
+}
+
+void kz_listing_format_sitting(const struct kz_listing *listing, const struct kz_sitting *sitting,
+                               char out[static KZ_ACTION_EFFECT_SIZE])
+{
+    struct kz_phrase line = {.catalogue = listing->catalogue, .machine = listing->machine};
+    struct kz_application_map children = {0};
+    uint32_t knowing_count = 0;
+
+    for (uint32_t i = 0; i < sitting->moves.count; i++) {
+        const struct kz_action *move = &sitting->moves.items[i];
+        if (kz_application_map_get(&children, (uint32_t)move->application) != 0) continue;
+        kz_application_map_set(&children, (uint32_t)move->application, 1);
+        knowing_count += move->change.move.knew_language;
+    }
+    kz_phrase_add_label(&line, "kindergarten");
+    kz_phrase_add_value(&line, KZ_VALUE_KINDERGARTEN, sitting->parent);
+    add_count(&line, "children", children.count);
+    add_directions(&line, sitting);
+    add_count(&line, "knew_language", knowing_count);
+    kz_phrase_finish_as_text(&line, out, KZ_ACTION_EFFECT_SIZE);
+    kz_application_map_finish(&children);
 }
 
 void kz_listing_format_signs(const struct kz_listing *listing, const struct kz_favour *favour,

@@ -6,6 +6,7 @@
 
 #include "client/common/i18n/catalogue.h"
 #include "client/replay/favour/favours.h"
+#include "client/replay/report/action_text.h"
 #include "client/replay/report/findings.h"
 
 #include <stdio.h>
@@ -67,6 +68,10 @@ const char *kz_listing_outcome_name(enum kz_favour_outcome outcome);
 /* Names the author of ACTION, so that the actor's number cannot be taken for a kindergarten's. */
 void kz_listing_format_author(const struct kz_listing *listing, const struct kz_action *action,
                               char out[static KZ_LISTING_TEXT_SIZE]);
+
+/* Describes SITTING: its kindergarten, its children, and how many went to each language. */
+void kz_listing_format_sitting(const struct kz_listing *listing, const struct kz_sitting *sitting,
+                               char out[static KZ_ACTION_EFFECT_SIZE]);
 
 /* These functions describe the signs of FAVOUR, and what became of a passed CHILD. */
 void kz_listing_format_signs(const struct kz_listing *listing, const struct kz_favour *favour,

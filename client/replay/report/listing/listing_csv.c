@@ -62,19 +62,36 @@ static void write_kindergarten(struct finding_rows *rows, uint32_t number)
     kz_action_text_name(&rows->csv, kindergarten.name);
 }
 
-static void write_entry(struct finding_rows *rows, const struct kz_action *action)
+static void write_action(struct finding_rows *rows, const char *part,
+                         const struct kz_action *action, const char *text)
 {
-    char text[KZ_ACTION_EFFECT_SIZE];
     struct kz_csv *csv = &rows->csv;
-    begin_row(rows, action->actor == rows->first->actor ? "entry" : "entry_with_code");
+    begin_row(rows, part);
     kz_csv_number(csv, action->index);
     kz_csv_time(csv, action->time, action->utc_offset_minutes);
     write_optional(csv, action->application);
     write_kindergarten(rows, action->kindergarten);
     kz_csv_empty_cell(csv);
-    kz_action_text_effect(csv->catalogue, rows->listing->machine, action, text, sizeof text);
     kz_csv_text(csv, text, strlen(text));
     end_row(rows, action->index);
+}
+
+static void write_entry(struct finding_rows *rows, const struct kz_action *action)
+{
+    char text[KZ_ACTION_EFFECT_SIZE];
+    /* A head's key has one actor for each section. */
+    bool is_own = action->actor == rows->first->actor || action->author == KZ_ROLE_KINDERGARTEN;
+    kz_action_text_effect(rows->csv.catalogue, rows->listing->machine, action, text, sizeof text);
+    write_action(rows, is_own ? "entry" : "entry_with_code", action, text);
+}
+
+static void write_sitting(struct finding_rows *rows, const struct kz_sitting *sitting)
+{
+    char text[KZ_ACTION_EFFECT_SIZE];
+    kz_listing_format_sitting(rows->listing, sitting, text);
+    write_action(rows, "summary", rows->first, text);
+    for (uint32_t i = 0; i < sitting->moves.count; i++)
+        write_entry(rows, &sitting->moves.items[i]);
 }
 
 static void write_child(struct finding_rows *rows, const struct kz_favour_child *child,
@@ -141,7 +158,10 @@ void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)
         for (uint32_t i = 0; i < listing->findings.found[kind].count; i++) {
             rows.rank++;
             rows.first = &listing->findings.found[kind].items[i];
-            write_entry(&rows, rows.first);
+            if (kind == KZ_FINDING_REASSIGNED)
+                write_sitting(&rows, &listing->findings.sittings.items[i]);
+            else
+                write_entry(&rows, rows.first);
         }
     }
 }

@@ -21,12 +21,9 @@ static void write_last_text(const char *text, FILE *out)
     (void)fputc('}', out);
 }
 
-/* KIND is NULL for the entry of a favour. */
-static void write_entry(const struct kz_listing *listing, const char *kind,
-                        const struct kz_action *action, FILE *out)
+/* Writes all members of an entry but `text`. KIND is NULL for a part of another finding. */
+static void begin_entry(const char *kind, const struct kz_action *action, FILE *out)
 {
-    char text[KZ_ACTION_EFFECT_SIZE];
-    kz_action_text_effect(listing->catalogue, listing->machine, action, text, sizeof text);
     (void)fputc('{', out);
     if (kind != NULL) (void)fprintf(out, "\"kind\":\"%s\",", kind);
     (void)fprintf(out,
@@ -36,6 +33,31 @@ static void write_entry(const struct kz_listing *listing, const char *kind,
     write_author(action->actor, action->author, out);
     (void)fprintf(out, ",\"territory\":%" PRIu32 ",\"application\":%" PRIu64, action->territory,
                   action->application);
+}
+
+static void write_entry(const struct kz_listing *listing, const char *kind,
+                        const struct kz_action *action, FILE *out)
+{
+    char text[KZ_ACTION_EFFECT_SIZE];
+    kz_action_text_effect(listing->catalogue, listing->machine, action, text, sizeof text);
+    begin_entry(kind, action, out);
+    write_last_text(text, out);
+}
+
+/* Writes the finding of KZ_FINDING_REASSIGNED at POSITION. */
+static void write_sitting(const struct kz_listing *listing, uint32_t position, FILE *out)
+{
+    char text[KZ_ACTION_EFFECT_SIZE];
+    const struct kz_sitting *sitting = &listing->findings.sittings.items[position];
+    begin_entry(kz_finding_name(KZ_FINDING_REASSIGNED),
+                &listing->findings.found[KZ_FINDING_REASSIGNED].items[position], out);
+    (void)fprintf(out, ",\"kindergarten\":%" PRIu32 ",\"entries\":[", sitting->parent);
+    for (uint32_t i = 0; i < sitting->moves.count; i++) {
+        if (i > 0) (void)fputc(',', out);
+        write_entry(listing, NULL, &sitting->moves.items[i], out);
+    }
+    (void)fputc(']', out);
+    kz_listing_format_sitting(listing, sitting, text);
     write_last_text(text, out);
 }
 
@@ -69,7 +91,10 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
         separator = ",";
     }
     (void)fprintf(out, "],\"territory\":%" PRIu32, favour->territory);
-    write_author(favour->author, favour->role, out);
+    /* Of a head's several actors, all formats name that of the first entry. */
+    bool is_head = favour->role == KZ_ROLE_KINDERGARTEN;
+    write_author(is_head ? kz_listing_action(listing, favour, 0)->actor : favour->author,
+                 favour->role, out);
     if (favour->reversal_index != 0)
         (void)fprintf(out, ",\"undone_by\":{\"index\":%" PRIu32 ",\"time\":%" PRId64 "}",
                       favour->reversal_index, favour->reversal_time);
@@ -108,8 +133,11 @@ void kz_listing_write_json(const struct kz_listing *listing, const char *level, 
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
         for (uint32_t i = 0; i < listing->findings.found[kind].count; i++) {
             (void)fputs(separator, out);
-            write_entry(listing, kz_finding_name(kind), &listing->findings.found[kind].items[i],
-                        out);
+            if (kind == KZ_FINDING_REASSIGNED)
+                write_sitting(listing, i, out);
+            else
+                write_entry(listing, kz_finding_name(kind), &listing->findings.found[kind].items[i],
+                            out);
             separator = ",\n";
         }
     }

@@ -42,6 +42,23 @@ static void write_entry(const struct kz_listing *listing, const struct kz_action
     if (kz_listing_is_unsigned(listing, action->index)) write_note(listing, "unsigned", out);
 }
 
+/* Writes a line for all reassignments of the finding at POSITION, and then one for each. */
+static void write_sitting(const struct kz_listing *listing, uint32_t position, FILE *out)
+{
+    char text[KZ_ACTION_EFFECT_SIZE];
+    const struct kz_sitting *sitting = &listing->findings.sittings.items[position];
+    kz_listing_format_sitting(listing, sitting, text);
+    kz_action_text_line_with(listing->catalogue, &sitting->moves.items[0], text, out);
+    for (uint32_t i = 0; i < sitting->moves.count; i++) {
+        const struct kz_action *move = &sitting->moves.items[i];
+        kz_action_text_effect(listing->catalogue, listing->machine, move, text, sizeof text);
+        (void)fputs(INDENT, out);
+        write_message(listing, "favour", "entry", 0, out);
+        (void)fprintf(out, " %" PRIu64 ": %s\n", move->index, text);
+        if (kz_listing_is_unsigned(listing, move->index)) write_note(listing, "unsigned", out);
+    }
+}
+
 static void write_child(const struct kz_listing *listing, bool is_passed,
                         const struct kz_favour_child *child, int32_t utc_offset_minutes, FILE *out)
 {
@@ -132,8 +149,12 @@ void kz_listing_write_text(const struct kz_listing *listing, FILE *out)
         is_empty = false;
         write_message(listing, "notice", kz_finding_name(kind), 0, out);
         (void)fprintf(out, ": %" PRIu32 "\n", count);
-        for (uint32_t i = 0; i < count; i++)
-            write_entry(listing, &listing->findings.found[kind].items[i], out);
+        for (uint32_t i = 0; i < count; i++) {
+            if (kind == KZ_FINDING_REASSIGNED)
+                write_sitting(listing, i, out);
+            else
+                write_entry(listing, &listing->findings.found[kind].items[i], out);
+        }
         (void)fputc('\n', out);
     }
     if (is_empty && listing->has_empty_scope) return;

@@ -47,16 +47,24 @@ export function EntryList({ entries, size, favour }: { entries: Entry[]; size: n
     if (!favour && territory > 0) parts.push(territoryName(review, territory));
     return parts.join(", ");
   }
+  // A head's key has one actor for each section.
+  const isByCode = ({ author }: Entry) => favour && author.actor !== favour.author.actor && author.role !== "kindergarten";
   const line = (entry: Entry) => (
     <li>
       <p class="quiet">{origin(entry)}</p>
       <p>{escapeControls(entry.text)}</p>
-      {favour && entry.author.actor !== favour.author.actor && <small class="line back">{words.favour.entry_with_code}</small>}
+      {isByCode(entry) && <small class="line back">{words.favour.entry_with_code}</small>}
       <UnsignedWarning index={entry.index} />
       {entry.application > 0 && (
         <small class="screen">
           <HistoryLink application={entry.application} isLong />
         </small>
+      )}
+      {entry.entries && (
+        <details>
+          <summary>{`${words.audit_findings.moves}: ${count(entry.entries.length)}`}</summary>
+          <EntryList entries={entry.entries} size={size} />
+        </details>
       )}
     </li>
   );
