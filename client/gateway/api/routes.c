@@ -208,7 +208,7 @@ static const struct kz_route routes[] = {
           ADMINISTRATOR, ANYWHERE, NOTIFIER, NO_BODY, READ, NEVER),
 
     /* Kindergartens. */
-    ROUTE(GET, "/api/v1/kindergartens/#", kz_get_own_kindergarten,
+    ROUTE(GET, "/api/v1/kindergartens/#", kz_get_kindergarten_overview,
           HEAD | CLERK, KINDERGARTEN, NONE, NO_BODY, READ, NEVER),
     ROUTE(GET, "/api/v1/kindergartens/#/details", kz_get_kindergarten_details,
           HEAD | CLERK, KINDERGARTEN, NONE, NO_BODY, READ, NEVER),

@@ -131,16 +131,26 @@ bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t te
     struct kz_actor_fields actor = {.number = 0};
 
     if (!call->principal.is_staff) return false;
+    if (role == KZ_ROLE_KINDERGARTEN) return kz_auth_head_actor(call, kindergarten) != 0;
     while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor)) {
         bool is_in_scope = actor.territory == 0 || actor.territory == territory;
-        if (actor.role == KZ_ROLE_KINDERGARTEN) {
-            if (role == KZ_ROLE_KINDERGARTEN && actor.kindergarten == kindergarten) return true;
-        } else if (is_in_scope &&
-                   (actor.role == role || (actor.role == KZ_ADMINISTRATOR && role == KZ_CLERK))) {
+        if (is_in_scope &&
+            (actor.role == role || (actor.role == KZ_ADMINISTRATOR && role == KZ_CLERK)))
             return true;
-        }
     }
     return false;
+}
+
+uint32_t kz_auth_head_actor(const struct kz_call *call, uint32_t kindergarten)
+{
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+    struct kz_actor_fields actor = {.number = 0};
+
+    if (!call->principal.is_staff) return 0;
+    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor))
+        if (actor.role == KZ_ROLE_KINDERGARTEN && actor.kindergarten == kindergarten)
+            return actor.number;
+    return 0;
 }
 
 bool kz_auth_is_head(const struct kz_call *call, uint32_t kindergarten)

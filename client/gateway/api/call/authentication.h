@@ -31,6 +31,9 @@ bool kz_auth_is_partner_of(const struct kz_call *call, int64_t territory);
 bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
                       uint32_t kindergarten);
 
+/* Returns the signing staff key's actor with the role `kindergarten` at KINDERGARTEN, or 0. */
+uint32_t kz_auth_head_actor(const struct kz_call *call, uint32_t kindergarten);
+
 /* Returns true if the signing staff key belongs to KINDERGARTEN, and false if that is 0. */
 bool kz_auth_is_head(const struct kz_call *call, uint32_t kindergarten);
 

@@ -127,6 +127,9 @@ void kz_post_setting(struct kz_call *call);
 void kz_get_own_kindergarten(struct kz_call *call);
 void kz_post_places(struct kz_call *call);
 
+/* A kindergarten's own overview (kindergarten_overview.c). */
+void kz_get_kindergarten_overview(struct kz_call *call);
+
 /* The list of devices (actor_listing.c). */
 void kz_get_actors(struct kz_call *call);
 

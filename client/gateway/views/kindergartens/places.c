@@ -232,8 +232,10 @@ json_t *kz_view_own_kindergarten(const struct kz_view *view, const struct kz_cha
         "places", own);
     json_t *facts =
         kz_directory_facts(view->directory, view->machine, changes, kindergarten, view->language);
-    (void)json_object_update_new(object,
-                                 json_pack("{sO*}", "groups", json_object_get(facts, "groups")));
+    (void)json_object_update_new(object, json_pack("{sO* sO* sO*}", "groups",
+                                                   json_object_get(facts, "groups"), "taught_in",
+                                                   json_object_get(facts, "taught_in"), "section",
+                                                   json_object_get(facts, "section")));
     (void)json_object_update_new(object, kz_view_referrals(view, changes, kindergarten));
     (void)json_object_update_new(object, kz_view_children(view, kindergarten));
     return object;

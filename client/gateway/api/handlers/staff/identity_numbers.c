@@ -9,6 +9,7 @@
 #include "client/gateway/api/operations/child_lookup.h"
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/pseudonyms/iin.h"
+#include "client/replay/history/sections.h"
 #include "statemachine/base/hex.h"
 
 #include <string.h>
@@ -64,29 +65,52 @@ static bool contains(const json_t *list, const json_t *value)
     return false;
 }
 
-static void on_list_searched(struct kz_call *call)
+/* Adds the child's applications in the lists of the kindergarten NUMBER to FOUND. */
+static void search_lists(const struct kz_call *call, uint32_t number, json_t *found)
 {
     static const char *const lists[] = {"referred", "ended", "attending", "arriving"};
     const struct kz_view view = kz_call_view(call);
+    json_t *kindergarten = kz_view_own_kindergarten(&view, view.changes, number);
 
-    json_t *kindergarten = kz_view_own_kindergarten(&view, kz_mirror_changes(call->gateway->mirror),
-                                                    (uint32_t)call->numbers[0]);
-    json_t *found = json_array();
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         const json_t *list = json_object_get(kindergarten, lists[i]);
         for (size_t row = 0; row < json_array_size(list); row++) {
-            json_t *number = json_object_get(json_array_get(list, row), "application");
-            if (is_child(call, (uint64_t)json_integer_value(number)) && !contains(found, number))
-                (void)json_array_append(found, number);
+            json_t *application = json_object_get(json_array_get(list, row), "application");
+            if (is_child(call, (uint64_t)json_integer_value(application)) &&
+                !contains(found, application))
+                (void)json_array_append(found, application);
         }
     }
     json_decref(kindergarten);
+}
+
+/* One request covers all sections of a head, because a search in each would count as a miss in all
+ * but one. */
+static void on_list_searched(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    uint32_t number = (uint32_t)call->numbers[0];
+    bool has_others = json_is_true(json_object_get(call->body, "other_sections"));
+    struct kz_kindergarten_fields part;
+    uint32_t cursor = 0;
+    json_t *found = json_array();
+
+    search_lists(call, number, found);
+    while (has_others && kz_sections_next_part(view.changes, view.machine, number, &cursor, &part))
+        if (part.kindergarten != number && kz_auth_is_head(call, part.kindergarten))
+            search_lists(call, part.kindergarten, found);
     if (json_array_size(found) > 0) kz_budget_refund(call, KZ_LIMIT_MISSES);
     kz_reply(call, 200, json_pack("{so}", "applications", found));
 }
 
 void kz_post_kindergarten_search(struct kz_call *call)
 {
+    const json_t *others = json_object_get(call->body, "other_sections");
+
+    if (others != NULL && !json_is_boolean(others)) {
+        kz_reply_error(call, "invalid", "other_sections: must be true or false");
+        return;
+    }
     kz_child_lookup(call, on_list_searched);
 }
 
