@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/* An administrator invites the heads of a city's 420 kindergartens, and approves their devices in one step. */
+/* An administrator invites the heads of a city's 420 kindergartens, and approves their devices in one step. A head then
+ * works with two sections on one page. */
 import assert from "node:assert/strict";
 import { createHash, generateKeyPairSync, sign } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -8,7 +9,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { findBarriers } from "../client/portal/chromium.js";
-import { appoint, fill, goTo, onPhone, openPhone, settle, town, WORDS } from "./story.js";
+import { appoint, ask, fill, goTo, onPhone, openPhone, pause, settle, town, WORDS } from "./story.js";
 
 const COUNT = 420;
 const LANGUAGES = ["kk", "ru", "en"];
@@ -278,3 +279,131 @@ test("replacing a link asks first, and ends the old one", async () => {
   assert.equal(await page.locator("#new-links").count(), 0);
   assert.deepEqual([...page.faults, ...head.faults], []);
 });
+
+const [KAZAKH, RUSSIAN] = [COUNT + 1, COUNT + 2];
+/** The actors of the head's key, by section. */
+const ACTORS = { [KAZAKH]: 2001, [RUSSIAN]: 2002 };
+const SECTIONED = "Гүлдер";
+const { kindergarten: headWords, arrival, attendance } = WORDS.en;
+
+const setOpen = (number, isOpen) =>
+  town.write("kindergarten", "set", number, "--territory", 1, "--name", number === KAZAKH ? SECTIONED : `${SECTIONED} (орысша)`, "--open", String(isOpen));
+
+/** Adds a kindergarten whose Kazakh group has room for 25 children, and whose Russian one for 3. */
+async function addSections() {
+  const folder = mkdtempSync(join(tmpdir(), "kezek-heads-"));
+  const groups = [{ name: "Күн", birth_year: 2022, language: "kk", capacity: 25 }, { name: "Луна", birth_year: 2022, language: "ru", capacity: 3 }];
+  for (const [number, language, facts] of [[KAZAKH, "kk", { groups, languages: ["kk", "ru"] }], [RUSSIAN, "ru", {}]]) {
+    await setOpen(number, true);
+    writeFileSync(join(folder, "details.json"), JSON.stringify({ ...facts, section: { parent: KAZAKH, language } }));
+    await town.kezek("details", "set", 1, join(folder, "details.json"), "--kindergarten", number);
+  }
+  rmSync(folder, { recursive: true });
+  await town.write("policy", "set", 1, "--by-wishes", "true", "--transfers", "true");
+}
+
+async function addAttending(iin, kindergarten) {
+  const body = { territory: 1, birth_year: 2022, kind: "ordinary", iin, secret_hash: createHash("sha256").update(iin).digest("hex") };
+  const { application } = (await ask("applications", { body })).body;
+  await town.write("attend", application, kindergarten, "--evidence", "5b".repeat(16));
+  return application;
+}
+
+/** Returns the type and the actor of each entry after INDEX that the head has signed. */
+const signedAfter = async (index) =>
+  (await town.entries(index + 1)).filter(({ actor }) => Object.values(ACTORS).includes(actor)).map(({ type, actor }) => [type, actor]);
+
+/** Inspects the head's page in every language, on a desktop and on a phone, if screenshots are wanted. */
+async function inspectHead(page, name) {
+  if (!process.env.KEZEK_PICTURES) return inspect(page, name);
+  for (const language of LANGUAGES) {
+    await goTo(page, `/${language}/staff/kindergarten`);
+    for (const width of [1366, 360, 320]) {
+      await page.setViewportSize({ width, height: 800 });
+      await inspect(page, `${name}-${language}-${width}`);
+    }
+  }
+}
+
+test("a head reports, exchanges and records children in two sections on one page", () =>
+  onPhone(async (page) => {
+    await addSections();
+    const iins = ["229999500015", "229999500411"];
+    const children = [await addAttending(iins[0], KAZAKH), await addAttending(iins[1], RUSSIAN)];
+    await appoint(page, ACTORS[KAZAKH], "--role", "kindergarten", "--kindergarten", KAZAKH);
+    await goTo(page, "/en/staff/kindergarten");
+    await shows(page, attendance.attending, 1);
+    assert.equal(await page.innerText("#withheld"), fill(headWords.withheld, { languages: "Russian" }));
+    assert.ok(!(await page.innerText("main")).includes(headWords.nobody));
+    await inspectHead(page, "withheld");
+
+    const { key_hash } = JSON.parse(await town.kezek("actor", "list", "-o", "json")).find(({ kindergarten }) => kindergarten === KAZAKH);
+    await town.write("actor", "set", ACTORS[RUSSIAN], "--role", "kindergarten", "--territory", 1, "--kindergarten", RUSSIAN, "--key-hash", key_hash);
+    await goTo(page, "/en/staff");
+    assert.deepEqual((await page.locator(".ways a").allInnerTexts()).map((text) => text.split("\n")[0]), [SECTIONED]);
+    await goTo(page, `/en/staff/kindergarten#${ACTORS[RUSSIAN]}`);
+    await shows(page, attendance.attending, 2);
+    assert.equal(await page.innerText("h1"), SECTIONED);
+
+    const index = await town.index();
+    const form = page.locator("form.report");
+    async function report(...labels) {
+      for (const label of labels) await form.getByLabel(label, { exact: true }).check();
+      await form.getByRole("button").first().click();
+    }
+    await report("2022", "3");
+    await shows(page, headWords.choose_language);
+    await report("Russian");
+    await form.getByText(/room for only\s2\smore/).waitFor();
+    await report("Kazakh");
+    await form.getByRole("status").getByText("2022 · ordinary · Kazakh: 3").waitFor();
+    assert.equal(await form.locator("#section :checked").count(), 0);
+    await report("2021", "1", headWords.correctional);
+    await form.getByRole("status").getByText("2021 · special needs: 1").waitFor();
+    await report("2022", "1", headWords.ordinary, "Russian");
+    await page.locator("li", { hasText: "2022 · ordinary · Kazakh" }).getByRole("button", { name: headWords.take_back }).click();
+    await button(page, headWords.take_back_count, 1).click();
+    await shows(page, headWords.own, 4);
+
+    await town.write("wish", children[0], RUSSIAN);
+    const { index: wished } = await town.write("wish", children[1], KAZAKH);
+    while (!(await town.entries(wished)).some(({ type }) => type === "transfer")) await pause();
+    await town.catch_up();
+    await page.reload();
+    await shows(page, arrival.coming, 2);
+    for (const [i, language] of ["Kazakh", "Russian"].entries()) {
+      await page.fill("#find", iins[i]);
+      await page.keyboard.press("Enter");
+      await page.getByText(fill(arrival.internal, { language })).first().waitFor();
+      await shows(page, arrival.how_internal);
+      await page.locator("form.opened").getByRole("button", { name: arrival.confirm }).click();
+      if (i > 0) break;
+      await shows(page, arrival.waits_internal);
+      await inspectHead(page, "exchange");
+    }
+    await shows(page, attendance.moved_internal_how);
+    assert.deepEqual((await page.locator("#transfers p").allInnerTexts()).slice(1, -1).sort(), [
+      fill(attendance.moved_internal, { language: "Kazakh", applications: children[1] }),
+      fill(attendance.moved_internal, { language: "Russian", applications: children[0] }),
+    ]);
+    await inspectHead(page, "exchanged");
+
+    await page.locator("#staying li", { hasText: "Kazakh" }).getByRole("button").click();
+    await page.check("#place [value=report]");
+    await button(page, attendance.write).click();
+    await page.getByText("one place is reported (2022 · ordinary · Kazakh)").waitFor();
+    const [kk, ru] = Object.values(ACTORS);
+    const expected = [["vacancy", kk], ["vacancy", kk], ["vacancy", ru], ["retract", kk], ["enrol", ru], ["enrol", kk], ["leave", kk], ["vacancy", kk]];
+    assert.deepEqual(await signedAfter(index), expected);
+
+    await setOpen(RUSSIAN, false);
+    await page.reload();
+    await form.waitFor();
+    assert.deepEqual(await form.locator("#section label").allInnerTexts(), ["Kazakh"]);
+
+    await onPhone(async (clerk) => {
+      await appoint(clerk, 2003, "--role", "clerk");
+      await goTo(clerk, `/en/staff/kindergarten#${ACTORS[RUSSIAN]}`);
+      await shows(clerk, WORDS.en.staff.other_device);
+    });
+  }));

@@ -129,6 +129,28 @@ test("among 300 referrals the nearest last day is first, a search leads to enrol
   });
 });
 
+test("a search does not turn a child away by an old list, and a lost script is reported", () => {
+  const answers = garden([referral(NUMBER)], { "kindergartens/3/search": { applications: [777] }, config: refusal(429, "too_many") });
+  return work(PAGE, answers, async (page) => {
+    const { "kindergartens/3": state } = answers;
+    answers["kindergartens/3"] = refusal(429, "too_many");
+    await enter(page, "#find", IIN);
+    await page.locator(".coming").getByText("(too_many)").waitFor();
+    assert.doesNotMatch(await page.innerText("main"), /no referral to your kindergarten/);
+    assert.match(await page.innerText("main"), /a clerk can undo the lapse/);
+
+    answers["kindergartens/3"] = { ...state, referred: [referral(777)] };
+    await enter(page, "#find", IIN);
+    await page.getByText("can be enrolled").waitFor();
+
+    const first = await page.locator("[rel=modulepreload]").evaluateAll((links) => links.map(({ href }) => href));
+    await page.route(({ href }) => href.includes("/later-") && !first.includes(href), (route) => route.abort());
+    await page.reload();
+    await page.getByRole("alert").waitFor();
+    await page.locator("form.report").waitFor();
+  });
+});
+
 test("the first screen leads to the referred children, if there are any", async () => {
   const link = (page) => page.locator('a[href="#coming"]');
   const isOnScreen = (locator) => locator.evaluate((element) => element.getBoundingClientRect().bottom <= innerHeight);

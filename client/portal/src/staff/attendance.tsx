@@ -9,30 +9,31 @@ import { Choice } from "../parts/choice";
 import { Facts } from "../parts/facts";
 import { dayWeekday } from "../words/dates";
 import { count, t } from "../words/say";
-import type { Attending, OwnKindergarten } from "./answers";
+import type { Attending } from "./answers";
 import type { SectionProps } from "./coming";
 import { Departure, type Departed } from "./departure";
 import { queueName } from "./report";
 import { type Matches, Search } from "./search";
+import { type InPart, languageIn, type Whole } from "./whole";
 
 const FIRST_ROWS = 10;
 const MORE_ROWS = 50;
 const ALL_YEARS = 0;
 
-export function Wishing({ own: { wishing = [] } }: { own: OwnKindergarten }) {
+export function Wishing({ own: { wishing, hasSections } }: { own: Whole }) {
   if (wishing.length === 0) return null;
   return (
     <section class="screen" id="wishing">
-      <h2>{t(words.wishing, { n: wishing.reduce((sum, queue) => sum + queue.count, 0) })}</h2>
+      <h2>{t(hasSections ? words.wishing_sections : words.wishing, { n: wishing.reduce((sum, queue) => sum + queue.count, 0) })}</h2>
       <Facts facts={wishing.map((queue) => [queueName(queue), count(queue.count)])} />
-      <p class="quiet">{words.wishing_how}</p>
+      <p class="quiet">{hasSections ? words.wishing_sections_how : words.wishing_how}</p>
     </section>
   );
 }
 
-export function Attendance({ session, own, town, writing, onChange }: SectionProps) {
+export function Attendance({ session, own, town, writing, onChange, reload }: SectionProps) {
   /** The form keeps its child, because the list loses it as soon as the first of two entries is written. */
-  const [chosen, choose] = useState<Attending>();
+  const [chosen, choose] = useState<InPart<Attending>>();
   const [departed, setDeparted] = useState<Departed>();
   const heading = useRef<HTMLHeadingElement>(null);
 
@@ -40,7 +41,7 @@ export function Attendance({ session, own, town, writing, onChange }: SectionPro
 
   if (!own.attending) return null;
   const title = t(words.attending, { n: own.attending.length });
-  function open(child: Attending): void {
+  function open(child: InPart<Attending>): void {
     writing.forget();
     setDeparted(undefined);
     choose(child);
@@ -59,19 +60,19 @@ export function Attendance({ session, own, town, writing, onChange }: SectionPro
         {departed?.text}
       </p>
       {chosen && <Departure child={chosen} own={own} town={town} writing={writing} onClose={close} />}
-      {!chosen && own.attending.length > 0 && <List session={session} own={own} attending={own.attending} title={title} onChoose={open} />}
+      {!chosen && own.attending.length > 0 && <List session={session} own={own} attending={own.attending} title={title} reload={reload} onChoose={open} />}
       {!chosen && <p class="quiet note">{words.missing}</p>}
     </section>
   );
 }
 
-interface ListProps extends Pick<SectionProps, "session" | "own"> {
-  attending: Attending[];
+interface ListProps extends Pick<SectionProps, "session" | "own" | "reload"> {
+  attending: InPart<Attending>[];
   title: string;
-  onChoose: (child: Attending) => void;
+  onChoose: (child: InPart<Attending>) => void;
 }
 
-function List({ session, own, attending, title, onChoose }: ListProps) {
+function List({ session, own, attending, title, reload, onChoose }: ListProps) {
   const [matches, setMatches] = useState<Matches>();
   const [chosenYear, setYear] = useState(ALL_YEARS);
   const [most, setMost] = useState(FIRST_ROWS);
@@ -80,8 +81,13 @@ function List({ session, own, attending, title, onChoose }: ListProps) {
   const fitting = attending.filter((child) => (matches ? matches.applications.includes(child.application) : [ALL_YEARS, child.birth_year].includes(year)));
   const leaving = fitting.filter((child) => child.leaving);
   const staying = fitting.filter((child) => !child.leaving);
+  const notFound = own.withheld.length > 0 ? kindergarten.none_visible : words.not_found;
 
-  const row = (child: Attending) => (
+  function leaves(application: number, lastDay: string): string {
+    const language = languageIn(own.arriving, application);
+    return t(language ? words.leaves_internal : words.leaves, { language: language ?? "", date: dayWeekday(lastDay, own.now) });
+  }
+  const row = (child: InPart<Attending>) => (
     <li key={child.application}>
       <div class="entry">
         <div>
@@ -89,13 +95,13 @@ function List({ session, own, attending, title, onChoose }: ListProps) {
         </div>
         {!child.leaving && <Button onClick={() => onChoose(child)}>{words.left}</Button>}
       </div>
-      {child.leaving && <p class="quiet remark">{t(words.leaves, { date: dayWeekday(child.leaving.last_day, own.now) })}</p>}
+      {child.leaving && <p class="quiet remark">{leaves(child.application, child.leaving.last_day)}</p>}
     </li>
   );
   return (
     <>
-      <Search id="find-attending" name={title} session={session} number={own.kindergarten} onResult={setMatches} />
-      <p role="status">{matches && (fitting.length > 0 ? words.found : words.not_found)}</p>
+      <Search id="find-attending" name={title} session={session} number={own.parts[0].own.kindergarten} listed={attending} reload={reload} onResult={setMatches} />
+      <p role="status">{matches && (fitting.length > 0 ? words.found : notFound)}</p>
       {!matches && attending.length > FIRST_ROWS && years.length > 1 && (
         <Choice
           id="attending-year"

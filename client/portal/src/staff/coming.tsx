@@ -11,15 +11,15 @@ import { Button, Way } from "../parts/button";
 import { Icon } from "../parts/icons";
 import { daysBetween, dayWeekday, fullDate, hour } from "../words/dates";
 import { t } from "../words/say";
-import type { Arriving, OwnKindergarten, Referred } from "./answers";
+import type { Arriving, Referred } from "./answers";
 import { EndedRows } from "./ended";
 import { Enrolment } from "./enrolment";
 import type { Identity } from "./identity";
-import { Reach } from "./reach";
+import type * as Later from "./later";
 import { queueName } from "./report";
 import { type Matches, Search } from "./search";
 import type { Session } from "./session";
-import { TransferNews } from "./transferNews";
+import { type InPart, languageIn, type Whole } from "./whole";
 import type { Writing } from "./writing";
 
 /** A longer list would hide the rest of the page. Paper always has all rows. */
@@ -27,21 +27,23 @@ const FIRST_ROWS = 20;
 
 type Part = "enrolment" | "reach";
 
-type Expected = Referred | Arriving;
+type Expected = InPart<Referred | Arriving>;
 
-const isArriving = (child: Expected): child is Arriving => "confirmed" in child;
+const isArriving = (child: Expected): child is InPart<Arriving> => "confirmed" in child;
 
 /** What the sections of the head's page get. */
 export interface SectionProps {
   session: Session;
-  own: OwnKindergarten;
+  own: Whole;
   town?: string;
   writing: Writing;
   /** Loads the list again. */
   onChange: () => void;
+  /** As `onChange`, but it waits for the list. Throws: a Problem. */
+  reload: () => Promise<void>;
 }
 
-export function Coming({ session, own, town, writing, onChange }: SectionProps) {
+export function Coming({ session, own, town, writing, onChange, reload, later }: SectionProps & { later?: typeof Later | null }) {
   const [open, setOpen] = useState<{ application: number; part: Part }>();
   const [matches, setMatches] = useState<Matches>();
   const [isWhole, setWhole] = useState(false);
@@ -50,17 +52,18 @@ export function Coming({ session, own, town, writing, onChange }: SectionProps) 
   const [confirmed, setConfirmed] = useState<{ application: number; index: number }>();
   /** A new key empties the search field. */
   const [searchKey, setSearchKey] = useState(0);
-  const canReach = useNotifications();
+  const canReach = useNotifications() && later;
 
-  const referred = [...own.referred, ...(own.arriving ?? [])].sort((a, b) => a.last_day.localeCompare(b.last_day) || a.application - b.application);
+  const referred = [...own.referred, ...own.arriving].sort((a, b) => a.last_day.localeCompare(b.last_day) || a.application - b.application);
   const title = t(referred.some(isArriving) ? arrival.coming : kindergarten.coming, { n: referred.length });
   const isMatch = ({ application }: { application: number }) => !!matches?.applications.includes(application);
   const shown = matches ? referred.filter(isMatch) : isWhole ? referred : referred.slice(0, FIRST_ROWS);
   const endedMatches = matches && shown.length === 0 && !own.attending?.some(isMatch) ? own.ended.filter(isMatch) : [];
-  const notExpected = own.attending?.some(isMatch) ? arrival.attends : endedMatches.length > 0 ? kindergarten.found_ended : kindergarten.not_found;
+  const notFound = own.withheld.length > 0 ? kindergarten.none_visible : kindergarten.not_found;
+  const notExpected = own.attending?.some(isMatch) ? arrival.attends : endedMatches.length > 0 ? kindergarten.found_ended : notFound;
   const outcome = shown.some(isArriving) ? arrival.found : shown.length > 0 ? kindergarten.found : notExpected;
   /** A list that is older than the confirmation does not show it yet. */
-  const pending = own.arriving?.find((child) => child.application === confirmed?.application && (child.confirmed || own.index < confirmed.index));
+  const pending = own.arriving.find((child) => child.application === confirmed?.application && (child.confirmed || child.part.own.index < confirmed.index));
   /** The identity number of a search leads straight to the enrolment of that child. */
   const opened = open ?? (matches?.iin && shown[0] ? { application: shown[0].application, part: "enrolment" } : undefined);
 
@@ -69,7 +72,7 @@ export function Coming({ session, own, town, writing, onChange }: SectionProps) 
     setDone("");
     setOpen(undefined);
     setMatches(found);
-    if (found) onChange(); // The referral may be newer than the list.
+    if (found) onChange(); // The referral may have ended since the list was read.
   }
   function showAll() {
     setWhole(isWhole || !matches);
@@ -83,7 +86,7 @@ export function Coming({ session, own, town, writing, onChange }: SectionProps) 
   }
   async function enrol(child: Expected, identity: Identity) {
     const { application } = child;
-    const written = await writing.send<Schemas["Changed"]>(`applications/${application}/enrol`, { type: "enrol", application }, identity);
+    const written = await writing.sendAs<Schemas["Changed"]>(child.part.actor, `applications/${application}/enrol`, { type: "enrol", application }, identity);
     if (!written) return isArriving(child) ? onChange() : undefined; // The transfer may have ended.
     showMatches(undefined);
     setSearchKey(searchKey + 1);
@@ -104,10 +107,18 @@ export function Coming({ session, own, town, writing, onChange }: SectionProps) 
           <Name child={child} isOpen={part === "reach"} onToggle={canReach ? () => toggle(application, "reach") : undefined} />
           {!isConfirmed && <Button onClick={() => toggle(application, "enrolment")}>{part === "enrolment" ? button.cancel : act}</Button>}
         </div>
-        {isTransfer && <p class="quiet remark">{isConfirmed ? arrival.waits : arrival.transfer}</p>}
-        {part === "reach" && <Reach session={session} application={application} now={own.now} isReferred={!isConfirmed} />}
+        {isTransfer && <p class="quiet remark">{transferRemark(child, own)}</p>}
+        {part === "reach" && later && <later.Reach session={session} application={application} now={own.now} isReferred={!isConfirmed} />}
         {part === "enrolment" && (!isConfirmed || writing.isBusy) && (
-          <Enrolment year={birth_year} iin={matches?.iin} isTransfer={isTransfer} town={town} writing={writing} onEnrol={(identity) => writing.once(() => enrol(child, identity))} />
+          <Enrolment
+            year={birth_year}
+            iin={matches?.iin}
+            isTransfer={isTransfer}
+            isInternal={!!languageIn(own.attending, application)}
+            town={town}
+            writing={writing}
+            onEnrol={(identity) => writing.once(() => enrol(child, identity))}
+          />
         )}
       </li>
     );
@@ -115,12 +126,14 @@ export function Coming({ session, own, town, writing, onChange }: SectionProps) 
   return (
     <section class="coming roll" id="coming">
       <h2>{title}</h2>
-      {referred.length + own.ended.length > 0 && <Search key={searchKey} id="find" name={title} session={session} number={own.kindergarten} onResult={showMatches} />}
+      {referred.length + own.ended.length > 0 && (
+        <Search key={searchKey} id="find" name={title} session={session} number={own.parts[0].own.kindergarten} listed={referred} reload={reload} onResult={showMatches} />
+      )}
       <p class={matches ? "screen" : "forward screen"} role="status">
         {matches ? outcome : done || (pending && t(arrival.confirmed, { application: String(pending.application) }))}
       </p>
-      <TransferNews own={own} />
-      {referred.length === 0 && !matches && <p class="quiet">{kindergarten.nobody}</p>}
+      {later && <later.TransferNews own={own} />}
+      {referred.length === 0 && !matches && <p class="quiet">{own.withheld.length > 0 ? kindergarten.none_visible : kindergarten.nobody}</p>}
       <div class="screen">
         <Days referred={shown} now={own.now} row={row} />
         {endedMatches.length > 0 && <EndedRows ended={endedMatches} own={own} />}
@@ -128,7 +141,7 @@ export function Coming({ session, own, town, writing, onChange }: SectionProps) 
       </div>
       {referred.length > 0 && (
         <>
-          <Sheet referred={referred} now={own.now} />
+          <Sheet referred={referred} own={own} />
           <p class="quiet note">{kindergarten.ask_clerk}</p>
           <Way icon="print" onClick={() => print()}>
             {kindergarten.print}
@@ -137,6 +150,12 @@ export function Coming({ session, own, town, writing, onChange }: SectionProps) 
       )}
     </section>
   );
+}
+
+function transferRemark({ application, confirmed }: Arriving, { attending }: Whole): string {
+  const language = languageIn(attending, application);
+  if (language) return `${t(arrival.internal, { language })} ${confirmed ? arrival.waits_internal : ""}`;
+  return confirmed ? arrival.waits : arrival.transfer;
 }
 
 function Name({ child, isOpen, onToggle }: { child: Expected; isOpen?: boolean; onToggle?: () => void }) {
@@ -179,11 +198,12 @@ function Days({ referred, now, row }: DaysProps) {
 }
 
 /** The whole list for paper, whatever is open or searched for on the screen. It has no personal data. */
-function Sheet({ referred, now }: { referred: Expected[]; now: string }) {
+function Sheet({ referred, own }: { referred: Expected[]; own: Whole }) {
+  const { now } = own;
   const row = (child: Expected) => (
     <li key={child.application}>
       <Name child={child} />
-      {isArriving(child) && <small>{child.confirmed ? arrival.waits : arrival.transfer}</small>}
+      {isArriving(child) && <small>{transferRemark(child, own)}</small>}
     </li>
   );
   return (

@@ -16,6 +16,7 @@ import type { SectionProps } from "./coming";
 import { Refused } from "./refused";
 import { queueName } from "./report";
 import { expectDeparture } from "./transferNews";
+import { type InPart, partForPlace } from "./whole";
 
 /** What the list says after the form has closed. */
 export interface Departed {
@@ -24,14 +25,16 @@ export interface Departed {
 }
 
 interface DepartureProps extends Pick<SectionProps, "own" | "town" | "writing"> {
-  child: Attending;
+  child: InPart<Attending>;
   onClose: (outcome: Departed) => void;
 }
 
 export function Departure({ child, own, town, writing, onClose }: DepartureProps) {
-  const { application, birth_year, kind } = child;
+  const { application, birth_year, kind, part } = child;
+  /** It is fixed when the form opens, so that a retry signs the same command. */
+  const [placePart] = useState(() => partForPlace(own, kind, part.own.kindergarten));
   const [requests] = useState(() => ({ leave: newKey(), vacancy: newKey() }));
-  const [answer, setAnswer] = useState<"report" | "keep" | undefined>(own.open ? undefined : "keep");
+  const [answer, setAnswer] = useState<"report" | "keep" | undefined>(placePart ? undefined : "keep");
   const [isTried, setTried] = useState(false);
   const [hasLeft, setLeft] = useState(false);
   const heading = useRef<HTMLHeadingElement>(null);
@@ -46,11 +49,11 @@ export function Departure({ child, own, town, writing, onClose }: DepartureProps
 
   async function write(): Promise<void> {
     expectDeparture(application);
-    if (!hasLeft && !(await writing.send(`applications/${application}/leave`, { type: "leave", application }, {}, requests.leave))) return;
-    if (answer === "keep") return onClose({ text: say(words.done) });
+    if (!hasLeft && !(await writing.sendAs(part.actor, `applications/${application}/leave`, { type: "leave", application }, {}, requests.leave))) return;
+    if (answer === "keep" || !placePart) return onClose({ text: say(words.done) });
     setLeft(true);
-    const vacancy = { type: "vacancy", kindergarten: own.kindergarten, birth_year, kind, places: 1 } as const;
-    if (await writing.send("vacancies", vacancy, {}, requests.vacancy)) onClose({ text: say(words.done_reported) });
+    const vacancy = { type: "vacancy", kindergarten: placePart.own.kindergarten, birth_year, kind, places: 1 } as const;
+    if (await writing.sendAs(placePart.actor, "vacancies", vacancy, {}, requests.vacancy)) onClose({ text: say(words.done_reported) });
   }
   function submit(event: Event): void {
     event.preventDefault();
@@ -67,7 +70,7 @@ export function Departure({ child, own, town, writing, onClose }: DepartureProps
       </p>
       {!hasLeft && <p class="note">{words.left_how}</p>}
       {!hasLeft && <p class="quiet note">{words.left_told}</p>}
-      {!hasLeft && own.open && (
+      {!hasLeft && placePart && (
         <Choice
           id="place"
           label={words.ask}

@@ -8,15 +8,18 @@ import { useRules } from "../data/config";
 import { Button } from "../parts/button";
 import { dayMonth, daysBetween } from "../words/dates";
 import { t } from "../words/say";
-import type { Ended, OwnKindergarten } from "./answers";
+import type { Ended } from "./answers";
 import { queueName } from "./report";
+import type { InPart, Whole } from "./whole";
 
 const FIRST_ROWS = 5;
 /** A lapse can be undone for this many days (R56). */
 const RENEWAL_DAYS = 14;
+const RENEWAL_VERSION = 6;
 
-export function EndedRows({ ended, own: { now, referred, attending = [] } }: { ended: Ended[]; own: OwnKindergarten }) {
-  const canRenew = useRules() >= 6;
+export function EndedRows({ ended, own: { now, referred, attending = [] } }: { ended: InPart<Ended>[]; own: Whole }) {
+  /** The advice has a deadline, so it is also given while the version of the rules is unknown. */
+  const canRenew = (useRules() || RENEWAL_VERSION) >= RENEWAL_VERSION;
   const isBack = (number: number) => [...referred, ...attending].some(({ application }) => application === number);
   const hasLapse = ended.some(({ application, how, date }) => how === "lapsed" && !isBack(application) && daysBetween(date, now) <= RENEWAL_DAYS);
   return (
@@ -38,7 +41,7 @@ export function EndedRows({ ended, own: { now, referred, attending = [] } }: { e
   );
 }
 
-export function EndedReferrals({ own }: { own: OwnKindergarten }) {
+export function EndedReferrals({ own }: { own: Whole }) {
   const { ended } = own;
   const [isWhole, setWhole] = useState(false);
   if (ended.length === 0) return null;

@@ -18,6 +18,8 @@ interface EnrolmentProps {
   iin?: string;
   /** The child comes by a transfer, so the entry only confirms its documents (R50). */
   isTransfer: boolean;
+  /** That transfer is from another section of this kindergarten. */
+  isInternal: boolean;
   town?: string;
   writing: Writing;
   onEnrol: (identity: Identity) => void;
@@ -32,7 +34,7 @@ function doubtOf(iin: string, year: number): string | undefined {
   return t(birth.date ? kindergarten.other_year : kindergarten.no_year, { born: String(born), year: String(year) });
 }
 
-export function Enrolment({ year, iin: found = "", isTransfer, town, writing, onEnrol }: EnrolmentProps) {
+export function Enrolment({ year, iin: found = "", isTransfer, isInternal, town, writing, onEnrol }: EnrolmentProps) {
   const [typed, setTyped] = useState<Typed>({ text: found });
   const [isWrong, setWrong] = useState(false);
   const [doubt, setDoubt] = useState<string>();
@@ -61,7 +63,7 @@ export function Enrolment({ year, iin: found = "", isTransfer, town, writing, on
   return (
     <form class="opened screen" onSubmit={submit}>
       <IdentityField id="iin" label={kindergarten.iin} value={typed} onChange={change} error={isWrong ? unreadable : refusal} focused />
-      {isTransfer && <p class="notice">{arrival.how}</p>}
+      {isTransfer && <p class="notice">{isInternal ? arrival.how_internal : arrival.how}</p>}
       <Again problem={problem} />
       {doubt ? (
         <Confirm question={doubt} act={t(isTransfer ? arrival.year_right : kindergarten.year_right, { year: String(year) })} onYes={insist} onNo={() => setDoubt(undefined)}>

@@ -87,14 +87,17 @@ function AdministratorMenu({ session }: { session: Session }): JSX.Element {
   );
 }
 
-/** A head has a link for each kindergarten. The other pages offer the choice of territory themselves. */
+const wholeOf = ({ kindergarten, section }: Actor): number => section?.parent ?? kindergarten;
+
+/** A head has one link for each kindergarten, however many sections it has. The other pages offer the choice of territory themselves. */
 function Group({ actors, entries, title }: { actors: Actor[]; entries: Entry[]; title?: string }): JSX.Element {
   const byRights = [...actors.filter(({ role }) => role === "administrator"), ...actors.filter(({ role }) => role !== "administrator")];
   const links = entries.flatMap(({ role, page, icon, name, detail }) => {
     const fitting = byRights.filter((actor) => hasRole(actor, role));
-    return (role === "kindergarten" ? fitting : fitting.slice(0, 1)).map((actor) => (
+    const linked = role === "kindergarten" ? fitting.filter((actor) => actor === fitting.find((other) => wholeOf(other) === wholeOf(actor))) : fitting.slice(0, 1);
+    return linked.map((actor) => (
       <Way key={`${actor.number} ${page}`} icon={icon} href={`/${language}/staff/${page}#${actor.number}`} detail={page === "desk" && actor.role === "administrator" ? staff.to_dates : detail}>
-        {actor.kindergarten_name ?? name}
+        {actor.section?.name ?? actor.kindergarten_name ?? name}
       </Way>
     ));
   });

@@ -11,6 +11,7 @@ import type { OwnKindergarten, OwnPlaces } from "./answers";
 import type { SectionProps } from "./coming";
 import { Refused } from "./refused";
 import { queueName } from "./report";
+import type { InPart } from "./whole";
 
 interface PlacesProps extends Pick<SectionProps, "own" | "town" | "writing"> {
   onChange: (own: OwnKindergarten) => void;
@@ -18,15 +19,17 @@ interface PlacesProps extends Pick<SectionProps, "own" | "town" | "writing"> {
 
 /** The free places of one queue, whatever their state: taking back follows an order of its own (R20). */
 interface Group {
+  key: string;
   name: string;
   free: number;
-  places: OwnPlaces[];
+  places: InPart<OwnPlaces>[];
 }
 
-function groupsOf(all: OwnPlaces[]): Group[] {
-  return [...new Set(all.map(queueName))].map((name) => {
-    const places = all.filter((place) => queueName(place) === name);
-    return { name, places, free: places.reduce((sum, { free }) => sum + free, 0) };
+function groupsOf(all: InPart<OwnPlaces>[]): Group[] {
+  const keyOf = ({ part, birth_year, kind }: InPart<OwnPlaces>) => [part.own.kindergarten, birth_year, kind].join();
+  return [...new Set(all.map(keyOf))].map((key) => {
+    const places = all.filter((place) => keyOf(place) === key);
+    return { key, name: queueName(places[0]), places, free: places.reduce((sum, { free }) => sum + free, 0) };
   });
 }
 
@@ -35,15 +38,15 @@ export function Places({ own, town, writing, onChange }: PlacesProps) {
   const [done, setDone] = useState("");
   const groups = groupsOf(own.places);
 
-  const toggle = (name: string) => {
+  const toggle = (key: string) => {
     writing.forget();
     setDone("");
-    setOpen(open === name ? undefined : name);
+    setOpen(open === key ? undefined : key);
   };
   async function takeBack({ name, places }: Group, count: number) {
-    const { birth_year, kind } = places[0];
-    const command = { type: "retract", kindergarten: own.kindergarten, birth_year, kind, places: count } as const;
-    const changed = await writing.send<OwnKindergarten>("retractions", command);
+    const { birth_year, kind, part } = places[0];
+    const command = { type: "retract", kindergarten: part.own.kindergarten, birth_year, kind, places: count } as const;
+    const changed = await writing.sendAs<OwnKindergarten>(part.actor, "retractions", command);
     if (!changed) return;
     setOpen(undefined);
     setDone(t(kindergarten.taken, { queue: name, n: count }));
@@ -56,21 +59,21 @@ export function Places({ own, town, writing, onChange }: PlacesProps) {
       <p class="forward" role="status">
         {done}
       </p>
-      {groups.length === 0 && <p class="quiet">{kindergarten.none}</p>}
+      {groups.length === 0 && <p class="quiet">{own.withheld.length > 0 ? kindergarten.none_visible : kindergarten.none}</p>}
       <ul class="rows">
         {groups.map((group) => (
-          <li key={group.name}>
+          <li key={group.key}>
             <div class="entry">
               <b class="figure">{group.free}</b>
               <div>
                 <b>{group.name}</b>
                 <p class="quiet">{statesOf(group)}</p>
               </div>
-              <button class="plain" type="button" onClick={() => toggle(group.name)}>
-                {open === group.name ? button.cancel : kindergarten.take_back}
+              <button class="plain" type="button" onClick={() => toggle(group.key)}>
+                {open === group.key ? button.cancel : kindergarten.take_back}
               </button>
             </div>
-            {open === group.name && <TakeBack group={group} town={town} writing={writing} onTake={(count) => takeBack(group, count)} />}
+            {open === group.key && <TakeBack group={group} town={town} writing={writing} onTake={(count) => takeBack(group, count)} />}
           </li>
         ))}
       </ul>

@@ -14,6 +14,7 @@ import { nearTime } from "../words/dates";
 import { t } from "../words/say";
 import type { OwnKindergarten } from "./answers";
 import { Refused } from "./refused";
+import { type Part, partForPlace, type Whole } from "./whole";
 import type { Writing } from "./writing";
 
 const MANY = 5;
@@ -21,20 +22,24 @@ const MANY = 5;
 const USUAL_MAX = 30;
 const PLACES_MAX = 1000;
 
-export const queueName = (queue: { birth_year: number; kind: Kind }) =>
-  t(kindergarten.queue, { year: String(queue.birth_year), kind: kindergarten[queue.kind].toLowerCase() });
+/** A section's language does not apply to special groups. */
+export function queueName({ birth_year, kind, part }: { birth_year: number; kind: Kind; part: Part }) {
+  const name = t(kindergarten.queue, { year: String(birth_year), kind: kindergarten[kind].toLowerCase() });
+  return part.language && kind === "ordinary" ? `${name} · ${part.language}` : name;
+}
 
 interface ReportProps {
-  own: OwnKindergarten;
+  own: Whole;
   town?: string;
   writing: Writing;
   onChange: (own: OwnKindergarten) => void;
 }
 
-/** Reports free places in four taps: year, group, how many, and the button. */
+/** Reports free places in four taps: year, group, how many, and the button. A kindergarten with sections adds the language. */
 export function Report({ own, town, writing, onChange }: ReportProps) {
   const [year, setYear] = useState<number>();
-  const [kind, setKind] = useState<Kind>("ordinary");
+  const [chosenKind, setKind] = useState<Kind>("ordinary");
+  const [section, setSection] = useState<number>();
   const [count, setCount] = useState<number>();
   const [exactly, setExactly] = useState(String(MANY));
   const [isTried, setTried] = useState(false);
@@ -44,8 +49,11 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
   const places = count === MANY ? Number(exactly) : count;
   const isNumber = places !== undefined && Number.isInteger(places) && places >= 1 && places <= PLACES_MAX;
   const countError = count === MANY ? t(kindergarten.wrong_count, { n: PLACES_MAX }) : kindergarten.choose_count;
-  const room = (year && roomFor(year, kind, own.groups ?? [], own)) ?? Infinity;
-  const answers = [year, kind, places].join();
+  const kinds: Kind[] = partForPlace(own, "correctional") ? ["ordinary", "correctional"] : ["ordinary"];
+  const kind = kinds.includes(chosenKind) ? chosenKind : "ordinary";
+  const part = partForPlace(own, kind, own.hasSections ? section : own.parent?.own.kindergarten);
+  const room = (year && part && roomFor(year, kind, part.own.groups ?? [], part.own)) ?? Infinity;
+  const answers = [year, kind, part?.own.kindergarten, places].join();
 
   useEffect(() => setDone(""), [own.next_evening]); // What was reported is in a list by now.
 
@@ -53,17 +61,18 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
     event.preventDefault();
     setTried(true);
     setDone("");
-    if (isNumber && places > Math.min(room, USUAL_MAX) && year !== undefined) setDoubted(answers);
+    if (isNumber && places > Math.min(room, USUAL_MAX) && year !== undefined && part) setDoubted(answers);
     else report();
   }
   async function report() {
-    if (year === undefined || !isNumber) return;
-    const queue = { kindergarten: own.kindergarten, birth_year: year, kind };
-    const changed = await writing.send<OwnKindergarten>("vacancies", { type: "vacancy", ...queue, places });
+    if (year === undefined || !part || !isNumber) return;
+    const queue = { kindergarten: part.own.kindergarten, birth_year: year, kind };
+    const changed = await writing.sendAs<OwnKindergarten>(part.actor, "vacancies", { type: "vacancy", ...queue, places });
     if (!changed) return;
     onChange(changed);
-    setDone(t(kindergarten.reported, { queue: queueName(queue), n: places }));
+    setDone(t(kindergarten.reported, { queue: queueName({ ...queue, part }), n: places }));
     setYear(undefined);
+    setSection(undefined);
     setCount(undefined);
     setExactly(String(MANY));
     setTried(false);
@@ -85,13 +94,25 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
         id="kind"
         label={kindergarten.group}
         value={kind}
-        options={[
-          { value: "ordinary", label: kindergarten.ordinary },
-          { value: "correctional", label: kindergarten.correctional },
-        ]}
-        onChange={setKind}
+        options={kinds.map((value) => ({ value, label: kindergarten[value] }))}
+        onChange={(value) => {
+          setKind(value);
+          setSection(undefined);
+        }}
         wide
       />
+      {kind === "ordinary" && own.hasSections && (
+        <Choice
+          id="section"
+          label={kindergarten.language}
+          value={section}
+          options={own.parts.filter((one) => one.own.open).map((one) => ({ value: one.own.kindergarten, label: one.language }))}
+          onChange={setSection}
+          error={isTried && !part ? kindergarten.choose_language : undefined}
+          wide
+        />
+      )}
+      {kind === "ordinary" && !own.hasSections && own.languages.length > 1 && <p class="quiet note">{kindergarten.no_sections}</p>}
       <Choice
         id="count"
         label={kindergarten.count}

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The head's search among the children of one kindergarten. */
+/** The head's search among the children of all sections of one kindergarten. */
 import { useRef, useState } from "preact/hooks";
 import { button } from "words";
 import { kindergarten } from "words/staff";
@@ -23,13 +23,16 @@ interface SearchProps {
   name: string;
   session: Session;
   number: number;
+  /** The rows of the list. They may be old, so a child that is not among them is reported only after `reload`. */
+  listed: { application: number }[];
+  reload: () => Promise<void>;
   /** Gets undefined when the earlier result no longer belongs to what is typed. */
   onResult: (matches?: Matches) => void;
 }
 
 const APPLICATION = /^\d{1,10}$/;
 
-export function Search({ id, name, session: { authorize }, number, onResult }: SearchProps) {
+export function Search({ id, name, session: { authorize }, number, listed, reload, onResult }: SearchProps) {
   const [typed, setTyped] = useState("");
   const [error, setError] = useState<string>();
   /** Counts the edits and the searches, so that a late answer is not taken for that of another child. */
@@ -48,11 +51,13 @@ export function Search({ id, name, session: { authorize }, number, onResult }: S
     const digits = typed.replace(/\s/g, "");
     const iin = readIin(typed);
     if (digits === "") return;
-    if (APPLICATION.test(digits)) return onResult({ applications: [Number(digits)] });
-    if (!iin) return setError(kindergarten.wrong_iin);
+    if (!iin && !APPLICATION.test(digits)) return setError(kindergarten.wrong_iin);
     try {
-      const { applications } = await ask<Matches>(`kindergartens/${number}/search`, { authorize, body: { iin } });
-      if (asked === version.current) onResult({ applications, iin });
+      const matches: Matches = iin
+        ? { ...(await ask<Matches>(`kindergartens/${number}/search`, { authorize, body: { iin, other_sections: true } })), iin }
+        : { applications: [Number(digits)] };
+      if (!listed.some(({ application }) => matches.applications.includes(application))) await reload();
+      if (asked === version.current) onResult(matches);
     } catch (problem) {
       if (asked === version.current) setError(refusalOf(problem as Problem));
     }

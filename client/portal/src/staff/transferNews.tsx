@@ -11,6 +11,7 @@ import { keep, recall } from "../data/store";
 import { Button } from "../parts/button";
 import { t } from "../words/say";
 import type { OwnKindergarten } from "./answers";
+import { languageIn, type Whole } from "./whole";
 
 const ENDINGS = { completed: arrival.completed, cancelled: arrival.cancelled, moved: attendance.moved, stays: attendance.stays };
 
@@ -41,31 +42,49 @@ function follow(last: Followed, { attending = [], arriving = [] }: OwnKindergart
   return now;
 }
 
-export function TransferNews({ own }: { own: OwnKindergarten }) {
+/** Returns the sentences for the ENDINGS of all parts. A move between two sections ends in both, and is reported once. */
+export function newsOf(endings: [application: string, Ending][], { attending, withheld }: Whole): string[] {
+  const sentences = new Set<string>();
+  const movedTo = new Map<string, Set<string>>();
+  const hasMoved = new Set(endings.filter(([, ending]) => ending === "moved").map(([application]) => application));
+  for (const [application, ending] of endings) {
+    const language = languageIn(attending, Number(application));
+    if (language && (ending === "cancelled" || ending === "stays")) sentences.add(t(attendance.stays, { application }));
+    else if (language && hasMoved.has(application)) movedTo.set(language, (movedTo.get(language) ?? new Set<string>()).add(application));
+    else sentences.add(t(ending === "moved" && withheld.length > 0 ? attendance.moved_unseen : ENDINGS[ending], { application }));
+  }
+  const moves = [...movedTo].map(([language, applications]) => t(attendance.moved_internal, { language, applications: [...applications].join(", ") }));
+  return [...sentences, ...moves, ...(moves.length > 0 ? [attendance.moved_internal_how] : [])];
+}
+
+/** Each part is followed by itself, so that one which this device can no longer see does not look as if its children had gone. */
+export function TransferNews({ own }: { own: Whole }) {
   const [, draw] = useState({});
-  const name = `transfers.${own.kindergarten}`;
   /** Storage is read only once, because another tab may since have seen a newer list than this one has. */
-  const last = useRef<Followed | undefined>(undefined);
-  const followed = Object.entries(follow(last.current ?? recall<Followed>(name) ?? {}, own));
-  const ended = followed.filter((entry): entry is [string, Ending] => isEnding(entry[1]));
+  const last = useRef<Record<string, Followed>>({});
+  const followed = own.parts.map((part) => {
+    const name = `transfers.${part.own.kindergarten}`;
+    return { name, entries: Object.entries(follow(last.current[name] ?? recall<Followed>(name) ?? {}, part.own)) };
+  });
+  const news = newsOf(followed.flatMap(({ entries }) => entries.filter((entry): entry is [string, Ending] => isEnding(entry[1]))), own);
 
-  remember(followed);
+  for (const { name, entries } of followed) remember(name, entries);
 
-  function remember(entries: typeof followed): void {
-    last.current = Object.fromEntries(entries);
-    keep(name, entries.length > 0 ? last.current : undefined);
+  function remember(name: string, entries: [string, Followed[string]][]): void {
+    last.current[name] = Object.fromEntries(entries);
+    keep(name, entries.length > 0 ? last.current[name] : undefined);
   }
   function hide(): void {
-    remember(followed.filter(([, state]) => !isEnding(state)));
+    for (const { name, entries } of followed) remember(name, entries.filter(([, state]) => !isEnding(state)));
     draw({});
   }
   return (
     <div class="screen" id="transfers" role="status">
-      {ended.length > 0 && (
+      {news.length > 0 && (
         <div class="notice note">
           <p class="bold">{arrival.ended}</p>
-          {ended.map(([application, ending]) => (
-            <p key={application}>{t(ENDINGS[ending], { application })}</p>
+          {news.map((sentence) => (
+            <p key={sentence}>{sentence}</p>
           ))}
           <Button onClick={hide}>{arrival.dismiss}</Button>
         </div>

@@ -13,6 +13,8 @@ export interface Writing {
   problem?: Problem;
   /** Returns: nothing if it was refused. */
   send: <T>(path: string, command: Command, besides?: object, request?: string) => Promise<T | undefined>;
+  /** As `send`, for a device that has several actors on one page. */
+  sendAs: <T>(signer: Actor, path: string, command: Command, besides?: object, request?: string) => Promise<T | undefined>;
   /** Does ACT, in which commands are made and sent. Whoever presses twice does it once. */
   once: (act: () => Promise<void>) => Promise<void>;
   /** What is not answered yet stays. */
@@ -36,11 +38,11 @@ export function useWriting(session: Session, actor: Actor): Writing {
       setProblem(new Problem("unsure", staff.unsure, 0, { again }));
     });
 
-  async function send<T>(path: string, command: Command, besides: object = {}, request?: string): Promise<T | undefined> {
+  async function sendAs<T>(signer: Actor, path: string, command: Command, besides: object = {}, request?: string): Promise<T | undefined> {
     setBusy(true);
     setProblem(undefined);
     try {
-      return await write<T>(session, actor, path, command, besides, waitForAgain, request);
+      return await write<T>(session, signer, path, command, besides, waitForAgain, request);
     } catch (error) {
       if (!(error instanceof Problem)) throw error;
       setProblem(error);
@@ -60,5 +62,5 @@ export function useWriting(session: Session, actor: Actor): Writing {
       setBusy(false);
     }
   }
-  return { isBusy, problem, send, once, forget: () => setProblem((last) => (last?.more.again ? last : undefined)) };
+  return { isBusy, problem, send: (...rest) => sendAs(actor, ...rest), sendAs, once, forget: () => setProblem((last) => (last?.more.again ? last : undefined)) };
 }

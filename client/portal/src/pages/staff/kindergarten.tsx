@@ -4,21 +4,22 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { arrival, kindergarten } from "words/staff";
 
 import type { Bulletins } from "../../data/answers";
-import { useAsk } from "../../data/ask";
+import { ask, useAsk } from "../../data/ask";
 import { useLive } from "../../data/live";
 import { useTerritory } from "../../data/territories";
 import { KeyAtRisk } from "../../devices/persistence";
 import { Way } from "../../parts/button";
-import { Failed, Pending } from "../../parts/failed";
+import { Failed, NotLoaded, Pending } from "../../parts/failed";
 import { Frame } from "../../parts/frame";
+import { useLater } from "../../parts/later";
 import type { Actor, OwnKindergarten } from "../../staff/answers";
-import { Attendance, Wishing } from "../../staff/attendance";
 import { Coming } from "../../staff/coming";
 import { EndedReferrals } from "../../staff/ended";
 import { Gate } from "../../staff/gate";
 import { Places } from "../../staff/places";
 import { Report } from "../../staff/report";
 import type { Session } from "../../staff/session";
+import { joinSections } from "../../staff/whole";
 import { useWriting } from "../../staff/writing";
 import { t } from "../../words/say";
 
@@ -36,10 +37,10 @@ const MINUTE_MS = 60_000;
 
 /** Calls back when a family has taken one of the kindergarten's places, and each minute: the page stays open
  * for days, and a new day or hour changes what it says though no list changes. */
-function useOwnPlaces({ territory, kindergarten: number }: Actor, onChange: () => void) {
+function useOwnPlaces(territory: number, numbers: number[], onChange: () => void) {
   const last = useRef("");
   const compare = ({ lists }: Bulletins) => {
-    const now = JSON.stringify(lists.map(({ state, places }) => [state, places.find((place) => place.kindergarten === number)?.free]));
+    const now = JSON.stringify(lists.map(({ state, places }) => [state, places.filter((place) => numbers.includes(place.kindergarten))]));
     if (last.current && last.current !== now) onChange();
     last.current = now;
   };
@@ -51,17 +52,19 @@ function useOwnPlaces({ territory, kindergarten: number }: Actor, onChange: () =
 }
 
 function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
-  const asked = useAsk<OwnKindergarten>(`kindergartens/${actor.kindergarten}`, { authorize: session.authorize });
-  const [written, setWritten] = useState<OwnKindergarten>();
+  const path = `kindergartens/${actor.kindergarten}`;
+  const asked = useAsk<OwnKindergarten>(path, { authorize: session.authorize });
+  const [written, setWritten] = useState<Record<number, OwnKindergarten>>({});
+  const later = useLater(() => import("../../staff/later"));
   const reporting = useWriting(session, actor);
   const enrolling = useWriting(session, actor);
   const taking = useWriting(session, actor);
   const leaving = useWriting(session, actor);
   const town = useTerritory(asked.value?.territory).value;
+  const own = asked.value && joinSections(asked.value, actor, written);
 
-  useOwnPlaces(actor, asked.again);
+  useOwnPlaces(actor.territory, own?.parts.map((part) => part.own.kindergarten) ?? [actor.kindergarten], asked.again);
 
-  const own = written && written.index >= (asked.value?.index ?? 0) ? written : asked.value;
   if (!own) {
     return (
       <Frame band={<h1>{title}</h1>}>
@@ -69,7 +72,12 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
       </Frame>
     );
   }
-  const arriving = own.arriving?.length ?? 0;
+  const reload = () => ask<OwnKindergarten>(path, { authorize: session.authorize, isAgain: true }).then(asked.take);
+  function showWritten(part: OwnKindergarten) {
+    setWritten((last) => ({ ...last, [part.kindergarten]: part }));
+    if (part.section) asked.again(); // The other sections are now older than this one.
+  }
+  const arriving = own.arriving.length;
   const expected = own.referred.length + arriving;
   return (
     <Frame
@@ -78,31 +86,38 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
         <>
           <p class="quiet">{t(kindergarten.of, { town: town?.name ?? "" })}</p>
           <h1>{own.name}</h1>
-          {own.open && expected > 0 && (
+          {own.languages.length > 0 && <p>{t(kindergarten.languages, { languages: own.languages.join(", ") })}</p>}
+          {own.isOpen && expected > 0 && (
             <div class="screen stacked">
               <Way icon="list" href="#coming">
                 {t(arriving > 0 ? arrival.to_coming : kindergarten.to_coming, { n: expected })}
               </Way>
             </div>
           )}
-          {!own.open && <p>{kindergarten.closed}</p>}
+          {!own.isOpen && <p>{kindergarten.closed}</p>}
         </>
       }
     >
       <Failed {...asked} />
+      {own.withheld.length > 0 && (
+        <p class="notice note" id="withheld">
+          {t(kindergarten.withheld, { languages: own.withheld.join(", ") })}
+        </p>
+      )}
       <div class="columns">
-        {own.open && <Report own={own} town={town?.name} writing={reporting} onChange={setWritten} />}
+        {own.parts.some((part) => part.own.open) && <Report own={own} town={town?.name} writing={reporting} onChange={showWritten} />}
         <div>
-          <Coming session={session} own={own} town={town?.name} writing={enrolling} onChange={asked.again} />
+          <Coming session={session} own={own} town={town?.name} writing={enrolling} onChange={asked.again} reload={reload} later={later} />
           <EndedReferrals own={own} />
         </div>
       </div>
       <div class="columns screen">
         <div>
-          <Places own={own} town={town?.name} writing={taking} onChange={setWritten} />
-          <Wishing own={own} />
+          <Places own={own} town={town?.name} writing={taking} onChange={showWritten} />
+          {later && <later.Wishing own={own} />}
         </div>
-        <Attendance session={session} own={own} town={town?.name} writing={leaving} onChange={asked.again} />
+        {later && <later.Attendance session={session} own={own} town={town?.name} writing={leaving} onChange={asked.again} reload={reload} />}
+        {later === null && <NotLoaded />}
       </div>
       <KeyAtRisk />
     </Frame>
