@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { findBarriers } from "../client/portal/chromium.js";
-import { appoint, fill, goTo, openPhone, settle, town, WORDS } from "./story.js";
+import { appoint, fill, goTo, onPhone, openPhone, settle, town, WORDS } from "./story.js";
 
 const NAME = "№ 901 «Балапан»";
 const PARENT = 901;
@@ -129,8 +129,33 @@ test("a request for one section is allowed for all, also after an earlier remova
   assert.deepEqual(await headedSections(), [PARENT, 902, 903]);
 });
 
-test("a key that is revoked during a repair stays revoked", async () => {
+test("two administrators who repair one key at once grant each section once", async () => {
   await addSection(904, "en");
+  await addSection(905, "de");
+  await onPhone(async (colleague) => {
+    await appoint(colleague, 8000, "--role", "administrator");
+    const pages = [page, colleague];
+    await page.goto(`${town.url}/icon.svg`);
+    let release;
+    const second = new Promise((resolve) => (release = resolve));
+    let arrived = 0;
+    async function sendTogether(route) {
+      if (++arrived === pages.length) release();
+      await second;
+      await route.continue();
+    }
+    for (const one of pages) {
+      await goTo(one, PAGE);
+      await one.route(WRITES, sendTogether, { times: 1 });
+    }
+    await Promise.all(pages.map((one) => one.getByRole("button", { name: words.finish_approval }).click()));
+    for (const one of pages) await one.getByText(fill(words.approved, { n: 1 })).waitFor();
+  });
+  assert.deepEqual(await headedSections(), [PARENT, 902, 903, 904, 905]);
+});
+
+test("a key that is revoked during a repair stays revoked", async () => {
+  await addSection(906, "tr");
   // The first grant meets the gateway's check. The second passes it, like one that is written together with the removal.
   for (const isChecked of [true, false]) {
     await page.goto(`${town.url}/icon.svg`);
