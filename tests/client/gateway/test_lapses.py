@@ -121,7 +121,8 @@ class Mistakes(Case):
     def test_the_list_has_the_lapses_that_were_not_undone(self) -> None:
         rows = self.clerk.read(LAPSES)[1]["applications"]
         self.assertEqual(rows[0],
-                         {"application": self.lapsed[0], "birth_year": 2016, "state": "paused", "lapse": LAPSE})
+                         {"application": self.lapsed[0], "birth_year": 2016, "kind": "ordinary", "state": "paused",
+                          "lapse": LAPSE})
         self.assertEqual([row["application"] for row in rows], self.lapsed)
 
     def test_a_correction_ends_a_referral_only_with_cancel(self) -> None:

@@ -59,8 +59,9 @@ json_t *kz_work_row(const struct kz_application_view *application, const char *r
     uint32_t expecting =
         application->state == KZ_REFERRED ? application->kindergarten : application->destination;
 
-    return json_pack("{sI si ss ss so so}", "application", (json_int_t)application->number,
-                     "birth_year", (int)application->queue.birth_year, "state",
+    return json_pack("{sI si ss ss ss so so}", "application", (json_int_t)application->number,
+                     "birth_year", (int)application->queue.birth_year, "kind",
+                     kz_enum_name(&kz_kind_names, application->queue.kind), "state",
                      kz_enum_name(&kz_application_state_names, application->state), "reason",
                      reason, "kindergarten", expecting == 0 ? json_null() : json_integer(expecting),
                      "last_day",
@@ -145,8 +146,9 @@ static json_t *describe_lapse(void *context, const struct kz_application_view *a
     struct kz_lapse_view lapse;
 
     if (!kz_view_find_lapse(context, application->number, &lapse)) return NULL;
-    return json_pack("{sI si ss s{sI so so ss}}", "application", (json_int_t)application->number,
-                     "birth_year", (int)application->queue.birth_year, "state",
+    return json_pack("{sI si ss ss s{sI so so ss}}", "application", (json_int_t)application->number,
+                     "birth_year", (int)application->queue.birth_year, "kind",
+                     kz_enum_name(&kz_kind_names, application->queue.kind), "state",
                      kz_enum_name(&kz_application_state_names, application->state), "lapse",
                      "kindergarten", (json_int_t)lapse.kindergarten, "date",
                      kz_json_date(lapse.date), "last_day", kz_json_date(lapse.last_day), "outcome",
