@@ -10,7 +10,7 @@ import { languagesOf } from "./matrix.js";
 import { CONTACT, notifier, refusal, TOLD } from "./notifier.js";
 import { actor, found, goTo, IIN, nobody, office, own, work } from "./office.js";
 import { importedFrom, makeRegister, toCsv, withTitles } from "./registers.js";
-import { accepted, created, NUMBER, town, waiting } from "./town.js";
+import { accepted, created, NUMBER, sections, town, waiting } from "./town.js";
 
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => Object.assign({}, ...["staff", "desk", "register", "settings"].map((folder) => read(folder, language)));
@@ -122,6 +122,48 @@ test("the card marks closed kindergartens, says that the family was passed over,
     await find(page);
     for (const text of ["Күншуақ", read("families", "en").choice.closed, desk.all_closed, "had places: Балапан, Айгөлек"]) await sees(page.locator("#list"), text);
     await page.locator(".reach li").waitFor();
+  });
+});
+
+/** The children are an ordinary one whose wish has changed, a special one, and one that attends the Russian section. */
+function withLanguages(language) {
+  const made = makeTown([
+    child(NUMBER, { wishes: [1, 2], changed_wishes: [1] }),
+    child(TWIN, { wishes: [4] }, { kind: "correctional" }),
+    child(THIRD, { attends: 4, transfer: { destination: 1, last_day: "2026-12-01", confirmed: false, extended: false } }, { state: "enrolled", position: 0 }),
+  ]);
+  Object.assign(made.answers, sections(language), { config: { ...made.answers.config, rules: 5 } });
+  return made;
+}
+
+test("the desk and the work list name a place's language, and give a special queue the parent with its profiles", async () => {
+  const { answers, written } = withLanguages();
+  const item = (application, kind, kindergarten) => ({ application, birth_year: 2022, kind, state: "referred", reason: "deadline", kindergarten, last_day: "2026-11-25" });
+  const items = [item(1, "ordinary", 1), item(2, "correctional", 1), item(3, "ordinary", 2)];
+  answers["territories/1/work"] = { applications: items, next: null, due_by: "2026-11-25", live: [] };
+  await work(PATH, answers, async (page) => {
+    const choices = async (number) => {
+      await open(page, desk.attend, number);
+      return (await page.locator("#garden option").allTextContents()).filter(Boolean).map((text) => text.split(" · ")[0]).slice(-4);
+    };
+    assert.deepEqual(await choices(NUMBER), ["Айгөлек", "Балапан (Kazakh groups)", "Балапан (Russian groups)", "Күншуақ (Russian)"]);
+    await sees(page.locator("#list"), "one language only: Балапан (Kazakh groups).");
+    assert.deepEqual((await choices(TWIN)).slice(-3), ["Айгөлек", "Балапан (speech, Kazakh; sight, Russian)", "Күншуақ (speech, Russian)"]);
+    await sees(page.locator("#list"), "no place: Балапан (Russian groups).");
+
+    await open(page, desk.wish);
+    await submit(page);
+    assert.deepEqual(written, [[`${NUMBER}/wish`, 1, 2]]);
+
+    await find(page, THIRD);
+    assert.equal(await page.innerText(".slip h2 >> nth=0"), "Балапан (Kazakh groups)");
+    assert.equal(await page.locator("a[href*=reassign]").count(), 0);
+    answers[`applications/${THIRD}`].family.transfer = null;
+    await find(page, THIRD);
+    assert.equal(await page.getAttribute("a[href*=reassign]", "href"), "/en/staff/reassign?territory=1#4");
+
+    await goTo(page, "/en/staff/work");
+    assert.match(await page.innerText("#deadline"), /· Балапан \(Kazakh groups\) ·[^]*· Балапан ·[^]*· Күншуақ \(Russian\) ·/);
   });
 });
 
@@ -449,6 +491,7 @@ const SCREENS = [
   ["desk", () => makeTown([child(NUMBER, { wishes: [1, 2] })]), (page, words) => open(page, words.desk.secret).then(() => submit(page)), ".slip .qr"],
   ["desk", () => makeTown([child(NUMBER)], { first: { contact: CONTACT } }), (page, words) => open(page, words.desk.contact), "#contact-phone"],
   ["desk", () => makeTown([referredToClosed()]), (page) => find(page), ".slip .bold"],
+  ["desk", withLanguages, (page, words) => open(page, words.desk.wish).then(() => button(page, words.list.add).click()), "form.card .way"],
   ["settings", () => ({ answers: makeSettings() }), chooseWishes, "#without-wishes .bold"],
   ["register", makeImport, (page, words) => importRegister(page, words).then(() => page.check("#with-contacts")), "#contacts details .note"],
 ];
@@ -457,7 +500,7 @@ test("each of these screens is accessible and fits a narrow phone (matrix)", asy
   for (const [row, [name, make, act, element]] of SCREENS.entries()) {
     for (const language of languagesOf(row, SCREENS.length)) {
       const where = `${language}/${name} with ${element}`;
-      const made = make();
+      const made = make(language);
       const look = async (page) => {
         await page.emulateMedia({ colorScheme: language === "ru" ? "dark" : "light" });
         await act(page, wordsOf(language), made);

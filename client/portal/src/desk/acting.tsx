@@ -5,7 +5,6 @@ import { attending as words, desk, renewal } from "words/desk";
 
 import type { Application, Bulletins } from "../data/answers";
 import { useAsk } from "../data/ask";
-import type { Kindergartens } from "../data/kindergartens";
 import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
 import { Failed } from "../parts/failed";
@@ -22,6 +21,7 @@ import { becameOf, Consequence, moving, paragraphs, useTold } from "./consequenc
 import { readDay } from "./day";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
+import type { Places } from "./places";
 import type { Adverse } from "./reason";
 import { freePlacesFor } from "./related";
 
@@ -87,7 +87,7 @@ export function Acting({ act, ...form }: FormProps & { act: Simple }) {
 
 interface GardensProps {
   application: Application;
-  kindergartens: Kindergartens;
+  kindergartens: Places;
   value?: number;
   onChange: (kindergarten: number) => void;
 }
@@ -96,16 +96,11 @@ interface GardensProps {
 function Gardens({ application, kindergartens, value, onChange }: GardensProps) {
   const bulletins = useAsk<Bulletins>(`bulletins?territory=${application.territory}`);
   const free = bulletins.value ? freePlacesFor(application, bulletins.value) : new Map<number, number>();
-  const gardens = kindergartens.all.filter((garden) => free.has(garden.kindergarten)).sort((a, b) => byName(a.name, b.name));
+  const gardens = kindergartens.all
+    .filter(({ kindergarten }) => free.has(kindergarten))
+    .map(({ kindergarten }) => ({ value: kindergarten, label: `${kindergartens.labelOf(kindergarten)}: ${free.get(kindergarten)}` }))
+    .sort((a, b) => byName(a.label, b.label));
   if (gardens.length === 0 && (bulletins.problem || kindergartens.problem)) return <Failed {...(bulletins.problem ? bulletins : kindergartens)} />;
   if (gardens.length === 0) return <p>{bulletins.value && kindergartens.value ? desk.no_places : network.loading}</p>;
-  return (
-    <LongSelect
-      id="garden"
-      label={desk.kindergarten}
-      value={value}
-      options={gardens.map(({ kindergarten, name }) => ({ value: kindergarten, label: `${name}: ${free.get(kindergarten)}` }))}
-      onChange={onChange}
-    />
-  );
+  return <LongSelect id="garden" label={desk.kindergarten} value={value} options={gardens} onChange={onChange} />;
 }

@@ -16,13 +16,19 @@ import { seenOf } from "./acts";
 import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
+import type { Places } from "./places";
 import { isLive } from "./related";
+
+const optionsOf = ({ all, takes, labelOf }: Places) =>
+  all
+    .filter(({ kindergarten, open }) => open && takes(kindergarten))
+    .map(({ kindergarten, address }) => ({ value: kindergarten, label: [labelOf(kindergarten), address].filter(Boolean).join(" · ") }))
+    .sort((a, b) => byName(a.label, b.label));
 
 export function Attending(form: FormProps) {
   const { application, kindergartens, session, settings, writing, onDone } = form;
   const [kindergarten, setKindergarten] = useState<number>();
-  const open = useMemo(() => kindergartens.all.filter((one) => one.open).sort((a, b) => byName(a.name, b.name)), [kindergartens.value]);
-  const name = kindergarten ? kindergartens.nameOf(kindergarten) : undefined;
+  const options = useMemo(() => optionsOf(kindergartens), [kindergartens.value]);
   const needsCheck = kindergarten !== undefined && isLive(application);
   const asked = useAsk<OwnKindergarten>(needsCheck ? `kindergartens/${kindergarten}` : null, { authorize: session.authorize });
   const own = asked.value?.kindergarten === kindergarten ? asked.value : undefined;
@@ -46,9 +52,9 @@ export function Attending(form: FormProps) {
         garden: kindergarten ? mustRenew : desk.choose_kindergarten,
         room: wasReturned && confirmed !== kindergarten && words.room_missing,
       }}
-      paper={[words.place_paper, `${attended.attends}: ${name}`]}
+      paper={[words.place_paper, `${attended.attends}: ${kindergarten && kindergartens.nameOf(kindergarten)}`]}
       then={paragraphs([
-        name && t(words.attends, { name }),
+        kindergarten !== undefined && t(words.attends, { name: kindergartens.labelOf(kindergarten) }),
         needsCheck && words.retract,
         isLive(application) && words.leaves_queue,
         settings?.transfers && words.may_wish,
@@ -67,7 +73,7 @@ export function Attending(form: FormProps) {
             id="garden"
             label={desk.kindergarten}
             value={kindergarten}
-            options={open.map((one) => ({ value: one.kindergarten, label: [one.name, one.address].filter(Boolean).join(" · ") }))}
+            options={options}
             onChange={setKindergarten}
             error={mustRenew || errorOf("garden")}
           />

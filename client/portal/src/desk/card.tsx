@@ -6,11 +6,12 @@ import { attended, desk, outcome, unavailable } from "words/desk";
 
 import type { Application, Territory } from "../data/answers";
 import { useNotifier, useRules } from "../data/config";
-import { type Kindergartens, useKindergartens } from "../data/kindergartens";
+import { isSection } from "../data/sections";
 import { fullName, useTerritory } from "../data/territories";
 import { Way } from "../parts/button";
 import { type Fact, Facts } from "../parts/facts";
 import { Reach } from "../staff/reach";
+import { staffPage } from "../staff/territoryGate";
 import { dayWeekday, fullDate } from "../words/dates";
 import { begin, count, t } from "../words/say";
 import { ActList } from "./actList";
@@ -18,6 +19,7 @@ import type { Act } from "./acts";
 import { appliedOn } from "./applied";
 import type { FormProps, Printed } from "./form";
 import { type Loaded, WithForms } from "./later";
+import { type Places, usePlaces } from "./places";
 import { Referral } from "./referral";
 import { isAttending, isLive, isReachable, wishesOf } from "./related";
 import { markedName, WishList } from "./wishList";
@@ -44,7 +46,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
   const town = useTerritory(application.territory).value;
   const isOurs = actor.territory === 0 || actor.territory === application.territory;
   const heading = useRef<HTMLHeadingElement>(null);
-  const kindergartens = useKindergartens(application.territory);
+  const kindergartens = usePlaces(application.territory, application);
   const close = (again?: boolean) => {
     if (again || writing.problem) onChanged(); // What was refused may have been begun, or done by somebody else.
     writing.forget();
@@ -58,6 +60,8 @@ export function Card({ application, born, session, actor, writing, forms, revisi
   const common = { application, session, actor, kindergartens, settings: town?.settings, hasNotifier };
   const form = { ...common, born, town: town?.name, contacts: town?.contacts, rules, lacksNotifier: exists === false, writing, onDone: done, onClose: close };
   const hasList = isLive(application) ? application.family?.wishes : isAttending(application) && wishesOf(application).length > 0;
+  const attends = application.family?.attends ?? null;
+  const mayReassign = isOurs && !application.family?.transfer && isSection(kindergartens.find(attends), application.kind);
   return (
     <div class="desk">
       <div class="screen">
@@ -70,6 +74,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
             {desk.acts}
           </h2>
           {act ? <WithForms forms={forms}>{({ Form }) => <Form key={act} act={act} {...form} />}</WithForms> : <ActList key={revision} {...common} hasSlips={hasSlips} onChoose={setAct} />}
+          {!act && mayReassign && <Way icon="info" href={`${staffPage("reassign", application.territory)}#${attends}`}>{attended.reassign}</Way>}
         </section>
       ) : (
         <section class="notice screen">
@@ -101,7 +106,7 @@ function stateOf({ state, ended_by: author, ending: ended }: Application): strin
 interface KnownProps {
   application: Application;
   town?: Territory;
-  kindergartens: Kindergartens;
+  kindergartens: Places;
   onOpen: (application: number) => void;
 }
 

@@ -3,12 +3,12 @@ import { category, kind, listed } from "words";
 import { attended, desk, renewal_outcome as outcomes } from "words/desk";
 
 import type { Application } from "../data/answers";
-import { useKindergartens } from "../data/kindergartens";
 import { Button } from "../parts/button";
 import { Table } from "../staff/table";
 import { fullDate } from "../words/dates";
 import { begin } from "../words/say";
 import { appliedOn } from "./applied";
+import { usePlaces } from "./places";
 
 type Line = [string, (application: Application) => string];
 
@@ -32,8 +32,8 @@ const MORE: Line[] = [
 
 /** Both versions side by side: nothing was written, because the clerk looked at an older one. */
 export function Changed({ before, now, onClose }: { before: Application; now: Application; onClose: () => void }) {
-  const { nameOf } = useKindergartens(now.territory);
-  const names = (...numbers: (number | null | undefined)[]): string => numbers.map((number) => (number ? nameOf(number) : "")).join(", ") || "–";
+  const { labelOf } = usePlaces(now.territory, now);
+  const names = (...numbers: (number | null | undefined)[]): string => numbers.map((number) => (number ? labelOf(number) : "")).join(", ") || "–";
   const places: Line[] = [
     [attended.attends, ({ family }) => names(family?.attends)],
     [attended.destination, ({ family }) => names(family?.transfer?.destination)],

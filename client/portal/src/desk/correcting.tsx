@@ -54,7 +54,7 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
     >
       {(errorOf) => (
         <>
-          {hasOffer && rules >= 6 && <p class="notice note bold">{t(words[`${act}_${state}`], { name: kindergartens.nameOf(family?.kindergarten ?? 0) })}</p>}
+          {hasOffer && rules >= 6 && <p class="notice note bold">{t(words[`${act}_${state}`], { name: kindergartens.labelOf(family?.kindergarten ?? 0) })}</p>}
           {act === "correct" ? (
             <QueueChoice value={facts} now={application.as_of} onChange={(part) => setFacts({ ...facts, ...part })} error={errorOf("year")} />
           ) : (

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the forms of the acts get, and what they leave behind. */
 import type { Application, Contact, Contacts, Settings } from "../data/answers";
-import type { Kindergartens } from "../data/kindergartens";
 import type { Schemas } from "../data/schemas";
 import type { Actor } from "../staff/answers";
 import type { Session } from "../staff/session";
 import type { Writing } from "../staff/writing";
 import type { Mark } from "./evidence";
+import type { Places } from "./places";
 
 /** What is printed after an act: a new code for the family, the mark of a paper for the department. */
 export interface Printed {
@@ -49,7 +49,7 @@ export interface FormProps {
   town?: string;
   settings?: Settings;
   contacts?: Contacts;
-  kindergartens: Kindergartens;
+  kindergartens: Places;
   /** The active version of the rules. */
   rules: number;
   /** Both are false until it is known whether the town has a notifier. */

@@ -9,7 +9,6 @@ import type { Category, Territory } from "../data/answers";
 import type { Asked } from "../data/ask";
 import { useNotifications, useRules } from "../data/config";
 import { birthOf, isAdult } from "../data/iin";
-import { useKindergartens } from "../data/kindergartens";
 import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
 import type { Towns } from "../data/territories";
@@ -31,6 +30,7 @@ import { DeskForm } from "./deskForm";
 import { markOf, NO_EVIDENCE } from "./evidence";
 import { CategoryChoice, Paper, type Queue, QueueChoice, textOf } from "./fields";
 import type { Printed } from "./form";
+import { usePlaces } from "./places";
 import { WishFields } from "./wishFields";
 
 interface NewProps {
@@ -49,10 +49,6 @@ interface NewProps {
 
 /** The first moment of that day in the town: an old register has days alone, in the order in which they are entered. */
 const timeOf = (day: string, now: string): number => Date.parse(`${day}T00:00:00${now.slice(19)}`);
-
-function Wishes({ territory, birth_year, kind, ...props }: Queue & { territory: number; list: number[]; onChange: (list: number[]) => void }) {
-  return <WishFields kindergartens={useKindergartens(territory)} queue={birth_year ? { territory, birth_year, kind } : undefined} {...props} />;
-}
 
 /** An application that a clerk enters for a family: with its category, and the date of a paper one. */
 export function NewApplication({ towns, territory, town, onTown, ...props }: NewProps) {
@@ -91,9 +87,10 @@ function Form({ identity, child, town, isLoading, choice, writing, onDone, onClo
   const [paper, setPaper] = useState("");
   const [date, setDate] = useState("");
   const [wished, setWished] = useState({ territory: town.territory, list: [] as number[] });
-  const list = wished.territory === town.territory ? wished.list : [];
-  const [contact, setContact] = useState(NO_CONTACT);
   const takesList = useRules() >= 4;
+  const places = usePlaces(takesList ? town.territory : undefined, { birth_year: queue.birth_year ?? 0, kind: queue.kind });
+  const list = wished.territory === town.territory ? wished.list.filter(places.takes) : [];
+  const [contact, setContact] = useState(NO_CONTACT);
   const hasNotifier = useNotifications();
   const hasContact = Boolean(contact.name.trim() || contact.phone.trim());
   const needsPaper = category !== "general";
@@ -148,7 +145,15 @@ function Form({ identity, child, town, isLoading, choice, writing, onDone, onClo
           {!town.settings.register_closed && (
             <Field id="date" label={desk.earlier} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />
           )}
-          {takesList && <Wishes key={town.territory} territory={town.territory} {...queue} list={list} onChange={(next) => setWished({ territory: town.territory, list: next })} />}
+          {takesList && (
+            <WishFields
+              key={town.territory}
+              kindergartens={places}
+              queue={queue.birth_year ? { territory: town.territory, birth_year: queue.birth_year, kind: queue.kind } : undefined}
+              list={list}
+              onChange={(next) => setWished({ territory: town.territory, list: next })}
+            />
+          )}
           {hasNotifier && (
             <>
               <h3 class="note">{contactWords.optional}</h3>

@@ -11,7 +11,7 @@ import type { Act } from "./acts";
 import { type Circumstances, outcomeOf } from "./outcome";
 
 const CLOSED = 9;
-const kindergartens = { nameOf: String, isClosed: (number: number) => number === CLOSED };
+const kindergartens = { labelOf: String, isClosed: (number: number) => number === CLOSED };
 
 function say(act: Act, state: State, family: Partial<Application["family"]>, settings: Partial<Settings> = {}, more: Partial<Circumstances> = {}) {
   const application = { state, family: { unused: 0, wishes: [], ...family } } as Application;

@@ -3,17 +3,17 @@
 import { desk, outcome, renewal, then } from "words/desk";
 
 import type { Application, Settings } from "../data/answers";
-import type { Kindergartens } from "../data/kindergartens";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
 import type { Act } from "./acts";
+import type { Places } from "./places";
 import { isReachable, reachesUnusedLimit, wishesOf } from "./related";
 
 export interface Circumstances {
   application: Application;
   /** Missing if the territories could not be read. */
   settings?: Settings;
-  kindergartens: Pick<Kindergartens, "nameOf" | "isClosed">;
+  kindergartens: Pick<Places, "labelOf" | "isClosed">;
   hasNotifier: boolean;
   /** The act moves the application to another queue. */
   changesQueue?: boolean;
@@ -48,7 +48,7 @@ function twinsSentence(sentence: string, { family }: Application): string | unde
 /** Fills SENTENCE with the kindergarten that the child attends, if there is one. */
 function presentPlace(sentence: string, { application, kindergartens }: Circumstances): string | undefined {
   const attends = application.family?.attends;
-  return attends ? t(sentence, { name: kindergartens.nameOf(attends) }) : undefined;
+  return attends ? t(sentence, { name: kindergartens.labelOf(attends) }) : undefined;
 }
 
 /** Says that a transfer can begin with LIST, if it can (R48). */
@@ -71,7 +71,7 @@ function declineTransfer(circumstances: Circumstances): Sentences {
   return [
     presentPlace(outcome.cancelled, circumstances),
     !single ? outcome.others_stay : settings?.halted ? outcome.place_halted : outcome.place_returns,
-    ...(stops ? listErased(circumstances) : [t(outcome.leaves_list, { name: kindergartens.nameOf(destination) }), mayMatch(left, circumstances)]),
+    ...(stops ? listErased(circumstances) : [t(outcome.leaves_list, { name: kindergartens.labelOf(destination) }), mayMatch(left, circumstances)]),
   ];
 }
 
@@ -88,7 +88,7 @@ function decline(circumstances: Circumstances): Sentences {
     returnedPlace(circumstances),
     by_grant && then.unused,
     rests ? outcome.rests_now : then.ready,
-    left.length < wishesOf(application).length && t(outcome.leaves_list, { name: kindergartens.nameOf(kindergarten!) }),
+    left.length < wishesOf(application).length && t(outcome.leaves_list, { name: kindergartens.labelOf(kindergarten!) }),
     ...(rests ? [] : prospects(left, circumstances)),
   ];
 }
@@ -148,7 +148,7 @@ function renew(circumstances: Circumstances): Sentences {
   const { application, kindergartens } = circumstances;
   const lapse = application.family?.lapse;
   if (!lapse) return [];
-  return [t(renewal[lapse.outcome], { name: kindergartens.nameOf(lapse.kindergarten) }), ...(lapse.outcome === "referred" ? [] : prospects(wishesOf(application), circumstances)), renewal.once];
+  return [t(renewal[lapse.outcome], { name: kindergartens.labelOf(lapse.kindergarten) }), ...(lapse.outcome === "referred" ? [] : prospects(wishesOf(application), circumstances)), renewal.once];
 }
 
 function reinstate(circumstances: Circumstances): Sentences {

@@ -4,7 +4,9 @@ import { attended, desk } from "words/desk";
 
 import type { Application, Territory } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
+import { titleOf } from "../data/sections";
 import { Button } from "../parts/button";
+import { describeTeaching } from "../parts/teaching";
 import { fullDate } from "../words/dates";
 import { address, t } from "../words/say";
 import { afterLapse } from "./advice";
@@ -25,7 +27,8 @@ export function Referral({ application, town, kindergartens }: { application: Ap
           {desk.number}: {application.application}
         </p>
         <p class="quiet">{t(position[kind], { town: town?.name ?? "", year: String(birth_year) })}</p>
-        <h2>{garden.name}</h2>
+        <h2>{titleOf(garden, kind)}</h2>
+        <p>{describeTeaching(garden, application, { isBrief: true })}</p>
         {!garden.open && <p class="bold">{desk.referral_closed}</p>}
         <p>{address(garden.address)}</p>
         <p>{garden.phone}</p>

@@ -54,7 +54,7 @@ function FamilySlip({ application: number, code, isReplaced, hasContact, known, 
   const town = useTerritory(known?.territory).value;
   const [qr, setQr] = useState<Bitmap2D>();
   const hasNotifier = useNotifications();
-  const kindergartens = useKindergartens(known?.territory);
+  const kindergartens = useKindergartens(known?.territory, known?.kind);
   const list = known ? wishesOf(known) : [];
   const attends = known && isAttending(known);
   useEffect(() => {
@@ -70,7 +70,7 @@ function FamilySlip({ application: number, code, isReplaced, hasContact, known, 
       <p>{queue}</p>
       {known && known.position > 0 && <p>{t(desk.on_day, { n: count(known.position), date: fullDate(known.as_of) })}</p>}
       {list.length > 0 && <h2>{attends ? attended.list : desk.list}</h2>}
-      {list.length > 0 && <Names list={list} kindergartens={kindergartens} />}
+      {known && list.length > 0 && <Names application={known} kindergartens={kindergartens} />}
       <h2>{desk.next}</h2>
       <Note text={[...(known && town ? nextSteps(known, town.settings) : []), t(desk.where_to_look, { site: site.name })].join(" ")} />
       {isReplaced && hasNotifier && (!known || isReachable(known)) && <Note text={t(desk.addresses_erased, { site: site.name })} />}

@@ -5,7 +5,6 @@ import { listed } from "words";
 import { desk, list as words, outcome, act_step as step } from "words/desk";
 
 import type { Application, Settings } from "../data/answers";
-import type { Kindergartens } from "../data/kindergartens";
 import { Way } from "../parts/button";
 import { Choice } from "../parts/choice";
 import { Failed } from "../parts/failed";
@@ -15,6 +14,7 @@ import { type ChildQueue, useDemand } from "../wishes/demand";
 import { Order } from "../wishes/order";
 import { WISHES_MAX } from "../wishes/wished";
 import { t } from "../words/say";
+import type { Places } from "./places";
 import { takesWishes, wishesOf } from "./related";
 import type { Step } from "./steps";
 import { markedName } from "./wishList";
@@ -24,9 +24,10 @@ export function wishCommand(application: number, list: number[]): Command {
   return { type: "wish", application, first, second, third, fourth, fifth };
 }
 
-/** A child that has LIST already is left out, because the entry would end its rest (R31). */
+/** A child that has LIST already is left out, because the entry would end its rest (R31). A waiting child gets it again if the
+ * language of a wish has changed, which records that its family agrees. */
 const recipientsOf = (children: Application[], list: number[]) =>
-  children.filter((child) => takesWishes(child) && wishesOf(child).join() !== list.join());
+  children.filter((child) => takesWishes(child) && (wishesOf(child).join() !== list.join() || (child.state === "waiting" && child.family?.changed_wishes)));
 
 /** Returns the entries that give LIST to CHILDREN. `seen` omits the twins, which the same act may have just changed. */
 export const wishSteps = (children: Application[], list: number[]): Step[] =>
@@ -56,7 +57,7 @@ interface WishFieldsProps {
   /** The queue of a new application, once its birth year is known. */
   queue?: ChildQueue;
   list?: number[];
-  kindergartens: Kindergartens;
+  kindergartens: Places;
   onChange: (list: number[]) => void;
   error?: string;
 }
@@ -90,7 +91,8 @@ export function WishFields({ sharing = [], queue = sharing[0], list, kindergarte
         list.length < WISHES_MAX &&
         (isAdding ? (
           <Adding
-            all={kindergartens.all.filter(({ kindergarten }) => !list.includes(kindergarten) && kindergarten !== sharing[0]?.family?.attends)}
+            all={kindergartens.all.filter(({ kindergarten }) => kindergartens.takes(kindergarten) && !list.includes(kindergarten) && kindergarten !== sharing[0]?.family?.attends)}
+            town={kindergartens.all}
             hadPlaces={sharing.flatMap(({ family }) => family?.passed_over?.kindergartens ?? [])}
             demand={demand}
             onAdd={(added) => onChange([...list, added])}
@@ -105,7 +107,7 @@ export function WishFields({ sharing = [], queue = sharing[0], list, kindergarte
 }
 
 /** Returns the sentences that say what follows from giving LIST to CHILDREN. */
-export function wishOutcome(children: Application[], list: number[], kindergartens: Kindergartens, settings?: Settings): string[] {
+export function wishOutcome(children: Application[], list: number[], kindergartens: Places, settings?: Settings): string[] {
   const recipients = recipientsOf(children, list);
   const sentences: string[] = [];
   if (children.length > 1 && recipients.length > 0) {

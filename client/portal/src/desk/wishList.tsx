@@ -4,21 +4,23 @@ import { attended, desk } from "words/desk";
 
 import type { Application } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
+import { titleOf } from "../data/sections";
 import { ListedChoice } from "../wishes/choice";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
 import type { FormProps } from "./form";
+import type { Places } from "./places";
 import { isLive, takesWishes, useTwins, wishesOf } from "./related";
 
-/** Returns the kindergarten's name, with a mark if it is closed. */
-export const markedName = ({ nameOf, isClosed }: Kindergartens, number: number) =>
-  isClosed(number) ? t(desk.closed, { name: nameOf(number) }) : nameOf(number);
+/** Returns the kindergarten's label, with a mark if it is closed. */
+export const markedName = ({ labelOf, isClosed }: Places, number: number) =>
+  isClosed(number) ? t(desk.closed, { name: labelOf(number) }) : labelOf(number);
 
-export const Names = ({ list, kindergartens }: { list: number[]; kindergartens: Kindergartens }) => (
+export const Names = ({ application, kindergartens }: { application: Application; kindergartens: Kindergartens }) => (
   <ol>
-    {list.map((number, rank) => (
+    {wishesOf(application).map((number, rank) => (
       <li key={number}>
-        <ListedChoice rank={rank} kindergarten={number} kindergartens={kindergartens} />
+        <ListedChoice rank={rank} kindergarten={number} kindergartens={kindergartens} queue={application} />
       </li>
     ))}
   </ol>
@@ -38,16 +40,21 @@ export function WishList({ application, settings, kindergartens, session }: Pick
   const twins = useTwins(application, session).value ?? [];
   const list = wishesOf(application);
   const passed = application.family?.passed_over;
+  const changed = application.family?.changed_wishes;
+  const useless = list.filter((number) => !kindergartens.takes(number));
+  const names = (numbers: number[]) => numbers.map((number) => markedName(kindergartens, number)).join(", ");
   const warnings = [
+    changed && t(desk.changed_wishes, { names: names(changed) }),
+    useless.length > 0 && t(desk.section_for_special, { names: useless.map((number) => titleOf(kindergartens.find(number)!)).join(", ") }),
     settings?.by_wishes && list.length === 0 && desk.list_first,
     list.length > 0 && list.every(kindergartens.isClosed) && (isTransfer ? attended : desk).all_closed,
-    passed && t(desk.passed_over, { date: fullDate(passed.date), names: passed.kindergartens.map((number) => markedName(kindergartens, number)).join(", ") }),
+    passed && t(desk.passed_over, { date: fullDate(passed.date), names: names(passed.kindergartens) }),
     !isTransfer && twinWarning(application, twins),
   ];
   return (
     <section id="list">
       <h2>{(isTransfer ? attended : desk).list}</h2>
-      {list.length > 0 ? <Names list={list} kindergartens={kindergartens} /> : <p>{desk.no_list}</p>}
+      {list.length > 0 ? <Names application={application} kindergartens={kindergartens} /> : <p>{desk.no_list}</p>}
       {warnings.map((warning) => warning && <p class="notice note">{warning}</p>)}
     </section>
   );

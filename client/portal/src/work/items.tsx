@@ -10,7 +10,7 @@ import { sheetOf } from "../register/sheet";
 import type { Read } from "../staff/read";
 import { dayMonth } from "../words/dates";
 import { begin, t } from "../words/say";
-import { itemsOf, type WorkItem, type WorkPage } from "./pages";
+import { itemsOf, type NameOf, type WorkItem, type WorkPage } from "./pages";
 import { Rows, Section, type SectionProps } from "./section";
 
 const FIRST_ROWS = 10;
@@ -21,7 +21,7 @@ interface ItemsProps extends Omit<SectionProps, "count" | "problem"> {
   about: WorkItem["reason"][];
   /** The territory's present time. */
   now: string;
-  nameOf: (kindergarten: number) => string;
+  nameOf: NameOf;
   /** What to do about an item, for a list in which that depends on the reason. */
   actions?: Partial<Record<WorkItem["reason"], string>>;
 }
@@ -29,19 +29,19 @@ interface ItemsProps extends Omit<SectionProps, "count" | "problem"> {
 export function Items({ read: { value: pages, problem }, about, now, nameOf, actions, children, ...section }: ItemsProps): JSX.Element {
   const items = itemsOf(pages ?? [], about);
 
-  function detailOf({ birth_year, reason, kindergarten, last_day }: WorkItem): string {
+  function detailOf({ birth_year, kind, reason, kindergarten, last_day }: WorkItem): string {
     const action = actions?.[reason];
     if (action) return `${t(words.born, { year: String(birth_year) })}. ${reasons[reason]}. ${action}`;
     const until = last_day && t(words.until, { date: dayMonth(last_day, now) });
-    return [reason !== "deadline" && reasons[reason], birth_year, kindergarten && nameOf(kindergarten), until].filter(Boolean).join(" · ");
+    return [reason !== "deadline" && reasons[reason], birth_year, kindergarten && nameOf(kindergarten, { birth_year, kind }), until].filter(Boolean).join(" · ");
   }
   function saveTable(): void {
-    const rows = items.map(({ application, birth_year, state, reason, kindergarten, last_day }) => [
+    const rows = items.map(({ application, birth_year, kind, state, reason, kindergarten, last_day }) => [
       application,
       birth_year,
       begin(listed[state]),
       reasons[reason],
-      kindergarten ? nameOf(kindergarten) : "",
+      kindergarten ? nameOf(kindergarten, { birth_year, kind }) : "",
       last_day ?? "",
     ]);
     save(new Blob([sheetOf([Object.values(columns), ...rows])], { type: "text/csv" }), `kezek-${section.id}-${now.slice(0, 10)}.csv`);

@@ -9,6 +9,7 @@ import { Button } from "../parts/button";
 import type { Read } from "../staff/read";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
+import type { NameOf } from "./pages";
 import { Rows, Section } from "./section";
 
 const FIRST_ROWS = 3;
@@ -18,7 +19,7 @@ export type Lapsed = Schemas["Lapses"]["applications"][number];
 interface LapsesProps {
   read: Read<Schemas["Lapses"][]>;
   again: () => void;
-  nameOf: (kindergarten: number) => string;
+  nameOf: NameOf;
   onUndo: (morning: Lapsed[]) => void;
 }
 
@@ -31,7 +32,7 @@ export function Lapses({ read: { value: pages, problem }, again, nameOf, onUndo 
       {mornings.map((rows, i) => (
         <Fragment key={dates[i]}>
           <h3 class="note">{t(words.morning, { date: fullDate(dates[i]) })}</h3>
-          <Rows rows={rows} first={FIRST_ROWS} detailOf={({ birth_year, lapse }) => [birth_year, nameOf(lapse.kindergarten), outcomes[lapse.outcome]].join(" · ")} />
+          <Rows rows={rows} first={FIRST_ROWS} detailOf={({ birth_year, kind, lapse }) => [birth_year, nameOf(lapse.kindergarten, { birth_year, kind }), outcomes[lapse.outcome]].join(" · ")} />
           <Button onClick={() => onUndo(rows)}>{t(words.undo, { n: rows.length })}</Button>
         </Fragment>
       ))}

@@ -7,6 +7,8 @@ import type { Session } from "../staff/session";
 export type WorkItem = Schemas["WorkItem"];
 export type WorkPage = Schemas["Unreached"];
 export type LedgerPage = Schemas["WorkList"];
+/** Returns the name of the kindergarten in which the child of ROW has, or had, a place. */
+export type NameOf = (kindergarten: number, row: Pick<WorkItem, "birth_year" | "kind">) => string;
 
 /** Returns all pages of PATH, so that a list is never shown in part. Throws: a Problem. */
 export async function readAll<T extends Pick<WorkPage, "next"> = WorkPage>(path: string, { authorize }: Session): Promise<T[]> {

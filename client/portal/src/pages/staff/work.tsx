@@ -7,17 +7,19 @@ import { work as words, work_action as actions } from "words/work";
 
 import { useKindergartens } from "../../data/kindergartens";
 import type { Schemas } from "../../data/schemas";
+import { titleOf } from "../../data/sections";
 import { isSchoolAge } from "../../data/years";
 import { Button, Way } from "../../parts/button";
 import { Facts } from "../../parts/facts";
 import { Pending } from "../../parts/failed";
+import { labelOf } from "../../parts/teaching";
 import { useRead } from "../../staff/read";
 import { type Scope, staffPage, TerritoryGate } from "../../staff/territoryGate";
 import { dayMonth } from "../../words/dates";
 import { count, t } from "../../words/say";
 import { Items } from "../../work/items";
 import { type Lapsed, Lapses } from "../../work/lapses";
-import { type LedgerPage, readAll } from "../../work/pages";
+import { type LedgerPage, type NameOf, readAll } from "../../work/pages";
 import { Renewals } from "../../work/renewals";
 import { Section } from "../../work/section";
 
@@ -44,7 +46,12 @@ function WorkList(scope: Scope): JSX.Element {
   const irregular = useRead(() => readAll(`territories/${territory}/work/irregular`, scope.session));
   const lapses = useRead(() => readAll<Schemas["Lapses"]>(`territories/${territory}/work/lapses`, scope.session));
   const [undoing, setUndoing] = useState<Lapsed[]>();
-  const { nameOf } = useKindergartens(territory);
+  const kindergartens = useKindergartens(territory);
+  // The list is saved as a file, in which a profile next to a child's number would suggest a diagnosis.
+  const nameOf: NameOf = (number, { birth_year, kind = "ordinary" }) => {
+    const found = kindergartens.find(number);
+    return found && kind !== "ordinary" ? titleOf(found, kind) : labelOf(kindergartens, number, { birth_year, kind });
+  };
   const again = (): void => [work, unreached, irregular, lapses].forEach((read) => read.again());
   const common = { now, nameOf, again };
 
