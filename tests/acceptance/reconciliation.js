@@ -57,7 +57,7 @@ test("an untidy register is imported in the order that the reconciliation shows"
 
     // The answers outlive the page.
     await inspect(page, "reconciliation", "/staff/register", compare);
-    assert.match(await textOf(page, "#reconciliation"), /in the file: 6 .* 4 Children who will wait .* Left out: 2 .* Row 6 .* original workbook Row 8 .* Row 9/);
+    assert.match(await textOf(page, "#reconciliation"), /in the file: 6 .* 4 Children who are waiting .* Left out: 2 .* Row 6 .* original workbook Row 8 .* Row 9/);
     assert.match(await textOf(page, "#totals"), /2022 1 1 2 Total 1 1 2/);
     assert.match(await textOf(page, "#first"), /1\. Примерова .* 2\. Тестов .* 3\. Мысалова .* 4\. Байқауов/);
     assert.match(await textOf(page, "#unused"), /Место жительства.*Исполнитель/);

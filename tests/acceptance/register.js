@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /* An administrator imports a register with places and wishes, corrects it from later files, and undoes it, on a real town. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 
 import { findBarriers } from "../client/portal/chromium.js";
@@ -345,4 +347,62 @@ test("wishes are imported once, and an import into the wrong town is undone and 
     assert.equal(await page.getByText(start(words.ledger.other_town)).count(), 0);
     const right = await importAgain("Bring in: 8 (Текелі)");
     assert.deepEqual([datesOf(applicationsOf(right)), listsOf(right)], [datesOf(applications), []]);
+  }));
+
+test("a kindergarten's sections are told apart by the language, and a reload keeps the letters", (context) =>
+  onPhone(async (page) => {
+    const [territory, kazakh, russian] = [4, 41, 42];
+    const folder = mkdtempSync(join(tmpdir(), "kezek-"));
+    context.after(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, "file.csv");
+    await town.kezek("territory", "set", territory, "--name", "Сарқан", "--utc-offset-minutes", 300);
+    await town.write("policy", "set", territory, "--by-wishes", "true");
+    for (const [number, name, language] of [[kazakh, "Балапан", "kk"], [russian, "Балапан (орысша)", "ru"]]) {
+      await town.kezek("kindergarten", "set", number, "--territory", territory, "--name", name, "--open", "true");
+      writeFileSync(file, JSON.stringify({ section: { parent: kazakh, language } }));
+      await town.kezek("details", "set", territory, file, "--kindergarten", number);
+    }
+    await appoint(page, 16, "--role", "administrator", "--territory", territory);
+    const rows = [
+      [...HEADINGS, "Желаемый д/с", "Язык обучения"],
+      [...placed(21, "Балапан"), "", "русский"],
+      [...placed(22, "Балапан (каз.)"), "", ""],
+      [...placed(23, "Балапан"), "", ""],
+      [...child(24), "Балапан", "рус"],
+      [...child(25), "Балапан", ""],
+      [...child(26, { [GROUP]: "коррекционная" }), "Балапан", "рус"],
+    ];
+    writeFileSync(file, rows.map((row) => row.join(";")).join("\r\n"));
+    await inspect(page, "sections", "/staff/register", async (language) => {
+      await page.setViewportSize({ width: language === "ru" ? 1366 : 360, height: 640 });
+      await page.setInputFiles("#file", file);
+      if (language === "kk") await answerAboutPlaces(page);
+      await press(page, wordsOf(language).register.compare);
+      await page.click("#place summary");
+    });
+    assert.deepEqual(await page.locator("#place-sections option").allInnerTexts(), ["", "Балапан (Kazakh groups)", "Балапан (Russian groups)"]);
+    await page.selectOption(`#section-${kazakh}-0`, String(russian));
+    await proceed(page);
+    await page.getByText(fill(words.ledger.spread_lists, { n: 1 })).waitFor();
+    const entries = await entriesOf(() => press(page, "Bring in: 6").then(() => sees(page, words.ledger.same)));
+    const own = applicationsOf(entries).map(({ index }) => entries.find(({ type, application }) => application === index && (type === "attend" || type === "wish")));
+    assert.deepEqual(own.map(({ kindergarten, first, second }) => [kindergarten ?? first, second].filter(Boolean)), [[russian], [kazakh], [russian], [russian], [kazakh, russian], [kazakh]]);
+
+    await page.reload();
+    const [list] = await Promise.all([page.waitForEvent("download"), press(page, words.register.save)]);
+    assert.match(readFileSync(await list.path(), "utf8").split("\r\n")[1], /Балапан \(Russian groups\)"?$/);
+    await page.evaluate(() => void (window.print = () => {}));
+    await page.fill("#site", "kezek.example.kz");
+    await press(page, words.site.use);
+    await press(page, words.register.print);
+    assert.match(await page.locator(".letter").first().textContent(), /Балапан \(орысша топтар\).*Балапан \(русский язык\)/s);
+
+    await page.reload();
+    await page.getByRole("button", { name: words.register.save }).waitFor();
+    await press(page, "Back");
+    await press(page, words.register.past);
+    await page.getByText(fill(words.undoing.counts, { n: 6, untouched: 6 })).waitFor();
+    await page.reload();
+    await page.getByText(words.register.intro).waitFor();
+    assert.equal(await page.evaluate(() => history.state.letters), undefined);
   }));

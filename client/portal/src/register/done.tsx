@@ -24,6 +24,7 @@ import { forgetAll } from "./kept";
 import type { Present } from "./ledger/known";
 import type { Addressee } from "./letters";
 import type { Job, Ledger } from "./queue";
+import { markLetters } from "./reloading";
 import { sheetOf } from "./sheet";
 
 /** More pages at once are too much for some printers and computers. */
@@ -40,7 +41,11 @@ interface DoneProps {
 }
 
 export function Done({ children, ledger, reachable, counts, job }: DoneProps) {
-  const forget = () => forgetAll().then(() => location.reload());
+  async function forget() {
+    await forgetAll();
+    markLetters();
+    location.reload();
+  }
   return (
     <div class="columns">
       {children.length > 0 && (

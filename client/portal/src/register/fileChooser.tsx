@@ -2,7 +2,7 @@
 /** Lets the user choose a spreadsheet file, and reads it in the browser. It names the file, states the size limit, and explains
  * why a file is refused. */
 import type { JSX } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { chooser } from "words/layout";
 import { reading } from "words/reading";
 import { register } from "words/register";
@@ -13,7 +13,7 @@ import type { Unreadable } from "./file";
 import { FILE_MEGABYTES_MAX, FILE_SIZE_MAX, ROW_COUNT_MAX, type Sheet } from "./grid";
 
 export interface Opened {
-  name: string;
+  file: File;
   sheets: Sheet[];
   /** The first half of the file's SHA-256, in hexadecimal. */
   mark: string;
@@ -32,18 +32,24 @@ async function openFile(file: File): Promise<Opened | string> {
   const bytes = new Uint8Array(buffer);
   const sheets = reader.readFile(bytes);
   if (typeof sheets === "string") return explain(sheets);
-  return { name: file.name, sheets, mark: toHex((await sha256(bytes)).slice(0, 16)) };
+  return { file, sheets, mark: toHex((await sha256(bytes)).slice(0, 16)) };
 }
 
-/** Calls `onOpened` without a file as soon as one is chosen, and again with the file if it can be read. A page that
- * enforces a lower limit on the rows has it stated as `rowCountMax`. */
-export function FileChooser({ onOpened, rowCountMax = ROW_COUNT_MAX }: { onOpened: (opened?: Opened) => void; rowCountMax?: number }): JSX.Element {
+interface FileChooserProps {
+  /** It is called without a file as soon as one is chosen, and again with the file if it can be read. */
+  onOpened: (opened?: Opened) => void;
+  /** The limit to state, if the page enforces a lower one. */
+  rowCountMax?: number;
+  /** A file to open at once. */
+  initial?: File;
+}
+
+export function FileChooser({ onOpened, rowCountMax = ROW_COUNT_MAX, initial }: FileChooserProps): JSX.Element {
   const [status, setStatus] = useState("");
   const [refusal, setRefusal] = useState("");
   const latest = useRef<File>(null);
 
-  async function choose(input: HTMLInputElement): Promise<void> {
-    const file = input.files?.[0];
+  async function choose(file?: File): Promise<void> {
     if (!file) return;
     latest.current = file;
     onOpened(undefined);
@@ -55,6 +61,7 @@ export function FileChooser({ onOpened, rowCountMax = ROW_COUNT_MAX }: { onOpene
     if (typeof opened === "string") setRefusal(opened);
     else onOpened(opened);
   }
+  useEffect(() => void choose(initial), []);
   return (
     <section>
       <div class="field">
@@ -69,7 +76,7 @@ export function FileChooser({ onOpened, rowCountMax = ROW_COUNT_MAX }: { onOpene
           aria-describedby="file-hint"
           // A corrected file has the same name, and would not count as a change.
           onClick={({ currentTarget }) => (currentTarget.value = "")}
-          onChange={({ currentTarget }) => choose(currentTarget)}
+          onChange={({ currentTarget }) => choose(currentTarget.files?.[0])}
         />
       </div>
       <p class="bold note" role="status">

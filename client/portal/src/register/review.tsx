@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Leads from an opened register through its questions to the comparison with the ledger, and runs the work of the later steps. */
 import type { JSX } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { network } from "words";
 import { asking, chooser } from "words/layout";
 import { register } from "words/register";
@@ -28,7 +28,13 @@ import { findOtherTown } from "./titles";
 
 export { Imports } from "./ledger/undoing";
 
-type ReviewProps = Opened & Scope & { onBack: () => void };
+interface ReviewProps extends Opened, Scope {
+  /** The page was reloaded while it showed the letters of this file. */
+  isReloaded: boolean;
+  onBack: () => void;
+  /** Shows the past imports. */
+  onPast: () => void;
+}
 
 const groundsIn = ({ content }: StoredDetails): OwnGround[] =>
   storedGroundsOf(content).flatMap(({ id, name, category: stored }) => {
@@ -46,12 +52,13 @@ export function Review(props: ReviewProps): JSX.Element {
   return <Steps {...props} grounds={asked.value && groundsIn(asked.value)} />;
 }
 
-function Steps({ name, sheets, mark, grounds, onBack, ...scope }: ReviewProps & { grounds?: OwnGround[] }): JSX.Element {
+function Steps({ file, sheets, mark, grounds, isReloaded, onBack, onPast, ...scope }: ReviewProps & { grounds?: OwnGround[] }): JSX.Element {
   const { territory } = scope;
   const { job, work } = useJob(scope, mark);
   const [remembered, setRemembered] = useState(() => recallAnswers(mark, territory.territory));
   const [compared, setCompared] = useState<{ ledger: Ledger; otherTown?: string }>();
   const [isTooEarly, setTooEarly] = useState(false);
+  const [isResuming, setResuming] = useState(isReloaded);
   const surveyed = useMemo(() => survey(sheets, territory.now), [sheets]);
   const checked = useMemo(() => check(surveyed, remembered.answers, territory.now, remembered.earlier, grounds), [surveyed, remembered]);
   const open = checked.questions.filter(({ answer }) => answer === undefined).length;
@@ -80,6 +87,11 @@ function Steps({ name, sheets, mark, grounds, onBack, ...scope }: ReviewProps & 
     if (open > 0) document.querySelector<HTMLElement>(".unanswered select")?.focus();
     else run();
   }
+  function showQuestions(): void {
+    setResuming(false);
+    setCompared(undefined);
+  }
+  useEffect(() => void (isReloaded && proceed()), []);
   return (
     <>
       {isBusy && (
@@ -87,10 +99,10 @@ function Steps({ name, sheets, mark, grounds, onBack, ...scope }: ReviewProps & 
           <Working {...work} />
         </Screen>
       )}
-      {compared && <Outcome {...compared} checked={checked} job={job} isBusy={isBusy} onAct={run} onBack={() => setCompared(undefined)} />}
+      {compared && <Outcome {...compared} checked={checked} job={job} {...{ file, isBusy, isResuming, onPast }} onAct={run} onBack={showQuestions} />}
       {!compared && !isBusy && (
         <Screen step="questions" onBack={onBack}>
-          <p class="bold">{t(chooser.chosen, { name })}</p>
+          <p class="bold">{t(chooser.chosen, { name: file.name })}</p>
           <Refused problem={work.problem} better={{ too_many: register.used_up }} />
           <Questions questions={checked.questions} answers={remembered.answers} onAnswer={answer} />
           <p class={isTooEarly && open > 0 ? "error note" : "note"} role="status">

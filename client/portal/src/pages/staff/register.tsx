@@ -9,6 +9,7 @@ import { Way } from "../../parts/button";
 import { useLater } from "../../parts/later";
 import { FileChooser, type Opened } from "../../register/fileChooser";
 import { recallAll } from "../../register/kept";
+import { takeReloadedFile } from "../../register/reloading";
 import { Screen } from "../../register/step";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 import { t } from "../../words/say";
@@ -26,6 +27,7 @@ export function Page(): JSX.Element {
 function Register(scope: Scope): JSX.Element {
   const [opened, setOpened] = useState<Opened>();
   const [isListing, setListing] = useState(false);
+  const [reloaded, setReloaded] = useState(() => takeReloadedFile(scope.territory.territory));
   const [kept, setKept] = useState(0);
   // The code that works on a file would make the page too heavy, so it follows. It is null if it could not be loaded.
   const loaded = useLater(() => import("../../register/review"));
@@ -40,14 +42,18 @@ function Register(scope: Scope): JSX.Element {
     setListing(false);
     setOpened(file);
   }
-  if (loaded && !failure && isListing) return <loaded.Imports {...scope} onBack={() => open()} />;
-  if (loaded && !failure && opened) return <loaded.Review {...opened} {...scope} onBack={() => open()} />;
+  function close(): void {
+    setReloaded(undefined);
+    open();
+  }
+  if (loaded && !failure && isListing) return <loaded.Imports {...scope} onBack={close} />;
+  if (loaded && !failure && opened) return <loaded.Review {...opened} {...scope} isReloaded={opened.file === reloaded} onBack={close} onPast={() => setListing(true)} />;
   return (
     <Screen step="file">
       {kept > 0 && <p class="bold">{t(register.interrupted, { n: kept })}</p>}
       <p>{register.intro}</p>
       <p class="note">{register.file_how}</p>
-      <FileChooser onOpened={open} />
+      <FileChooser onOpened={open} initial={failure ? undefined : reloaded} />
       {(failure || loaded === null) && (
         <p class="error" role="alert">
           {failure ? t(chooser.failed, { why: String(failure) }) : chooser.not_loaded}

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The steps after a comparison with the ledger: the kindergartens, the check before anything is written, and the letters. */
 import type { JSX } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { button } from "words";
 import { ledger as words, obstacle, places as placeWords } from "words/importing";
 import { register } from "words/register";
 
 import { useNotifications } from "../../data/config";
-import { Button } from "../../parts/button";
+import { Button, Way } from "../../parts/button";
 import { refusalOf } from "../../staff/refused";
 import { WISHES_MAX } from "../../wishes/wished";
 import { t } from "../../words/say";
@@ -17,6 +17,7 @@ import { Done } from "../done";
 import type { Checked, Fault } from "../model";
 import { codeKey, type Job, type Ledger } from "../queue";
 import { Reconciliation } from "../reconciliation";
+import { markLetters } from "../reloading";
 import { Screen, type Step } from "../step";
 import { Corrections, lineOf } from "./corrections";
 import { type Correction, findCorrections, isUnfinished, isUnrelated } from "./differences";
@@ -102,10 +103,23 @@ interface OutcomeProps {
   /** The other territory that the file's titles name. */
   otherTown?: string;
   job: Job;
+  file: File;
   isBusy: boolean;
+  /** The letters are shown first, because the page was reloaded there. */
+  isResuming: boolean;
   /** Runs ACT, and then compares again. */
   onAct: (act: Act) => void;
   onBack: () => void;
+  onPast: () => void;
+}
+
+/** Marks the history entry for as long as it is mounted. */
+function Reloadable({ territory, file }: { territory: number; file: File }): null {
+  useEffect(() => {
+    markLetters({ territory, file });
+    return () => markLetters();
+  }, []);
+  return null;
 }
 
 /** Returns the actions that write entries, and what the ledger refused in the last one. `refused` is undefined before the first. */
@@ -145,7 +159,7 @@ function useWrites({ ledger, job, onAct }: OutcomeProps, { kindergartenOf, wishO
 }
 
 export function Outcome(props: OutcomeProps): JSX.Element | null {
-  const { checked, ledger, otherTown, job, job: { town }, isBusy, onBack } = props;
+  const { checked, ledger, otherTown, job, job: { town }, file, isBusy, isResuming, onBack, onPast } = props;
   const hasNotifier = useNotifications();
   const places = usePlaces(ledger, town.territory);
   const { toBring, ready, barred, wishing, present, ours, codeless, waiting } = useMemo(() => divide(ledger, places), [places]);
@@ -153,7 +167,7 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
   const { refused, refusedChildren, bringAll, renewAll, correctAll } = useWrites(props, places);
   const [picks, setPicks] = useState<Picks>({});
   const [reachable, setReachable] = useState(new Set<number>());
-  const [chosen, setChosen] = useState<{ step: Step; of: Ledger }>();
+  const [chosen, setChosen] = useState<{ step: Step; of: Ledger } | undefined>(isResuming ? { step: "letters", of: ledger } : undefined);
   if (isBusy) return null;
 
   const hasNames = places.names.length > 0;
@@ -199,6 +213,11 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
             {register.to_letters}
           </Button>
         )}
+        {present.some(({ known }) => known.imported) && (
+          <Way icon="undo" onClick={onPast}>
+            {register.past}
+          </Way>
+        )}
       </Screen>
     );
   }
@@ -208,6 +227,7 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
   return (
     <Screen step={step} onBack={goTo("check")}>
       {progress}
+      <Reloadable territory={town.territory} file={file} />
       {hasNotifier && waiting.length > 0 && <Contacts imported={waiting} job={job} onSaved={(saved) => setReachable(new Set(saved))} />}
       {codeless.length > 0 && <Renew children={codeless} hasNotifier={hasNotifier} onYes={renewAll} />}
       <Done children={ours} reachable={reachable} counts={counts} ledger={ledger} job={job} />
