@@ -124,7 +124,6 @@ void kz_get_own_invitations(struct kz_call *call);
 void kz_get_staff(struct kz_call *call);
 void kz_post_actor(struct kz_call *call);
 void kz_post_setting(struct kz_call *call);
-void kz_get_own_kindergarten(struct kz_call *call);
 void kz_post_places(struct kz_call *call);
 
 /* A kindergarten's own overview (kindergarten_overview.c). */

@@ -97,11 +97,6 @@ static json_t *read_kindergarten(const struct kz_call *call, uint32_t number)
     return kz_view_own_kindergarten(&view, kz_mirror_changes(call->gateway->mirror), number);
 }
 
-void kz_get_own_kindergarten(struct kz_call *call)
-{
-    kz_reply(call, 200, read_kindergarten(call, (uint32_t)call->numbers[0]));
-}
-
 static void on_places(struct kz_call *call)
 {
     kz_reply(call, 200, read_kindergarten(call, call->command->entry.places.kindergarten));
