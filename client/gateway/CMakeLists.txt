@@ -53,6 +53,7 @@ kz_library(kz_gateway
     api/handlers/staff/invitation_links.c api/handlers/staff/invitations.c api/handlers/staff/kindergartens.c
     api/handlers/staff/kindergarten_overview.c
     api/handlers/staff/known_children.c api/handlers/staff/overview.c api/handlers/staff/pseudonyms.c
+    api/handlers/staff/reassignment.c
     api/handlers/staff/staff.c api/handlers/staff/whatif.c api/handlers/staff/work_list.c
     api/operations/application_details.c api/operations/child_lookup.c api/operations/ledger_scan.c
     api/operations/forbidden_commands.c api/operations/invitation_access.c api/operations/place_availability_times.c

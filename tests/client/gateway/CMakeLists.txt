@@ -29,7 +29,7 @@ function(kz_gateway_test name script)
     set_tests_properties(gateway_${name} PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;GOCACHE=${PROJECT_BINARY_DIR}/go;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>;KEZEK_VILLAGE=$<TARGET_FILE:kezek-village>;KEZEK_PAGES=$<$<TARGET_EXISTS:kezek-portal>:${PROJECT_BINARY_DIR}/portal>")
 endfunction()
-foreach(name actor_listing budgets bulk_history caching check_config closure contacts demo details disconnections documents events fairness families faults head_rights history history_model http invitations logging lost_keys mail_channel mail_confirmation mail_servers messages nginx notifications notifications_year number_ranges overview page_paths paging partners past population proxies pseudonym_keys published push_channel put_back register rejections reorganising rush sample section_notifications sections settings staff territories transfer_history transfer_notifications transfers wishes work_list)
+foreach(name actor_listing budgets bulk_history caching check_config closure contacts demo details disconnections documents events fairness families faults head_rights history history_model http invitations logging lost_keys mail_channel mail_confirmation mail_servers messages nginx notifications notifications_year number_ranges overview page_paths paging partners past population proxies pseudonym_keys published push_channel put_back reassignment register rejections reorganising rush sample section_notifications sections settings staff territories transfer_history transfer_notifications transfers wishes work_list)
     kz_gateway_test(${name} test_${name}.py)
 endforeach()
 kz_gateway_test(fetch test_fetch.py Fetch)

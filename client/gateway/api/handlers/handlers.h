@@ -92,6 +92,10 @@ void kz_get_stored_kindergartens(struct kz_call *call);
 void kz_get_closure(struct kz_call *call);
 void kz_post_kindergarten(struct kz_call *call);
 
+/* Reassigning attending children between sections (reassignment.c). */
+void kz_get_attendance(struct kz_call *call);
+void kz_post_reassign(struct kz_call *call);
+
 /* Families' notification addresses, names and telephone numbers (subscriptions.c). */
 void kz_get_addresses_offered(struct kz_call *call);
 void kz_get_addresses(struct kz_call *call);

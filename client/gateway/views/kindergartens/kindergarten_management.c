@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the JSON for editing a territory's kindergartens, and for the preview of a closure. */
+/* Builds the JSON for editing a territory's kindergartens, and for previewing changes to one. */
 #include "client/gateway/views/kindergartens/kindergarten_management.h"
 
 #include "client/gateway/details/directory.h"
+#include "client/gateway/views/applications/last_step.h"
+#include "client/replay/history/sections.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/kindergarten_request.h"
 
@@ -56,79 +58,149 @@ json_t *kz_view_stored_kindergartens(const struct kz_view *view, uint32_t territ
 
 /* ---- Closing ---- */
 
-static json_int_t count_free_places(const struct kz_machine *machine, uint32_t kindergarten)
-{
-    struct kz_places_view places;
-    uint64_t cursor = 0;
-    json_int_t count = 0;
+struct closing {
+    const struct kz_machine *machine;
+    json_t *numbers; /* A set whose keys are the bytes of the numbers that are closed. */
+    json_t *closure; /* The response. */
+};
 
-    while (kz_machine_next_places_at(machine, kindergarten, &cursor, &places))
-        count += places.free_places;
-    return count;
+static bool is_closing(const struct closing *closing, uint32_t kindergarten)
+{
+    return json_object_getn(closing->numbers, (const char *)&kindergarten, sizeof kindergarten);
 }
 
-static void add(json_t *closure, const char *group, uint64_t application)
+/* Adds KINDERGARTEN to CLOSING, and its free places to the response. */
+static void include(struct closing *closing, uint32_t kindergarten, bool is_ordinary_only)
 {
-    int failed = json_array_append_new(json_object_get(closure, group),
+    json_t *count = json_object_get(closing->closure, "free_places");
+    struct kz_places_view places;
+    uint64_t cursor = 0;
+
+    (void)json_object_setn_new_nocheck(closing->numbers, (const char *)&kindergarten,
+                                       sizeof kindergarten, json_true());
+    while (kz_machine_next_places_at(closing->machine, kindergarten, &cursor, &places))
+        if (!is_ordinary_only || places.kind == KZ_ORDINARY)
+            (void)json_integer_set(count, json_integer_value(count) + places.free_places);
+}
+
+static void add(const struct closing *closing, const char *group, uint64_t application)
+{
+    int failed = json_array_append_new(json_object_get(closing->closure, group),
                                        json_integer((json_int_t)application));
     KZ_ASSERT(failed == 0);
 }
 
-static bool wishes_for(const struct kz_application_view *application, uint32_t kindergarten)
+static bool has_closing_wish(const struct closing *closing,
+                             const struct kz_application_view *application)
 {
-    for (unsigned i = 0; i < KZ_WISHES_MAX; i++)
-        if (application->wishes[i] == kindergarten) return true;
+    for (unsigned i = 0; i < KZ_WISHES_MAX && application->wishes[i] != 0; i++)
+        if (is_closing(closing, application->wishes[i])) return true;
     return false;
 }
 
-static bool has_other_open_wish(const struct kz_machine *machine,
-                                const struct kz_application_view *application, uint32_t closing)
+static bool has_other_open_wish(const struct closing *closing,
+                                const struct kz_application_view *application)
 {
     struct kz_kindergarten_fields other;
 
-    for (unsigned i = 0; i < KZ_WISHES_MAX; i++) {
+    for (unsigned i = 0; i < KZ_WISHES_MAX && application->wishes[i] != 0; i++) {
         uint32_t wish = application->wishes[i];
-        if (wish != 0 && wish != closing && kz_machine_kindergarten(machine, wish, &other) &&
+        if (!is_closing(closing, wish) && kz_machine_kindergarten(closing->machine, wish, &other) &&
             other.open)
             return true;
     }
     return false;
 }
 
-/* Adds APPLICATION to each group of CLOSURE that it belongs to. */
-static void classify(json_t *closure, const struct kz_machine *machine,
-                     const struct kz_application_view *application, uint32_t closing)
+/* Adds APPLICATION to each group of the response that it belongs to. */
+static void classify(const struct closing *closing, const struct kz_application_view *application)
 {
     uint64_t number = application->number;
+    bool attends = is_closing(closing, application->attends);
 
-    if (application->kindergarten == closing) add(closure, "referred", number);
-    if (application->attends == closing) add(closure, "attending", number);
-    if (application->destination == closing) add(closure, "arriving", number);
-    if (!wishes_for(application, closing)) return;
+    if (is_closing(closing, application->kindergarten)) add(closing, "referred", number);
+    if (attends) add(closing, "attending", number);
+    if (is_closing(closing, application->destination)) add(closing, "arriving", number);
+    if (!has_closing_wish(closing, application)) return;
     if (application->attends != 0) {
-        if (application->destination == 0) add(closure, "movers", number);
+        if (application->destination == 0 && !attends) add(closing, "movers", number);
     } else if (application->state != KZ_REFERRED && application->state != KZ_ENROLLED &&
                application->state != KZ_WITHDRAWN) {
-        add(closure, "wishing", number);
-        if (!has_other_open_wish(machine, application, closing)) add(closure, "stranded", number);
+        add(closing, "wishing", number);
+        if (!has_other_open_wish(closing, application)) add(closing, "stranded", number);
     }
 }
 
-json_t *kz_view_closure(const struct kz_view *view, uint32_t kindergarten)
+json_t *kz_view_closure(const struct kz_view *view, struct kz_closure_scope scope)
 {
     const struct kz_machine *machine = view->machine;
     struct kz_kindergarten_fields fields;
+    struct kz_kindergarten_fields part;
     struct kz_application_view application;
     uint64_t number = 0;
+    uint32_t cursor = 0;
 
-    if (!kz_machine_kindergarten(machine, kindergarten, &fields)) return NULL;
-    json_t *closure =
-        json_pack("{sI sI sI s[] s[] s[] s[] s[] s[]}", "index",
-                  (json_int_t)kz_machine_applied(machine), "kindergarten", (json_int_t)kindergarten,
-                  "free_places", count_free_places(machine, kindergarten), "referred", "attending",
-                  "arriving", "movers", "wishing", "stranded");
+    if (!kz_machine_kindergarten(machine, scope.kindergarten, &fields)) return NULL;
+    struct closing closing = {.machine = machine, .numbers = json_object()};
+    closing.closure = json_pack("{sI sI si s[] s[] s[] s[] s[] s[]}", "index",
+                                (json_int_t)kz_machine_applied(machine), "kindergarten",
+                                (json_int_t)scope.kindergarten, "free_places", 0, "referred",
+                                "attending", "arriving", "movers", "wishing", "stranded");
+    if (scope.has_all_sections) {
+        while (kz_sections_next_part(view->changes, machine, scope.kindergarten, &cursor, &part))
+            if (part.open) include(&closing, part.kindergarten, scope.is_ordinary_only);
+    } else {
+        include(&closing, scope.kindergarten, scope.is_ordinary_only);
+    }
     while ((number = kz_machine_next_application_in(machine, fields.territory, number)) != 0)
-        if (kz_machine_application(machine, number, &application))
-            classify(closure, machine, &application, kindergarten);
-    return closure;
+        if (kz_machine_application(machine, number, &application) &&
+            (!scope.is_ordinary_only || application.queue.kind == KZ_ORDINARY))
+            classify(&closing, &application);
+    json_decref(closing.numbers);
+    return closing.closure;
+}
+
+/* ---- Attendance ---- */
+
+static bool is_wish(const struct kz_step *step, const void *context)
+{
+    (void)context;
+    return step->type == KZ_WISH;
+}
+
+static json_t *attending_child(const struct kz_view *view, uint64_t number)
+{
+    struct kz_application_view child;
+    bool exists = kz_machine_application(view->machine, number, &child);
+    json_t *wishes = json_array();
+
+    KZ_ASSERT(exists && child.attends != 0);
+    for (unsigned i = 0; i < KZ_WISHES_MAX && child.wishes[i] != 0; i++)
+        (void)json_array_append_new(wishes, json_integer(child.wishes[i]));
+    const struct kz_step *wish =
+        child.wishes[0] == 0 ? NULL : kz_last_step_find(view->changes, &child, is_wish, NULL);
+    return json_pack("{sI sI si ss ss sb so sI}", "application", (json_int_t)number, "attends",
+                     (json_int_t)child.attends, "birth_year", (int)child.queue.birth_year, "kind",
+                     kz_enum_name(&kz_kind_names, child.queue.kind), "category",
+                     kz_enum_name(&kz_category_names, child.category), "in_transfer",
+                     child.destination != 0, "wishes", wishes, "wish_entry",
+                     (json_int_t)(wish == NULL ? 0 : wish->index));
+}
+
+json_t *kz_view_attendance(const struct kz_view *view, uint32_t kindergarten)
+{
+    const struct kz_machine *machine = view->machine;
+    struct kz_kindergarten_fields part;
+    json_t *list = json_array();
+    uint32_t cursor = 0;
+
+    while (kz_sections_next_part(view->changes, machine, kindergarten, &cursor, &part)) {
+        uint64_t number = 0;
+        for (uint32_t i = 0; i < kz_machine_children(machine, part.kindergarten,
+                                                     KZ_CHILDREN_ATTENDING, i, &number, 1);
+             i++)
+            (void)json_array_append_new(list, attending_child(view, number));
+    }
+    return json_pack("{sI so}", "index", (json_int_t)kz_machine_applied(machine), "attending",
+                     list);
 }

@@ -53,6 +53,8 @@ def record_of(scene, row, application):
     match action := action_of(row):
         case _ if action in COMMANDS:
             return action, COMMANDS[action] | {"application": application.number, "child": secrets.token_hex(16)}
+        case "reassign":
+            return "leave", {"application": application.number}
         case "applications":
             return "application", NEW_CHILD | {"category": "general", "child": secrets.token_hex(16),
                                                "secret_hash": secrets.token_hex(32)}

@@ -18,7 +18,17 @@ void kz_get_stored_kindergartens(struct kz_call *call)
 void kz_get_closure(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    kz_reply(call, 200, kz_view_closure(&view, (uint32_t)call->numbers[0]));
+    char scope[16] = "";
+    struct kz_closure_scope wanted = {.kindergarten = (uint32_t)call->numbers[0]};
+    bool is_read = kz_http_query_text(call->request->query, "scope", scope, sizeof scope);
+
+    wanted.has_all_sections = strcmp(scope, "whole") == 0;
+    wanted.is_ordinary_only = strcmp(scope, "ordinary") == 0;
+    if (is_read && (scope[0] == '\0' || wanted.has_all_sections || wanted.is_ordinary_only)) {
+        kz_reply(call, 200, kz_view_closure(&view, wanted));
+    } else {
+        kz_reply_error(call, "invalid", "scope: must be whole or ordinary");
+    }
 }
 
 /* Returns true if the body has no `seen`, or if it has the name and the state of CURRENT. */
