@@ -3,6 +3,7 @@
  * other live ones are found by querying the state of every possible application number. */
 #include "client/cli/commands/closure_report.h"
 
+#include "client/cli/commands/section_report.h"
 #include "statemachine/record/record.h"
 
 #include <inttypes.h>
@@ -227,6 +228,7 @@ void kz_closure_report(struct kezek_connection *connection, const struct kz_clos
     if (closure->has_places)
         (void)fprintf(stderr, "  free places that were retracted: %" PRIu64 "\n",
                       closure->places.count);
+    kz_section_report_closure(connection, survey.territory, survey.kindergarten);
     survey.open = json_object();
     read_open_kindergartens(&survey);
     for (uint16_t year = KZ_BIRTH_YEAR_MIN; year <= KZ_BIRTH_YEAR_MAX; year++) {

@@ -7,6 +7,7 @@
 #include "client/cli/arguments/when_option.h"
 #include "client/cli/commands/closure_report.h"
 #include "client/cli/commands/revocation.h"
+#include "client/cli/commands/section_report.h"
 #include "client/common/json/application_date_checks.h"
 #include "client/common/protocol/messages.h"
 #include "statemachine/base/hex.h"
@@ -35,6 +36,8 @@ struct command_builder {
     struct actors actors;            /* For `actor set`, the actors before the command. */
     struct kz_closure closure;       /* For `kindergarten set`, the state before the command. */
     struct kz_free_places remaining; /* For `revoke`, the kindergarten's other free places. */
+    /* For `details set` and `details remove`, the stored section before the command. */
+    struct kz_details_section section;
     /* The required options that are missing, in the form ", --birth-year, --kind". */
     char missing[NAMES_SIZE];
     /* The generated secret code for the family's receipt, or empty if none was generated. */
@@ -385,6 +388,8 @@ static void warn(const struct command_builder *builder, const struct kezek_outco
     kz_cli_warn_of_twin(builder->connection, command);
     kz_free_places_warn_of_attend(builder->connection, command);
     kz_revocation_warn(&builder->remaining);
+    if (strcmp(command->type, "details") == 0 && !outcome->repeated)
+        kz_section_report_details(command, builder->section);
     if (!outcome->repeated)
         kz_closure_report(builder->connection, &builder->closure, outcome->index);
     if (builder->has_territory && !builder->territory.halted && command->halted) {
@@ -434,6 +439,9 @@ int kz_cli_entry(const struct cli *cli, const struct subcommand *self)
         code = kz_revocation_prepare(builder.connection, &builder.command, &builder.remaining);
     if (code == EXIT_OK && strcmp(self->entry_type, "kindergarten") == 0)
         builder.closure = kz_closure_prepare(builder.connection, &builder.command);
+    if (code == EXIT_OK && strcmp(self->entry_type, "details") == 0)
+        builder.section = kz_section_report_read(builder.connection, builder.command.territory,
+                                                 builder.command.kindergarten);
     if (code == EXIT_OK) {
         struct kezek_outcome outcome = *kezek_submit(builder.connection, &builder.command);
         code = report_outcome(&builder, &outcome);
