@@ -18,6 +18,7 @@ foreach(name
         calendar
         city
         desk
+        dividing
         kindergartens
         ledger_download
         mistakes

@@ -6,7 +6,7 @@ import { dividing as words, kindergartens } from "words/kindergartens";
 
 import { Problem } from "../data/ask";
 import { grantSections } from "../invitations/sectionRights";
-import { KINDERGARTEN_TEXTS, kindergartenFaults, languagesOf, tidy } from "./content";
+import { isLanguageCode, KINDERGARTEN_TEXTS, kindergartenFaults, languagesOf, tidy } from "./content";
 import { type Author, createNext, readKindergartens } from "./create";
 import { saveDetails, saveKindergarten } from "./saving";
 import type { Content, StoredKindergartens } from "./stored";
@@ -21,16 +21,18 @@ export interface Addition {
   languages: string[];
 }
 
-/** How often the list is read again because somebody else was quicker. */
+/** How often the list is read again because somebody else was quicker, or is writing the same kindergarten. */
 const CONFLICTS_MAX = 10;
 
 /** Returns the details of WHOLE's parent after ADDITION, or undefined if it has them. Throws: a Problem. */
 function parentContent({ parent, unfinished }: Whole, { keeper, languages }: Addition): Content | undefined {
+  const invalid = new Problem("invalid", words.bad_details, 400);
+  if (![keeper, ...languages].every(isLanguageCode)) throw invalid;
   const named = languagesOf(parent.content);
   const all = languagesOf({ languages: [...named, keeper, ...languages, ...unfinished.map(({ language }) => language)] });
   if (sectionOf(parent.content) && all.length === named.length) return undefined;
   const content = { ...tidy(parent.content, KINDERGARTEN_TEXTS), languages: all, section: { parent: parent.kindergarten, language: keeper } };
-  if (kindergartenFaults(content).length > 0) throw new Problem("invalid", words.bad_details, 400);
+  if (kindergartenFaults(content).length > 0) throw invalid;
   return content;
 }
 
@@ -69,7 +71,8 @@ export async function addSections(author: Author, addition: Addition): Promise<W
     try {
       if (!(await advance(author, list, whole, addition))) return whole;
     } catch (problem) {
-      if (!(problem instanceof Problem) || !["conflict", "changed"].includes(problem.type)) throw problem;
+      if (!(problem instanceof Problem) || !["conflict", "changed", "busy"].includes(problem.type)) throw problem;
+      if (problem.type === "busy") await new Promise((resolve) => setTimeout(resolve, 1000 * (problem.wait || 1)));
       conflicts++;
     }
   }

@@ -1,23 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Closes a kindergarten after showing whom that affects, or reopens it. */
+/** Closes a kindergarten or one of its sections after showing whom that affects, or reopens it. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { button, network, table } from "words";
+import { button, table } from "words";
 import { closing as words } from "words/kindergartens";
 
-import { ask, Problem, useAsk } from "../data/ask";
+import { ask, useAsk } from "../data/ask";
 import { save } from "../data/files";
 import type { Schemas } from "../data/schemas";
 import { Button, Way } from "../parts/button";
-import { Failed } from "../parts/failed";
+import { Pending } from "../parts/failed";
 import { sheetOf } from "../register/sheet";
 import { Refused } from "../staff/refused";
 import { count, t } from "../words/say";
-import { isSame } from "./content";
-import { type Author, readKindergartens } from "./create";
+import { isSame, languageName } from "./content";
+import { type Author, readWhole } from "./create";
 import { Heading } from "./heading";
 import { saveKindergarten, useSaving } from "./saving";
 import type { StoredKindergarten } from "./stored";
+import { partsOf, sectionTitle, type Whole } from "./whole";
 
 const GROUPS = ["referred", "attending", "arriving", "wishing", "stranded", "movers"] as const;
 type Closure = Schemas["Closure"];
@@ -28,34 +29,41 @@ const lossesOf = ({ free_places, arriving }: Closure): unknown => [free_places, 
 
 interface ClosingProps {
   author: Author;
-  stored: StoredKindergarten;
+  whole: Whole;
+  /** The number of the only section to close or reopen. */
+  section?: number;
   onDone: (said?: string) => void;
 }
 
-export function Closing({ author, stored: first, onDone }: ClosingProps): JSX.Element {
-  const [stored] = useState(first);
-  const { kindergarten, name, open } = stored;
-  const path = `kindergartens/${kindergarten}/closure`;
+export function Closing({ author, whole: first, section, onDone }: ClosingProps): JSX.Element {
+  const [whole] = useState(first);
+  const { parent, sections } = whole;
+  const kindergarten = section ?? parent.kindergarten;
+  const concernedOf = (one: Whole): StoredKindergarten[] => partsOf(one).filter((part) => section === undefined || part.kindergarten === section);
+  const open = concernedOf(whole).some((part) => part.open);
+  const name = section ? sectionTitle(whole, section) : parent.name;
+  const path = `kindergartens/${kindergarten}/closure${section ? "" : "?scope=whole"}`;
   const asked = useAsk<Closure>(open ? path : null, { authorize: author.session.authorize });
   const [hasChanged, setChanged] = useState(false);
   const saving = useSaving();
 
   async function toggle(): Promise<void> {
-    const current = (await readKindergartens(author.session, stored.territory)).kindergartens.find((one) => one.kindergarten === kindergarten);
-    if (!current) throw new Problem("busy", network.busy);
-    if (current.open && asked.value) {
+    const left = concernedOf(await readWhole(author.session, parent)).filter((part) => part.open === open);
+    if (left.length > 0 && asked.value) {
       const closure = await ask<Closure>(path, { authorize: author.session.authorize });
       asked.take(closure);
       if (!isSame(lossesOf(closure), lossesOf(asked.value))) return setChanged(true);
     }
-    if (current.open === open) await saveKindergarten(author, current, { open: !open });
+    for (const part of left) await saveKindergarten(author, part, { open: !open });
     onDone(t(open ? words.closed : words.reopened, { name }));
   }
   return (
     <section>
       <Heading title={t(open ? words.close : words.reopen, { name })} onBack={onDone} />
-      <p>{open ? words.intro : words.reopen_intro}</p>
-      {open && !asked.value && (asked.problem ? <Failed {...asked} /> : <p role="status">{network.loading}</p>)}
+      <p>{words[`${open ? "intro" : "reopen_intro"}${section ? "_section" : ""}`]}</p>
+      {!section && sections.length > 0 && <p class="note">{t(words.all_sections, { languages: sections.map(({ language }) => languageName(language, parent.content)).join(", ") })}</p>}
+      {open && section === parent.kindergarten && <p class="notice note">{words.special_too}</p>}
+      {open && !asked.value && <Pending {...asked} />}
       {asked.value && <Effects closure={asked.value} kindergarten={kindergarten} />}
       {hasChanged && (
         <p class="notice note" role="alert">

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { KINDERGARTEN_TEXTS, kindergartenFaults, phoneFaults, rebase, territoryFaults, tidy, tidyTerritory } from "./content";
+import { KINDERGARTEN_TEXTS, kindergartenFaults, languageName, languagesOf, phoneFaults, rebase, territoryFaults, tidy, tidyTerritory } from "./content";
 import { excessOf, keyOf, shortNameOf } from "./names";
 
 test("tidying keeps unknown keys and other languages, and drops only what is empty", () => {
@@ -16,6 +16,13 @@ test("what the gateway would refuse is found with its field", () => {
   assert.deepEqual(kindergartenFaults({ address: "ә".repeat(300), later: "x".repeat(2500) }), [["", "size"]]);
   assert.deepEqual(territoryFaults({ url: "www.bilim.kz", birth_years: { from: 2025, to: 2021 } }).map(String), ["url,url", "birth_years,years"]);
   assert.deepEqual(territoryFaults({ url: "https://bilim.kz", birth_years: { from: 2021, to: 2021 } }), []);
+});
+
+test("any language and a known profile are valid, and a language's name needs a code", () => {
+  const content = { languages: ["sah", "uz", "kk"], language_names: [{ language: "sah", name: "Yakut" }], groups: [{ name: "A", language: "sah", kind: "correctional", profile: "sight" }] };
+  assert.deepEqual([kindergartenFaults(content), languagesOf(content), languageName("sah", content)], [[], ["kk", "uz", "sah"], "Yakut"]);
+  const wrong = { languages: ["kz"], language_names: [{ name: "Yakut" }], groups: [{ name: "A", profile: "other" }] };
+  assert.deepEqual(kindergartenFaults(wrong).map(String), ["languages,languages", "language_names,language_names", "groups.0,group"]);
 });
 
 test("a new telephone number needs five digits, and a stored one may stay", () => {

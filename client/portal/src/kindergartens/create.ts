@@ -7,6 +7,7 @@ import { kindergartenRequest } from "../record/kindergartenRequest";
 import type { Actor } from "../staff/answers";
 import { prepareWrite, type Session } from "../staff/session";
 import { type StoredKindergarten, type StoredKindergartens, storedPath } from "./stored";
+import { findWhole, type Whole } from "./whole";
 
 export interface Author {
   session: Session;
@@ -16,6 +17,13 @@ export interface Author {
 /** Throws: a Problem. */
 export const readKindergartens = (session: Session, territory: number): Promise<StoredKindergartens> =>
   ask<StoredKindergartens>(storedPath(territory), { authorize: session.authorize });
+
+/** Returns the present state of the kindergarten with this parent. Throws: a Problem. */
+export async function readWhole(session: Session, { territory, kindergarten }: Pick<StoredKindergarten, "territory" | "kindergarten">): Promise<Whole> {
+  const whole = findWhole((await readKindergartens(session, territory)).kindergartens, kindergarten);
+  if (!whole) throw new Problem("busy", network.busy, 503); // The gateway is behind.
+  return whole;
+}
 
 /** Creates a kindergarten under the next number of SEEN. Throws: a Problem, of the type `conflict` if any kindergarten has
  * taken that number since SEEN was read. */

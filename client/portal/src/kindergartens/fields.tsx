@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The form fields for the values of a `details` entry. Each edits the stored value in place, so unknown keys are kept. */
 import type { ComponentChildren, JSX } from "preact";
-import { kind, speech } from "words";
+import { speech } from "words";
 import { fact, fault, kindergartens as words } from "words/kindergartens";
 
 import { Button } from "../parts/button";
 import { Errors, type useErrors } from "../parts/errors";
 import { Field } from "../parts/field";
-import { Select } from "../parts/select";
 import { Refused } from "../staff/refused";
-import { begin, t } from "../words/say";
-import { type Faults, GROUP_COUNT_MAX, groupsOf, isObject, languageOf, LANGUAGES, languagesOf, stringOf, type TextKey } from "./content";
+import { t } from "../words/say";
+import { type Faults, isObject, languageOf, LANGUAGES, stringOf, type TextKey } from "./content";
 import { useSaving } from "./saving";
 import type { Content } from "./stored";
 
@@ -25,6 +24,9 @@ export const errorsOf = (faults: Faults): { id: string; text: string }[] =>
 
 /** Returns a number for digits, and any other text as it is, so that the validation can refuse it. */
 export const numberOf = (text: string): unknown => (/^[1-9]\d*$/.test(text.trim()) ? Number(text) : text.trim() || undefined);
+
+/** Moves the focus to a field that the current change is about to show. */
+export const focusLater = (id: string): void => void requestAnimationFrame(() => document.getElementById(id)?.focus());
 
 interface TextProps {
   id: string;
@@ -41,7 +43,7 @@ export function TextField({ id, label, value, isTranslatable, onChange, ...notes
   const text = stringOf(value);
   function translate(): void {
     onChange(text ? { [languageOf(text)]: text } : {});
-    requestAnimationFrame(() => document.getElementById(id)?.focus());
+    focusLater(id);
   }
   if (isObject(value)) {
     return (
@@ -81,76 +83,6 @@ export interface ContentProps {
 export function TextFields({ keys, hints = {}, content, errorOf, onChange }: ContentProps & { keys: readonly TextKey[]; hints?: { [key in TextKey]?: string } }): JSX.Element {
   const fieldOf = (key: TextKey): TextProps => ({ id: key, label: fact[key], hint: hints[key], error: errorOf(key), value: content[key], onChange: (value) => onChange({ [key]: value }) });
   return <>{keys.map((key) => <TextField key={key} {...fieldOf(key)} isTranslatable={key !== "phone" && key !== "url"} />)}</>;
-}
-
-export function LanguageFields({ content, errorOf, onChange }: ContentProps): JSX.Element {
-  const chosen = languagesOf(content);
-  return (
-    <fieldset class="chips" id="languages">
-      <legend>{fact.languages}</legend>
-      {errorOf("languages") && <p class="error">{errorOf("languages")}</p>}
-      <div class="wide">
-        {LANGUAGES.map((one) => (
-          <label key={one}>
-            <input
-              type="checkbox"
-              checked={chosen.includes(one)}
-              onChange={() => onChange({ languages: chosen.includes(one) ? chosen.filter((other) => other !== one) : [...chosen, one] })}
-            />
-            <span>{begin(speech[one])}</span>
-          </label>
-        ))}
-      </div>
-    </fieldset>
-  );
-}
-
-const KINDS = [
-  { value: "ordinary", label: kind.ordinary },
-  { value: "correctional", label: kind.correctional },
-];
-const SPOKEN = [{ value: "", label: words.not_given }, ...LANGUAGES.map((one) => ({ value: one as string, label: speech[one] }))];
-
-export function GroupFields({ content, errorOf, onChange }: ContentProps): JSX.Element {
-  const groups = groupsOf(content);
-  function add(): void {
-    onChange({ groups: [...groups, {}] });
-    requestAnimationFrame(() => document.getElementById(`groups.${groups.length}`)?.focus());
-  }
-  function remove(group: Content): void {
-    onChange({ groups: groups.filter((one) => one !== group) });
-    document.getElementById("groups")?.focus();
-  }
-  return (
-    <div class="field" id="groups" tabIndex={-1}>
-      <h3>{fact.groups}</h3>
-      <p class="quiet">{words.groups_hint}</p>
-      {groups.map((group, i) => {
-        const id = `groups.${i}`;
-        const change = (part: Content): void => onChange({ groups: groups.map((one) => (one === group ? { ...one, ...part } : one)) });
-        return (
-          <div key={i} class="card edged note" role="group" aria-label={labelOf(id)}>
-            <b>{labelOf(id)}</b>
-            <TextField id={id} label={fact.group_name} error={errorOf(id)} value={group.name} onChange={(name) => change({ name })} />
-            <div class="pairs">
-              <Field id={`${id}-year`} label={fact.birth_year} digits value={stringOf(group.birth_year)} onInput={(text) => change({ birth_year: numberOf(text) })} />
-              <Field id={`${id}-capacity`} label={fact.capacity} digits value={stringOf(group.capacity)} onInput={(text) => change({ capacity: numberOf(text) })} />
-              <Select id={`${id}-kind`} label={fact.kind} value={stringOf(group.kind) || "ordinary"} options={KINDS} onChange={(one) => change({ kind: one })} />
-              <Select id={`${id}-language`} label={fact.language} value={stringOf(group.language)} options={SPOKEN} onChange={(one) => change({ language: one || undefined })} />
-            </div>
-            <button type="button" class="plain note" onClick={() => remove(group)}>
-              {words.remove_group}
-            </button>
-          </div>
-        );
-      })}
-      {groups.length < GROUP_COUNT_MAX && (
-        <Button icon="plus" onClick={add}>
-          {words.add_group}
-        </Button>
-      )}
-    </div>
-  );
 }
 
 /** Calls ON_SAVE if the form has no errors, and shows the Problem that it throws. */

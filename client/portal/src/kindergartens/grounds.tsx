@@ -10,12 +10,10 @@ import { Button } from "../parts/button";
 import { Select } from "../parts/select";
 import { begin, t } from "../words/say";
 import { GROUND_COUNT_MAX, PRIVILEGES, storedGroundsOf } from "./content";
-import { type ContentProps, labelOf, TextField } from "./fields";
+import { type ContentProps, focusLater, labelOf, TextField } from "./fields";
 import type { Content } from "./stored";
 
 const CATEGORIES = PRIVILEGES.map((value) => ({ value, label: begin(categories[value]) }));
-
-const focusLater = (id: string): void => void requestAnimationFrame(() => document.getElementById(id)?.focus());
 
 interface GroundProps {
   id: string;

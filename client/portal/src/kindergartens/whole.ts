@@ -4,8 +4,11 @@
  * While a section is being added, its name ends with a mark such as "[12: kk+ru]": the parent, the parent's language and
  * its own. The entry that opens it removes the mark. Any browser can therefore tell an unfinished section from one that
  * was closed on purpose, even before it has details. */
+import { section as words } from "words";
+
 import { speech as kazakh } from "../../../common/i18n/kk.json";
-import { isLanguageCode, isObject, languageNamesOf, languagesOf, versionsOf } from "./content";
+import { t } from "../words/say";
+import { isLanguageCode, isObject, languageName, languageNamesOf, languagesOf, versionsOf } from "./content";
 import { fitted } from "./names";
 import type { Content, StoredKindergarten } from "./stored";
 
@@ -42,6 +45,12 @@ export function sectionName(parent: Pick<StoredKindergarten, "kindergarten" | "n
   const name = (kazakh as Record<string, string>)[language] ?? versionsOf(own)[0] ?? language;
   const mark = keeper ? ` [${parent.kindergarten}: ${keeper}+${language}]` : "";
   return fitted(parent.name, ` (${name.length > LANGUAGE_NAME_LENGTH_MAX ? language : name})${mark}`);
+}
+
+/** Returns the name under which people know the part KINDERGARTEN of a kindergarten. */
+export function sectionTitle({ parent: { name, content }, sections }: Whole, kindergarten: number): string {
+  const section = sections.find(({ stored }) => stored.kindergarten === kindergarten);
+  return section ? t(words.title, { name, language: languageName(section.language, content) }) : name;
 }
 
 /** Returns the kindergartens of the ledger that are the parts of WHOLE, without the unfinished ones. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For administrators: the kindergartens of a territory, and the details of its department. */
 import type { JSX } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
 import { network } from "words";
 import { kindergartens as words } from "words/kindergartens";
 
@@ -9,11 +9,13 @@ import { useAsk } from "../../data/ask";
 import { save } from "../../data/files";
 import { Closing } from "../../kindergartens/closing";
 import { Department } from "../../kindergartens/department";
+import { Dividing } from "../../kindergartens/dividing";
 import { Editor } from "../../kindergartens/editor";
 import { List } from "../../kindergartens/list";
 import { tableOf } from "../../kindergartens/sheet/export";
 import type { ImportProps } from "../../kindergartens/sheet/importing";
 import { type StoredKindergartens, storedPath } from "../../kindergartens/stored";
+import { wholesOf } from "../../kindergartens/whole";
 import { Way } from "../../parts/button";
 import { Failed, NotLoaded } from "../../parts/failed";
 import { useLater } from "../../parts/later";
@@ -30,13 +32,14 @@ export function Page(): JSX.Element {
   );
 }
 
-type View = { part: "list"; said?: string } | { part: "edit" | "toggle"; kindergarten?: number } | { part: "department" | "import" };
+type View = { part: "list"; said?: string } | { part: "edit" | "toggle" | "divide"; parent?: number; section?: number } | { part: "department" | "import" };
 
 function Kindergartens({ session, actor, territory, refresh }: Scope): JSX.Element {
   const asked = useAsk<StoredKindergartens>(storedPath(territory.territory), { authorize: session.authorize });
   const [view, show] = useState<View>({ part: location.hash === "#department" ? "department" : "list" });
   const status = useRef<HTMLParagraphElement>(null);
   const list = asked.value;
+  const wholes = useMemo(() => wholesOf(list?.kindergartens ?? []), [list]);
   const author = { session, actor };
 
   function onDone(said?: string): void {
@@ -46,12 +49,16 @@ function Kindergartens({ session, actor, territory, refresh }: Scope): JSX.Eleme
     requestAnimationFrame(() => status.current?.focus());
   }
   if (!list) return asked.problem ? <Failed {...asked} /> : <p role="status">{network.loading}</p>;
-  const stored = list.kindergartens.find(({ kindergarten }) => "kindergarten" in view && kindergarten === view.kindergarten);
+  const whole = wholes.find(({ parent }) => "parent" in view && parent.kindergarten === view.parent);
+  const divide = (parent?: number): void => show({ part: "divide", parent });
   const download = (): void => save(new Blob([sheetOf(tableOf(list.kindergartens))], { type: "text/csv" }), `kezek-kindergartens-${list.territory}.csv`);
   return (
     <>
-      {view.part === "edit" && <Editor author={author} list={list} stored={stored} onDone={onDone} onToggle={() => show({ ...view, part: "toggle" })} />}
-      {view.part === "toggle" && stored && <Closing author={author} stored={stored} onDone={onDone} />}
+      {view.part === "edit" && (
+        <Editor author={author} list={list} whole={whole} onDone={onDone} onToggle={(section) => show({ ...view, part: "toggle", section })} onDivide={() => divide(view.parent)} />
+      )}
+      {view.part === "toggle" && whole && <Closing author={author} whole={whole} section={view.section} onDone={onDone} />}
+      {view.part === "divide" && whole && <Dividing author={author} whole={whole} onDone={onDone} />}
       {view.part === "department" && <Department author={author} list={list} onDone={onDone} />}
       {view.part === "import" && <LaterImport author={author} list={list} onRead={asked.take} onDone={onDone} />}
       {view.part === "list" && (
@@ -78,7 +85,7 @@ function Kindergartens({ session, actor, territory, refresh }: Scope): JSX.Eleme
       )}
       {/* The list stays mounted, so that its search survives an edit. */}
       <div hidden={view.part !== "list"}>
-        <List all={list.kindergartens} onEdit={(kindergarten) => show({ part: "edit", kindergarten })} />
+        <List all={wholes} onEdit={(parent) => show({ part: "edit", parent })} onDivide={list.has_details ? divide : undefined} />
       </div>
     </>
   );
