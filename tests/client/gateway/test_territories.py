@@ -47,7 +47,10 @@ class Territories(unittest.TestCase):
         cls.load(*({"type": "territory", "territory": number, "name": name, "utc_offset_minutes": 300}
                    for number, (name, _) in TERRITORIES.items()))
         cls.load(*(cls.details(number, content) for number, (_, content) in TERRITORIES.items() if content),
-                 {"type": "kindergarten", "kindergarten": 9, "territory": 9, "name": "Балапан", "open": True})
+                 {"type": "kindergarten", "kindergarten": 9, "territory": 9, "name": "Балапан", "open": True},
+                 {"type": "kindergarten", "kindergarten": 10, "territory": 9, "name": "Балапан (орысша)", "open": True})
+        for number, language in (9, "kk"), (10, "ru"):
+            cls.load(cls.details(9, {"section": {"parent": 9, "language": language}}) | {"kindergarten": number})
 
     @staticmethod
     def details(territory: int, content: Json) -> Json:

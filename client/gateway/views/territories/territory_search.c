@@ -2,6 +2,7 @@
 /* Builds the short descriptions by which a person recognizes a territory among others. */
 #include "client/gateway/views/territories/territory_search.h"
 
+#include "client/replay/history/sections.h"
 #include "statemachine/base/assert.h"
 
 #define MERGERS_MAX         8 /* The details can name a cycle of mergers. */
@@ -47,7 +48,11 @@ static json_t *name_first_kindergartens(const struct kz_view *view, uint32_t ter
 
     while (json_array_size(names) < KINDERGARTENS_SHOWN &&
            kz_machine_next_kindergarten(view->machine, territory, &cursor, &kindergarten)) {
-        if (!kindergarten.open) continue;
+        uint32_t number = kindergarten.kindergarten;
+        /* An added section would repeat the name of its parent. */
+        if (!kindergarten.open ||
+            kz_sections_parent(view->changes, view->machine, number) != number)
+            continue;
         (void)json_array_append_new(names,
                                     json_stringn(kindergarten.name.bytes, kindergarten.name.size));
     }
