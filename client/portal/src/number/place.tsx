@@ -34,11 +34,11 @@ interface WhereProps {
 export function Where({ application, kindergarten, kindergartens, isFull }: WhereProps): VNode {
   const place = kindergartens.find(kindergarten);
   if (!place) return <Failed {...kindergartens} />;
-  const teaching = describeTeaching(place, application, { isBrief: kindergarten === application.family?.attends });
+  const teaching = describeTeaching(place, application, { isBrief: !isFull && !!application.family?.attends });
   return (
     <div class="where">
       <b>{kindergartens.nameOf(place.kindergarten)}</b>
-      {teaching && <span>{teaching}</span>}
+      {teaching && <small>{teaching}</small>}
       {place.address && <span>{address(place.address)}</span>}
       {place.phone && <a href={`tel:${place.phone.replace(/[^+\d]/g, "")}`}>{place.phone}</a>}
       {isFull && <About kindergarten={place} queue={application} />}

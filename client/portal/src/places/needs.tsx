@@ -53,7 +53,7 @@ export function useNeeds({ prefix = "", town, queue, isOwnDevice }: NeedsOptions
   const fields = (hasLanguages || hasProfiles) && (
     <>
       {hasLanguages && (
-        <fieldset class="chips">
+        <fieldset class="note">
           <legend>{places.language}</legend>
           {[...names].sort().map(([code, name]) => (
             <Checkbox

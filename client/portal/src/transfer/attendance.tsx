@@ -11,6 +11,8 @@ import { findNews } from "./news";
 export function Attendance({ application, family: { kindergartens }, changes }: Situation): VNode {
   const { attends, transfer } = application.family ?? {};
   const hasLeft = attends === null && findNews(changes)?.ending === "left";
+  // During a transfer, two screens have room only for the special groups of the destination.
+  const nameOf = (number: number) => (application.kind === "ordinary" ? labelOf(kindergartens, number, application) : kindergartens.nameOf(number));
   return (
     <>
       <h1 class="word" aria-live="polite">
@@ -19,7 +21,7 @@ export function Attendance({ application, family: { kindergartens }, changes }: 
       {!!attends && (
         <div class="present">
           <p>{transfer ? moving.for_now : moving.present}</p>
-          {transfer ? <p class="bold">{labelOf(kindergartens, attends, application)}</p> : <Where application={application} kindergarten={attends} kindergartens={kindergartens} />}
+          {transfer ? <p class="bold">{nameOf(attends)}</p> : <Where application={application} kindergarten={attends} kindergartens={kindergartens} />}
         </div>
       )}
     </>

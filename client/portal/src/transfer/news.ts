@@ -20,6 +20,7 @@ const ENDINGS: Record<string, Ending | null | undefined> = {
   own_enrolled: null,
   own_attended: null,
   own_place_recorded: null,
+  own_reassigned: null,
 };
 
 export interface News {
