@@ -30,6 +30,7 @@ foreach(name
         reconciliation
         restore
         ring
+        sections
         witnesses
         work)
     kz_acceptance(acceptance_${name} ${name} release)

@@ -67,11 +67,11 @@ class Town(portal.Town):
         lines = self.kezek("watch", "--from", first, "--to", last, "-o", "json", who="gateway")
         return [entry for entry in map(json.loads, lines.splitlines()) if entry["type"] not in OWN_TYPES]
 
-    def describe(self, territory: int, details: dict) -> None:
-        """Replaces the territory's public details."""
+    def describe(self, territory: int, details: dict, kindergarten: int = 0) -> None:
+        """Replaces the public details of the territory, or of one of its kindergartens."""
         file = self.directory / "details.json"
         file.write_text(json.dumps(details))
-        self.kezek("details", "set", territory, file)
+        self.kezek("details", "set", territory, file, *(["--kindergarten", kindergarten] if kindergarten else []))
 
     def write_as_portal(self, *words: object) -> dict:
         return self.write(*words, who="gateway")

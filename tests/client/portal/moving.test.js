@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { BLANK, FAMILY, reload, visit } from "./browser.js";
 import { openView, settle } from "./chromium.js";
+import "./languages.js";
 import { inspectScreens } from "./screens.js";
 import { accepted, called, CODE, family, NUMBER, town, waiting } from "./town.js";
 

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { BLANK, FAMILY, findBarriers, follow, PAGES, reload, visit } from "./browser.js";
 import { openView, settle } from "./chromium.js";
 import { languagesOf } from "./matrix.js";
-import { accepted, called, CODE, created, family, NUMBER, town, waiting } from "./town.js";
+import { accepted, called, CODE, created, family, NUMBER, town, waiting, withSections } from "./town.js";
 
 const TWIN = NUMBER + 1;
 const PAGE = `/ru/n/${NUMBER}`;
@@ -406,6 +406,10 @@ const STATES = [
   ["no-list", "waiting", { wishes: [] }, { addresses: [] }],
   ["no-address-after-lapse", "waiting", { lapse: LAPSE }, { addresses: [], history: ["rules", "own_lapsed"] }],
   ["passed-over-after-decision", "waiting", { passed_over: PASSED_OVER }, { history: DECIDED }],
+  ["changed-wishes", "waiting", { changed_wishes: [1] }, { history: DECIDED }],
+  ["mover-changed-wishes", "enrolled", { attends: 6, changed_wishes: [1] }, { addresses: [], history: ["rules", "own_transfer_cancelled"] }],
+  ["called-special", "called", { unused: 2 }, { own: { kind: "correctional" }, history: DECIDED }],
+  ["referred-special", "referred", REFERRAL, { own: { kind: "correctional" }, addresses: [], history: DECIDED }],
   ["by-turn-after-decision", "waiting", {}, { settings: { by_wishes: false }, history: DECIDED }],
   ["first-tomorrow", "waiting", {}, { settings: { by_wishes: false }, addresses: [], own: { sentence: "first_tomorrow" } }],
   ["no-code", "waiting", null, { settings: { by_wishes: false } }],
@@ -419,6 +423,7 @@ const STATES = [
   ["enrolled", "enrolled", { attends: 2, wishes: [] }],
   ["transfer-lapsed", "enrolled", { attends: 2 }, { addresses: [], history: ["rules", "own_transfer_cancelled"] }],
   ["transfer", "enrolled", { attends: 1, transfer: TRANSFER }, { history: DECIDED }],
+  ["transfer-special", "enrolled", { attends: 1, transfer: TRANSFER }, { own: { kind: "correctional" }, history: DECIDED }],
   ["transfer-confirmed", "enrolled", { attends: 1, transfer: { ...TRANSFER, confirmed: true } }],
   ["kindergarten-closed", "enrolled", { attends: 20 }, { addresses: [] }],
   ["left", "enrolled", { wishes: [] }, { history: ["department", "own_left"] }],
@@ -432,6 +437,11 @@ function makeState(state, details, { addresses, settings, own, history } = {}) {
   Object.assign(made.own, state !== "waiting" && called, { state, sentence: state }, own);
   made.own.family = details ? { ...made.own.family, attends: null, transfer: null, until: null, ...details } : undefined;
   for (const place of kindergartens) Object.assign(place, { name: LONG_NAME, address: "Бөгенбай батыр көшесі, 120", phone: "8 (7000) 0-00-10", open: place.kindergarten < 20 });
+  // Kindergartens 1 and 2 are the sections of one, and each lists two special groups.
+  const [kazakh, , , russian] = withSections("ru");
+  for (const [i, { section, taught_in }] of [kazakh, russian].entries()) {
+    Object.assign(kindergartens[i], { taught_in, groups: kazakh.groups, section: { ...section, name: LONG_NAME, title: `${LONG_NAME} (казахский язык)` } });
+  }
   answers.config.rules = 6;
   const time = "2026-11-24T07:00:00+05:00";
   answers[`applications/${NUMBER}/decisions`] = { decisions: [{ index: 1, type: "withdraw", time, reason: "Ұзақ себеп. ".repeat(40), quiet: false, kept_until: "2027-12-28" }] };
