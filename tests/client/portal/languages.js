@@ -49,7 +49,7 @@ test("a family sees each kindergarten once, and its languages filter the choices
   const answers = townWith();
   const act = async (page) => {
     await press(page, "Add a kindergarten");
-    assert.deepEqual(await offered(page), ["Айгөлек", "Балапан Балапан: Kazakh groups Балапан: Russian groups", "Күншуақ Language: Russian."]);
+    assert.deepEqual(await offered(page), ["Айгөлек", "Балапан Балапан: Kazakh groups Балапан: Russian groups", "Күншуақ Taught in: Russian."]);
     await page.getByText("Each language of a kindergarten uses one of your five choices.").waitFor();
     await page.getByLabel("Kazakh", { exact: true }).check();
     assert.deepEqual(await offered(page), ["Балапан (Kazakh groups)", "Айгөлек The language is not stated."]);
@@ -60,7 +60,7 @@ test("a family sees each kindergarten once, and its languages filter the choices
     await press(page, "Send the list");
     await page.getByText("We have your list.").waitFor();
     assert.deepEqual(answers[PATH].family.wishes, [1, 2]);
-    assert.deepEqual(await rowsOf(page, ".wanted .choice"), ["First choice Балапан (Kazakh groups)", "Second choice Күншуақ Language: Russian."]);
+    assert.deepEqual(await rowsOf(page, ".wanted .choice"), ["First choice Балапан (Kazakh groups)", "Second choice Күншуақ Taught in: Russian."]);
 
     // The list of free places and the picker below it share the languages.
     await page.show("/en/places/1");
@@ -87,9 +87,9 @@ test("a special queue has no sections, and the profile that a family chooses nev
   const both = "Балапан Special groups: speech, Kazakh; sight, Russian. You cannot choose the group here: a place may be in any of them.";
   const act = async (page) => {
     await press(page, "Add a kindergarten");
-    assert.deepEqual(await offered(page), ["Айгөлек", both, "Күншуақ Special group: speech, Russian."]);
+    assert.deepEqual(await offered(page), ["Айгөлек", both, "Күншуақ Special groups: speech, Russian."]);
     await page.selectOption("#new-profile", "sight");
-    assert.deepEqual(await offered(page), [both, "Айгөлек Special group: profile not stated. The language is not stated."]);
+    assert.deepEqual(await offered(page), [both, "Айгөлек Special groups: profile not stated. The language is not stated."]);
     await press(page, "Балапан");
     await press(page, "Send the list");
     await page.getByText("We have your list.").waitFor();
@@ -160,14 +160,14 @@ function nameTwoLanguages(answers) {
 
 /** Each has a name, a path, the arguments of townWith(), the pattern of its English page, what to press, and a change of the town. */
 const SCREENS = [
-  ["picker", `${PAGE}#wishes`, [{ wishes: [2] }], /Languages: Kazakh, Russian\. You cannot choose the group here/, "#wishes > .button", nameTwoLanguages],
+  ["picker", `${PAGE}#wishes`, [{ wishes: [2] }], /Taught in: Kazakh, Russian\. You cannot choose the group here/, "#wishes > .button", nameTwoLanguages],
   ["special-picker", `${PAGE}#wishes`, [{ wishes: [2] }, SPECIAL], /The profile is not sent anywhere/, "#wishes > .button"],
   ["places", "/places/1#2022-ordinary", [], /Балапан\s[^]*Kazakh groups\s+2 free places[^]*Russian groups\s+4 free places/],
-  ["town", "/town/1", [], /Kindergartens:\s3\s[^]*Балапан\s+Languages: Kazakh, Russian\.\s+Орталық[^]*special needs, sight, Russian/],
+  ["town", "/town/1", [], /Kindergartens:\s3\s[^]*Балапан\s+Taught in: Kazakh, Russian\.\s+Орталық[^]*special needs, sight, Russian/],
   ["closed-section", `${PAGE}#wishes`, [{ wishes: [4] }], /Балапан \(Russian groups\)\s+These groups are closed/, null, closeRussianSection],
   ["changed", `${PAGE}#wishes`, [{ wishes: [1], changed_wishes: [1] }], /Keep the list as it is/],
   ["passed-over", `${PAGE}#wishes`, [{ wishes: [3], passed_over: { date: "2026-11-24", kindergartens: [2, 4] } }], /had places: Күншуақ \(Russian\), Балапан \(Russian groups\)/],
-  ["called", PAGE, [{ wishes: [2] }, called], /Күншуақ\s+Language: Russian/],
+  ["called", PAGE, [{ wishes: [2] }, called], /Күншуақ\s+Taught in: Russian/],
   ["declining", `${PAGE}#place`, [REFERRAL, REFERRED], /back\?\s+Балапан \(Kazakh groups\)[^]*This language of the kindergarten will be removed/, ".body button"],
   ["special-referral", `${PAGE}#place`, [REFERRAL, { ...REFERRED, ...SPECIAL }], /Балапан\s+Special groups: speech[^]*clerk can revoke the referral/, ".body button"],
   ["attending", PAGE, [{ attends: 1 }, ENROLLED], /Балапан \(Kazakh groups\)[^]*another kindergarten or language/],

@@ -29,7 +29,7 @@ export function describeTeaching(one: Kindergarten, queue?: ChildOf, { isFiltere
   const options = optionsOf(one, queue);
   const names = listOptions(one, queue, isFiltered);
   return [
-    names && t(queue?.kind === "correctional" ? teaching.special : teaching.languages, { names, n: options.length }),
+    names && t(queue?.kind === "correctional" ? teaching.special : teaching.languages, { names }),
     options.length > 1 && !isBrief && teaching.any,
     isFiltered && options.some((option) => !option.taught_in) && teaching.no_language,
   ]
