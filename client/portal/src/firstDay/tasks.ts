@@ -13,12 +13,14 @@ import { t } from "../words/say";
 export const TASKS = ["department", "kindergartens", "holidays", "settings", "register", "clerks", "heads"] as const;
 export type Task = (typeof TASKS)[number];
 
+type Staffed = Pick<Row, "devices" | "incomplete">;
+
 /** A member is missing if it could not be read. */
 export interface Facts {
   territory?: Pick<Territory, "contacts" | "settings">;
   calendar?: Calendar;
-  /** The open kindergartens. */
-  kindergartens?: Pick<Row, "devices">[];
+  /** The open kindergartens. One with sections is listed once. */
+  kindergartens?: Staffed[];
   waitingCount?: number;
   clerkCount?: number;
 }
@@ -34,9 +36,10 @@ const required = (isDone: boolean): Status => status(isDone ? "done" : "todo");
 /** The warning looks only three months ahead, and some seasons have no holiday, so an empty year is checked too. */
 const hasHolidays = (calendar: Calendar): boolean => forgottenHolidays(calendar).length === 0 && !calendar.days_off.every(isWeekend);
 
-const countHeads = (rows: Pick<Row, "devices">[]): number => rows.filter(({ devices }) => devices > 0).length;
+/** A device that lacks a section cannot report its places, so it does not count. */
+const countHeads = (rows: Staffed[]): number => rows.filter(({ devices, incomplete = [] }) => devices > incomplete.length).length;
 
-function headsStatus(rows: Pick<Row, "devices">[]): Status {
+function headsStatus(rows: Staffed[]): Status {
   if (rows.length === 0) return status("blocked");
   const n = countHeads(rows);
   return n === rows.length ? status("done") : status("todo", t(words.some, { n, all: rows.length }));
@@ -70,6 +73,6 @@ export function statusOf(task: Task, { territory, calendar, kindergartens, waiti
 /** Whether a required task is known to be open in a territory that does not work yet. A territory works once it has a
  * head and a waiting child, so one head who never registers does not keep the list open. */
 export function isFirstDay(facts: Facts): boolean {
-  const isWorking = countHeads(facts.kindergartens ?? []) > 0 && facts.waitingCount !== 0;
+  const isWorking = facts.kindergartens?.some(({ devices }) => devices > 0) && facts.waitingCount !== 0;
   return facts.kindergartens !== undefined && !isWorking && TASKS.some((task) => statusOf(task, facts).state === "todo");
 }
