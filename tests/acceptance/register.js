@@ -380,7 +380,7 @@ test("a kindergarten's sections are told apart by the language, and a reload kee
       await press(page, wordsOf(language).register.compare);
       await page.click("#place summary");
     });
-    assert.deepEqual(await page.locator("#place-sections option").allInnerTexts(), ["", "Балапан (Kazakh groups)", "Балапан (Russian groups)"]);
+    assert.deepEqual(await page.locator("#place-sections option").allInnerTexts(), ["", "Kazakh", "Russian"]);
     await page.selectOption(`#section-${kazakh}-0`, String(russian));
     await proceed(page);
     await page.getByText(fill(words.ledger.spread_lists, { n: 1 })).waitFor();

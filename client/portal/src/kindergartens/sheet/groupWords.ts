@@ -8,7 +8,7 @@ import { type OwnName, readLanguages } from "./languageWords";
 
 /** The patterns apply to folded text. This one shows that a group is special, whereas a word such as "речь" alone does not. */
 export const SPECIAL =
-  /спец|коррекц|логопед|арнай|тузет|special|correction|нарушени|бузылыс|кемистиг|задержк|тежелу|по (зрению|слуху|речи)|речев(ая|ые)|слабовид|слабослыш|сурдо|тифло|аутиз|autis|disabilit|impair|(^|[^а-я])([от]нр|ффнр?|зпр|н?ода|дцп|рас|тмнр)([^а-я]|$)/;
+  /спец|коррекц|логопед|арнай|тузет|special|correction|нарушени\S* (реч|слух|зрен|опорно|интел)|сложн\S* нарушени|бузылыс|кемистиг|задержк|тежелу|по (зрению|слуху|речи)|речев(ая|ые)|слабовид|слабослыш|сурдо|тифло|аутиз|autis|disabilit|impair|(^|[^а-я])([от]нр|ффнр?|зпр|н?ода|дцп|рас|тмнр)([^а-я]|$)/;
 
 const PROFILE_WORDS: Record<Profile, RegExp> = {
   speech: / (логопед|реч([иь] |ев)|[от]нр |ффнр? |сойлеу|тил (кемис|бузыл)|speech)/,

@@ -6,11 +6,10 @@ import { useMemo, useState } from "preact/hooks";
 import { places as words } from "words/importing";
 
 import type { Kindergarten } from "../../data/answers";
-import { titleOf } from "../../data/sections";
 import { keep, recall } from "../../data/store";
 import { Select } from "../../parts/select";
 import { LongSelect } from "../../staff/longSelect";
-import { count, t } from "../../words/say";
+import { begin, count, t } from "../../words/say";
 import { shorten } from "../faults";
 import { groupBy } from "../layout/marks";
 import type { Ledger } from "../queue";
@@ -62,7 +61,7 @@ function AskedName({ id, question, places }: { id: string; question: NameQuestio
 
 function sectionOptions({ options, whole }: SectionQuestion): { value: number; label: string }[] {
   const labelOf = (value: number): string =>
-    value === EACH_SECTION ? words.each_section : value === SKIPPED ? words.skip : titleOf(whole.sections.find(({ kindergarten }) => kindergarten === value)!);
+    value === EACH_SECTION ? words.each_section : value === SKIPPED ? words.skip : begin(whole.sections.find(({ kindergarten }) => kindergarten === value)!.taught_in![0].name);
   return options.map((value) => ({ value, label: labelOf(value) }));
 }
 
@@ -77,6 +76,23 @@ function AskedSection({ id, question, places }: { id: string; question: SectionQ
   );
 }
 
+function SectionTable({ questions, places }: { questions: SectionQuestion[]; places: Places }): JSX.Element {
+  const [{ topic, whole }] = questions;
+  const prefix = topic === "place" ? `section-${whole.kindergarten}` : "section-wish";
+  const rest = questions.filter(({ answer }) => topic === "place" && answer === undefined);
+  return (
+    <>
+      {topic === "place" && <p class="bold note">{whole.name}</p>}
+      <Paged items={questions} Around={Table}>
+        {(question, i) => <AskedSection key={question.key} id={`${prefix}-${i}`} question={question} places={places} />}
+      </Paged>
+      {rest.length > 1 && (
+        <Select id={`${prefix}-all`} label={t(words.section_all, { name: whole.name, n: rest.length })} value={undefined} options={sectionOptions(rest[0])} onChange={(value: number) => places.answer(rest, value)} />
+      )}
+    </>
+  );
+}
+
 /** The children of one kindergarten can get one answer, so each kindergarten has a table of its own. All wishes share one. */
 function Sections({ places, topic }: { places: Places; topic: Topic }): JSX.Element | null {
   const tables = groupBy(places.sections.filter((one) => one.topic === topic), ({ whole }) => (topic === "place" ? whole.kindergarten : 0));
@@ -85,21 +101,7 @@ function Sections({ places, topic }: { places: Places; topic: Topic }): JSX.Elem
     <div id={`${topic}-sections`} class="note">
       <h4>{words[`${topic}_sections`]}</h4>
       <p>{words[`${topic}_sections_how`]}</p>
-      {[...tables].map(([number, questions]) => {
-        const rest = questions.filter(({ answer }) => topic === "place" && answer === undefined);
-        const [{ whole }] = questions;
-        return (
-          <div key={number}>
-            {topic === "place" && <p class="bold note">{whole.name}</p>}
-            <Paged items={questions} Around={Table}>
-              {(question, i) => <AskedSection key={question.key} id={`section-${number}-${i}`} question={question} places={places} />}
-            </Paged>
-            {rest.length > 1 && (
-              <Select id={`section-${number}-all`} label={t(words.section_all, { name: whole.name, n: rest.length })} value={undefined} options={sectionOptions(rest[0])} onChange={(value: number) => places.answer(rest, value)} />
-            )}
-          </div>
-        );
-      })}
+      <Paged items={[...tables]}>{([number, questions]) => <SectionTable key={number} questions={questions} places={places} />}</Paged>
     </div>
   );
 }
