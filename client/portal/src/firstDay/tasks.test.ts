@@ -48,8 +48,8 @@ test("a head who never registers needs attention, but does not keep a working to
   assert.equal(isFirstDay({ ...READY, kindergartens: [{ devices: 0 }], waitingCount: 300 }), true);
 });
 
-test("a head whose only device lacks a section needs attention", () => {
+test("a head whose device lacks a section needs attention", () => {
   const incomplete = [{ key_hash: "", is_being_removed: false }];
-  assert.deepEqual([1, 2].map((devices) => statusOf("heads", { kindergartens: [{ devices, incomplete }] }).state), ["todo", "done"]);
+  assert.deepEqual([1, 2].map((devices) => statusOf("heads", { kindergartens: [{ devices, incomplete }] }).state), ["todo", "todo"]);
   assert.equal(isFirstDay({ ...READY, kindergartens: [{ devices: 1, incomplete }], waitingCount: 1 }), false);
 });

@@ -36,8 +36,8 @@ const required = (isDone: boolean): Status => status(isDone ? "done" : "todo");
 /** The warning looks only three months ahead, and some seasons have no holiday, so an empty year is checked too. */
 const hasHolidays = (calendar: Calendar): boolean => forgottenHolidays(calendar).length === 0 && !calendar.days_off.every(isWeekend);
 
-/** A device that lacks a section cannot report its places, so it does not count. */
-const countHeads = (rows: Staffed[]): number => rows.filter(({ devices, incomplete = [] }) => devices > incomplete.length).length;
+/** A kindergarten does not count while the approval or the removal of one of its devices is unfinished. */
+const countHeads = (rows: Staffed[]): number => rows.filter(({ devices, incomplete = [] }) => devices > 0 && incomplete.length === 0).length;
 
 function headsStatus(rows: Staffed[]): Status {
   if (rows.length === 0) return status("blocked");
