@@ -47,7 +47,7 @@ function makeQueue() {
 const administrator = [actor("administrator")];
 const open = (answers, act, options) => work(PAGE, office(administrator, answers), act, options);
 const choose = async (page, file) => {
-  if ((await page.locator(".stages + .plain").count()) > 0) await page.reload();
+  if ((await page.locator(".stages + .plain").count()) > 0) await page.goto(page.url());
   await page.setInputFiles("#file", file);
 };
 const press = (page, name, options) => page.getByRole("button", { name }).click(options);
