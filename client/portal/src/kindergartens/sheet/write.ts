@@ -3,11 +3,12 @@
 import { sheet as words } from "words/kindergartens";
 
 import { newKey, Problem } from "../../data/ask";
-import { forAll, isRefusal, type Tell, WRITES } from "../../staff/bulk";
+import { forAll, isRefusal, patiently, type Tell, WRITES } from "../../staff/bulk";
 import { addSections } from "../addSections";
-import { type Author, kindergartenCreator } from "../create";
+import { type Author, kindergartenCreator, readKindergartens } from "../create";
 import { renameWhole, saveDetails } from "../saving";
 import type { StoredKindergartens } from "../stored";
+import { wholesOf } from "../whole";
 import type { Item, Plan } from "./plan";
 
 /** The kindergartens that were refused, normally because somebody else has changed them. */
@@ -45,7 +46,11 @@ export async function writePlan({ added, changed }: Plan, seen: StoredKindergart
   await forAll(changed, { tell: (progress) => tell({ ...progress, all }) }, WRITES, recordingRefusals(write));
   // One at a time, so that an interruption leaves at most one kindergarten without the details that identify it.
   await forAll(added, { tell: (progress) => tell({ ...progress, done: changed.length + progress.done, all }) }, 1, recordingRefusals(write));
-  const dividing = [...changed, ...added].filter((item) => item.division && !refused.has(item));
+  // Another administrator may have just written the same file. The sections are then still due, and either of the two adds them.
+  const { kindergartens } = refused.size > 0 ? await patiently({ tell: () => {} }, () => readKindergartens(author.session, territory)) : seen;
+  const keepers = new Map(wholesOf(kindergartens).map(({ parent, keeper }) => [parent.kindergarten, keeper]));
+  const isDue = (item: Item): boolean => !refused.has(item) || (!item.whole && keepers.get(numbers.get(item)!) === item.division!.keeper);
+  const dividing = [...changed, ...added].filter((item) => item.division && isDue(item));
   if (dividing.length > 0) {
     begin(words.dividing);
     await forAll(dividing, { tell }, 1, recordingRefusals(divide));
