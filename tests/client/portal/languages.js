@@ -123,7 +123,10 @@ test("a special queue has no sections, and the profile that a family chooses nev
 test("a family accepts a wish that became a section without sending its list, and hears of the next change", () => {
   const answers = townWith({ attends: 2, wishes: [1, 3], changed_wishes: [1] }, ENROLLED);
   const act = async (page) => {
-    const heading = async () => (await rowsOf(page, ".next h2")).join();
+    const heading = async () => {
+      await page.locator(".next h2").waitFor(); // A mover's next step is in a later chunk.
+      return (await rowsOf(page, ".next h2")).join();
+    };
     assert.equal(await heading(), "Please check the languages on your list");
     await page.getByRole("link", { name: "Go to the list" }).click();
     await page.getByText("counts for one language only: Балапан (Kazakh groups).").waitFor();
