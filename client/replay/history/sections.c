@@ -17,7 +17,9 @@ struct section_row {
     uint32_t index;
     uint32_t application; /* Always 0. */
     uint32_t territory;
-    uint16_t list; /* The low bits of `kindergarten`, in the place of a step's birth year. */
+    /* The low bits of `kindergarten`, in the place of a step's birth year. A copy of the row has
+     * those of `parent`, so that a parent's list names all its sections. */
+    uint16_t list;
     uint8_t kind;
     uint8_t zero_2[17];
 };
@@ -28,8 +30,16 @@ _Static_assert(sizeof(struct section_row) == sizeof(struct kz_step) &&
                    offsetof(struct section_row, kind) == offsetof(struct kz_step, kind),
                "the index reads a section row as a step");
 
-bool kz_sections_add_row(struct kz_steps *rows, const struct kz_machine *machine,
-                         const struct kz_entry *entry)
+static bool push(struct kz_steps *rows, const struct section_row *row)
+{
+    struct kz_step *added = kz_steps_push(rows);
+
+    if (added != NULL) memcpy(added, row, sizeof *added);
+    return added != NULL;
+}
+
+bool kz_sections_add_rows(struct kz_steps *rows, const struct kz_machine *machine,
+                          const struct kz_entry *entry)
 {
     struct kz_details_section section;
 
@@ -43,17 +53,24 @@ bool kz_sections_add_row(struct kz_steps *rows, const struct kz_machine *machine
         .kind = SECTION_ROWS,
     };
     memcpy(row.language, section.language, sizeof row.language);
-    struct kz_step *added = kz_steps_push(rows);
-    if (added != NULL) memcpy(added, &row, sizeof *added);
-    return added != NULL;
+    if (!push(rows, &row)) return false;
+    if (row.parent == 0 || row.list == (uint16_t)row.parent) return true;
+    row.list = (uint16_t)row.parent;
+    return push(rows, &row);
+}
+
+static struct kz_queue_history list_of(const struct kz_change_index *changes, uint32_t territory,
+                                       uint32_t kindergarten)
+{
+    return kz_change_index_history(
+        changes, (struct kz_queue_id){territory, (uint16_t)kindergarten, SECTION_ROWS});
 }
 
 /* Returns what an administrator last wrote for KINDERGARTEN of TERRITORY, up to the entry TO. */
 static struct kz_section read_written(const struct kz_change_index *changes, uint32_t territory,
                                       uint32_t kindergarten, uint64_t to)
 {
-    const struct kz_queue_history history = kz_change_index_history(
-        changes, (struct kz_queue_id){territory, (uint16_t)kindergarten, SECTION_ROWS});
+    const struct kz_queue_history history = list_of(changes, territory, kindergarten);
     struct kz_section section = {.parent = 0};
     struct section_row row;
 
@@ -94,18 +111,36 @@ uint32_t kz_sections_parent(const struct kz_change_index *changes, const struct 
                                                                       : kindergarten;
 }
 
+/* Returns the section of PARENT with the lowest number above AFTER, or 0 if there is none. */
+static uint32_t find_next(const struct kz_change_index *changes, uint32_t territory,
+                          uint32_t parent, uint32_t after, uint64_t to)
+{
+    const struct kz_queue_history history = list_of(changes, territory, parent);
+    struct section_row row;
+    uint32_t next = 0;
+
+    for (uint32_t i = 0; i < history.count; i++) {
+        memcpy(&row, kz_queue_history_at(history, i), sizeof row);
+        if (row.kindergarten > after && (next == 0 || row.kindergarten < next) &&
+            read_written(changes, territory, row.kindergarten, to).parent == parent)
+            next = row.kindergarten;
+    }
+    return next;
+}
+
 bool kz_sections_next_part(const struct kz_change_index *changes, const struct kz_machine *machine,
                            uint32_t kindergarten, uint32_t *cursor,
                            struct kz_kindergarten_fields *out_part)
 {
+    struct kz_kindergarten_fields fields;
     struct kz_section section;
+    uint32_t next = kindergarten;
 
-    if (!kz_machine_kindergarten(machine, kindergarten, out_part)) return false;
-    if (!kz_sections_find(changes, machine, kindergarten, &section)) return (*cursor)++ == 0;
-    uint32_t territory = out_part->territory;
-    uint64_t to = kz_machine_applied(machine);
-    while (kz_machine_next_kindergarten(machine, territory, cursor, out_part))
-        if (read_written(changes, territory, out_part->kindergarten, to).parent == section.parent)
-            return true;
-    return false;
+    if (!kz_machine_kindergarten(machine, kindergarten, &fields)) return false;
+    if (kz_sections_find(changes, machine, kindergarten, &section))
+        next = find_next(changes, fields.territory, section.parent, *cursor,
+                         kz_machine_applied(machine));
+    if (next <= *cursor) return false;
+    *cursor = next;
+    return kz_machine_kindergarten(machine, next, out_part);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The sections of kindergartens, as their administrators wrote them (section_entry.h). The queue
- * change index has a row for each such entry, in a separate list like those of
+ * change index has rows for each such entry, in separate lists like those of
  * wish_and_place_rows.h.
  *
  * Invariant: a section's parent is in the same territory, and is a section with itself as parent.
@@ -19,13 +19,13 @@ struct kz_section {
     uint64_t since; /* The entry from which it has had this parent and this language. */
 };
 
-/* Appends the row of ENTRY, if it has one, to ROWS. ENTRY is the last entry that MACHINE applied.
+/* Appends the rows of ENTRY, if it has any, to ROWS. ENTRY is the last entry that MACHINE applied.
  * Returns false if memory runs out. */
-bool kz_sections_add_row(struct kz_steps *rows, const struct kz_machine *machine,
-                         const struct kz_entry *entry);
+bool kz_sections_add_rows(struct kz_steps *rows, const struct kz_machine *machine,
+                          const struct kz_entry *entry);
 
 /* Returns false if KINDERGARTEN is not a section, or does not exist. The cost is linear in the
- * number of `details` entries that administrators have written for it and for its parent. */
+ * number of `details` entries that administrators have written for its sections. */
 bool kz_sections_find(const struct kz_change_index *changes, const struct kz_machine *machine,
                       uint32_t kindergarten, struct kz_section *out_section);
 
@@ -34,8 +34,8 @@ uint32_t kz_sections_parent(const struct kz_change_index *changes, const struct 
                             uint32_t kindergarten);
 
 /* Iterates over the parts of the kindergarten that KINDERGARTEN belongs to, open or closed, in
- * order of creation. One without sections is its own only part. CURSOR must start at 0. A whole
- * iteration over sections reads every kindergarten of the territory. */
+ * ascending order of their numbers. One without sections is its own only part. CURSOR must start
+ * at 0. The cost does not depend on the other kindergartens. */
 bool kz_sections_next_part(const struct kz_change_index *changes, const struct kz_machine *machine,
                            uint32_t kindergarten, uint32_t *cursor,
                            struct kz_kindergarten_fields *out_part);

@@ -105,7 +105,7 @@ bool kz_index_rows_read(struct kz_steps *rows, const struct kz_machine *machine,
     if (!kz_steps_read(rows, machine, entry)) return false;
     uint32_t step_count = rows->count;
     if (!add_wishes(rows, machine, entry) || !add_places(rows, machine, entry) ||
-        !kz_sections_add_row(rows, machine, entry) ||
+        !kz_sections_add_rows(rows, machine, entry) ||
         !kz_head_rights_add_row(rows, machine, entry) ||
         !kz_reassignments_add_row(rows, machine, entry))
         return false;

@@ -10,7 +10,8 @@ kz_test(test_gateway_witness witness/test_witness.c LINKS kz_gateway)
 kz_test(test_gateway_demand_counts test_demand_counts.c LINKS kz_gateway kz_rules_check)
 kz_test(test_gateway_many_territories test_many_territories.c LINKS kz_gateway kz_rules_check)
 # The test forbids only the gateway's calls. LLD would also wrap those within the file that defines the function.
-target_link_options(test_gateway_many_territories PRIVATE -fuse-ld=bfd -Wl,--wrap=kz_machine_kindergarten_at)
+target_link_options(test_gateway_many_territories PRIVATE -fuse-ld=bfd
+    -Wl,--wrap=kz_machine_kindergarten_at,--wrap=kz_machine_next_kindergarten)
 kz_test(test_gateway_delayed_claims test_delayed_claims.c LINKS kz_gateway)
 kz_test(test_gateway_fair_queue test_fair_queue.c LINKS kz_gateway)
 kz_test(test_gateway_rate_limit test_rate_limit.c LINKS kz_gateway)

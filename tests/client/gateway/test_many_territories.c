@@ -7,6 +7,8 @@
 #include "client/gateway/details/directory.h"
 #include "client/gateway/whatif/rerun.h"
 #include "client/notifier/territory_pass.h"
+#include "client/replay/history/sections.h"
+#include "client/replay/history/wish_and_place_rows.h"
 #include "client/replay/report/overview/area.h"
 #include "tests/statemachine/rules/town.h"
 
@@ -105,6 +107,71 @@ static void the_list_of_kindergartens_reads_only_its_own_territory(void **state)
     json_decref(expected);
     json_decref(body);
     kz_directory_destroy(view.directory);
+    town_destroy(&town);
+}
+
+static unsigned listed_count;
+
+bool __real_kz_machine_next_kindergarten(const struct kz_machine *machine, uint32_t territory,
+                                         uint32_t *cursor, struct kz_kindergarten_fields *out);
+bool __wrap_kz_machine_next_kindergarten(const struct kz_machine *machine, uint32_t territory,
+                                         uint32_t *cursor, struct kz_kindergarten_fields *out);
+
+bool __wrap_kz_machine_next_kindergarten(const struct kz_machine *machine, uint32_t territory,
+                                         uint32_t *cursor, struct kz_kindergarten_fields *out)
+{
+    listed_count++;
+    return __real_kz_machine_next_kindergarten(machine, territory, cursor, out);
+}
+
+/* Creates the kindergarten NUMBER if necessary, and makes it a section of PARENT. */
+static void set_parent(struct town *town, struct kz_change_index *changes, uint32_t number,
+                       uint32_t parent)
+{
+    char text[80];
+    struct kz_steps rows = {.count = 0};
+    uint32_t step_count = 0;
+    int size =
+        snprintf(text, sizeof text, "{\"section\":{\"parent\":%u,\"language\":\"kk\"}}", parent);
+    const struct kz_entry entry = {
+        KZ_DETAILS,
+        .details = {.territory = 1, .kindergarten = number, .content = {text, (uint16_t)size}}};
+
+    add_kindergarten(town, number, 1, true);
+    assert_int_equal(town_apply(town, entry), KZ_RESULT_OK);
+    assert_true(kz_index_rows_read(&rows, town->machine, &entry, &step_count));
+    assert_int_equal(kz_change_index_add(changes, rows.items, rows.count, NULL), KZ_OK);
+    kz_steps_finish(&rows);
+}
+
+static void the_sections_of_a_kindergarten_are_found_without_listing_the_others(void **state)
+{
+    (void)state;
+    /* The numbers 9, 65545 and 131081 share a list of rows. Section 7 changes its parent. */
+    const uint32_t written[][2] = {{9, 9}, {65545, 9},       {7, 9},      {8, 9},
+                                   {8, 9}, {131081, 131081}, {7, 131081}, {6, 8}};
+    /* A number, the parts of its kindergarten, and 0. */
+    const uint32_t cases[][5] = {
+        {9, 8, 9, 65545}, {65545, 8, 9, 65545}, {7, 7, 131081}, {6, 6}, {1, 1}, {99}};
+    struct town town = town_create();
+    struct kz_change_index changes = {.file = -1};
+    struct kz_kindergarten_fields part;
+
+    assert_int_equal(
+        town_apply(&town, (struct kz_entry){KZ_VERSION_ENTRY, .version = {KZ_RULES_WITH_RENEWAL}}),
+        KZ_RESULT_OK);
+    for (size_t i = 0; i < sizeof written / sizeof written[0]; i++)
+        set_parent(&town, &changes, written[i][0], written[i][1]);
+    listed_count = 0;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const uint32_t *expected = &cases[i][1];
+        uint32_t cursor = 0;
+        while (kz_sections_next_part(&changes, town.machine, cases[i][0], &cursor, &part))
+            assert_int_equal(part.kindergarten, *expected++);
+        assert_int_equal(*expected, 0);
+    }
+    assert_int_equal(listed_count, 0);
+    kz_change_index_close(&changes);
     town_destroy(&town);
 }
 
@@ -369,6 +436,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_queue_of_a_country_keeps_its_own_record),
         cmocka_unit_test(the_list_of_kindergartens_reads_only_its_own_territory),
+        cmocka_unit_test(the_sections_of_a_kindergarten_are_found_without_listing_the_others),
         cmocka_unit_test(an_area_preloads_only_its_own_territories_and_kindergartens),
         cmocka_unit_test(lists_are_built_again_only_after_a_change_of_their_own),
         cmocka_unit_test(lists_follow_the_clock_and_the_general_calendar),
