@@ -22,6 +22,14 @@ static void take_enrol(struct kz_section_moves *moves, const struct kz_section_t
                            kz_section_table_get(table, change.after.attends)->section.parent != 0);
 }
 
+/* Describes ENTRY, which is a `leave` from RECORD or an `attend` for it. */
+static struct kz_attendance_change describe(const struct kz_entry *entry,
+                                            const struct kz_section_record *record, uint8_t kind)
+{
+    return (struct kz_attendance_change){entry->time, entry->actor, record->kindergarten,
+                                         record->was_joined ? 0 : record->section.parent, kind};
+}
+
 static void take_leave(struct kz_section_moves *moves, const struct kz_section_table *table,
                        const struct kz_machine *machine, const struct kz_entry *entry)
 {
@@ -32,8 +40,8 @@ static void take_leave(struct kz_section_moves *moves, const struct kz_section_t
     KZ_ASSERT(has_changed && change.application == kz_record_application(entry));
     uint32_t application = (uint32_t)change.application;
     const struct kz_section_record *from = kz_section_table_get(table, change.before.attends);
-    if (from->section.parent == 0 || from->was_joined || change.before.queue.kind != KZ_ORDINARY)
-        return;
+    const struct kz_attendance_change leave = describe(entry, from, change.before.queue.kind);
+    if (!kz_reassignment_may_begin(leave)) return;
 
     if (kz_application_map_get(&moves->ordinals, application) == 0) {
         moves->begun =
@@ -43,9 +51,7 @@ static void take_leave(struct kz_section_moves *moves, const struct kz_section_t
     moves->begun[kz_application_map_get(&moves->ordinals, application) - 1] =
         (struct kz_section_move){
             .index = kz_machine_applied(machine),
-            .time = entry->time,
-            .actor = entry->actor,
-            .from = from->kindergarten,
+            .leave = leave,
             .section = from->section,
             .knew_language = kz_application_map_get(&moves->enrolled, application) != 0,
         };
@@ -58,7 +64,7 @@ static struct kz_section_move end_move(struct kz_section_moves *moves, uint32_t 
 
     if (ordinal == 0) return (struct kz_section_move){.index = 0};
     struct kz_section_move move = moves->begun[ordinal - 1];
-    moves->begun[ordinal - 1].section.parent = 0;
+    moves->begun[ordinal - 1].leave.parent = 0;
     return move;
 }
 
@@ -76,9 +82,7 @@ bool kz_section_moves_take(struct kz_section_moves *moves, const struct kz_secti
     if (type != KZ_ATTEND) return false;
 
     const struct kz_section_record *to = kz_section_table_get(table, entry->attend.kindergarten);
-    if (move.section.parent == 0 || move.section.parent != to->section.parent || to->was_joined ||
-        move.from == to->kindergarten || move.actor != entry->actor ||
-        entry->time - move.time > KZ_SECTION_MOVE_MS_MAX) {
+    if (!kz_reassignment_is_complete(move.leave, describe(entry, to, move.leave.kind))) {
         note_enrolment(moves, application, false);
         return false;
     }

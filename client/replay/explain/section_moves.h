@@ -1,30 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Recognizes the reassignment of an attending child between the sections of one kindergarten. It
- * has no mark in the ledger. An `attend` is one only if all of these hold:
- *
- * 1. The same actor wrote the application's `leave` at most an hour before.
- * 2. The application is ordinary, and was not reinstated in between. The rules accept no other
- *    change of its child or its queue while it attends nothing.
- * 3. The two kindergartens differ, and each was a section of the same parent at its entry.
- * 4. Neither of them was ever joined to a parent after it had been open by itself.
+/* Recognizes reassignments (reassignment_shape.h) during an audit. It also requires that neither
+ * section was ever joined to a parent after it had been open by itself, so that an administrator
+ * cannot hide a move by joining two kindergartens.
  *
  * The functions abort the process if memory runs out. */
 #ifndef KZ_EXPLAIN_SECTION_MOVES_H
 #define KZ_EXPLAIN_SECTION_MOVES_H
 
+#include "client/replay/explain/reassignment_shape.h"
 #include "client/replay/explain/section_table.h"
-
-#define KZ_SECTION_MOVE_MS_MAX INT64_C(3600000)
 
 /* The `leave` of a reassignment. */
 struct kz_section_move {
     uint64_t index;
-    int64_t time;
-    uint32_t actor;
-    uint32_t from;
-    struct kz_details_section section; /* That of `from`. Its parent is 0 if the move is over. */
-    /* True if the child was enrolled in `from` when that was a section already. Its family then
-     * knew the language, and the reassignment takes the place of a transfer. */
+    struct kz_attendance_change leave; /* Its parent is 0 if the move is over. */
+    struct kz_details_section section; /* The one that the child left. */
+    /* True if the child was enrolled there when it was a section already. Its family then knew the
+     * language, and the reassignment takes the place of a transfer. */
     bool knew_language;
 };
 

@@ -55,17 +55,19 @@ bool kz_reassignments_add_row(struct kz_steps *rows, const struct kz_machine *ma
     return added != NULL;
 }
 
-/* Returns the parent of the kindergarten of ROW, or 0 unless it has been the same section since
- * before the entry INDEX. */
-static uint32_t parent_since(const struct kz_change_index *changes,
-                             const struct kz_machine *machine, const struct attendance_row *row,
-                             uint64_t index)
+/* Describes ROW of an application of KIND. Its kindergarten counts as a section only if it has been
+ * the same one since before the entry INDEX. */
+static struct kz_attendance_change describe(const struct kz_change_index *changes,
+                                            const struct kz_machine *machine,
+                                            const struct attendance_row *row, uint8_t kind,
+                                            uint64_t index)
 {
     struct kz_section section;
+    bool is_section =
+        kz_sections_find(changes, machine, row->kindergarten, &section) && section.since < index;
 
-    return kz_sections_find(changes, machine, row->kindergarten, &section) && section.since < index
-               ? section.parent
-               : 0;
+    return (struct kz_attendance_change){row->time, row->actor, row->kindergarten,
+                                         is_section ? section.parent : 0, kind};
 }
 
 bool kz_reassignments_find(const struct kz_change_index *changes, const struct kz_machine *machine,
@@ -85,12 +87,12 @@ bool kz_reassignments_find(const struct kz_change_index *changes, const struct k
             continue;
         *(row.type == KZ_LEAVE && row.index <= to ? &leave : &next) = row;
     }
-    uint32_t parent = leave.index == 0 ? 0 : parent_since(changes, machine, &leave, leave.index);
-    if (parent == 0) return false;
-    bool is_complete = next.type == KZ_ATTEND && next.actor == leave.actor &&
-                       next.time - leave.time <= KZ_REASSIGNMENT_MS &&
-                       next.kindergarten != leave.kindergarten &&
-                       parent_since(changes, machine, &next, leave.index) == parent;
+    uint8_t kind = application->queue.kind;
+    const struct kz_attendance_change first = describe(changes, machine, &leave, kind, leave.index);
+    if (!kz_reassignment_may_begin(first)) return false;
+    bool is_complete =
+        next.type == KZ_ATTEND &&
+        kz_reassignment_is_complete(first, describe(changes, machine, &next, kind, leave.index));
     *out_reassignment = (struct kz_reassignment){
         .leave_index = leave.index,
         .leave_time = leave.time,

@@ -1,19 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Recognizes the reassignment of an attending child to another section of its kindergarten.
+/* Finds an application's reassignments (reassignment_shape.h) in its history.
  *
- * The rules have no entry for it, and it has no mark. It is a `leave`, followed within an hour by
- * the same clerk's or administrator's `attend` for another section of the same parent. A step has
- * neither the actor nor the kindergarten, so the queue change index has a row for each such entry,
- * in separate lists like those of wish_and_place_rows.h.
+ * A step has neither the actor nor the kindergarten, so the queue change index has a row for each
+ * `leave` and `attend` of the department, in separate lists like those of wish_and_place_rows.h.
  *
  * The lookups answer as of the last entry that MACHINE applied, which CHANGES must include. Both
  * kindergartens must still be the sections that they were at the `leave`. */
 #ifndef KZ_HISTORY_REASSIGNMENTS_H
 #define KZ_HISTORY_REASSIGNMENTS_H
 
+#include "client/replay/explain/reassignment_shape.h"
 #include "client/replay/history/change_index.h"
-
-#define KZ_REASSIGNMENT_MS INT64_C(3600000)
 
 /* The department's `leave` from a section. */
 struct kz_reassignment {
@@ -31,7 +28,7 @@ bool kz_reassignments_add_row(struct kz_steps *rows, const struct kz_machine *ma
                               const struct kz_entry *entry);
 
 /* Finds the department's last `leave` of APPLICATION up to the entry TO. Returns false if there is
- * none, or if the child did not leave a section. The cost is linear in the number of such entries
+ * none, or if it cannot begin a reassignment. The cost is linear in the number of such entries
  * of 1 in 256 of the territory's applications. */
 bool kz_reassignments_find(const struct kz_change_index *changes, const struct kz_machine *machine,
                            const struct kz_application_view *application, uint64_t to,

@@ -65,7 +65,7 @@ static struct kz_sitting *find_sitting(struct kz_findings *findings, const struc
         struct kz_sitting *sitting = &findings->sittings.items[i];
         if (sitting->actor == action->actor &&
             sitting->parent == action->change.move.sections[1].parent)
-            return action->time - sitting->last_time <= KZ_SECTION_MOVE_MS_MAX ? sitting : NULL;
+            return action->time - sitting->last_time <= KZ_REASSIGNMENT_MS ? sitting : NULL;
     }
     return NULL;
 }
