@@ -7,9 +7,10 @@
 #include "client/notifier/contacts/staff_log.h"
 #include "client/notifier/content/due_notification.h"
 #include "client/notifier/requests/responses.h"
+#include "client/replay/history/head_rights.h"
 
 #define IMPORTED_MAX    20  /* The maximum number of contacts in one request. */
-#define LOOKS_A_DAY_MAX 300 /* The maximum number of one actor's looks on one local day. */
+#define LOOKS_A_DAY_MAX 300 /* The maximum number of one device's looks on one local day. */
 
 /* ---- Writing and erasing ---- */
 
@@ -149,6 +150,30 @@ json_t *kz_request_import_contacts(const struct kz_notifier_request *request)
 
 /* ---- Looks ---- */
 
+/* Counts today's looks of the request's actor. A head has one actor for each section of its
+ * kindergarten, and they are counted together. */
+static enum kz_status count_looks(const struct kz_notifier_request *request, unsigned *out_count,
+                                  struct kz_error *error)
+{
+    struct kz_database *database = request->handler->database;
+    const struct kz_actor_fields *actor = &request->actor;
+    struct kz_actor_fields part = {.number = 0};
+    int64_t midnight = kz_request_midnight(request, 0);
+    unsigned total = 0;
+
+    if (actor->role != KZ_ROLE_KINDERGARTEN)
+        return kz_looks_count(database, actor->number, midnight, out_count, error);
+    while (kz_head_rights_next(request->view.changes, request->view.machine, actor->key_hash,
+                               actor->kindergarten, &part)) {
+        unsigned count = 0;
+        enum kz_status status = kz_looks_count(database, part.number, midnight, &count, error);
+        if (status != KZ_OK) return status;
+        total += count;
+    }
+    *out_count = total;
+    return KZ_OK;
+}
+
 json_t *kz_request_look(const struct kz_notifier_request *request)
 {
     struct kz_database *database = request->handler->database;
@@ -166,8 +191,7 @@ json_t *kz_request_look(const struct kz_notifier_request *request)
 
     if (kz_contact_read(database, request->view.machine, request->number, &contact, &error) !=
             KZ_OK ||
-        kz_looks_count(database, look.actor, kz_request_midnight(request, 0), &today, &error) !=
-            KZ_OK)
+        count_looks(request, &today, &error) != KZ_OK)
         return kz_request_failure(&error);
     if (contact.phone[0] == '\0')
         return kz_request_problem("not_found", "this family has left no telephone number");

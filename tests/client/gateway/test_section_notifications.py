@@ -10,6 +10,7 @@ from contextlib import closing
 
 sys.path.insert(0, str(pathlib.Path(__file__).with_name("notify")))
 
+from device import Device  # noqa: E402
 from mailing_town import MailingTown  # noqa: E402
 from notifying_town import Family  # noqa: E402
 
@@ -28,10 +29,11 @@ class SectionNotifications(unittest.TestCase):
         self.town.write("policy", "set", 1, "--by-wishes", "true", "--transfers", "true")
         self.describe(3, {"languages": ["uz"]})
 
-    def describe(self, kindergarten: int, content: dict) -> None:
+    def describe(self, kindergarten: int, content: dict, who: str = "chief") -> None:
         path = self.town.directory / "details.json"
         path.write_text(json.dumps(content))
-        self.town.write("details", "set", 1, "--kindergarten", kindergarten, "--file", path)
+        actor = ["--actor", 20 + kindergarten] if who == "head" else []
+        self.town.write("details", "set", 1, "--kindergarten", kindergarten, "--file", path, *actor, who=who)
 
     def add_sections(self, language: str = "kk") -> None:
         self.describe(1, FACTS | {"section": {"parent": 1, "language": language}})
@@ -76,6 +78,50 @@ class SectionNotifications(unittest.TestCase):
         self.add_sections("en")
         town.start_mailing()
         town.wait_for(lambda: "(English groups)" in town.read(wishing, "wish_language"))
+
+    def appoint(self, key_hash: str) -> None:
+        """Makes a key the head of both sections."""
+        for section in 1, 2:
+            self.town.write("actor", "set", 20 + section, "--role", "kindergarten", "--territory", 1,
+                            "--kindergarten", section, "--key-hash", key_hash)
+
+    def test_a_head_sends_nothing_by_an_edit_and_has_one_limit_of_looks(self) -> None:
+        town = self.town
+        self.add_sections()
+        kazakh, russian, wishing = town.join(1), town.join(2), town.join(1, 2, 3)
+        for section, family in (1, kazakh), (2, russian):
+            town.act(family, "addresses/contact", **CONTACT)
+            town.offer(1, section)
+        town.go_to("2026-11-24", 18)
+        town.go_to("2026-11-25", 7)
+        for family in kazakh, russian:
+            town.read(family, "place")
+
+        self.appoint(town.kezek("key", "show", who="head").strip())
+        self.describe(1, FACTS | {"phone": "+77187750002"}, "head")
+        self.describe(1, FACTS | {"section": {"parent": 1, "language": "en"}}, "head")
+        self.describe(2, {"section": {"parent": 2, "language": "uz"}}, "head")
+        town.start_mailing()  # A start checks every subscription.
+        self.flush(wishing)
+        town.write("extend", kazakh[0], "--last-day", "2026-12-10")
+        self.assertNotIn("English", town.read(kazakh, "deadline"))
+        for family in kazakh, russian, wishing:
+            self.assertEqual([name for name in town.names(family) if name.endswith("_language")], [])
+
+        head = Device(21)
+        self.appoint(head.key_hash)
+
+        def look(family: Family, count: int = 1) -> int:
+            """Returns the status of the last look."""
+            path = f"/api/v1/applications/{family[0]}/addresses/look"
+            headers = head.authorize("POST", path)
+            return [town.ask("POST", path, {}, headers)[0] for _ in range(count)][-1]
+
+        town.wait_for(lambda: look(russian) == 200)
+        look(kazakh, 299)
+        # On a slow disk, a look can time out without being recorded.
+        town.wait_for(lambda: look(kazakh) == 429)
+        self.assertEqual(look(russian), 429)
 
     def attend(self, family: Family, kindergarten: int) -> None:
         self.town.write("attend", family[0], kindergarten, "--evidence", "1" * 32)
@@ -127,10 +173,15 @@ class SectionNotifications(unittest.TestCase):
         self.assertEqual([town.names(family)[-1] for family in (resumed, emptied)], ["reassigned"] * 2)
         self.assertNotIn("left", town.names(resumed) + town.names(emptied))
 
-        town.catch_up()
+        special = town.apply()
+        town.write("correct", special[0], "--birth-year", 2022, "--kind", "correctional")
+        self.attend(special, 2)
+        town.write("leave", special[0])
+        self.attend(special, 1)
         both = [("own_left", "department"), ("own_place_recorded", "department")]
         self.assertEqual(self.history(resumed, 3), [("own_reassigned", "department")])
         self.assertEqual([self.history(resumed, 2), self.history(elsewhere, 3), self.history(slow, 3)], [both] * 3)
+        self.assertEqual(self.history(special, 3), both)
 
 
 if __name__ == "__main__":
