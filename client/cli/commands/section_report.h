@@ -12,8 +12,10 @@
 struct kz_details_section kz_section_report_read(struct kezek_connection *connection,
                                                  uint32_t territory, uint32_t kindergarten);
 
-/* Says what the accepted `details` COMMAND did to the section BEFORE, if either has one. */
-void kz_section_report_details(const struct kezek_command *command,
+/* Says what the accepted `details` COMMAND did to the section BEFORE, if either has one.
+ * Otherwise it warns of open sections that name the kindergarten as their parent. */
+void kz_section_report_details(struct kezek_connection *connection,
+                               const struct kezek_command *command,
                                struct kz_details_section before);
 
 /* Names the open sections that remain after the section KINDERGARTEN was closed. If it is one, this

@@ -389,7 +389,7 @@ static void warn(const struct command_builder *builder, const struct kezek_outco
     kz_free_places_warn_of_attend(builder->connection, command);
     kz_revocation_warn(&builder->remaining);
     if (strcmp(command->type, "details") == 0 && !outcome->repeated)
-        kz_section_report_details(command, builder->section);
+        kz_section_report_details(builder->connection, command, builder->section);
     if (!outcome->repeated)
         kz_closure_report(builder->connection, &builder->closure, outcome->index);
     if (builder->has_territory && !builder->territory.halted && command->halted) {

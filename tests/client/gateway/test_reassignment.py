@@ -23,19 +23,19 @@ class Reassignment(unittest.TestCase):
         self.notes = [self.set_section(1, "kk"), self.set_section(2, "ru")]
         self.clerk = office.Member(self.town, 10, "clerk")
 
-    def notes_of(self, *words):
+    def notes_of(self, *words, who="chief"):
         """Runs a command, and returns its standard error."""
         done = subprocess.run([portal.KEZEK, *map(str, words), "--endpoints", self.town.nodes.endpoints],
-                              env=os.environ | {"XDG_CONFIG_HOME": str(self.town.directory / "chief")},
+                              env=os.environ | {"XDG_CONFIG_HOME": str(self.town.directory / who)},
                               capture_output=True, text=True, timeout=60, check=True)
         self.town.catch_up()
         self.assertNotIn("section \"", done.stdout)
         return done.stderr
 
-    def set_section(self, kindergarten, language):
+    def set_section(self, kindergarten, language, who="chief"):
         path = self.town.directory / "details.json"
         path.write_text(json.dumps({"section": {"parent": 1, "language": language}} if language else {}))
-        return self.notes_of("details", "set", 1, path, "--kindergarten", kindergarten)
+        return self.notes_of("details", "set", 1, path, "--kindergarten", kindergarten, who=who)
 
     def child(self, attends=0, wishes=(), kind="ordinary"):
         number = self.town.write("apply", "--territory", 1, "--birth-year", 2022, "--kind", kind, "--category",
@@ -118,6 +118,15 @@ class Reassignment(unittest.TestCase):
         self.assertNotIn("section", self.notes_of("kindergarten", "set", 3, "--open", "false"))
         self.assertIn("drop kindergarten 2", self.set_section(2, None))
         self.assertEqual(self.set_section(2, None), "")
+
+    def test_the_command_line_warns_of_dropping_a_section_that_a_head_had_omitted(self):
+        for number, name in (1, "Балапан"), (2, "Балапан (орысша)"), (3, "Балапан (филиал)"):
+            self.town.kezek("kindergarten", "set", number, "--name", name)
+        self.town.kezek("actor", "set", 21, "--role", "kindergarten", "--territory", 1, "--kindergarten", 1,
+                        "--key-hash", self.town.kezek("key", "show", who="head").strip())
+        self.set_section(1, None, "head")
+        self.assertRegex(self.set_section(1, None),
+                         r'^[^\n]*kindergarten 2 is stored as the section "ru" of kindergarten 1[^\n]*\n$')
 
 
 if __name__ == "__main__":
