@@ -176,6 +176,7 @@ static void list_kindergartens(struct kz_overview *overview,
                                const struct kz_overview_snapshot *snapshot,
                                const struct kz_snapshot_kindergarten **out_copies)
 {
+    overview->kindergarten_count = 0;
     overview->kindergartens =
         kz_alloc_zeroed((snapshot->kindergarten_count + 1) * sizeof *overview->kindergartens);
     for (uint32_t i = 0; i < snapshot->kindergarten_count; i++) {
