@@ -10,12 +10,13 @@ import { appoint, ask, fill, goTo, onPhone, openPhone, pause, settle, town, WORD
 
 const { staff, desk } = WORDS.en;
 const read = (folder) => JSON.parse(readFileSync(new URL(`../../client/common/i18n/${folder}/en.json`, import.meta.url)));
-const { list, phantom, unavailable, wrong_town: wrongTown } = read("desk");
+const { list, phantom, unavailable, unsuitable, wrong_town: wrongTown } = read("desk");
 const { reach } = read("addresses");
 
 /** The applications, by their part in the story. Each group has a queue of its own. */
 const children = {};
 let clerk;
+let administrator;
 
 async function openDesk(role) {
   const page = await openPhone();
@@ -43,7 +44,7 @@ async function confirm(page) {
 }
 
 async function apply(name, year, ...wishes) {
-  const options = ["--territory", 1, "--birth-year", year, "--kind", "ordinary", "--category", "general"];
+  const options = ["--territory", 1, "--birth-year", year, "--kind", name.startsWith("special") ? "correctional" : "ordinary", "--category", "general"];
   children[name] = (await town.write("apply", ...options, "--child", randomBytes(16).toString("hex"))).index;
   if (wishes.length > 0) await town.write("wish", children[name], ...wishes);
 }
@@ -58,6 +59,8 @@ test("a clerk enters a list for a family without a phone, and joins twins of who
   await apply("otherTwin", 2021);
   await apply("afterTwins", 2021, 1);
   await apply("misled", 2023, 1);
+  await apply("specialLast", 2020, 1, 2);
+  await apply("specialAmongFree", 2026, 1);
   clerk = await openDesk("clerk");
 
   await openForm(clerk, children.withoutPhone, desk.wish);
@@ -77,6 +80,8 @@ test("in the morning, both families get their kindergarten before the later ones
   for (const [kindergarten, year, places] of [[1, 2022, 1], [2, 2022, 1], [1, 2021, 2], [2, 2021, 1], [1, 2023, 3]]) {
     await town.write("vacancy", kindergarten, year, "ordinary", places);
   }
+  await town.write("vacancy", 1, 2020, "correctional", 1);
+  await town.write("vacancy", 1, 2026, "correctional", 3);
   await town.pass_night("2026-11-23T18:00:01+05:00", "2026-11-24T07:00:01+05:00");
   const names = ["withoutPhone", "withPhone", "twin", "otherTwin", "afterTwins", "misled"];
   const states = [];
@@ -92,7 +97,7 @@ test("a clerk is told to have the kindergarten's other places withdrawn, and an 
   await openForm(clerk, children.misled, desk.revoke);
   for (const sentence of [phantom.must_retract, phantom.same_again]) await clerk.getByText(sentence).waitFor();
 
-  const administrator = await openDesk("administrator");
+  administrator = await openDesk("administrator");
   await openForm(administrator, children.misled, desk.revoke);
   await administrator.getByText(phantom.retracted).waitFor();
   await confirm(administrator);
@@ -100,6 +105,25 @@ test("a clerk is told to have the kindergarten's other places withdrawn, and an 
   const entries = (await town.entries(first)).filter(({ type }) => type !== "actor");
   assert.deepEqual(entries.map(({ type, places }) => [type, places]), [["retract", 2], ["revoke", undefined]]);
   assert.deepEqual([...clerk.faults, ...administrator.faults], []);
+});
+
+test("an unsuitable special group leaves the list, and the child is not referred to its open places meanwhile", async () => {
+  const first = (await town.index()) + 1;
+  await openForm(clerk, children.specialLast, desk.unsuitable);
+  await confirm(clerk);
+  await clerk.getByText(fill(unsuitable.report_again, { n: 1 })).waitFor();
+
+  await openForm(clerk, children.specialAmongFree, desk.unsuitable);
+  await clerk.fill("#reason", "The family asked for it.");
+  await clerk.check("#seen");
+  await clerk.locator("form.card .filled").click();
+  await clerk.locator(".summary").getByText(phantom.must_retract).waitFor();
+  await openForm(administrator, children.specialAmongFree, desk.unsuitable);
+  await confirm(administrator);
+  await administrator.getByText(fill(unsuitable.report_again, { n: 3 })).waitFor();
+  const entries = (await town.entries(first)).map(({ type, places, first: wish }) => [type, places ?? wish]);
+  assert.deepEqual(entries, [["revoke", undefined], ["wish", 2], ["retract", 2], ["revoke", undefined], ["wish", 0]]);
+  for (const name of ["specialLast", "specialAmongFree"]) assert.equal((await show(name)).state, "waiting");
 });
 
 test("the contact that comes with a new application reaches the notifier, and a new code erases it", async () => {
@@ -149,7 +173,7 @@ const commandsOf = (number, year, twin) => ({
   secret: ["secret", number],
 });
 /** These actions write the same entry as another one. */
-const SAME_ENTRY = { transfer_decline: "decline", transfer_wish: "wish", postpone: "rest" };
+const SAME_ENTRY = { transfer_decline: "decline", transfer_wish: "wish", postpone: "rest", unsuitable: "revoke" };
 /** More than any state has actions, because each action gets an application of its own. */
 const COPIES = 12;
 let identities = 0;

@@ -8,7 +8,7 @@ import { isAttending, isLive, isReachable, takesWishes, wishesOf } from "./relat
 
 /** All actions, under their headings and in the order of the card. */
 export const GROUPS = {
-  place: ["claim", "renew", "extend", "decline", "transfer_wish", "transfer_decline", "revoke", "attend", "leave"],
+  place: ["claim", "renew", "extend", "decline", "transfer_wish", "transfer_decline", "revoke", "unsuitable", "attend", "leave"],
   queue: ["wish", "ready", "rest", "postpone", "reclassify", "twin", "part", "reinstate", "withdraw"],
   corrections: ["correct", "redate", "identify", "move"],
   family: ["secret", "contact"],
@@ -61,6 +61,7 @@ export function actsOf(application: Application, office: Office): Act[] {
     transfer_wish: attends && !transfer && (settings?.transfers !== false || wishesOf(application).length > 0),
     transfer_decline: transfer,
     revoke: rules >= 4 && (is("referred") || transfer?.single),
+    unsuitable: rules >= 4 && is("referred") && application.kind === "correctional",
     attend: rules >= 5 && is("waiting", "resting", "enrolled") && !attends,
     leave: attends && !transfer,
     wish: takesWishes(application) && family?.wishes,

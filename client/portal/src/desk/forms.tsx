@@ -26,7 +26,7 @@ export function Form({ act, ...props }: FormProps & { act: Act }) {
   if (act === "move") return <Moving {...props} />;
   if (act === "wish") return <Wishing {...props} />;
   if (act === "contact") return <ContactForm {...props} />;
-  if (act === "revoke") return <Revoking {...props} />;
+  if (act === "revoke" || act === "unsuitable") return <Revoking act={act} {...props} />;
   if (act === "twin") return <Together {...props} />;
   if (act === "part") return <Parting {...props} />;
   if (act === "redate") return <Redating {...props} />;

@@ -25,6 +25,11 @@ test("a declined kindergarten leaves the list, and its place returns unless it i
   assert.deepEqual(say("decline", "referred", { kindergarten: CLOSED }, { by_wishes: false }), [outcome.place_closed, then.ready]);
 });
 
+test("an unsuitable group leaves the list, and costs no turn", () => {
+  const family = { kindergarten: 1, wishes: [1], by_grant: true, unused: 2 };
+  assert.deepEqual(say("unsuitable", "referred", family), [outcome.unsuitable_first, t(outcome.leaves_list, { name: "1" }), desk.list_first]);
+});
+
 test("the decline that reaches the limit of unused turns leads to a rest", () => {
   const family = { kindergarten: 1, by_grant: true, unused: 2 };
   assert.deepEqual(say("decline", "referred", family), [outcome.place_returns, then.unused, outcome.rests_now]);

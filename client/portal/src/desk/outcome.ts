@@ -100,6 +100,17 @@ function revoke(circumstances: Circumstances): Sentences {
   return [application.family?.by_grant ? desk.revoke_first : desk.revoke_again, list.length > 0 && outcome.list_stays, ...prospects(list, circumstances)];
 }
 
+function unsuitable(circumstances: Circumstances): Sentences {
+  const { application, kindergartens } = circumstances;
+  const { by_grant, kindergarten } = application.family ?? {};
+  const left = wishesOf(application).filter((wish) => wish !== kindergarten);
+  return [
+    by_grant ? outcome.unsuitable_first : outcome.unsuitable_again,
+    left.length < wishesOf(application).length && t(outcome.leaves_list, { name: kindergartens.labelOf(kindergarten!) }),
+    ...prospects(left, circumstances),
+  ];
+}
+
 function cancel(circumstances: Circumstances): Sentences {
   const { application } = circumstances;
   const list = wishesOf(application);
@@ -179,11 +190,12 @@ const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>
   renew,
   rest,
   revoke,
+  unsuitable,
   withdraw,
 };
 
 /** A family may expect these acts to apply to its twins too. */
-const FOR_ONE_CHILD: Act[] = ["claim", "decline", "ready", "rest", "revoke", "withdraw", "extend", "reclassify", "attend", "renew"];
+const FOR_ONE_CHILD: Act[] = ["claim", "decline", "ready", "rest", "revoke", "unsuitable", "withdraw", "extend", "reclassify", "attend", "renew"];
 
 export function outcomeOf(act: Act, circumstances: Circumstances): string[] {
   const sentences = [...(OUTCOMES[act]?.(circumstances) ?? []), FOR_ONE_CHILD.includes(act) && twinsSentence(outcome.only_this_child, circumstances.application)];

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The form that revokes a referral (R37) or a single (R50) whose place does not exist. The free places of the same queue
  * cannot exist either, and the child could be referred to one of them at once (R25b). An administrator's device therefore
- * retracts them first. A clerk may not (R30), and is told who can. */
-import { desk, phantom, act_step as step } from "words/desk";
+ * retracts them first. A clerk may not (R30), and is told who can.
+ *
+ * The act `unsuitable` revokes a referral to a special group that does not suit the child, and then takes the kindergarten
+ * off the list, which a referred child cannot change (R31). Its places do exist, so the head reports them again. */
+import { desk, phantom, act_step as step, unsuitable } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { ask, Problem, useAsk } from "../data/ask";
@@ -17,6 +20,7 @@ import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 import { destinationOf, wishesOf } from "./related";
 import { type Step, useSteps } from "./steps";
+import { wishSteps } from "./wishFields";
 
 /** The most places that one `retract` entry can name. */
 const PLACES_MAX = 1000;
@@ -28,10 +32,16 @@ const inQueue = <T extends Queued>(rows: T[], { birth_year, kind }: Queued) => r
 /** Counts the free places of the application's queue in all stages. */
 const freeIn = ({ places }: OwnKindergarten, application: Application) => inQueue(places, application).reduce((sum, { free }) => sum + free, 0);
 
-function retractions(own: OwnKindergarten, application: Application): Step[] {
-  const { birth_year, kind } = application;
+/** Counts the places to retract so that the child is not referred to an open one before its list is changed. `retract` takes
+ * the reported ones first (R20). */
+function grantableIn(own: OwnKindergarten, application: Application, byWishes?: boolean): number {
+  const countOf = (stage: string) => freeIn({ ...own, places: own.places.filter(({ state }) => state === stage) }, application);
+  return byWishes !== false && wishesOf(application).includes(own.kindergarten) && countOf("open") > 0 ? countOf("reported") + countOf("open") : 0;
+}
+
+function retractions(own: OwnKindergarten, { birth_year, kind }: Application, count: number): Step[] {
   const steps: Step[] = [];
-  for (let left = freeIn(own, application); left > 0; left -= PLACES_MAX) {
+  for (let left = count; left > 0; left -= PLACES_MAX) {
     const places = Math.min(left, PLACES_MAX);
     const command = { type: "retract", kindergarten: own.kindergarten, birth_year, kind, places } as const;
     steps.push({ name: t(step.retract, { n: places }), path: "retractions", command });
@@ -54,7 +64,13 @@ function warningsOf(own: OwnKindergarten, application: Application, mayRetract: 
   return others.length > 0 ? [...sentences, t(phantom.others, { applications: others.join(", ") })] : sentences;
 }
 
-export function Revoking(form: FormProps) {
+/** Returns the entry that takes KINDERGARTEN off the list of a child whose referral has just been revoked, if it is there. */
+function unlisting(application: Application, kindergarten: number): Step[] {
+  const left = wishesOf(application).filter((wish) => wish !== kindergarten);
+  return wishSteps([{ ...application, state: "waiting" }], left);
+}
+
+export function Revoking({ act, ...form }: FormProps & { act: "revoke" | "unsuitable" }) {
   const { application, session, settings, onDone, onClose } = form;
   const { authorize } = session;
   const administrator = session.actors.find(({ role, territory }) => role === "administrator" && [0, application.territory].includes(territory));
@@ -64,33 +80,43 @@ export function Revoking(form: FormProps) {
   const asked = useAsk<OwnKindergarten>(path, { authorize });
   const { unfinished, write } = useSteps(writing, onDone);
   const own = asked.value;
-  const free = own ? freeIn(own, application) : 0;
+  const isUnsuitable = act === "unsuitable";
+  const countIn = (kindergarten: OwnKindergarten) => (isUnsuitable ? grantableIn(kindergarten, application, settings?.by_wishes) : freeIn(kindergarten, application));
+  const free = own ? countIn(own) : 0;
+  const reportAgain = t(unsuitable.report_again, { n: free + 1 });
+  const isBlocked = isUnsuitable && free > 0 && !administrator;
 
   /** Reads the places and the referral again, so that nothing is written that the form did not announce. */
   async function revoke({ request, ...decided }: Decided) {
     const number = application.application;
     const now = await ask<OwnKindergarten>(path, { authorize });
     asked.take(now);
-    const freeNow = freeIn(now, application);
-    if (freeNow > 0 && freeNow !== free) throw new Problem("places_changed", phantom.changed);
+    const freeNow = countIn(now);
+    if ((freeNow > 0 || isUnsuitable) && freeNow !== free) throw new Problem("places_changed", phantom.changed);
     const transfer = application.family?.transfer;
     const isSameTransfer = (row: Arriving) => row.application === number && row.last_day === transfer?.last_day && row.confirmed === transfer.confirmed;
     const isReferred = transfer ? now.arriving?.some(isSameTransfer) : now.referred.some(({ referral }) => referral === application.family?.referral);
     const last: Step = { name: transfer ? step.revoke_transfer : step.revoke, path: `applications/${number}/revoke`, command: { type: "revoke", application: number }, besides: seenOf(application), request };
-    await write({ steps: administrator && isReferred ? [...retractions(now, application), last] : [last], printed: { ...decided, application: number } });
+    const before = administrator && isReferred ? retractions(now, application, freeNow) : [];
+    const after = isUnsuitable ? unlisting(application, now.kindergarten).map((one) => ({ ...one, ifRefused: unsuitable.still_listed })) : [];
+    await write({ steps: [...before, last, ...after], printed: { ...decided, application: number, became: isUnsuitable ? reportAgain : undefined } });
   }
 
   if (unfinished) return unfinished;
+  const warnings = isUnsuitable
+    ? [free > 0 && t(unsuitable.open, { n: free }), free > 0 && (administrator ? phantom.retracted : phantom.must_retract), reportAgain]
+    : own && warningsOf(own, application, Boolean(administrator), settings?.by_wishes);
   return (
     <ActForm
       form={{ ...form, writing, onClose: () => onClose(Boolean(writing.problem)) }}
-      title={desk.revoke}
+      title={desk[act]}
       adverse="change"
-      then={own && paragraphs([...warningsOf(own, application, Boolean(administrator), settings?.by_wishes), ...outcomeOf("revoke", form)])}
-      seen={free > 0 ? phantom.seen : desk.seen_revoke}
+      wrong={{ then: isBlocked && phantom.must_retract }}
+      then={own && paragraphs([...(warnings ?? []), ...outcomeOf(act, form)])}
+      seen={isUnsuitable ? unsuitable.seen : free > 0 ? phantom.seen : desk.seen_revoke}
       better={{ no_place: phantom.changed }}
       isWaiting={!own}
-      label={free > 0 && !administrator ? phantom.write_anyway : undefined}
+      label={free > 0 && !administrator && !isUnsuitable ? phantom.write_anyway : undefined}
       onWrite={revoke}
     >
       {() => !own && <Failed {...asked} />}
