@@ -35,6 +35,12 @@ export function factText(content: Content, key: string): string {
 
 export const isSpecial = ({ kind }: Content): boolean => kind === "correctional";
 
+/** Returns the languages of CONTENT in which it may have ordinary groups. If it lists only special groups, those account for theirs. */
+export function ordinaryLanguagesOf(content: Content): string[] {
+  const groups = groupsOf(content);
+  return languagesOf(content).filter((code) => !groups.every(isSpecial) || !groups.some(({ language }) => language === code));
+}
+
 /** Returns the ordinary groups of CONTENT that have none of the languages of its SECTIONS. Without sections, there are none. */
 export const sectionFaults = (content: Content, sections: string[]): Faults =>
   groupsOf(content).flatMap((group, i): Faults =>

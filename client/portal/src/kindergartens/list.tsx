@@ -13,7 +13,7 @@ import { byName } from "../words/names";
 import { begin, t } from "../words/say";
 import { languageName, languagesOf, shown, versionsOf } from "./content";
 import { Some } from "./some";
-import { languagesWithoutSection, type Whole } from "./whole";
+import { languagesNeedingSection, type Whole } from "./whole";
 
 const FIRST_COUNT = 30;
 
@@ -37,11 +37,11 @@ function languagesText({ parent: { content }, open, sections }: Whole): string {
   return names.length > 0 ? `${words.sections}: ${names.join(", ")}` : begin(languagesOf(content).map((code) => languageName(code, content)).join(", "));
 }
 
-const lacksSections = (whole: Whole): boolean => whole.open && whole.unfinished.length === 0 && languagesWithoutSection(whole).length > 0;
+const lacksSections = (whole: Whole): boolean => whole.open && whole.unfinished.length === 0 && languagesNeedingSection(whole).length > 0;
 
 function Row({ whole, onEdit, onDivide }: Actions & { whole: Whole }): JSX.Element {
   const { kindergarten, name, content } = whole.parent;
-  const lacking = languagesWithoutSection(whole).map((code) => languageName(code, content));
+  const lacking = languagesNeedingSection(whole).map((code) => languageName(code, content));
   return (
     <li class="entry">
       <div>

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { sectionFaults } from "./groups";
 import { excessOf } from "./names";
 import type { Content, StoredKindergarten } from "./stored";
-import { languagesWithoutSection, sectionName, wholesOf } from "./whole";
+import { languagesNeedingSection, languagesWithoutSection, sectionName, wholesOf } from "./whole";
 
 const stored = (kindergarten: number, name: string, content: Content = {}, open = true): StoredKindergarten => ({
   ...{ territory: 1, kindergarten, name, open, content },
@@ -46,6 +46,14 @@ test("a section's name fits the ledger, and keeps its language and its mark", ()
 test("only a kindergarten with several languages lacks sections", () => {
   const all = [stored(1, "A", { languages: ["uz"] }), stored(2, "B", { languages: ["ru", "kk"] }), stored(5, "C", { languages: ["kk", "uz"], ...section("kk") })];
   assert.deepEqual(wholesOf(all).map(languagesWithoutSection), [[], ["kk", "ru"], ["uz"]]);
+});
+
+test("languages that only special groups account for need no sections, but can get them", () => {
+  const special = (language?: string): Content => ({ kind: "correctional", language });
+  const lists = [[special("kk"), special("ru")], [special("ru")], [special()], [special("ru"), { language: "kk" }]];
+  const wholes = wholesOf(lists.map((groups, i) => stored(i + 1, "A", { languages: ["kk", "ru"], groups })));
+  assert.deepEqual(wholes.map(languagesNeedingSection), [[], [], ["kk", "ru"], ["kk", "ru"]]);
+  assert.deepEqual(languagesWithoutSection(wholes[0]), ["kk", "ru"]);
 });
 
 test("with sections, each ordinary group needs one of their languages", () => {

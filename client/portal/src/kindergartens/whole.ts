@@ -9,6 +9,7 @@ import { section as words } from "words";
 import { speech as kazakh } from "../../../common/i18n/kk.json";
 import { t } from "../words/say";
 import { isLanguageCode, isObject, languageName, languageNamesOf, languagesOf, versionsOf } from "./content";
+import { ordinaryLanguagesOf } from "./groups";
 import { fitted } from "./names";
 import type { Content, StoredKindergarten } from "./stored";
 
@@ -56,11 +57,14 @@ export function sectionTitle({ parent: { name, content }, sections }: Whole, kin
 /** Returns the kindergartens of the ledger that are the parts of WHOLE, without the unfinished ones. */
 export const partsOf = ({ parent, sections }: Whole): StoredKindergarten[] => (sections.length > 0 ? sections.map(({ stored }) => stored) : [parent]);
 
-/** Returns the languages of WHOLE that families cannot choose because they have no section. One language needs none. */
-export function languagesWithoutSection({ parent, sections }: Whole): string[] {
-  const languages = languagesOf(parent.content);
-  return sections.length === 0 && languages.length < 2 ? [] : languages.filter((code) => !sections.some(({ language }) => language === code));
-}
+const withoutSection = (languages: string[], sections: Section[]): string[] =>
+  sections.length === 0 && languages.length < 2 ? [] : languages.filter((code) => !sections.some(({ language }) => language === code));
+
+/** Returns the languages of WHOLE that can get a section. One language needs none. */
+export const languagesWithoutSection = ({ parent, sections }: Whole): string[] => withoutSection(languagesOf(parent.content), sections);
+
+/** Returns the languages of WHOLE that families cannot choose although they may have ordinary groups. */
+export const languagesNeedingSection = ({ parent, sections }: Whole): string[] => withoutSection(ordinaryLanguagesOf(parent.content), sections);
 
 /** Makes STORED an unfinished section of the kindergarten that its mark names. Returns false if it cannot become one. */
 function addUnfinished(stored: StoredKindergarten, wholes: Map<number, Whole>): boolean {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The languages of a listing, and the sections that they call for. */
 import { groupsOf, isSame, languageName, languageNamesOf, languagesOf, NAMED_LANGUAGES, oneLine, shown, stringOf, versionsOf } from "../content";
-import { isSpecial } from "../groups";
+import { isSpecial, ordinaryLanguagesOf } from "../groups";
 import { keyOf } from "../names";
 import type { Content } from "../stored";
 import { languagesWithoutSection, partsOf, type Whole } from "../whole";
@@ -84,7 +84,8 @@ export interface Division {
  * Neither does an addition that was interrupted. */
 export function divisionOf(whole: Whole | undefined, content: Content, row: Row, account: Account): Division | undefined {
   const all = languagesOf(content);
-  if (!whole) return all.length > 1 ? { keeper: all[0], languages: all.slice(1) } : undefined;
+  const isMixed = ordinaryLanguagesOf(content).length > 1;
+  if (!whole) return isMixed ? { keeper: all[0], languages: all.slice(1) } : undefined;
 
   const { parent, sections, unfinished, keeper } = whole;
   // A parent without other sections is a new kindergarten whose import stopped after its details.
@@ -96,7 +97,7 @@ export function divisionOf(whole: Whole | undefined, content: Content, row: Row,
 
   const about = { subject: `${parent.name} (${parent.kindergarten})`, other: missing.map((code) => languageName(code, content)).join(", ") };
   const before = languagesOf(parent.content);
-  const guess = isSame(all, before) ? UNDIVIDED : undefined;
+  const guess = isSame(all, before) || (!keeper && !isMixed) ? UNDIVIDED : undefined;
   // The present wishes and children are for a language that the kindergarten has taught in so far.
   const taught = missing.filter((code) => before.includes(code));
   const keepers = keeper ? [keeper] : taught.length > 0 ? taught : missing;

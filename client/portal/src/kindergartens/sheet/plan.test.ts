@@ -274,6 +274,13 @@ test("an existing kindergarten gets sections only by a decision, which is requir
   assert.deepEqual(planOf(sheets, mixed, undefined, { answers: { [questions[0].id]: "kk" } }).changed[0].division, { keeper: "kk", languages: ["ru"] });
 });
 
+test("a kindergarten that lists only special groups gets no sections unless the user asks for them", () => {
+  const sheets = [sheet("Название | Язык | Группы\nАрман | каз/рус | Ай (специальная, казахский); Күн (специальная, русский)")];
+  const [added] = planOf(sheets).added;
+  assert.deepEqual([added.content.languages, groupsOf(added.content).map(({ language }) => language), added.division], [["kk", "ru"], ["kk", "ru"], undefined]);
+  assert.deepEqual(planOf(sheets, listOf(stored(1, "Арман", { languages: ["kk"] }))).questions.map(({ answer }) => answer), [UNDIVIDED]);
+});
+
 const partOf = (language: string): Content => ({ section: { parent: 1, language } });
 const FACTS = {
   ...{ address: "Абая 1", languages: ["kk", "ru", "tk"], language_names: [{ language: "tk", name: { kk: "түрікменше", ru: "туркменский" } }], ...partOf("kk") },

@@ -7,8 +7,8 @@ import { Field } from "../../parts/field";
 import type { Sheet } from "../../register/grid";
 import { count, t } from "../../words/say";
 import { Changes } from "../changes";
-import { languageName, languagesOf } from "../content";
-import { factText, previewGroups } from "../groups";
+import { languageName } from "../content";
+import { factText, ordinaryLanguagesOf, previewGroups } from "../groups";
 import { excessOf } from "../names";
 import { Some } from "../some";
 import { sectionsAfter } from "./languages";
@@ -55,7 +55,7 @@ function NameField({ item, names, onName }: Naming & { item: Item }): JSX.Elemen
 /** Says which sections an item gets, or that families cannot choose among its languages. */
 function Sections({ item: { whole, division, content } }: { item: Item }): JSX.Element | null {
   const namesOf = (codes: string[]): string => codes.map((code) => languageName(code, content)).join(", ");
-  if (!division) return whole?.open && !whole.keeper && languagesOf(content).length > 1 ? <p class="small">{words.undivided}</p> : null;
+  if (!division) return whole?.open && !whole.keeper && ordinaryLanguagesOf(content).length > 1 ? <p class="small">{words.undivided}</p> : null;
   if (!whole) return <p class="small bold">{t(words.sections, { languages: namesOf(sectionsAfter(whole, division)) })}</p>;
   return (
     <p class="small">
