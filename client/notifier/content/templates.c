@@ -176,16 +176,15 @@ static void format_news(const struct draft *draft, const char *group,
     format_with_author(draft, group, has_text(draft, group, specific) ? specific : name, out);
 }
 
-/* Formats the text NAME_named of GROUP, which names the language and no kindergarten. Returns false
- * if the notification has no such text, or is not about one language. */
-static bool format_named(const struct draft *draft, const char *group,
-                         char out[static PARAGRAPH_SIZE])
+/* Formats the text NAME_named of `push`, which names the language and no kindergarten. Returns
+ * false if the notification has no such text, or is not about one language. */
+static bool format_named(const struct draft *draft, char out[static PARAGRAPH_SIZE])
 {
     char name[64];
 
     (void)snprintf(name, sizeof name, "%s_named", draft->name);
-    if (draft->language[0] == '\0' || !has_text(draft, group, name)) return false;
-    format(draft, group, name, out);
+    if (draft->language[0] == '\0' || !has_text(draft, "push", name)) return false;
+    format(draft, "push", name, out);
     return true;
 }
 
@@ -441,7 +440,7 @@ static void write_push(const struct draft *draft, struct kz_notification_text *m
     char advice[PARAGRAPH_SIZE];
 
     if (has_text(draft, "push", draft->name)) {
-        if (!format_named(draft, "push", news)) format_news(draft, "push", news);
+        if (!format_named(draft, news)) format_news(draft, "push", news);
     } else {
         format_paragraph(draft, news);
     }
@@ -490,18 +489,16 @@ static void write_sms_text(const struct draft *draft, const char *text, const ch
                        portal + strlen(SCHEME), path);
 }
 
-/* A text message names the language only if it still has one part then. */
+/* The usual texts for a referral ask for the documents, so a closed place has its own. That of a
+ * moved deadline asks for nothing, and only it says that the last day is new. */
 static void write_sms(struct draft *draft, const char *portal, struct kz_notification_text *message)
 {
     char text[PARAGRAPH_SIZE];
 
     shorten_dates(draft);
-    if (!is_place_closed(draft) && format_named(draft, "sms", text)) {
-        write_sms_text(draft, text, portal, message);
-        if (!exceeds_one_part(message->short_text)) return;
-    }
-    if (is_place_closed(draft) && needs_advice(draft)) {
-        format(draft, "sms", "place_closed", text); /* The other texts ask for the documents. */
+    if (is_place_closed(draft) && needs_advice(draft) &&
+        draft->notification != KZ_NOTIFICATION_DEADLINE) {
+        format(draft, "sms", "next_closed", text);
     } else {
         format_news(draft, "sms", text);
     }

@@ -3,6 +3,7 @@
  * controls. */
 #include "tests/statemachine/base/testing.h"
 
+#include "client/notifier/content/templates.h"
 #include "client/notifier/dispatcher.h"
 #include "client/replay/history/wish_and_place_rows.h"
 #include "tests/statemachine/rules/town.h"
@@ -234,7 +235,7 @@ static void a_reminder_sends_nobody_to_a_closed_kindergarten(void **state)
     (void)check();
     pass_time(7, 18);
     assert_non_null(strstr(check(), "Your last day is near."));
-    assert_non_null(strstr(accepted, "This kindergarten has closed"));
+    assert_non_null(strstr(accepted, "This kindergarten or group has closed"));
     assert_null(strstr(accepted, "bring the documents"));
 }
 
@@ -654,6 +655,50 @@ static void the_language_survives_the_longest_names(void **state)
     assert_non_null(strstr(accepted, "NN (sah groups). If that suits you"));
 }
 
+/* Checks that the Russian text message of NOTIFICATION is SENTENCE and the link. */
+static void assert_sms(enum kz_notification notification, const char *sentence)
+{
+    static struct kz_notification_text text;
+    const struct kz_subscription to = {.language = 1, .channel = KZ_CHANNEL_PROGRAM};
+    const struct kz_view view = {.machine = town.machine, .now = town.time, .changes = &changes};
+    struct kz_catalogue *catalogue = kz_catalogue_open("ru");
+    struct kz_situation situation;
+    char expected[256];
+
+    assert_true(kz_situation_read(&view, family, &situation));
+    kz_notification_text_write(&to, notification, &situation, details, catalogue, "https://a.kz",
+                               &text);
+    kz_catalogue_close(catalogue);
+    (void)snprintf(expected, sizeof expected, "%s https://a.kz/n/4", sentence);
+    assert_string_equal(text.short_text, expected);
+}
+
+static void a_text_message_about_a_section_says_what_to_check(void **state)
+{
+    (void)state;
+    wish_for(1, 0);
+    make_section(1, "ru", "");
+    assert_sms(KZ_NOTIFICATION_WISH_LANGUAGE, "Проверьте язык в списке детсадов:");
+    call(0);
+    assert_int_equal(town_claim(&town, family, 1), KZ_RESULT_OK);
+    assert_sms(KZ_NOTIFICATION_PLACE_LANGUAGE, "Проверьте язык группы ребёнка:");
+}
+
+static void each_text_message_about_a_closed_section_has_its_own_news(void **state)
+{
+    struct kz_entry closure = town_entry(KZ_KINDERGARTEN);
+    (void)state;
+    make_section(1, "ru", "");
+    call(0);
+    assert_int_equal(town_claim(&town, family, 1), KZ_RESULT_OK);
+    closure.kindergarten = (struct kz_kindergarten_fields){1, 1, {"Garden", 6}, false};
+    apply(closure);
+    assert_sms(KZ_NOTIFICATION_PLACE_CLOSED, "Группа закрыта. Спросите в отделе:");
+    assert_sms(KZ_NOTIFICATION_DEADLINE, "Новый последний день: 01.12");
+    assert_sms(KZ_NOTIFICATION_LAST_DAY, "Группа закрыта. В отдел до 01.12");
+    assert_sms(KZ_NOTIFICATION_WISH_CLOSED, "Группа закрыта. Измените список:");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -692,6 +737,8 @@ int main(void)
             tear_down),
         TEST(news_of_a_section_is_dropped_if_the_list_is_sent_again_at_night),
         TEST(the_language_survives_the_longest_names),
+        TEST(a_text_message_about_a_section_says_what_to_check),
+        TEST(each_text_message_about_a_closed_section_has_its_own_news),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

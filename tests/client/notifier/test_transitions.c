@@ -108,8 +108,7 @@ static void check_languages(enum kz_notification notification, struct kz_situati
         }
         assert_in_range(count, 40, is_ascii ? 160 : 70);
         assert_non_null(strstr(text.short_text, link));
-        if (has_day && (situation.application.state == KZ_CALLED || situation.kindergarten.open))
-            assert_true(strcspn(text.short_text, "0123") < strcspn(text.short_text, "/"));
+        if (has_day) assert_true(strcspn(text.short_text, "0123") < strcspn(text.short_text, "/"));
 
         to.channel = KZ_CHANNEL_PUSH;
         kz_notification_text_write(&to, notification, &situation, directory, catalogue, PORTAL,
