@@ -14,7 +14,7 @@ import { accepted, created, NUMBER, sections, town, waiting } from "./town.js";
 
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => Object.assign({}, ...["staff", "desk", "register", "settings"].map((folder) => read(folder, language)));
-const { desk, list, act_step: step, phantom, contact, outcome, contacts, settings } = wordsOf("en");
+const { desk, list, act_step: step, phantom, unsuitable, contact, outcome, contacts, settings } = wordsOf("en");
 const PATH = "/en/staff/desk";
 const TWIN = NUMBER + 1;
 const THIRD = NUMBER + 2;
@@ -231,6 +231,17 @@ test("a revocation waits until the free places are known, and withdraws those of
     await sees(page, desk.written);
   });
   assert.deepEqual(written, [["retractions", 5], [`${NUMBER}/revoke`]]);
+});
+
+test("a clerk is not told to revoke again if the child has a new referral before the unsuitable group leaves its list", async () => {
+  const { answers, written, refusals } = makeTown([{ ...referred(NUMBER, { wishes: [3, 1] }), kind: "correctional" }]);
+  refusals[`applications/${NUMBER}/wish`] = refusal(409, "changed");
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.unsuitable);
+    await submit(page);
+    await sees(page, unsuitable.still_listed);
+  });
+  assert.deepEqual(written, [[`${NUMBER}/revoke`]]);
 });
 
 test("the form and the slip for a new code say what is erased, and the slip outlasts the next act", async () => {
