@@ -116,18 +116,24 @@ class History(Case):
         declined = story.family(2, 1)
         old, resent, between, corrected = (story.family(3, 2, 1) for _ in range(4))
         other, special = story.family(2), story.family(1, kind="correctional")
+        story.policy(by_wishes=True, transfers=True)
+        old_mover, new_mover = story.family(1), story.family(1)
+        for mover in old_mover, new_mover:
+            story.expect("ok", "attend", application=mover, kindergarten=4, evidence="1" * 32)
+        story.wish(old_mover, 1)
         section(1, 1, "kk")
         story.wish(between, 3, 2, 1)
         section(3, 1, "ru")
         story.wish(resent, 3, 2, 1)
+        story.wish(new_mover, 1)
         late = story.family(1, 3)
         section(1, 1, "kk")
         story.offer(17, [2], declined)
         story.expect("ok", "decline", application=declined)
         story.expect("ok", "correct", application=corrected, birth_year=2021, kind="ordinary")
         self.serve(story)
-        expected = {old: [3, 1], corrected: [3, 1], between: [3], declined: [1]}
-        for number in old, resent, between, corrected, declined, other, special, late:
+        expected = {old: [3, 1], corrected: [3, 1], between: [3], declined: [1], old_mover: [1]}
+        for number in old, resent, between, corrected, declined, other, special, late, old_mover, new_mover:
             self.assertEqual(self.as_family(f"applications/{number}")["family"].get("changed_wishes"),
                              expected.get(number), number)
 

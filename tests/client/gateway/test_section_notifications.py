@@ -137,6 +137,20 @@ class SectionNotifications(unittest.TestCase):
         self.town.act(family, "addresses/contact", **CONTACT)
         return family
 
+    def test_a_mover_is_not_told_about_a_list_that_it_sent_after_the_sections(self) -> None:
+        town = self.town
+        old, new = self.mover(), self.mover()
+        town.act(old, "wish", kindergartens=[2])
+        town.stop("messages")
+        self.add_sections()
+        town.catch_up()
+        town.act(new, "wish", kindergartens=[2])
+        town.start_mailing()
+        self.assertIn("(Russian groups)", town.read(old, "wish_language"))
+        town.write("wish", new[0], 2, 3)
+        town.read(new, "list_changed")
+        self.assertNotIn("wish_language", town.names(new))
+
     def stored(self, table: str) -> set[int]:
         with closing(sqlite3.connect(f"file:{self.town.directory}/addresses/addresses?mode=ro", uri=True)) as store:
             return {row[0] for row in store.execute(f"SELECT application FROM {table}")}

@@ -14,19 +14,30 @@ static bool is_wish(const struct kz_step *step, const void *context)
     return step->type == KZ_WISH;
 }
 
+static uint64_t last_wish_step_after(const struct kz_change_index *changes,
+                                     const struct kz_application_view *application, uint64_t from)
+{
+    const struct kz_step *step = kz_last_step_find(changes, application, is_wish, NULL);
+
+    return step == NULL || step->index <= from ? 0 : step->index;
+}
+
 /* Returns the index of the last `wish` entry of APPLICATION, or 0 if it is not after the entry
- * FROM. It searches the wish rows, because a queue has far fewer of them than steps. */
+ * FROM. It searches the wish rows, because a queue has far fewer of them than steps. A list for a
+ * transfer has no wish row, so it is found among the steps. */
 static uint64_t last_wish_after(const struct kz_change_index *changes,
                                 const struct kz_application_view *application, uint64_t from)
 {
+    if (application->state == KZ_ENROLLED) return last_wish_step_after(changes, application, from);
+
     uint64_t index = kz_index_rows_last_wishes(changes, application, from);
     const struct kz_step *step =
         index == 0 ? NULL : kz_change_index_step(changes, index, application->number);
 
     /* A `decline` and a `correct` have wish rows too, but the family chose nothing in them. */
     if (step != NULL && step->type != KZ_WISH)
-        step = kz_last_step_find(changes, application, is_wish, NULL);
-    return step == NULL || step->index <= from ? 0 : step->index;
+        return last_wish_step_after(changes, application, from);
+    return index;
 }
 
 void kz_changed_wishes_find(const struct kz_change_index *changes, const struct kz_machine *machine,

@@ -12,7 +12,7 @@
  *
  * The history of the queue is read only if a wished section is newer than the application. The cost
  * is then linear in the number of lists that the queue has received since both the section and the
- * application's own list. */
+ * application's own list. For an enrolled child, it is linear in the steps since its list. */
 void kz_changed_wishes_find(const struct kz_change_index *changes, const struct kz_machine *machine,
                             const struct kz_application_view *application,
                             uint32_t out_kindergartens[static KZ_WISHES_MAX]);
