@@ -92,6 +92,36 @@ test("a report of more places than the group has room for needs a confirmation, 
   });
 });
 
+test("a page that is older than the sections asks for the language before it reports a place", () => {
+  const inSection = (kindergarten, language, name) => ({
+    ...own,
+    kindergarten,
+    section: { parent: 3, language, name: own.name, title: `${own.name} (${name} groups)`, since: own.index },
+    taught_in: [{ language, name }],
+  });
+  const russian = inSection(4, "ru", "Russian");
+  const other = { kindergarten: 4, open: true, taught_in: russian.taught_in[0], actor: 77, overview: russian };
+  let reports = 0;
+  const answers = office(head, { vacancies: () => ++reports && russian });
+  return work(PAGE, answers, async (page) => {
+    const form = page.locator("form.report");
+    await form.getByLabel("2021", { exact: true }).check();
+    await form.getByLabel("1", { exact: true }).check();
+    const outcome = async () => {
+      await form.getByRole("button").click();
+      return form.locator(".error, [role=status]:not(:empty)").first().innerText();
+    };
+    await page.route("**/kindergartens/3", (route) => route.abort(), { times: 1 });
+    assert.match(await outcome(), /connection/i);
+    answers["kindergartens/3"] = { ...inSection(3, "kk", "Kazakh"), other_sections: [other] };
+    await form.getByRole("button").click();
+    await form.getByText("Choose the group’s language").waitFor();
+    assert.equal(reports, 0);
+    await form.getByLabel("Russian").check();
+    assert.match(await outcome(), /reported places.*Russian/);
+  });
+});
+
 test("among 300 referrals the nearest last day is first, a search leads to enrolment, and paper has all", () => {
   const enrolled = [];
   const found = { [IIN]: [1007], [iinOf("2201015")]: [50] };

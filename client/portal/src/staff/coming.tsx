@@ -40,7 +40,7 @@ export interface SectionProps {
   /** Loads the list again. */
   onChange: () => void;
   /** As `onChange`, but it waits for the list. Throws: a Problem. */
-  reload: () => Promise<void>;
+  reload: () => Promise<unknown>;
 }
 
 export function Coming({ session, own, town, writing, onChange, reload, later }: SectionProps & { later?: typeof Later | null }) {

@@ -12,9 +12,10 @@ import { Field } from "../parts/field";
 import { NextHour } from "../parts/frame";
 import { nearTime } from "../words/dates";
 import { t } from "../words/say";
+import { useAction } from "./action";
 import type { OwnKindergarten } from "./answers";
 import { Refused } from "./refused";
-import { type Part, partForPlace, type Whole } from "./whole";
+import { hasSameLanguage, type Part, partForPlace, type Whole } from "./whole";
 import type { Writing } from "./writing";
 
 const MANY = 5;
@@ -33,10 +34,12 @@ interface ReportProps {
   town?: string;
   writing: Writing;
   onChange: (own: OwnKindergarten) => void;
+  /** Reads the kindergarten again, and shows it. Throws a Problem. */
+  reload: () => Promise<Whole>;
 }
 
 /** Reports free places in four taps: year, group, how many, and the button. A kindergarten with sections adds the language. */
-export function Report({ own, town, writing, onChange }: ReportProps) {
+export function Report({ own, town, writing, onChange, reload }: ReportProps) {
   const [year, setYear] = useState<number>();
   const [chosenKind, setKind] = useState<Kind>("ordinary");
   const [section, setSection] = useState<number>();
@@ -46,6 +49,7 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
   /** The answers that the head is asked to confirm. The question disappears when one of them changes. */
   const [doubted, setDoubted] = useState("");
   const [done, setDone] = useState("");
+  const action = useAction();
   const places = count === MANY ? Number(exactly) : count;
   const isNumber = places !== undefined && Number.isInteger(places) && places >= 1 && places <= PLACES_MAX;
   const countError = count === MANY ? t(kindergarten.wrong_count, { n: PLACES_MAX }) : kindergarten.choose_count;
@@ -62,10 +66,14 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
     setTried(true);
     setDone("");
     if (isNumber && places > Math.min(room, USUAL_MAX) && year !== undefined && part) setDoubted(answers);
-    else report();
+    else void action.run(report);
   }
   async function report() {
     if (year === undefined || !part || !isNumber) return;
+    if (kind === "ordinary" && !hasSameLanguage(await reload(), part)) {
+      setSection(undefined); // The form now asks for the language.
+      return;
+    }
     const queue = { kindergarten: part.own.kindergarten, birth_year: year, kind };
     const changed = await writing.sendAs<OwnKindergarten>(part.actor, "vacancies", { type: "vacancy", ...queue, places });
     if (!changed) return;
@@ -126,17 +134,17 @@ export function Report({ own, town, writing, onChange }: ReportProps) {
         <Confirm
           question={t(kindergarten.sure, { n: places })}
           act={t(kindergarten.report_count, { n: places })}
-          onYes={report}
+          onYes={() => action.run(report)}
           onNo={() => setDoubted("")}
         >
           {places > room ? `${t(room > 0 ? kindergarten.room_left : kindergarten.room_none, { n: room })} ${kindergarten.room_how}` : kindergarten.sure_how}
         </Confirm>
       ) : (
-        <Button filled disabled={writing.isBusy}>
+        <Button filled disabled={action.isBusy}>
           {isNumber ? t(kindergarten.report_count, { n: places }) : kindergarten.report}
         </Button>
       )}
-      <Refused problem={writing.problem} town={town} />
+      <Refused problem={action.problem ?? writing.problem} town={town} />
       <p class="forward" role="status">
         {done}
       </p>

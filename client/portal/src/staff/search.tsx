@@ -25,7 +25,7 @@ interface SearchProps {
   number: number;
   /** The rows of the list. They may be old, so a child that is not among them is reported only after `reload`. */
   listed: { application: number }[];
-  reload: () => Promise<void>;
+  reload: () => Promise<unknown>;
   /** Gets undefined when the earlier result no longer belongs to what is typed. */
   onResult: (matches?: Matches) => void;
 }

@@ -82,6 +82,10 @@ export function partForPlace({ parts, parent }: Whole, kind: Kind, kindergarten?
   return part?.own.open ? part : undefined;
 }
 
+/** Returns false if PART has become a section, or has changed its language, in the newer WHOLE. */
+export const hasSameLanguage = ({ parts }: Whole, part: Part): boolean =>
+  parts.some(({ own, language }) => own.kindergarten === part.own.kindergarten && language === part.language);
+
 /** Returns the language of the section in which APPLICATION is among ROWS. */
 export const languageIn = (rows: InPart<{ application: number }>[] | undefined, application: number): string | undefined =>
   rows?.find((row) => row.application === application)?.part.language;

@@ -72,7 +72,11 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
       </Frame>
     );
   }
-  const reload = () => ask<OwnKindergarten>(path, { authorize: session.authorize, isAgain: true }).then(asked.take);
+  async function reload() {
+    const read = await ask<OwnKindergarten>(path, { authorize: session.authorize, isAgain: true });
+    asked.take(read);
+    return joinSections(read, actor);
+  }
   function showWritten(part: OwnKindergarten) {
     setWritten((last) => ({ ...last, [part.kindergarten]: part }));
     if (part.section) asked.again(); // The other sections are now older than this one.
@@ -105,7 +109,7 @@ function Kindergarten({ session, actor }: { session: Session; actor: Actor }) {
         </p>
       )}
       <div class="columns">
-        {own.parts.some((part) => part.own.open) && <Report own={own} town={town?.name} writing={reporting} onChange={showWritten} />}
+        {own.parts.some((part) => part.own.open) && <Report own={own} town={town?.name} writing={reporting} onChange={showWritten} reload={reload} />}
         <div>
           <Coming session={session} own={own} town={town?.name} writing={enrolling} onChange={asked.again} reload={reload} later={later} />
           <EndedReferrals own={own} />
