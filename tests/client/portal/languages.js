@@ -84,12 +84,18 @@ test("a family sees each kindergarten once, and its languages filter the choices
 
 test("a special queue has no sections, and the profile that a family chooses never leaves the page", () => {
   const answers = townWith({}, SPECIAL);
+  kindergartensOf(answers)[2].taught_in = [{ language: "uz", name: "Uzbek" }];
   const both = "Балапан Special groups: speech, Kazakh; sight, Russian. You cannot choose the group here: a place may be in any of them.";
   const act = async (page) => {
     await press(page, "Add a kindergarten");
     assert.deepEqual(await offered(page), ["Айгөлек", both, "Күншуақ Special groups: speech, Russian."]);
+    const unlisted = "Айгөлек No special group is listed for this age, but the list may be incomplete.";
+    await page.selectOption("#new-profile", "autism");
+    assert.deepEqual(await offered(page), [unlisted]);
+    assert.match(await page.innerText("#wishes"), /There is no certain match\..*hides\s2\schoices/);
     await page.selectOption("#new-profile", "sight");
-    assert.deepEqual(await offered(page), [both, "Айгөлек Special groups: profile not stated. The language is not stated."]);
+    assert.deepEqual(await offered(page), [both, unlisted]);
+    assert.doesNotMatch(await page.innerText("#wishes"), /no certain match/);
     await press(page, "Балапан");
     await press(page, "Send the list");
     await page.getByText("We have your list.").waitFor();
@@ -145,6 +151,44 @@ test("a family accepts a wish that became a section without sending its list, an
     await page.getByRole("link", { name: "Check your list" }).waitFor();
   };
   return visit(`/en${PAGE}`, answers, act, { remembers: FAMILY });
+});
+
+test("a remembered language does not hide the other languages of the child's own kindergarten", () => {
+  const answers = townWith({ attends: 1 }, ENROLLED);
+  kindergartensOf(answers)[2].taught_in = [{ language: "uz", name: "Uzbek" }];
+  const act = async (page) => {
+    await press(page, "Add a kindergarten");
+    assert.equal((await offered(page))[0], "Балапан (Russian groups)");
+    await page.check("#new-language-kk");
+    assert.deepEqual(await offered(page), []);
+    assert.match(await page.innerText("#wishes"), /Nothing matches the filter/);
+  };
+  return visit(`/en${PAGE}#wishes`, answers, act, { remembers: { ...FAMILY, "kezek.languages": ["kk"] } });
+});
+
+test("a family reads that its kindergarten is closed only if all its sections are", () => {
+  const cases = [
+    [[1], PAGE, [{ wishes: [1] }], /All kindergartens or groups on your list are closed/],
+    [[1], PAGE, [REFERRAL, REFERRED], /This group is closed/],
+    [[1, 4], PAGE, [REFERRAL, REFERRED], /This kindergarten is closed/],
+    [[1], PAGE, [{ attends: 1 }, ENROLLED], /Your child’s group is closed/],
+    [[1, 4], PAGE, [{ attends: 1 }, ENROLLED], /Your kindergarten is closed/],
+    [[1], `${PAGE}#wishes`, [{ wishes: [1] }, SPECIAL], /These groups are closed/],
+    [[1, 4], `${PAGE}#wishes`, [{ wishes: [1] }], /This kindergarten is closed/],
+  ];
+  const answers = town();
+  const act = async (page) => {
+    for (const [closed, path, parameters, pattern] of cases) {
+      Object.assign(answers, townWith(...parameters));
+      for (const one of kindergartensOf(answers)) one.open = !closed.includes(one.kindergarten);
+      await page.show(BLANK); // A change of the fragment alone would not load the page.
+      await page.show(`/en${path}`);
+      await page.getByText(/(is|are) closed/).first().waitFor();
+      await settle(page);
+      assert.match(await page.innerText("main"), pattern);
+    }
+  };
+  return visit(BLANK, answers, act, { remembers: FAMILY });
 });
 
 const clicking = (selector) => async (page) => {

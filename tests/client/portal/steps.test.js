@@ -243,7 +243,7 @@ test("closed kindergartens are marked, and a family that was passed over reads w
   for (const number of [1, 2, 4]) kindergartens[number - 1].open = false;
   own.family.passed_over = { date: "2026-11-24", kindergartens: [3, 4, 5, 6, 7, 8, 9] };
   await visit(PAGE, answers, async (page) => {
-    await nextStep(page, "Все сады из вашего списка закрыты");
+    await nextStep(page, "Все сады или группы из вашего списка закрыты");
     await openView(page, "wishes");
     const text = await textOf(page, "main");
     assert.match(text, /очередь подошла 24 ноября.*№ 3 «Сад», № 4 «Сад» \(сейчас закрыт\).*ещё в 2 садах/);

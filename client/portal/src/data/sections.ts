@@ -18,6 +18,12 @@ export const wholeNameOf = ({ name, section }: Kindergarten): string => section?
 /** Returns true if a place of KIND is in the groups of one section, and not anywhere in the kindergarten. */
 export const isSection = (one: Kindergarten | undefined, kind: Kind): boolean => kind === "ordinary" && !!one?.section;
 
+/** Returns true if any part of the kindergarten to which NUMBER belongs is open. ALL has the parts of the whole town. */
+export function isWholeOpen(all: Kindergarten[], number: number): boolean {
+  const own = all.find(({ kindergarten }) => kindergarten === number);
+  return !!own && all.some((one) => one.open && parentOf(one) === parentOf(own));
+}
+
 /** Returns one list for each whole kindergarten, in the order in which its first part appears. */
 export function byParent<T extends Kindergarten>(parts: T[]): T[][] {
   const wholes = new Map<number, T[]>();

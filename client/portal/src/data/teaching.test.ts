@@ -44,6 +44,12 @@ test("a special group has its kindergarten's only language, but not that of a se
   assert.equal(fit(section(1, "kk", [special("speech")]), ["ru"], "", SPECIAL), "unknown");
 });
 
+test("a kindergarten that lists no special group for the child has no known language in a special queue", () => {
+  for (const groups of [[], [{ birth_year: 2022 }], [special("speech", "uz", 2021)]]) {
+    assert.equal(fit(kindergarten(["uz"], groups), ["uz"], "", SPECIAL), "unknown");
+  }
+});
+
 test("only the special groups for the child's year count, and equal ones count once", () => {
   const groups = [special("sight", "kk", 2021), special("speech", "kk", 2022), special("speech", "kk"), { birth_year: 2022 }];
   assert.deepEqual(optionsOf(kindergarten(["kk"], groups), SPECIAL), [{ taught_in: named("kk"), profile: "speech" }]);

@@ -18,14 +18,18 @@ export interface Needs {
 
 export type Fit = "yes" | "unknown" | "no";
 
+/** Returns the listed special groups that a child of QUEUE could join. A kindergarten need not list all its groups. */
+export const specialGroupsOf = ({ groups = [] }: Kindergarten, queue: ChildOf): Group[] =>
+  groups.filter(({ kind, birth_year: year = queue.birth_year }) => kind === queue.kind && year === queue.birth_year);
+
 /** Returns at least one option, and no duplicates. Without QUEUE, the place is an ordinary one. */
-export function optionsOf({ taught_in: languages = [], groups = [], section }: Kindergarten, queue?: ChildOf): Option[] {
+export function optionsOf(one: Kindergarten, queue?: ChildOf): Option[] {
+  const { taught_in: languages = [], section } = one;
   let options: Option[] = languages.map((language) => ({ taught_in: language }));
   if (queue?.kind === "correctional") {
     // A section's language does not apply to special groups.
     const only = !section && languages.length === 1 ? languages[0] : undefined;
-    const fitting = groups.filter(({ kind, birth_year: year = queue.birth_year }) => kind === queue.kind && year === queue.birth_year);
-    options = (fitting.length > 0 ? fitting : [{}]).map(({ taught_in: language = only, profile }) => ({ taught_in: language, profile }));
+    options = specialGroupsOf(one, queue).map(({ taught_in: language = only, profile }) => ({ taught_in: language, profile }));
   }
   const distinct = new Map(options.map((option) => [`${option.taught_in?.language} ${option.profile}`, option]));
   return distinct.size > 0 ? [...distinct.values()] : [{}];

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { button, referral } from "words";
 import { referred, views } from "words/families";
 
-import { isSection } from "../data/sections";
+import { isSection, isWholeOpen } from "../data/sections";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { labelOf } from "../parts/teaching";
@@ -16,9 +16,10 @@ export function Referral({ application, family: { kindergartens } }: OwnSituatio
   const { family } = application;
   if (!family) return <h2>{referred.papers}</h2>;
   const isClosed = kindergartens.isClosed(family.kindergarten!);
+  const closed = isWholeOpen(kindergartens.all, family.kindergarten!) ? referred.groups_closed : referred.closed;
   return (
     <>
-      <h2>{isClosed ? referred.closed : referred.papers}</h2>
+      <h2>{isClosed ? closed : referred.papers}</h2>
       {isClosed && <p>{referred.closed_how}</p>}
       {family.last_day && <Deadline application={application} last={family.last_day} />}
       <Where application={application} kindergarten={family.kindergarten} kindergartens={kindergartens} />

@@ -18,7 +18,7 @@ import { Failed } from "../parts/failed";
 import { Frame } from "../parts/frame";
 import { Icon } from "../parts/icons";
 import { usePageTown } from "../parts/pageTown";
-import { describeTeaching } from "../parts/teaching";
+import { describeLanguages } from "../parts/teaching";
 import { useFilter } from "../places/filter";
 import { dayMonth, hour } from "../words/dates";
 import { byName } from "../words/names";
@@ -152,7 +152,7 @@ function Gardens({ territory }: { territory: number }) {
             <li key={kindergarten}>
               <b>{name}</b>
               {!open && <span class="quiet"> · {words.closed}</span>}
-              <p class="quiet">{describeTeaching(garden, undefined, { isFiltered, isBrief: hasSections })}</p>
+              <p class="quiet">{describeLanguages(garden, { isFiltered, isBrief: hasSections })}</p>
               <p class="quiet">{district}</p>
               {address && <p class="quiet">{writeAddress(address)}</p>}
               {phone && <a href={`tel:${phone.replace(/[^+\d]/g, "")}`}>{phone}</a>}

@@ -5,8 +5,7 @@ import { teaching } from "words/families";
 
 import type { Kindergarten } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
-import { isSection } from "../data/sections";
-import { type ChildOf, optionsOf } from "../data/teaching";
+import { type ChildOf, type Option, optionsOf, specialGroupsOf } from "../data/teaching";
 import { t } from "../words/say";
 
 interface Detail {
@@ -16,20 +15,18 @@ interface Detail {
   isBrief?: boolean;
 }
 
-/** Returns the options as a list in words. It is empty if nothing is known, or if a section's title says it all. */
-function listOptions(one: Kindergarten, queue?: ChildOf, isFiltered?: boolean): string {
-  const options = optionsOf(one, queue);
-  if (queue?.kind !== "correctional") return isSection(one, "ordinary") ? "" : options.map((option) => option.taught_in?.name).join(", ");
+/** Returns the languages of the ordinary groups. It is empty if they are unknown, or if a section's title has the language. */
+const listLanguages = (one: Kindergarten): string => (one.section ? "" : optionsOf(one).map((option) => option.taught_in?.name).join(", "));
+
+/** Returns the profile and language of each sort of special group. Unless IS_FILTERED, it is empty if nothing is known. */
+function listSpecial(options: Option[], isFiltered?: boolean): string {
   if (!isFiltered && !options.some((option) => option.taught_in ?? option.profile)) return "";
   return options.map(({ taught_in: taught, profile }) => [profiles[profile!] ?? teaching.no_profile, taught?.name].filter(Boolean).join(", ")).join("; ");
 }
 
-/** Returns the sentences that follow the title of a kindergarten. They are empty if there is nothing to add to it. */
-export function describeTeaching(one: Kindergarten, queue?: ChildOf, { isFiltered, isBrief }: Detail = {}): string {
-  const options = optionsOf(one, queue);
-  const names = listOptions(one, queue, isFiltered);
+function describe(sentence: string, names: string, options: Option[], { isFiltered, isBrief }: Detail): string {
   return [
-    names && t(queue?.kind === "correctional" ? teaching.special : teaching.languages, { names }),
+    names && t(sentence, { names }),
     options.length > 1 && !isBrief && teaching.any,
     isFiltered && options.some((option) => !option.taught_in) && teaching.no_language,
   ]
@@ -37,9 +34,20 @@ export function describeTeaching(one: Kindergarten, queue?: ChildOf, { isFiltere
     .join(" ");
 }
 
+/** As describeTeaching(), for an ordinary place. */
+export const describeLanguages = (one: Kindergarten, detail: Detail): string => describe(teaching.languages, listLanguages(one), optionsOf(one), detail);
+
+/** Returns the sentences that follow the title of a kindergarten. They are empty if there is nothing to add to it. */
+export function describeTeaching(one: Kindergarten, queue?: ChildOf, detail: Detail = {}): string {
+  if (queue?.kind !== "correctional") return describeLanguages(one, detail);
+  if (specialGroupsOf(one, queue).length === 0) return detail.isFiltered ? teaching.no_special : "";
+  const options = optionsOf(one, queue);
+  return describe(teaching.special, listSpecial(options, detail.isFiltered), options, detail);
+}
+
 /** Returns the name of a kindergarten with its languages and profiles, for use within a sentence. */
 export function labelOf({ find, nameOf }: Kindergartens, number: number, queue: ChildOf): string {
   const one = find(number);
-  const names = one && listOptions(one, queue);
+  const names = one && (queue.kind === "correctional" ? listSpecial(optionsOf(one, queue)) : listLanguages(one));
   return names ? `${nameOf(number)} (${names})` : nameOf(number);
 }

@@ -40,6 +40,7 @@ export function useFilter<T extends Kindergarten>(all: T[], options: Partial<Nee
   const status = [
     isSearched && found.length === 0 && places.not_found,
     isSearched && fitting.length > 0 && t(places.found, { n: byParent(fitting).length }),
+    isFiltered && found.length > 0 && !fitting.some((one) => fit(one) === "yes") && (fitting.length > 0 ? filtering.unsure : filtering.none),
     found.length > fitting.length && t(filtering.hidden, { n: found.length - fitting.length }),
   ];
   // The status is printed, so that a filtered list does not pass for a complete one.

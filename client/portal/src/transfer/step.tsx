@@ -8,7 +8,7 @@ import { button } from "words";
 import { moving, task } from "words/families";
 
 import type { Territory } from "../data/answers";
-import { isSection } from "../data/sections";
+import { isSection, isWholeOpen } from "../data/sections";
 import { FinalDecision } from "../decisions/notices";
 import { findTask } from "../number/progress";
 import type { OwnSituation } from "../number/situation";
@@ -84,7 +84,7 @@ function NoPlace({ territory, news }: { territory?: Territory; news?: News }): V
 /** The child attends a kindergarten and is in no transfer: what happened last, and then what the family can do. */
 function Staying({ application, territory, family, news }: OwnSituation & { news?: News }): VNode {
   const { attends, wishes = [] } = application.family!;
-  const { find, isClosed } = family.kindergartens;
+  const { all, find, isClosed } = family.kindergartens;
   const isOffered = territory?.settings.transfers;
   const isPaused = territory && (!isOffered || territory.settings.halted);
   const hasList = wishes.length > 0;
@@ -113,7 +113,7 @@ function Staying({ application, territory, family, news }: OwnSituation & { news
     <>
       {hasLostPlace ? (
         <>
-          <h2>{hasLanguages ? moving.groups_closed : moving.closed}</h2>
+          <h2>{isWholeOpen(all, attends!) ? moving.groups_closed : moving.closed}</h2>
           <p>
             {moving.closed_how} <a href={`/${language}/apply`}>{button.join}</a>
           </p>

@@ -4,7 +4,7 @@ import { button } from "words";
 import { choice, demand as words, filtering, wishes } from "words/families";
 
 import type { Kindergarten } from "../data/answers";
-import { byParent, isSection, parentOf, takesKind, titleOf, wholeNameOf } from "../data/sections";
+import { byParent, isSection, isWholeOpen, parentOf, takesKind, titleOf, wholeNameOf } from "../data/sections";
 import { Button, Way } from "../parts/button";
 import { describeTeaching } from "../parts/teaching";
 import { useFilter } from "../places/filter";
@@ -23,6 +23,9 @@ interface AddingProps {
   town?: Kindergarten[];
   /** The family chooses on its own device, which then remembers its languages. */
   isOwnDevice?: boolean;
+  /** The section that the child attends. The other languages of its kindergarten come first. The remembered languages are
+   * those of the present place, so they are not applied. */
+  attended?: Kindergarten;
   /** The kindergartens that had places when the family was passed over. They come first. */
   hadPlaces: number[];
   demand: Demand;
@@ -33,15 +36,14 @@ const placeOf = ({ district, address }: Kindergarten) => [district, address].fil
 
 /** The kindergartens that can be added, each once, with one choice for each open section. Those with a group for the child
  * come before the others. Those that may not meet the family's needs follow. Closed ones come last, and say so. */
-export function Adding({ all, town = all, isOwnDevice, hadPlaces, demand, onAdd }: AddingProps) {
+export function Adding({ all, town = all, isOwnDevice, attended, hadPlaces, demand, onAdd }: AddingProps) {
   const { queue } = demand;
   const kind = queue?.kind ?? "ordinary";
   const [most, setMost] = useState(ROWS);
-  const openParents = new Set(town.filter((one) => one.open && takesKind(one, kind)).map(parentOf));
-  const offered = all.filter((one) => takesKind(one, kind) && (one.open || !openParents.has(parentOf(one))));
-  const { fields, fitting, isFiltered, isUncertain } = useFilter(offered, { prefix: "new-", town, queue, isOwnDevice });
-  const rank = (one: Kindergarten) =>
-    !one.open ? 5 : isUncertain(one) ? 4 : hadPlaces.includes(one.kindergarten) ? 0 : GROUP_RANKS[demand.groupIn(one.kindergarten)];
+  const offered = all.filter((one) => takesKind(one, kind) && (one.open || !isWholeOpen(town, one.kindergarten)));
+  const { fields, fitting, isFiltered, isUncertain } = useFilter(offered, { prefix: "new-", town, queue, isOwnDevice: isOwnDevice && !attended });
+  const isFirst = (one: Kindergarten) => (attended ? parentOf(one) === parentOf(attended) : hadPlaces.includes(one.kindergarten));
+  const rank = (one: Kindergarten) => (!one.open ? 5 : isUncertain(one) ? 4 : isFirst(one) ? 0 : GROUP_RANKS[demand.groupIn(one.kindergarten)]);
   const wholes = byParent([...fitting].sort((a, b) => rank(a) - rank(b) || byName(wholeNameOf(a), wholeNameOf(b))));
 
   /** A choice below the name of its kindergarten does not repeat that name or the address. */

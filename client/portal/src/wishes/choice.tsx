@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 import { choice } from "words/families";
 
 import type { Kindergartens } from "../data/kindergartens";
-import { isSection } from "../data/sections";
+import { isWholeOpen } from "../data/sections";
 import type { ChildOf } from "../data/teaching";
 import { describeTeaching } from "../parts/teaching";
 
@@ -22,7 +22,7 @@ interface ChoiceProps {
 export function ListedChoice({ rank, kindergarten, kindergartens, queue, children }: ChoiceProps) {
   const one = kindergartens.find(kindergarten);
   const teaching = one && queue && describeTeaching(one, queue);
-  const closed = isSection(one, queue?.kind ?? "ordinary") ? choice.groups_closed : choice.closed;
+  const closed = isWholeOpen(kindergartens.all, kindergarten) ? choice.groups_closed : choice.closed;
   return (
     <div class="choice">
       <span class="quiet">{choice.ranks.split(",")[rank]}</span>

@@ -59,6 +59,7 @@ export function ListForm({ application, wished, kindergartens, twins }: Omit<Wis
   const { all, find } = kindergartens;
   const nameOf = (number: number) => labelOf(kindergartens, number, application);
   const known = application.family?.wishes ?? [];
+  const attended = find(application.family?.attends ?? null);
   const [isAdding, add] = useState(false);
   const demand = useDemand(application);
   useLeaveWarning(wished);
@@ -110,9 +111,10 @@ export function ListForm({ application, wished, kindergartens, twins }: Omit<Wis
         list.length < WISHES_MAX &&
         (isAdding ? (
           <Adding
-            all={all.filter((one) => !list.includes(one.kindergarten) && one.kindergarten !== application.family?.attends)}
+            all={all.filter((one) => !list.includes(one.kindergarten) && one !== attended)}
             town={all}
             isOwnDevice
+            attended={isSection(attended, application.kind) ? attended : undefined}
             hadPlaces={application.family?.passed_over?.kindergartens ?? []}
             demand={demand}
             onAdd={(added) => change(toggle(list, added))}

@@ -314,3 +314,7 @@ test("a further section needs a decision, and an interrupted addition does not",
     assert.deepEqual([changed[0].division, questions], [{ keeper: "kk", languages: ["ru"] }, []]);
   }
 });
+
+test("both Kazakh terms for the language of instruction are read as a heading", () => {
+  for (const heading of ["Оқыту тілі", "Тәрбие тілі"]) assert.deepEqual(guessRoles([heading]), ["languages"], heading);
+});

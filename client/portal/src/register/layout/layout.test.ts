@@ -114,7 +114,7 @@ test("an unknown column blocks the import until it is dismissed or its values ar
 test("the language of instruction is read, but a family's own language is not, nor a wished one for a child that has a place", () => {
   const languagesOf = (heading: string): unknown[] =>
     answerAll([sheetOf("", `${HEADINGS};Статус;${heading}`, child(1, "в очереди", "рус"), child(2, "зачислен", "каз"), child(3, "в очереди", "-"))], { column: "ignore" }).children.map(({ language }) => language);
-  for (const heading of ["Язык обучения", "Язык воспитания и обучения", "Оқыту тілі", "Language of instruction"]) assert.deepEqual(languagesOf(heading), ["рус", "каз", undefined], heading);
+  for (const heading of ["Язык обучения", "Язык воспитания и обучения", "Оқыту тілі", "Тәрбие тілі", "Language of instruction"]) assert.deepEqual(languagesOf(heading), ["рус", "каз", undefined], heading);
   assert.deepEqual([languagesOf("Желаемый язык"), languagesOf("Язык семьи")], [["рус", undefined, undefined], [undefined, undefined, undefined]]);
 });
 
