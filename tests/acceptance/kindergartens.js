@@ -13,7 +13,7 @@ import { appoint, ask, fill, goTo, openPhone, settle, town } from "./story.js";
 
 const { kindergartens, sheet, closing, fault, answer, grounds } = wordsOf("kindergartens");
 const COUNT = Number(process.env.KEZEK_KINDERGARTENS ?? 420);
-const MIXED_EVERY = Number(process.env.KEZEK_MIXED_EVERY ?? 30);
+const MIXED_EVERY = 30;
 const SECTION_COUNT = Math.ceil(COUNT / MIXED_EVERY);
 const DISTRICTS = ["Алматинский район", "Есильский район", "Сарыаркинский район"];
 const TITLES = ["Балдәурен", "Ақбота", "Еркетай", "Нұрбөбек", "Шұғыла", "Жұлдыз", "Балбөбек"];
