@@ -99,6 +99,18 @@ static struct access_target find_target(const struct kz_call *call)
 
 /* ---- Roles ---- */
 
+static const unsigned callers_of[KZ_ROLE_END] = {
+    [KZ_ADMINISTRATOR] = KZ_CALLER_ADMINISTRATOR | KZ_CALLER_CLERK,
+    [KZ_CLERK] = KZ_CALLER_CLERK,
+    [KZ_ROLE_KINDERGARTEN] = KZ_CALLER_HEAD,
+    [KZ_AUDITOR] = KZ_CALLER_AUDITOR,
+};
+
+bool kz_access_admits_role(const struct kz_route *route, enum kz_role role)
+{
+    return (callers_of[role] & route->callers) != 0;
+}
+
 static bool covers(const struct kz_actor_fields *actor, const struct access_target *target)
 {
     if (actor->role != KZ_ROLE_KINDERGARTEN)
@@ -153,12 +165,6 @@ static struct kz_problem check_other_head(const struct kz_call *call, uint32_t k
 static struct kz_problem check_roles(const struct kz_call *call,
                                      char out_detail[static KZ_ACCESS_DETAIL_SIZE])
 {
-    static const unsigned callers_of[KZ_ROLE_END] = {
-        [KZ_ADMINISTRATOR] = KZ_CALLER_ADMINISTRATOR | KZ_CALLER_CLERK,
-        [KZ_CLERK] = KZ_CALLER_CLERK,
-        [KZ_ROLE_KINDERGARTEN] = KZ_CALLER_HEAD,
-        [KZ_AUDITOR] = KZ_CALLER_AUDITOR,
-    };
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     const struct kz_route *route = call->route;
     const struct access_target target = find_target(call);
@@ -166,7 +172,7 @@ static struct kz_problem check_roles(const struct kz_call *call,
 
     if (target.unknown != NULL) return (struct kz_problem){.code = target.unknown};
     while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor)) {
-        if ((callers_of[actor.role] & route->callers) == 0) continue;
+        if (!kz_access_admits_role(route, actor.role)) continue;
         if (call->command != NULL && call->command->entry.actor != actor.number) continue;
         if (route->scope == KZ_SCOPE_ANYWHERE || covers(&actor, &target)) return granted;
         if (call->command != NULL && route->scope == KZ_SCOPE_APPLICATION &&

@@ -13,4 +13,7 @@
 struct kz_problem kz_access_check(const struct kz_call *call,
                                   char out_detail[static KZ_ACCESS_DETAIL_SIZE]);
 
+/* Returns true if ROUTE is for staff with ROLE, in some scope. */
+bool kz_access_admits_role(const struct kz_route *route, enum kz_role role);
+
 #endif

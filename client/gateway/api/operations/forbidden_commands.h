@@ -8,7 +8,7 @@
 
 /* Takes over a CALL that is not allowed, if it has a new record that a present member of staff
  * signed. It submits the record, runs no handler, and then refuses the call. Returns false for any
- * other call. */
+ * other call, and for one that only the route forbids, because the rules would accept it. */
 bool kz_forbidden_command_record(struct kz_call *call);
 
 #endif
