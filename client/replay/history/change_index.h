@@ -42,6 +42,15 @@
 #include "client/replay/history/rows_by_queue.h"
 #include "log/log.h"
 
+#include <stddef.h>
+
+/* Is true if the index can store a struct ROW and list it under a queue, as it does a step. */
+#define KZ_ROW_IS_LIKE_STEP(row)                                        \
+    (sizeof(row) == sizeof(struct kz_step) &&                           \
+     offsetof(row, index) == offsetof(struct kz_step, index) &&         \
+     offsetof(row, territory) == offsetof(struct kz_step, territory) && \
+     offsetof(row, kind) == offsetof(struct kz_step, kind))
+
 struct kz_change_index {
     int file; /* The descriptor, or -1 if the file is unavailable. */
     bool is_writable;
@@ -73,6 +82,10 @@ bool kz_change_index_is_open(const char *data);
 /* Saves and closes the index. Rows that kz_change_index_seal() has not
  * committed are discarded. */
 void kz_change_index_close(struct kz_change_index *changes);
+
+/* Appends a copy of ROW, which satisfies KZ_ROW_IS_LIKE_STEP(), to the ROWS of one entry. Returns
+ * false if memory runs out. */
+bool kz_change_index_push_row(struct kz_steps *rows, const void *row);
 
 /* Appends the COUNT queue changes (STEPS) of the next ledger entry.
  * Errors: KZ_NO_MEMORY, or KZ_NO_SPACE at 2^32 rows. Nothing is added then. */

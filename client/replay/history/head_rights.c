@@ -5,7 +5,6 @@
 #include "client/replay/history/sections.h"
 #include "statemachine/base/bytes.h"
 
-#include <stddef.h>
 #include <string.h>
 
 #define ACTOR_ROWS      0xc1       /* The `kind` of these rows. */
@@ -24,11 +23,7 @@ struct actor_row {
     uint32_t kindergarten; /* 0 unless the entry makes the actor a head. */
 };
 
-_Static_assert(sizeof(struct actor_row) == sizeof(struct kz_step) &&
-                   offsetof(struct actor_row, index) == offsetof(struct kz_step, index) &&
-                   offsetof(struct actor_row, territory) == offsetof(struct kz_step, territory) &&
-                   offsetof(struct actor_row, kind) == offsetof(struct kz_step, kind),
-               "the index reads an actor row as a step");
+_Static_assert(KZ_ROW_IS_LIKE_STEP(struct actor_row), "the index reads an actor row as a step");
 
 /* ---- Rows ---- */
 
@@ -55,9 +50,7 @@ bool kz_head_rights_add_row(struct kz_steps *rows, const struct kz_machine *mach
         .kindergarten = actor.kindergarten,
     };
     memcpy(row.key_prefix, actor.key_hash, sizeof row.key_prefix);
-    struct kz_step *added = kz_steps_push(rows);
-    if (added != NULL) memcpy(added, &row, sizeof *added);
-    return added != NULL;
+    return kz_change_index_push_row(rows, &row);
 }
 
 static struct key_rows rows_of(const struct kz_change_index *changes,

@@ -4,7 +4,6 @@
 
 #include "client/replay/history/sections.h"
 
-#include <stddef.h>
 #include <string.h>
 
 #define ATTENDANCE_ROWS 0xc4 /* The `kind` of these rows. */
@@ -22,11 +21,7 @@ struct attendance_row {
     uint8_t zero[16];
 };
 
-_Static_assert(sizeof(struct attendance_row) == sizeof(struct kz_step) &&
-                   offsetof(struct attendance_row, index) == offsetof(struct kz_step, index) &&
-                   offsetof(struct attendance_row, territory) ==
-                       offsetof(struct kz_step, territory) &&
-                   offsetof(struct attendance_row, kind) == offsetof(struct kz_step, kind),
+_Static_assert(KZ_ROW_IS_LIKE_STEP(struct attendance_row),
                "the index reads an attendance row as a step");
 
 bool kz_reassignments_add_row(struct kz_steps *rows, const struct kz_machine *machine,
@@ -50,9 +45,7 @@ bool kz_reassignments_add_row(struct kz_steps *rows, const struct kz_machine *ma
         .kind = ATTENDANCE_ROWS,
         .type = (uint8_t)entry->type,
     };
-    struct kz_step *added = kz_steps_push(rows);
-    if (added != NULL) memcpy(added, &row, sizeof *added);
-    return added != NULL;
+    return kz_change_index_push_row(rows, &row);
 }
 
 /* Describes ROW of an application of KIND. Its kindergarten counts as a section only if it has been

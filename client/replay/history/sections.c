@@ -4,7 +4,6 @@
 
 #include "client/replay/explain/section_entry.h"
 
-#include <stddef.h>
 #include <string.h>
 
 #define SECTION_ROWS 0xc0 /* The `kind` of these rows. */
@@ -24,19 +23,7 @@ struct section_row {
     uint8_t zero_2[17];
 };
 
-_Static_assert(sizeof(struct section_row) == sizeof(struct kz_step) &&
-                   offsetof(struct section_row, index) == offsetof(struct kz_step, index) &&
-                   offsetof(struct section_row, territory) == offsetof(struct kz_step, territory) &&
-                   offsetof(struct section_row, kind) == offsetof(struct kz_step, kind),
-               "the index reads a section row as a step");
-
-static bool push(struct kz_steps *rows, const struct section_row *row)
-{
-    struct kz_step *added = kz_steps_push(rows);
-
-    if (added != NULL) memcpy(added, row, sizeof *added);
-    return added != NULL;
-}
+_Static_assert(KZ_ROW_IS_LIKE_STEP(struct section_row), "the index reads a section row as a step");
 
 bool kz_sections_add_rows(struct kz_steps *rows, const struct kz_machine *machine,
                           const struct kz_entry *entry)
@@ -53,10 +40,10 @@ bool kz_sections_add_rows(struct kz_steps *rows, const struct kz_machine *machin
         .kind = SECTION_ROWS,
     };
     memcpy(row.language, section.language, sizeof row.language);
-    if (!push(rows, &row)) return false;
+    if (!kz_change_index_push_row(rows, &row)) return false;
     if (row.parent == 0 || row.list == (uint16_t)row.parent) return true;
     row.list = (uint16_t)row.parent;
-    return push(rows, &row);
+    return kz_change_index_push_row(rows, &row);
 }
 
 static struct kz_queue_history list_of(const struct kz_change_index *changes, uint32_t territory,

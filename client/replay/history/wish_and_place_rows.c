@@ -16,23 +16,10 @@
 #define WISH_ROWS  0x40
 #define PLACE_ROWS 0x80
 
-#define IS_LIKE_STEP(row)                                               \
-    (sizeof(row) == sizeof(struct kz_step) &&                           \
-     offsetof(row, index) == offsetof(struct kz_step, index) &&         \
-     offsetof(row, territory) == offsetof(struct kz_step, territory) && \
-     offsetof(row, kind) == offsetof(struct kz_step, kind))
-
-_Static_assert(IS_LIKE_STEP(struct kz_wish_row), "the index reads a wish row as a step");
+_Static_assert(KZ_ROW_IS_LIKE_STEP(struct kz_wish_row), "the index reads a wish row as a step");
 _Static_assert(offsetof(struct kz_wish_row, application) == offsetof(struct kz_step, application),
                "a search reads the application of a wish row as that of a step");
-_Static_assert(IS_LIKE_STEP(struct kz_place_row), "the index reads a place row as a step");
-
-static bool push(struct kz_steps *rows, const void *row)
-{
-    struct kz_step *added = kz_steps_push(rows);
-    if (added != NULL) memcpy(added, row, sizeof *added);
-    return added != NULL;
-}
+_Static_assert(KZ_ROW_IS_LIKE_STEP(struct kz_place_row), "the index reads a place row as a step");
 
 /* A `wish` and a `decline` change the wishes, and a `correct` takes them to another queue. */
 static bool add_wishes(struct kz_steps *rows, const struct kz_machine *machine,
@@ -57,7 +44,7 @@ static bool add_wishes(struct kz_steps *rows, const struct kz_machine *machine,
     };
     memcpy(row.first_wishes, application.wishes, sizeof row.first_wishes);
     memcpy(row.later_wishes, application.wishes + 2, sizeof row.later_wishes);
-    return push(rows, &row);
+    return kz_change_index_push_row(rows, &row);
 }
 
 /* Returns the number of places that ENTRY reports for TOTALS, or takes back if it is negative. */
@@ -94,7 +81,7 @@ static bool add_places(struct kz_steps *rows, const struct kz_machine *machine,
             .free = totals.free,
             .reported = reported_by(entry, &totals),
         };
-        if (!push(rows, &row)) return false;
+        if (!kz_change_index_push_row(rows, &row)) return false;
     }
     return true;
 }

@@ -4,6 +4,7 @@
 #include "client/gateway/api/call/authentication.h"
 
 #include "client/gateway/base/jws.h"
+#include "client/replay/history/head_rights.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/hex.h"
 
@@ -143,14 +144,9 @@ bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t te
 
 uint32_t kz_auth_head_actor(const struct kz_call *call, uint32_t kindergarten)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
-    struct kz_actor_fields actor = {.number = 0};
-
     if (!call->principal.is_staff) return 0;
-    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor))
-        if (actor.role == KZ_ROLE_KINDERGARTEN && actor.kindergarten == kindergarten)
-            return actor.number;
-    return 0;
+    return kz_head_rights_actor(kz_mirror_machine(call->gateway->mirror), call->principal.key_hash,
+                                kindergarten);
 }
 
 bool kz_auth_is_head(const struct kz_call *call, uint32_t kindergarten)

@@ -8,18 +8,12 @@
 
 #include <string.h>
 
-static bool is_wish(const struct kz_step *step, const void *context)
-{
-    (void)context;
-    return step->type == KZ_WISH;
-}
-
 static uint64_t last_wish_step_after(const struct kz_change_index *changes,
                                      const struct kz_application_view *application, uint64_t from)
 {
-    const struct kz_step *step = kz_last_step_find(changes, application, is_wish, NULL);
+    uint64_t index = kz_last_step_wish_index(changes, application);
 
-    return step == NULL || step->index <= from ? 0 : step->index;
+    return index <= from ? 0 : index;
 }
 
 /* Returns the index of the last `wish` entry of APPLICATION, or 0 if it is not after the entry

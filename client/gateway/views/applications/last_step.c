@@ -23,3 +23,17 @@ const struct kz_step *kz_last_step_find(const struct kz_change_index *changes,
     }
     return NULL;
 }
+
+static bool is_wish(const struct kz_step *step, const void *context)
+{
+    (void)context;
+    return step->type == KZ_WISH;
+}
+
+uint64_t kz_last_step_wish_index(const struct kz_change_index *changes,
+                                 const struct kz_application_view *application)
+{
+    const struct kz_step *step = kz_last_step_find(changes, application, is_wish, NULL);
+
+    return step == NULL ? 0 : step->index;
+}

@@ -13,4 +13,8 @@ const struct kz_step *kz_last_step_find(const struct kz_change_index *changes,
                                         const struct kz_application_view *application,
                                         kz_step_filter *matches, const void *context);
 
+/* Returns the index of the newest `wish` entry of APPLICATION, or 0, at the same cost. */
+uint64_t kz_last_step_wish_index(const struct kz_change_index *changes,
+                                 const struct kz_application_view *application);
+
 #endif

@@ -162,12 +162,6 @@ json_t *kz_view_closure(const struct kz_view *view, struct kz_closure_scope scop
 
 /* ---- Attendance ---- */
 
-static bool is_wish(const struct kz_step *step, const void *context)
-{
-    (void)context;
-    return step->type == KZ_WISH;
-}
-
 static json_t *attending_child(const struct kz_view *view, uint64_t number)
 {
     struct kz_application_view child;
@@ -177,14 +171,12 @@ static json_t *attending_child(const struct kz_view *view, uint64_t number)
     KZ_ASSERT(exists && child.attends != 0);
     for (unsigned i = 0; i < KZ_WISHES_MAX && child.wishes[i] != 0; i++)
         (void)json_array_append_new(wishes, json_integer(child.wishes[i]));
-    const struct kz_step *wish =
-        child.wishes[0] == 0 ? NULL : kz_last_step_find(view->changes, &child, is_wish, NULL);
+    uint64_t wish = child.wishes[0] == 0 ? 0 : kz_last_step_wish_index(view->changes, &child);
     return json_pack("{sI sI si ss ss sb so sI}", "application", (json_int_t)number, "attends",
                      (json_int_t)child.attends, "birth_year", (int)child.queue.birth_year, "kind",
                      kz_enum_name(&kz_kind_names, child.queue.kind), "category",
                      kz_enum_name(&kz_category_names, child.category), "in_transfer",
-                     child.destination != 0, "wishes", wishes, "wish_entry",
-                     (json_int_t)(wish == NULL ? 0 : wish->index));
+                     child.destination != 0, "wishes", wishes, "wish_entry", (json_int_t)wish);
 }
 
 json_t *kz_view_attendance(const struct kz_view *view, uint32_t kindergarten)
