@@ -18,6 +18,8 @@
 #define GROUNDS_MAX         30
 #define LANGUAGES_MAX       12
 #define DAYS_MAX            365
+#define KATO_MIN            100000000
+#define KATO_MAX            999999999
 
 static const char *const languages[] = {"kk", "ru", "en"};
 
@@ -41,6 +43,9 @@ enum type {
     PRIVILEGE,
     OBJECTIONS,
     DAYS,
+    KATO,
+    TERRITORY_TYPE,
+    FORMER_NAMES,
 };
 
 static const char *const requirements[] = {
@@ -62,7 +67,8 @@ static const char *const requirements[] = {
                      "from not after to"),
     [CAPACITY] = "must be a number between 1 and 999",
     [GROUPS] = "must be an array of at most 40 objects, each with a name",
-    [CLOSURE] = "must be an object that is empty, or whose merged_into is a territory number",
+    [CLOSURE] = ("must be an object that is empty, or whose merged_into is a territory number, or "
+                 "whose unopened is true"),
     [KINDERGARTEN] = "must be a kindergarten number",
     [GROUNDS] =
         "must be an array of at most 30 objects, each with a category, and with an id or a name",
@@ -70,6 +76,10 @@ static const char *const requirements[] = {
     [PRIVILEGE] = "must be out_of_turn or first_priority",
     [OBJECTIONS] = "must be an object, which may have the keys where and days",
     [DAYS] = "must be a whole number between 1 and 365, without quotation marks",
+    [KATO] = "must be a number of nine digits, without quotation marks",
+    [TERRITORY_TYPE] = "must be city, settlement, village or station",
+    [FORMER_NAMES] = ("must be an array of at most 8 strings, each of 1 to 300 characters without "
+                      "control characters, < or >"),
 };
 
 struct details_key {
@@ -88,6 +98,10 @@ static const struct details_key territory_keys[] = {
     {"legal_name", TEXT, false},
     {"district", TEXT, false},
     {"region", TEXT, false},
+    {"okrug", TEXT, false},
+    {"type", TERRITORY_TYPE, false},
+    {"kato", KATO, false},
+    {"former_names", FORMER_NAMES, false},
     {"birth_years", BIRTH_YEARS, false},
     {"closed", CLOSURE, false},
     {"grounds", GROUNDS, false},
@@ -336,6 +350,13 @@ static bool is_closure(const json_t *value)
     return json_is_object(value) && (town == NULL || is_between(town, 1, UINT32_MAX));
 }
 
+/* Any other value of `unopened` is ignored, because an invalid `closed` would open a territory. */
+static bool is_unopened(const json_t *closure)
+{
+    return json_is_true(json_object_get(closure, "unopened")) &&
+           json_object_get(closure, "merged_into") == NULL;
+}
+
 static bool is_section(const json_t *value)
 {
     return is_between(json_object_get(value, "parent"), 1, UINT32_MAX) &&
@@ -383,6 +404,13 @@ static bool is_ground_id(const json_t *value)
     return is_one_of(value, ids, COUNT(ids));
 }
 
+static bool are_former_names(const json_t *list)
+{
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if (!is_plain_string(json_array_get(list, i))) return false;
+    return json_is_array(list) && json_array_size(list) <= KZ_FORMER_NAMES_MAX;
+}
+
 static bool is_privilege(const json_t *value)
 {
     uint8_t category = 0;
@@ -419,6 +447,9 @@ static bool has_type(const json_t *value, enum type type)
     case PRIVILEGE: return is_privilege(value);
     case OBJECTIONS: return json_is_object(value);
     case DAYS: return is_between(value, 1, DAYS_MAX);
+    case KATO: return is_between(value, KATO_MIN, KATO_MAX);
+    case TERRITORY_TYPE: return kz_details_territory_type(value) != KZ_TERRITORY_UNTYPED;
+    case FORMER_NAMES: return are_former_names(value);
     }
     return false;
 }
@@ -477,6 +508,7 @@ static json_t *localize_value(json_t *value, enum type type, const char *languag
     if (type == BIRTH_YEARS)
         return json_pack("{sO sO}", "from", json_object_get(value, "from"), "to",
                          json_object_get(value, "to"));
+    if (type == CLOSURE && is_unopened(value)) return json_pack("{sb}", "unopened", 1);
     if (type == CLOSURE)
         return json_pack("{sO*}", "merged_into", json_object_get(value, "merged_into"));
     if (!json_is_object(value)) return json_incref(value);
@@ -530,6 +562,26 @@ json_t *kz_details_localize(const json_t *content, enum kz_details_subject subje
         if (served != NULL) (void)json_object_set_new(localized, key->name, served);
     }
     return localized;
+}
+
+enum kz_territory_type kz_details_territory_type(const json_t *value)
+{
+    static const char *const names[] = {[KZ_TERRITORY_CITY] = "city",
+                                        [KZ_TERRITORY_SETTLEMENT] = "settlement",
+                                        [KZ_TERRITORY_VILLAGE] = "village",
+                                        [KZ_TERRITORY_STATION] = "station"};
+
+    for (size_t i = KZ_TERRITORY_CITY; i < COUNT(names); i++)
+        if (is_one_of(value, &names[i], 1)) return (enum kz_territory_type)i;
+    return KZ_TERRITORY_UNTYPED;
+}
+
+enum kz_territory_status kz_details_territory_status(const json_t *content)
+{
+    const json_t *closure = json_object_get(content, "closed");
+
+    if (!is_closure(closure)) return KZ_TERRITORY_OPEN;
+    return is_unopened(closure) ? KZ_TERRITORY_UNOPENED : KZ_TERRITORY_CLOSED;
 }
 
 struct kz_details_section kz_details_section_of(const json_t *content)

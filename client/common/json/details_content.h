@@ -15,6 +15,7 @@
 
 #define KZ_DETAILS_PROBLEM_SIZE 256
 #define KZ_LANGUAGE_CODE_SIZE   4 /* A code of ISO 639 has two or three letters. */
+#define KZ_FORMER_NAMES_MAX     8
 
 enum kz_details_subject { KZ_DETAILS_OF_TERRITORY, KZ_DETAILS_OF_KINDERGARTEN };
 
@@ -45,6 +46,23 @@ bool kz_details_check(const json_t *content, enum kz_details_subject subject,
  * are omitted if they lack LANGUAGE, so that existing files keep their meaning. */
 json_t *kz_details_localize(const json_t *content, enum kz_details_subject subject,
                             const char *language, bool is_from_file);
+
+enum kz_territory_type {
+    KZ_TERRITORY_UNTYPED,
+    KZ_TERRITORY_CITY,
+    KZ_TERRITORY_SETTLEMENT,
+    KZ_TERRITORY_VILLAGE,
+    KZ_TERRITORY_STATION,
+};
+
+/* Interprets the VALUE of a territory's key `type`, which may be NULL or invalid. */
+enum kz_territory_type kz_details_territory_type(const json_t *value);
+
+/* Only an open territory takes applications. An unopened one has never taken any. */
+enum kz_territory_status { KZ_TERRITORY_OPEN, KZ_TERRITORY_UNOPENED, KZ_TERRITORY_CLOSED };
+
+/* Returns the status that a territory's CONTENT declares. CONTENT may be NULL or localized. */
+enum kz_territory_status kz_details_territory_status(const json_t *content);
 
 /* The value of a kindergarten's key `section`. It counts only as section_entry.h describes. */
 struct kz_details_section {

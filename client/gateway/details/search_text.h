@@ -4,7 +4,11 @@
 #ifndef KZ_DETAILS_SEARCH_TEXT_H
 #define KZ_DETAILS_SEARCH_TEXT_H
 
+#include <stdbool.h>
 #include <stddef.h>
+
+/* The size of each folded letter. A digit has one byte. */
+#define KZ_SEARCH_LETTER_SIZE ((size_t)2)
 
 /* The capacity that holds the folded form of any text of SIZE bytes. */
 #define KZ_SEARCH_FOLD_CAPACITY(size) (4 * (size) + 2)
@@ -13,5 +17,22 @@
  * Punctuation separates words. Returns the size without the NUL. Characters that do not fit into
  * CAPACITY, which must be positive, are omitted. TEXT should be UTF-8, but any bytes are safe. */
 size_t kz_search_fold(const char *text, size_t size, char *out, size_t capacity);
+
+/* A part of a folded text. */
+struct kz_search_span {
+    const char *bytes;
+    size_t size;
+};
+
+/* Moves WORD to the following word, or returns false if there is none. To begin, pass the start of
+ * a folded text with the size 0. */
+bool kz_search_next_word(struct kz_search_span *word);
+
+/* The typing errors that a search corrects, beginning with the most likely one. */
+enum kz_typo { KZ_TYPO_NONE, KZ_TYPO_OMISSION, KZ_TYPO_OTHER, KZ_TYPO_UNRELATED };
+
+/* Returns the single error that turns the folded word MEANT into TYPED: an omitted, added or
+ * replaced letter, or two exchanged neighbours. Digits and very short words are not corrected. */
+enum kz_typo kz_search_typo(struct kz_search_span typed, struct kz_search_span meant);
 
 #endif

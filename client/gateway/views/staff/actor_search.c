@@ -74,15 +74,16 @@ static enum word_score score_in_name(const char *folded_name, const char *word)
     return score;
 }
 
-static void score_territory(void *data, uint32_t territory, const char *names, const char *area)
+static void score_territory(void *data, const struct kz_territory_row *row)
 {
     struct kz_actor_search *search = data;
-    struct territory_scores scores = {.territory = territory};
+    struct territory_scores scores = {.territory = row->territory};
     bool has_word = false;
 
     for (size_t i = 0; i < search->word_count; i++) {
-        enum word_score score = score_in_name(names, search->words[i]);
-        if (score == WORD_ABSENT && strstr(area, search->words[i]) != NULL) score = WORD_IN_AREA;
+        enum word_score score = score_in_name(row->names[0].words, search->words[i]);
+        for (size_t level = 0; score == WORD_ABSENT && level < KZ_ADDRESS_END; level++)
+            if (strstr(row->areas[level], search->words[i]) != NULL) score = WORD_IN_AREA;
         scores.words[i] = (uint8_t)score;
         has_word = has_word || score != WORD_ABSENT;
     }

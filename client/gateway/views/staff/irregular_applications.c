@@ -131,7 +131,9 @@ static void add_application(struct kz_irregular *irregular, uint64_t number,
     const struct past_territory *territory = territory_of(irregular, fields->territory);
     const struct kz_admission admission = kz_admission_on(
         territory->details, kz_date_at(entry->time, territory->utc_offset_minutes, &minutes));
-    if (!admission.is_closed && kz_admission_takes_year(&admission, fields->birth_year)) return;
+    if (admission.status == KZ_TERRITORY_OPEN &&
+        kz_admission_takes_year(&admission, fields->birth_year))
+        return;
 
     KZ_ASSERT(number <= UINT32_MAX && slot_after(irregular, number - 1) == irregular->count);
     irregular->items = kz_alloc_reserve(irregular->items, irregular->count, &irregular->capacity,
@@ -139,7 +141,7 @@ static void add_application(struct kz_irregular *irregular, uint64_t number,
     irregular->items[irregular->count++] = (struct irregular_application){
         .number = (uint32_t)number,
         .territory = fields->territory,
-        .was_closed = admission.is_closed,
+        .was_closed = admission.status != KZ_TERRITORY_OPEN,
         .had_details = territory->details != NULL,
     };
 }
@@ -181,7 +183,7 @@ static json_t *describe(const struct kz_machine *machine, const struct kz_admiss
     if (!kz_machine_application(machine, item->number, &application) ||
         application.state == KZ_ENROLLED || application.state == KZ_WITHDRAWN)
         return NULL;
-    bool is_still_refused = (item->was_closed && admission->is_closed) ||
+    bool is_still_refused = (item->was_closed && admission->status != KZ_TERRITORY_OPEN) ||
                             !kz_admission_takes_year(admission, application.queue.birth_year);
     if (is_still_refused)
         return kz_work_row(&application,

@@ -19,7 +19,7 @@ struct kz_admission kz_admission_on(const json_t *details, int32_t date)
     const json_t *closed = json_object_get(details, "closed");
     const json_t *years = json_object_get(details, "birth_years");
     struct kz_admission admission = {
-        .is_closed = closed != NULL,
+        .status = kz_details_territory_status(details),
         .merged_into = (uint32_t)json_integer_value(json_object_get(closed, "merged_into")),
         .from = year - OFFERED_AGE_MAX,
         .to = KZ_BIRTH_YEAR_MAX,

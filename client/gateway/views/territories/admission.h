@@ -4,6 +4,7 @@
 #ifndef KZ_VIEWS_ADMISSION_H
 #define KZ_VIEWS_ADMISSION_H
 
+#include "client/common/json/details_content.h"
 #include "client/gateway/views/view.h"
 
 /* A child starts school in September of the year in which it turns six. */
@@ -11,8 +12,8 @@
 #define KZ_SCHOOL_MONTH 9
 
 struct kz_admission {
-    bool is_closed;       /* True if the territory takes no new applications at all. */
-    uint32_t merged_into; /* The territory that takes them instead, or 0. */
+    enum kz_territory_status status;
+    uint32_t merged_into; /* The territory that takes its applications instead, or 0. */
     /* The birth years that are offered to families, including both ends. */
     int from;
     int to;

@@ -21,11 +21,12 @@ json_t *kz_view_territory_names(const struct kz_view *view, uint32_t territory)
     if (!kz_machine_territory(view->machine, territory, &fields, &policy)) return NULL;
     const json_t *details = details_of(view, territory);
     json_t *name = json_object_get(details, "name");
-    return json_pack("{sI so sO* sO*}", "territory", (json_int_t)territory, "name",
+    return json_pack("{sI so sO* sO* sO* sO*}", "territory", (json_int_t)territory, "name",
                      json_is_string(name) ? json_incref(name)
                                           : json_stringn(fields.name.bytes, fields.name.size),
                      "district", json_object_get(details, "district"), "region",
-                     json_object_get(details, "region"));
+                     json_object_get(details, "region"), "okrug", json_object_get(details, "okrug"),
+                     "type", json_object_get(details, "type"));
 }
 
 /* Describes the open territory into which the closed TERRITORY was merged, directly or through
@@ -62,11 +63,18 @@ static json_t *name_first_kindergartens(const struct kz_view *view, uint32_t ter
 static json_t *describe_match(const struct kz_view *view, struct kz_territory_match match)
 {
     json_t *item = kz_view_territory_names(view, match.territory);
-    bool is_closed = json_object_get(details_of(view, match.territory), "closed") != NULL;
-    json_t *successor = is_closed ? describe_successor(view, match.territory) : NULL;
+    const json_t *details = details_of(view, match.territory);
+    enum kz_territory_status status = kz_details_territory_status(details);
 
     KZ_ASSERT(item != NULL);
-    (void)json_object_set_new(item, "closed", json_boolean(is_closed));
+    (void)json_object_set_new(item, "closed", json_boolean(status != KZ_TERRITORY_OPEN));
+    if (status == KZ_TERRITORY_UNOPENED) (void)json_object_set_new(item, "unopened", json_true());
+    if (match.former_name > 0)
+        (void)json_object_set(
+            item, "former_name",
+            json_array_get(json_object_get(details, "former_names"), match.former_name - 1));
+    json_t *successor =
+        status == KZ_TERRITORY_CLOSED ? describe_successor(view, match.territory) : NULL;
     if (successor != NULL) (void)json_object_set_new(item, "successor", successor);
     if (match.is_ambiguous)
         (void)json_object_set_new(item, "kindergartens",
@@ -87,8 +95,10 @@ json_t *kz_view_territory_search(const struct kz_view *view, struct kz_territory
         (void)json_array_append_new(
             list,
             describe_match(view, kz_territory_index_match(index, skipped + i, view->language)));
-    return json_pack("{sI sI sI sI so so}", "index", (json_int_t)kz_machine_applied(view->machine),
-                     "total", (json_int_t)matches.total, "open", (json_int_t)matches.open, "count",
+    return json_pack("{sI sI sI sI sb sI so so}", "index",
+                     (json_int_t)kz_machine_applied(view->machine), "total",
+                     (json_int_t)matches.total, "open", (json_int_t)matches.open, "unopened",
+                     (json_int_t)matches.unopened, "approximate", matches.is_approximate, "count",
                      (json_int_t)matches.count, "next",
                      kz_page_next(kz_page_following(page, matches.count)), "territories", list);
 }
@@ -98,14 +108,19 @@ uint32_t kz_view_default_territory(const struct kz_view *view)
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
     uint32_t first = 0;
-    uint32_t open = 0;
+    uint32_t offered_count = 0;
+    enum kz_territory_status first_status = KZ_TERRITORY_CLOSED;
 
     for (uint32_t ordinal = 1; kz_machine_territory_at(view->machine, ordinal, &territory, &policy);
          ordinal++) {
-        bool is_open = json_object_get(details_of(view, territory.territory), "closed") == NULL;
-        if (ordinal == 1 || (is_open && open == 0)) first = territory.territory;
-        open += is_open;
-        if (open > KZ_TERRITORY_PAGE) return 0;
+        enum kz_territory_status status =
+            kz_details_territory_status(details_of(view, territory.territory));
+        if (ordinal == 1 || status < first_status) {
+            first = territory.territory;
+            first_status = status;
+        }
+        offered_count += status != KZ_TERRITORY_CLOSED;
+        if (offered_count > KZ_TERRITORY_PAGE) return 0;
     }
     return first;
 }

@@ -6,12 +6,12 @@
 #include "client/gateway/details/territory_index.h"
 #include "client/gateway/views/view.h"
 
-/* The default size of a page. An installation whose open territories fit on one page is "small":
- * the portal lists them instead of searching, and starts with the first one. */
+/* The default size of a page. An installation whose open and unopened territories fit on one page
+ * is "small": the portal lists them instead of searching, and starts with the first one. */
 #define KZ_TERRITORY_PAGE     20
 #define KZ_TERRITORY_PAGE_MAX 100
 
-/* Returns the number, name, district and region of TERRITORY, or NULL if it does not exist. */
+/* Returns the number, name, type and areas of TERRITORY, or NULL if it does not exist. */
 json_t *kz_view_territory_names(const struct kz_view *view, uint32_t territory);
 
 /* Returns PAGE of the matches of QUERY. */

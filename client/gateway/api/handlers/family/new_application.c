@@ -101,20 +101,25 @@ static bool is_parent_acceptable(const struct kz_call *call)
 }
 
 /* If TERRITORY takes no new applications, responds with `territory_closed` and returns true. A
- * retry is exempt if its first attempt is already in the ledger. */
+ * retry is exempt if its first attempt is already in the ledger. A department may import its
+ * register before it opens, and the rules decide who can write those dated applications. */
 static bool refuse_if_territory_is_closed(struct kz_call *call, uint32_t territory)
 {
     const struct kz_view view = kz_call_view(call);
     struct kz_admission admission;
     char title[TITLE_SIZE];
 
-    if (!kz_admission_read(&view, territory, &admission) || !admission.is_closed) return false;
-    if (kz_call_is_in_ledger(call)) return false;
+    if (!kz_admission_read(&view, territory, &admission) || admission.status == KZ_TERRITORY_OPEN)
+        return false;
+    bool is_unopened = admission.status == KZ_TERRITORY_UNOPENED;
+    bool is_dated = call->command != NULL && call->command->entry.application.has_applied_at;
+    if ((is_unopened && is_dated) || kz_call_is_in_ledger(call)) return false;
 
     json_t *town = kz_view_territory(&view, admission.merged_into);
     const struct kz_placeholder name = {"town", json_string_value(json_object_get(town, "name"))};
+    const char *sentence = is_unopened ? "territory_unopened" : "territory_closed";
     kz_catalogue_format(call->gateway->catalogues[call->language], "refusal",
-                        name.text == NULL ? "territory_closed" : "territory_merged", &name,
+                        name.text == NULL ? sentence : "territory_merged", &name,
                         name.text == NULL ? 0 : 1, title, sizeof title);
     json_decref(town);
     kz_reply_problem(call, &(struct kz_problem){
