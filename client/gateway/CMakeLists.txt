@@ -12,7 +12,7 @@ kz_library(kz_gateway_base
     options.c static_files.c
     base/cluster_clock.c base/jws.c base/language.c base/rate_limit.c
     details/directory.c details/kindergarten_facts.c details/search_phrase.c details/search_score.c
-    details/search_text.c details/territory_index.c details/territory_row.c
+    details/search_text.c details/search_typo.c details/territory_index.c details/territory_row.c
     http/admission.c http/connection.c http/cors.c http/curl_transfers.c http/exchange.c http/fair_queue.c
     http/ip_address.c http/request.c http/response.c http/server.c http/shares.c http/stream.c
     invitations/file_format.c invitations/invitation.c invitations/store.c

@@ -22,6 +22,10 @@ static void check(const char *text, size_t size)
     KZ_ASSERT(folded_size < KZ_SEARCH_FOLD_CAPACITY(size) && kz_utf8_is_text(once, folded_size));
     (void)kz_search_fold(once, folded_size, twice, sizeof twice);
     KZ_ASSERT(strcmp(once, twice) == 0);
+    size_t word_bytes = 0;
+    for (struct kz_search_span word = {once, 0}; kz_search_next_word(&word);)
+        word_bytes += 1 + word.size;
+    KZ_ASSERT(word_bytes == folded_size);
     size_t cut_size = kz_search_fold(text, size, cut, sizeof cut);
     KZ_ASSERT(cut_size <= folded_size && memcmp(cut, once, cut_size) == 0);
 }

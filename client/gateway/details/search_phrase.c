@@ -31,7 +31,7 @@ static const struct generic_words generic_words[] = {
      "ауылдық округі сельский сельского сельском округ округа округе rural"},
     /* The letters are parts of abbreviations: "қ.", "а.о.", "с.о.", "р-н", "р-на" and "р-он". */
     {KZ_TERRITORY_UNTYPED, KZ_ADDRESS_END,
-     "қ а о н на он в им имени атындағы ҚР РК республика республикасы Казахстан Қазақстан"},
+     "қ а о н на не он в им имени атындағы ҚР РК республика республикасы Казахстан Қазақстан"},
 };
 
 /* Returns true if the SIZE bytes at WORD are one of the words of LIST, after folding. */

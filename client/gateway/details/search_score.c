@@ -2,6 +2,8 @@
 /* Scores each word of a search, and combines the words into readings. */
 #include "client/gateway/details/search_score.h"
 
+#include "client/gateway/details/search_typo.h"
+
 #include <string.h>
 
 /* The penalties order readings that are equal in all other respects. */

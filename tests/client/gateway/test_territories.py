@@ -80,7 +80,7 @@ class Territories(unittest.TestCase):
             self.assertEqual(self.find(text), [6, 4, 3, 2, 5], text)
         for text, numbers in {"Экибастуз": [1], "Бiрлiк": [5], "уральск": [7], "oral": [7], "Кызылжар": [8, 9],
                               "Kyzyl Zhar": [8, 9], "аксу павлодарская": [6, 3, 2], "сайрам аксу": [4],
-                              "7": [7, 107, 117, 127], "аксу алматы": [], "ю" * 127: []}.items():
+                              "7": [7, 107, 117, 127], "аксу алматы": [6, 4, 3, 2, 5], "ю" * 127: []}.items():
             self.assertEqual(self.find(text, lang="en"), numbers, text)
 
     def test_namesakes_can_be_told_apart(self) -> None:
