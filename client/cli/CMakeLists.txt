@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_cli
     connection_and_errors.c line_input.c output.c query.c refusal_explanation.c restore_config_update.c result_json.c
-    subcommands.c voter_history_watch.c
+    file_input.c subcommands.c voter_history_watch.c
     actors/activity.c actors/actors.c actors/add.c actors/list.c actors/revoke.c actors/section_warning.c actors/set.c
     actors/single_administrator_warning.c
     arguments/completion.c arguments/global_options.c arguments/help.c arguments/parameter_help.c arguments/parser.c
@@ -16,6 +16,9 @@ kz_library(kz_cli
     commands/section_report.c
     commands/children.c commands/details.c commands/twin_warnings.c attendance_refusals.c
     endpoints/endpoint_set.c endpoints/health_and_status.c endpoints/member_discovery.c
+    territories/classifier.c territories/csv.c territories/import.c territories/import_matching.c
+    territories/import_writer.c territories/kato_details.c territories/open.c territories/stored_territory.c
+    territories/toponym.c
     LINKS kezek_client kz_protocol kz_trust kz_json kz_proof kz_backup kz_process)
 kz_program(kezek main.c LINKS kz_cli)
 install(TARGETS kezek)

@@ -224,6 +224,19 @@ int kz_cli_fail_answer(const struct kezek_answer *answer);
 /* Returns the consistency level for queries: local with --local, and otherwise linearizable. */
 enum kezek_freshness kz_cli_freshness(const struct cli *cli);
 
+/* ---- file_input.c ---- */
+
+/* Reads at most CAPACITY bytes of the file PATH, or of standard input for "-", into OUT. Reports
+ * any error, and returns an exit code. */
+int kz_cli_read_file(const char *path, size_t capacity, char *out, size_t *out_size);
+
+/* ---- commands/details.c ---- */
+
+/* Appends a `details` entry with CONTENT, and with the other fields from the command line. Prints
+ * the outcome, and returns the exit code. */
+int kz_cli_submit_details(const struct cli *cli, const struct subcommand *self,
+                          const char *content);
+
 /* ---- commands/territory_listing.c ---- */
 
 /* Queries the current state of a territory. Returns the libkezek code, and fills ERROR unless that
@@ -408,7 +421,7 @@ struct kz_error;
 /* Reports an ERROR about a ledger on disk, and returns the matching exit code. */
 int kz_cli_fail_ledger(const struct kz_error *error);
 
-/* ---- The subcommands, which are implemented in actors/ and commands/ ---- */
+/* ---- The subcommands, which are implemented in actors/, commands/ and territories/ ---- */
 
 int kz_cli_entry(const struct cli *cli, const struct subcommand *self);
 int kz_cli_load(const struct cli *cli, const struct subcommand *self);
@@ -425,6 +438,8 @@ int kz_cli_key_show(const struct cli *cli, const struct subcommand *self);
 int kz_cli_pseudonyms_accept(const struct cli *cli, const struct subcommand *self);
 int kz_cli_cluster_describe(const struct cli *cli, const struct subcommand *self);
 int kz_cli_territory_list(const struct cli *cli, const struct subcommand *self);
+int kz_cli_territory_import(const struct cli *cli, const struct subcommand *self);
+int kz_cli_territory_open(const struct cli *cli, const struct subcommand *self);
 int kz_cli_kindergarten_list(const struct cli *cli, const struct subcommand *self);
 int kz_cli_children(const struct cli *cli, const struct subcommand *self);
 int kz_cli_details_set(const struct cli *cli, const struct subcommand *self);

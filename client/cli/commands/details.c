@@ -3,13 +3,14 @@
  * as the content, so `details set` is what checks it. */
 #include "client/cli/cli.h"
 
+#include "client/cli/territories/kato_details.h"
+#include "client/cli/territories/stored_territory.h"
 #include "client/common/json/details_content.h"
 #include "client/common/json/encoding_detection.h"
 #include "client/common/json/value_parse.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/utf8.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -23,13 +24,10 @@
  * code. */
 static int read_file(const char *path, char out[static FILE_SIZE_MAX + 1], size_t *out_size)
 {
-    FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
-    if (file == NULL) return kz_cli_fail(EXIT_USAGE, "cannot open %s: %s", path, strerror(errno));
+    size_t size = 0;
+    int code = kz_cli_read_file(path, FILE_SIZE_MAX + 1, out, &size);
 
-    size_t size = fread(out, 1, FILE_SIZE_MAX + 1, file);
-    int failure = ferror(file) != 0 ? errno : 0;
-    if (file != stdin) (void)fclose(file);
-    if (failure != 0) return kz_cli_fail(EXIT_USAGE, "cannot read %s: %s", path, strerror(failure));
+    if (code != EXIT_OK) return code;
     if (size > FILE_SIZE_MAX) {
         return kz_cli_fail(EXIT_USAGE, "%s has more than %d bytes, but details can have at most %d",
                            path, FILE_SIZE_MAX, KZ_DETAILS_SIZE_MAX);
@@ -116,8 +114,7 @@ static size_t compact(char *text, size_t size)
     return kept;
 }
 
-/* Appends a `details` entry with CONTENT, and with the other fields from the command line. */
-static int submit(const struct cli *cli, const struct subcommand *self, const char *content)
+int kz_cli_submit_details(const struct cli *cli, const struct subcommand *self, const char *content)
 {
     struct cli with_content = *cli;
     struct subcommand writer = *self;
@@ -127,6 +124,53 @@ static int submit(const struct cli *cli, const struct subcommand *self, const ch
         (struct parameter){"content", content};
     writer.entry_type = "details";
     return kz_cli_entry(&with_content, &writer);
+}
+
+/* Submits CONTENT together with the keys of STORED that `territory import` wrote. */
+static int submit_merged(const struct cli *cli, const struct subcommand *self, const char *content,
+                         const json_t *stored)
+{
+    char merged[KZ_DETAILS_SIZE_MAX + 1];
+    json_error_t reason;
+    json_t *details =
+        content[0] == '\0' ? json_object() : kz_value_load(content, strlen(content), &reason);
+    bool has_kept = kz_kato_details_keep(details, stored);
+    bool fits = kz_kato_details_encode(details, merged);
+    bool is_unopened = kz_details_territory_status(details) == KZ_TERRITORY_UNOPENED;
+
+    json_decref(details);
+    if (!has_kept) return kz_cli_submit_details(cli, self, content);
+    if (!fits) {
+        return kz_cli_fail(EXIT_USAGE,
+                           "with the keys from the classifier, the details have more than %d "
+                           "bytes; shorten their texts",
+                           KZ_DETAILS_SIZE_MAX);
+    }
+    int code = kz_cli_submit_details(cli, self, merged);
+    if (code != EXIT_OK) return code;
+    return kz_cli_fail(EXIT_OK, "the territory keeps its keys from the classifier%s",
+                       is_unopened ? ", and stays unopened until `kezek territory open`" : "");
+}
+
+static int submit(const struct cli *cli, const struct subcommand *self, const char *content)
+{
+    uint64_t territory = 0;
+    uint64_t kindergarten = 0;
+
+    if (!kz_cli_number_value(cli, "territory", 1, UINT32_MAX, &territory) ||
+        !kz_cli_number_value(cli, "kindergarten", 0, UINT32_MAX, &kindergarten))
+        return EXIT_USAGE;
+    if (kindergarten != 0) return kz_cli_submit_details(cli, self, content);
+    struct kezek_connection *connection = kz_cli_connect(cli, false, TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+
+    struct kz_stored_territory *stored =
+        &(struct kz_stored_territory){.number = (uint32_t)territory};
+    int code = kz_stored_territory_fetch(connection, &stored, 1);
+    kezek_disconnect(connection);
+    if (code == EXIT_OK) code = submit_merged(cli, self, content, stored->details);
+    json_decref(stored->details);
+    return code;
 }
 
 int kz_cli_details_set(const struct cli *cli, const struct subcommand *self)

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Queries what the ledger has about territories. Each function reports any error, and returns an
+ * exit code. */
+#ifndef KZ_CLI_TERRITORIES_STORED_TERRITORY_H
+#define KZ_CLI_TERRITORIES_STORED_TERRITORY_H
+
+#include "client/cli/cli.h"
+
+struct kz_stored_territory {
+    uint32_t number;
+    bool exists;
+    struct kezek_territory state; /* Valid only if the territory exists. */
+    bool has_details;
+    json_t *details; /* NULL unless they are a JSON object. The owner releases the reference. */
+};
+
+/* The maximum number of territories that are read or written at once. It is far below the number of
+ * requests at which a node answers "busy", which would change the order of commands. */
+#define KZ_TERRITORY_BATCH 32
+
+/* Reads the current values of COUNT territories, at most a batch, whose `number` is set. */
+int kz_stored_territory_fetch(struct kezek_connection *connection,
+                              struct kz_stored_territory *const *territories, size_t count);
+
+/* Counts the kindergartens of a territory that are open. */
+int kz_stored_territory_count_kindergartens(struct kezek_connection *connection, uint32_t number,
+                                            uint32_t *out_count);
+
+/* Finds out whether a territory has an open kindergarten or a child in a queue. */
+int kz_stored_territory_is_in_use(struct kezek_connection *connection, uint32_t number,
+                                  bool *out_is_in_use);
+
+#endif
