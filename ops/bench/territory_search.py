@@ -17,6 +17,7 @@ import re
 import statistics
 import sys
 import time
+import typing
 import urllib.parse
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -39,8 +40,15 @@ class Place:
     kk: dict[str, str]
 
 
+def read_territories(town: portal.Town, path: str) -> list[dict[str, typing.Any]]:
+    status, body = town.get(f"/api/v1/{path}")
+    if status != 200 or not isinstance(body, dict):
+        sys.exit(f"The request for {path} failed with the status {status}: {body}")
+    return list(body["territories"])
+
+
 def read_places(town: portal.Town) -> list[Place]:
-    russian, kazakh = (town.get(f"/api/v1/territories?lang={language}")[1]["territories"] for language in ("ru", "kk"))
+    russian, kazakh = (read_territories(town, f"territories?lang={language}") for language in ("ru", "kk"))
     return [Place(ru["territory"], ru["contacts"] | {"name": ru["name"]}, kk["contacts"] | {"name": kk["name"]})
             for ru, kk in zip(russian, kazakh) if "kato" in ru["contacts"]]
 
@@ -62,11 +70,9 @@ def type_in_each_way(place: Place, generator: random.Random) -> dict[str, str]:
 def search(town: portal.Town, text: str, times_ms: list[float]) -> list[int]:
     """Returns the first page of matches. A parameter that differs each time bypasses the cache."""
     start = time.monotonic()
-    status, body = town.get("/api/v1/territories/search?" + urllib.parse.urlencode({"text": text, "fresh": start}))
+    matches = read_territories(town, "territories/search?" + urllib.parse.urlencode({"text": text, "fresh": start}))
     times_ms.append(1000 * (time.monotonic() - start))
-    if status != 200:
-        sys.exit(f"The search for {text!r} failed with the status {status}: {body}")
-    return [match["territory"] for match in body["territories"]]
+    return [match["territory"] for match in matches]
 
 
 def summarize(counts: list[int]) -> list[int]:

@@ -176,9 +176,9 @@ struct kz_search_score kz_search_score_name(const struct kz_search_phrase *phras
     for (size_t i = 0; i < phrase->count; i++) {
         words[i] = (struct word_scores){no_match, no_match};
         if (phrase->words[i].is_generic) continue;
-        words[i].in_name = phrase->words[i].number == number
-                               ? (struct kz_search_score){.rank = KZ_RANK_NAME_START}
-                               : score_in_name(run_of(phrase, i, i), name);
+        words[i].in_name = score_in_name(run_of(phrase, i, i), name);
+        if (phrase->words[i].number == number)
+            words[i].in_name = (struct kz_search_score){.rank = KZ_RANK_NAME_START};
         for (size_t level = 0; level < KZ_ADDRESS_END; level++)
             words[i].in_area = better(words[i].in_area, areas->words[level][i]);
     }

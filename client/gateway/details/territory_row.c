@@ -126,7 +126,7 @@ void kz_territory_row_update(struct kz_territory_row *row, const struct kz_machi
     uint64_t stamp = kz_directory_stamp(directory, machine, territory);
     bool is_from_file = false;
 
-    if (row->names != NULL && row->stamp == stamp) return;
+    if (row->name_count > 0 && row->stamp == stamp) return;
     kz_territory_row_finish(row);
     *row = (struct kz_territory_row){.stamp = stamp, .territory = territory->territory};
     json_t *content = kz_directory_parse(directory, machine, row->territory, 0, &is_from_file);
