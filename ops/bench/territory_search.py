@@ -9,7 +9,9 @@ are those of whole HTTP requests.
 from __future__ import annotations
 
 import argparse
+import contextlib
 import dataclasses
+import http.client
 import json
 import pathlib
 import random
@@ -41,10 +43,13 @@ class Place:
 
 
 def read_territories(town: portal.Town, path: str) -> list[dict[str, typing.Any]]:
-    status, body = town.get(f"/api/v1/{path}")
-    if status != 200 or not isinstance(body, dict):
-        sys.exit(f"The request for {path} failed with the status {status}: {body}")
-    return list(body["territories"])
+    """Bypasses the harness, whose validation of each response would take most of the time."""
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", town.port, timeout=60)) as connection:
+        connection.request("GET", f"/api/v1/{path}")
+        response = connection.getresponse()
+        if response.status != 200:
+            sys.exit(f"The request for {path} failed with the status {response.status}: {response.read().decode()}")
+        return list(json.load(response)["territories"])
 
 
 def read_places(town: portal.Town) -> list[Place]:
@@ -110,9 +115,7 @@ def main() -> None:
         str(options.build / "bin" / name) for name in ("kezek", "kezek-gateway", "kezekd"))
     town = portal.Town("2026-11-24T10:00:00+05:00", 1, 0)
     with town:
-        # The harness names its first territory after a real town, which the import would ask about.
-        town.kezek("territory", "set", 1, "--name", "Benchmark", "--utc-offset-minutes", 300)
-        town.kezek("territory", "import", options.classifier)
+        town.kezek("territory", "import", options.classifier, "--link", "1=none")
         places = read_places(town)
         if len(places) >= SAMPLE_SIZE:
             measure(town, places, options.samples)

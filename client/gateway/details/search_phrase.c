@@ -29,6 +29,7 @@ static const struct generic_words generic_words[] = {
      "облыс облысы облысының облысында облысындағы обл область области region"},
     {KZ_TERRITORY_UNTYPED, KZ_ADDRESS_OKRUG,
      "ауылдық округі сельский сельского сельском округ округа округе rural"},
+    {KZ_TERRITORY_UNTYPED, KZ_ADDRESS_END, "көшесі даңғылы ул улица проспект мкр микрорайон"},
     /* The letters are parts of abbreviations: "қ.", "а.о.", "с.о.", "р-н", "р-на" and "р-он". */
     {KZ_TERRITORY_UNTYPED, KZ_ADDRESS_END,
      "қ а о н на не он в им имени атындағы ҚР РК республика республикасы Казахстан Қазақстан"},

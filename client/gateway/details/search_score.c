@@ -111,8 +111,10 @@ static struct kz_search_score score_in_name(struct kz_search_span typed,
             return (struct kz_search_score){.rank = KZ_RANK_NAME_START};
         best = better(best, score_spelling(typed, word, KZ_RANK_NAME_START));
     }
-    if (memmem(name->joined, strlen(name->joined), typed.bytes, typed.size) != NULL)
-        return (struct kz_search_score){.rank = KZ_RANK_NAME_PART};
+    if (memmem(name->joined, strlen(name->joined), typed.bytes, typed.size) == NULL) return best;
+    if (best.rank == KZ_RANK_NONE) return (struct kz_search_score){.rank = KZ_RANK_NAME_PART};
+    /* A part that lacks only its word's first letter is listed directly after the beginnings. */
+    best.corrected = 0;
     return best;
 }
 

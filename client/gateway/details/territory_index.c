@@ -8,8 +8,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* The groups in which matches are listed. Within each, the score decides. */
+enum match_group {
+    EXACT_NAME, /* Every word matches, and one is the name or its beginning. */
+    CORRECTED_NAME, /* "Асай" is more likely meant as Аксай than as a part of Карасай. */
+    CITY_ADDRESS, /* The words beside a city's name can be its streets and districts. */
+    OTHER_MATCH,
+};
+
 struct ranked_row {
     const struct kz_territory_row *row;
+    enum match_group group;
     struct kz_search_score score;
     size_t name;          /* Which of the row's names has that score. */
     bool has_stated_type; /* True if the search names the row's type, as in "село Актобе". */
@@ -78,6 +87,23 @@ void kz_territory_index_visit(struct kz_territory_index *index, const struct kz_
 
 /* ---- Searching ---- */
 
+static bool is_exact(struct kz_search_score score)
+{
+    return score.unmatched == 0 && score.corrected == 0;
+}
+
+static enum match_group group_of(struct kz_search_score score, enum kz_territory_type type,
+                                 unsigned stated_types)
+{
+    bool may_be_city = (stated_types & ~(1U << KZ_TERRITORY_CITY)) == 0;
+
+    if (is_exact(score) && score.rank <= KZ_RANK_NAME_START) return EXACT_NAME;
+    if (score.rank != KZ_RANK_WHOLE_NAME) return OTHER_MATCH;
+    if (score.unmatched == 0) return CORRECTED_NAME;
+    return type == KZ_TERRITORY_CITY && may_be_city && score.corrected == 0 ? CITY_ADDRESS
+                                                                            : OTHER_MATCH;
+}
+
 static struct ranked_row rank_row(const struct kz_territory_row *row,
                                   const struct kz_search_phrase *phrase,
                                   struct kz_area_scores *areas)
@@ -93,6 +119,7 @@ static struct ranked_row rank_row(const struct kz_territory_row *row,
         ranked.score = score;
         ranked.name = i;
     }
+    ranked.group = group_of(ranked.score, row->type, phrase->types);
     return ranked;
 }
 
@@ -109,12 +136,13 @@ static int compare_matches(const void *left_match, const void *right_match)
 {
     const struct ranked_row *left = left_match;
     const struct ranked_row *right = right_match;
-    int order = kz_search_score_compare(left->score, right->score);
+    int order = (int)left->group - (int)right->group;
 
+    if (order == 0) order = kz_search_score_compare(left->score, right->score);
     if (order == 0) order = (int)right->has_stated_type - (int)left->has_stated_type;
+    if (order == 0) order = (left->name > 0) - (right->name > 0);
     if (order == 0)
         order = (right->row->type == KZ_TERRITORY_CITY) - (left->row->type == KZ_TERRITORY_CITY);
-    if (order == 0) order = (left->name > 0) - (right->name > 0);
     if (order == 0) order = (int)left->row->status - (int)right->row->status;
     if (order == 0) order = strcmp(left->row->names[0].words, right->row->names[0].words);
     for (size_t level = 0; order == 0 && level < KZ_ADDRESS_END; level++)
@@ -129,17 +157,12 @@ static bool is_among(const struct kz_territory_query *query, uint32_t territory)
     return query->among_count == 0;
 }
 
-static bool is_exact(struct kz_search_score score)
-{
-    return score.unmatched == 0 && score.corrected == 0;
-}
-
-/* A match with more errors than the BEST one is shown only if it is a whole name, and the best one
- * may be an accident: "Асай" is a part of Карасай, but is more likely meant as Аксай. */
+/* A match with more errors than the BEST score is shown only if it is a whole name, and the best
+ * one may be an accident: "Карау" begins Караузен, but can also be meant as Карасу. */
 static bool is_worth_showing(struct kz_search_score score, struct kz_search_score best)
 {
     if (score.unmatched == best.unmatched && score.corrected == best.corrected) return true;
-    if (is_exact(best) && best.rank <= KZ_RANK_NAME_START) return false;
+    if (is_exact(best) && best.rank == KZ_RANK_WHOLE_NAME) return false;
     return score.rank == KZ_RANK_WHOLE_NAME &&
            (score.corrected == 0 || score.unmatched == best.unmatched);
 }
@@ -177,7 +200,7 @@ struct kz_territory_matches kz_territory_index_search(struct kz_territory_index 
         qsort(index->matches, result.count, sizeof *index->matches,
               phrase.count == 0 ? compare_listed : compare_matches);
     index->match_count = result.count;
-    result.is_approximate = !is_exact(best);
+    result.is_approximate = result.count > 0 && !is_exact(index->matches[0].score);
     return result;
 }
 

@@ -25,7 +25,7 @@ struct kz_territory_matches {
     uint32_t open;  /* The number of those that take applications. */
     uint32_t unopened;
     uint32_t count;      /* The number of matches. */
-    bool is_approximate; /* True if even the best match has a typing error or an unmatched word. */
+    bool is_approximate; /* True if the first match has a typing error or an unmatched word. */
 };
 
 struct kz_territory_match {
@@ -40,8 +40,8 @@ void kz_territory_index_destroy(struct kz_territory_index *index); /* INDEX may 
 /* Finds the territories that match QUERY best, in any language. It reads every row once, and parses
  * only details that have changed.
  *
- * The score decides the order. Among equal scores, these come first: the type that the text names,
- * cities, present names and open territories. The alphabet decides the rest. A text without words
+ * Names come before areas. Among equal scores, these come first: the type that the text names,
+ * present names, cities and open territories. The alphabet decides the rest. A text without words
  * matches all territories, ordered by status and then by creation. */
 struct kz_territory_matches kz_territory_index_search(struct kz_territory_index *index,
                                                       const struct kz_machine *machine,

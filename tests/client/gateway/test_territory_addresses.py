@@ -17,12 +17,13 @@ TERRITORIES = {
     3: ("Бозтөбе", {"district": TALDY, "okrug": "Берёзовский с.о."}),
     4: ("Бозтөбе", {"district": "район Жусан", "region": EAST}),
     5: ("Бозтөбе", {"district": "Яблоневский район", "region": "Талдинская область"}),
-    6: ("Бозтөбе", {"type": "city", "former_names": ["…", "Красный Холм"]}),
+    6: ("Бозтөбе", {"type": "city", "former_names": ["…", "Красный Холм", "Ақтай"]}),
     7: ("Бозтөбе", {"type": "station", "district": TALDY, "okrug": "Озёрский с.о."}),
     8: ("Жусан", {"district": "Бозтөбе ауданы"}), 9: ("Жусан", {"district": "Жусан ауданы"}),
     10: ("Ақсай", {}), 11: ("Қарасай", {}), 12: ("Ақтай", {}),
     13: ("Жаңа", {}), 14: ("Жаңа ауыл", {}), 15: ("Ауыл", {"district": TALDY}),
-    16: ("Сүлгі", {}), 17: ("Үлгі", {}), 18: ("Краснояр", {}),
+    16: ("Сүлгі", {}), 17: ("Үлгі", {}), 18: ("Краснояр", {"okrug": "Горный с.о.", "region": "Бозтөбе облысы"}),
+    19: ("Жуантөбе", {}), 20: ("Қосай", {}),
     **{number: (f"Көл {number}", {}) for number in range(100, 105)},
 }
 
@@ -83,14 +84,17 @@ class Addresses(unittest.TestCase):
         self.assert_first({"Бозтобе": 6, "Бозт": 6, "город Бозтобе": 6, "Бозтөбе қ.": 6, "село Бозтобе": 4}, False)
         self.assert_first({"Бозтбе": 6}, is_approximate=True)
 
+    def test_a_present_name_precedes_the_former_name_of_a_city(self):
+        self.assertEqual(self.find("Актай"), [12, 6])
+
     def test_a_typing_error_or_an_unknown_word_gives_approximate_matches(self):
         self.assert_first({"Карсай": 11, "Карассай": 11, "Карасау": 11, "Краасай": 11, "Краснор": 18,
                            "Бозтобе Яблневский": 5, "с. Бозтбе Яблоневского района": 5,
-                           "г. Бозтобе, улица Мира": 6}, is_approximate=True)
+                           "г. Бозтобе, улица Мира": 6, "г. Бозтобе, Горный район": 6}, is_approximate=True)
 
-    def test_near_matches_are_added_only_if_no_name_begins_with_the_text(self):
-        self.assertEqual([self.find(text) for text in ("Аксай", "Асай", "Көл 101", "Қол109", "Жз")],
-                         [[10], [11, 10], [101], [], []])
+    def test_near_matches_are_added_only_if_no_whole_name_matches(self):
+        self.assertEqual([self.find(text) for text in ("Аксай", "Асай", "Жуан", "ксай", "Көл 101", "Қол109", "Жз")],
+                         [[10], [10, 11], [19, 8, 9], [10, 20], [101], [], []])
 
     def test_a_match_has_what_tells_it_from_its_namesakes(self):
         common = {"name": "Бозтөбе", "closed": True, "unopened": True}
