@@ -252,6 +252,11 @@ enum kezek_code kz_cli_fetch_territory(struct kezek_connection *connection, cons
 void kz_cli_warn_of_offset_change(const struct kezek_command *command,
                                   const struct kezek_territory *territory, int64_t time);
 
+/* Prints a warning if the accepted COMMAND is a new application in an unopened territory, which the
+ * gateway would have refused. */
+void kz_cli_warn_of_unopened(struct kezek_connection *connection,
+                             const struct kezek_command *command);
+
 /* ---- commands/twin_warnings.c ---- */
 
 /* Prints a warning if the accepted COMMAND linked application A to the application B of the child's

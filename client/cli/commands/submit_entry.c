@@ -385,6 +385,7 @@ static void warn(const struct command_builder *builder, const struct kezek_outco
         if (!outcome->repeated) kz_actors_report_set(&builder->actors, command);
         kz_cli_warn_of_one_administrator(cli);
     }
+    kz_cli_warn_of_unopened(builder->connection, command);
     kz_cli_warn_of_twin(builder->connection, command);
     kz_free_places_warn_of_attend(builder->connection, command);
     kz_revocation_warn(&builder->remaining);

@@ -3,6 +3,7 @@
  * values for the commands that change them. */
 #include "client/cli/cli.h"
 
+#include "client/common/json/details_content.h"
 #include "statemachine/record/date.h"
 
 #include <stdio.h>
@@ -40,6 +41,29 @@ void kz_cli_warn_of_offset_change(const struct kezek_command *command,
         "today's places have already opened under the old UTC offset. When the country changes its "
         "offset, run this command on the evening before, after %s",
         evening);
+}
+
+void kz_cli_warn_of_unopened(struct kezek_connection *connection,
+                             const struct kezek_command *command)
+{
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_DETAILS,
+                                            .territory = command->territory, .timeout_ms = 2000};
+    char problem[KZ_DETAILS_PROBLEM_SIZE];
+
+    if (strcmp(command->type, "application") != 0 || command->applied_at != 0) return;
+    const struct kezek_answer *answer = kezek_ask(connection, &question);
+    if (answer->code != KEZEK_OK) return;
+    const char *content = answer->details->content;
+    json_t *details =
+        kz_details_parse((struct kz_text){content, (uint16_t)strlen(content)}, problem);
+    if (kz_details_territory_status(details) == KZ_TERRITORY_UNOPENED) {
+        (void)kz_cli_fail(
+            EXIT_OK,
+            "warning: territory %u is unopened, so nobody may be serving this queue. Withdraw the "
+            "application if the territory is wrong, or run: kezek territory open %u",
+            command->territory, command->territory);
+    }
+    json_decref(details);
 }
 
 /* ---- territory show ---- */

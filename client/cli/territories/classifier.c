@@ -117,6 +117,9 @@ static bool read_names(struct kato_decoder *decoder, struct kz_kato_row *row)
     kz_toponym_parse(decoder->csv.cells[decoder->columns[RUSSIAN]], &ru);
     if (!check_name(decoder, KAZAKH, kk.name) || !check_name(decoder, RUSSIAN, ru.name))
         return false;
+    /* The Kazakh column sometimes has the Russian affix of a city's administration. */
+    if (strncmp(kk.label, "город ", strlen("город ")) == 0)
+        (void)snprintf(kk.label, sizeof kk.label, "%.*s қаласы", KZ_NAME_SIZE_MAX, kk.name);
     if (!is_locality) row->label = json_pack("{ssss}", "kk", kk.label, "ru", ru.label);
     row->kind = KZ_KATO_AREA;
     if (ru.is_area || (!is_locality && ru.type == NULL)) return true;

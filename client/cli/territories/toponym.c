@@ -44,13 +44,14 @@ static const struct affix {
     {"ауылы", "ауылы", "village", true},
 };
 
-/* The letters are those that older Kazakh fonts displayed as Kazakh ones. */
+/* Letters that older Kazakh fonts displayed as Kazakh ones, decomposed letters, and spacing. */
 static const char *const replacements[][2] = {
-    {"ќ", "қ"},       {"Ќ", "Қ"},       {"ў", "ұ"},       {"Ў", "Ұ"},      {"ї", "ү"},
-    {"Ї", "Ү"},       {"ј", "ә"},       {"Ј", "Ә"},       {"ə", "ә"},      {"Ə", "Ә"},
-    {"и\u0306", "й"}, {"И\u0306", "Й"}, {"е\u0308", "ё"}, {"\u00a0", " "}, {"\t", " "},
-    {"\r", " "},      {"\n", " "},      {"\u200b", ""},   {"\"", " "},     {"«", " "},
-    {"»", " "},       {" .", ". "},     {".", ". "},
+    {"ќ", "қ"},       {"Ќ", "Қ"},       {"ў", "ұ"},       {"Ў", "Ұ"},       {"ї", "ү"},
+    {"Ї", "Ү"},       {"ј", "ә"},       {"Ј", "Ә"},       {"ə", "ә"},       {"Ə", "Ә"},
+    {"и\u0306", "й"}, {"И\u0306", "Й"}, {"е\u0308", "ё"}, {"к\u0301", "қ"}, {"К\u0301", "Қ"},
+    {"у\u0306", "ұ"}, {"і\u0308", "ү"}, {"\u00a0", " "},  {"\t", " "},      {"\r", " "},
+    {"\n", " "},      {"\u200b", ""},   {"\"", " "},      {"«", " "},       {"»", " "},
+    {" .", ". "},     {".", ". "},
 };
 
 static const char *const abbreviations[][2] = {
@@ -151,13 +152,13 @@ static bool strip(char *name, const char *affix)
     return true;
 }
 
-/* A Russian affix follows an adjective, except in a city's name such as "город Рудный". */
+/* A Russian affix follows an adjective of its gender, except in a name such as "город Рудный". */
 static bool follows_name(const struct affix *affix, const char *name)
 {
     if (affix->is_kazakh) return true;
     if (strcmp(affix->full, "город") == 0) return false;
-    return ends_with(name, "ий") || ends_with(name, "ый") || ends_with(name, "ской") ||
-           ends_with(name, "ная") || ends_with(name, "ская") || ends_with(name, "цкая");
+    if (ends_with(affix->full, "я")) return ends_with(name, "ая");
+    return ends_with(name, "ий") || ends_with(name, "ый") || ends_with(name, "ской");
 }
 
 void kz_toponym_parse(const char *text, struct kz_toponym *out_toponym)

@@ -1,0 +1,232 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests `kezek territory import` and `kezek territory open` on a real node, with an invented classifier."""
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import termios
+import unicodedata
+import unittest
+from typing import Any
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "cluster"))
+
+import cluster  # noqa: E402
+
+KEZEK = os.environ.get("KEZEK", "kezek")
+FILE = pathlib.Path(__file__).with_name("classifier.csv")
+CLASSIFIER = FILE.read_text(encoding="utf-8")
+CITY, TOWN, VILLAGE, CAPITAL = 901010000, 903220100, 903230100, 950000000
+UNOPENED = {"unopened": True}
+REGION = {"kk": "Шалғын облысы", "ru": "Луговая область"}
+
+
+class TerritoryImport(unittest.TestCase):
+    def setUp(self) -> None:
+        self.nodes = self.enterContext(cluster.Cluster(1)).start().wait_ready()
+
+    def environment(self, who: str = "chief") -> dict[str, str]:
+        return os.environ | {"XDG_CONFIG_HOME": str(self.nodes.directory / who),
+                             "KEZEK_ENDPOINTS": self.nodes.endpoints}
+
+    def kezek(self, *words: object, text: str = "", who: str = "chief", code: int = 0) -> subprocess.CompletedProcess:
+        done = subprocess.run([KEZEK, *map(str, words)], env=self.environment(who), input=text, capture_output=True,
+                              encoding="utf-8", errors="surrogateescape", timeout=cluster.PATIENCE_S)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return done
+
+    def load(self, *options: str, text: str = CLASSIFIER) -> dict[str, int]:
+        """Imports TEXT, and returns the counts of the summary that are not zero."""
+        summary = json.loads(self.kezek("territory", "import", "-", "-o", "json", *options, text=text).stdout)
+        return {key: count for key, count in summary.items() if count}
+
+    def refused(self, code: int, *options: str, text: str = CLASSIFIER, who: str = "chief") -> str:
+        before = self.territories()
+        message = self.kezek("territory", "import", "-", *options, text=text, who=who, code=code).stderr
+        self.assertIn("nothing was written", message)
+        self.assertEqual(self.territories(), before)
+        return message
+
+    def territories(self) -> dict[int, dict[str, Any]]:
+        return {row.pop("territory"): row for row in json.loads(self.kezek("territory", "list", "-o", "json").stdout)}
+
+    def details(self, number: int) -> dict[str, Any]:
+        return json.loads(self.kezek("details", "show", number).stdout)
+
+    def set_details(self, number: int, **details: object) -> None:
+        self.kezek("details", "set", number, "-", text=json.dumps(details, ensure_ascii=False))
+
+    def create(self, number: int, name: str) -> None:
+        self.kezek("territory", "set", number, "--name", name, "--utc-offset-minutes", 300)
+
+    def apply(self, number: int) -> str:
+        return self.kezek("apply", "--territory", number, "--birth-year", 2022, "--kind", "correctional",
+                          "--category", "general", "--child", f"{number:032x}").stderr
+
+    def test_localities_become_unopened_territories_with_clean_names(self) -> None:
+        self.assertEqual(self.load(), {"rows": 19, "omitted_administrative_areas": 7, "omitted_outlying_places": 2,
+                                       "territories": 10, "created": 10})
+        found = {number: self.details(number) for number in self.territories()}
+        self.assertEqual([(row["type"], *row["name"].values()) for row in found.values()], [
+            ("settlement", "Мысты", "Медный"), ("city", "Тараз", "Тараз"), ("city", "Желді", "Ветровск"),
+            ("village", "Айлы", "Лунное"), ("village", "Құмтас", "Құмтас"), ("station", "Разъезд 907", "Разъезд 907"),
+            ("village", "А. Ясный", "имени А. Ясного"), ("village", "Шыршалы орманшар", "Еловый лесхоз"),
+            ("village", "Жұлдызды", "Звёздное"), ("city", "Шалғын", "Луговград")])
+        self.assertEqual(found[VILLAGE], {
+            "name": {"kk": "Айлы", "ru": "Лунное"}, "type": "village", "kato": VILLAGE, "closed": UNOPENED,
+            "okrug": {"kk": "Айлы ауылдық округі", "ru": "Лунный сельский округ"}, "region": REGION,
+            "district": {"kk": "Ясный атындағы ауданы", "ru": "район имени Ясного"}})
+        self.assertEqual(found[901000200]["district"], {"kk": "Тараз қаласы", "ru": "город Тараз"})
+        self.assertEqual([found[city].keys() & {"okrug", "district", "region"} for city in (TOWN, CITY, CAPITAL)],
+                         [{"district", "region"}, {"region"}, set()])
+        self.assertIn("Джамбул", found[CITY]["former_names"])
+        self.create(1, "Айлы")
+        self.assertEqual(self.territories()[VILLAGE], self.territories()[1] | {"protect_deadlines": True})
+
+    def test_a_second_import_writes_nothing_however_the_file_is_saved(self) -> None:
+        self.load()
+        rows = ["\ufeffКАТО", "", "TE,rus_name,kaz_name", *reversed(CLASSIFIER.splitlines()[1:]), ",,"]
+        for separator in ",;\t":
+            self.assertEqual(self.load(text="\r\n".join(rows).replace(",", separator))["unchanged"], 10)
+        self.assertEqual(self.load(text=unicodedata.normalize("NFD", CLASSIFIER))["unchanged"], 10)
+        last = json.loads(self.kezek("territory", "show", CITY, "-o", "json").stdout)["as_of"]
+        types = [json.loads(line)["type"] for line in self.kezek("watch", "--from", 1, "--to", last).stdout.splitlines()]
+        self.assertEqual([name for name in types if name in ("territory", "policy", "details")],
+                         ["territory", "policy", "details"] * 10)
+
+    def test_a_region_is_selected_by_code_or_name(self) -> None:
+        for region in "90", "900000000", "ЛУГОВАЯ обл.", "шалгын облысы":
+            self.assertEqual(self.load("--region", region, "--dry-run")["created"], 9)
+        for region in "Шалғын", "Горная", "":
+            self.assertRegex(self.refused(2, "--region", region), r"90 .*Луговая область\n +95 .*город Луговград")
+        self.load("--region", "г. Луговград")
+        self.assertEqual(list(self.territories()), [CAPITAL])
+
+    def test_an_error_in_the_last_line_prevents_all_writes(self) -> None:
+        for line, message in [("9.03E+08,с.Ай,Ай а.", "nine digits"), (f"{VILLAGE},с.Ай,Ай а.", "line 11 has the code"),
+                              ("903230500,с.,Ай а.", "Russian name"), ("903230500,с.Ай,<b>", "Kazakh name"),
+                              ("903230500,с.Ай,?ара а.", "lost letters"), ("903230500,с.Ай,Кун,Ай а.", "4 cells"),
+                              ('903230500,"с.Ай,Ай а.', "quotation mark"), ("903250100,с.Ай,Ай а.", "okrug 903250000"),
+                              (f"903230500,с.Ай,{'я' * 61}", "120 bytes")]:
+            self.assertRegex(self.refused(2, text=CLASSIFIER + line), f"line 21: .*{message}")
+        for encoding, message in ("utf-16", "UTF-16"), ("cp1251", "windows-1251"):
+            text = CLASSIFIER.encode(encoding, "replace").decode(errors="surrogateescape")
+            self.assertIn(message, self.refused(2, text=text))
+
+    def test_a_new_edition_keeps_what_the_department_did(self) -> None:
+        self.load()
+        self.set_details(VILLAGE, phone="1", latitude=51.1, name={"kk": "Айлы", "ru": "Лунное", "en": "Aily"})
+        self.kezek("territory", "open", VILLAGE)
+        self.kezek("policy", "set", VILLAGE, "--protect-deadlines", "false")
+        self.kezek("territory", "set", VILLAGE, "--utc-offset-minutes", 0)
+        details, settings = self.details(VILLAGE), self.territories()[VILLAGE]
+        edition = CLASSIFIER.replace("Айлы   а", "Күнді а.").replace("903230200,рзд.907,рзд.907\n", "")
+        summary = self.load(text=edition)
+        self.assertEqual((summary["updated"], summary["unchanged"], summary["vanished"]), (1, 8, 1))
+        self.assertEqual(self.details(VILLAGE),
+                         details | {"name": {"kk": "Күнді", "ru": "Лунное", "en": "Aily"}, "former_names": ["Айлы"]})
+        self.assertEqual(self.territories()[VILLAGE], settings | {"name": "Күнді"})
+        self.assertEqual(self.load(text=edition)["unchanged"], 9)
+
+    def test_a_village_with_a_new_code_keeps_its_number(self) -> None:
+        self.load()
+        edition = CLASSIFIER.replace(str(VILLAGE), "903220200")
+        self.assertIn(f"--link {VILLAGE}=903220200", self.refused(5, text=edition))
+        self.load("--link", f"{VILLAGE}=903220200", text=edition)
+        self.assertEqual(self.details(VILLAGE)["okrug"]["ru"], "Ветровская городская администрация")
+        self.assertEqual(self.load(text=edition)["unchanged"], 10)
+
+    def test_an_existing_town_gets_no_duplicate_and_stays_open(self) -> None:
+        self.create(1, "город Джамбул")
+        self.create(2, "Elsewhere")
+        self.assertRegex(self.refused(5), f"(?s)--link 1={CITY}.*--link 2=none")
+        self.assertIn("contacts file", self.refused(5, "--link", f"1={CITY},2=none"))
+        self.set_details(1, phone="1")
+        for code, link in (2, "1"), (2, "1=901000000"), (2, "1=none,1=none"), (4, "3=none"), (5, f"1={CITY},2={CITY}"):
+            self.refused(code, "--link", link)
+        self.load("--link", f"1={CITY},2=none")
+        self.assertEqual([self.details(1).get(key) for key in ("kato", "phone", "closed")], [CITY, "1", None])
+        self.assertEqual(self.load()["unchanged"], 10)
+        self.assertNotIn(CITY, self.territories())
+
+    def test_an_incomplete_territory_is_completed_unless_it_is_in_use(self) -> None:
+        for number, name in (CITY, "Тараз"), (TOWN, "г. Ветровск"), (CAPITAL, "Шалғын"), (VILLAGE, "Басқа"):
+            self.create(number, name)
+        self.assertIn(f"taken by territory {VILLAGE}", self.refused(5))
+        self.create(VILLAGE, "Айлы")
+        self.kezek("policy", "set", VILLAGE, "--referral-days", 9)
+        self.apply(CITY)
+        self.kezek("kindergarten", "set", 1, "--territory", TOWN, "--name", "№1", "--open", "true")
+        self.set_details(CAPITAL, padding="x" * 3050)
+        self.assertIn("3,072 bytes", self.refused(1))
+        self.set_details(CAPITAL, phone="1")
+        self.assertEqual(self.load()["skipped"], 2)
+        for number in CITY, TOWN:
+            self.kezek("details", "show", number, code=4)
+        self.assertNotIn("closed", self.details(CAPITAL))
+        self.assertEqual(self.details(VILLAGE)["closed"], UNOPENED)
+        self.assertEqual([self.territories()[VILLAGE][key] for key in ("referral_days", "protect_deadlines")], [9, True])
+
+    def test_only_the_command_open_opens_a_territory(self) -> None:
+        self.load()
+        imported = self.details(CITY)
+        self.set_details(CITY, hours="9")
+        self.assertEqual(self.details(CITY), imported | {"hours": "9"})
+        self.kezek("details", "remove", CITY)
+        self.assertEqual(self.details(CITY), imported)
+        self.assertIn("is unopened", self.apply(VILLAGE))
+        self.assertRegex(self.kezek("territory", "open", CITY).stderr, "no open kindergarten.*\n.*no phone")
+        self.assertIn("already open", self.kezek("territory", "open", CITY).stderr)
+        self.assertNotIn("unopened", self.apply(CITY))
+        self.set_details(TOWN, closed={"merged_into": CITY})
+        self.assertIn(f"merged into territory {CITY}", self.kezek("territory", "open", TOWN, code=1).stderr)
+        self.kezek("territory", "open", 7, code=4)
+
+    def test_a_department_opens_its_territory_but_cannot_import(self) -> None:
+        self.load("--region", "90")
+        for number, (who, role, territory) in enumerate(
+                [("chief", "administrator", 0), ("local", "administrator", CITY), ("clerk", "clerk", 0)], 1):
+            key = self.kezek("key", "show", who=who).stdout.strip()
+            self.kezek("actor", "set", number, "--role", role, "--territory", territory, "--key-hash", key)
+        for who in "local", "clerk", "stranger":
+            self.refused(6, who=who)
+            self.kezek("territory", "open", TOWN, who=who, code=6)
+        self.kezek("territory", "open", CITY, who="local")
+        self.assertEqual(self.load()["created"], 1)
+
+    def start_paused(self) -> tuple[subprocess.Popen, int, int]:
+        """Starts an import that blocks after its first territory, because it shows progress on a stopped terminal."""
+        controller, terminal = os.openpty()
+        self.addCleanup(os.close, controller)
+        self.addCleanup(os.close, terminal)
+        termios.tcflow(terminal, termios.TCOOFF)
+        process = subprocess.Popen([KEZEK, "territory", "import", FILE], env=self.environment(),
+                                   stdout=subprocess.DEVNULL, stderr=terminal)
+        self.addCleanup(process.kill)
+        cluster.wait_for(self.territories, what="the first territory")
+        return process, controller, terminal
+
+    def test_a_slower_import_does_not_close_a_territory_that_was_opened_meanwhile(self) -> None:
+        process, _, terminal = self.start_paused()
+        self.load()
+        self.kezek("territory", "open", VILLAGE)
+        termios.tcflow(terminal, termios.TCOON)
+        self.assertEqual(process.wait(cluster.PATIENCE_S), 0)
+        self.assertNotIn("closed", self.details(VILLAGE))
+
+    def test_a_signal_leaves_no_territory_open(self) -> None:
+        process, controller, terminal = self.start_paused()
+        process.terminate()
+        termios.tcflow(terminal, termios.TCOON)
+        self.assertEqual(process.wait(cluster.PATIENCE_S), -signal.SIGTERM)
+        os.write(terminal, b"\0")
+        self.assertIn(b"run the same command again", b"".join(iter(lambda: os.read(controller, 1), b"\0")))
+        self.assertEqual([self.details(number)["closed"] for number in self.territories()], [UNOPENED])
+        self.assertEqual(self.load()["created"], 9)
+
+
+if __name__ == "__main__":
+    unittest.main()
