@@ -16,7 +16,7 @@ kz_library(kz_cli
     commands/section_report.c
     commands/children.c commands/details.c commands/twin_warnings.c attendance_refusals.c
     endpoints/endpoint_set.c endpoints/health_and_status.c endpoints/member_discovery.c
-    territories/classifier.c territories/csv.c territories/import.c territories/import_matching.c
+    territories/classifier.c territories/csv_reader.c territories/import.c territories/import_matching.c
     territories/import_writer.c territories/kato_details.c territories/open.c territories/stored_territory.c
     territories/toponym.c
     LINKS kezek_client kz_protocol kz_trust kz_json kz_proof kz_backup kz_process)

@@ -30,7 +30,7 @@ kz_fuzz(fuzz_search_phrase fuzz_search_phrase.c DECODER client/gateway/details/s
 kz_fuzz(fuzz_search_text fuzz_search_text.c DECODER client/gateway/details/search_text.c LINKS kz_gateway)
 kz_fuzz(fuzz_invitations fuzz_invitations.c DECODER client/gateway/invitations/file_format.c LINKS kz_gateway)
 kz_fuzz(fuzz_details fuzz_details.c DECODER client/common/json/details_content.c LINKS kz_gateway)
-kz_fuzz(fuzz_classifier fuzz_classifier.c DECODER client/cli/territories/classifier.c client/cli/territories/csv.c client/cli/territories/toponym.c LINKS kz_cli)
+kz_fuzz(fuzz_classifier fuzz_classifier.c DECODER client/cli/territories/classifier.c client/cli/territories/csv_reader.c client/cli/territories/toponym.c LINKS kz_cli)
 kz_fuzz(fuzz_document fuzz_document.c DECODER client/gateway/pseudonyms/document.c LINKS kz_gateway)
 kz_fuzz(fuzz_key_fingerprint fuzz_key_fingerprint.c DECODER statemachine/record/key_fingerprint.c LINKS kz_gateway)
 kz_fuzz(fuzz_witness_state fuzz_witness_state.c DECODER client/gateway/witness/state_file.c LINKS kz_gateway)

@@ -164,12 +164,18 @@ static int submit(const struct cli *cli, const struct subcommand *self, const ch
     struct kezek_connection *connection = kz_cli_connect(cli, false, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
 
-    struct kz_stored_territory *stored =
-        &(struct kz_stored_territory){.number = (uint32_t)territory};
-    int code = kz_stored_territory_fetch(connection, &stored, 1);
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_DETAILS,
+                                            .territory = (uint32_t)territory};
+    const struct kezek_answer *answer = kezek_ask(connection, &question);
+    json_t *stored = kz_stored_territory_parse(answer);
+    /* A node that refuses the query, or is too old for it, refuses the entry with a better reason.
+     */
+    bool is_answered = answer->code == KEZEK_OK || answer->code == KEZEK_NOT_FOUND ||
+                       answer->code == KEZEK_REFUSED || answer->code == KEZEK_PROTOCOL;
+    int code = is_answered ? EXIT_OK : kz_cli_fail_answer(answer);
     kezek_disconnect(connection);
-    if (code == EXIT_OK) code = submit_merged(cli, self, content, stored->details);
-    json_decref(stored->details);
+    if (code == EXIT_OK) code = submit_merged(cli, self, content, stored);
+    json_decref(stored);
     return code;
 }
 

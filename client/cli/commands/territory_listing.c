@@ -3,6 +3,7 @@
  * values for the commands that change them. */
 #include "client/cli/cli.h"
 
+#include "client/cli/territories/stored_territory.h"
 #include "client/common/json/details_content.h"
 #include "statemachine/record/date.h"
 
@@ -48,14 +49,9 @@ void kz_cli_warn_of_unopened(struct kezek_connection *connection,
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_DETAILS,
                                             .territory = command->territory, .timeout_ms = 2000};
-    char problem[KZ_DETAILS_PROBLEM_SIZE];
 
     if (strcmp(command->type, "application") != 0 || command->applied_at != 0) return;
-    const struct kezek_answer *answer = kezek_ask(connection, &question);
-    if (answer->code != KEZEK_OK) return;
-    const char *content = answer->details->content;
-    json_t *details =
-        kz_details_parse((struct kz_text){content, (uint16_t)strlen(content)}, problem);
+    json_t *details = kz_stored_territory_parse(kezek_ask(connection, &question));
     if (kz_details_territory_status(details) == KZ_TERRITORY_UNOPENED) {
         (void)kz_cli_fail(
             EXIT_OK,

@@ -2,7 +2,7 @@
 /* Decodes the classifier. It reads only codes and names, and takes the hierarchy from the codes. */
 #include "client/cli/territories/classifier.h"
 
-#include "client/cli/territories/csv.h"
+#include "client/cli/territories/csv_reader.h"
 #include "client/cli/territories/toponym.h"
 #include "client/common/json/details_content.h"
 #include "client/common/json/encoding_detection.h"
@@ -22,7 +22,7 @@
 enum { CODE, KAZAKH, RUSSIAN, COLUMN_COUNT };
 
 struct kato_decoder {
-    struct kz_csv csv;
+    struct kz_csv_reader csv;
     unsigned columns[COLUMN_COUNT];
     unsigned header_count;
     struct kz_classifier classifier;
@@ -75,8 +75,8 @@ static bool find_columns(struct kato_decoder *decoder)
 static bool read_header(struct kato_decoder *decoder, const char *text)
 {
     for (const char *separator = ",;\t|"; *separator != '\0'; separator++) {
-        decoder->csv = (struct kz_csv){.next = text, .separator = *separator};
-        while (decoder->csv.line < HEADER_LINE_MAX && kz_csv_read_row(&decoder->csv) == NULL) {
+        decoder->csv = (struct kz_csv_reader){.next = text, .separator = *separator};
+        while (decoder->csv.line < HEADER_LINE_MAX && kz_csv_reader_next(&decoder->csv) == NULL) {
             if (find_columns(decoder)) return true;
         }
     }
@@ -132,8 +132,8 @@ static bool read_names(struct kato_decoder *decoder, struct kz_kato_row *row)
 
 static bool read_row(struct kato_decoder *decoder)
 {
-    struct kz_csv *csv = &decoder->csv;
-    const char *problem = kz_csv_read_row(csv);
+    struct kz_csv_reader *csv = &decoder->csv;
+    const char *problem = kz_csv_reader_next(csv);
     const char *code = csv->cells[decoder->columns[CODE]];
 
     if (problem != NULL) return fail(decoder, csv->line, "%s", problem);

@@ -13,10 +13,18 @@ struct territory_query {
     bool has_children;
 };
 
+json_t *kz_stored_territory_parse(const struct kezek_answer *answer)
+{
+    char problem[KZ_DETAILS_PROBLEM_SIZE];
+
+    if (answer->code != KEZEK_OK) return NULL;
+    const char *content = answer->details->content;
+    return kz_details_parse((struct kz_text){content, (uint16_t)strlen(content)}, problem);
+}
+
 static void on_answer(void *data, const struct kezek_answer *answer)
 {
     struct territory_query *query = data;
-    char problem[KZ_DETAILS_PROBLEM_SIZE];
 
     if (answer->code == KEZEK_NOT_FOUND || *query->code != EXIT_OK) return;
     if (answer->code != KEZEK_OK) {
@@ -27,10 +35,8 @@ static void on_answer(void *data, const struct kezek_answer *answer)
         query->territory->exists = true;
         query->territory->state = *answer->territory;
     } else {
-        const char *content = answer->details->content;
         query->territory->has_details = true;
-        query->territory->details =
-            kz_details_parse((struct kz_text){content, (uint16_t)strlen(content)}, problem);
+        query->territory->details = kz_stored_territory_parse(answer);
     }
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Queries what the ledger has about territories. Each function reports any error, and returns an
+/* Queries what the ledger has about territories. Each query reports any error, and returns an
  * exit code. */
 #ifndef KZ_CLI_TERRITORIES_STORED_TERRITORY_H
 #define KZ_CLI_TERRITORIES_STORED_TERRITORY_H
@@ -17,6 +17,9 @@ struct kz_stored_territory {
 /* The maximum number of territories that are read or written at once. It is far below the number of
  * requests at which a node answers "busy", which would change the order of commands. */
 #define KZ_TERRITORY_BATCH 32
+
+/* Returns the details in ANSWER as a new JSON object, or NULL if it has no such object. */
+json_t *kz_stored_territory_parse(const struct kezek_answer *answer);
 
 /* Reads the current values of COUNT territories, at most a batch, whose `number` is set. */
 int kz_stored_territory_fetch(struct kezek_connection *connection,

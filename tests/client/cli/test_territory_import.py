@@ -93,7 +93,8 @@ class TerritoryImport(unittest.TestCase):
             self.assertEqual(self.load(text="\r\n".join(rows).replace(",", separator))["unchanged"], 10)
         self.assertEqual(self.load(text=unicodedata.normalize("NFD", CLASSIFIER))["unchanged"], 10)
         last = json.loads(self.kezek("territory", "show", CITY, "-o", "json").stdout)["as_of"]
-        types = [json.loads(line)["type"] for line in self.kezek("watch", "--from", 1, "--to", last).stdout.splitlines()]
+        lines = self.kezek("watch", "--from", 1, "--to", last).stdout.splitlines()
+        types = [json.loads(line)["type"] for line in lines]
         self.assertEqual([name for name in types if name in ("territory", "policy", "details")],
                          ["territory", "policy", "details"] * 10)
 
@@ -168,7 +169,8 @@ class TerritoryImport(unittest.TestCase):
             self.kezek("details", "show", number, code=4)
         self.assertNotIn("closed", self.details(CAPITAL))
         self.assertEqual(self.details(VILLAGE)["closed"], UNOPENED)
-        self.assertEqual([self.territories()[VILLAGE][key] for key in ("referral_days", "protect_deadlines")], [9, True])
+        self.assertEqual([self.territories()[VILLAGE][key] for key in ("referral_days", "protect_deadlines")],
+                         [9, True])
 
     def test_only_the_command_open_opens_a_territory(self) -> None:
         self.load()
@@ -194,6 +196,7 @@ class TerritoryImport(unittest.TestCase):
         for who in "local", "clerk", "stranger":
             self.refused(6, who=who)
             self.kezek("territory", "open", TOWN, who=who, code=6)
+            self.assertIn("not_allowed", self.kezek("details", "remove", TOWN, who=who, code=6).stdout)
         self.kezek("territory", "open", CITY, who="local")
         self.assertEqual(self.load()["created"], 1)
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The CSV reader. A quotation mark is special only at the start of a cell. */
-#include "client/cli/territories/csv.h"
+#include "client/cli/territories/csv_reader.h"
 
 #include <stdbool.h>
 #include <string.h>
 
-static const char *read_cell(struct kz_csv *csv, char out[static KZ_CSV_CELL_SIZE])
+static const char *read_cell(struct kz_csv_reader *csv, char out[static KZ_CSV_CELL_SIZE])
 {
     size_t size = 0;
 
@@ -30,7 +30,7 @@ static const char *read_cell(struct kz_csv *csv, char out[static KZ_CSV_CELL_SIZ
     return NULL;
 }
 
-const char *kz_csv_read_row(struct kz_csv *csv)
+const char *kz_csv_reader_next(struct kz_csv_reader *csv)
 {
     csv->line = ++csv->lines_read;
     csv->count = 0;
