@@ -41,6 +41,8 @@ const common = {
   logLevel: "warning",
   minify: true,
   target: "chrome80",
+  // Chromium 80 to 90 fail only on a spread argument in an optional chain, which pages.test.js rules out.
+  supported: { "optional-chain": true },
   write: false,
 };
 

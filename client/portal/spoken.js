@@ -48,9 +48,9 @@ function titles(file) {
 }
 
 /** Groups of the heaviest pages. No code may enumerate their keys. */
-const TREE_SHAKEN = ["about", "apply", "button", "check", "choice", "closure", "decided", "demand", "demo", "filtering", "form", "frame", "network",
-  "objecting", "persistence", "places", "position", "receipt", "referral", "refused", "staff", "standing", "state", "task", "teaching", "town",
-  "town_search", "turn", "twins", "views", "wait", "when", "wishes"];
+const TREE_SHAKEN = ["about", "apply", "button", "check", "choice", "closure", "date", "decided", "demand", "demo", "filtering", "form", "frame", "home", "how",
+  "network", "objecting", "order", "privacy", "persistence", "places", "position", "receipt", "referral", "refused", "staff", "standing", "state", "table",
+  "task", "teaching", "town", "town_search", "turn", "twins", "views", "wait", "when", "wishes"];
 
 const fileOf = (folder, language) => fileURLToPath(new URL(`../common/i18n${folder}/${language}.json`, import.meta.url));
 

@@ -22,6 +22,7 @@ foreach(name
         kindergartens
         ledger_download
         mistakes
+        opening
         overview
         head_sections
         heads

@@ -18,7 +18,7 @@ const VILLAGES = [
 ];
 const country = (changed) => town({ territories: { index: 1, territories: [first, ...VILLAGES] }, ...changed });
 const searchFor = (text) => `territories/search?text=${text}&first=1`;
-const matches = (...territories) => ({ index: 1, total: 6215, open: 6213, count: territories.length, next: null, territories });
+const matches = (...territories) => ({ index: 1, total: 6215, open: 6213, unopened: 0, approximate: false, count: territories.length, next: null, territories });
 const busy = { status: 503, headers: { "Cache-Control": "no-store" }, body: { type: "busy", title: "Too busy.", status: 503 } };
 const status = (page, text) => page.locator(".town-search [role=status]", { hasText: text }).waitFor();
 const focused = (page) => page.evaluate(() => document.activeElement.innerText);
@@ -105,7 +105,7 @@ test("a merged village leads to its town, and namesakes without details differ",
     assert.match(await page.innerText(".matches"), /Бірлік \(№\s8\)[^]*Бірлік \(№\s9\)[^]*Балапан/);
     await page.fill("#town", "Жабық");
     const styleOf = (locator, name) => locator.evaluate((element, property) => getComputedStyle(element)[property], name);
-    assert.equal(await styleOf(page.getByText("New applications are not taken here."), "fontWeight"), "700");
+    assert.equal(await styleOf(page.getByText("New applications are not accepted here."), "fontWeight"), "700");
     assert.equal(await styleOf(page.locator(".matches b"), "fontSize"), await styleOf(page.locator("body"), "fontSize"));
     assert.equal(await page.locator(".matches button").count(), 0);
     await page.fill("#town", "Жоқ");

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /* What holds on every page, in every language. */
 import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { FAMILY, findBarriers, visit } from "./browser.js";
-import { openView, settle } from "./chromium.js";
+import { FAMILY, findBarriers, PAGES, visit } from "./browser.js";
+import { openView, require, settle } from "./chromium.js";
 import { LANGUAGES, languagesOf } from "./matrix.js";
 import { called, family, NUMBER, town, waiting } from "./town.js";
 
@@ -220,4 +221,14 @@ test("large print and long numbers fit into a phone", async () => {
     await page.click("form .filled");
     await inspectLargePrint(page, "the answers");
   });
+});
+
+test("no script has a spread argument in an optional chain, which fails in Chromium 80 to 90", () => {
+  const ts = require("typescript");
+  const folder = `${PAGES}/assets/en`;
+  for (const name of readdirSync(folder).filter((file) => file.endsWith(".js"))) {
+    const source = ts.createSourceFile(name, readFileSync(`${folder}/${name}`, "utf8"), ts.ScriptTarget.Latest);
+    const find = (node) => (ts.isCallChain(node) && node.arguments.some(ts.isSpreadElement) ? node.getText(source) : ts.forEachChild(node, find));
+    assert.equal(find(source), undefined, name);
+  }
 });

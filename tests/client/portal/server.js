@@ -54,17 +54,18 @@ function fromTerritories(path, list) {
   if (!all) return list;
   if (wanted !== "search") return all.find(({ territory }) => territory === Number(wanted));
   const { text = "", among, first = 1, limit = 20 } = Object.fromEntries(new URLSearchParams(query));
-  const describe = ({ territory, name, contacts: { district, region } }) => ({ territory, name, district, region });
+  const describe = ({ territory, name, contacts: { type, okrug, district, region } }) => ({ territory, name, type, okrug, district, region });
   const towns = all
     .filter(({ territory }) => !among || among.split(",").includes(String(territory)))
     .map((town) => {
       const successor = town.contacts.closed && all.find(({ territory }) => territory === town.contacts.closed.merged_into);
-      return { ...describe(town), closed: !!town.contacts.closed, successor: successor && describe(successor) };
+      return { ...describe(town), closed: !!town.contacts.closed, unopened: town.contacts.closed?.unopened, successor: successor && describe(successor) };
     })
-    .sort((a, b) => a.closed - b.closed);
+    .sort((a, b) => a.closed - b.closed || !a.unopened - !b.unopened);
   const matches = towns.filter(({ name, district }) => `${name} ${district}`.toLowerCase().includes(text.toLowerCase()));
   const end = Number(first) - 1 + Number(limit);
-  const counts = { total: towns.length, open: towns.filter(({ closed }) => !closed).length, count: matches.length };
+  const unopened = towns.filter((town) => town.unopened).length;
+  const counts = { total: towns.length, open: towns.filter(({ closed }) => !closed).length, unopened, count: matches.length, approximate: false };
   return { index: list.index, ...counts, next: end < matches.length ? end + 1 : null, territories: matches.slice(first - 1, end) };
 }
 

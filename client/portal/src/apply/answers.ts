@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { apply } from "words/families";
+import { apply, closure } from "words/families";
 
 import type { Kind } from "../data/answers";
 import { birthOf, isAdult, isPlaceholder, readIin } from "../data/iin";
@@ -9,6 +9,8 @@ export interface Answers {
   territory?: number;
   /** The territory's name as it was chosen, for the summary when there is no network. */
   place?: string;
+  /** The territory takes no applications yet, so the form asks nothing further. */
+  isUnopened?: boolean;
   iin: string;
   /** The number that the family has confirmed as the child's, although it looks like an adult's. */
   confirmedIin?: string;
@@ -38,6 +40,7 @@ export const isOddYear = ({ iin, year }: Answers): boolean =>
 
 /** What is wrong with the answer to a question. */
 export function findErrors(question: Question, answers: Answers): Wrong[] {
+  if (answers.isUnopened) return [{ id: "town", text: closure.unopened }];
   if (question === "town") return answers.territory ? [] : [{ id: "town", text: apply.town_missing }];
   if (question === "kind") return [];
   const digits = digitsOf(answers.iin);

@@ -10,6 +10,7 @@ import { Checkbox } from "../parts/checkbox";
 import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
 import { TownChooser } from "../parts/towns";
+import { Unopened } from "../parts/unopened";
 import { fullDate } from "../words/dates";
 import { begin, t } from "../words/say";
 import { type Answers, digitsOf, isOddYear, type Wrong } from "./answers";
@@ -22,7 +23,7 @@ interface QuestionProps {
 
 const errorOf = (errors: Wrong[], id: string) => errors.find((error) => error.id === id)?.text;
 
-export function Town({ answers, errors, onAnswer, towns }: QuestionProps & { towns: Towns }) {
+export function Town({ answers, errors, onAnswer, towns, town }: QuestionProps & { towns: Towns; town?: Territory }) {
   return (
     <>
       <TownChooser
@@ -30,11 +31,11 @@ export function Town({ answers, errors, onAnswer, towns }: QuestionProps & { tow
         id="town"
         label={apply.town}
         value={answers.territory}
-        onChange={(territory, town) => onAnswer({ territory, place: fullName(town.name, town) })}
+        onChange={(territory, match) => onAnswer({ territory, place: fullName(match.name, match), isUnopened: match.unopened })}
         error={errorOf(errors, "town")}
         buttons
       />
-      <p class="quiet">{apply.town_hint}</p>
+      <div aria-live="polite">{answers.isUnopened ? <Unopened look="notice" contacts={town?.contacts} /> : <p class="quiet">{apply.town_hint}</p>}</div>
     </>
   );
 }
@@ -119,7 +120,7 @@ export function Group({ answers, onAnswer }: QuestionProps) {
     label: (
       <>
         <b>{begin(kind[value])}</b>
-        <small>{apply[value]}</small>
+        <small>{value === "ordinary" ? apply.ordinary : apply.correctional}</small>
       </>
     ),
   });

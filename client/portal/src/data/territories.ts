@@ -15,29 +15,34 @@ export function useTerritory(number?: number, question?: Question): Asked<Territ
 interface TownsOptions {
   /** Limits the choice to these territories, at most 200. */
   among?: number[];
-  /** Also offers territories that take no applications. */
+  /** Also offers closed territories. */
   withClosed?: boolean;
+  /** Does not offer unopened territories, which a family can choose in order to learn where to apply. */
+  onlyOpen?: boolean;
   isNeeded?: boolean;
 }
 
 export interface Towns extends Asked<TownPage> {
   /** All that can be chosen, if they fit on one page. It is undefined in a large installation, and until that is known. */
   few?: Town[];
-  withClosed: boolean;
+  offers: (town: Town) => boolean | undefined;
   /** The path of a search among these territories, without the value of `text`. */
   search: string;
 }
 
 /** Returns the first page of territories, which says whether the installation is small. */
-export function useTowns({ among, withClosed = false, isNeeded = true }: TownsOptions = {}): Towns {
+export function useTowns({ among, withClosed, onlyOpen, isNeeded = true }: TownsOptions = {}): Towns {
   const search = `territories/search?${among ? `among=${among.join()}&` : ""}text=`;
   const asked = useKept<TownPage>(isNeeded ? search : null, `territories.${language}${among ? ".among" : ""}`);
   const page = asked.value;
+  // A copy that an earlier release kept has no count of unopened territories.
+  const count = page && page.open + ((!onlyOpen && page.unopened) || 0);
+  const offers = (town: Town) => withClosed || !town.closed || (!onlyOpen && town.unopened);
   // If every town is closed, the form still leads to the gateway's explanation.
-  const isAll = withClosed || page?.open === 0;
-  const listed = page?.territories.filter(({ closed }) => isAll || !closed);
-  const few = page && listed?.length === (isAll ? page.total : page.open) ? listed : undefined;
-  return { ...asked, few, withClosed, search };
+  const isAll = withClosed || (!onlyOpen && count === 0);
+  const listed = page?.territories.filter((town) => isAll || offers(town));
+  const few = page && listed?.length === (isAll ? page.total : count) ? listed : undefined;
+  return { ...asked, few, offers, search };
 }
 
 /** Remembers which town this phone's families live in. */
@@ -57,8 +62,10 @@ export function useHomeTown(isNeeded = true): Asked<Territory> & { isLoading: bo
   return { ...home, isLoading: isNeeded && !awaited.value && !awaited.problem };
 }
 
-/** Returns "district, region", as far as they are known. A large city can be both. */
-export const areaOf = ({ district, region }: Pick<Town, "district" | "region">): string => [...new Set([district, region])].filter(Boolean).join(", ");
+type Area = Pick<Town, "okrug" | "district" | "region">;
 
-/** Returns "name, district, region". */
-export const fullName = (name: string, area: Pick<Town, "district" | "region">): string => [name, areaOf(area)].filter(Boolean).join(", ");
+/** Returns "okrug, district, region", as far as they are known. A large city can be both. */
+export const areaOf = ({ okrug, district, region }: Area): string => [...new Set([okrug, district, region])].filter(Boolean).join(", ");
+
+/** Returns "name, okrug, district, region". */
+export const fullName = (name: string, area: Area): string => [name, areaOf(area)].filter(Boolean).join(", ");

@@ -24,7 +24,7 @@ export function ActList({ application, session, actor, settings, hasNotifier, ha
   const isOther = (territory: number): boolean => territory !== application.territory;
   const config = useAsk<Config>("config");
   const bulletins = useAsk<Bulletins>(`bulletins?territory=${application.territory}`);
-  const towns = useTowns();
+  const towns = useTowns({ onlyOpen: true });
   // The list appears at once, so that no action moves under the pointer. If the places or towns are unknown, the form decides.
   if (!config.value || ![bulletins, towns].every(({ value, problem }) => value || problem)) return <Pending {...config} />;
 

@@ -22,7 +22,7 @@ export function Moving(form: FormProps): JSX.Element {
   const { application, session, actor, onDone, onClose } = form;
   const [town, setTown] = useState<Town>();
   const [delay, setDelay] = useState<Problem>();
-  const towns = useTowns();
+  const towns = useTowns({ onlyOpen: true });
   const townActor = town && actorIn(session.actors, "administrator", town.territory);
 
   async function write(): Promise<void> {

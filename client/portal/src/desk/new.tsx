@@ -97,7 +97,9 @@ function Form({ identity, child, town, isLoading, choice, writing, onDone, onClo
   const typed = town.settings.register_closed ? "" : date.trim();
   const day = readDay(typed);
   const wrongDay = typed ? whyNot(day, bornOn(iin, queue.birth_year), town.now) : undefined;
+  const isUnopened = town.contacts.closed?.unopened;
   const wrong = {
+    unopened: isUnopened && !typed && desk.unopened,
     child: seemsAdult && !isChild && identityWords.adult,
     year: !queue.birth_year && desk.choose_year,
     paper: needsPaper && !paper.trim() && desk.paper_missing,
@@ -139,6 +141,7 @@ function Form({ identity, child, town, isLoading, choice, writing, onDone, onClo
           {identity.document && <p class="notice note">{t(identityWords.by_document, { document: identity.document })}</p>}
           {seemsAdult && <Checkbox id="child" label={identityWords.is_child} isChecked={isChild} onChange={setChild} error={errorOf("child")} />}
           {choice}
+          {isUnopened && <p id="unopened" class="notice note" tabIndex={-1}>{desk.unopened}</p>}
           <QueueChoice value={queue} now={town.now} onChange={(part) => setQueue({ ...queue, ...part })} error={errorOf("year")} />
           <CategoryChoice value={category} contacts={town.contacts} onChange={setCategory} />
           {needsPaper && <Paper label={desk.paper} value={paper} onInput={setPaper} error={errorOf("paper")} />}

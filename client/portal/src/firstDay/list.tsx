@@ -17,6 +17,7 @@ const PAGES: Record<Task, string> = {
   register: "register",
   clerks: "allow",
   heads: "allow",
+  open: "open",
 };
 
 const STATUS_CLASSES: Partial<Record<Status["state"], string>> = { done: "forward", todo: "task-todo", unknown: "error" };

@@ -3,13 +3,11 @@
 import type { Calendar } from "../calendar/days";
 import { type Asked, useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
-import { useTerritory } from "../data/territories";
+import { type Towns, useTerritory } from "../data/territories";
 import { type DevicePage, devicesPath } from "../devices/answers";
 import { type Invitations, listPath } from "../invitations/answers";
 import { actorIn, territoriesOf } from "../staff/scope";
 import type { Session } from "../staff/session";
-import { firstChoice } from "../staff/territoryGate";
-import { useServedTowns } from "../staff/towns";
 import { type Facts, isFirstDay, type Task, TASKS } from "./tasks";
 
 /** The search by a territory's name also finds the clerks of its namesakes. */
@@ -27,12 +25,10 @@ export interface Progress extends Pick<Asked<unknown>, "problem" | "again"> {
 /** An earlier answer says nothing about the present once a request has failed. */
 const current = <T>({ value, isAnswered, problem }: Asked<T>): T | undefined => (isAnswered && !problem ? value : undefined);
 
-/** Follows the administrator's only territory, or else the one that was chosen last. Without a choice, only the holidays
- * are checked, in the first territory, because they are national. */
-export function useProgress({ actors, authorize }: Session): Progress {
-  const towns = useServedTowns(actors, "administrator");
-  const served = territoriesOf(actors, "administrator") ?? towns.value?.territories.map(({ territory }) => territory);
-  const last = firstChoice();
+/** Follows the administrator's only territory, or else the one that was chosen LAST. Without a choice, only the holidays
+ * are checked, in the first of TOWNS, because they are national. */
+export function useProgress({ actors, authorize }: Session, last?: number, towns?: Towns): Progress {
+  const served = territoriesOf(actors, "administrator") ?? towns?.value?.territories.map(({ territory }) => territory);
   const chosen = served?.length === 1 ? served[0] : last && actorIn(actors, "administrator", last) ? last : undefined;
   const number = chosen ?? served?.[0];
   const question = { authorize };
@@ -44,7 +40,7 @@ export function useProgress({ actors, authorize }: Session): Progress {
   const queues = useAsk<Schemas["Queues"]>(chosen ? `territories/${chosen}/queues` : null, question);
   const clerks = useAsk<DevicePage>(name ? devicesPath({ text: name, role: "clerk", limit: CLERKS_MAX }) : null, question);
 
-  const needed: Omit<Asked<unknown>, "take">[] = chosen ? [territory, calendar, invitations, queues, ...(name ? [clerks] : [])] : number ? [calendar] : [towns];
+  const needed: Omit<Asked<unknown>, "take">[] = chosen ? [territory, calendar, invitations, queues, ...(name ? [clerks] : [])] : number ? [calendar] : towns ? [towns] : [];
   const facts: Facts = {
     territory: current(territory),
     calendar: current(calendar),
@@ -52,14 +48,15 @@ export function useProgress({ actors, authorize }: Session): Progress {
     waitingCount: current(queues)?.queues.reduce((sum, { count }) => sum + count, 0),
     clerkCount: current(clerks)?.actors.filter((clerk) => clerk.territory === chosen).length,
   };
-  const isOpen = Boolean(chosen) && !territory.value?.contacts.closed;
+  const closed = territory.value?.contacts.closed;
+  const isOpen = Boolean(chosen) && !closed;
   return {
     territory: number,
     name,
-    tasks: isOpen ? TASKS : number ? ["holidays"] : [],
+    tasks: closed?.unopened ? [...TASKS, "open"] : isOpen ? TASKS : number ? ["holidays"] : [],
     facts,
     isLoading: needed.some(({ isAnswered, problem }) => !isAnswered && !problem),
-    isFirstDay: isOpen && isFirstDay(facts),
+    isFirstDay: closed?.unopened || (isOpen && isFirstDay(facts)),
     problem: needed.find(({ problem }) => problem)?.problem,
     again: () => needed.forEach(({ again }) => again()),
   };

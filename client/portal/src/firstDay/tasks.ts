@@ -11,7 +11,8 @@ import { t } from "../words/say";
 
 /** The heads come last, because they report places as soon as they are approved. */
 export const TASKS = ["department", "kindergartens", "holidays", "settings", "register", "clerks", "heads"] as const;
-export type Task = (typeof TASKS)[number];
+/** An unopened territory has one more task, after the others. */
+export type Task = (typeof TASKS)[number] | "open";
 
 type Staffed = Pick<Row, "devices" | "incomplete">;
 
@@ -32,6 +33,7 @@ export interface Status {
 
 const status = (state: Status["state"], text = words[state]): Status => ({ state, text });
 const required = (isDone: boolean): Status => status(isDone ? "done" : "todo");
+const hasContacts = ({ department, phone }: Territory["contacts"]): boolean => Boolean(department && phone);
 
 /** The warning looks only three months ahead, and some seasons have no holiday, so an empty year is checked too. */
 const hasHolidays = (calendar: Calendar): boolean => forgottenHolidays(calendar).length === 0 && !calendar.days_off.every(isWeekend);
@@ -50,7 +52,7 @@ export function statusOf(task: Task, { territory, calendar, kindergartens, waiti
   const unknown = status("unknown");
   switch (task) {
     case "department":
-      return territory ? required(Boolean(territory.contacts.department && territory.contacts.phone)) : unknown;
+      return territory ? required(hasContacts(territory.contacts)) : unknown;
     case "kindergartens":
       return kindergartens ? required(kindergartens.length > 0) : unknown;
     case "holidays":
@@ -67,6 +69,9 @@ export function statusOf(task: Task, { territory, calendar, kindergartens, waiti
       return clerkCount === undefined ? unknown : status(clerkCount > 0 ? "done" : "optional");
     case "heads":
       return kindergartens ? headsStatus(kindergartens) : unknown;
+    case "open":
+      if (!territory || !kindergartens) return unknown;
+      return hasContacts(territory.contacts) && kindergartens.length > 0 ? status("todo") : status("blocked", words.not_ready);
   }
 }
 

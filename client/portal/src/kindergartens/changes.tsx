@@ -6,7 +6,7 @@ import { category as categories } from "words";
 import { kindergartens as words } from "words/kindergartens";
 
 import { BUILT_IN_GROUNDS } from "../data/grounds";
-import { differingKeys, objectionsOf, PRIVILEGES, storedGroundsOf, versionsOf } from "./content";
+import { differingKeys, formerNamesOf, objectionsOf, PRIVILEGES, storedGroundsOf, versionsOf } from "./content";
 import { labelOf } from "./fields";
 import { factText } from "./groups";
 import type { Content } from "./stored";
@@ -25,12 +25,15 @@ function groundText({ id, name, document, category }: Content): string {
 
 function textOf(content: Content, key: string): string {
   if (key === "grounds") return storedGroundsOf(content).map(groundText).join("; ");
+  if (key === "former_names") return formerNamesOf(content).join(", ");
   return key === "objections" ? joined(objectionsOf(content).where, objectionsOf(content).days) : factText(content, key);
 }
 
 export const Changes = ({ before, after }: Versions): JSX.Element => (
   <>
-    {differingKeys(before, after).map((key) => (
+    {differingKeys(before, after).map((key) => key === "closed" ? (
+      <p key={key} class="small">{after.closed ? words.now_not_open : words.now_open}</p>
+    ) : (
       <p key={key} class="small">
         <span class="quiet">{labelOf(key)}: </span>
         {textOf(before, key) || words.empty} → <b>{textOf(after, key) || words.empty}</b>

@@ -12,7 +12,7 @@ export const LANGUAGES = ["kk", "ru", "en"] as const;
 export type Language = (typeof LANGUAGES)[number];
 
 export const KINDERGARTEN_TEXTS = ["legal_name", "address", "phone", "district"] as const;
-export const TERRITORY_TEXTS = ["department", "phone", "address", "hours", "url", "district", "region"] as const;
+export const TERRITORY_TEXTS = ["department", "phone", "address", "hours", "url", "okrug", "district", "region"] as const;
 export type TextKey = (typeof KINDERGARTEN_TEXTS)[number] | (typeof TERRITORY_TEXTS)[number];
 
 export const PRIVILEGES = ["out_of_turn", "first_priority"] as const;
@@ -27,12 +27,13 @@ export const CONTENT_SIZE_MAX = 3072;
 export const GROUP_COUNT_MAX = 40;
 export const GROUND_COUNT_MAX = 30;
 const LANGUAGE_COUNT_MAX = 12;
+const FORMER_NAME_COUNT_MAX = 8;
 const TEXT_LENGTH_MAX = 300;
 const PHONE_DIGITS_MIN = 5;
 
 export type Fault =
   | "long" | "signs" | "phone" | "url" | "languages" | "language_names" | "group_name" | "group" | "group_section" | "many_groups"
-  | "ground" | "many_grounds" | "days" | "years" | "size";
+  | "ground" | "many_grounds" | "days" | "years" | "former_names" | "size";
 
 export const isObject = (value: unknown): value is Content => typeof value === "object" && value !== null && !Array.isArray(value);
 export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
@@ -49,6 +50,7 @@ export const shown = (text: unknown): string => (isObject(text) && stringOf(text
 
 export const groupsOf = ({ groups }: Content): Content[] => (Array.isArray(groups) ? groups.filter(isObject) : []);
 export const storedGroundsOf = ({ grounds }: Content): Content[] => (Array.isArray(grounds) ? grounds.filter(isObject) : []);
+export const formerNamesOf = ({ former_names: names }: Content): string[] => (Array.isArray(names) ? names.map(stringOf) : []);
 export const objectionsOf = ({ objections }: Content): Content => (isObject(objections) ? objections : {});
 export const sizeOf = (content: Content): number => fromText(JSON.stringify(content)).length;
 
@@ -94,7 +96,8 @@ export function tidy(content: Content, texts: readonly TextKey[]): Content {
 export function tidyTerritory(content: Content): Content {
   const objections = { ...objectionsOf(content), where: tidyText(objectionsOf(content).where) };
   const grounds = storedGroundsOf(content).map((ground) => ({ ...ground, name: tidyText(ground.name), document: tidyText(ground.document) }));
-  return tidy({ ...content, objections: isSame(objections, {}) ? undefined : objections, grounds: Array.isArray(content.grounds) ? grounds : content.grounds }, TERRITORY_TEXTS);
+  const names = formerNamesOf(content).map(oneLine).filter(Boolean);
+  return tidy({ ...content, former_names: names.length > 0 ? names : undefined, objections: isSame(objections, {}) ? undefined : objections, grounds: Array.isArray(content.grounds) ? grounds : content.grounds }, TERRITORY_TEXTS);
 }
 
 /** Returns the fault of a tidied text. */
@@ -146,6 +149,7 @@ export function territoryFaults(content: Content): Faults {
   const areYears = years === undefined || (isObject(years) && isYear(years.from) && isYear(years.to) && Number(years.from) <= Number(years.to));
   return faultsOf(content, TERRITORY_TEXTS, [
     ["url", !versionsOf(content.url).every((one) => /^https?:\/\/[^/?#\s"\\][^\s"\\]*$/.test(one)) && "url"],
+    ["former_names", formerNamesOf(content).length > FORMER_NAME_COUNT_MAX ? "former_names" : formerNamesOf(content).map(textFault).find(Boolean)],
     ["birth_years", !areYears && "years"],
     ["objections_where", textFault(where)],
     ["objections_days", !isBetween(days, 1, 365) && "days"],

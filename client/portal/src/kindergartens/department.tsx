@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { network } from "words";
-import { fact, kindergartens as words } from "words/kindergartens";
+import { fact, fault, kindergartens as words } from "words/kindergartens";
 
 import { ask, Problem, useAsk } from "../data/ask";
 import { useErrors } from "../parts/errors";
@@ -11,7 +11,7 @@ import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
 import { t } from "../words/say";
 import { Conflict } from "./changes";
-import { CONTENT_SIZE_MAX, isObject, isSame, objectionsOf, phoneFaults, rebase, sizeOf, stringOf, TERRITORY_TEXTS, territoryFaults, tidyTerritory } from "./content";
+import { CONTENT_SIZE_MAX, formerNamesOf, isObject, isSame, objectionsOf, phoneFaults, rebase, sizeOf, stringOf, TERRITORY_TEXTS, territoryFaults, tidyTerritory } from "./content";
 import type { Author } from "./create";
 import { type ContentProps, DetailsForm, errorsOf, numberOf, TextField, TextFields } from "./fields";
 import { GroundFields } from "./grounds";
@@ -88,6 +88,7 @@ function Form({ author, stored, onDone }: DepartmentProps & { stored: StoredDeta
     <DetailsForm {...checked} onSave={save}>
       {outdated && <Conflict {...outdated} />}
       <TextFields keys={TERRITORY_TEXTS} {...fields} />
+      <Field id="former_names" label={fact.former_names} hint={fault.former_names} error={errorOf("former_names")} value={formerNamesOf(draft).join()} onInput={(text) => fields.onChange({ former_names: text.split(",") })} />
       <div class="field">
         <h3>{fact.birth_years}</h3>
         <p class="quiet">{words.years_hint}</p>

@@ -5,6 +5,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { area as say, overview as words } from "words/overview";
 
 import { useAsk } from "../data/ask";
+import { useTowns } from "../data/territories";
 import { Frame } from "../parts/frame";
 import type { Session } from "../staff/session";
 import { t } from "../words/say";
@@ -32,6 +33,7 @@ export function AreaOverview({ session, address }: { session: Session; address: 
   const asked = useAsk<AreaFigures>(figuresPath(address), { authorize: session.authorize });
   useLayoutEffect(() => document.documentElement.classList.add("of-area"), []);
   const figures = asked.value;
+  const hasUnopened = Boolean(useTowns().value?.unopened);
   const refusal = asked.problem?.type === "not_allowed" ? say.not_allowed : asked.problem?.type === "unknown_territory" && asked.problem.title;
   return (
     <Frame
@@ -41,6 +43,7 @@ export function AreaOverview({ session, address }: { session: Session; address: 
           <p class="quiet">{figures && areaName(figures)}</p>
           <h1>{words.title}</h1>
           {figures && <p>{t(say.size, { n: figures.territories })}</p>}
+          {figures && hasUnopened && <p>{say.unopened}</p>}
           {figures && <LinksAbove links={linksAbove(figures.area, figures.territory, figures)} />}
         </>
       }

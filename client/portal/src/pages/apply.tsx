@@ -80,18 +80,20 @@ function Apply() {
   }, [typed, wanted]);
 
   // Where there is one town, nobody is asked for it.
-  const only = towns.few?.length === 1 ? towns.few[0] : undefined;
+  const only = towns.few?.length === 1 && !towns.few[0].unopened ? towns.few[0] : undefined;
   const questions: Question[] = only ? ["iin", "kind"] : ["town", "iin", "kind"];
   // Until the configuration arrives after a reload, a parent's number that was already typed shows that it is needed.
   const needsParent = config ? config.population_check?.parent : typed.parent !== undefined;
   const asked = useTerritory(only?.territory ?? typed.territory);
-  // The chosen town may have been closed since.
-  const isGone = towns.few ? !towns.few.some(({ territory }) => territory === typed.territory) : asked.isAnswered && !!asked.value?.contacts.closed;
+  // The chosen town may have been opened or closed since.
+  const closed = asked.value?.contacts.closed;
+  const isGone = towns.few ? !towns.few.some(({ territory }) => territory === typed.territory) : asked.isAnswered && closed && !closed.unopened;
   const townNumber = only?.territory ?? (isGone ? undefined : typed.territory);
   const town = townNumber ? asked.value : undefined;
   const answers = {
     ...typed,
     territory: townNumber,
+    isUnopened: !only && !isGone && (asked.isAnswered ? closed?.unopened : typed.isUnopened),
     place: only?.name ?? typed.place,
     // A year that was chosen for another town may not be offered in this one.
     year: town ? yearsOffered(town.now, town.contacts.birth_years).find((year) => year === typed.year) : typed.year,
@@ -140,7 +142,7 @@ function Apply() {
   };
   return (
     <Frame
-      territory={town ?? (towns.few ? undefined : null)}
+      territory={town ?? (towns.few && !towns.value?.unopened ? undefined : null)}
       band={
         <>
           <Heading caption={nameStep(step + 1, questions.length + 1, laterSteps)} title={question ? TITLES[question] : apply.check} onBack={step > 0 ? () => goTo(step - 1) : undefined} />
@@ -186,10 +188,10 @@ function Ask({ question, answers, towns, town, onAnswer, onDone }: AskProps) {
   return (
     <form class="card" onSubmit={next} noValidate>
       <Errors errors={errors} />
-      {question === "town" && <Town {...asked} towns={towns} />}
+      {question === "town" && <Town {...asked} towns={towns} town={town} />}
       {question === "iin" && <Iin {...asked} town={town} />}
       {question === "kind" && <Group {...asked} />}
-      <Button filled>{button.continue}</Button>
+      {!answers.isUnopened && <Button filled>{button.continue}</Button>}
     </form>
   );
 }

@@ -8,6 +8,7 @@ import { Frame } from "../parts/frame";
 import { Grounds } from "../parts/grounds";
 import { useTownQuestion } from "../parts/homeTown";
 import { WhereToObject } from "../parts/objections";
+import { Unopened } from "../parts/unopened";
 import { address, t } from "../words/say";
 
 export const title = help.title;
@@ -46,7 +47,7 @@ export function Page() {
         <>
           <h1>{help.title}</h1>
           {question}
-          {department && (
+          {town?.contacts.closed?.unopened ? <Unopened contacts={town.contacts} /> : department && (
             <section class="card">
               <h2>{department}</h2>
               {place && <p>{address(place)}</p>}

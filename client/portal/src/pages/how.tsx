@@ -33,7 +33,7 @@ export function Page() {
   const settings = town?.settings ?? USUAL;
   const { evening, morning, first_priority: a, general: b, access_days, access_unit, stop_list_days, unused_limit } = settings;
   const isByWishes = settings.by_wishes;
-  const days = t(how[access_unit], { n: access_days });
+  const days = t(access_unit === "working" ? how.working : how.calendar, { n: access_days });
   const byTurn = [
     [t(how.evening, { hour: evening }), how.evening_how],
     [t(how.morning, { hour: morning }), how.morning_how, days],
@@ -49,11 +49,12 @@ export function Page() {
   ];
   const whoIs = (wanted: Ground["category"]) => {
     const names = groundsOf(town?.contacts).flatMap(({ category, name }) => (category === wanted ? name.replace(/\.?$/, ".") : []));
-    return names.length > 0 ? [how[wanted], how.grounds, ...names] : [how[wanted], privileges.ask];
+    const heading = wanted === "out_of_turn" ? how.out_of_turn : how.first_priority;
+    return names.length > 0 ? [heading, how.grounds, ...names] : [heading, privileges.ask];
   };
   const points = [
     ...(settings.halted && !town?.contacts.closed ? [[how.halted, how.halted_how]] : []),
-    [how.home, how.home_how],
+    ...(town?.contacts.closed ? [] : [[how.home, how.home_how]]),
     [apply.no_iin, apply.no_iin_how],
     [how.town, how.town_how],
     [how.kinds, how.kinds_how],
@@ -77,14 +78,16 @@ export function Page() {
           <h1>{how.title}</h1>
           {question}
           <ClosedTown town={town} />
-          <ul class="days hours">
-            <li>
-              <b>{evening}</b> {how.list}
-            </li>
-            <li>
-              <b>{morning}</b> {isByWishes ? how.giving : how.choosing}
-            </li>
-          </ul>
+          {town?.contacts.closed?.unopened ? <p class="field">{how.unopened}</p> : (
+            <ul class="days hours">
+              <li>
+                <b>{evening}</b> {how.list}
+              </li>
+              <li>
+                <b>{morning}</b> {isByWishes ? how.giving : how.choosing}
+              </li>
+            </ul>
+          )}
         </>
       }
     >

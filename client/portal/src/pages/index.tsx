@@ -65,8 +65,8 @@ export function Page() {
               </span>
             </a>
           ))}
-          {own.length + waiting.length === 0 && <Join />}
-          <ClosedTown town={town} />
+          {own.length + waiting.length === 0 && !town?.contacts.closed?.unopened && <Join />}
+          {!(town?.contacts.closed?.unopened && queues.length > 0) && <ClosedTown town={town} />}
           {hasChoice && (
             <TownChooser
               towns={towns}

@@ -16,6 +16,7 @@ import { useSending } from "../data/sending";
 import { Failed } from "../parts/failed";
 import { Frame } from "../parts/frame";
 import { usePageTown } from "../parts/pageTown";
+import { Unopened } from "../parts/unopened";
 import { Claim } from "../places/claim";
 import { Door } from "../places/door";
 import { useFilter } from "../places/filter";
@@ -120,6 +121,8 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
             <section class="card">
               <Failed {...asked} />
             </section>
+          ) : town?.contacts.closed?.unopened && !application ? (
+            <Unopened contacts={town.contacts} />
           ) : hasNoKindergarten ? (
             <p class="card">{places.no_kindergartens}</p>
           ) : (

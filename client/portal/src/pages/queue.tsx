@@ -17,6 +17,7 @@ import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
 import { Frame } from "../parts/frame";
 import { Icon } from "../parts/icons";
+import { Unopened } from "../parts/unopened";
 import { dayMonth, fullDate, hour } from "../words/dates";
 import { count, t } from "../words/say";
 
@@ -73,7 +74,7 @@ function Queue() {
           </p>
           <h1>{asked.problem?.status === 404 ? words.unknown : title}</h1>
           {order && asked.problem && <p role="status">{asked.problem.title}</p>}
-          {order && <About {...order} />}
+          {town?.contacts.closed?.unopened && !order?.count ? <Unopened contacts={town.contacts} /> : order && <About {...order} />}
           {town?.settings.by_wishes && !!order?.count && <p>{words.by_wishes}</p>}
         </>
       }

@@ -72,15 +72,16 @@ function Slip({ child, value, town, guidance }: SlipProps) {
   const { application: number, code } = child;
   const [isForgetting, forget] = useState(false);
 
+  const { department, address: place, district, region = "" } = town?.contacts ?? {};
   const lines = value
     ? [
         t(position[value.kind], { town: town?.name ?? "", year: String(value.birth_year) }),
+        district ?? region,
         `${fullDate(value.applied_at)}, ${hour(value.applied_at)}`,
-      ]
+      ].filter(Boolean)
     : [];
   const hasEnded = value?.state === "enrolled" || value?.state === "withdrawn";
   const link = `${location.origin}/${language}/n/${number}#c=${code}`;
-  const { department, address: place } = town?.contacts ?? {};
   return (
     <Frame
       territory={town ?? null}

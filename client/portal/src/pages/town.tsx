@@ -32,6 +32,9 @@ export function Page() {
   const isUnknown = territory.problem?.status === 404;
   const town = isUnknown ? undefined : territory.value;
   const queues = isUnknown ? undefined : asked.value?.queues;
+  const isUnopened = town?.contacts.closed?.unopened;
+  // The department may keep a queue elsewhere, so the page does not say that nobody waits.
+  const hasFigures = queues && (!isUnopened || queues.length > 0);
   const problem = asked.problem ?? territory.problem;
   const again = () => {
     asked.again();
@@ -44,7 +47,7 @@ export function Page() {
         <>
           <h1>{town?.name ?? (isUnknown ? words.unknown : words.title)}</h1>
           {queues && problem && <p role="status">{problem.title}</p>}
-          {town && queues && <Total town={town} queues={queues} />}
+          {town && hasFigures && <Total town={town} queues={queues} />}
           {town?.settings.halted && !town.contacts.closed && <p class="bold">{places.halted}</p>}
           <ClosedTown town={town} />
           {choice}
@@ -53,9 +56,9 @@ export function Page() {
     >
       {(number || !choice) && !queues && !problem && <p role="status">{network.loading}</p>}
       {!queues && !isUnknown && <Failed problem={problem} again={again} />}
-      {number && queues && <QueueList territory={number} queues={queues} />}
-      {town && <Rules settings={town.settings} />}
-      {town && <Gardens key={number} territory={town.territory} />}
+      {number && hasFigures && <QueueList territory={number} queues={queues} />}
+      {town && !isUnopened && <Rules settings={town.settings} />}
+      {town && !isUnopened && <Gardens key={number} territory={town.territory} />}
       <div class="rows open">
         <Way icon="check" href={`/${language}/check`} detail={check.intro}>
           {check.title}

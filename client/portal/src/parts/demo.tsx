@@ -46,7 +46,7 @@ function Clock({ town }: { town: Territory }) {
     <b role="status">{t(demo.moving, { hour: now.slice(11, 19) })}</b>
   ) : (
     <button type="button" class="plain" onClick={move}>
-      {demo[to]}
+      {to === "evening" ? demo.evening : demo.morning}
     </button>
   );
 }

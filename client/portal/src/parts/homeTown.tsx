@@ -10,13 +10,13 @@ import { Failed } from "./failed";
 import { TownChooser } from "./towns";
 
 /** Returns the town, and in a large installation a card that names it or asks for it with the sentence WHY. A small
- * installation says only that its town could not be read. */
+ * installation without unopened towns says only that its town could not be read. */
 export function useTownQuestion(why: string): { town?: Territory; question?: VNode } {
   const home = useHomeTown();
   const town = home.value;
   const towns = useTowns();
   const [picked, setPicked] = useState<number>();
-  if (!towns.value || towns.few) return { town, question: town ? undefined : <Failed {...(towns.problem ? towns : home)} /> };
+  if (!towns.value || (towns.few && !towns.value.unopened)) return { town, question: town ? undefined : <Failed {...(towns.problem ? towns : home)} /> };
   const choose = (territory: number) => {
     chooseTown(territory);
     setPicked(territory);

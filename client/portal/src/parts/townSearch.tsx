@@ -4,10 +4,10 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
-import { town_search as words } from "words/families";
+import { closure, town_search as words, town_type as types } from "words/families";
 
 import type { Town } from "../data/answers";
-import { areaOf, fullName, type Towns, useTerritory } from "../data/territories";
+import { fullName, type Towns, useTerritory } from "../data/territories";
 import { useTownSearch } from "../data/townSearch";
 import { useTyped } from "../data/typed";
 import { withNumber } from "../words/names";
@@ -34,9 +34,9 @@ export const nameOf = ({ name, territory, kindergartens }: Town): string => (kin
 
 /** Returns the lines that tell TOWN from others of the same name. */
 export function marksOf(town: Town): string[] {
-  const { kindergartens } = town;
+  const { type, former_name: name, kindergartens } = town;
   const gardens = kindergartens?.length ? t(words.kindergartens, { names: kindergartens.join(", ") }) : "";
-  return [areaOf(town), gardens].filter(Boolean);
+  return [fullName(type ? types[type] : "", town), name ? t(words.former, { name }) : "", gardens].filter(Boolean);
 }
 
 /** Shows the chosen town, or the search for one. The focus moves only after the person has acted. */
@@ -112,7 +112,7 @@ function Search({ towns, id, label, error, except, onChange, onKeep }: TownSearc
     event.preventDefault();
     again();
   };
-  const outcome = found && (count === 0 ? words.none : t(found.next ? words.many : words.found, { n: count }));
+  const outcome = found && (count === 0 ? words.none : t(found.approximate ? words.approximate : found.next ? words.many : words.found, { n: count }));
   return (
     <div class="town-search">
       <div onKeyDown={searchByEnter}>
@@ -124,7 +124,7 @@ function Search({ towns, id, label, error, except, onChange, onKeep }: TownSearc
       <ul class="rows matches" ref={list} aria-busy={isSearching}>
         {shown.map((town) => (
           <li key={town.territory}>
-            <Result town={town} isOffered={towns.withClosed || !town.closed} except={except} onChange={onChange} />
+            <Result town={town} isOffered={towns.offers(town)} except={except} onChange={onChange} />
           </li>
         ))}
       </ul>
@@ -139,13 +139,13 @@ function Search({ towns, id, label, error, except, onChange, onKeep }: TownSearc
 }
 
 /** A merged village leads to the town that takes its applications. */
-function Result({ town, isOffered, except, onChange }: Pick<TownSearchProps, "except" | "onChange"> & { town: Town; isOffered: boolean }): VNode {
+function Result({ town, isOffered, except, onChange }: Pick<TownSearchProps, "except" | "onChange"> & { town: Town; isOffered?: boolean }): VNode {
   const { successor } = town;
   const target = isOffered ? town : successor && successor.territory !== except && { ...successor, closed: false };
   const content = (
     <span>
       <Name town={town} />
-      {town.closed && <small class="bold"> {successor ? t(words.merged, { town: fullName(successor.name, successor) }) : words.closed}</small>}
+      {town.closed && <small class="bold"> {successor ? t(words.merged, { town: fullName(successor.name, successor) }) : town.unopened ? closure.unopened : closure.closed}</small>}
     </span>
   );
   if (!target) return <p>{content}</p>;

@@ -47,6 +47,6 @@ export function Outlook({ application, territory, again }: Situation) {
     );
   }
   if (application.halted ?? territory?.settings.halted) return <NextHour>{next.halted}</NextHour>;
-  if (!territory || territory.settings.by_wishes) return null;
+  if (!territory || territory.settings.by_wishes || territory.contacts.closed?.unopened) return null;
   return <NextHour>{t(position.next_list, { when: nearTime(evening, now) })}</NextHour>;
 }

@@ -9,7 +9,7 @@ import { t } from "../words/say";
 
 export interface Slip {
   application: number;
-  /** Queue and time, a line each. */
+  /** Queue, district and time, a line each. */
   lines: string[];
   code: string;
   /** Where the QR leads. */
@@ -37,7 +37,7 @@ export function savePicture(slip: Slip) {
   pen.fillStyle = "#14212b";
   write(position.number, 80, 36);
   write(String(slip.application), 190, 112, 700);
-  slip.lines.forEach((line, i) => write(line, 250 + 46 * i, 32));
+  slip.lines.forEach((line, i) => write(line, 240 + 42 * i, 32));
   pen.setLineDash([14, 10]);
   pen.lineWidth = 3;
   pen.beginPath();

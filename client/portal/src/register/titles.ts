@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds out whether the titles of a register name another territory than the one into which it is imported. */
-import type { TownPage } from "../data/answers";
+import type { Town, TownPage } from "../data/answers";
 import type { Sheet } from "./grid";
 import { type Job, read } from "./queue";
 
@@ -23,15 +23,19 @@ export function townsNamedIn(sheets: Sheet[]): string[] {
   return [...new Set(names)].slice(0, NAMES_MAX);
 }
 
-/** Returns the name of another territory in the titles, unless they also name this one, its district or its region. The gateway's
- * search knows all languages and spellings but no grammatical endings, so the last letter is left out. */
+/** Returns the name of another territory in the titles, unless they also name this one, its area or a village that it serves.
+ * Only exact matches count, because a country has many similar names. The last letter may be an ending, so it is left out. */
 export async function findOtherTown(sheets: Sheet[], job: Job): Promise<string | undefined> {
-  const isFound = async (name: string, among = ""): Promise<boolean> =>
-    (await read<TownPage>(`territories/search?${among}text=${encodeURIComponent(name.length > 4 ? name.slice(0, -1) : name)}`, job)).territories.length > 0;
+  async function find(name: string, among = ""): Promise<Town[]> {
+    const page = await read<TownPage>(`territories/search?${among}text=${encodeURIComponent(name.length > 4 ? name.slice(0, -1) : name)}`, job);
+    return page.approximate ? [] : page.territories;
+  }
   let other: string | undefined;
   for (const name of townsNamedIn(sheets)) {
-    if (await isFound(name, `among=${job.town.territory}&`)) return undefined;
-    if (!other && (await isFound(name))) other = name;
+    if ((await find(name, `among=${job.town.territory}&`)).length > 0) return undefined;
+    const found = await find(name);
+    if (found.some(({ successor }) => successor?.territory === job.town.territory)) return undefined;
+    if (found.length > 0) other ??= name;
   }
   return other;
 }

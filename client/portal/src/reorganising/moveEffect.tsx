@@ -9,7 +9,7 @@ import { Table } from "../staff/table";
 import { t } from "../words/say";
 import { type Counterpart, missingLanguages } from "./counterparts";
 import { groupBy } from "./listing";
-import type { Survey } from "./moving";
+import { closureOf, type Survey } from "./moving";
 import { Applications, Points, queueName } from "./parts";
 import { isPassing, type Move, type Obstacle, wishesOf } from "./plan";
 import { setbacksOf } from "./setback";
@@ -38,7 +38,7 @@ export function MoveEffect({ survey }: { survey: Survey }): JSX.Element {
         <h2>{reorganising.effect}</h2>
         <Points
           sentences={[
-            !(village.contacts.closed && village.settings.halted) && t(words.closes, names),
+            !(closureOf(village) && village.settings.halted) && t(words.closes, names),
             counted(words.moves, ({ isOwn }) => !isOwn),
             counted(words.begun, ({ there, isOwn }) => there && !isOwn),
             counted(words.in_both, ({ isOwn }) => isOwn),

@@ -34,6 +34,9 @@ function fixedName(village: Territory, { content: { name } }: StoredDetails): st
   return [name, kk, ru, en].find((text): text is string => typeof text === "string") ?? village.name;
 }
 
+/** Returns how a territory was closed. One that is not open yet has not been closed. */
+export const closureOf = ({ contacts: { closed } }: Territory): typeof closed => (closed?.unopened ? undefined : closed);
+
 const readBoth = ({ authorize }: Session, from: number, to: number): Promise<Territory[]> =>
   Promise.all([from, to].map((territory) => ask<Territory>(`territories/${territory}`, { authorize })));
 
@@ -51,7 +54,7 @@ export async function survey(session: Session, from: number, to: number): Promis
   const counterparts = findCounterparts(old.kindergartens, townKindergartens.kindergartens, fixedName(village, details));
   const destination = {
     town,
-    closedAt: village.contacts.closed ? details.entry : Infinity,
+    closedAt: closureOf(village) ? details.entry : Infinity,
     counterparts: numbersOf(counterparts),
   };
   const moves = planMoves(applications, townApplications.applications, destination);
@@ -122,6 +125,7 @@ export async function moveApplication(inVillage: Job, inTown: Job, { application
   const { session } = inVillage;
   const listOf = async (number: number): Promise<Listed[]> => (await readCurrent(session, number, birth_year, birth_year)).applications;
   const [[village, town], here, there] = await Promise.all([readBoth(session, territory, to), listOf(territory), listOf(to)]);
+  if (town.contacts.closed?.unopened) throw new Problem("not_moved", sentences.other_move);
   const destination = { town, closedAt: Infinity, counterparts: numbersOf([]) };
   const [move] = planMoves(here.filter((old) => old.application === application && !old.attends), there, destination);
   if (!move || isPassing(move.obstacle)) throw new Problem("not_moved", wrongTown.changed);

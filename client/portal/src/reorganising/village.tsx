@@ -6,9 +6,10 @@ import { kind as kinds, problem as problems } from "words";
 import { move as words, reorganising } from "words/reorganising";
 
 import type { Territory } from "../data/answers";
-import { useAsk } from "../data/ask";
+import { Problem, useAsk } from "../data/ask";
 import type { Config } from "../data/config";
-import { useTerritory, useTowns } from "../data/territories";
+import { fullName, useTerritory, useTowns } from "../data/territories";
+import { isSame } from "../kindergartens/content";
 import { Button, Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { Failed, Pending } from "../parts/failed";
@@ -22,13 +23,14 @@ import { isComplete } from "./counterparts";
 import { changeDetails, type Job, type Refusals } from "./job";
 import { readMoved } from "./listing";
 import { MoveEffect, Staying } from "./moveEffect";
-import { isVacated, moveTerritory, survey } from "./moving";
+import { closureOf, isVacated, moveTerritory, survey } from "./moving";
 import { RefusedEntries, Running, saveSheet, useJob } from "./parts";
 
 /** The parts of the page are removed while a job runs, so each reads the ledger again afterwards. */
 export function Village(scope: Scope): JSX.Element {
   const { session, territory: village } = scope;
-  const { closed } = village.contacts;
+  const closed = closureOf(village);
+  const isUnopened = village.contacts.closed?.unopened;
   const config = useAsk<Config>("config");
   const [chosen, choose] = useState<number>();
   const [refusals, setRefusals] = useState<Refusals>();
@@ -37,7 +39,7 @@ export function Village(scope: Scope): JSX.Element {
   const asked = useTerritory(into, { authorize: session.authorize });
   const town = asked.isAnswered ? asked.value : undefined;
   const townActor = town && actorIn(session.actors, "administrator", town.territory);
-  const towns = useTowns({ isNeeded: !closed?.merged_into });
+  const towns = useTowns({ onlyOpen: true, isNeeded: !closed?.merged_into });
   const hasOthers = towns.few?.some(({ territory }) => territory !== village.territory) ?? true;
 
   function run(act: (job: Job) => Promise<Refusals | void>): void {
@@ -47,7 +49,10 @@ export function Village(scope: Scope): JSX.Element {
   const setClosed = (value?: object): void =>
     run((job) => {
       job.begin(reorganising.preparing);
-      return changeDetails(job, village, () => ({ closed: value }));
+      return changeDetails(job, village, (stored) => {
+        if (!isSame(stored.closed, village.contacts.closed) && !isSame(stored.closed, value)) throw new Problem("other_move", words.changed);
+        return { closed: value };
+      });
     });
 
   if (isBusy) return <Running work={work} />;
@@ -57,6 +62,7 @@ export function Village(scope: Scope): JSX.Element {
     <>
       <Refused problem={work.problem} />
       <RefusedEntries refusals={refusals} />
+      {isUnopened && <p class="notice">{t(words.is_unopened, { village: village.name })}</p>}
       {closed && (
         <p class="notice" role="status">
           {town && closed.merged_into ? t(words.is_merged, { village: village.name, town: town.name }) : t(words.is_closed, { village: village.name })}
@@ -73,14 +79,17 @@ export function Village(scope: Scope): JSX.Element {
         <Move key={town.territory} {...{ scope, town }} onMove={() => run((job) => moveTerritory(job, { ...job, actor: townActor }, village.territory, town.territory))} />
       )}
       {closed && <Moved scope={scope} />}
-      {closed ? (
+      {closed && village.contacts.kato ? (
+        // An imported territory may never have been open, so only the task list opens it.
+        <Ask key="reset" act={words.reset} question={t(words.reset_sure, { village: village.name })} how={`${words.reset_how} ${words.reopen_how}`} onYes={() => setClosed({ unopened: true })} />
+      ) : closed ? (
         <Ask key="reopen" act={words.reopen} question={t(words.reopen_sure, { village: village.name })} how={words.reopen_how} onYes={() => setClosed(undefined)} />
-      ) : (into === undefined || town) && (
+      ) : ((into === undefined && !isUnopened) || town) && (
         <Ask
           key="close"
-          act={words.only_close}
-          question={t(words.only_close_sure, { village: village.name })}
-          how={town ? t(words.only_close_into, { town: town.name }) : words.only_close_how}
+          act={isUnopened ? words.direct : words.only_close}
+          question={t(isUnopened ? words.direct_sure : words.only_close_sure, { village: village.name })}
+          how={town ? t(words.only_close_into, { town: fullName(town.name, town.contacts) }) : words.only_close_how}
           onYes={() => setClosed({ merged_into: town?.territory })}
         />
       )}
@@ -106,14 +115,15 @@ function Ask({ act, question, how, filled, onYes }: { act: string; question: str
   );
 }
 
-function Move({ scope, town, onMove }: { scope: Scope; town: Territory; onMove: () => void }): JSX.Element {
+function Move({ scope, town, onMove }: { scope: Scope; town: Territory; onMove: () => void }): JSX.Element | null {
   const { session, territory: village } = scope;
   const read = useRead(() => survey(session, village.territory, town.territory));
   if (!read.value) return <Pending {...read} />;
 
   const { moves, counterparts, openKindergartens } = read.value;
+  if (village.contacts.closed?.unopened && moves.length + openKindergartens.length === 0) return null;
   const movable = moves.filter(({ obstacle }) => !obstacle).length;
-  const isBegun = !!village.contacts.closed && counterparts.some(({ there }) => there);
+  const isBegun = !!closureOf(village) && counterparts.some(({ there }) => there);
   const hasWork = !village.contacts.closed?.merged_into || movable > 0 || !counterparts.every(isComplete) || (isVacated(moves) && openKindergartens.length > 0);
   const names = { village: village.name, town: town.name };
   return (

@@ -13,6 +13,7 @@ import { settings } from "words/settings";
 import { allow, staff } from "words/staff";
 import { work } from "words/work";
 
+import type { Towns } from "../data/territories";
 import { TaskList } from "../firstDay/list";
 import { useProgress } from "../firstDay/progress";
 import { Way } from "../parts/button";
@@ -20,6 +21,8 @@ import type { IconName } from "../parts/icons";
 import type { Actor, Role } from "./answers";
 import { hasRole } from "./scope";
 import type { Session } from "./session";
+import { LaterChooser, useChoice } from "./territoryGate";
+import { useServedTowns } from "./towns";
 
 interface Entry {
   role: Role;
@@ -56,17 +59,33 @@ export const hasPages = (actor: Actor): boolean => DAILY.some(({ role }) => hasR
 
 export function Menu({ session }: { session: Session }): JSX.Element {
   const isAdministrator = session.actors.some((actor) => hasRole(actor, "administrator"));
-  return <div class="ways columns">{isAdministrator ? <AdministratorMenu session={session} /> : <Group actors={session.actors} entries={DAILY} />}</div>;
+  return isAdministrator ? <TerritoryMenu session={session} /> : <div class="ways columns"><Group actors={session.actors} entries={DAILY} /></div>;
+}
+
+/** An administrator of several territories chooses whose tasks are listed. */
+function TerritoryMenu({ session }: { session: Session }): JSX.Element {
+  const towns = useServedTowns(session.actors, "administrator");
+  const [chosen, choose] = useChoice();
+  return (
+    <>
+      {towns.value && towns.value.total > 1 && (
+        <section>
+          <LaterChooser towns={towns} id="territory" label={staff.town} value={chosen} onChange={choose} />
+        </section>
+      )}
+      <AdministratorMenu key={chosen} {...{ session, chosen, towns }} />
+    </>
+  );
 }
 
 /** The daily pages do not wait for the task list, so that a slow request does not delay the day's work. */
-function AdministratorMenu({ session }: { session: Session }): JSX.Element {
-  const progress = useProgress(session);
+function AdministratorMenu({ session, chosen, towns }: { session: Session; chosen?: number; towns: Towns }): JSX.Element {
+  const progress = useProgress(session, chosen, towns);
   const { actors } = session;
   const isFirstDay = !progress.isLoading && progress.isFirstDay;
   const rare = <Group actors={actors} entries={RARE} title={staff.menu_rare} />;
   return (
-    <>
+    <div class="ways columns">
       {isFirstDay && (
         <div key="tasks">
           <TaskList {...progress} />
@@ -83,7 +102,7 @@ function AdministratorMenu({ session }: { session: Session }): JSX.Element {
           {rare}
         </div>
       )}
-    </>
+    </div>
   );
 }
 

@@ -52,13 +52,24 @@ export function TerritoryGate(props: TerritoryGateProps): JSX.Element {
 }
 
 /** Returns the territory that the address names, or else the device's last choice. */
-export function firstChoice(): number | undefined {
+function firstChoice(): number | undefined {
   const named = new URLSearchParams(location.search).get("territory");
   return named === null ? recall<number>(REMEMBERED) : /^\d{1,10}$/.test(named) ? Number(named) : undefined;
 }
 
+/** Returns the chosen territory, and a function that chooses another one for all staff pages. */
+export function useChoice(): [number | undefined, (next: number) => void] {
+  const [chosen, setChosen] = useState(firstChoice);
+  function choose(next: number): void {
+    history.replaceState(null, "", `?territory=${next}`);
+    keep(REMEMBERED, next);
+    setChosen(next);
+  }
+  return [chosen, choose];
+}
+
 /** Loads the chooser after the page, because most devices serve one territory and never show it. */
-function LaterChooser(props: ComponentProps<typeof TownChooser>): JSX.Element {
+export function LaterChooser(props: ComponentProps<typeof TownChooser>): JSX.Element {
   const loaded = useLater(() => import("../parts/towns"));
   if (loaded === undefined) return <p role="status">{!props.value && network.loading}</p>;
   return loaded ? <loaded.TownChooser {...props} /> : <NotLoaded />;
@@ -75,7 +86,7 @@ interface Chosen {
 /** Lets the device choose one of the territories in which it has ROLE, and reads that territory. */
 export function useChosenTerritory(session: Session, role: Role, belowChoice?: TerritoryGateProps["belowChoice"]): Chosen {
   const towns = useServedTowns(session.actors, role);
-  const [chosen, setChosen] = useState(firstChoice);
+  const [chosen, choose] = useChoice();
   const served = territoriesOf(session.actors, role) ?? towns.few?.map(({ territory }) => territory);
   const isOnly = served?.length === 1;
   const number = isOnly ? served[0] : chosen;
@@ -86,11 +97,6 @@ export function useChosenTerritory(session: Session, role: Role, belowChoice?: T
   const isUnknown = asked.problem?.status === 404;
   const isWanted = actor !== undefined && !isUnknown;
 
-  function choose(next: number): void {
-    history.replaceState(null, "", `?territory=${next}`);
-    keep(REMEMBERED, next);
-    setChosen(next);
-  }
   const refresh = (changed?: Territory): void => (changed ? asked.take(changed) : asked.again());
   return {
     scope: territory && actor && { session, actor, territory, refresh },
