@@ -64,7 +64,7 @@ async function doFirstDay(page) {
   await page.getByRole("button", { name: kindergartens.add }).waitFor();
 
   assert.equal(await isWarned(page, "Үлгітау ауылы"), true);
-  assert.equal(await isWarned(page, "Үлітау ауылы"), false, "a similar name is not another town");
+  assert.equal(await isWarned(page, "Үлітауы ауылы"), false, "a similar name is not another town");
   await page.getByRole("button", { name: "Bring in: 1" }).click();
   await sees(page, wordsOf("register").register.close_how);
   assert.deepEqual((await stored(VILLAGE)).closed, { unopened: true });
