@@ -179,7 +179,7 @@ static bool add_area(struct kato_decoder *decoder, const struct kz_kato_row *row
                      uint32_t unit)
 {
     uint32_t code = row->code / unit * unit;
-    if (code == row->code || code / unit % 100 == 0) return true;
+    if (code / unit % 100 == 0) return true;
 
     const struct kz_kato_row *area = kz_classifier_find(&decoder->classifier, code);
     if (area == NULL) {
@@ -192,15 +192,16 @@ static bool add_area(struct kato_decoder *decoder, const struct kz_kato_row *row
            fail(decoder, row->line, "out of memory");
 }
 
-/* The area directly above a city is its own administration, which is omitted. */
+/* A city has no okrug. A large one is its own district or region, so that the overview counts it
+ * with the villages that it administers, and apart from other cities. */
 static bool add_areas(struct kato_decoder *decoder, const struct kz_kato_row *row)
 {
-    bool is_city =
-        kz_details_territory_type(json_object_get(row->details, "type")) == KZ_TERRITORY_CITY;
-    bool has_district = !is_city || row->code % OKRUG_UNIT != 0;
+    bool has_okrug =
+        row->code % OKRUG_UNIT != 0 &&
+        kz_details_territory_type(json_object_get(row->details, "type")) != KZ_TERRITORY_CITY;
 
-    return (is_city || add_area(decoder, row, "okrug", OKRUG_UNIT)) &&
-           (!has_district || add_area(decoder, row, "district", DISTRICT_UNIT)) &&
+    return (!has_okrug || add_area(decoder, row, "okrug", OKRUG_UNIT)) &&
+           add_area(decoder, row, "district", DISTRICT_UNIT) &&
            add_area(decoder, row, "region", KZ_KATO_REGION_UNIT);
 }
 

@@ -4,7 +4,8 @@
  * 1. A new territory is open until it has its details, so its three entries are sent together, and
  *    a signal stops the import only between batches.
  * 2. The details come last. An unused territory without details is therefore incomplete, and the
- *    next import completes it. No other existing territory is ever marked as unopened.
+ *    next import completes it unless it is linked. No other existing territory is ever marked as
+ * unopened.
  * 3. An entry replaces all details, and the ledger has no conditional write. Each batch is read
  *    again just before it is written, so that only a change within that round trip can be lost.
  */
@@ -42,7 +43,7 @@ static int plan_details(struct kz_import_item *item, char out[static KZ_DETAILS_
     json_t *merged = kz_kato_details_merge(stored->details, item->row->details);
 
     item->action = json_equal(merged, stored->details) ? KZ_IMPORT_UNCHANGED : KZ_IMPORT_UPDATE;
-    if (!stored->has_details) {
+    if (!stored->has_details && !item->is_linked) {
         item->action = KZ_IMPORT_CREATE;
         kz_cli_add(merged, "closed", json_pack("{sb}", "unopened", true));
     }
@@ -59,24 +60,26 @@ static int plan(const struct kz_import *import, struct kz_import_item *item,
                 char out[static KZ_DETAILS_SIZE_MAX + 1])
 {
     const struct kz_stored_territory *stored = &item->stored;
-    bool is_in_use = item->is_linked;
+    bool is_in_use = false;
 
-    if (!stored->exists || stored->has_details) return plan_details(item, out);
-    if (!is_in_use) {
-        int code = kz_stored_territory_is_in_use(import->connection, stored->number, &is_in_use);
-        if (code != EXIT_OK) return code;
-    }
+    if (!stored->exists || stored->has_details || item->is_linked) return plan_details(item, out);
+    int code = kz_stored_territory_is_in_use(import->connection, stored->number, &is_in_use);
+    if (code != EXIT_OK) return code;
     if (!is_in_use) return plan_details(item, out);
     item->action = KZ_IMPORT_SKIP;
-    return kz_cli_fail(item->is_linked ? EXIT_CONFLICT : EXIT_OK,
-                       "territory %u (%s) %s: it has no details in the ledger, and its first ones "
-                       "hide what the gateway's contacts file says about it. Save the department's "
-                       "contacts in the portal, and import again. If the gateway has no such file, "
-                       "it is enough to run: echo {} | kezek details set %u -",
-                       stored->number, stored->state.name,
-                       item->is_linked ? "cannot be linked yet"
-                                       : "is in use, stays open and is skipped",
-                       stored->number);
+    return kz_cli_fail(EXIT_OK,
+                       "territory %u (%s) is in use but has no details, so it stays open and is "
+                       "skipped; to give it the classifier's names, add --link %u=%u",
+                       stored->number, stored->state.name, stored->number, item->row->code);
+}
+
+static void warn_of_contacts_file(const struct kz_stored_territory *stored)
+{
+    (void)kz_cli_fail(EXIT_OK,
+                      "warning: territory %u (%s) gets its first details in the ledger. If the "
+                      "gateway's contacts file describes this territory, enter those facts in the "
+                      "portal, because the details replace them",
+                      stored->number, stored->state.name);
 }
 
 int kz_import_plan(struct kz_import *import)
@@ -88,6 +91,8 @@ int kz_import_plan(struct kz_import *import)
         struct kz_import_item *item = &import->items[i];
         if (item->row != NULL && (item->is_linked || kz_import_selects(import, item->row->code)))
             code = plan(import, item, content);
+        if (item->action == KZ_IMPORT_UPDATE && !item->stored.has_details)
+            warn_of_contacts_file(&item->stored);
     }
     return code;
 }
@@ -118,7 +123,7 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     write->may_be_written |= outcome->code == KEZEK_OK || outcome->code == KEZEK_UNKNOWN;
     if (outcome->code != KEZEK_OK) {
         fail(write, kz_cli_exit_code(outcome->code, outcome->result), outcome->text);
-    } else if (write->has_failed && !write->item->stored.has_details) {
+    } else if (write->has_failed && write->item->action == KZ_IMPORT_CREATE) {
         /* If the details were accepted without the policy, the next import does not add it. */
         (void)kz_cli_fail(EXIT_OK,
                           "afterwards, also run: kezek policy set %u --protect-deadlines true",
@@ -174,7 +179,8 @@ static void submit_entries(struct territory_write *write)
         (void)snprintf(command.name, sizeof command.name, "%s", name);
         submit(write, command);
     }
-    if (!stored->has_details && !state->protect_deadlines) submit(write, protecting_policy(state));
+    if (write->item->action == KZ_IMPORT_CREATE && !state->protect_deadlines)
+        submit(write, protecting_policy(state));
     submit(write, (struct kezek_command){.type = "details", .content = write->content});
 }
 
@@ -192,7 +198,8 @@ static void report_incomplete(const struct territory_write *writes, size_t count
 
     for (size_t i = 0; i < count; i++) {
         const struct kz_stored_territory *stored = &writes[i].item->stored;
-        if (writes[i].has_failed && writes[i].may_be_written && !stored->has_details)
+        if (writes[i].has_failed && writes[i].may_be_written &&
+            writes[i].item->action == KZ_IMPORT_CREATE)
             size += (size_t)snprintf(numbers + size, sizeof numbers - size, " %u", stored->number);
     }
     if (size > 0)

@@ -81,7 +81,9 @@ class TerritoryImport(unittest.TestCase):
             "district": {"kk": "Ясный атындағы ауданы", "ru": "район имени Ясного"}})
         self.assertEqual(found[901000200]["district"], {"kk": "Тараз қаласы", "ru": "город Тараз"})
         self.assertEqual([found[city].keys() & {"okrug", "district", "region"} for city in (TOWN, CITY, CAPITAL)],
-                         [{"district", "region"}, {"region"}, set()])
+                         [{"district", "region"}, {"district", "region"}, {"region"}])
+        self.assertEqual((found[CITY]["district"], found[CAPITAL]["region"]["ru"]),
+                         (found[901000200]["district"], "город Луговград"))
         self.assertIn("Джамбул", found[CITY]["former_names"])
         self.create(1, "Айлы")
         self.assertEqual(self.territories()[VILLAGE], self.territories()[1] | {"protect_deadlines": True})
@@ -144,7 +146,6 @@ class TerritoryImport(unittest.TestCase):
         self.create(1, "город Джамбул")
         self.create(2, "Elsewhere")
         self.assertRegex(self.refused(5), f"(?s)--link 1={CITY}.*--link 2=none")
-        self.assertIn("contacts file", self.refused(5, "--link", f"1={CITY},2=none"))
         self.set_details(1, phone="1")
         for code, link in (2, "1"), (2, "1=901000000"), (2, "1=none,1=none"), (4, "3=none"), (5, f"1={CITY},2={CITY}"):
             self.refused(code, "--link", link)
@@ -152,6 +153,13 @@ class TerritoryImport(unittest.TestCase):
         self.assertEqual([self.details(1).get(key) for key in ("kato", "phone", "closed")], [CITY, "1", None])
         self.assertEqual(self.load()["unchanged"], 10)
         self.assertNotIn(CITY, self.territories())
+
+    def test_a_new_town_without_details_is_linked_by_the_same_command(self) -> None:
+        self.create(1, "Тараз")
+        before = self.territories()[1]
+        self.assertIn("contacts file", self.kezek("territory", "import", FILE, "--link", f"1={CITY}").stderr)
+        self.assertEqual([self.details(1).get(key) for key in ("kato", "closed")], [CITY, None])
+        self.assertEqual(self.territories()[1], before)
 
     def test_an_incomplete_territory_is_completed_unless_it_is_in_use(self) -> None:
         for number, name in (CITY, "Тараз"), (TOWN, "г. Ветровск"), (CAPITAL, "Шалғын"), (VILLAGE, "Басқа"):
