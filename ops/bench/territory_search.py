@@ -97,6 +97,7 @@ def measure(town: portal.Town, places: list[Place], sample_count: int) -> None:
             "first": summarize([sum(number in found[:1] for number, found in result) for result in results]),
             "first_page": summarize([sum(number in found for number, found in result) for result in results]),
             "median_ms": round(statistics.median(times_ms), 1),
+            "max_ms": round(max(times_ms), 1),
         }), flush=True)
 
 
