@@ -53,7 +53,7 @@ test("an approximate match is announced with its former name, and is not chosen"
   const found = { index: 1, total: 31, open: 1, unopened: 30, approximate: true, count: 1, next: null, territories };
   return visit("/en/apply", town({ ...having(CITY, ...VILLAGES), "territories/search?text=Oldtn&first=1": found }), async (page) => {
     await search(page, "Oldtn");
-    assert.match(await page.innerText(".town-search"), /no exact match[^]*Former name: Oldton/);
+    assert.match(await page.innerText(".town-search"), /Similar names[^]*Former name: Oldton/);
   });
 });
 
@@ -113,3 +113,9 @@ test("an unopened town is no destination of a move, and the desk enters no undat
     assert.match(await page.innerText(".summary"), /not open for applications yet/);
   });
 });
+
+test("a city that is its own district is called a city once", () =>
+  visit("/en/apply", town(having(unopened(1, { type: "city", okrug: undefined, district: "Lake city" }), ...VILLAGES)), async (page) => {
+    await search(page, "Village 1.");
+    assert.equal((await page.locator(".matches small").first().innerText()).trim(), "Lake city, Hill region");
+  }));

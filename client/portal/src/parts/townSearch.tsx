@@ -7,7 +7,7 @@ import { button } from "words";
 import { closure, town_search as words, town_type as types } from "words/families";
 
 import type { Town } from "../data/answers";
-import { fullName, type Towns, useTerritory } from "../data/territories";
+import { areaOf, fullName, type Towns, useTerritory } from "../data/territories";
 import { useTownSearch } from "../data/townSearch";
 import { useTyped } from "../data/typed";
 import { withNumber } from "../words/names";
@@ -36,7 +36,9 @@ export const nameOf = ({ name, territory, kindergartens }: Town): string => (kin
 export function marksOf(town: Town): string[] {
   const { type, former_name: name, kindergartens } = town;
   const gardens = kindergartens?.length ? t(words.kindergartens, { names: kindergartens.join(", ") }) : "";
-  return [fullName(type ? types[type] : "", town), name ? t(words.former, { name }) : "", gardens].filter(Boolean);
+  // A large city is its own district or region, whose name says that it is a city.
+  const kind = type && !(type === "city" && areaOf(town).includes(types.city.toLowerCase())) ? types[type] : "";
+  return [fullName(kind, town), name ? t(words.former, { name }) : "", gardens].filter(Boolean);
 }
 
 /** Shows the chosen town, or the search for one. The focus moves only after the person has acted. */
