@@ -35,6 +35,26 @@ static uint32_t *owner_of(const struct kato_matching *matching, const struct kz_
 
 /* ---- The option --link ---- */
 
+/* A mistyped code would give a working town another place's name, and create the town again. */
+static int check_linked_name(const struct kz_import_item *item)
+{
+    const struct kz_stored_territory *stored = &item->stored;
+    json_t *listed = kz_kato_details_merge(NULL, item->row->details);
+    bool agrees =
+        kz_kato_details_has_name(listed, stored->state.name) ||
+        kz_kato_details_has_name(listed, kz_kato_details_text(stored->details, "name", "kk")) ||
+        kz_kato_details_has_name(listed, kz_kato_details_text(stored->details, "name", "ru"));
+
+    json_decref(listed);
+    if (agrees || kz_kato_details_code(stored->details) == item->row->code) return EXIT_OK;
+    return kz_cli_fail(
+        EXIT_CONFLICT,
+        "--link: territory %u is named %s, but the code %u belongs to %s. If they are the same "
+        "place, first give it that name with `kezek territory set %u --name NAME`",
+        stored->number, stored->state.name, item->row->code,
+        kz_kato_details_text(item->row->details, "name", "kk"), stored->number);
+}
+
 static int add_link(struct kz_import *import, uint64_t number, const char *code)
 {
     struct kz_import_item *item = import->items;
@@ -48,7 +68,7 @@ static int add_link(struct kz_import *import, uint64_t number, const char *code)
     item->is_linked = true;
     if (strcmp(code, "none") == 0) return EXIT_OK;
     item->row = find_territory(import, (uint32_t)strtoul(code, NULL, 10));
-    if (item->row != NULL) return EXIT_OK;
+    if (item->row != NULL) return check_linked_name(item);
     return kz_cli_fail(
         EXIT_USAGE, "--link: the file has no city, settlement, village or station with the code %s",
         code);
@@ -218,10 +238,17 @@ static int check_unmatched(const struct kato_matching *matching, struct kz_impor
     if (code != 0 && kz_import_selects(matching->import, code) &&
         find_territory(matching->import, code) == NULL)
         item->action = KZ_IMPORT_VANISHED;
-    if (item->is_linked || !matching->creates) return EXIT_OK;
+    if (!matching->creates) return EXIT_OK;
 
     json_t *candidates = find_candidates(matching, &item->stored);
-    bool is_ambiguous = code == 0 || json_object_size(candidates) > 0;
+    bool has_namesake = json_object_size(candidates) > 0;
+    bool is_ambiguous = !item->is_linked && (code == 0 || has_namesake);
+    if (item->is_linked && has_namesake) {
+        (void)kz_cli_fail(EXIT_OK,
+                          "warning: --link says that territory %u (%s) is not in the file, so its "
+                          "namesakes there count as other places",
+                          item->stored.number, item->stored.state.name);
+    }
     if (is_ambiguous) {
         (void)kz_cli_fail(EXIT_CONFLICT,
                           "territory %u (%s) has %s, so the import could create it a second time. "

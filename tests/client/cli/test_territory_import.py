@@ -147,12 +147,19 @@ class TerritoryImport(unittest.TestCase):
         self.create(2, "Elsewhere")
         self.assertRegex(self.refused(5), f"(?s)--link 1={CITY}.*--link 2=none")
         self.set_details(1, phone="1")
-        for code, link in (2, "1"), (2, "1=901000000"), (2, "1=none,1=none"), (4, "3=none"), (5, f"1={CITY},2={CITY}"):
+        for code, link in (2, "1"), (2, "1=901000000"), (2, "1=none,1=none"), (4, "3=none"):
             self.refused(code, "--link", link)
         self.load("--link", f"1={CITY},2=none")
         self.assertEqual([self.details(1).get(key) for key in ("kato", "phone", "closed")], [CITY, "1", None])
         self.assertEqual(self.load()["unchanged"], 10)
         self.assertNotIn(CITY, self.territories())
+
+    def test_a_link_that_contradicts_the_names_is_reported(self) -> None:
+        self.create(1, "Тараз")
+        self.create(2, "Джамбул")
+        self.assertIn("belongs to Желді", self.refused(5, "--link", f"1={TOWN},2=none"))
+        self.assertIn("cannot both", self.refused(5, "--link", f"1={CITY},2={CITY}"))
+        self.assertIn("namesakes", self.kezek("territory", "import", FILE, "--link", "1=none,2=none").stderr)
 
     def test_a_new_town_without_details_is_linked_by_the_same_command(self) -> None:
         self.create(1, "Тараз")
