@@ -111,7 +111,7 @@ test("a merged village leads to its town, and namesakes without details differ",
     await page.fill("#town", "Жоқ");
     await status(page, "Nothing was found.");
     await page.fill("#town", "Ескі");
-    await page.getByRole("button", { name: "Applications are now taken here: Ақсу, Сайрам" }).click();
+    await page.getByRole("button", { name: "Applications are taken here: Ақсу, Сайрам" }).click();
     await page.locator(".chosen", { hasText: "Ақсу" }).waitFor();
     await page.locator(".foot", { hasText: "Department 3" }).waitFor();
   });

@@ -11,7 +11,7 @@ import { CODE, NUMBER, town } from "./town.js";
 const [CITY] = town().territories.territories;
 const AREA = { type: "village", okrug: "Birch okrug", district: "Lake district", region: "Hill region" };
 const DEPARTMENT = { department: "Lake department", phone: "00-00-01" };
-const NOT_YET = /takes no applications here yet/;
+const NOT_YET = /does not accept applications here yet/;
 const CHIEF = [actor("administrator", { territory: 0 })];
 
 const unopened = (territory, more) => ({ ...CITY, territory, name: `Village ${territory}.`, contacts: { ...AREA, closed: { unopened: true }, ...more } });
@@ -119,3 +119,10 @@ test("a city that is its own district is called a city once", () =>
     await search(page, "Village 1.");
     assert.equal((await page.locator(".matches small").first().innerText()).trim(), "Lake city, Hill region");
   }));
+
+test("the protection that the import turns on does not complete the task of checking the settings", () => {
+  const settings = { ...CITY.settings, register_closed: false, by_wishes: false, halted: false, transfers: false, protect_deadlines: true };
+  return work("/en/staff", office(CHIEF, having({ ...unopened(1), settings })), async (page) => {
+    assert.match(await page.locator("#tasks li", { hasText: "Check the settings" }).innerText(), /Default values/);
+  });
+});

@@ -6,7 +6,7 @@ import { type Calendar, isWeekend } from "../calendar/days";
 import { forgottenHolidays } from "../calendar/holidays";
 import type { Territory } from "../data/answers";
 import type { Row } from "../invitations/answers";
-import { getsProtection, PROTECTION_RULES } from "../settings/protection";
+import { hasDefaults } from "../settings/protection";
 import { t } from "../words/say";
 
 /** The heads come last, because they report places as soon as they are approved. */
@@ -59,7 +59,7 @@ export function statusOf(task: Task, { territory, calendar, kindergartens, waiti
       return calendar ? required(hasHolidays(calendar)) : unknown;
     case "settings":
       if (!territory) return unknown;
-      return getsProtection(territory.settings, PROTECTION_RULES) ? status("optional", words.defaults) : status("done", words.changed);
+      return hasDefaults(territory.settings) ? status("optional", words.defaults) : status("done", words.changed);
     case "register":
       if (territory?.settings.register_closed) return status("done", words.closed);
       if (!territory || !kindergartens || waitingCount === undefined) return unknown;

@@ -38,6 +38,7 @@ export function Page() {
   const { value: town, problem } = useTerritory(number);
   const suffix = number ? `/${number}` : "";
   const hasChoice = towns.few ? towns.few.length > 1 && own.length === 0 : towns.value !== undefined;
+  const isUnopened = town?.contacts.closed?.unopened;
   const waiting = applicationsSent();
   const [, draw] = useState({});
   useNews(() => draw({}));
@@ -65,8 +66,8 @@ export function Page() {
               </span>
             </a>
           ))}
-          {own.length + waiting.length === 0 && !town?.contacts.closed?.unopened && <Join />}
-          {!(town?.contacts.closed?.unopened && queues.length > 0) && <ClosedTown town={town} />}
+          {own.length + waiting.length === 0 && !isUnopened && <Join />}
+          {!(isUnopened && queues.length > 0) && <ClosedTown town={town} />}
           {hasChoice && (
             <TownChooser
               towns={towns}
@@ -92,7 +93,7 @@ export function Page() {
       }
     >
       <div class="rows open">
-        <Way icon="list" href={`/${language}/places${suffix}`} detail={free("open") > 0 ? t(home.open, { n: free("open") }) : home.places}>
+        <Way icon="list" href={`/${language}/places${suffix}`} detail={free("open") > 0 ? t(home.open, { n: free("open") }) : isUnopened ? undefined : home.places}>
           {button.places}
         </Way>
         {own.length + waiting.length > 0 && (
