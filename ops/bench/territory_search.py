@@ -106,7 +106,7 @@ def main() -> None:
     nodes.add_build_option(parser)
     parser.add_argument("classifier", type=pathlib.Path, help="The file for `kezek territory import`.")
     parser.add_argument("--samples", type=int, default=10, metavar="N",
-                        help="Number of samples (default: %(default)s).")
+                        help="Number of random samples of 200 territories each (default: %(default)s).")
     options = parser.parse_args()
     if options.samples < 1:
         parser.error(f"--samples must be at least 1, not {options.samples}")
