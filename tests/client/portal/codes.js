@@ -75,6 +75,7 @@ test("an application is repeated when the portal has been silent for 20 seconds"
     await arrival;
     await Promise.all([page.waitForResponse("**/api/v1/applications"), page.clock.runFor(21_000)]);
     await page.clock.resume();
+    await page.locator(".digits").waitFor();
     await checkCodes(page, entered, 1);
   });
 });
