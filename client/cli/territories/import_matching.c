@@ -33,6 +33,19 @@ static uint32_t *owner_of(const struct kato_matching *matching, const struct kz_
     return &matching->owners[row - matching->import->classifier.rows];
 }
 
+/* Ends a line on stderr with the full address of the row with the details LISTED. */
+static void print_address(const json_t *listed)
+{
+    static const char *const keys[] = {"name", "okrug", "district", "region"};
+
+    (void)fprintf(stderr, "the %s", kz_kato_details_text(listed, "type", ""));
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        const char *text = kz_kato_details_text(listed, keys[i], "ru");
+        if (text[0] != '\0') (void)fprintf(stderr, "%s %s", i == 0 ? "" : ",", text);
+    }
+    (void)fputc('\n', stderr);
+}
+
 /* ---- The option --link ---- */
 
 /* A mistyped code would give a working town another place's name, and create the town again. */
@@ -68,10 +81,15 @@ static int add_link(struct kz_import *import, uint64_t number, const char *code)
     item->is_linked = true;
     if (strcmp(code, "none") == 0) return EXIT_OK;
     item->row = find_territory(import, (uint32_t)strtoul(code, NULL, 10));
-    if (item->row != NULL) return check_linked_name(item);
-    return kz_cli_fail(
-        EXIT_USAGE, "--link: the file has no city, settlement, village or station with the code %s",
-        code);
+    if (item->row == NULL) {
+        return kz_cli_fail(
+            EXIT_USAGE,
+            "--link: the file has no city, settlement, village or station with the code %s", code);
+    }
+    /* Only the operator can notice that the code belongs to a namesake in another district. */
+    (void)fprintf(stderr, "--link says that territory %u is ", item->stored.number);
+    print_address(item->row->details);
+    return check_linked_name(item);
 }
 
 static int read_links(struct kz_import *import)
@@ -210,18 +228,10 @@ static json_t *find_candidates(const struct kato_matching *matching,
 
 static void print_choices(uint32_t number, json_t *candidates)
 {
-    static const char *const keys[] = {"name", "okrug", "district", "region"};
-
     for (void *at = json_object_iter(candidates); at != NULL;
          at = json_object_iter_next(candidates, at)) {
-        const json_t *listed = json_object_iter_value(at);
-        (void)fprintf(stderr, "  --link %u=%s  if it is the %s", number, json_object_iter_key(at),
-                      kz_kato_details_text(listed, "type", ""));
-        for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-            const char *text = kz_kato_details_text(listed, keys[i], "ru");
-            if (text[0] != '\0') (void)fprintf(stderr, "%s %s", i == 0 ? "" : ",", text);
-        }
-        (void)fputc('\n', stderr);
+        (void)fprintf(stderr, "  --link %u=%s  if it is ", number, json_object_iter_key(at));
+        print_address(json_object_iter_value(at));
     }
     (void)fprintf(stderr,
                   "  --link %u=CODE       if the file has it under another name\n"

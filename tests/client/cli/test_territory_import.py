@@ -161,6 +161,11 @@ class TerritoryImport(unittest.TestCase):
         self.assertIn("cannot both", self.refused(5, "--link", f"1={CITY},2={CITY}"))
         self.assertIn("namesakes", self.kezek("territory", "import", FILE, "--link", "1=none,2=none").stderr)
 
+    def test_a_dry_run_shows_the_address_of_a_linked_place(self) -> None:
+        self.create(1, "Тараз")
+        message = self.kezek("territory", "import", FILE, "--link", f"1={CITY}", "--dry-run").stderr
+        self.assertRegex(message, f"territory 1 is the city Тараз, .*{REGION['ru']}\n")
+
     def test_a_new_town_without_details_is_linked_by_the_same_command(self) -> None:
         self.create(1, "Тараз")
         before = self.territories()[1]
