@@ -202,7 +202,7 @@ describe("the audit page", () => {
     }
     await page.fill("#queue-application", "1 000");
     await press("Show");
-    await assertShows("#queue [role=alert]", "another territory or year of birth");
+    await assertShows("#queue [role=alert]", "another town or year of birth");
     await page.click("#queue [role=alert] button");
     await assertShows("dialog", "History of application 1000");
   });

@@ -22,6 +22,9 @@ RETIRED = {
         r"закрыл\w* (ваше )?заявление": "снято с очереди",
         r"выбыл\w* из очереди": "отозвано, снято с очереди",
         r"нынешн\w+ номер|номер сохранит": "нынешние списки, места и дети",
+        r"(снять|сняли|забрал\w*) (\w+ )?мест|мест снять|забра\w+ обратно|убирает свободные": "отозвать места",
+        r"близнец": "двойняшки",
+        r"всех территорий": "населённый пункт",
     },
     "kk": {
         r"тәрбие тіл": "оқыту тілі",
@@ -30,12 +33,15 @@ RETIRED = {
         r"өтініш\w* жапты": "кезектен шығарылды",
         r"балабақшадан кет": "шығу",
         r"қазіргі нөмір|нөмірін сақтайтын": "қазіргі тізімдер, орындар мен балалар",
+        r"орындар\w* (алып|алынып) таста|(орны|қосуы не) кері ал": "орынды қайтарып алу",
+        r"(барлық|басқа|әр|мұндай) аумақ|аумақта": "елді мекен",
+        r"бүркеншік": "жасырын белгі",
     },
 }
 
 PLACEHOLDER = re.compile(r"\{\w+\}")
-# Programs read these texts as values in the auditors' CSV files, so they stay as they were released.
-CSV_VALUES = ("entry", "state_cell")
+# Programs read these texts as headers and values in the auditors' CSV files, so they stay as they were released.
+CSV_VALUES = ("entry", "field", "journal", "notice", "result", "state_cell")
 
 
 class Terms(unittest.TestCase):
