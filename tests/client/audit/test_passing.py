@@ -164,7 +164,7 @@ class Passing(Pair):
         self.policy(stop_list_days=30)
         self.call(self.first)
         self.assert_named([self.clock("morning", 14 * DAY), self.call(self.second)],
-                          f"the referral of application {self.first} ran out")
+                          f"the referral of application {self.first} lapsed")
 
     def test_a_child_that_was_swapped_after_the_call_is_named(self):
         self.assert_named([self.add(CLERK, "rest", self.first), self.call(self.second),

@@ -301,7 +301,7 @@ class Portals(unittest.TestCase):
         for family, news in zip(self.families, self.each(lambda each: each.hears_after_restart("is resting"))):
             family.expect(news, c="Your child's turn came.\nThe offer has lapsed, because", confined="has lapsed",
                           http="The child got a place from its list")
-            self.assertRegex(news, "lapsed|The referral ran out")
+            self.assertIn("lapsed", news)
 
 
 if __name__ == "__main__":

@@ -133,7 +133,7 @@ test("among 300 referrals the nearest last day is first, a search leads to enrol
     const rows = page.locator(".coming .entry");
     assert.match(await rows.first().innerText(), /^1250/);
     assert.ok((await rows.first().boundingBox()).height < 60);
-    assert.match(await page.innerText("main"), /more time.*contact the department’s clerk[^]*time ran out: 20\sNovember[^]*referral was given back/);
+    assert.match(await page.innerText("main"), /more time.*contact the department’s clerk[^]*referral lapsed: 20\sNovember[^]*referral was given back/);
     await press(page, "Show the whole list");
     await rows.nth(299).waitFor();
 

@@ -469,7 +469,7 @@ test("in each state, the position page fits two screens, and has at most eight c
         const controls = await page.locator("main :is(a, button, input, select, summary):visible").count();
         const primary = await page.locator(".filled:visible").count();
         if (height > 1280 || controls > 8 || primary > 1) excesses.push(`${name} in ${language}: ${height} px, ${controls} controls, ${primary} primary`);
-        if (name === "lapsed" && language === "en") assert.match(await textOf(page, ".band"), /application is on a break The referral ran out/);
+        if (name === "lapsed" && language === "en") assert.match(await textOf(page, ".band"), /application is on a break The referral lapsed/);
         const { KEZEK_PICTURES } = process.env;
         if (KEZEK_PICTURES) await page.screenshot({ path: `${KEZEK_PICTURES}/state-${name}-${language}.png`, fullPage: true });
       }

@@ -14,6 +14,7 @@ RETIRED = {
         r"\b(a|your|its) rest\b|\b(resting|rests)\b": "break",
         r"\bhalt(ed|s)?\b|\bpaused (the|new) lists": "suspended",
         r"\bstop list": "pause",
+        r"referral (has |had )?(expire|r[au]ns? out)|expired referral": "lapse",
         r"\bclosed (your|the) application": "removed from the queue",
         r"keeps the (kindergarten’s )?(present )?number": "the present wishes, places and children stay",
     },
