@@ -58,7 +58,7 @@ enum kz_territory_type {
 /* Interprets the VALUE of a territory's key `type`, which may be NULL or invalid. */
 enum kz_territory_type kz_details_territory_type(const json_t *value);
 
-/* Only an open territory takes applications. An unopened one waits for its department to open it. */
+/* Only an open territory takes applications. An unopened one waits for its department. */
 enum kz_territory_status { KZ_TERRITORY_OPEN, KZ_TERRITORY_UNOPENED, KZ_TERRITORY_CLOSED };
 
 /* Returns the status that a territory's CONTENT declares. CONTENT may be NULL or localized. */
