@@ -42,7 +42,7 @@ RETIRED = {
 
 PLACEHOLDER = re.compile(r"\{\w+\}")
 # Programs read these texts as headers and values in the auditors' CSV files, so they stay as they were released.
-CSV_VALUES = ("entry", "field", "journal", "notice", "result", "state_cell")
+CSV_VALUES = ("entry", "field", "journal", "notice", "report.returned", "result", "state_cell")
 
 
 class Terms(unittest.TestCase):
@@ -52,8 +52,8 @@ class Terms(unittest.TestCase):
             for language, terms in RETIRED.items()
             for file in sorted(CATALOGUES.rglob(f"{language}.json"))
             for group, texts in json.loads(file.read_text(encoding="utf-8")).items()
-            if group not in CSV_VALUES
             for name, text in texts.items()
+            if group not in CSV_VALUES and f"{group}.{name}" not in CSV_VALUES
             for pattern, term in terms.items()
             if (match := re.search(pattern, PLACEHOLDER.sub("", text), re.IGNORECASE))
         ]
@@ -70,6 +70,8 @@ class Terms(unittest.TestCase):
             entries = [words["entry"][name] for name in ("rest", "withdraw")]
             states = [words["state_cell"][name] for name in ("resting", "paused", "withdrawn")]
             self.assertEqual(entries + states, expected)
+        report = json.loads((CATALOGUES / "report/ru.json").read_text(encoding="utf-8"))["report"]
+        self.assertEqual(report["returned"], "Сады забрали обратно")
 
 
 if __name__ == "__main__":
