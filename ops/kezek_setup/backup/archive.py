@@ -37,11 +37,7 @@ Archive = dict[Path, File]
 
 
 def with_attributes(path: Path, content: bytes) -> File:
-    try:
-        owner = f"{path.owner()}:{path.group()}"
-    except KeyError:
-        owner = "root:root"
-    return File(content, stat.S_IMODE(path.stat().st_mode) & 0o777, owner)
+    return File(content, stat.S_IMODE(path.stat().st_mode) & 0o777, files.owner_of(path))
 
 
 def configuration_paths() -> list[Path]:

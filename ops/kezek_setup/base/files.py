@@ -27,6 +27,13 @@ def owner_ids(owner: str | None) -> tuple[int, int]:
     return account.pw_uid, grp.getgrnam(group).gr_gid if group else account.pw_gid
 
 
+def owner_of(path: Path) -> str:
+    try:
+        return f"{path.owner()}:{path.group()}"
+    except KeyError:
+        return "root:root"
+
+
 def make_directory(path: Path, mode: int = 0o700, owner: str | None = None) -> None:
     """Creates a directory and its parents. An existing one is left as it is, unless it is empty."""
     path.mkdir(parents=True, exist_ok=True)
@@ -57,11 +64,21 @@ def replacing(path: Path, mode: int = 0o600, owner: str | None = None) -> Iterat
     except BaseException:
         Path(temporary).unlink(missing_ok=True)
         raise
-    directory = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY)
+    sync_directory(path.parent)
+
+
+def sync_directory(path: Path) -> None:
+    directory = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
     try:
         os.fsync(directory)
     finally:
         os.close(directory)
+
+
+def remove(path: Path) -> None:
+    """Deletes a file durably."""
+    path.unlink()
+    sync_directory(path.parent)
 
 
 def write(path: Path, content: bytes, mode: int = 0o600, owner: str | None = None) -> bool:

@@ -26,6 +26,7 @@ BACKUP_ARCHIVES = BACKUP / "secrets"
 SETUP = Path("/var/lib/kezek-setup")
 NOTIFIER_STORE_ID = SETUP / "notifier-store-id"
 STATE = SETUP / "state.json"
+UNDO_LOG = SETUP / "undo.json"
 MACHINE_KEY = SETUP / "key"
 HISTORY = SETUP / "history.json"
 ROSTER = SETUP / "roster.json"

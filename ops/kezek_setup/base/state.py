@@ -16,7 +16,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from kezek_setup.base import files, paths
+from kezek_setup.base import files, paths, transaction
 from kezek_setup.base.system import Failure, say
 
 VERSION = 1
@@ -143,4 +143,5 @@ def locked() -> Iterator[State]:
         except BlockingIOError:
             say("Waiting for another kezek-setup on this machine")
             fcntl.flock(lock, fcntl.LOCK_EX)
+        transaction.recover()
         yield State.load()
