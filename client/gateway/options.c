@@ -5,6 +5,7 @@
 
 #include "client/common/process/version.h"
 #include "client/gateway/http/cors.h"
+#include "client/gateway/http/curl_transfers.h"
 #include "client/replay/proof/witnessed_checkpoint.h"
 
 #include <errno.h>
@@ -85,6 +86,19 @@ static enum kz_status parse_witness(const struct kz_option *option, const char *
     return KZ_OK;
 }
 
+/* The error does not repeat the value, which may contain a password. */
+static enum kz_status parse_proxy(const struct kz_option *option, const char *text,
+                                  struct kz_error *error)
+{
+    if (strlen(text) >= KZ_OPTION_SIZE || !kz_transfers_is_proxy_url(text))
+        return kz_error_set(error, KZ_USAGE,
+                            "%s must be http://HOST:PORT or http://NAME:PASSWORD@HOST:PORT; "
+                            "percent-encode special characters in the login, such as %%40 for @",
+                            option->name);
+    (void)snprintf(option->out, KZ_OPTION_SIZE, "%s", text);
+    return KZ_OK;
+}
+
 /* Sets OPTIONS to the defaults of COMMAND, and prepares PARSER to change them. */
 static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command command,
                         struct kz_gateway_options *options)
@@ -159,6 +173,10 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
          .commands = SERVE, .value_name = "'VKEY URL'",
          .help = "Verifier key and URL of a witness that cosigns checkpoints. May be repeated up "
                  "to 8 times"},
+        {"--outbound-proxy", parse_proxy, options->outbound_proxy, .commands = SERVE | MESSAGES,
+         .value_name = "URL",
+         .help = "HTTP proxy for witnesses and Web Push, as http://[NAME:PASSWORD@]HOST:PORT. "
+                 "E-mail and your own programs do not use it"},
         {"--pseudonym-keys", TEXT(pseudonym_keys), .flags = KZ_OPTION_REQUIRED, .commands = KEYS,
          .value_name = "FILE",
          .help = "File with a secret key for each year of birth. If it is missing, it is generated "

@@ -56,6 +56,7 @@ struct kz_gateway_options {
     char log_key[KZ_OPTION_SIZE];
     char log_origin[KZ_OPTION_SIZE];
     struct kz_witness_options witnesses;
+    char outbound_proxy[KZ_OPTION_SIZE]; /* It may contain a password, so never log it. */
     char messages[KZ_OPTION_SIZE]; /* The Unix socket of the notifier process. */
     char addresses[KZ_OPTION_SIZE];
     char portal[KZ_OPTION_SIZE];

@@ -6,6 +6,7 @@
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <sys/queue.h>
 
 #define CONNECT_TIMEOUT_S 15
@@ -176,4 +177,30 @@ void kz_transfers_abort(struct kz_transfers *transfers)
         next = LIST_NEXT(transfer, link);
         finish(transfers, transfer, CURLE_ABORTED_BY_CALLBACK);
     }
+}
+
+/* ---- The outbound proxy ---- */
+
+bool kz_transfers_is_proxy_url(const char *url)
+{
+    static const char scheme[] = "http://";
+
+    if (strncmp(url, scheme, sizeof scheme - 1) != 0) return false;
+    const char *rest = strpbrk(url + sizeof scheme - 1, "/?#");
+    if (rest != NULL && strcmp(rest, "/") != 0) return false;
+    CURLU *parsed = curl_url();
+    char *port = NULL;
+    KZ_ASSERT(parsed != NULL);
+    bool is_valid = curl_url_set(parsed, CURLUPART_URL, url, 0) == CURLUE_OK &&
+                    curl_url_get(parsed, CURLUPART_PORT, &port, 0) == CURLUE_OK &&
+                    strcmp(port, "0") != 0 && strchr(url, '@') == strrchr(url, '@');
+    curl_free(port);
+    curl_url_cleanup(parsed);
+    return is_valid;
+}
+
+void kz_transfers_set_proxy(CURL *easy, const char *proxy)
+{
+    (void)curl_easy_setopt(easy, CURLOPT_PROXY, proxy);
+    (void)curl_easy_setopt(easy, CURLOPT_NOPROXY, "");
 }

@@ -5,6 +5,7 @@
 #define KZ_HTTP_CURL_TRANSFERS_H
 
 #include <curl/curl.h>
+#include <stdbool.h>
 #include <uv.h>
 
 struct kz_transfers;
@@ -25,5 +26,11 @@ void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, uint64_t tim
 
 /* Ends all transfers with CURLE_ABORTED_BY_CALLBACK. Their callbacks must not start new ones. */
 void kz_transfers_abort(struct kz_transfers *transfers);
+
+/* Returns true if URL has the form http://[NAME:PASSWORD@]HOST:PORT. */
+bool kz_transfers_is_proxy_url(const char *url);
+
+/* Sends EASY through PROXY, or directly if PROXY is empty. The environment has no effect. */
+void kz_transfers_set_proxy(CURL *easy, const char *proxy);
 
 #endif
