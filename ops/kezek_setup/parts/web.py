@@ -33,6 +33,11 @@ class Site:
     proxy: str = ""  # The address of another proxy, which provides TLS.
     first_machine: str = ""  # On a further gateway, the address of the machine that has the notifier.
     other_portals: tuple[str, ...] = ()  # Their IP addresses.
+    former_domains: tuple[str, ...] = ()  # They are served, not redirected, because browsers store keys per name.
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        return self.domain, *self.former_domains
 
     @property
     def port(self) -> int:
@@ -50,9 +55,12 @@ class Site:
                       for name, value in re.findall(r'^\s*(\w+) +("[^"]+"|[^;\s]+)', text, re.MULTILINE)}
         portal = urllib.parse.urlsplit(files.read_options(paths.NOTIFIER_CONFIG).get("portal", ""))
         domain = directives.get("server_name") or portal.hostname or ""
+        names = "".join(re.findall(r"^\s*server_name +([^;]*);", text, re.MULTILINE)[-1:]).split()
+        former = tuple(name for name in names[1:] if re.fullmatch(r"[a-z0-9-]+(\.[a-z0-9-]+)+", name))
         if "ssl_certificate" in directives and "ssl_certificate_key" in directives:
-            return Site(domain, Path(directives["ssl_certificate"]), Path(directives["ssl_certificate_key"]))
-        return Site(domain, proxy=directives.get("set_real_ip_from", ""))
+            return Site(domain, Path(directives["ssl_certificate"]), Path(directives["ssl_certificate_key"]),
+                        former_domains=former)
+        return Site(domain, proxy=directives.get("set_real_ip_from", ""), former_domains=former)
 
 
 def replace_once(text: str, pattern: str, replacement: str) -> str:
@@ -62,7 +70,8 @@ def replace_once(text: str, pattern: str, replacement: str) -> str:
 
 
 def render(site: Site, has_ipv6: bool = True) -> str:
-    template = re.sub(r"\A(#.*\n)+", "", paths.NGINX_TEMPLATE.read_text()).replace("kezek.example", site.domain)
+    template = re.sub(r"\A(#.*\n)+", "", paths.NGINX_TEMPLATE.read_text())
+    template = template.replace("kezek.example", " ".join(site.names))
     head, plain, secure = re.split(r"^(?=server \{)", template, flags=re.MULTILINE)
     if site.first_machine:
         challenges = f"proxy_pass http://{network.endpoint(site.first_machine, 80)};"
@@ -79,7 +88,7 @@ def render(site: Site, has_ipv6: bool = True) -> str:
         secure = replace_once(secure, r"ssl_certificate_key .*;", f'ssl_certificate_key "{site.key}";')
     if secure and (site.first_machine or site.other_portals):
         secure = failover.extend(secure, site.domain, site.port, site.other_portals, site.first_machine)
-    if len(site.domain) > 40:  # nginx's default is too small for such a name.
+    if max(map(len, site.names)) > 40:  # nginx's default is too small for such a name.
         head += "server_names_hash_bucket_size 512;\n\n"
     text = f"# Written by kezek-setup. You may edit this file.\n{head}{plain}{secure}"
     return text if has_ipv6 else re.sub(r"^ +listen \[::\].*\n", "", text, flags=re.MULTILINE)
