@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Follows gateway.md for guide.py, and checks the result as a family sees it: over HTTPS and by e-mail."""
+"""Installs the gateway of install.md for guide.py, and checks it as a family sees it: over HTTPS and by e-mail."""
 from __future__ import annotations
 
 import datetime

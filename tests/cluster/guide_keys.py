@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Follows keys.md and pseudonym-keys.md for guide.py. After each procedure, the old key must be refused and the service
-must work again."""
+"""Follows keys.md for guide.py. After each procedure, the old key must be refused and the service must work again."""
 from __future__ import annotations
 
 import re
@@ -14,6 +13,7 @@ from guide_operator import Operator
 from outside import Outside
 
 HASH = re.compile(r"^[0-9a-f]{64}$", re.MULTILINE)
+UNIT_AND_ROLE = re.compile(r"`(kezek-\w+)` \| `(\w+)`")
 NOT_ALLOWED = 6  # the exit code of kezek
 PSEUDONYM_KEYS = "/var/lib/kezek-pseudonyms/keys"
 
@@ -52,15 +52,18 @@ def replace_peoples_keys(operator: Operator) -> None:
 
 
 def replace_services_keys(operator: Operator, family: Family, check_backup: Callable[[], None]) -> None:
-    services = (("The gateway's key", operator.gateway, "kezek-gateway", lambda: wait_for_portal(operator)),
-                ("The notifier's key", operator.gateway, "kezek-messages", lambda: apply_anew(family).get_a_mail()),
-                ("The backup's key", operator.backup, "kezek-backup", check_backup))
-    for title, machine, unit, check in services:
+    title = "A service's key"
+    roles = dict(UNIT_AND_ROLE.findall(operator.sections[title]))
+    services = ((operator.gateway, "kezek-gateway", lambda: wait_for_portal(operator)),
+                (operator.gateway, "kezek-messages", lambda: apply_anew(family).get_a_mail()),
+                (operator.backup, "kezek-backup", check_backup))
+    for machine, unit, check in services:
+        operator.service = machine
         operator.home.put(machine.copy(f"sudo cat /var/lib/{unit}/key", b""), "stolen.key")
         operator.home.run("chmod 600 stolen.key")
         demand_access(operator, "stolen.key", True)
-        old, new = HASH.findall(operator.follow(title, slice(1)))
-        operator.follow(title, slice(1, None), {"OLD": old, "NEW": new})
+        old, new = HASH.findall(operator.follow(title, slice(1), {"UNIT": unit}))
+        operator.follow(title, slice(1, None), {"OLD": old, "NEW": new, "ROLE": roles[unit]})
         demand_access(operator, "stolen.key", False)
         check()
 

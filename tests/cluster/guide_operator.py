@@ -7,6 +7,7 @@ The word after ```sh says where a block is typed:
     leader            on the leader's machine, which thereby becomes the operator's
     operator          on the machine that has the administrator's key
     gateway, backup   on their own machines; `mirrors` means both, and `everywhere` adds the nodes' machines
+    service           on the machine of the service whose key is replaced, which is `Operator.service`
     new, lost, moved, left    on the machine of the node that is added, replaced, moved, or the only one left
 
 HASH in a block stands for the key hash that the previous block printed. Other placeholders are in `Operator.values`.
@@ -23,8 +24,7 @@ import cluster
 from machines import Machine, Machines
 
 MANUAL = pathlib.Path(__file__).resolve().parents[2] / "docs/operating"
-PAGES = ("install", "gateway", "notifications", "membership", "upgrade", "backup-and-recovery", "keys",
-         "pseudonym-keys")
+PAGES = ("install", "notifications", "membership", "upgrade", "backup-and-recovery", "keys")
 SECTION = re.compile(r"^(?=(###?) (.*?)\n(.*?)(?:^(?:\1|##) |\Z))", re.MULTILINE | re.DOTALL)
 BLOCK = re.compile(r"^```sh (\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 NODES, NEW, GATEWAY, BACKUP = (1, 2, 3), 4, 5, 6
@@ -44,6 +44,7 @@ class Operator:
         self.town = town
         self.home = town[1]
         self.gateway, self.backup = town[GATEWAY], town[BACKUP]
+        self.service = self.gateway
         self.nodes = self.places("each")
         self.sections = read_sections()
         self.untyped = {block for text in self.sections.values() for block in BLOCK.findall(text)}
@@ -84,6 +85,8 @@ class Operator:
             cluster.wait_for(lambda: self.status(machine).startswith("ready: "), what=f"{machine.name} to serve")
 
     def places(self, where: str) -> list[Machine]:
+        if where == "service":
+            return [self.service]
         if where == "leader":
             self.home = self.leader()
         return [self.home] if where in ("leader", "operator") else [self.town[number] for number in PLACES[where]]

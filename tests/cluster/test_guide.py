@@ -47,9 +47,9 @@ class Guide(unittest.TestCase):
 
     def test_each_block_says_where_it_is_typed(self):
         """guide.py types only those that do. with_podman.py types the `console` block about the container image."""
-        for page in ("install", "gateway", "membership", "upgrade", "keys", "pseudonym-keys"):
+        for page in ("install", "membership", "upgrade", "keys"):
             places = re.findall(r"^ *```sh\b ?(.*)", (guide_operator.MANUAL / f"{page}.md").read_text(), re.MULTILINE)
-            self.assertLessEqual(set(places), {"leader", "near", "operator", *guide_operator.PLACES}, page)
+            self.assertLessEqual(set(places), {"leader", "near", "operator", "service", *guide_operator.PLACES}, page)
 
     def test_the_sample_has_every_option(self):
         said = subprocess.run([cluster.PROGRAM, "--help"], check=True, capture_output=True, text=True).stdout

@@ -10,7 +10,7 @@ import portal
 NGINX = shutil.which("nginx", path="/usr/sbin:/usr/bin")
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 CONFIGURATION = ROOT / "ops/nginx/kezek.conf"
-GUIDE = ROOT / "docs/operating/gateway.md"
+GUIDE = ROOT / "docs/operating/install.md"
 
 
 def certificate(town: portal.Town) -> pathlib.Path:

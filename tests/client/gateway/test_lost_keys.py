@@ -21,6 +21,7 @@ import test_messages
 PAGE = (pathlib.Path(__file__).resolve().parents[3] / "docs/operating/keys.md").read_text()
 BLOCKS = {section.split("\n")[0]: re.findall(r"```sh \w+\n(.*?)\n```", section, re.DOTALL)
           for section in re.split(r"^#+ ", PAGE, flags=re.MULTILINE)}
+ROLES = dict(re.findall(r"`(kezek-\w+)` \| `(\w+)`", PAGE))
 QUEUE = {"territory": 1, "birth_year": 2022, "kind": "ordinary"}
 DIRECTORIES = {"/var/lib/kezek-gateway": "gateway/kezek", "/var/lib/kezek-messages/addresses": "addresses",
                "/var/lib/kezek-messages": "messages/kezek", "/var/lib/kezek-backup": "backup", "~/.config": "chief"}
@@ -35,6 +36,7 @@ class Case(unittest.TestCase):
     def type(self, title: str, block: int = 0, **values: object) -> str:
         """Runs a block of the section TITLE, and returns its output. VALUES replace the words in capitals."""
         script = re.sub(r"sudo systemctl .*", "true", BLOCKS[title][block]).replace("sudo ", "")
+        script = script.replace("$unit", str(values.get("UNIT")))
         for path, own in DIRECTORIES.items():
             script = script.replace(path, str(self.town.directory / own))
         for name, value in values.items():
@@ -115,10 +117,10 @@ class People(Case):
 
 class Services(Case):
     def test_the_gateway_gets_a_new_key(self):
-        title, town = "The gateway's key", self.town
-        old, new = self.type(title).split()
+        title, town = "A service's key", self.town
+        old, new = self.type(title, UNIT="kezek-gateway").split()
         town.stop("gateway")
-        self.type(title, 1, OLD=old, NEW=new)
+        self.type(title, 1, OLD=old, NEW=new, ROLE=ROLES["kezek-gateway"])
         town.start_gateway()
         self.assertEqual(self.apply(1, portal.Code())[0], 201)
 
@@ -144,10 +146,10 @@ class Services(Case):
         town.wait_for(addresses)
         self.assertEqual(town.post(path, {"way": "mail", "address": "ana@example.kz", "language": "kk"}, code)[0], 200)
         before = addresses()
-        old, new = self.type("The notifier's key").split()
+        old, new = self.type("A service's key", UNIT="kezek-messages").split()
         self.type("The push key")
         town.stop("messages")
-        self.type("The notifier's key", 1, OLD=old, NEW=new)
+        self.type("A service's key", 1, OLD=old, NEW=new, ROLE=ROLES["kezek-messages"])
         messenger.start()
         after = town.wait_for(addresses)
         self.assertEqual(len(after["addresses"]), 1)
@@ -169,8 +171,8 @@ class Services(Case):
             refused.terminate()
         self.town.kezek(*advice.split("with: kezek ")[1].split())
         catch_up()
-        old, new = self.type("The backup's key").split()
-        self.type("The backup's key", 1, OLD=old, NEW=new)
+        old, new = self.type("A service's key", UNIT="kezek-backup").split()
+        self.type("A service's key", 1, OLD=old, NEW=new, ROLE=ROLES["kezek-backup"])
         catch_up()
         self.assertEqual(self.roles(old), ["none"])
 
