@@ -13,10 +13,12 @@ from kezek_setup.backup import archive, store
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import further_gateway, introductions, roster, statements
+from kezek_setup.parts import facts, further_gateway, introductions, roster, statements
 from kezek_setup.transfer import client, mailbox, ticket
 
 NOT_PROVIDED = "the first machine cannot provide its files"
+PROBLEM_SIZE_MAX = 768
+"""With the statement and the facts, a report then fits into its mailbox however the server has to escape it."""
 
 
 def needs_link(state: State, guest: Guest) -> bool:
@@ -55,7 +57,8 @@ def offer(state: State, guest: Guest, pack: Callable[[], bytes]) -> None:
     introductions.offer(state, guest)
     if (secret := introductions.link_secret(guest)) is None:
         return
-    parcel: ticket.Parcel = {"roster": roster.describe(state), "statements": recent_statements(state), "problem": ""}
+    parcel: ticket.Parcel = {"roster": roster.describe(state), "statements": recent_statements(state),
+                             "facts": town_facts(state), "problem": ""}
     try:
         if guest.kind == "gateway":
             parcel |= further_gateway.describe()
@@ -102,6 +105,28 @@ def recent_statements(state: State) -> dict[str, statements.Statement]:
     return found
 
 
+def split_report(report: mailbox.Report) -> tuple[facts.Facts, str]:
+    """Returns the facts and the problem that follow a report's statement."""
+    found, problem = statements.split(statements.split(report.problem)[1])
+    return {**(found or {}), facts.REPORTED: str(int(report.received))}, problem
+
+
+def own_facts() -> facts.Facts:
+    return facts.recorded()
+
+
+def facts_of(guest: Guest) -> facts.Facts:
+    """On the first machine, returns the facts in a linked guest's latest report, however old that is."""
+    report = latest_report(guest)
+    return {} if report is None else split_report(report)[0]
+
+
+def town_facts(state: State) -> dict[str, facts.Facts]:
+    """Returns the latest known facts of each machine by its ID, without using the network."""
+    others = facts.received() if state.link else {guest.machine_id: facts_of(guest) for guest in linked_guests(state)}
+    return {**others, state.machine_id: {**own_facts(), facts.REPORTED: str(int(time.time()))}}
+
+
 def problem_of(guest: Guest) -> str:
     """On the first machine, returns what is wrong with a linked machine, or an empty string."""
     report = latest_report(guest)
@@ -110,7 +135,7 @@ def problem_of(guest: Guest) -> str:
         return f"{name} has not joined this machine"
     if time.time() - report.received > statements.SILENCE_S:
         return f"{name} last reported {store.describe_age(report.received)}"
-    _, problem = statements.split(report.problem)
+    _, problem = split_report(report)
     return f"{name} reports: {problem}" if problem else ""
 
 
@@ -139,6 +164,17 @@ def update_survivor(state: State, parcel: ticket.Parcel) -> None:
             further_gateway.apply(state, parcel)
 
 
+def send_report(state: State, parcel: ticket.Parcel, problem: str) -> None:
+    """Sends only the parts that the writer of PARCEL understands."""
+    head = statements.encode(statements.own()) if "statements" in parcel else ""
+    if "facts" not in parcel:
+        first_machine(state).report(head + problem)
+        return
+    head += facts.encode(own_facts())
+    with first_machine(state).request("PUT", "/report", head.encode() + problem.encode()[:PROBLEM_SIZE_MAX]):
+        pass
+
+
 def exchange(state: State) -> str:
     """On a linked machine, fetches the mailbox and reports the outcome. Returns the problem that it reported."""
     parcel = fetch_parcel(state)
@@ -147,6 +183,7 @@ def exchange(state: State) -> str:
         statements.receive(parcel.get("statements", {}), parcel["written"])
         if "roster" in parcel:
             roster.store(parcel["roster"], is_backup=kind == "backup")
+        facts.receive(parcel.get("facts", {}))
         if parcel["problem"]:
             raise Failure(f"{NOT_PROVIDED}: {parcel['problem']}")
         if kind == "backup":
@@ -159,7 +196,7 @@ def exchange(state: State) -> str:
             update_survivor(state, parcel)
     except (Failure, OSError) as error:
         problem = str(error)
-    first_machine(state).report((statements.encode(statements.own()) if "statements" in parcel else "") + problem)
+    send_report(state, parcel, problem)
     if problem:
         paths.LAST_EXCHANGE.unlink(missing_ok=True)
     else:

@@ -14,7 +14,6 @@ from kezek_setup.base import files, paths
 SILENCE_S = 4 * 60
 """A machine that has not been heard for this long has stopped its upkeep."""
 SIZE_MAX = 768
-"""This leaves a quarter of a report for the outcome of the exchange."""
 CANNOT_MAIL = "alerts cannot be sent by e-mail"
 """A machine that states this subject is not relied on."""
 
