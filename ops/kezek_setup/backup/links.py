@@ -13,7 +13,7 @@ from kezek_setup.backup import archive, store
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import facts, further_gateway, introductions, roster, statements
+from kezek_setup.parts import facts, further_gateway, introductions, roster, statements, versions
 from kezek_setup.transfer import client, mailbox, ticket
 
 NOT_PROVIDED = "the first machine cannot provide its files"
@@ -112,7 +112,7 @@ def split_report(report: mailbox.Report) -> tuple[facts.Facts, str]:
 
 
 def own_facts() -> facts.Facts:
-    return facts.recorded()
+    return facts.recorded() | versions.measure()
 
 
 def facts_of(guest: Guest) -> facts.Facts:

@@ -6,9 +6,12 @@ machines into each parcel. A machine sends its facts only in reply to such a par
 for a problem.
 """
 import json
+import re
+import time
 from typing import Any
 
 from kezek_setup.base import files, paths
+from kezek_setup.parts import statements
 
 SIZE_MAX = 768
 REPORTED = "reported"
@@ -26,6 +29,14 @@ def encode(facts: Facts) -> str:
 def valid(found: object) -> Facts:
     items = found.items() if isinstance(found, dict) else ()
     return {name: value for name, value in items if isinstance(value, str) and (name + value).isprintable()}
+
+
+def number(found: Facts, name: str) -> int:
+    return int(found[name]) if re.fullmatch("[0-9]{1,12}", found.get(name, "")) else 0
+
+
+def is_recent(found: Facts) -> bool:
+    return time.time() - number(found, REPORTED) <= statements.SILENCE_S
 
 
 def read(name: str) -> dict[str, Any]:
