@@ -10,11 +10,12 @@ from typing import NoReturn
 
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.system import Failure
-from kezek_setup.commands import check, invite, join, keys, questions, renew, restore, take_over, town, upkeep, witness
+from kezek_setup.commands import (check, invite, join, keys, move, questions, renew, restore, retire, take_over, town,
+                                  upkeep, witness)
 
 COMMANDS: dict[str, ModuleType] = {"town": town, "invite": invite, "join": join, "check": check, "keys": keys,
-                                   "witness": witness, "take-over": take_over, "restore": restore, "renew": renew,
-                                   "upkeep": upkeep}
+                                   "witness": witness, "move": move, "retire": retire, "take-over": take_over,
+                                   "restore": restore, "renew": renew, "upkeep": upkeep}
 HELP = """\
 kezek-setup: set up, grow, check and restore a town
 

@@ -194,6 +194,13 @@ class Machine:
             raise AssertionError(f"machine {self.number}: {errors.decode()}")
         return output
 
+    def renumber(self, address: str) -> None:
+        """Gives the machine another IP address, at once and for later boots."""
+        self.address = address
+        self.copy("sudo tee /etc/systemd/system/network.service",
+                  NETWORK_UNIT.format(address=address, router=OUTSIDE).encode())
+        self.run("sudo ip address flush dev host0; sudo systemctl daemon-reload; sudo systemctl restart network")
+
     def cut(self) -> None:
         """From here on nothing reaches the machine or leaves it. Its own network stays up, as with a broken switch."""
         host(f"ip link set {self.port} down")

@@ -12,16 +12,23 @@
 All of it listens on 10.0.0.254 in the test's own network namespace. The certificate authority is Debian's pebble, which
 validates HTTP-01 challenges on port 80. Every machine, including those added later, trusts pebble's root and the
 certificate of acme.test, mail.test and witness.test. `directory` holds the logs of pebble and the name server.
+The push services' names lead to a mock that only completes TLS handshakes. `tunnels` lists the hosts that were asked of
+the HTTP proxy at `proxy`.
 """
 from __future__ import annotations
 
+import contextlib
 import http.client
+import http.server
 import json
 import os
+import select
 import shutil
 import socket
+import socketserver
 import ssl
 import subprocess
+import threading
 
 import cluster
 import machines
@@ -30,6 +37,8 @@ from machines import OUTSIDE
 from mail_sink import MailSink
 
 ACME_PORT, ACME_MANAGEMENT_PORT, DNS_MANAGEMENT_PORT = 14000, 15000, 8055
+PROXY_PORT = 3128
+PUSH_HOSTS = ("fcm.googleapis.com", "jmt17.google.com", "updates.push.services.mozilla.com", "web.push.apple.com")
 NEW_CERTIFICATE = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
 
 
@@ -38,7 +47,30 @@ def is_listening(port: int) -> bool:
         return probe.connect_ex((OUTSIDE, port)) == 0
 
 
+class Handshake(socketserver.BaseRequestHandler):
+    def handle(self) -> None:
+        with contextlib.suppress(OSError), self.server.outside.tls.wrap_socket(self.request, True) as secure:
+            secure.recv(1)
+
+
+class Tunnel(http.server.BaseHTTPRequestHandler):
+    def do_CONNECT(self) -> None:
+        host, _, port = self.path.rpartition(":")
+        self.server.outside.tunnels.append(host)
+        with contextlib.suppress(OSError), socket.create_connection((OUTSIDE, int(port))) as target:
+            self.send_response_only(200)
+            self.end_headers()
+            ends = {target: self.connection, self.connection: target}
+            while chunk := (ready := select.select(list(ends), [], [])[0][0]).recv(65536):
+                ends[ready].sendall(chunk)
+
+
+class Server(socketserver.ThreadingTCPServer):
+    allow_reuse_address = daemon_threads = True
+
+
 class Outside:
+    proxy = f"{OUTSIDE}:{PROXY_PORT}"
     acme_url = f"https://acme.test:{ACME_PORT}/dir"
 
     def __init__(self, town: machines.Machines):
@@ -52,6 +84,9 @@ class Outside:
         self.make_certificates()
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(self.directory / "server.pem", self.directory / "server.key")
+        self.tls = tls
+        self.tunnels: list[str] = []
+        self.servers: list[Server] = []
         self.mail = MailSink(OUTSIDE, tls)
         self.mails = self.mail.messages
 
@@ -60,6 +95,10 @@ class Outside:
             self.start_name_server()
             self.start_pebble()
             self.mail.start()
+            for port, handler in ((443, Handshake), (PROXY_PORT, Tunnel)):
+                self.servers.append(server := Server((OUTSIDE, port), handler))
+                server.outside = self
+                threading.Thread(target=server.serve_forever, daemon=True).start()
             self.town.prepare_each(self.install_roots)
         except BaseException:
             self.__exit__()
@@ -68,6 +107,9 @@ class Outside:
 
     def __exit__(self, *_) -> None:
         self.mail.stop()
+        for server in self.servers:
+            server.shutdown()
+            server.server_close()
         for process in self.processes:
             process.kill()
             process.wait()
@@ -98,8 +140,9 @@ class Outside:
     def make_certificates(self) -> None:
         authority = ["-subj", "/CN=Test CA", "-keyout", "test.key", "-out", "test.crt",
                      "-addext", "keyUsage=critical,keyCertSign"]
+        names = ",".join(f"DNS:{name}" for name in ("mail.test", "acme.test", "witness.test", *PUSH_HOSTS))
         server = ["-subj", "/CN=mail.test", "-keyout", "server.key", "-out", "server.pem", "-CA", "test.crt",
-                  "-CAkey", "test.key", "-addext", "subjectAltName=DNS:mail.test,DNS:acme.test,DNS:witness.test",
+                  "-CAkey", "test.key", "-addext", f"subjectAltName={names}",
                   "-addext", "basicConstraints=CA:FALSE"]
         for options in (authority, server):
             subprocess.run(NEW_CERTIFICATE + options, cwd=self.directory, check=True, capture_output=True)
@@ -114,8 +157,8 @@ class Outside:
         unused = [f"-{option}=" for option in ("defaultIPv4", "defaultIPv6", "http01", "https01", "tlsalpn01")]
         self.spawn(["pebble-challtestsrv", f"-dns01={OUTSIDE}:53", f"-management={OUTSIDE}:{DNS_MANAGEMENT_PORT}",
                     *unused], DNS_MANAGEMENT_PORT)
-        self.point("acme.test", OUTSIDE)
-        self.point("mail.test", OUTSIDE)
+        for name in ("acme.test", "mail.test", *PUSH_HOSTS):
+            self.point(name, OUTSIDE)
 
     def manage_names(self, path: str, request: dict) -> None:
         connection = http.client.HTTPConnection(OUTSIDE, DNS_MANAGEMENT_PORT, timeout=cluster.PATIENCE_S)

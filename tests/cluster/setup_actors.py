@@ -100,8 +100,15 @@ class Administrator:
         code, output = machine.attempt("sudo kezek-setup check", LONG_S)
         self.show(machine, "sudo kezek-setup check", output)
         parts = re.findall(r"^(ok|FIX|-) +(\w+) +(.*(?:\n {20}.*)*)", output, re.MULTILINE)
-        demand(len(parts) == 17 and code == any(part[0] == "FIX" for part in parts), "check's output is malformed")
+        demand(len(parts) >= 17 and code == any(part[0] == "FIX" for part in parts), "check's output is malformed")
         return {name: text for status, name, text in parts if status == "FIX" and "not synchronized" not in text}
+
+    def demand_clean(self) -> None:
+        """Lets the machines exchange their news, which takes the timers two minutes, and checks each of them."""
+        first, *others = self.town
+        upkeep(*others, first, *others, first)
+        for machine in self.town:
+            demand(self.check(machine) == {}, f"check finds faults on {machine.name}")
 
     def enter_holidays(self, machine: machines.Machine) -> None:
         for command in re.findall(r"sudo kezek calendar set .*", self.check(machine).get("holidays", "")):
@@ -109,7 +116,7 @@ class Administrator:
 
 
 def printed_command(output: str) -> str:
-    return re.search(r"^  (sudo kezek-setup (join|restore) \S+)$", output, re.MULTILINE)[1]
+    return re.search(r"^  (sudo kezek-setup (join|restore) .+)$", output, re.MULTILINE)[1]
 
 
 def printed_link(output: str) -> str:
@@ -179,7 +186,6 @@ class Visitors:
 
     def __init__(self, outside: Outside):
         self.outside = outside
-        self.profile = outside.directory / "browser"
         self.child_count = 0
 
     def request(self, path: str, body: object = None, code: portal.Code | None = None, key: str | None = None):
@@ -227,10 +233,16 @@ class Visitors:
         token = re.search(rf"https://{DOMAIN}/kk/n/{child.application}#confirm=(\w+)", text)[1]
         demand(self.request(f"{path}/confirm", {"token": token})[0] == 200, "the confirmation failed")
 
-    def use_browser(self, *words: str) -> bool:
-        script = pathlib.Path(__file__).with_name("staff_browser.mjs")
-        return subprocess.run(["node", script, self.profile, DOMAIN, self.outside.addresses[DOMAIN], *words],
-                              timeout=LONG_S).returncode == 0
+    def browser(self, person: str, domain: str) -> list:
+        return ["node", pathlib.Path(__file__).with_name("staff_browser.mjs"), self.outside.directory / person, domain,
+                self.outside.addresses[domain]]
+
+    def use_browser(self, *words: str, person: str = "administrator", domain: str = DOMAIN) -> bool:
+        return subprocess.run([*self.browser(person, domain), *words], timeout=LONG_S).returncode == 0
+
+    def register_device(self, person: str) -> str:
+        """Returns the link that the person sends to an administrator."""
+        return subprocess.check_output([*self.browser(person, DOMAIN), "register"], timeout=LONG_S, text=True).strip()
 
     def apply_in_browser(self, before_sending) -> None:
         """Applies and opens the position, in a browser that uses the town's name server."""
@@ -263,12 +275,12 @@ def set_village_hour(machine: machines.Machine, territory: int, hour: int) -> No
     kezek(machine, f"territory set {territory} --name Ауыл --utc-offset-minutes={offset}")
 
 
-def add_village(machine: machines.Machine, territory: int) -> None:
-    """Creates a territory with one free place. It is night there, so nothing has been published today."""
+def add_village(machine: machines.Machine, territory: int, places: int = 1) -> None:
+    """Creates a territory with free places. It is night there, so nothing has been published today."""
     set_village_hour(machine, territory, 3)
     kezek(machine, f"policy set {territory} --morning 23:58 --evening 23:59")
     kezek(machine, f"kindergarten set {territory} --territory {territory} --name Балапан --open true")
-    kezek(machine, f"vacancy --kindergarten {territory} --birth-year 2022 --kind ordinary --places 1")
+    kezek(machine, f"vacancy --kindergarten {territory} --birth-year 2022 --kind ordinary --places {places}")
 
 
 def call_first_child(machine: machines.Machine, territory: int) -> None:

@@ -97,9 +97,8 @@ def interrupt_and_mistype(admin: Administrator, visitors: Visitors) -> None:
     admin.type(first, "sudo kezek-setup invite administrator --key recovery.txt")
 
     first.run("echo '# edited' | sudo tee -a /etc/kezek/messages.conf")
-    demand("Keeping /etc/kezek/messages.conf" in admin.type(first, "sudo kezek-setup town --mail-server none"),
-           "an edited file was not reported")
-    first.run("grep -q edited /etc/kezek/messages.conf && grep -q mail.test /etc/kezek/messages.conf")
+    demand("no more e-mail" in admin.type(first, "sudo kezek-setup town --mail-server none"), "there is no warning")
+    first.run("grep -q edited /etc/kezek/messages.conf && ! grep -q mail.test /etc/kezek/messages.conf")
 
     join = admin.invite(first, "node") + " --no-portal"
     with concurrent.futures.ThreadPoolExecutor(2) as both:

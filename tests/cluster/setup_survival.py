@@ -117,8 +117,7 @@ def lose_each_machine(admin: Administrator, visitors: Visitors) -> None:
     second = add(admin, first, "node --replaces 2", True)
     lose(visitors, backup, [first, second], children[4], 4)
     backup.destroy()
-    lost_key = re.search(r"^(\d+) .*the backup at", first.run("sudo kezek-setup keys"), re.MULTILINE)[1]
-    first.run(f"sudo kezek actor revoke {lost_key}")
+    admin.type(first, f"sudo kezek-setup retire {backup.address} --yes")
     backup = add(admin, first, "backup")
     demand_following(first, second, third, backup)
     demand(roles(first).count("portal") == 2, f"the lost portal still has its rights: {roles(first)}")
@@ -205,7 +204,7 @@ def take_over_after_an_upgrade(admin: Administrator, visitors: Visitors) -> None
     third.destroy()
     visitors.outside.point(DOMAIN, fourth.address)
     fourth.put(recovery_file, "recovery.txt")
-    admin.answer(fourth, "sudo kezek-setup take-over", ("recovery file", "~/recovery.txt"))
+    admin.answer(fourth, "sudo kezek-setup take-over", ("recovery file", "~/recovery.txt"), ("Continue?", "yes"))
     demand_following(fourth, second, backup)
     addresses = visitors.request(f"applications/{child.application}/addresses", code=child.code)[1]["addresses"]
     demand(len(addresses) == 1, "the notification address is lost")

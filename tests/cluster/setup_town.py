@@ -17,7 +17,9 @@ import cluster
 import machines
 import setup_alerts
 import setup_by_hand
+import setup_changes
 import setup_failures
+import setup_second_year
 import setup_survival
 import setup_witnesses
 import stock_witness
@@ -38,7 +40,7 @@ def create_town(admin: Administrator, visitors: Visitors) -> tuple[machines.Mach
         ("Domain name", "kezek test"), ("Domain name", f"https://{DOMAIN}/"), ("Name of the town", "Көктал"),
         ("Mail server", "mail.test:587"), ("User name", "kezek@kezek.test"), ("Password", "wrong"), ("Sender", ""),
         ("Mail server", ""), ("User name", ""), ("Password", "құпия secret"), ("Sender", ""),
-        ("Your own e-mail", EMAIL))
+        ("Your own e-mail", EMAIL), ("Continue?", "yes"))
     demand("құпия" not in output and "the queue is lost" in output, "the output of town is wrong")
     demand([mail["To"] for mail in outside.mails] == [EMAIL], "no test of the alert was sent")
     child = visitors.apply()
@@ -117,7 +119,7 @@ def lose_everything(admin: Administrator, visitors: Visitors) -> None:
     new.put(b"\xef\xbb\xbf" + recovery_file.replace(b"\n", b"\r\n"), "recovery.txt")
     restore = admin.invite(backup, "restore")
     admin.mistype(new, f"{restore} --recovery-file kezek_*.deb", "is not a complete recovery file")
-    output = admin.answer(new, restore, ("recovery file", "~/recovery.txt"))
+    output = admin.answer(new, restore, ("recovery file", "~/recovery.txt"), ("Continue?", "yes"))
     demand("uses the old certificate" in output, "the restore does not say that the certificate is the old one")
     visitors.outside.point(DOMAIN, new.address)
 
@@ -226,12 +228,13 @@ SCENARIOS = {function.__name__: function for function in (
     lose_everything, lose_the_first_machine, setup_failures.interrupt_and_mistype, setup_failures.fail_the_backup,
     setup_failures.use_other_certificates, setup_by_hand.adopt_a_released_town, setup_witnesses.keep_a_witness,
     setup_survival.lose_each_machine, setup_survival.take_over_after_an_upgrade, setup_survival.empty_the_only_node,
-    setup_alerts.tell_the_operator, use_debian_13)}
+    setup_alerts.tell_the_operator, setup_changes.change_the_settings, setup_changes.change_the_machines,
+    setup_second_year.live_a_second_year, use_debian_13)}
 
 
 def main(package: str, *names: str) -> None:
     releases = {name: "trixie" if name == "use_debian_13" else machines.THIS_RELEASE for name in names or SCENARIOS}
-    if releases.keys() & {"keep_a_witness", "adopt_a_released_town"}:
+    if releases.keys() & {"keep_a_witness", "adopt_a_released_town", "live_a_second_year"}:
         stock_witness.programs()  # The namespaces have no route to the package archive.
     machines.enter(*set(releases.values()))
     for name, release in releases.items():

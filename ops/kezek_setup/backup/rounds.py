@@ -5,9 +5,10 @@ from collections.abc import Callable
 from kezek_setup.backup import links, store
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import cluster, guests, succession, web
+from kezek_setup.parts import addresses, cluster, guests, succession, web
 
 STEPS: dict[str, Callable[[State], None]] = {
+    "move": addresses.finish,
     "cluster file": cluster.refresh_cluster_file,
     "retirement": succession.retire_if_replaced,
     "invitations": guests.settle,

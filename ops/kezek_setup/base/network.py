@@ -25,14 +25,20 @@ def is_loopback(host: str) -> bool:
         return host == "localhost"
 
 
+def is_own(host: str) -> bool:
+    try:
+        with socket.socket(socket.getaddrinfo(host, 0)[0][0]) as probe:
+            probe.bind((host, 0))
+    except (OSError, UnicodeError):
+        return False
+    return True
+
+
 def own_address(given: str | None) -> str:
     """Returns the address at which other machines reach this one: GIVEN, or that of the default route's interface."""
     if given:
-        try:
-            with socket.socket(socket.getaddrinfo(given, 0)[0][0]) as probe:
-                probe.bind((given, 0))
-        except OSError as error:
-            raise Failure(f"--address {given} is not an address of this machine; `ip address` lists them") from error
+        if not is_own(given):
+            raise Failure(f"--address {given} is not an address of this machine; `ip address` lists them")
         return given
     for family in ("-4", "-6"):
         routes = json.loads(system.run("ip", "-json", family, "route", "list", "default"))
@@ -83,11 +89,11 @@ def accepts_connections(host: str, port: int) -> bool:
     return True
 
 
-def get_status_page(address: str, path: str) -> tuple[int, str]:
+def get_status_page(address: str, path: str, name: str = "") -> tuple[int, str]:
     """Returns the status and the text of a local service's page, or status 0 and the reason if it does not respond."""
     connection = http.client.HTTPConnection(address, timeout=5)
     try:
-        connection.request("GET", path)
+        connection.request("GET", path, headers={"Host": name} if name else {})
         response = connection.getresponse()
         return response.status, response.read().decode(errors="replace").strip()
     except (OSError, http.client.HTTPException) as error:

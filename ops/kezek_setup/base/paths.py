@@ -27,6 +27,7 @@ SETUP = Path("/var/lib/kezek-setup")
 NOTIFIER_STORE_ID = SETUP / "notifier-store-id"
 STATE = SETUP / "state.json"
 UNDO_LOG = SETUP / "undo.json"
+MOVES = SETUP / "moves.json"
 MACHINE_KEY = SETUP / "key"
 HISTORY = SETUP / "history.json"
 ROSTER = SETUP / "roster.json"
@@ -63,5 +64,7 @@ NGINX_TEMPLATE = Path(__file__).resolve().parents[2] / "nginx/kezek.conf"
 CERTIFICATE_COPY = Path("/etc/ssl/kezek/certificate.pem")
 CERTIFICATE_KEY_COPY = Path("/etc/ssl/kezek/key.pem")
 CERTBOT = Path("/etc/letsencrypt")
+CERTBOT_ENVIRONMENT = CONFIG / "certbot.env"
+CERTBOT_DROP_IN = Path("/etc/systemd/system/certbot.service.d/kezek.conf")
 
 MANUAL = Path("/usr/share/doc/kezek/docs/operating")

@@ -3,7 +3,8 @@
 
 Invariants:
 1. A step is recorded before it is taken, so a command that was interrupted recognizes its own work.
-2. A configuration file is replaced only if it still has the content that kezek-setup gave it.
+2. A configuration file is replaced only if it still has the content that kezek-setup gave it. In any other file, only
+   the options that the operator has asked to change are set.
 3. The file gets no new members, because a released version would refuse it after a downgrade.
 """
 import contextlib
@@ -73,6 +74,12 @@ class State:
         files.make_directory(paths.SETUP)
         files.write(paths.STATE, json.dumps(dataclasses.asdict(self), indent=1).encode())
 
+    def require_finished(self) -> None:
+        if self.unfinished:
+            command = self.unfinished.get("command", "restore")
+            raise Failure(f"a {command} on this machine has not finished; run the same `sudo kezek-setup {command}` "
+                          "again")
+
     def is_foreign(self, path: Path) -> bool:
         """Returns true if the file exists, and kezek-setup has never written it."""
         return (path.exists() or path.is_symlink()) and str(path) not in self.written
@@ -104,6 +111,14 @@ class State:
             if str(path) in self.written:
                 self.written[str(path)] = [digest(content)]
                 self.save()
+
+    def edit(self, path: Path, content: bytes, mode: int = 0o644, owner: str | None = None) -> None:
+        """Writes CONTENT that was derived from the file's present content. An edited file still counts as edited."""
+        if self.may_replace(path):
+            self.write_configuration(path, content, mode, owner)
+        elif content != path.read_bytes():
+            self.expect_change(path)
+            files.write(path, content, path.stat().st_mode & mode, owner or files.owner_of(path))
 
     def has_written(self, path: Path, content: bytes) -> bool:
         """Returns true if CONTENT is the latest that kezek-setup has written or proposed for a file."""

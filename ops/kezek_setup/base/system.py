@@ -23,10 +23,11 @@ def last_lines(text: str) -> str:
     return "".join(f"\n    {line}" for line in text.strip().splitlines()[-OUTPUT_LINES_SHOWN:])
 
 
-def start(*command: str | Path, user: str | None = None) -> "subprocess.Popen[bytes]":
+def start(*command: str | Path, user: str | None = None,
+          variables: dict[str, str] | None = None) -> "subprocess.Popen[bytes]":
     """Starts a command with pipes for its standard streams. The caller's KEZEK_* variables do not apply to it."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith("KEZEK_")}
-    environment.update(LC_ALL="C.UTF-8", DEBIAN_FRONTEND="noninteractive")
+    environment.update(variables or {}, LC_ALL="C.UTF-8", DEBIAN_FRONTEND="noninteractive")
     account = None if user is None else pwd.getpwnam(user)
     if account is not None and account.pw_uid == os.geteuid():
         account = None
@@ -38,8 +39,9 @@ def start(*command: str | Path, user: str | None = None) -> "subprocess.Popen[by
         raise Failure(f"cannot run {command[0]}: {error.strerror}") from error
 
 
-def attempt(*command: str | Path, user: str | None = None, stdin: bytes = b"") -> "subprocess.CompletedProcess[bytes]":
-    with start(*command, user=user) as process:
+def attempt(*command: str | Path, user: str | None = None, stdin: bytes = b"",
+            variables: dict[str, str] | None = None) -> "subprocess.CompletedProcess[bytes]":
+    with start(*command, user=user, variables=variables) as process:
         stdout, stderr = process.communicate(stdin)
     return subprocess.CompletedProcess(command, process.returncode, stdout, stderr)
 

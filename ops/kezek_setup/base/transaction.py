@@ -20,7 +20,7 @@ def readers() -> dict[Path, str]:
     """Returns the files that a transaction covers, each with the service that reads it."""
     return {paths.STATE: "", paths.LOG_OPTIONS: "", paths.NOTIFIER_CONFIG: "kezek-messages",
             paths.MAIL_LOGIN: "kezek-messages", paths.GATEWAY_CONFIG: "kezek-gateway", paths.LOG_KEY: "kezek-gateway",
-            paths.NGINX_SITE: "nginx"}
+            paths.NGINX_SITE: "nginx", paths.CERTBOT_ENVIRONMENT: ""}
 
 
 def copy_of(path: Path) -> dict[str, Any] | None:

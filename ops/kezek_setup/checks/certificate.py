@@ -3,12 +3,13 @@
 import socket
 import ssl
 import time
+from collections.abc import Iterator
 
-from kezek_setup.base import paths, system
+from kezek_setup.base import network, paths, system
 from kezek_setup.checks.finding import (CHORE_GRACE_S, ELSEWHERE, Finding, Problem, blocked, here, service_failed,
                                         unknown, verdict)
 from kezek_setup.checks.survey import Machine
-from kezek_setup.parts import web
+from kezek_setup.parts import portal, web
 
 PORT = 443
 DAY_S = 86400
@@ -32,8 +33,25 @@ def how_to_renew(machine: Machine, site: web.Site) -> list[str]:
     if machine.state.link:
         return ["This machine serves a copy: sudo systemctl reload nginx", machine.on_first("sudo kezek-setup check")]
     if site.uses_certbot:
-        return ["sudo certbot renew && sudo systemctl reload nginx"]
+        return ["sudo systemctl start certbot; sudo journalctl -e -u certbot" if portal.outbound_proxy() else
+                "sudo certbot renew && sudo systemctl reload nginx"]
     return [f"Replace {site.certificate} and its key, then: sudo systemctl reload nginx"]
+
+
+def problems_of_former_names(site: web.Site) -> Iterator[Problem]:
+    """certbot renews all names together, so one that is lost would also end the current name's certificate."""
+    for name in site.former_domains:
+        found, current = network.addresses_of(name), network.addresses_of(site.domain)
+        try:
+            served_validity(name if site.proxy else "127.0.0.1", name)
+            reason = "" if found & current or not current else f"it does not lead to the addresses of {site.domain}"
+        except OSError as error:
+            reason = str(getattr(error, "verify_message", error))
+        if reason:
+            subject = f"the former name {name} does not work"
+            yield Problem(subject, f"{subject}: {reason}",
+                          ["Printed QR codes and staff's devices may use it. Repair its DNS record or certificate.",
+                           f"To give it up: sudo kezek-setup town --drop-domain {name}"], is_shared=True)
 
 
 def check_certificate(machine: Machine) -> Finding:
@@ -58,7 +76,9 @@ def check_certificate(machine: Machine) -> Finding:
         return blocked(*problems, Problem(here("HTTPS fails"), f"nginx does not serve HTTPS for {site.domain}: {error}",
                                           ["sudo nginx -t && sudo systemctl restart nginx"],
                                           causes=[service_failed(web.UNIT)]))
-    text = f"{site.domain}, valid until {system.format_time(expiry)}"
+    if answers.get("former_domains"):
+        problems += problems_of_former_names(site)
+    text = f"{', '.join(site.names)}, valid until {system.format_time(expiry)}"
     if expiry - time.time() < margin_s(expiry - start):
         problems.append(Problem(f"the certificate of {site.domain} expires soon", f"{text}, and its renewal is overdue",
                                 advice, is_shared=True))

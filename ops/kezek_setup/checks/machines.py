@@ -11,9 +11,10 @@ from kezek_setup.checks.backup import STALLED
 from kezek_setup.checks.finding import (CHORE_GRACE_S, NO_WRITES, SLOW_GRACE_S, UNREACHABLE, URGENT_GRACE_S, Finding,
                                         Problem, blocked, disk_failed, here, machine_lost, machine_silent,
                                         service_failed, unknown, verdict)
+from kezek_setup.checks.nodes import replacement
 from kezek_setup.checks.peers import Peer
 from kezek_setup.checks.survey import Machine
-from kezek_setup.parts import cluster, portal, roster, statements, web
+from kezek_setup.parts import portal, roster, statements, web
 from kezek_setup.transfer import mailbox
 
 TIMER = "kezek-upkeep.timer"
@@ -41,6 +42,8 @@ def replace_first(machine: Machine) -> str:
 
 def loss_of(machine: Machine, peer: Peer) -> Problem:
     text, advice = f"{describe(peer)} does not respond", ["Check its power and its network."]
+    if {roster.FIRST, roster.NODE} & set(peer.duties):
+        advice.append(f"If it has a new address, there and here: sudo kezek-setup move {peer.address}=NEW")
     if peer.heard and peer.is_silent:
         text += f", and last reported {store.describe_age(peer.heard)}"
     if roster.FIRST in peer.duties:
@@ -49,11 +52,7 @@ def loss_of(machine: Machine, peer: Peer) -> Problem:
         text += f", so families {'' if has_portal else 'have no portal and '}get no notifications"
         advice.append(replace_first(machine))
     elif roster.NODE not in peer.duties or machine.has_quorum:
-        words = f"node --replaces {peer.node_id}" if roster.NODE in peer.duties else peer.duties[0]
-        advice += ["If it is lost, replace it.", machine.on_first(f"sudo kezek-setup invite {words}")]
-        advice += [f"Revoke the lost {guest.kind}'s key: {cluster.typed_command()} actor revoke {guest.key_hash}"
-                   for guest in machine.state.guests
-                   if guest.machine_id and guest.machine_id == peer.machine_id and guest.kind != roster.NODE]
+        advice += replacement(machine, peer.address, peer.node_id, peer.duties[0])
     if roster.GATEWAY in peer.duties:
         advice.append("While it is down, remove its address from the portal's DNS record or from your proxy.")
     return Problem(machine_lost(peer.address), text, advice, URGENT_GRACE_S, is_shared=True)

@@ -22,12 +22,21 @@ def no_writes(machine: Machine, text: str, last_advice: str) -> Problem:
     return Problem(NO_WRITES, text, [*advice, last_advice], is_shared=True, causes=causes)
 
 
+def replacement(machine: Machine, address: str, node_id: int, duty: str = roster.NODE) -> list[str]:
+    """Returns how to replace a lost machine. For a node, the cluster must have a quorum."""
+    if node_id and not any((row["id"], row["role"]) == (node_id, "standby")
+                           for row in machine.cluster.rows("member", "list")):
+        command = f"sudo kezek-setup invite node --replaces {node_id}"
+    else:
+        command = f"sudo kezek-setup retire {address} && sudo kezek-setup invite {'standby' if node_id else duty}"
+    return ["If it is lost, replace it.", machine.on_first(command)]
+
+
 def failure_of(machine: Machine, member: cluster.Row, text: str) -> Problem:
     lost = [machine_lost(peer.address) for peer in machine.others if peer.node_id == member["id"] and peer.is_lost]
     advice = [] if lost else [f"If {network.host_of(member['peer'])} is running, there: sudo kezek-setup check",
                               f"Its ports {node.CLIENT_PORT} and {node.PEER_PORT} must be open."]
-    advice += ["If the node is lost, replace it.",
-               machine.on_first(f"sudo kezek-setup invite node --replaces {member['id']}")]
+    advice += replacement(machine, network.host_of(member["client"]), member["id"])
     return Problem(node_failed(member["id"]), text, advice, is_shared=True, causes=lost)
 
 

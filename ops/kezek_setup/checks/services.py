@@ -15,7 +15,7 @@ from kezek_setup.checks.backup import STALLED
 from kezek_setup.checks.finding import (NO_WRITES, SLOW_GRACE_S, Finding, Problem, blocked, disk_failed, here,
                                         node_failed, service_failed, verdict)
 from kezek_setup.checks.survey import Machine
-from kezek_setup.parts import cluster, node, portal, roster, web
+from kezek_setup.parts import addresses, cluster, node, portal, roster, web
 
 FREE_BYTES_MIN = 1 << 30
 
@@ -91,6 +91,12 @@ def check_services(machine: Machine) -> Finding:
         command = machine.state.unfinished.get("command", "restore")
         return blocked(Problem(here(f"a {command} has not finished"), f"a {command} has not finished",
                                [f"Run the same `sudo kezek-setup {command}` again."], SLOW_GRACE_S))
+    if moves := addresses.pending():
+        return blocked(Problem(here("a move has not finished"), "the ledger does not have the new addresses yet",
+                               [f"Here, on the first machine and on each moved one: {addresses.command_line(moves)}"]))
+    if node.own_host() and not network.is_own(node.own_host()):
+        return blocked(failure_of(node.UNIT, f"this machine no longer has the node's address, {node.own_host()}",
+                                  ["If its new address is to stay: sudo kezek-setup move"]))
     units = expected_units(machine)
     running = [unit for unit in units if system.is_active(unit)]
     problems = [failure_of(unit, f"{unit} is not running:{system.service_log(unit)}",

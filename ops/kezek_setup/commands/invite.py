@@ -12,26 +12,30 @@ from kezek_setup.backup import archive, links, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.commands import questions
-from kezek_setup.parts import (alerts, cluster, confinement, further_gateway, guests, history, introductions, recovery,
-                               roster, succession, web)
+from kezek_setup.commands import consent, invite_administrator, questions
+from kezek_setup.parts import (alerts, cluster, confinement, further_gateway, guests, history, introductions, node,
+                               recovery, roster, succession, web)
 from kezek_setup.transfer import client, mailbox, ticket
 
 SUMMARY = "Invite another machine, or an administrator's browser."
-USAGE = "node|gateway|backup|administrator|restore [OPTIONS]"
+USAGE = "node|standby|gateway|backup|administrator|restore [OPTIONS]"
 DESCRIPTION = """\
-On the town's first machine, `node`, `gateway` and `backup` print the line to type on the new
-machine, and `administrator` prints a link for a browser. On the backup machine, `restore` prints
+On the town's first machine, `node`, `standby`, `gateway` and `backup` print the line to type on the
+new machine, and `administrator` prints a link for a browser. On the backup machine, `restore` prints
 the line that rebuilds the town on a new machine. A line works once, for an hour. While the town has
-only one portal, a new node also becomes the second one."""
+only one portal, a new node also becomes the second one. A standby is a node that does not vote."""
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
-    add("kind", choices=("node", "gateway", "backup", "administrator", "restore"),
+    add("kind", choices=("node", "standby", "gateway", "backup", "administrator", "restore"),
         help="Kind of machine or person that is invited, as described above.")
     add("--replaces", metavar="ID", type=int, help="For a node: the ID of the lost node that it replaces.")
     add("--no-portal", action="store_true", help="For a node: set up no second portal on it, or on later nodes.")
+    add("--territory", metavar="N", type=int, help="For an administrator: the only territory that it may manage.")
+    add("--device", metavar="LINK", help="With --territory: the link that the person's browser shows after it has "
+                                         "been registered. It is asked for if missing.")
+    consent.add_option(parser)
     add("--email", metavar="ADDRESS", help="For a backup: your own address, for alerts.")
     add("--address", metavar="HOST", help="Address at which the other machine reaches this one (default: detected).")
     add("--key", metavar="FILE", type=Path,
@@ -71,23 +75,29 @@ def authorize_machine(state: State, given: Path | None) -> cluster.Key:
 def reachable_address(given: str | None) -> str:
     """GIVEN may be a router's public address, so it need not be one of this machine's."""
     if given is None:
-        host = network.host_of(files.read_options(paths.NODE_CONFIG).get("client", ""))
-        return host.lower() if host and not network.is_loopback(host) else network.own_address(None)
+        host = node.own_host()
+        return host if host and not network.is_loopback(host) else network.own_address(None)
     if not ticket.PATTERN.fullmatch(f"{network.endpoint(given.lower(), mailbox.PORT)}/{'a' * 80}"):
         raise questions.Invalid(f'--address must be an IP address or a host name without a port, not "{given}"')
     return given.lower()
 
 
-def node_parcel(state: State, administrator: cluster.Cluster, replaces: int | None) -> ticket.Parcel:
+def node_parcel(state: State, administrator: cluster.Cluster, replaces: int | None, is_standby: bool) -> ticket.Parcel:
     members = {row["id"]: row for row in administrator.rows("member", "list")}
     if replaces is not None and (replaces not in members or members[replaces]["connected"]):
         raise Failure(f"node {replaces} is {'connected, so it is not lost' if replaces in members else 'not a member'}"
                       f"; `{cluster.typed_command()} member list` shows the nodes")
-    for node_id in [node_id for node_id, row in members.items() if replaces is None and not row["connected"]]:
+    voters = {node_id: row for node_id, row in members.items() if row["role"] == "voter"}
+    if replaces is None and not is_standby:
+        say(f"With this node, the cluster will have {node.describe_tolerance(len(voters) + 1)}.")
+        if len(voters) >= 3:
+            say("For a copy in another region, which delays no write, use `sudo kezek-setup invite standby` instead.")
+    for node_id in [node_id for node_id, row in voters.items() if replaces is None and not row["connected"]]:
         say(f"Node {node_id} is not connected. If it is lost, run this instead: sudo kezek-setup invite node "
             f"--replaces {node_id}")
-    highest = max(history.scan(administrator).highest_node_id, *members, *(guest.node_id for guest in state.guests))
-    return {"node_id": highest + 1, "replaces": replaces or 0,
+    scanned = history.scan(administrator)
+    highest = max(scanned.highest_node_id, *members, *(guest.node_id for guest in state.guests))
+    return {"node_id": highest + 1, "replaces": replaces or 0, "index": scanned.index, "is_standby": is_standby,
             "confines_reads": confinement.is_wanted_for_new_node(administrator)}
 
 
@@ -98,6 +108,8 @@ def needs_second_portal(state: State, replaces: int | None) -> bool:
 
 def invite_machine(state: State, administrator: cluster.Cluster, kind: str, address: str,
                    replaces: int | None = None) -> ticket.Ticket:
+    is_standby = kind == "standby"
+    kind = "node" if is_standby else kind
     if kind != "node" and (not paths.GATEWAY_CONFIG.exists() or state.link):
         raise Failure(f"run `sudo kezek-setup invite {kind}` on the machine of the town's first gateway, because that "
                       "machine has the pseudonym keys")
@@ -105,8 +117,8 @@ def invite_machine(state: State, administrator: cluster.Cluster, kind: str, addr
              if network.is_loopback(network.host_of(row["client"]))]
     if local:
         raise Failure(f"other machines cannot reach the node at {local[0]}. Give it a network address first: "
-                      f"{paths.MANUAL}/membership.md")
-    parcel = node_parcel(state, administrator, replaces) if kind == "node" else {}
+                      f"sudo kezek-setup move {network.host_of(local[0])}=ADDRESS")
+    parcel = node_parcel(state, administrator, replaces, is_standby) if kind == "node" else {}
     if kind == "backup":
         recovery.ensure(state, administrator, web.Site.installed().domain)
         archive.collect(state)  # No invitation is issued for files that cannot be read.
@@ -118,7 +130,7 @@ def invite_machine(state: State, administrator: cluster.Cluster, kind: str, addr
     parcel |= guests.grant_keys(state, administrator, guest)
     if kind == "node" and roster.is_first(state) and (link_secret := introductions.link_secret(guest)):
         parcel["link_secret"] = link_secret.hex()
-    if kind == "node" and needs_second_portal(state, replaces):
+    if kind == "node" and not is_standby and needs_second_portal(state, replaces):
         parcel["portal"] = guests.grant_keys(state, administrator, guests.announce(state, "gateway", secret))
         say("This node will also serve the portal, so that families are served when one machine is lost. It gets\n"
             "the pseudonym keys and the certificate. To decline, add --no-portal to the line below.")
@@ -167,8 +179,10 @@ def print_invitation(kind: str, invitation: ticket.Ticket) -> None:
     place = {"restore": "the new machine, with the recovery file at hand"}.get(kind, f"the machine of the {kind}")
     say(f"\nInstall the package on {place}, and type this line there.\n"
         f"It works once, for an hour. Until then, keep it as secret as a password.\n\n"
-        f"  sudo kezek-setup {'restore' if kind == 'restore' else 'join'} {shlex.quote(str(invitation))}\n")
-    ports = {"node": "7005, and all nodes must reach each other on 7001, 7002 and 7005", "restore": "7005"}
+        f"  sudo kezek-setup {'restore' if kind == 'restore' else 'join'} {shlex.quote(str(invitation))}"
+        f"{' --standby' if kind == 'standby' else ''}\n")
+    of_nodes = "7005, and all nodes must reach each other on 7001, 7002 and 7005"
+    ports = {"node": of_nodes, "standby": of_nodes, "restore": "7005"}
     say(f"That machine must reach this one on port {ports.get(kind, '7005, and every node on 7001 and 7005')}.")
 
 
@@ -178,6 +192,15 @@ def run(arguments: argparse.Namespace) -> int:
     if arguments.no_portal and arguments.kind != "node":
         raise questions.Invalid("--no-portal applies only to `invite node`")
     email = questions.given(arguments, {}).get("email")
+    if arguments.territory is not None or arguments.device is not None:
+        if arguments.kind != "administrator" or arguments.territory is None:
+            raise questions.Invalid("--territory applies only to `invite administrator`, and --device needs it")
+        with locked() as state:
+            key = authorize_machine(state, arguments.key)
+        with cluster.connect(key) as administrator:
+            invite_administrator.appoint(administrator, web.Site.installed().domain or "YOUR-DOMAIN",
+                                         arguments.territory, arguments.device, arguments.yes)
+        return 0
     with locked() as state:
         if arguments.kind == "restore":
             print_invitation("restore", invite_restore(state, reachable_address(arguments.address)))

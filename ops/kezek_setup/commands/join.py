@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`kezek-setup join`: makes this machine a voter, a further gateway or the backup of a town."""
+"""`kezek-setup join`: makes this machine a node, a further gateway or the backup of a town."""
 import argparse
 import contextlib
 import dataclasses
@@ -9,7 +9,8 @@ from kezek_setup.backup import links, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import alerts, cluster, confinement, further_gateway, introductions, node, portal, roster, web
+from kezek_setup.parts import (alerts, cluster, confinement, erasure, further_gateway, history, introductions, node,
+                               portal, roster, web)
 from kezek_setup.transfer import client, mailbox, ticket
 
 SUMMARY = "Join a town as a node, a further gateway or the backup."
@@ -25,6 +26,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--address", metavar="HOST",
                         help="For a node: address at which other machines reach this one (default: detected).")
     parser.add_argument("--no-portal", action="store_true", help="For a node: do not serve the portal from here.")
+    parser.add_argument("--standby", action="store_true",
+                        help="Part of a standby's line, so that an older version refuses it instead of adding a voter.")
 
 
 def install_key(state: State, path: Path, parcel: ticket.Parcel, owner: str | None = None) -> None:
@@ -46,23 +49,66 @@ def is_first_machine() -> bool:
         return own.is_administered_by(key)
 
 
-def join_as_node(state: State, parcel: ticket.Parcel, given_address: str | None) -> str:
-    cluster_id = cluster.id_in(parcel["cluster_file"])
-    if not node.is_configured_as(parcel["node_id"], cluster_id):
-        node.require_room(state)
-        node.configure(state, parcel["node_id"], cluster_id,
-                       network.own_address(given_address or parcel["local_address"]), is_joining=True,
-                       tuning=confinement.node_options(parcel.get("confines_reads", False)))
-    cluster.install_cluster_file(state, parcel["cluster_file"])
-    if not is_first_machine():
-        install_key(state, paths.MACHINE_KEY, parcel)
-    cluster.offer_key_to_root()
-    say(f"Starting node {parcel['node_id']}, and copying the ledger")
-    with cluster.connect(cluster.Key(bytes.fromhex(parcel["operator_key"]))) as operator:
-        node.join(operator, parcel["replaces"])
+def is_member(members: list[cluster.Row], cluster_id: str) -> bool:
+    """Returns true if an earlier run has already added this machine's node."""
+    options = files.read_options(paths.NODE_CONFIG)
+    return options.get("cluster-id") == cluster_id and node.has_data() and any(
+        (str(row["id"]), row["key"]) == (options.get("id"), node.public_key()) for row in members)
+
+
+def discard_attempt(state: State, members: list[cluster.Row], cluster_id: str) -> None:
+    """Deletes a node that this command created for the running cluster, and that is not one of its members."""
+    options = files.read_options(paths.NODE_CONFIG)
+    if options.get("cluster-id") == cluster_id and "join" in options and state.may_replace(paths.NODE_CONFIG) \
+            and all((str(row["id"]), row["peer"]) != (options["id"], options["peer"]) for row in members):
+        system.run("systemctl", "stop", node.UNIT)
+        erasure.delete(paths.NODE_DATA)
+
+
+def prepare_node(state: State, operator: cluster.Cluster, parcel: ticket.Parcel, given_address: str | None) -> int:
+    """Returns the node's ID. IDs must grow, so the invitation's is outdated if a later invitation was used first."""
+    cluster_id, members = cluster.id_in(parcel["cluster_file"]), operator.rows("member", "list")
+    if is_member([row for row in members if row["id"] != parcel["replaces"]], cluster_id):
+        return int(files.read_options(paths.NODE_CONFIG)["id"])
+    address = network.own_address(given_address or parcel["local_address"])
+    recent, latest = history.History(cluster_id), operator.latest_index()
+    recent.read(*operator.command, "watch", "--from", str(parcel.get("index", 1)), "--to", str(latest))
+    node_id: int = max(parcel["node_id"], recent.highest_node_id + 1)
+    if node_id != parcel["node_id"] and "index" not in parcel:
+        raise Failure(f"the ID {parcel['node_id']} can no longer be used, and the first machine's version accepts no "
+                      "other for this invitation. Get a new one there with `sudo kezek-setup invite node`")
+    discard_attempt(state, members, cluster_id)
+    node.require_room(state)
+    node.configure(state, node_id, cluster_id, address, is_joining=True,
+                   tuning=confinement.node_options(parcel.get("confines_reads", False)))
+    return node_id
+
+
+def join_as_node(state: State, parcel: ticket.Parcel, arguments: argparse.Namespace) -> str:
+    is_standby = parcel.get("is_standby", False)
+    with cluster.connect(cluster.Key(bytes.fromhex(parcel["operator_key"])), parcel["cluster_file"]) as operator:
+        if not operator.responding_nodes():
+            raise Failure(f"no node of the town responds. {node.FIREWALL_ADVICE}. Correct the cause, and run this "
+                          "command again")
+        while True:
+            node_id = prepare_node(state, operator, parcel, arguments.address)
+            say(f"Starting node {node_id}, and copying the ledger")
+            try:
+                node.join(operator, parcel["replaces"], is_standby)
+                break
+            except Failure:
+                rivals = [row for row in operator.rows("member", "list") if row["id"] >= node_id]
+                if not rivals or is_member(rivals, cluster.id_in(parcel["cluster_file"])):
+                    raise
+                say("Another node has joined at the same time, so this one needs a higher ID")
+        cluster.install_cluster_file(state, operator.run("cluster", "describe"))
+        if not is_first_machine():
+            install_key(state, paths.MACHINE_KEY, parcel)
+        cluster.offer_key_to_root()
         node.start()
-        voter_count = sum(row["role"] == "voter" for row in operator.rows("member", "list"))
-    return f"This machine is now node {parcel['node_id']}. The cluster has {node.describe_tolerance(voter_count)}."
+        voters = [row["id"] for row in operator.rows("member", "list") if row["role"] == "voter"]
+    return (f"This machine is now node {node_id}{'' if node_id in voters else ', a standby, which does not vote'}. "
+            f"The cluster has {node.describe_tolerance(len(voters))}.")
 
 
 def link_to_first_machine(state: State, invitation: ticket.Ticket, parcel: ticket.Parcel) -> None:
@@ -147,6 +193,7 @@ def join_as_backup(state: State, parcel: ticket.Parcel) -> str:
 def run(arguments: argparse.Namespace) -> int:
     invitation = ticket.Ticket.parse("".join(arguments.invitation))
     with locked() as state:
+        state.require_finished()
         name = mailbox.name_of(invitation.secret)
         if name == state.used_invitation:
             say("This machine has already joined with this invitation. `sudo kezek-setup check` shows its state.")
@@ -160,16 +207,18 @@ def run(arguments: argparse.Namespace) -> int:
         parcel = issuer.accept_invitation()
         if parcel["kind"] == "restore":
             raise Failure("this invitation is for a restore; use `sudo kezek-setup restore INVITATION`")
+        if arguments.standby and not parcel.get("is_standby"):
+            raise Failure("this invitation is not for a standby; get one with `sudo kezek-setup invite standby`")
         cluster.refuse_other_cluster(state, cluster.id_in(parcel["cluster_file"]))
         if parcel["kind"] == "node":
-            outcome = join_as_node(state, parcel, arguments.address)
+            outcome = join_as_node(state, parcel, arguments)
             outcome += link_node(state, invitation, parcel, wants_portal=not arguments.no_portal)
         else:
             link_to_first_machine(state, invitation, parcel)
             outcome = (join_as_gateway(state, parcel, prepare_gateway(state)) if parcel["kind"] == "gateway" else
                        join_as_backup(state, parcel))
         paths.RETIRED.unlink(missing_ok=True)
-        issuer.report()
+        issuer.report(files.read_options(paths.NODE_CONFIG)["id"] if parcel["kind"] == "node" else "")
         state.used_invitation = name
         state.save()
         paths.ACCEPTED_INVITATION.unlink()

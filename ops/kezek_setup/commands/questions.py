@@ -10,12 +10,14 @@ import urllib.parse
 from collections.abc import Callable
 from pathlib import Path
 
-from kezek_setup.base import system
+from kezek_setup.base import files, paths, system
+from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import mail
+from kezek_setup.parts import mail, portal
 
 HOST_NAME = r"(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?"
 NAME_SIZE_MAX = 120
+PROXY_SIZE_MAX = 170
 NONE = "none"
 CERTIFICATE_OPTIONS = ("certificate", "certificate_key", "proxy", "acme_server")
 
@@ -83,10 +85,27 @@ def parse_url(text: str) -> str:
     return text
 
 
+def parse_outbound_proxy(text: str) -> str:
+    """The value is not repeated in the error, because it may contain a password."""
+    match = re.fullmatch(rf"(?:http://)?((?:[\w.~%-]+:[\w.~%-]*@)?(?:{HOST_NAME}|\[[0-9a-f:]+\]):([0-9]{{1,5}}))/?",
+                         text, re.ASCII | re.IGNORECASE)
+    if text != NONE and (match is None or not 0 < int(match[2]) < 65536 or len(text) > PROXY_SIZE_MAX):
+        raise Invalid(f"the proxy must be http://HOST:PORT or http://NAME:PASSWORD@HOST:PORT, with at most "
+                      f"{PROXY_SIZE_MAX} characters, or none. Percent-encode punctuation in the login, as %40 for @")
+    return f"http://{match[1]}" if match else NONE
+
+
+def parse_limit(text: str) -> str:
+    if text != NONE and not re.fullmatch("[1-9][0-9]{0,5}", text):
+        raise Invalid(f'the limit must be between 1 and 999999, or none, not "{text}"')
+    return text
+
+
 PARSERS: dict[str, Callable[[str], str]] = {
     "domain": parse_domain, "name": parse_name, "mail_server": parse_mail_server, "mail_from": parse_email,
     "mail_login": parse_file, "email": parse_email, "certificate": parse_nginx_file,
     "certificate_key": parse_nginx_file, "proxy": parse_proxy, "acme_server": parse_url,
+    "outbound_proxy": parse_outbound_proxy, "mail_per_minute": parse_limit, "mail_per_day": parse_limit,
 }
 
 
@@ -139,6 +158,20 @@ def given(arguments: argparse.Namespace, earlier: Answers) -> Answers:
     is_new_certificate = bool(answers.keys() & set(CERTIFICATE_OPTIONS))
     return {name: value for name, value in earlier.items()
             if not (is_new_certificate and name in CERTIFICATE_OPTIONS)} | answers
+
+
+def in_effect(state: State, arguments: argparse.Namespace) -> Answers:
+    """Returns the earlier answers, corrected by messages.conf. A new domain alone does not change the sender."""
+    if not paths.NOTIFIER_CONFIG.exists():
+        return state.answers
+    unset = dict.fromkeys(("mail_server", *(name.replace("-", "_") for name in portal.OPTIONAL)), NONE)
+    answers = state.answers | unset | portal.settings()
+    sender = files.read_options(paths.NOTIFIER_CONFIG).get("mail-from", "")
+    is_login = paths.MAIL_LOGIN.exists() and paths.MAIL_LOGIN.read_bytes().startswith(f"{sender}:".encode())
+    is_default = "mail_from" not in answers and (is_login or sender == f"kezek@{answers['domain']}")
+    if sender and (not is_default or (arguments.domain and not is_login and not arguments.mail_login)):
+        answers["mail_from"] = sender
+    return answers
 
 
 def changes_mail(answers: Answers, earlier: Answers) -> bool:

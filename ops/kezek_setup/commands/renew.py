@@ -26,6 +26,7 @@ def run(arguments: argparse.Namespace) -> int:
             raise Failure("no recovery file was written on this machine; run this command on the town's first machine")
         with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:
             administrator.run("member", "list")  # Without a quorum, nothing is changed.
+            say("Writing a new recovery file, and revoking the old one. Families and staff will notice nothing.")
             if "unfinished" not in state.recovery:
                 state.recovery = {"replaces": state.recovery["key_hash"]}
             recovery.ensure(state, administrator, web.Site.installed().domain)

@@ -1,21 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
 """`kezek-setup town`: a whole town on this machine. Every step first looks whether it has already been done."""
 import argparse
+import dataclasses
 import secrets
-from pathlib import Path
+import sys
 
 from kezek_setup.base import files, network, paths
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.commands import questions
-from kezek_setup.parts import alerts, cluster, confinement, guests, node, portal, recovery, web
+from kezek_setup.commands import change, consent, questions
+from kezek_setup.parts import (alerts, certbot, cluster, confinement, guests, log_identity, mail, node, portal,
+                               recovery, web)
 
 SUMMARY = "Set up a town on this machine."
 USAGE = "[--domain NAME] [--name TOWN] [--mail-server HOST[:PORT]] [OPTIONS]"
 DESCRIPTION = """\
 Sets up a node, the gateway, notifications, and nginx with a certificate. It asks for the domain,
 the town's name and the mail server unless they are given. Run it again to continue after an
-interruption, or with an option to change the domain, the mail server or the certificate."""
+interruption, or with an option to change the domain, the mail server or the certificate. A change
+says what families and staff will notice, asks on a terminal, and completes or is undone."""
 DEFAULT_UTC_OFFSET_MINUTES = 300
 
 
@@ -24,13 +27,17 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--utc-offset-minutes", metavar="N", type=int,
                         help=f"Minutes by which the town is ahead of UTC (default: {DEFAULT_UTC_OFFSET_MINUTES}).")
     questions.add_options(parser)
+    add = parser.add_argument
+    add("--drop-domain", metavar="NAME", action="append", default=[], help="Stop serving this former domain name.")
+    add("--mail-per-minute", metavar="N", help="Largest number of e-mails to families in a minute, or none.")
+    add("--mail-per-day", metavar="N", help="Largest number of e-mails to families in 24 hours, or none.")
+    add("--outbound-proxy", metavar="URL", help="HTTP proxy for push services, witnesses and certbot, or none.")
+    consent.add_option(parser)
 
 
 def require_room(state: State) -> None:
     """Fails, before anything is changed, if this machine has data or configuration from elsewhere."""
-    if state.unfinished:
-        command = state.unfinished.get("command", "restore")
-        raise Failure(f"a {command} on this machine has not finished; run the same `sudo kezek-setup {command}` again")
+    state.require_finished()
     if state.cluster_ids and not state.answers:
         raise Failure("this machine has already joined a town. `sudo kezek-setup check` shows its state")
     state.refuse_foreign(paths.NODE_CONFIG, paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG, paths.NGINX_SITE)
@@ -53,15 +60,10 @@ def create_cluster(state: State, address: str) -> None:
 
 
 def name_territory(administrator: cluster.Cluster, answers: questions.Answers, arguments: argparse.Namespace) -> None:
-    """Creates the town's territory. An existing one is changed only by an option of this very command."""
     territories = administrator.rows("territory", "list")
     current = territories[0] if territories else {"territory": 1, "name": answers.get("name"),
                                                   "utc_offset_minutes": int(answers.get("utc_offset_minutes", 0))}
-    wanted = dict(current)
-    if arguments.name is not None:
-        wanted["name"] = answers["name"]
-    if arguments.utc_offset_minutes is not None:
-        wanted["utc_offset_minutes"] = arguments.utc_offset_minutes
+    wanted = change.wanted_territory(current, arguments)
     if not territories or wanted != current:
         administrator.run("territory", "set", str(wanted["territory"]), f"--name={wanted['name']}",
                           f"--utc-offset-minutes={wanted['utc_offset_minutes']}")
@@ -76,18 +78,15 @@ def protect_deadlines(state: State, administrator: cluster.Cluster) -> None:
 
 def publish(state: State, fallback: web.Site | None = None) -> None:
     """Serves the portal over HTTPS. FALLBACK is served until certbot has a certificate."""
-    answers, domain = state.answers, state.answers["domain"]
-    if "proxy" in answers:
-        web.publish(state, web.Site(domain, proxy=answers["proxy"]))
-    elif "certificate" in answers:
-        web.publish(state, web.Site(domain, Path(answers["certificate"]), Path(answers["certificate_key"])))
-    else:
-        current = web.Site.installed()
-        web.publish(state, fallback or (web.Site(domain, current.certificate, current.key)))
-        if current != web.certbot_site(domain):
-            say(f"Requesting a certificate from {answers.get('acme_server', 'letsencrypt.org')}, under its terms of "
-                "service")
-        web.publish(state, web.request_certificate(state))
+    wanted, current = web.Site.chosen(state.answers), web.Site.installed()
+    if not state.answers.keys() & {"proxy", "certificate"}:
+        interim = fallback or current
+        web.publish(state, dataclasses.replace(wanted, certificate=interim.certificate, key=interim.key))
+        if current != wanted:
+            say(f"Requesting a certificate from {state.answers.get('acme_server', 'letsencrypt.org')}, under its terms "
+                "of service")
+        certbot.request(state, wanted.names)
+    web.publish(state, wanted)
 
 
 def remember(state: State, answers: questions.Answers) -> None:
@@ -97,7 +96,7 @@ def remember(state: State, answers: questions.Answers) -> None:
     state.save()
 
 
-def conclude(state: State, administrator: cluster.Cluster) -> None:
+def conclude(state: State, administrator: cluster.Cluster, needs_link: bool) -> None:
     say(f"\nThe portal is running at https://{state.answers['domain']}")
     if "proxy" in state.answers:
         say(f"Let your proxy forward that name to port {web.PROXY_PORT} of this machine, with X-Forwarded-For.")
@@ -111,57 +110,133 @@ def conclude(state: State, administrator: cluster.Cluster) -> None:
     if not administrator.rows("kindergarten", "list", str(administrator.rows("territory", "list")[0]["territory"])):
         say("\nNext, an administrator enters the kindergartens and the holidays in the browser, on the\nstaff pages.")
     say("\n`sudo kezek-setup check` shows what is still missing.")
-    if not state.has_administrator_browser:
+    if needs_link:
         guests.invite_browser(state, administrator, state.answers["domain"])
     recovery.advise(state)
 
 
-def run(arguments: argparse.Namespace) -> int:
-    if abs(arguments.utc_offset_minutes or 0) > 840:
-        raise questions.Invalid("--utc-offset-minutes must be between -840 and 840, not "
-                                f"{arguments.utc_offset_minutes}")
-    earlier = State.load()
-    answers = questions.given(arguments, earlier.answers)
-    require_room(earlier)
-    is_new = not paths.CLUSTER_FILE.exists()
-    if is_new:
+def has_been_published(state: State) -> bool:
+    """Until then, nobody can have used the town, so every answer can be corrected without consequences."""
+    site = web.Site.installed()
+    return bool(site.certificate or site.proxy) or (bool(state.recovery) and "is_new" not in state.answers)
+
+
+def require_unchanged(state: State, earlier: State) -> None:
+    """The lock is taken only after the questions, so that an unanswered one does not block the upkeep."""
+    require_room(state)
+    if state.answers != earlier.answers:
+        raise Failure("another kezek-setup has changed the town meanwhile; run this command again")
+
+
+def report_on_mail(state: State, earlier: questions.Answers, server: mail.MailServer | None,
+                   arguments: argparse.Namespace) -> None:
+    if server is not None and questions.changes_mail(state.answers, earlier):
+        say(f"\n{server.dns_advice()}\n")
+    if arguments.email is not None or state.answers.get("email") != earlier.get("email"):
+        alerts.send_test(state)
+
+
+def ask_for_new_town(arguments: argparse.Namespace,
+                     earlier: questions.Answers) -> tuple[questions.Answers, mail.MailServer | None]:
+    answers, has_cluster = questions.given(arguments, earlier) | {"is_new": "yes"}, paths.CLUSTER_FILE.exists()
+    if not has_cluster:
         answers["address"] = network.own_address(arguments.address or answers.get("address"))
         offset = answers.get("utc_offset_minutes", DEFAULT_UTC_OFFSET_MINUTES)
         answers["utc_offset_minutes"] = str(offset if arguments.utc_offset_minutes is None
                                             else arguments.utc_offset_minutes)
-    elif arguments.address not in (None, answers.get("address")):
-        raise questions.Invalid(f"--address cannot move an existing node; see {paths.MANUAL}/membership.md")
-    server = questions.complete(answers, earlier.answers, needs_name=is_new)
+    if "domain" in earlier and arguments.domain is None and sys.stdin.isatty() and not arguments.yes:
+        answers["domain"] = questions.ask("Domain name of the portal", questions.parse_domain, earlier["domain"])
+    if arguments.mail_from is None and answers.get("mail_from") == f"kezek@{earlier.get('domain')}":
+        answers["mail_from"] = f"kezek@{answers['domain']}"
+    has_questions = not answers.keys() >= {"domain", "name", "mail_server"}
+    server = questions.complete(answers, earlier, needs_name=not has_cluster)
+    change.require_proxy(answers)
+    summary = [f"{answers.get('name', 'The town')} gets its portal at https://{answers['domain']}.",
+               f"Families get e-mail from {server.sender}." if server else "Families get no e-mail."]
+    if not answers.keys() & {"proxy", "certificate"} and not network.resolves(answers["domain"]):
+        summary.append(f"{answers['domain']} has no DNS record yet. Check its spelling, or create the record now, "
+                       "because the certificate needs it.")
+    consent.require(summary, arguments.yes or not has_questions)
+    return answers, server
 
-    # The lock is taken only now, so that an unanswered question does not block the upkeep.
+
+def create(arguments: argparse.Namespace, earlier: State) -> None:
+    answers, server = ask_for_new_town(arguments, earlier.answers)
     with locked() as state:
-        require_room(state)
+        require_unchanged(state, earlier)
         web.require_room(state, "proxy" in answers)
         remember(state, answers)
-        portal.configure(state, answers["domain"], server, is_new_town=not state.cluster_ids)
-        if server is not None and questions.changes_mail(answers, earlier.answers):
-            say(f"\n{server.dns_advice()}\n")
-        if arguments.email is not None or answers.get("email") != earlier.answers.get("email"):
-            alerts.send_test(state)
-        if not answers.keys() & {"proxy", "certificate"} and not network.resolves(answers["domain"]):
-            say(f"Note: {answers['domain']} has no DNS record yet. Create it now, because the certificate needs it.")
-        if not paths.CLUSTER_FILE.exists():
-            create_cluster(state, answers["address"])
-        elif files.read_options(paths.NODE_CONFIG):
+        identity = log_identity.known()
+        portal.configure(state, answers["domain"], server, is_new_town=identity is None or not identity.witnesses)
+        report_on_mail(state, earlier.answers, server, arguments)
+        if paths.CLUSTER_FILE.exists():
             node.start()
+        else:
+            create_cluster(state, answers["address"])
         cluster.offer_key_to_root()
         with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:
             name_territory(administrator, answers, arguments)
             protect_deadlines(state, administrator)
             recovery.ensure(state, administrator, answers["domain"])
+            recovery.correct_heading(state, answers["domain"])
             say("Starting the gateway and the notifier")
             portal.grant_rights(administrator)
             portal.start(state)
             try:
                 publish(state)
             except Failure as error:
-                raise Failure(f"{error}\nRun `sudo kezek-setup town` again to continue. If you have a "
-                              "certificate already, add --certificate and --certificate-key") from error
+                raise Failure(f"{error}\nRun `sudo kezek-setup town` again to continue. If the name is mistyped, add "
+                              "--domain NAME. If you have a certificate already, add --certificate and "
+                              "--certificate-key") from error
+            del state.answers["is_new"]
+            state.save()
             guests.settle(state)
-            conclude(state, administrator)
+            conclude(state, administrator, needs_link=not state.has_administrator_browser)
+
+
+def alter(arguments: argparse.Namespace, earlier: State) -> None:
+    """Without options, this repairs the town: it starts the services, and gets a certificate if one is due."""
+    current = questions.in_effect(earlier, arguments)
+    answers, options = questions.given(arguments, current), questions.given(arguments, {})
+    answers.pop("is_new", None)
+    noticed = change.plan(earlier, answers, list(map(questions.parse_domain, arguments.drop_domain)))
+    change.require_proxy(answers)
+    web.require_room(earlier, "proxy" in answers)
+    server = questions.complete(answers, current, needs_name=False)
+    if files.read_options(paths.NODE_CONFIG):
+        node.start()
+    with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:
+        for territory in administrator.rows("territory", "list")[:1]:
+            noticed += change.territory_consequences(territory, change.wanted_territory(territory, arguments))
+        consent.require(noticed, arguments.yes or not noticed, is_released=not arguments.drop_domain)
+        with locked() as state:
+            require_unchanged(state, earlier)
+            recovery.ensure(state, administrator, current["domain"])
+            portal.grant_rights(administrator)
+            guests.settle(state)
+            say("Applying the settings. Each service whose configuration changes is restarted.")
+            must_publish = not options or bool(options.keys() & {"domain", *questions.CERTIFICATE_OPTIONS})
+            with change.transacting(state) as site:
+                remember(state, answers)
+                change.apply(state, site, server, must_publish)
+                name_territory(administrator, answers, arguments)
+            report_on_mail(state, current, server, arguments)
+            conclude(state, administrator, not state.has_administrator_browser
+                     or answers["domain"] not in web.Site.chosen(current).names)
+
+
+def run(arguments: argparse.Namespace) -> int:
+    if abs(arguments.utc_offset_minutes or 0) > 840:
+        raise questions.Invalid("--utc-offset-minutes must be between -840 and 840, not "
+                                f"{arguments.utc_offset_minutes}")
+    questions.given(arguments, {})
+    with locked() as earlier:  # This also undoes an interrupted change.
+        require_room(earlier)
+    if paths.CLUSTER_FILE.exists() and arguments.address not in (None, earlier.answers.get("address")):
+        raise questions.Invalid("--address applies only to a new town. Run `sudo kezek-setup move "
+                                f"{earlier.answers.get('address')}={arguments.address}`")
+    if has_been_published(earlier):
+        alter(arguments, earlier)
+    else:
+        create(arguments, earlier)
     return 0

@@ -131,11 +131,13 @@ def is_administrator(actors: list[Row], key_hash: str) -> bool:
 
 
 @contextlib.contextmanager
-def connect(key: Key, cluster_file: str | None = None, endpoint: str | None = None) -> Iterator[Cluster]:
+def connect(key: Key, cluster_file: str | None = None, endpoint: str | None = None,
+            is_fixed: bool = False) -> Iterator[Cluster]:
     """Yields a client for the cluster in the text CLUSTER_FILE, at ENDPOINT, or else for this machine's cluster.
 
     The client works on a copy of the key in a temporary directory. It therefore leaves no files of root's beside a
-    service's key, and remembers no cluster from before a restore.
+    service's key, and remembers no cluster from before a restore. With IS_FIXED, each command starts from the
+    addresses in CLUSTER_FILE, and not from those that an earlier command has learned.
     """
     with tempfile.TemporaryDirectory(prefix="client-", dir=paths.RUNTIME) as name:
         directory = Path(name)
@@ -145,6 +147,9 @@ def connect(key: Key, cluster_file: str | None = None, endpoint: str | None = No
         if cluster_file is not None:
             (directory / "cluster").write_text(cluster_file)
             target = ["--cluster-file", directory / "cluster"]
+            if is_fixed:
+                target += ["--endpoints", ",".join(node["client"] for node in json.loads(cluster_file)["nodes"]
+                                                   if not node.get("until"))]
         elif endpoint is not None:
             target = ["--endpoints", endpoint]
         else:

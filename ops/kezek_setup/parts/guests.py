@@ -5,6 +5,7 @@ An invitation's key gets its role when the invitation is issued. The transfer se
 invited machine finishes with ordinary commands. If the invitation expires, the role is revoked.
 """
 import base64
+import re
 import time
 
 from kezek_setup.base import network, paths
@@ -93,6 +94,8 @@ def welcome(state: State, administrator: cluster.Cluster, guest: Guest, report: 
     for other in list(state.guests):
         if other.kind == guest.kind and other.machine_id == report.machine_id:
             dismiss(state, administrator, other)
+    if guest.kind == "node" and re.fullmatch("[0-9]{1,18}", report.problem):  # The ID with which it has joined.
+        guest.node_id = int(report.problem)
     guest.temporary_key_hash, guest.invitation, guest.expires = "", "", 0
     guest.machine_id, guest.address = report.machine_id, report.address
     state.save()
@@ -110,12 +113,24 @@ def has_expired(guest: Guest) -> bool:
     return guest.expires != 0 and time.time() > guest.expires + (JOIN_TIME_S if is_joining else 0)
 
 
+def follow_addresses(state: State) -> None:
+    """Notes the address from which each machine last reported, so that a gateway or the backup can simply move."""
+    reports = [report for secret in filter(None, map(introductions.link_secret, state.guests))
+               if (report := mailbox.read_report(mailbox.name_of(secret))) is not None]
+    latest = {report.machine_id: report.address for report in sorted(reports, key=lambda report: report.received)}
+    for guest in state.guests:
+        if latest.get(guest.machine_id, guest.address) != guest.address:
+            guest.address = latest[guest.machine_id]
+            state.save()
+
+
 def settle(state: State) -> None:
     """Brings the list of guests up to date. A guest whose key or node was removed is forgotten."""
     for guest in [guest for guest in state.guests if guest.kind == "restore"]:
         if has_expired(guest) or mailbox.read_report(guest.invitation):
             state.guests.remove(guest)
             state.save()
+    follow_addresses(state)
     try:
         if any(guest.kind != "restore" for guest in state.guests):
             with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:

@@ -102,6 +102,13 @@ def record_link(state: State, kind: str, link: ticket.Ticket) -> None:
                   "certificate_digest": link.certificate_digest.hex()}
 
 
+def has_moved_to(state: State, address: str) -> bool:
+    """Returns true if the first machine that this one follows now answers at another ADDRESS."""
+    return (bool(state.link) and address != state.link["address"]
+            and not network.accepts_connections(network.host_of(state.link["address"]), mailbox.PORT)
+            and client.certificate_digest_at(address).hex() == state.link["certificate_digest"])
+
+
 def find_first_machine(state: State) -> bool:
     """Asks each machine that could be the first one. Returns true if this machine has a new link."""
     kind, earlier = state.link.get("kind", roster.NODE), state.link
@@ -109,7 +116,11 @@ def find_first_machine(state: State) -> bool:
                             roster.BACKUP: paths.BACKUP_KEY}[kind])
     for host in roster.other_hosts(state):
         with contextlib.suppress(Failure):
-            record_link(state, kind, introduce(state, key, network.endpoint(host, mailbox.PORT)))
+            address = network.endpoint(host, mailbox.PORT)
+            if has_moved_to(state, address):
+                state.link = state.link | {"address": address}
+            else:
+                record_link(state, kind, introduce(state, key, address))
             state.save()
             break
     return state.link != earlier

@@ -8,6 +8,7 @@ from kezek_setup.parts import cluster
 UNIT, USER = "kezekd", "kezek"
 CLIENT_PORT, PEER_PORT, ADMIN_PORT = 7001, 7002, 7003
 READY_TIMEOUT_S = 60
+FIREWALL_ADVICE = f"All nodes must reach each other on the ports {CLIENT_PORT} and {PEER_PORT}"
 IDENTITY_OPTIONS = ("id", "data", "client", "peer", "admin", "cluster-id", "cluster", "join")
 
 
@@ -15,9 +16,13 @@ def has_data() -> bool:
     return (paths.NODE_DATA / "identity").exists() or (paths.NODE_DATA / "ledger").exists()
 
 
-def is_configured_as(node_id: int, cluster_id: str) -> bool:
-    options = files.read_options(paths.NODE_CONFIG)
-    return (options.get("id"), options.get("cluster-id")) == (str(node_id), cluster_id)
+def own_host() -> str:
+    """Returns the host in this node's client address, or an empty string if this machine has no node."""
+    return network.host_of(files.read_options(paths.NODE_CONFIG).get("client", "")).lower()
+
+
+def public_key() -> str:
+    return system.run("kezekd", "key", "--data", paths.NODE_DATA, user=USER).strip()
 
 
 def require_room(state: State) -> None:
@@ -42,46 +47,56 @@ def configure(state: State, node_id: int, cluster_id: str, address: str, is_join
              *(f"{name} = {value}" for name, value in tuning.items() if name not in IDENTITY_OPTIONS),
              *(["join = yes"] if is_joining else ["[cluster]", f"{node_id} = {peer}"])]
     files.make_directory(paths.NODE_DATA, owner=USER)
-    state.write_configuration(paths.NODE_CONFIG, "".join(f"{line}\n" for line in lines).encode())
+    with state.applying(paths.NODE_CONFIG):  # The node is not running yet, so it needs no restart.
+        state.write_configuration(paths.NODE_CONFIG, "".join(f"{line}\n" for line in lines).encode())
+
+
+def is_ready() -> bool:
+    admin = files.read_options(paths.NODE_CONFIG).get("admin")
+    return admin is not None and network.get_status_page(admin, "/readyz")[0] == 200
 
 
 def start() -> str:
     """Starts the node and waits until its cluster accepts writes. Returns the node's client address."""
+    if not network.is_own(own_host()) and not system.is_active(UNIT):
+        raise Failure(f"this machine no longer has the address {own_host()}; run `sudo kezek-setup move` first")
     system.start_service(UNIT)
     options = files.read_options(paths.NODE_CONFIG)
-    if not system.wait_until(lambda: network.get_status_page(options["admin"], "/readyz")[0] == 200, READY_TIMEOUT_S):
+    if not system.wait_until(is_ready, READY_TIMEOUT_S):
         raise Failure(f"the node is not ready: {network.get_status_page(options['admin'], '/readyz')[1]}. Correct the "
                       "cause, and run this command again")
     return options["client"]
 
 
-def join(operator: cluster.Cluster, replaces: int) -> None:
-    """Makes the configured node a voter. The cluster accepts only this node's own key at its address."""
+def join(operator: cluster.Cluster, replaces: int, is_standby: bool = False) -> None:
+    """Makes the configured node a member. The cluster accepts only this node's own key at its address."""
     options = files.read_options(paths.NODE_CONFIG)
-    key = system.run("kezekd", "key", "--data", paths.NODE_DATA, user=USER).strip()
+    add = ["member", "add", f"{options['id']}={options['peer']}#{public_key()}", "--client", options["client"]]
     system.start_service(UNIT)
-    add = ["member", "add", f"{options['id']}={options['peer']}#{key}", "--client", options["client"]]
     try:
-        if replaces:
-            operator.run(*add, "--replaces", str(replaces))
-        else:
-            operator.run(*add)
-            wait_for_ledger(operator, int(options["id"]))
-            operator.run("member", "promote", options["id"], "--timeout", "60")
+        operator.run(*add, *(["--replaces", str(replaces)] if replaces else []))
     except Failure as error:
-        raise Failure(f"{error}\nAll nodes must reach each other on the ports {CLIENT_PORT} and {PEER_PORT}. Correct "
-                      "the cause, and run this command again") from error
+        advice = f"{FIREWALL_ADVICE}. " if "no node answers" in str(error) else ""
+        raise Failure(f"{error}\n{advice}Correct the cause, and run this command again") from error
+    if not replaces:
+        wait_for_ledger(operator, int(options["id"]))
+        if not is_standby:
+            operator.run("member", "promote", options["id"], "--timeout", "60")
 
 
 def wait_for_ledger(operator: cluster.Cluster, node_id: int) -> None:
-    """Waits for as long as a new node keeps receiving the entries that existed when it was added."""
+    """Waits for as long as a new node keeps receiving the entries that existed. Removes a standby that stalls."""
     def received() -> int:
         return max([row["match"] or 0 for row in operator.rows("member", "list") if row["id"] == node_id], default=0)
 
     target = operator.latest_index()
     while (count := received()) < target:
         if not system.wait_until(lambda: received() > count, 20):
-            raise Failure(f"node {node_id} does not receive the ledger:{system.service_log(UNIT)}")
+            log = system.service_log(UNIT)
+            if any((row["id"], row["role"]) == (node_id, "standby") for row in operator.rows("member", "list")):
+                operator.run("member", "remove", str(node_id))
+            raise Failure(f"node {node_id} does not receive the ledger:{log}\n{FIREWALL_ADVICE}. Correct the cause, "
+                          "and run this command again")
 
 
 def describe_tolerance(voter_count: int) -> str:

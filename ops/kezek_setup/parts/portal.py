@@ -16,6 +16,7 @@ NOTIFIER_SOCKET = "/run/kezek-messages/socket"
 PUSH_SERVICES = ("fcm.googleapis.com,jmt17.google.com,updates.push.services.mozilla.com,*.push.apple.com,"
                  "*.notify.windows.com")
 STALL_TIMEOUT_S = 45
+OPTIONAL = ("mail-per-minute", "mail-per-day", "outbound-proxy")
 
 
 def standard_paths(configuration: Path) -> dict[str, str | None]:
@@ -26,7 +27,28 @@ def standard_paths(configuration: Path) -> dict[str, str | None]:
             "addresses": str(paths.ADDRESSES) if configuration == paths.NOTIFIER_CONFIG else None}
 
 
-def configure(state: State, domain: str, server: mail.MailServer | None, is_new_town: bool = False) -> None:
+def settings() -> dict[str, str]:
+    """Returns the notifier's options that `town` can set, by the names of its answers. They may have been edited."""
+    options = files.read_options(paths.NOTIFIER_CONFIG)
+    return {name.replace("-", "_"): options[name] for name in ("mail-server", *OPTIONAL) if name in options}
+
+
+def outbound_proxy() -> str:
+    return settings().get("outbound_proxy", "")
+
+
+def write_options(state: State, path: Path, text: str, changes: dict[str, str | None]) -> None:
+    """Writes TEXT with CHANGES. If the operator has edited the file, only CHANGES are made in it."""
+    if not state.may_replace(path):
+        text = path.read_text()
+    if any(files.parse_options(text).get(name) != value for name, value in changes.items()):
+        text = files.change_options(text, changes)
+    has_password = "@" in (changes["outbound-proxy"] or "")
+    state.edit(path, text.encode(), 0o640 if has_password else 0o644, f"root:{GATEWAY}" if has_password else None)
+
+
+def configure(state: State, domain: str, server: mail.MailServer | None, is_new_town: bool = False,
+              changes_domain: bool = False) -> None:
     """Writes the portal's configuration. A new town gets a log key and an origin, and any other keeps what it has."""
     identity = log_identity.choose(domain) if is_new_town else log_identity.known()
     if identity is not None:
@@ -37,15 +59,21 @@ def configure(state: State, domain: str, server: mail.MailServer | None, is_new_
         "pseudonyms": "/run/kezek-pseudonyms/socket", "messages": NOTIFIER_SOCKET})
     notifier = files.change_options(head.format(paths.NOTIFIER_CONFIG.name), {
         **standard_paths(paths.NOTIFIER_CONFIG), "messages": NOTIFIER_SOCKET, "portal": f"https://{domain}",
-        "push-services": PUSH_SERVICES,
-        "mail-server": server.url if server else None, "mail-from": server.sender if server else None,
-        "mail-login": str(paths.MAIL_LOGIN) if server and server.login else None})
+        "push-services": PUSH_SERVICES})
+    changes = {"mail-server": server.url if server else None, "mail-from": server.sender if server else None,
+               "mail-login": str(paths.MAIL_LOGIN) if server and server.login else None}
+    for name in OPTIONAL:
+        value = state.answers.get(name.replace("-", "_"), "none")
+        changes[name] = None if value == "none" or (server is None and name.startswith("mail-")) else value
+    if changes_domain or is_new_town:
+        changes["portal"] = f"https://{domain}"
     if server and server.login:
-        state.write_configuration(paths.MAIL_LOGIN, f"{server.login}\n".encode(), 0o600)
-    state.write_configuration(paths.GATEWAY_CONFIG, log_identity.with_identity(gateway, identity).encode())
+        state.edit(paths.MAIL_LOGIN, f"{server.login}\n".encode(), 0o600)
+    write_options(state, paths.GATEWAY_CONFIG, log_identity.with_identity(gateway, identity),
+                  {"outbound-proxy": changes["outbound-proxy"]})
     log_identity.remember()
-    state.write_configuration(paths.NOTIFIER_CONFIG, notifier.encode())
-    if "mail-login" not in files.read_options(paths.NOTIFIER_CONFIG) and state.may_replace(paths.MAIL_LOGIN):
+    write_options(state, paths.NOTIFIER_CONFIG, notifier, changes)
+    if changes["mail-login"] is None and state.may_replace(paths.MAIL_LOGIN):
         paths.MAIL_LOGIN.unlink(missing_ok=True)
 
 

@@ -77,6 +77,13 @@ def ensure(state: State, administrator: cluster.Cluster, domain: str) -> None:
         state.save()
 
 
+def correct_heading(state: State, domain: str) -> None:
+    if (path := path_on_this_machine(state)) is not None:
+        heading, _, rest = files.read_untrusted(path, SIZE_MAX).partition(b"\n")
+        if heading.startswith(start := TEXT.partition("{")[0].encode()):
+            files.write(path, start + domain.encode() + b"\n" + rest, owner=files.owner_of(path))
+
+
 def path_on_this_machine(state: State) -> Path | None:
     path = Path(state.recovery.get("path", ""))
     return path if path.is_file() else None

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Puts nginx in front of the gateway, and gets its certificate.
+"""Puts nginx in front of the gateway.
 
 The site is derived from the package's sample configuration, which the manual set-up uses too.
 """
@@ -17,11 +17,10 @@ from pathlib import Path
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import failover, roster
+from kezek_setup.parts import certbot, failover, roster
 
 UNIT = "nginx"
 PROXY_PORT = 8081
-CHALLENGE_ROOT = Path("/var/www/html")
 CERTIFICATE_RETRY_S = 3600
 
 
@@ -46,6 +45,21 @@ class Site:
     @property
     def uses_certbot(self) -> bool:
         return self.certificate is not None and self.certificate.resolve().is_relative_to(paths.CERTBOT)
+
+    @property
+    def is_requested(self) -> bool:
+        """Returns true for the certificate that kezek-setup requests, which need not exist yet."""
+        return self.certificate == certbot.files_of(self.domain)[0]
+
+    @staticmethod
+    def chosen(answers: dict[str, str]) -> "Site":
+        """Returns the site that the options of `town` describe."""
+        domain, former = answers["domain"], tuple(answers.get("former_domains", "").split())
+        if "proxy" in answers:
+            return Site(domain, proxy=answers["proxy"], former_domains=former)
+        if "certificate" in answers:
+            return Site(domain, Path(answers["certificate"]), Path(answers["certificate_key"]), former_domains=former)
+        return certbot_site((domain, *former))
 
     @staticmethod
     def installed() -> "Site":
@@ -144,34 +158,13 @@ def maintain(state: State) -> None:
     is_due = not requested.exists() or abs(time.time() - requested.stat().st_mtime) > CERTIFICATE_RETRY_S
     if site.certificate == paths.CERTIFICATE_COPY and "certificate" not in state.answers and is_due:
         with contextlib.suppress(Failure):  # The check of the certificate reports that nothing renews it.
-            site = request_certificate(state)
+            certbot.request(state, site.names)
+            site = certbot_site(site.names)
     refresh(state, site)
 
 
-def certbot_site(domain: str) -> Site:
-    directory = paths.CERTBOT / "live" / domain
-    return Site(domain, directory / "fullchain.pem", directory / "privkey.pem")
-
-
-def request_certificate(state: State) -> Site:
-    """Gets a certificate through the running site, unless certbot has a valid one. Debian's timer renews it."""
-    domain, acme_server = state.answers["domain"], state.answers.get("acme_server")
-    contact = state.alert_settings.get("email")
-    paths.LAST_CERTIFICATE_REQUEST.touch()
-    system.install_packages("certbot")
-    result = system.attempt(
-        "certbot", "certonly", "--non-interactive", "--agree-tos", "--keep-until-expiring", "--webroot",
-        "--webroot-path", CHALLENGE_ROOT, "--cert-name", domain, "--domain", domain,
-        "--deploy-hook", "systemctl reload nginx", *(["--server", acme_server] if acme_server else []),
-        *(["--email", contact, "--no-eff-email"] if contact else ["--register-unsafely-without-email"]))
-    if result.returncode != 0:
-        output = (result.stdout + result.stderr).decode(errors="replace")
-        details = "\n".join(re.findall(r"^ *Detail: (.*)$", output, re.MULTILINE)) or output.split("Ask for help")[0]
-        details = re.sub(r"/\.well-known/acme-challenge/[\w-]+", "/…", details)
-        raise Failure(f"certbot got no certificate for {domain}:{system.last_lines(details)}\nThe DNS record of "
-                      f"{domain} must have this machine's public address and none of a lost machine, and port 80 must "
-                      "be open to the internet")
-    return certbot_site(domain)
+def certbot_site(names: tuple[str, ...]) -> Site:
+    return Site(names[0], *certbot.files_of(names[0]), former_domains=names[1:])
 
 
 def install_certificate_copy(state: State, domain: str, certificate: str, key: str) -> Site:

@@ -17,19 +17,19 @@ CLUSTER_ID, ADDRESS = "ab" * 16, "127.0.0.1"
 class Confinement(sandbox.Sandbox):
     def setUp(self):
         super().setUp()
-        self.lists = {"member": [{"id": 1, "connected": True}], "territory": [{}, {}], "actor": [
+        self.lists = {"member": [{"id": 1, "connected": True, "role": "voter"}], "territory": [{}, {}], "actor": [
             {"key_hash": "partner-key", "role": "portal", "territory": 1},
             {"key_hash": "gateway-key", "role": "portal", "territory": 1},
             {"key_hash": "gateway-key", "role": "auditor", "territory": 0}]}
-        self.client = mock.Mock(rows=lambda subject, verb: self.lists[subject])
+        self.client = mock.Mock(command=[], rows=lambda subject, verb: self.lists[subject])
         for name in "connect", "ensure_key", "install_cluster_file", "offer_key_to_root", "Key":
             self.patch(cluster, name, mock.MagicMock())
-        for name in "start", "join", "require_room":
+        for name in "start", "require_room":
             self.patch(node, name, mock.Mock())
         self.patch(cluster, "id_in", lambda text: CLUSTER_ID)
         self.patch(network, "own_address", lambda given: given)
         self.patch(history, "scan", lambda client: mock.Mock(highest_node_id=1))
-        self.patch(join, "is_first_machine", lambda: True)
+        self.patch(history.History, "read", mock.Mock())
 
     def is_confined(self):
         return "confine-reads = yes\n" in paths.NODE_CONFIG.read_text().partition("[cluster]")[0]
@@ -38,9 +38,9 @@ class Confinement(sandbox.Sandbox):
         node.configure(State(), 1, CLUSTER_ID, ADDRESS, False, {})
 
     def invited_node_is_confined(self):
-        parcel = invite.node_parcel(State(), self.client, None)
+        parcel = invite.node_parcel(State(), self.client, None, False)
         paths.NODE_CONFIG.unlink(missing_ok=True)
-        join.join_as_node(State(), parcel | {"cluster_file": "", "operator_key": ""}, ADDRESS)
+        join.prepare_node(State(), self.client, parcel | {"cluster_file": ""}, ADDRESS)
         return self.is_confined()
 
     def finding(self, metric, status=200):

@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What `kezek-setup town` does to a running town: it plans the change, and applies it as one transaction."""
+import argparse
+import contextlib
+import dataclasses
+from collections.abc import Callable, Iterator
+
+from kezek_setup.backup import links
+from kezek_setup.base import network, paths, system, transaction
+from kezek_setup.base.state import State
+from kezek_setup.base.system import Failure, say
+from kezek_setup.commands import questions
+from kezek_setup.parts import certbot, cluster, domains, mail, portal, web
+
+FOLLOW_TIMEOUT_S = 150
+"""Each further portal fetches its files once a minute."""
+
+
+def plan(state: State, answers: questions.Answers, dropped: list[str]) -> list[str]:
+    """Completes ANSWERS, and returns what families or staff will notice. Fails if the change cannot succeed."""
+    current = web.Site.chosen(state.answers)
+    if answers["domain"] in dropped:
+        raise questions.Invalid(f"--drop-domain: {answers['domain']} is the portal's name; give another with --domain")
+    for name in sorted(set(dropped) - set(current.names)):
+        say(f"{name} is not a name of this portal, which has: {', '.join(current.names)}.")
+    answers["former_domains"] = " ".join(domains.former_names(current, web.Site.chosen(answers), dropped))
+    noticed: list[str] = []
+    if (wanted := web.Site.chosen(answers)) != current:
+        domains.require_possible(state, wanted)
+        noticed += domains.consequences(current, wanted)
+    if answers["mail_server"] == questions.NONE and "mail_server" in portal.settings():
+        noticed.append("Families will get no more e-mail, and you will get no alerts by e-mail.")
+    return noticed
+
+
+def require_proxy(answers: questions.Answers) -> None:
+    url = answers.get("outbound_proxy", questions.NONE)
+    address = url.removeprefix("http://").rpartition("@")[2]
+    if url not in (questions.NONE, portal.outbound_proxy()) \
+            and not network.accepts_connections(network.host_of(address), int(address.rpartition(":")[2])):
+        raise Failure(f"the proxy {address} accepts no connection from this machine, so nothing was changed. Correct "
+                      "--outbound-proxy")
+
+
+def wanted_territory(current: cluster.Row, arguments: argparse.Namespace) -> cluster.Row:
+    """An existing territory is changed only by an option of this very command."""
+    given = {"name": arguments.name and arguments.name.strip(), "utc_offset_minutes": arguments.utc_offset_minutes}
+    return current | {name: value for name, value in given.items() if value is not None}
+
+
+def territory_consequences(current: cluster.Row, wanted: cluster.Row) -> list[str]:
+    noticed = []
+    if wanted["name"] != current["name"]:
+        noticed.append(f"Territory {current['territory']}, {current['name']}, is renamed to {wanted['name']}, and "
+                       "keeps its queues. To add another town instead, see "
+                       f"{paths.MANUAL}/setup.md#add-the-territories.")
+    if shift := wanted["utc_offset_minutes"] - current["utc_offset_minutes"]:
+        noticed.append(f"In {wanted['name']}, publications and deadlines come {abs(shift)} minutes "
+                       f"{'earlier' if shift > 0 else 'later'}.")
+    return noticed
+
+
+def lagging_portals(state: State, follows: Callable[[str], bool]) -> list[str]:
+    """Offers the current files to the further portals, and returns those that do not follow in time."""
+    hosts = domains.running_portals(state)
+    if not all(map(follows, hosts)):
+        with contextlib.suppress(Failure):  # The upkeep repeats this, and reports a failure.
+            links.serve(state)
+        say(f"Waiting up to {FOLLOW_TIMEOUT_S} s for the further portals: {', '.join(hosts)}")
+        system.wait_until(lambda: all(map(follows, hosts)), FOLLOW_TIMEOUT_S)
+    return [host for host in hosts if not follows(host)]
+
+
+def publish(state: State, earlier: web.Site) -> None:
+    """The authority may ask any portal for its challenge, so all of them learn a new name first."""
+    wanted = web.Site.chosen(state.answers)
+    is_new_name = wanted.domain not in earlier.names
+    if "certificate" not in state.answers and not wanted.proxy:
+        served = web.Site.installed()
+        if not paths.NGINX_SITE.exists() and earlier.certificate is not None and earlier.certificate.exists():
+            served = earlier
+        names = tuple(dict.fromkeys((*earlier.names, *wanted.names)))
+        web.publish(state, dataclasses.replace(served, domain=names[0], former_domains=names[1:], proxy=""))
+        if is_new_name and (hosts := lagging_portals(state, lambda host: domains.knows_name(host, wanted.domain))):
+            raise Failure(f"the portal at {', '.join(hosts)} does not answer for {wanted.domain} on port 80. Upgrade "
+                          "it, or add the name to its nginx site if you have edited that, and run this command again")
+        certbot.request(state, wanted.names)
+    web.publish(state, wanted)
+    if is_new_name and wanted.certificate is not None:
+        certificate = wanted.certificate
+        for host in lagging_portals(state, lambda host: domains.has_certificate(host, certificate)):
+            say(f"The portal at {host} does not serve the new certificate yet. There: sudo kezek-setup check")
+
+
+def apply(state: State, earlier: web.Site, server: mail.MailServer | None, must_publish: bool) -> None:
+    """The notifier restarts last, so that it links only to a name that is served."""
+    wanted = web.Site.chosen(state.answers)
+    portal.configure(state, wanted.domain, server, changes_domain=wanted.domain != earlier.domain)
+    certbot.use_proxy(portal.outbound_proxy())
+    if must_publish or wanted != earlier:
+        publish(state, earlier)
+    portal.start(state)
+
+
+@contextlib.contextmanager
+def transacting(state: State) -> Iterator[web.Site]:
+    """Yields the site from before the change. Afterwards, the other machines are offered the result."""
+    earlier, had_own_certificate = web.Site.chosen(state.answers), "certificate" in state.answers
+    for guest in state.guests:  # After a rollback, the archive in its mailbox must be written again.
+        guest.content_digest = ""
+    state.save()
+    with transaction.changing():
+        yield earlier
+    wanted = web.Site.chosen(state.answers)
+    if earlier.domain != wanted.domain and earlier.certificate != wanted.certificate and not had_own_certificate:
+        certbot.delete(earlier.domain)
+    with contextlib.suppress(Failure):  # The upkeep repeats this, and reports a failure.
+        links.serve(state)
