@@ -13,6 +13,8 @@
 #include <unistd.h>
 
 #define RATE_LIMIT_MAX 100000000
+/* A witness is reported as silent after a day, which must allow several attempts. */
+#define WITNESS_INTERVAL_MAX_S 21600
 
 /* Bit flags that specify which subcommands accept an option. */
 enum {
@@ -68,6 +70,8 @@ static enum kz_status parse_witness(const struct kz_option *option, const char *
     struct kz_witness_options *witnesses = option->out;
     size_t key_size = strcspn(text, " \t");
     const char *rest = text + key_size + strspn(text + key_size, " \t");
+    size_t url_size = strcspn(rest, " \t");
+    const char *interval = rest + url_size + strspn(rest + url_size, " \t");
     char url[KZ_OPTION_SIZE];
 
     if (*rest == '\0')
@@ -75,11 +79,17 @@ static enum kz_status parse_witness(const struct kz_option *option, const char *
                                 error);
     if (kz_witness_keys_add(&witnesses->keys, text, key_size, error) != KZ_OK)
         return kz_option_prefix_error(option->name, error);
-    if ((size_t)snprintf(url, sizeof url, "%s", rest) >= sizeof url || !normalize_url(url))
+    if ((size_t)snprintf(url, sizeof url, "%.*s", (int)url_size, rest) >= sizeof url ||
+        !normalize_url(url))
         return kz_error_set(
             error, KZ_USAGE,
             "%s: after the key, give a URL such as https://witness.example.kz, not \"%.60s\"",
             option->name, rest);
+    if (*interval != '\0' && !kz_number_parse(interval, strlen(interval), 0, WITNESS_INTERVAL_MAX_S,
+                                              &witnesses->intervals_s[witnesses->keys.count - 1]))
+        return kz_error_set(error, KZ_USAGE,
+                            "%s: the interval after the URL must be 0 to %d seconds, not \"%.60s\"",
+                            option->name, WITNESS_INTERVAL_MAX_S, interval);
     char *last_segment = strrchr(url, '/');
     if (strcmp(last_segment, "/add-checkpoint") == 0) *last_segment = '\0';
     memcpy(witnesses->urls[witnesses->keys.count - 1], url, sizeof url);
@@ -170,9 +180,10 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
         {"--log-origin", TEXT(log_origin), .commands = SERVE, .value_name = "NAME",
          .help = "Permanent name under which witnesses know the ledger, such as kezek.example.kz"},
         {"--witness", parse_witness, &options->witnesses, .flags = KZ_OPTION_REPEATABLE,
-         .commands = SERVE, .value_name = "'VKEY URL'",
-         .help = "Verifier key and URL of a witness that cosigns checkpoints. May be repeated up "
-                 "to 8 times"},
+         .commands = SERVE, .value_name = "'VKEY URL [SECONDS]'",
+         .help = "Verifier key and URL of a witness that cosigns checkpoints, and the shortest "
+                 "interval between submissions to it, at most 21600. May be repeated up to 8 "
+                 "times"},
         {"--outbound-proxy", parse_proxy, options->outbound_proxy, .commands = SERVE | MESSAGES,
          .value_name = "URL",
          .help = "HTTP proxy for witnesses and Web Push, as http://[NAME:PASSWORD@]HOST:PORT. "

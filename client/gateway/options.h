@@ -29,6 +29,7 @@ enum kz_gateway_command {
 struct kz_witness_options {
     struct kz_witness_keys keys;
     char urls[KZ_WITNESSES_MAX][KZ_OPTION_SIZE]; /* They have no trailing slash. */
+    uint64_t intervals_s[KZ_WITNESSES_MAX];      /* 0 if none was given. */
 };
 
 /* The parsed options. A text option that was not given is an empty string. The table in options.c
@@ -57,7 +58,7 @@ struct kz_gateway_options {
     char log_origin[KZ_OPTION_SIZE];
     struct kz_witness_options witnesses;
     char outbound_proxy[KZ_OPTION_SIZE]; /* It may contain a password, so never log it. */
-    char messages[KZ_OPTION_SIZE]; /* The Unix socket of the notifier process. */
+    char messages[KZ_OPTION_SIZE];       /* The Unix socket of the notifier process. */
     char addresses[KZ_OPTION_SIZE];
     char portal[KZ_OPTION_SIZE];
     char program[KZ_OPTION_SIZE];
