@@ -84,9 +84,9 @@ def check_holidays(machine: Machine) -> Finding:
             "public holidays are missing from the calendar",
             f"{len(missing)} public holidays in the next {holidays.HORIZON_DAYS} days count as working days",
             [*(f"{cluster.typed_command()} calendar set {date} --working false" for date in missing),
-             "Also enter Constitution Day, Kurban Ait, and the days off that the government moves."], CHORE_GRACE_S)])
+             "Also enter Kurban Ait, and the days off that a decree moves."], CHORE_GRACE_S)])
     return Finding("ok", f"the fixed public holidays of the next {holidays.HORIZON_DAYS} days are entered; "
-                         "Constitution Day, Kurban Ait and moved days off are not checked")
+                         "Kurban Ait and days off that a decree moves are not checked")
 
 
 def check_deadlines(machine: Machine) -> Finding:

@@ -48,13 +48,13 @@ class Values(unittest.TestCase):
 
 
 class Holidays(unittest.TestCase):
-    def test_coming_holidays_on_weekdays_need_an_accepted_entry(self):
+    def test_coming_holidays_and_their_moved_days_off_need_an_accepted_entry(self):
         scanned = history.History("cluster")
         for date, working, result in (("01-01", "false", "ok"), ("01-07", "true", "ok"), ("03-08", "false", "invalid")):
             scanned.add(f'{{"type":"calendar","date":"2027-{date}","working":{working},"result":"{result}"}}'.encode())
         scanned.add(b'{"type":"kindergarten","name":"calendar","result":"ok"}')
         self.assertEqual(list(map(str, holidays.missing(scanned.calendar, datetime.date(2026, 12, 26)))),
-                         ["2027-03-08", "2027-03-22", "2027-03-23"])
+                         ["2027-01-04", "2027-03-08", "2027-03-15", "2027-03-22", "2027-03-23", "2027-03-24"])
 
 
 if __name__ == "__main__":

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { test } from "node:test";
+import { holiday as names } from "words/calendar";
 
 import { type Calendar, datesFrom, isWeekend, planOf, planOfPeriod } from "./days";
 import { forgottenHolidays, holidaysBetween } from "./holidays";
@@ -18,12 +20,20 @@ test("a holiday on a weekend gives the next free weekday, but a religious day of
   assert.match(daysOf(2029), /^01-01 01-02 03-08 /);
 });
 
-test("the warning names the holidays of the next three months, in months without a day off", () => {
+test("the warning names each holiday of the next three months until it is a day off", () => {
   const forgotten = (calendar: Calendar) => forgottenHolidays(calendar).map(({ date }) => date);
   assert.deepEqual(forgotten(calendarOf([])), ["2026-12-16", "2027-01-01", "2027-01-04", "2027-01-07"]);
   assert.deepEqual(forgotten(calendarOf(["2026-12-16"])), ["2027-01-01", "2027-01-04", "2027-01-07"]);
-  assert.deepEqual(forgotten(calendarOf(["2027-01-01"], ["2026-12-16"])), []);
+  assert.deepEqual(forgotten(calendarOf(["2027-01-01"], ["2026-12-16"])), ["2027-01-04", "2027-01-07"]);
   assert.deepEqual(forgotten(calendarOf([], [], "2027-07-07")), []);
+});
+
+test("kezek-setup asks for the same dates in every kind of year, and each has a name", () => {
+  const program = "from kezek_setup.parts.holidays import days_off\nfor year in range(2026, 2056): print(*days_off(year))";
+  const asked = execFileSync("python3", ["-B", "-c", program], { cwd: "../../ops", encoding: "utf8" }).trim().split(/\s/);
+  const offered = holidaysBetween("2026-01-01", "2055-12-31").filter(({ name }) => name !== "kurban");
+  assert.deepEqual(asked, offered.map(({ date }) => date));
+  assert.ok(offered.every(({ name }) => names[name]));
 });
 
 test("a quarantine takes only working days, and ending it keeps the holidays", () => {

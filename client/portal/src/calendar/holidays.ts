@@ -2,44 +2,26 @@
 /** Kazakhstan's public holidays, which the calendar page offers for confirmation. The ledger knows none by itself.
  *
  * The dates follow the Law "On Holidays in the Republic of Kazakhstan" as amended in 2026. A holiday on a weekend gives
- * the next working day off. The two religious days off of the Labour Code do not. */
+ * the next working day off. The two religious days off of the Labour Code do not. kezek-setup reads the same list. */
+import type { holiday as names } from "words/calendar";
+
+import list from "../../../../ops/kezek_setup/parts/holidays.json";
 import { addDays, dayOf } from "../words/dates";
 import { type Calendar, datesFrom, isWeekend } from "./days";
-
-const FIXED = [
-  ["01-01", "new_year"],
-  ["01-02", "new_year"],
-  ["01-07", "christmas"],
-  ["03-08", "women"],
-  ["03-15", "constitution"],
-  ["03-21", "nauryz"],
-  ["03-22", "nauryz"],
-  ["03-23", "nauryz"],
-  ["05-01", "unity"],
-  ["05-07", "defender"],
-  ["05-09", "victory"],
-  ["07-06", "capital"],
-  ["10-25", "republic"],
-  ["12-16", "independence"],
-] as const;
-
-/** Constitution Day has its present date from this year on. */
-const CONSTITUTION_SINCE = 2027;
-const WARNING_DAYS = 92;
 
 export interface Holiday {
   /** The weekday that is a day off. */
   date: string;
-  name: (typeof FIXED)[number][1] | "kurban";
+  name: keyof typeof names;
   /** The holiday's own date, if that is on a weekend. */
   movedFrom?: string;
 }
 
 function fixedHolidays(year: number): Holiday[] {
-  const inForce = FIXED.filter(([, name]) => name !== "constitution" || year >= CONSTITUTION_SINCE);
-  const all = inForce.map(([day, name]): Holiday => ({ date: `${year}-${day}`, name }));
-  const found = all.filter(({ date }) => !isWeekend(date));
-  for (const holiday of all.filter(({ date, name }) => isWeekend(date) && name !== "christmas")) {
+  const inForce = list.fixed.filter(({ since = year }) => year >= since);
+  const all = inForce.map(({ day, name, moves }) => ({ date: `${year}-${day}`, name: name as Holiday["name"], moves }));
+  const found: Holiday[] = all.filter(({ date }) => !isWeekend(date));
+  for (const holiday of all.filter(({ date, moves }) => isWeekend(date) && moves)) {
     let { date } = holiday;
     while (isWeekend(date) || found.some((other) => other.date === date)) date = addDays(date, 1);
     found.push({ date, name: holiday.name, movedFrom: holiday.date });
@@ -66,9 +48,7 @@ export function holidaysBetween(first: string, last: string): Holiday[] {
   return [...found.values()].filter(({ date }) => date >= first && date <= last).sort((a, b) => a.date.localeCompare(b.date));
 }
 
-/** Returns the fixed holidays of the next three months, in months in which no weekday is a day off. A month that has
- * one is left out, because a decree may have moved its holiday. */
+/** Returns the fixed holidays of the next three months that count as working days. */
 export function forgottenHolidays({ from, days_off }: Calendar): Holiday[] {
-  const entered = new Set(days_off.filter((date) => !isWeekend(date)).map((date) => date.slice(0, 7)));
-  return holidaysBetween(from, addDays(from, WARNING_DAYS)).filter(({ date, name }) => name !== "kurban" && !entered.has(date.slice(0, 7)));
+  return holidaysBetween(from, addDays(from, list.warning_days)).filter(({ date, name }) => name !== "kurban" && !days_off.includes(date));
 }
