@@ -38,10 +38,14 @@ async function enterPeriod(page, first, last, aim) {
 
 test("the staff page warns of missing holidays, and one confirmation enters a year of them for all territories", async () => {
   chief = await openPhone();
+  const showsHint = (language) => chief.getByText(WORDS[language].staff.former_address).waitFor();
+  await inspect(chief, "staff-without-key", "/staff", showsHint);
+  await inspect(chief, "calendar-without-key", "/staff/calendar", showsHint);
   await appoint(chief, 40, "--role", "clerk");
   await goTo(chief, "/en/staff");
   await press(chief, staff.as_administrator);
   await chief.locator("#tasks", { hasText: /16\sDecember, 1\sJanuary/ }).waitFor();
+  assert.equal(await chief.getByText(staff.former_address).count(), 0);
   await inspect(chief, "staff", "/staff");
   await inspect(chief, "calendar-empty", "/staff/calendar");
 

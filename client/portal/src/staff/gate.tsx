@@ -63,6 +63,7 @@ export function Gate({ role, title, children }: GateProps) {
         <>
           <h1>{title}</h1>
           <p role="status">{isRefused ? (session ? staff.other_device : staff.introduce_first) : !problem && network.loading}</p>
+          {isRefused && !session?.actors.length && <p class="note">{staff.former_address}</p>}
           {isRefused && (
             <Button filled href={`/${language}/staff`}>
               {staff.introduce}

@@ -46,6 +46,7 @@ export function Page() {
           {session !== undefined && !isKnown && !link && (
             <>
               <p>{staff.no_password}</p>
+              <p class="note">{staff.former_address}</p>
               <PasteLink />
               <Introduction onChecked={again} />
             </>
