@@ -68,6 +68,22 @@ class Version(unittest.TestCase):
             comparison = subprocess.run(["dpkg", "--compare-versions", f"{older}-2", "lt", f"{newer}-1"])
             self.assertEqual(comparison.returncode, 0, (older, newer))
 
+    @unittest.skipUnless(shutil.which("dpkg-query"), "needs Debian")
+    def test_the_package_records_each_embedded_library_or_is_not_built(self):
+        def record(raft):
+            (self.tree / "build/CMakeCache.txt").write_text(
+                f"KZ_RAFT_LIBRARY:INTERNAL={raft}\nlibxxhash_INCLUDEDIR:INTERNAL=/usr/include\n"
+                "KZ_WASI_LIBC:FILEPATH=/usr/include/stdio.h\n")
+            return self.run_in_tree(ROOT / "ops/debian/embedded-libraries")
+
+        (self.tree / "build").mkdir()
+        (self.tree / "client").symlink_to(ROOT / "client")
+        static, npm = record("/usr/bin/dpkg").splitlines()  # Any packaged file can stand for the library.
+        self.assertRegex(static, r"Static-Built-Using=dpkg \(= \S+\), xxhash \(= \S+\), glibc \(= \S+\)$")
+        self.assertIn("preact (= ", npm)
+        self.assertNotIn("typescript", npm)
+        self.assertRaises(subprocess.CalledProcessError, record, self.tree / "libraft.a")
+
 
 if __name__ == "__main__":
     unittest.main()
