@@ -116,7 +116,7 @@ def restart_the_history(admin: Administrator, visitors: Visitors, new: machines.
     alerts = [text for text in visitors.mails_to(EMAIL) if NAME in text]  # The backup reports the lost machine too.
     demand(len(alerts) == 1 and "CRITICAL" in alerts[0], f"the fork raised these alerts: {alerts}")
     demand("witness restart" in admin.check(new)["witnesses"], "check does not lead to the restart")
-    log = printed_log(admin.answer(new, f"{SHOW} restart", ("Restart the history?", "yes")))
+    log = printed_log(admin.answer(new, f"{SHOW} restart", ("Continue?", "yes")))
     demand(printed_log(admin.type(new, f"{SHOW} restart")) == log, "the history was restarted twice")
     demand(log[1].split("+", 2)[2] == log_key.split("+", 2)[2], "the restart has changed the log key")
     witness.add_log(*log)

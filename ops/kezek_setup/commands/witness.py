@@ -4,14 +4,14 @@ import argparse
 import base64
 import dataclasses
 import re
-import sys
+import stat
 import tempfile
 from pathlib import Path
 
-from kezek_setup.base import paths, system
+from kezek_setup.base import files, paths, system, transaction
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.commands import questions
+from kezek_setup.commands import consent, questions
 from kezek_setup.commands.questions import Invalid
 from kezek_setup.parts import cluster, log_identity, portal, web, witnesses
 from kezek_setup.parts.log_identity import Identity, Witness
@@ -22,11 +22,14 @@ DESCRIPTION = """\
 Without arguments, prints the origin and the log key, which a witness's operator needs, and each
 witness's state. `add` takes the verifier key and the URL that the operator has sent you, and exits
 with 1 until the witness cosigns. `restart` starts a new witnessed history after a restore that lost
-entries. Make these changes on the town's first machine; each one restarts the gateway."""
+entries. Make these changes on the town's first machine; each one restarts the gateway, and is
+undone if the gateway does not become ready."""
 
 WITNESSES_MAX = 8
+INTERVAL_MAX_S = 21600
 RETRY_TIMEOUT_S = 50
-"""The gateway repeats a failed request after at most 40 s."""
+"""The gateway repeats a failed request after at most 40 s, unless the witness has a longer interval."""
+GATEWAY_RESTARTS = "Each gateway restarts, which interrupts its portal briefly."
 LINE_SIZE_MAX = 198
 """The limit for a line of gateway.conf."""
 URL = rf"https?://(?:{questions.HOST_NAME}|\[[0-9a-f:]+\])(?::([0-9]{{1,5}}))?(?:/[\w.~%+=:@/-]*)?"
@@ -40,10 +43,23 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         help="For `add`: the witness's verifier key and URL. For `remove`: its name.")
     add("--log-key", metavar="FILE", help="For the first `add`: your copy of the town's earlier log key.")
     add("--log-origin", metavar="NAME", help="For the first `add`: the origin (default: the town's domain).")
-    add("--yes", action="store_true", help="For `restart`: do not ask for confirmation.")
+    add("--interval", metavar="SECONDS",
+        help=f"For `add`: the shortest time between a gateway's submissions to this witness, at most {INTERVAL_MAX_S}, "
+             "or 0 for no limit (default: unchanged, or 0).")
+    consent.add_option(parser)
 
 
-def parse_witness(text: str) -> Witness:
+def parse_interval(text: str | None, key: str) -> int:
+    """Without TEXT, the witness with this KEY keeps its interval."""
+    if text is None:
+        known = log_identity.known()
+        return next((one.interval_s for one in known.witnesses if one.key == key), 0) if known else 0
+    if not re.fullmatch("[0-9]{1,5}", text) or int(text) > INTERVAL_MAX_S:
+        raise Invalid(f'--interval must be a number of seconds between 0 and {INTERVAL_MAX_S}, not "{text}"')
+    return int(text)
+
+
+def parse_witness(text: str, interval: str | None) -> Witness:
     if len(text.split()) != 2:
         raise Invalid("give the witness's verifier key and its URL, as in: sudo kezek-setup witness add "
                       "'witness.example+1a2b3c4d+BA… https://witness.example'")
@@ -60,7 +76,7 @@ def parse_witness(text: str) -> Witness:
     address = re.fullmatch(URL, url, re.ASCII | re.IGNORECASE)
     if address is None or not url.startswith("http") or not 0 < int(address[1] or 443) < 65536:
         raise Invalid(f'the witness\'s URL must look like https://witness.example/path, not "{url}"')
-    witness = Witness(key, url.rstrip("/").removesuffix("/add-checkpoint"))
+    witness = Witness(key, url.rstrip("/").removesuffix("/add-checkpoint"), parse_interval(interval, key))
     if len(witness.option) > LINE_SIZE_MAX:
         raise Invalid(f"the verifier key and the URL are {len(witness.option) - LINE_SIZE_MAX} characters too long for "
                       f"a line of {paths.GATEWAY_CONFIG}; ask the witness's operator for a shorter name or URL")
@@ -68,7 +84,7 @@ def parse_witness(text: str) -> Witness:
 
 
 def with_witness(identity: Identity, new: Witness) -> Identity:
-    """Adds a witness, or changes the URL of one that is there."""
+    """Adds a witness, or changes the URL and the interval of one that is there."""
     for other in identity.witnesses:
         if other.key != new.key and (other.name == new.name or other.key[-44:] == new.key[-44:]):
             raise Failure(f"the witness {other.key} has the same {'name' if other.name == new.name else 'public key'}. "
@@ -90,19 +106,50 @@ def check_configuration(configuration: str) -> None:
         raise Failure(f"{paths.GATEWAY_CONFIG} is not changed, because the gateway would not start:{complaint}")
 
 
-def apply(state: State, identity: Identity) -> bool:
-    """Writes the identity into gateway.conf. Returns true if the gateway had to be restarted to use it."""
+def require_ready_gateway() -> None:
+    """A gateway that is stopped may work after the change, but one that runs and is not ready would not."""
+    if not system.wait_until(lambda: portal.status_page("/readyz")[0] in (0, 200), portal.STALL_TIMEOUT_S):
+        raise Failure(f"nothing was changed, because the gateway is not ready: {portal.status_page('/readyz')[1]}. "
+                      "`sudo kezek-setup check` says what to do")
+
+
+def provide_key(state: State, known: Identity | None, identity: Identity, key: cluster.Key | None) -> None:
+    if key is not None:
+        log_identity.install_key(state, identity.key_path, key)
+    elif known is None and not identity.key_path.exists():
+        say(f"Generating a new log key, {identity.key_path}, for the origin {identity.origin}")
+    log_identity.ensure_key(state, known or dataclasses.replace(identity, witnesses=()))
+
+
+def apply(known: Identity | None, identity: Identity, key: cluster.Key | None = None) -> bool:
+    """Replaces the KNOWN identity in one transaction. Returns true if the gateway had to be restarted.
+
+    The lock is taken only now, so that an unanswered question does not block the upkeep.
+    """
     path = paths.GATEWAY_CONFIG
-    current = path.read_text(errors="replace")
-    wanted = log_identity.with_identity(current, identity)
-    check_configuration(wanted)
-    if wanted != current and not state.may_replace(path):
-        state.expect_change(path)
-        proposal = state.propose(path, wanted.encode(errors="replace"))
-        raise Failure(f"keeping {path}, because you have edited it. {proposal} is your file with the new lines. "
-                      f"Install it, and run this command again:\n\n  sudo cp {proposal} {path}")
-    if wanted != current:
-        state.write_configuration(path, wanted.encode())
+    with locked() as state:
+        if log_identity.known() != known:
+            raise Failure(f"{path} has changed meanwhile; run this command again")
+        with transaction.changing():
+            provide_key(state, known, identity, key)
+            current = path.read_text(errors="replace")
+            wanted = log_identity.with_identity(current, identity)
+            check_configuration(wanted)
+            if wanted == current:
+                return put_into_effect(state, identity)
+            if state.may_replace(path):
+                state.write_configuration(path, wanted.encode(), stat.S_IMODE(path.stat().st_mode),
+                                          files.owner_of(path))
+                return put_into_effect(state, identity)
+            state.expect_change(path)
+            proposal = state.propose(path, wanted.encode(errors="replace"))
+    # The transaction is committed, because the proposal needs the log key.
+    raise Failure(f"keeping {path}, because you have edited it. {proposal} is your file with the new lines. "
+                  f"Install it, and run this command again:\n\n  sudo cp {proposal} {path}")
+
+
+def put_into_effect(state: State, identity: Identity) -> bool:
+    path = paths.GATEWAY_CONFIG
     log_identity.remember()
     try:
         witnesses.fetch(identity)
@@ -131,25 +178,30 @@ def refuse_other_identity(identity: Identity, origin: str, key: cluster.Key | No
                       "--log-origin and --log-key can change those only after you have removed all witnesses")
 
 
-def add_witness(state: State, witness: Witness, origin: str | None, key: cluster.Key | None) -> tuple[Identity, bool]:
-    """Returns the new identity, and whether the gateway was restarted."""
+def consequences_of_adding(witness: Witness) -> list[str]:
+    lines = [f"Families will see {witness.name} among the witnesses. {GATEWAY_RESTARTS}"]
+    if witness.interval_s:
+        lines.append(f"A new proof can take {witness.interval_s} s to show any witness's cosignature. Gateways of "
+                     "release 0.2 do not submit to a witness that has an interval.")
+    return lines
+
+
+def add_witness(witness: Witness, origin: str | None, key: cluster.Key | None, is_confirmed: bool) -> int:
     known = log_identity.known()
     earlier = known or initial_identity(origin)
     refuse_other_identity(earlier, origin or earlier.origin, key)
     identity = with_witness(dataclasses.replace(earlier, origin=origin or earlier.origin), witness)
-    if key is not None:
-        log_identity.install_key(state, identity.key_path, key)
-    elif known is None and not identity.key_path.exists():
-        say(f"Generating a new log key, {identity.key_path}, for the origin {identity.origin}")
-    log_identity.ensure_key(state, earlier)
-    return identity, apply(state, identity)
+    if identity != known:
+        require_ready_gateway()
+        consent.require(consequences_of_adding(witness), is_confirmed, is_released=True)
+    return report_addition(identity, witness, apply(known, identity, key))
 
 
 def report_addition(identity: Identity, witness: Witness, has_restarted: bool) -> int:
     def status_now() -> witnesses.Status:
         return next(status for status in witnesses.await_responses(identity) if status.key == witness.key)
 
-    if not has_restarted and status_now().state != "cosigned":
+    if not has_restarted and witness.interval_s < RETRY_TIMEOUT_S and status_now().state != "cosigned":
         say(f"{witness.name} is already added. Waiting up to {RETRY_TIMEOUT_S} s for the gateway's next attempt")
         system.wait_until(lambda: status_now().state == "cosigned", RETRY_TIMEOUT_S)
     status = status_now()
@@ -166,10 +218,14 @@ def require_identity() -> Identity:
     return identity
 
 
-def remove_witness(state: State, name: str) -> int:
+def remove_witness(name: str, is_confirmed: bool) -> int:
     identity = require_identity()
     kept = tuple(witness for witness in identity.witnesses if name not in (witness.name, witness.key))
-    apply(state, dataclasses.replace(identity, witnesses=kept))
+    if kept != identity.witnesses:
+        require_ready_gateway()
+        consent.require([f"Families will no longer see {name} among the witnesses, and the checks of auditors who "
+                         "require it will fail.", GATEWAY_RESTARTS], is_confirmed, is_released=True)
+    apply(identity, dataclasses.replace(identity, witnesses=kept))
     if kept == identity.witnesses:
         say(f"{name} is not a witness of this town, which has: {', '.join(one.name for one in kept) or 'none'}.")
     else:
@@ -188,15 +244,14 @@ def confirm_restart(identity: Identity, kept: int, is_confirmed: bool) -> Identi
     if not log_identity.is_valid_name(restarted.origin):
         raise Failure(f"the origin {restarted.origin} would be longer than 100 characters. Set a shorter `log-origin` "
                       f"that ends with /restart-{kept} in {paths.GATEWAY_CONFIG}, and run this command again")
-    say(f"The last restore kept the entries up to {kept}. This ledger is refused by {', '.join(forks)}.\n"
-        f"A restart gives up the later entries for good, so first look for a newer copy of the ledger.\n"
-        f"The origin becomes {restarted.origin}, and the portal tells everybody that the history was\n"
-        f"restarted from entry {kept + 1}. No witness cosigns until its operator adds the new origin, and the\n"
-        "witnesses keep the old history's last checkpoint. Auditors must change their cluster files.\n")
-    if not is_confirmed and not sys.stdin.isatty():
-        raise Invalid("missing: --yes. On a terminal, this command asks for confirmation")
-    if not is_confirmed and questions.ask("Restart the history? Type yes or no", str.lower) != "yes":
-        raise Failure("the history is not restarted")
+    require_ready_gateway()
+    say(f"The last restore kept the entries up to {kept}. This ledger is refused by {', '.join(forks)}.")
+    consent.require([
+        "A restart gives up the later entries for good, so first look for a newer copy of the ledger.",
+        f"The origin becomes {restarted.origin}, and the portal tells everybody that the history was restarted from "
+        f"entry {kept + 1}.",
+        "No witness cosigns until its operator adds the new origin, and the witnesses keep the old history's last "
+        "checkpoint. Auditors must change their cluster files.", GATEWAY_RESTARTS], is_confirmed)
     return restarted
 
 
@@ -217,11 +272,7 @@ def restart_history(is_confirmed: bool) -> int:
                       f"fork, follow {paths.MANUAL}/witnesses.md#when-a-witness-refuses")
     is_done = is_restarted(identity, kept)
     restarted = identity if is_done else confirm_restart(identity, kept, is_confirmed)
-    # The lock is taken only now, so that an unanswered question does not block the upkeep.
-    with locked() as state:
-        if log_identity.known() != identity:
-            raise Failure(f"{paths.GATEWAY_CONFIG} has changed meanwhile; run this command again")
-        apply(state, restarted)
+    apply(identity, restarted)
     say(f"The history {'was already' if is_done else 'is'} restarted from entry {kept + 1}.\n\n"
         "Ask each witness's operator to add this log, and to keep the old one:\n"
         + "\n".join(witnesses.registration(restarted))
@@ -251,8 +302,10 @@ def check_usage(arguments: argparse.Namespace) -> None:
     action, origin = arguments.action, arguments.log_origin
     if action != "add" and (arguments.log_key is not None or origin is not None):
         raise Invalid("--log-key and --log-origin apply only to `witness add`")
-    if action != "restart" and arguments.yes:
-        raise Invalid("--yes applies only to `witness restart`")
+    if action != "add" and arguments.interval is not None:
+        raise Invalid("--interval applies only to `witness add`")
+    if action is None and arguments.yes:
+        raise Invalid("--yes applies only to `witness add`, `remove` and `restart`")
     if action == "remove" and len(arguments.words) != 1:
         raise Invalid("give the name of one witness; `sudo kezek-setup witness` lists them")
     if action == "restart" and arguments.words:
@@ -263,7 +316,10 @@ def check_usage(arguments: argparse.Namespace) -> None:
 
 def run(arguments: argparse.Namespace) -> int:
     check_usage(arguments)
-    witness = parse_witness(" ".join(arguments.words)) if arguments.action == "add" else None
+    if arguments.action is not None and paths.UNDO_LOG.exists():
+        with locked():  # A change must end or be undone before the next one is planned.
+            pass
+    witness = parse_witness(" ".join(arguments.words), arguments.interval) if arguments.action == "add" else None
     key = None if arguments.log_key is None else cluster.Key.read(Path(questions.parse_file(arguments.log_key)))
     if not paths.GATEWAY_CONFIG.exists():
         raise Failure(f"this machine has no {paths.GATEWAY_CONFIG}; run this command on the town's first machine")
@@ -273,8 +329,6 @@ def run(arguments: argparse.Namespace) -> int:
         raise Failure("this gateway gets its witnesses from the town's first machine; run this command there")
     if arguments.action == "restart":
         return restart_history(arguments.yes)
-    with locked() as state:
-        if witness is None:
-            return remove_witness(state, arguments.words[0])
-        identity, has_restarted = add_witness(state, witness, arguments.log_origin, key)
-    return report_addition(identity, witness, has_restarted)
+    if witness is None:
+        return remove_witness(arguments.words[0], arguments.yes)
+    return add_witness(witness, arguments.log_origin, key, arguments.yes)

@@ -13,6 +13,14 @@ CONTACTS = paths.CONFIG / "contacts.json"
 POPULATION_PROGRAM = paths.CONFIG / "population-program"
 
 
+def describe_log(identity: log_identity.Identity) -> Parcel:
+    """An older gateway reads only "options". It cannot keep to an interval, so it gets no witness that has one."""
+    complete = dataclasses.replace(identity, key_path=paths.LOG_KEY)
+    unlimited = tuple(witness for witness in identity.witnesses if not witness.interval_s)
+    return {"options": dataclasses.replace(complete, witnesses=unlimited).options,
+            "options_with_intervals": complete.options, "key": identity.read_key().pem.decode()}
+
+
 def describe() -> Parcel:
     """On the first machine, returns what a further gateway needs."""
     site, options = web.Site.installed(), files.read_options(paths.GATEWAY_CONFIG)
@@ -23,16 +31,15 @@ def describe() -> Parcel:
     population = {name: value for name, value in options.items() if name.startswith("population-")}
     program = Path(population["population-program"]).read_bytes() if "population-program" in population else b""
     identity = log_identity.configured()
-    log = identity and {"options": dataclasses.replace(identity, key_path=paths.LOG_KEY).options,
-                        "key": identity.read_key().pem.decode()}
     configuration = files.change_options(log_identity.without_identity(paths.GATEWAY_CONFIG.read_text()), {
         **portal.standard_paths(paths.GATEWAY_CONFIG), "messages": None, "listen": portal.LISTEN,
-        **dict.fromkeys(population),
+        **dict.fromkeys(population), "outbound-proxy": None,
         "contacts": str(CONTACTS) if "contacts" in options else None})
     return {"configuration": configuration, "pseudonym_keys": portal.trusted_pseudonym_keys().decode(),
             "contacts": Path(options["contacts"]).read_bytes().hex() if "contacts" in options else "",
-            "population": {"options": population, "program": program.hex()} if program else None, "log": log,
-            "domain": site.domain, "proxy": site.proxy,
+            "population": {"options": population, "program": program.hex()} if program else None,
+            "log": identity and describe_log(identity), "outbound_proxy": options.get("outbound-proxy"),
+            "domain": site.domain, "former_domains": list(site.former_domains), "proxy": site.proxy,
             "certificate": site.certificate.read_text() if site.certificate else "",
             "certificate_key": site.key.read_text() if site.key else ""}
 
@@ -62,11 +69,14 @@ def apply(state: State, parcel: Parcel, is_joining: bool = False) -> None:
     files.write(paths.PSEUDONYM_KEYS, parcel["pseudonym_keys"].encode(), owner=portal.PSEUDONYMS)
     if parcel["contacts"]:
         state.write_configuration(CONTACTS, bytes.fromhex(parcel["contacts"]))
-    configuration = files.change_options(parcel["configuration"], install_population_program(state, parcel))
+    proxy = parcel.get("outbound_proxy")
+    configuration = files.change_options(parcel["configuration"],
+                                         {**install_population_program(state, parcel), "outbound-proxy": proxy})
     if log := parcel.get("log"):
         state.write_configuration(paths.LOG_KEY, log["key"].encode(), 0o600, portal.GATEWAY)
-        configuration += log["options"]
-    state.write_configuration(paths.GATEWAY_CONFIG, configuration.encode())
+        configuration += log.get("options_with_intervals", log["options"])
+    mode, owner = (0o640, f"root:{portal.GATEWAY}") if proxy and "@" in proxy else (0o644, None)
+    state.write_configuration(paths.GATEWAY_CONFIG, configuration.encode(), mode, owner)
     with state.applying(CONTACTS) as has_new_contacts:
         if is_joining or {str(paths.GATEWAY_CONFIG), str(paths.LOG_KEY)} & set(state.unapplied):
             portal.start(state, restart=True)
@@ -75,6 +85,7 @@ def apply(state: State, parcel: Parcel, is_joining: bool = False) -> None:
 
     site = (web.Site(parcel["domain"], proxy=parcel["proxy"]) if parcel["proxy"] else
             web.install_certificate_copy(state, parcel["domain"], parcel["certificate"], parcel["certificate_key"]))
+    site = dataclasses.replace(site, former_domains=tuple(parcel.get("former_domains", ())))
     if is_joining:
         web.publish(state, site)
     else:

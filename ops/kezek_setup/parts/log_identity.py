@@ -35,6 +35,11 @@ def verifier_key(name: str, key_type: int, public_key: bytes) -> str:
 class Witness:
     key: str  # Its verifier key.
     url: str
+    interval_s: int = 0  # The shortest time between a gateway's submissions, or 0 for no limit of its own.
+
+    @staticmethod
+    def of(key: str, url: str, interval: str = "") -> "Witness":
+        return Witness(key, url, int(interval) if interval.isdecimal() else 0)
 
     @property
     def name(self) -> str:
@@ -42,7 +47,7 @@ class Witness:
 
     @property
     def option(self) -> str:
-        return f"witness = {self.key} {self.url}"
+        return f"witness = {self.key} {self.url}" + (f" {self.interval_s}" if self.interval_s else "")
 
 
 @dataclass(frozen=True)
@@ -58,7 +63,7 @@ class Identity:
             return None
         values = [files.parse_options(line).get("witness", "").split() for line in configuration.splitlines()]
         return Identity(Path(options["log-key"]), options["log-origin"].split()[0],
-                        tuple(Witness(words[0], words[1]) for words in values if len(words) > 1))
+                        tuple(Witness.of(*words[:3]) for words in values if len(words) > 1))
 
     @property
     def options(self) -> str:

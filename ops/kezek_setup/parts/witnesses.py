@@ -11,6 +11,7 @@ from kezek_setup.parts.log_identity import Identity
 
 RESPONSE_TIMEOUT_S = 30
 """The time for the gateway's first checkpoint, and for one request to a witness that hangs."""
+PROXY_ADVICE = "If your network needs a proxy, on the first machine: sudo kezek-setup town --outbound-proxy URL"
 
 SUMMARIES = {
     "waiting": "has not been asked yet",
@@ -93,20 +94,26 @@ def registration(identity: Identity) -> list[str]:
 
 
 def advice(identity: Identity, status: Status) -> list[str]:
-    url = next(witness.url for witness in identity.witnesses if witness.key == status.key)
+    witness = next(witness for witness in identity.witnesses if witness.key == status.key)
+    url = witness.url
     register = [f"Ask its operator to add this log, as {paths.MANUAL}/run-a-witness.md describes:",
                 *registration(identity), "The gateway keeps trying, and needs no further command."]
-    return {
+    lines = {
         "unknown_log": [*register, f"If the witness has this log already, check its URL, {url}."],
         "unknown_key": [*register, f"If the town had another log key before, see {paths.MANUAL}/keys.md#the-log-key."],
         "unreachable": [f"Ask its operator whether it is running at {url}, and let this machine connect to it.",
+                        PROXY_ADVICE,
                         f"If it is gone for good: sudo kezek-setup witness remove {status.name}"],
         "invalid": [f"Ask its operator to confirm the verifier key {status.key} and the URL {url}."],
-        "ahead": ["This passes within a minute, unless the ledger has lost entries. Run `sudo kezek-setup witness` "
-                  "again then."],
+        "ahead": ["This passes with the next attempt, unless the ledger has lost entries. Run "
+                  "`sudo kezek-setup witness` again then."],
         "fork": ["If a restore has lost entries: sudo kezek-setup witness restart",
                  f"Otherwise change nothing, and follow {paths.MANUAL}/witnesses.md#when-a-witness-refuses."],
     }.get(status.state, [f"sudo journalctl -e -u {portal.GATEWAY}"] if status.is_silent else [])
+    if lines and witness.interval_s:
+        lines.append(f"Attempts are {witness.interval_s} s apart. For one now, unless the witness asked for a pause: "
+                     f"sudo systemctl restart {portal.GATEWAY}")
+    return lines
 
 
 def show(identity: Identity, statuses: list[Status]) -> None:

@@ -6,11 +6,12 @@ import io
 import json
 import sys
 import unittest
+from unittest import mock
 
 import sandbox
 from kezek_setup import main
 from kezek_setup.backup import archive, town_files
-from kezek_setup.base import paths, system
+from kezek_setup.base import files, paths, system, transaction
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
 from kezek_setup.checks import delivery, survey
@@ -36,6 +37,7 @@ class Town(sandbox.Sandbox):
         self.start_count = 0
         self.patch(portal, "status_page", self.status_page)
         self.patch(system, "start_service", self.start_service)
+        self.patch(system, "is_enabled", lambda unit: False)
         self.patch(witness, "check_configuration", lambda text: None)
         self.patch(witness, "RETRY_TIMEOUT_S", 0)
         self.patch(sys, "stdin", io.StringIO())
@@ -142,6 +144,50 @@ class Commands(Town):
             self.assertIn(message, self.type("remove", "one")[1])
         self.assertEqual((self.start_count, len(self.running["witnesses"])), (5, 1))
 
+    def test_an_interval_is_kept_until_another_is_given(self) -> None:
+        for options, ending in (["--interval", "3600"], " 3600"), ([], " 3600"), (["--interval", "0"], ""):
+            self.type("add", ONE, *options)
+            portal.configure(State.load(), "a.kz", None)
+            self.assertIn(f"witness = {ONE}{ending}\n", paths.GATEWAY_CONFIG.read_text())
+        for text in "1h", "-1", "21601", "", "²":
+            self.refuse("between 0 and 21600", "add", ONE, f"--interval={text}")
+        self.refuse("applies only", "remove", "one", "--interval", "5")
+
+    def test_a_change_whose_gateway_does_not_start_is_undone_and_can_be_repeated(self) -> None:
+        self.make_earlier_town()
+        self.history.append({"cluster": "old", "until": 50})
+        self.states["one"] = {"state": "fork"}
+        for words in ["add", ONE], ["restart", "--yes"], ["remove", "one"]:
+            before = log_identity.known(), State.load()
+            with mock.patch.object(portal, "start", side_effect=Failure("it does not start")):
+                self.refuse("as it was before", *words)
+            self.assertEqual((log_identity.known(), State.load()), before)
+            self.type(*words)
+            self.assertNotEqual(log_identity.known(), before[0])
+
+    def test_a_change_that_was_killed_is_completed_by_repeating_it(self) -> None:
+        with mock.patch.object(portal, "start", side_effect=SystemExit), mock.patch.object(transaction, "roll_back"):
+            self.assertRaises(SystemExit, self.type, "add", ONE)
+        self.assertEqual(self.type("add", ONE)[0], 0)
+
+    def test_a_change_needs_a_ready_gateway(self) -> None:
+        self.patch(portal, "STALL_TIMEOUT_S", 0)
+        self.patch(portal, "status_page", lambda path: (503, "no leader"))
+        self.refuse("nothing was changed, because the gateway is not ready: no leader", "add", ONE)
+
+    def test_a_terminal_is_asked_only_about_a_real_change(self) -> None:
+        self.patch(sys.stdin, "isatty", lambda: True)
+        self.patch(questions, "ask", lambda question, parse: "n")
+        for words in ["add", ONE], ["remove", "one"]:
+            self.refuse("nothing was changed", *words)
+            self.assertEqual([self.type(*words, "--yes")[0], self.type(*words)[0]], [0, 0])
+
+    def test_a_change_during_the_question_is_not_overwritten(self) -> None:
+        self.patch(sys.stdin, "isatty", lambda: True)
+        self.patch(questions, "ask", lambda question, parse: self.type("add", TWO, "--yes") and "y")
+        self.assertRaisesRegex(Failure, "changed meanwhile", self.type, "add", ONE)
+        self.assertEqual([one.name for one in log_identity.known().witnesses], ["two"])
+
     def test_a_witness_that_does_not_cosign_is_told_what_to_add(self) -> None:
         for state in "unknown_log", "unknown_key", "unreachable":
             self.states["one"] = {"state": state, "size": 0, "time": None}
@@ -167,7 +213,9 @@ class Commands(Town):
         self.refuse("at most 8", "add", f"{witness_key('w9', 9)} https://a.kz")
 
     def test_an_edited_file_is_kept_and_still_counts_as_edited_with_the_new_lines(self) -> None:
+        self.make_earlier_town()
         paths.GATEWAY_CONFIG.write_text(paths.GATEWAY_CONFIG.read_text() + "open-entries = yes")
+        self.assertRaisesRegex(Failure, "you have edited it", self.type, "add", ONE)  # This generates the log key.
         self.refuse("you have edited it", "add", ONE)
         paths.GATEWAY_CONFIG.write_bytes((paths.SETUP / "gateway.conf.proposed").read_bytes())
         self.assertEqual(self.type("add", ONE)[0], 0)
@@ -186,8 +234,8 @@ class Commands(Town):
         self.history += [{"cluster": "oldest", "until": 20}, {"cluster": "old", "until": 50}]
         self.refuse("missing: --yes", "restart")
         self.patch(sys.stdin, "isatty", lambda: True)
-        self.patch(questions, "ask", lambda question, parse: "no")
-        self.refuse("not restarted", "restart")
+        self.patch(questions, "ask", lambda question, parse: "n")
+        self.refuse("nothing was changed", "restart")
         self.states["one"] = {"state": "unreachable"}
         self.refuse("no witness reports a fork", "restart", "--yes")
         self.states["one"] = {"state": "fork"}
@@ -285,6 +333,29 @@ class Copies(Town):
             further_gateway.apply(State.load(), parcel)
             seen.append((len(self.running["witnesses"]), paths.LOG_KEY.read_bytes() == self.key, self.start_count))
         self.assertEqual(seen, [(1, True, 1), (2, True, 2), (2, True, 2), (2, False, 3)])
+
+    def test_only_a_newer_gateway_gets_intervals_former_names_and_the_proxy_whose_login_stays_private(self) -> None:
+        proxy = "outbound-proxy = http://name:secret@proxy.test:3128\n"
+        State.load().write_configuration(paths.GATEWAY_CONFIG, (proxy + paths.GATEWAY_CONFIG.read_text()).encode(),
+                                         0o640)
+        self.type("add", TWO, "--interval", "600")
+        self.assertEqual(paths.GATEWAY_CONFIG.stat().st_mode & 0o777, 0o640)
+        self.patch(web.Site, "installed", lambda: web.Site("b.kz", proxy="10.0.0.9/32", former_domains=("a.kz",)))
+        parcel = json.loads(json.dumps(further_gateway.describe()))
+        self.assertNotRegex(parcel["configuration"] + parcel["log"]["options"], "outbound-proxy|two.kz")
+        self.move_to_new_machine()
+        refresh = self.patch(web, "refresh", mock.Mock())
+        owner_ids = self.patch(files, "owner_ids", mock.Mock(return_value=(-1, -1)))
+        further_gateway.apply(State.load(), parcel)
+        self.assertEqual([one.interval_s for one in self.running["witnesses"]], [0, 600])
+        self.assertIn(proxy, paths.GATEWAY_CONFIG.read_text())
+        self.assertEqual(paths.GATEWAY_CONFIG.stat().st_mode & 0o777, 0o640)
+        owner_ids.assert_any_call("root:kezek-gateway")
+        self.assertEqual(refresh.call_args.args[1], web.Site.installed())
+
+        del parcel["outbound_proxy"], parcel["former_domains"], parcel["log"]["options_with_intervals"]
+        further_gateway.apply(State.load(), parcel)  # An older first machine sends this.
+        self.assertEqual(len(self.running["witnesses"]), 1)
 
 
 class Alerts(Town):
