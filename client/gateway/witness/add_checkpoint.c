@@ -55,7 +55,13 @@ static void on_done(void *data, CURL *easy, CURLcode code, long status)
         .body = pending->response,
         .body_size = pending->response_size,
     };
+    curl_off_t retry_after_s = 0;
+    long tunnel_status = 0;
 
+    (void)curl_easy_getinfo(easy, CURLINFO_HTTP_CONNECTCODE, &tunnel_status);
+    if (tunnel_status >= 300) response.failure = "the outbound proxy refused the connection";
+    (void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after_s);
+    response.retry_after_s = retry_after_s;
     curl_easy_cleanup(easy);
     curl_slist_free_all(pending->headers);
     pending->done(pending->data, &response);
@@ -81,7 +87,7 @@ void kz_add_checkpoint_send(struct kz_transfers *transfers, const struct kz_add_
 
     (void)curl_easy_setopt(easy, CURLOPT_URL, &url[0]);
     (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-    (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
+    kz_transfers_set_proxy(easy, request->proxy);
     (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, pending->headers);
     (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDS, &pending->request[0]);
     (void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_bytes);

@@ -10,7 +10,8 @@
 #define KZ_HASH_LINES_SIZE (KZ_PROOF_HASHES_MAX * 45 + 1)
 
 struct kz_add_checkpoint {
-    const char *url; /* The witness's URL, without "/add-checkpoint". */
+    const char *url;   /* The witness's URL, without "/add-checkpoint". */
+    const char *proxy; /* The URL of the outbound proxy, or "". */
     uint64_t old_size;
     const struct kz_proof *proof;
     const char *note;
@@ -18,7 +19,7 @@ struct kz_add_checkpoint {
 };
 
 /* Receives a response, which is valid only during the call. Only its members `old_size`, `status`,
- * `failure`, `body` and `body_size` are set. */
+ * `failure`, `body`, `body_size` and `retry_after_s` are set. */
 typedef void kz_add_checkpoint_callback(void *data, struct kz_witness_response *response);
 
 /* Sends a copy of REQUEST, and calls DONE exactly once, after this function has returned. Redirects

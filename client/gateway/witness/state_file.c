@@ -19,11 +19,14 @@ size_t kz_witness_state_file_format(const struct kz_witness *witnesses, unsigned
     char *end = stpcpy(out, FIRST_LINE);
 
     KZ_ASSERT(count <= KZ_WITNESSES_MAX && strlen(note) < KZ_WITNESSED_NOTE_SIZE);
-    for (const struct kz_witness *witness = witnesses; witness < witnesses + count; witness++)
-        end += sprintf(end, "%s %" PRId64 " %" PRIu64 " %" PRId64 " %d\n",
+    for (const struct kz_witness *witness = witnesses; witness < witnesses + count; witness++) {
+        end += sprintf(end, "%s %" PRId64 " %" PRIu64 " %" PRId64 " %d",
                        kz_hex_write(witness->key.key, KZ_KEY_SIZE, key), witness->silent_since_s,
                        witness->cosigned_size, witness->cosigned_time_s,
                        witness->state == KZ_WITNESS_FORK);
+        if (witness->retry_time_s > 0) end += sprintf(end, " %" PRId64, witness->retry_time_s);
+        end = stpcpy(end, "\n");
+    }
     return (size_t)(end + sprintf(end, "\n%s", note) - out);
 }
 
@@ -51,6 +54,8 @@ static void read_witness(struct kz_proof_reader *reader, struct kz_witness *witn
     witness->cosigned_time_s = (int64_t)read_field(reader, TIME_MAX_S);
     witness->reported_size = witness->cosigned_size;
     if (read_field(reader, 1) == 1) kz_witness_set_fork(witness);
+    if (kz_proof_reader_starts_with(reader, " "))
+        witness->retry_time_s = (int64_t)read_field(reader, TIME_MAX_S);
     kz_proof_reader_skip(reader, "\n");
 }
 

@@ -34,6 +34,7 @@ struct witness_peer {
 
 struct witness_round {
     struct kz_published_note note; /* Its text has only the log's signature. */
+    bool may_publish;
     unsigned pending_count;
     uint64_t deadline_ms;
     uint64_t next_ms; /* The earliest start of the next round. */
@@ -55,6 +56,7 @@ struct kz_submitter {
     struct kz_mirror *mirror;
     struct kezek_client *client;
     struct kz_transfers *transfers;
+    const char *proxy;
     struct kz_key *log_key;
     struct kz_verifier_key verifier;
     unsigned count;
@@ -227,6 +229,7 @@ static void publish(struct kz_submitter *submitter)
 {
     const struct kz_published_note *note = &submitter->round.note;
 
+    if (!submitter->round.may_publish) return;
     if (note->checkpoint.count == 0 && submitter->published.checkpoint.count > 0) return;
     submitter->published = *note;
     sign(submitter, &submitter->published);
@@ -245,6 +248,7 @@ static void send_request(struct witness_peer *peer)
     struct kz_error error;
     const struct kz_add_checkpoint request = {
         .url = peer->url,
+        .proxy = submitter->proxy,
         .old_size = kz_witness_old_size(peer->witness, size),
         .proof = &proof,
         .note = round->note.text,
@@ -331,10 +335,14 @@ static void begin_round_if_due(struct kz_submitter *submitter, uint64_t now_ms)
     if (round->pending_count > 0 || now_ms < round->next_ms || verified == NULL) return;
     bool is_published = published->size == verified->checkpoint.at &&
                         memcmp(published->root, verified->checkpoint.root, KZ_LEAF_HASH_SIZE) == 0;
+    uint64_t joint_ms = kz_witnesses_joint_round_ms(submitter->witnesses, submitter->count);
+    round->may_publish = now_ms >= joint_ms || is_published || published->count == 0;
     for (unsigned i = 0; i < submitter->count; i++) {
         const struct kz_witness *witness = &submitter->witnesses[i];
-        bool has_cosigned = is_published && index_of(published, witness) < published->count;
-        if (kz_witness_is_due(witness, has_cosigned, now_ms)) due |= 1U << i;
+        bool has_cosigned = round->may_publish
+                                ? is_published && index_of(published, witness) < published->count
+                                : witness->cosigned_size == verified->checkpoint.at;
+        if (kz_witness_is_due(witness, has_cosigned, now_ms, joint_ms)) due |= 1U << i;
     }
     if (due == 0 && (is_published || published->count > 0)) return;
 
@@ -344,7 +352,9 @@ static void begin_round_if_due(struct kz_submitter *submitter, uint64_t now_ms)
     round->next_ms = now_ms + ROUND_INTERVAL_MS;
     for (unsigned i = 0; i < submitter->count; i++) {
         submitter->peers[i].request_count = 0;
-        if ((due >> i & 1) != 0) send_request(&submitter->peers[i]);
+        if ((due >> i & 1) == 0) continue;
+        kz_witness_begin_interval(&submitter->witnesses[i], now_ms);
+        send_request(&submitter->peers[i]);
     }
 }
 
@@ -371,13 +381,16 @@ struct kz_submitter *kz_submitter_open(uv_loop_t *loop, const struct kz_gateway_
     submitter->mirror = mirror;
     submitter->client = client;
     submitter->transfers = kz_transfers_create(loop);
+    submitter->proxy = options->outbound_proxy;
     submitter->log_key = log_key;
     kz_verifier_key_init(&submitter->verifier, options->log_origin, KZ_KEY_TYPE_NOTE,
                          kz_key_public(log_key));
     submitter->count = options->witnesses.keys.count;
     for (unsigned i = 0; i < submitter->count; i++) {
-        submitter->witnesses[i] = (struct kz_witness){.key = options->witnesses.keys.keys[i],
-                                                      .silent_since_s = time(NULL)};
+        submitter->witnesses[i] =
+            (struct kz_witness){.key = options->witnesses.keys.keys[i],
+                                .silent_since_s = time(NULL),
+                                .interval_ms = 1000 * options->witnesses.intervals_s[i]};
         submitter->peers[i] = (struct witness_peer){.submitter = submitter,
                                                     .witness = &submitter->witnesses[i],
                                                     .url = options->witnesses.urls[i]};
@@ -391,6 +404,9 @@ struct kz_submitter *kz_submitter_open(uv_loop_t *loop, const struct kz_gateway_
 
     (void)uv_timer_init(loop, &submitter->timer);
     submitter->timer.data = submitter;
+    uv_update_time(loop); /* Opening the mirror may have taken long. */
+    for (unsigned i = 0; i < submitter->count; i++)
+        kz_witness_resume(&submitter->witnesses[i], now_of(submitter));
     (void)uv_timer_start(&submitter->timer, on_tick, 0, TICK_MS);
     return submitter;
 }

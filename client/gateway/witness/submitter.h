@@ -4,12 +4,13 @@
  *
  * It works in rounds. A round sends one checkpoint to all witnesses that are due, and ends when
  * they have responded or after 10 seconds. All cosignatures of a round therefore belong to one
- * note.
+ * note. A round is joint unless a working witness has to skip it because of its interval.
  *
  * Invariants:
  * 1. The log key signs only a tree that a quorum of nodes signed, and that the mirror has verified.
  * 2. No command and no response waits for a witness. Each has at most one pending request.
- * 3. A published note that has cosignatures is replaced only by another one that has some.
+ * 3. A published note that has cosignatures is replaced only by another one that has some, and
+ *    only by that of a joint round. An auditor can therefore require a witness with any interval.
  */
 #ifndef KZ_WITNESS_SUBMITTER_H
 #define KZ_WITNESS_SUBMITTER_H
@@ -22,7 +23,7 @@
 
 struct kz_submitter;
 
-/* The newest note that a witness has cosigned, or the newest note if none has. */
+/* The newest cosigned note of a joint round, or the newest note if there is none. */
 struct kz_published_note {
     struct kz_witnessed_checkpoint checkpoint; /* Its size is 0 until a note is signed. */
     char text[KZ_WITNESSED_NOTE_SIZE];

@@ -10,6 +10,8 @@
 #define PAUSE_MAX_MS 40000 /* With the request timeout, retries stay less than a minute apart. */
 #define RENEWAL_MS   3600000
 #define SILENCE_S    86400
+/* A mistaken header must not end the submissions for good. */
+#define RETRY_AFTER_MAX_S 86400
 /* The largest accepted difference between a witness's clock and the gateway's. */
 #define CLOCK_TOLERANCE_S 3600
 
@@ -24,9 +26,29 @@ const char *const kz_witness_state_names[KZ_WITNESS_STATE_END] = {
     [KZ_WITNESS_FORK] = "fork",
 };
 
-bool kz_witness_is_due(const struct kz_witness *witness, bool has_cosigned, uint64_t now_ms)
+uint64_t kz_witnesses_joint_round_ms(const struct kz_witness *witnesses, unsigned count)
 {
+    uint64_t joint_ms = 0;
+
+    for (const struct kz_witness *witness = witnesses; witness < witnesses + count; witness++)
+        if (witness->state == KZ_WITNESS_COSIGNED && witness->interval_end_ms > joint_ms)
+            joint_ms = witness->interval_end_ms;
+    return joint_ms;
+}
+
+bool kz_witness_is_due(const struct kz_witness *witness, bool has_cosigned, uint64_t now_ms,
+                       uint64_t joint_ms)
+{
+    bool would_miss = now_ms < joint_ms && now_ms + witness->interval_ms > joint_ms;
+
+    if (now_ms < witness->interval_end_ms) return false;
+    if (would_miss && witness->interval_end_ms != 0) return false;
     return now_ms >= witness->due_ms || (witness->pause_ms == 0 && !has_cosigned);
+}
+
+void kz_witness_begin_interval(struct kz_witness *witness, uint64_t now_ms)
+{
+    witness->interval_end_ms = now_ms + witness->interval_ms;
 }
 
 uint64_t kz_witness_old_size(const struct kz_witness *witness, uint64_t size)
@@ -68,6 +90,35 @@ void kz_witness_set_fork(struct kz_witness *witness)
     (void)fail(witness, KZ_WITNESS_FORK,
                "the witness has seen a history that this ledger does not continue; entries were "
                "lost or changed");
+}
+
+/* Delays the retry of a failed WITNESS by the PAUSE_S that it asked for. */
+static void delay_retry(struct kz_witness *witness, int64_t pause_s, struct kz_witness_time now)
+{
+    if (pause_s > RETRY_AFTER_MAX_S) pause_s = RETRY_AFTER_MAX_S;
+    uint64_t due_ms = now.monotonic_ms + 1000 * (uint64_t)pause_s;
+
+    if (due_ms > witness->due_ms) witness->due_ms = due_ms;
+    witness->retry_time_s = now.wall_s + pause_s;
+    if (witness->state == KZ_WITNESS_UNREACHABLE || witness->state == KZ_WITNESS_WAITING)
+        (void)fail(witness, KZ_WITNESS_UNREACHABLE,
+                   "the witness asked for a pause of %" PRId64 " seconds; if this recurs, give it "
+                   "a longer interval",
+                   pause_s);
+}
+
+void kz_witness_resume(struct kz_witness *witness, struct kz_witness_time now)
+{
+    uint64_t elapsed_ms = 1000 * (uint64_t)kz_witness_silent_s(witness, now.wall_s);
+
+    if (witness->retry_time_s > now.wall_s) {
+        witness->pause_ms = PAUSE_MIN_MS;
+        delay_retry(witness, witness->retry_time_s - now.wall_s, now);
+    } else if (witness->state == KZ_WITNESS_WAITING && witness->cosigned_size > 0 &&
+               elapsed_ms < witness->interval_ms) {
+        witness->state = KZ_WITNESS_COSIGNED;
+        witness->interval_end_ms = now.monotonic_ms + witness->interval_ms - elapsed_ms;
+    }
 }
 
 static enum kz_witness_outcome take_cosignature(struct kz_witness *witness,
@@ -131,6 +182,9 @@ static enum kz_witness_outcome take_refusal(struct kz_witness *witness,
         return fail(witness, KZ_WITNESS_UNKNOWN_LOG,
                     "the witness does not know the origin (status 404); its operator must add the "
                     "log, or the URL is wrong");
+    case 407:
+        return fail(witness, KZ_WITNESS_UNREACHABLE,
+                    "the outbound proxy does not accept the login (status 407)");
     case 422: kz_witness_set_fork(witness); return KZ_WITNESS_OUTCOME_FAILED;
     default: break;
     }
@@ -155,6 +209,7 @@ enum kz_witness_outcome kz_witness_take_response(struct kz_witness *witness,
     else
         outcome = take_refusal(witness, response);
 
+    witness->retry_time_s = 0;
     if (outcome == KZ_WITNESS_OUTCOME_COSIGNED) {
         witness->pause_ms = 0;
         witness->due_ms = now.monotonic_ms + RENEWAL_MS;
@@ -164,6 +219,7 @@ enum kz_witness_outcome kz_witness_take_response(struct kz_witness *witness,
         witness->pause_ms = is_first ? PAUSE_MIN_MS : 2 * witness->pause_ms;
         if (witness->pause_ms > PAUSE_MAX_MS) witness->pause_ms = PAUSE_MAX_MS;
         witness->due_ms = now.monotonic_ms + witness->pause_ms;
+        if (response->retry_after_s > 0) delay_retry(witness, response->retry_after_s, now);
     }
     return outcome;
 }

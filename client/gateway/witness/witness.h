@@ -2,7 +2,9 @@
 /* The gateway's knowledge of one witness, and the meaning of each response to `add-checkpoint`
  * (C2SP tlog-witness). This module performs no I/O, and takes the time as an argument.
  *
- * Invariant: only a valid cosignature ends the state KZ_WITNESS_FORK.
+ * Invariants:
+ * 1. Only a valid cosignature ends the state KZ_WITNESS_FORK.
+ * 2. A witness is not due within its interval, whatever its last response was.
  */
 #ifndef KZ_WITNESS_WITNESS_H
 #define KZ_WITNESS_WITNESS_H
@@ -39,7 +41,10 @@ struct kz_witness {
     int64_t silent_since_s;
     uint64_t reported_size; /* The size of its tree, as far as the gateway knows. */
     uint64_t due_ms;        /* The time of the next retry, or of the renewal of the cosignature. */
-    uint64_t pause_ms; /* The pause before the next retry, or 0 if the last request succeeded. */
+    uint64_t pause_ms;    /* The pause before the next retry, or 0 if the last request succeeded. */
+    uint64_t interval_ms; /* The shortest time between two rounds that include it, or 0. */
+    uint64_t interval_end_ms; /* The end of the last interval, or 0 before the first. */
+    int64_t retry_time_s;     /* The time that its last response named in Retry-After, or 0. */
 };
 
 /* A finished `add-checkpoint` request. */
@@ -51,6 +56,7 @@ struct kz_witness_response {
     const char *failure; /* The reason if `status` is 0. */
     const char *body;
     size_t body_size;
+    int64_t retry_after_s; /* The pause that the header Retry-After asks for, or 0. */
 };
 
 enum kz_witness_outcome {
@@ -59,9 +65,21 @@ enum kz_witness_outcome {
     KZ_WITNESS_OUTCOME_FAILED,
 };
 
+/* Returns the time from which all working ones of the COUNT WITNESSES can share a round again. */
+uint64_t kz_witnesses_joint_round_ms(const struct kz_witness *witnesses, unsigned count);
+
 /* Returns true if WITNESS should receive the newest checkpoint now. HAS_COSIGNED says whether it
- * has already cosigned that checkpoint. */
-bool kz_witness_is_due(const struct kz_witness *witness, bool has_cosigned, uint64_t now_ms);
+ * has already cosigned that checkpoint. It skips a round whose interval would make it miss the
+ * joint round at JOINT_MS. */
+bool kz_witness_is_due(const struct kz_witness *witness, bool has_cosigned, uint64_t now_ms,
+                       uint64_t joint_ms);
+
+/* Records that WITNESS takes part in a round that begins now. */
+void kz_witness_begin_interval(struct kz_witness *witness, uint64_t now_ms);
+
+/* After the state file was read, continues a pause that the witness asked for, or the interval
+ * after its last cosignature. A witness that failed otherwise is due at once. */
+void kz_witness_resume(struct kz_witness *witness, struct kz_witness_time now);
 
 /* Returns the old size for a request with a checkpoint of SIZE entries. */
 uint64_t kz_witness_old_size(const struct kz_witness *witness, uint64_t size);

@@ -60,7 +60,7 @@ set_tests_properties(gateway_fairness PROPERTIES RUN_SERIAL ON)
 kz_long_only(gateway_disconnections) # CI runs it under the address sanitizer.
 set_tests_properties(gateway_disconnections gateway_put_back gateway_rights gateway_rights_posts PROPERTIES COST 20)
 add_test(NAME gateway_witness_client COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py WitnessClient)
-add_test(NAME gateway_witness_ahead COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py LargerTree)
+add_test(NAME gateway_witness_ahead COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_witness_client.py LargerTree Pacing)
 set_tests_properties(gateway_witness_client gateway_witness_ahead PROPERTIES ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
 kz_long_only(gateway_witness_ahead)

@@ -5,6 +5,7 @@
 The tests in tests/cluster use the stock witness.
 """
 import base64
+import email.utils
 import hashlib
 import http.server
 import pathlib
@@ -30,6 +31,7 @@ class ScriptedWitness(http.server.ThreadingHTTPServer):
     def __init__(self, name, reply=None):
         super().__init__(("127.0.0.1", 0), Handler)
         self.name, self.reply, self.size, self.paths = name, reply, 0, []
+        self.retry_after = None
         self.key = ed25519.Ed25519PrivateKey.generate()
         public = b"\4" + self.key.public_key().public_bytes(serialization.Encoding.Raw, serialization.PublicFormat.Raw)
         self.key_id = hashlib.sha256(f"{name}\n".encode() + public).digest()[:4]
@@ -62,6 +64,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         status, body = self.server.respond(self.rfile.read(int(self.headers["Content-Length"])).decode())
         self.send_response(status)
         self.send_header("Location", "/elsewhere")
+        if self.server.retry_after:
+            self.send_header("Retry-After", self.server.retry_after)
         self.end_headers()
         self.wfile.write(body.encode())
 
@@ -123,7 +127,42 @@ class LargerTree(WitnessedTown):
         self.wait_for_states({"one": "fork"})
 
 
+class Pacing(WitnessedTown):
+    def test_intervals_and_requested_pauses_hold_across_a_restart_and_the_note_keeps_all_cosignatures(self):
+        fast, slow = self.witness("fast"), self.witness("slow")
+        busy, dated = self.witness("busy", (429, "")), self.witness("dated", (503, ""))
+        slow.option += " 21600"
+        busy.retry_after, dated.retry_after = "21600", email.utils.formatdate(time.time() + 21600, usegmt=True)
+        self.start(fast, slow, busy, dated)
+        self.town.wait_for(lambda: "\n— slow " in self.note() and "\n— fast " in self.note())
+        for day in 1, 2:
+            self.town.kezek("calendar", "set", f"2026-12-0{day}", "--working", "false")
+            size = self.town.figure("applied_index") - 1
+            self.town.wait_for(lambda: self.report()["fast"]["size"] >= max(size, slow.size + day))
+            self.assertEqual([len(witness.paths) for witness in (slow, busy, dated)], [1, 1, 1])
+            self.assertCountEqual(re.findall("^— (\\S+)", self.note(), re.MULTILINE), [ORIGIN, "fast", "slow"])
+            self.assertEqual(self.report()["slow"]["state"], "cosigned")
+            self.assertIn("asked for a pause", self.report()["dated"]["problem"])
+            self.town.stop("gateway")
+            if day == 2:
+                self.town.options = [word.replace(" 21600", " 20") for word in self.town.options]
+            self.town.start_gateway()
+        self.town.wait_for(lambda: int(self.note().split("\n")[1]) >= size)
+        self.assertIn("\n— slow ", self.note())
+
+
 class WitnessClient(WitnessedTown):
+    def test_requests_go_through_the_outbound_proxy(self):
+        proxy, behind = self.witness("plain"), self.witness("tunnelled")
+        proxy.option = f"{proxy.vkey} http://127.0.0.1:{behind.server_port}"
+        behind.option = behind.option.replace("http:", "https:")  # This proxy does not implement CONNECT.
+        self.log_options += ["--outbound-proxy", f"http://name:secret@127.0.0.1:{proxy.server_port}"]
+        self.start(proxy, behind)
+        self.wait_for_states({"plain": "cosigned", "tunnelled": "unreachable"})
+        self.assertEqual(set(proxy.paths), {f"http://127.0.0.1:{behind.server_port}/add-checkpoint"})
+        self.assertIn("the outbound proxy refused", self.report()["tunnelled"]["problem"])
+        self.assertNotIn("secret", self.log() + str(self.report()))
+
     def test_broken_witnesses_are_reported_and_do_not_hide_a_working_one(self):
         replies = {"unknown_log": (404, ""), "unknown_key": (403, ""), "fork": (422, "secret"),
                    "invalid": (307, ""), "unreachable": (200, "x" * 5_000_000)}
@@ -207,6 +246,7 @@ class WitnessClient(WitnessedTown):
                 (["--log-key", wrong, *self.log_options[2:]], "restore the key from the backup"),
                 ([*self.log_options, "--witness", vkey], "a verifier key, a space and a URL"),
                 ([*self.log_options, "--witness", f"{vkey} file:///etc"], "a URL such as"),
+                ([*self.log_options, "--witness", f"{vkey} https://a.example 1h"], "0 to 21600 seconds"),
                 ([*self.log_options, "--witness", f"x{vkey} https://a.example"], "does not match its ID"),
                 (["--log-key", missing, *self.log_options[2:]], "restore the key from the backup")):
             for check in [], ["--check-config"]:
