@@ -104,7 +104,6 @@ def add_to_own_configuration(admin: Administrator, first: machines.Machine, witn
                              url: str) -> None:
     """Adds the first witness to a town that has no log key, and whose gateway.conf the operator wrote."""
     add = f"{SHOW} add '{witness.key} {url}'"
-    admin.type(first, re.findall(r"sudo cp .*", admin.mistype(first, add, "you have edited it"))[0])
     witness.add_log(*printed_log(admin.mistype(first, add, "does not know this log")))
     admin.type(first, add)
 

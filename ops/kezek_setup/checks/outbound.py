@@ -64,8 +64,9 @@ def certificate_authority() -> list[Destination]:
     url = urllib.parse.urlsplit(renewal.get("server", ""))
     if url.scheme != "https" or not url.hostname:
         return []
+    environment = paths.CERTBOT_ENVIRONMENT.read_text() if paths.CERTBOT_ENVIRONMENT.exists() else ""
     return [Destination("the certificate authority", url.hostname, url.port or HTTPS_PORT,
-                        files.read_options(paths.GATEWAY_CONFIG).get("outbound-proxy", ""))]
+                        environment.strip().removeprefix("https_proxy="))]
 
 
 def connection_to(destination: Destination) -> http.client.HTTPSConnection:

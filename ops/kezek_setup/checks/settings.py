@@ -7,7 +7,7 @@ from kezek_setup.base import paths
 from kezek_setup.checks.finding import (CHORE_GRACE_S, ELSEWHERE, UNREACHABLE, Finding, Problem, blocked, here,
                                         service_failed, unknown, verdict)
 from kezek_setup.checks.survey import Machine
-from kezek_setup.parts import cluster, confinement, history, holidays, log_identity, node, portal, recovery, witnesses
+from kezek_setup.parts import cluster, confinement, history, holidays, log_identity, portal, recovery, witnesses
 
 TERRITORIES_SHOWN = 5
 
@@ -116,7 +116,7 @@ def check_reads(machine: Machine) -> Finding:
               f"--role auditor --key-hash {key}" for key in confinement.keys_that_lose_the_ledger(machine.cluster)]
     if not confinement.is_configured():
         advice.append(f"sudo sed -i '1i {confinement.OPTION} = yes' {paths.NODE_CONFIG}")
-    advice += [f"sudo systemctl restart {node.UNIT}", "Repeat this on the other nodes, one at a time."]
+    advice += ["sudo kezek-setup upgrade", "Repeat this on the other nodes, one at a time."]
     if len(machine.cluster.rows("territory", "list")) > 1:
         return verdict([Problem("keys are not confined to their territories", "a key of one territory can read the "
                                 "children of all territories at this node", advice, CHORE_GRACE_S, is_shared=True)])

@@ -95,9 +95,9 @@ def with_witness(identity: Identity, new: Witness) -> Identity:
     return dataclasses.replace(identity, witnesses=listed)
 
 
-def check_configuration(configuration: str) -> None:
+def check_configuration(configuration: bytes) -> None:
     """A gateway does not start with an invalid configuration, so it validates the text before any restart."""
-    with tempfile.NamedTemporaryFile("w", dir=paths.RUNTIME) as candidate:
+    with tempfile.NamedTemporaryFile(dir=paths.RUNTIME) as candidate:
         candidate.write(configuration)
         candidate.flush()
         result = system.attempt(portal.GATEWAY, "--check-config", "--config", candidate.name)
@@ -132,20 +132,10 @@ def apply(known: Identity | None, identity: Identity, key: cluster.Key | None = 
             raise Failure(f"{path} has changed meanwhile; run this command again")
         with transaction.changing():
             provide_key(state, known, identity, key)
-            current = path.read_text(errors="replace")
-            wanted = log_identity.with_identity(current, identity)
-            check_configuration(wanted)
-            if wanted == current:
-                return put_into_effect(state, identity)
-            if state.may_replace(path):
-                state.write_configuration(path, wanted.encode(), stat.S_IMODE(path.stat().st_mode),
-                                          files.owner_of(path))
-                return put_into_effect(state, identity)
-            state.expect_change(path)
-            proposal = state.propose(path, wanted.encode(errors="replace"))
-    # The transaction is committed, because the proposal needs the log key.
-    raise Failure(f"keeping {path}, because you have edited it. {proposal} is your file with the new lines. "
-                  f"Install it, and run this command again:\n\n  sudo cp {proposal} {path}")
+            wanted = log_identity.with_identity(path.read_bytes().decode(errors="surrogateescape"), identity)
+            check_configuration(content := wanted.encode(errors="surrogateescape"))
+            state.edit(path, content, stat.S_IMODE(path.stat().st_mode), files.owner_of(path))
+            return put_into_effect(state, identity)
 
 
 def put_into_effect(state: State, identity: Identity) -> bool:

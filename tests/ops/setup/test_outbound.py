@@ -15,10 +15,11 @@ from collections.abc import Callable
 from unittest import mock
 
 import sandbox
-from kezek_setup.base import paths
+from kezek_setup.base import paths, system
 from kezek_setup.base.state import State
 from kezek_setup.checks import outbound, survey
 from kezek_setup.checks.finding import Finding
+from kezek_setup.parts import certbot
 
 
 class Outbound(sandbox.Sandbox):
@@ -62,9 +63,10 @@ class Outbound(sandbox.Sandbox):
         self.tls.wrap_socket(connection, server_side=True).close()
 
     def configure(self, password: str = "", services: str = "localhost,*.push.test") -> None:
-        proxy = f"outbound-proxy = http://name:{password}@127.0.0.1:{self.proxy_port}\n" if password else ""
-        self.create(paths.GATEWAY_CONFIG, proxy)
-        self.create(paths.NOTIFIER_CONFIG, f"{proxy}push-services = {services}\n")
+        proxy = f"http://name:{password}@127.0.0.1:{self.proxy_port}" if password else ""
+        with mock.patch.object(system, "run"):
+            certbot.use_proxy(proxy)
+        self.create(paths.NOTIFIER_CONFIG, f"outbound-proxy = {proxy}\npush-services = {services}\n")
 
     def expect(self, status: str, words: str = "", is_upkeep: bool = False) -> Finding:
         found = outbound.check_outbound(survey.Machine(State(), None, [], is_upkeep=is_upkeep))

@@ -212,15 +212,16 @@ class Commands(Town):
             self.type("add", f"{witness_key(f'w{seed}', seed)} https://a.kz")
         self.refuse("at most 8", "add", f"{witness_key('w9', 9)} https://a.kz")
 
-    def test_an_edited_file_is_kept_and_still_counts_as_edited_with_the_new_lines(self) -> None:
-        self.make_earlier_town()
+    def test_an_edited_file_gets_the_new_lines_and_still_counts_as_edited(self) -> None:
         paths.GATEWAY_CONFIG.write_text(paths.GATEWAY_CONFIG.read_text() + "open-entries = yes")
-        self.assertRaisesRegex(Failure, "you have edited it", self.type, "add", ONE)  # This generates the log key.
-        self.refuse("you have edited it", "add", ONE)
-        paths.GATEWAY_CONFIG.write_bytes((paths.SETUP / "gateway.conf.proposed").read_bytes())
         self.assertEqual(self.type("add", ONE)[0], 0)
         portal.configure(State.load(), "a.kz", None)
         self.assertIn("open-entries = yes\n", paths.GATEWAY_CONFIG.read_text())
+        comment = "# Шлюз\n".encode("cp1251")
+        paths.GATEWAY_CONFIG.write_bytes(comment + paths.GATEWAY_CONFIG.read_bytes())
+        self.type("add", TWO)
+        self.assertEqual((paths.GATEWAY_CONFIG.read_bytes()[:len(comment)], len(self.running["witnesses"])),
+                         (comment, 2))
 
     def test_a_further_gateway_only_shows_the_witnesses(self) -> None:
         State(link={"kind": "gateway"}).save()
