@@ -10,7 +10,7 @@ kz_library(kz_cli
     commands/clock_show_and_accept.c commands/duplicate_refusal_explanation.c
     commands/key_and_cluster_describe.c commands/kindergarten_listing.c commands/member.c commands/member_common.c
     commands/member_replace.c commands/queue_and_place_listing.c commands/register_closure_prompt.c
-    commands/request_status.c commands/restore.c commands/show_and_position.c
+    commands/request_status.c commands/restore.c commands/restore_point.c commands/show_and_position.c
     commands/snapshot_save_and_status.c commands/submit_entry.c commands/territory_listing.c commands/watch.c
     commands/closure_report.c commands/free_places.c commands/pseudonyms_accept.c commands/revocation.c
     commands/section_report.c
@@ -19,7 +19,7 @@ kz_library(kz_cli
     territories/classifier.c territories/csv_reader.c territories/import.c territories/import_matching.c
     territories/import_writer.c territories/kato_details.c territories/open.c territories/stored_territory.c
     territories/toponym.c
-    LINKS kezek_client kz_protocol kz_trust kz_json kz_proof kz_backup kz_process)
+    LINKS kezek_client kz_protocol kz_trust kz_json kz_proof kz_history kz_backup kz_process)
 kz_program(kezek main.c LINKS kz_cli)
 install(TARGETS kezek)
 kz_manual(kezek 1)

@@ -5,6 +5,7 @@
 
 #include "log/files/identity_and_vote_file.h"
 #include "log/merkle/hash.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
 
 #include <inttypes.h>
@@ -201,6 +202,23 @@ enum kz_status kz_cluster_bootstrap_prepare(struct kz_cluster_bootstrap *bootstr
     bootstrap->term++;
     return has_id ? check_cluster_id(bootstrap, log, error)
                   : derive_cluster_id(bootstrap, log, last, error);
+}
+
+enum kz_status kz_cluster_bootstrap_prepare_after(struct kz_cluster_bootstrap *bootstrap,
+                                                  struct kz_log *log, uint64_t last,
+                                                  struct kz_error *error)
+{
+    uint32_t run_count = 0;
+    enum kz_status status = KZ_OK;
+    const struct kz_term_run *runs = kz_log_term_runs(log, &run_count);
+    KZ_ASSERT(last >= 1 && last <= kz_log_last_index(log));
+
+    bootstrap->index = last + 1;
+    bootstrap->term = kz_terms_find(runs, run_count, last) + 1;
+    if (!kz_has_request(bootstrap->cluster))
+        status = derive_cluster_id(bootstrap, log, last, error);
+    /* A derived id is in use too if LOG comes from an earlier restore to the same entry. */
+    return status == KZ_OK ? check_cluster_id(bootstrap, log, error) : status;
 }
 
 enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *bootstrap,

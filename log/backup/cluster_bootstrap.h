@@ -39,6 +39,11 @@ struct kz_cluster_bootstrap {
 enum kz_status kz_cluster_bootstrap_prepare(struct kz_cluster_bootstrap *bootstrap,
                                             struct kz_log *log, struct kz_error *error);
 
+/* Does the same for a copy of LOG that ends with entry LAST, which LOG must have. */
+enum kz_status kz_cluster_bootstrap_prepare_after(struct kz_cluster_bootstrap *bootstrap,
+                                                  struct kz_log *log, uint64_t last,
+                                                  struct kz_error *error);
+
 /* Returns KZ_OK if LOG already contains the entries that BOOTSTRAP would append, and KZ_NOT_FOUND
  * if it does not. In the latter case ERROR may be unset. Call kz_cluster_bootstrap_prepare() first.
  * Errors: KZ_IO, KZ_NO_MEMORY. */

@@ -75,13 +75,13 @@ static enum kz_status check_batch(struct scan *scan, const struct kz_batch *batc
     return status;
 }
 
-static enum kz_status run(struct scan *scan, struct kz_error *error)
+static enum kz_status run(struct scan *scan, uint64_t last, struct kz_error *error)
 {
-    uint64_t last = kz_log_last_index(scan->log);
     enum kz_status status = KZ_OK;
     for (uint64_t next = 1; next <= last && status == KZ_OK;) {
         struct kz_batch *batch = NULL;
-        status = kz_log_read(scan->log, next, CHUNK_COUNT, CHUNK_SIZE, &batch, error);
+        uint32_t count = last - next < CHUNK_COUNT ? (uint32_t)(last - next + 1) : CHUNK_COUNT;
+        status = kz_log_read(scan->log, next, count, CHUNK_SIZE, &batch, error);
         if (status != KZ_OK) break;
         status = check_batch(scan, batch, error);
         next = kz_batch_end(batch);
@@ -95,14 +95,21 @@ enum kz_status kz_integrity_check_run(struct kz_log *log, const char *verb,
                                       struct kz_ledger_builder *copy, struct kz_ledger_end *out_end,
                                       struct kz_error *error)
 {
+    return kz_integrity_check_run_to(log, kz_log_last_index(log), verb, copy, out_end, error);
+}
+
+enum kz_status kz_integrity_check_run_to(struct kz_log *log, uint64_t last, const char *verb,
+                                         struct kz_ledger_builder *copy,
+                                         struct kz_ledger_end *out_end, struct kz_error *error)
+{
     struct scan *scan = calloc(1, sizeof *scan);
     if (scan == NULL)
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to read the ledger");
 
     scan->log = log;
     scan->copy = copy;
-    scan->progress = kz_progress_line_start(verb, kz_log_last_index(log));
-    enum kz_status status = run(scan, error);
+    scan->progress = kz_progress_line_start(verb, last);
+    enum kz_status status = run(scan, last, error);
     kz_progress_line_end(&scan->progress);
     if (status == KZ_OK) *out_end = scan->end;
     free(scan);

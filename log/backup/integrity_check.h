@@ -26,4 +26,9 @@ enum kz_status kz_integrity_check_run(struct kz_log *log, const char *verb,
                                       struct kz_ledger_builder *copy, struct kz_ledger_end *out_end,
                                       struct kz_error *error);
 
+/* Does the same for the entries up to LAST, which LOG must have. Later entries are not read. */
+enum kz_status kz_integrity_check_run_to(struct kz_log *log, uint64_t last, const char *verb,
+                                         struct kz_ledger_builder *copy,
+                                         struct kz_ledger_end *out_end, struct kz_error *error);
+
 #endif

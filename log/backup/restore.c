@@ -58,26 +58,37 @@ static enum kz_status read_end(struct kz_restore *restore, struct kz_log *log,
     return KZ_OK;
 }
 
-enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_ledger_access *out_source,
+static bool is_same_directory(const char *a, const char *b)
+{
+    struct stat one;
+    struct stat other;
+    return stat(a, &one) == 0 && stat(b, &other) == 0 && one.st_dev == other.st_dev &&
+           one.st_ino == other.st_ino;
+}
+
+enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_log *log,
                                 struct kz_error *error)
 {
     struct kz_cluster_bootstrap *bootstrap = &restore->bootstrap;
-    enum kz_status status =
-        kz_ledger_access_open(restore->source, KZ_LOG_READ_ONLY, out_source, error);
-    if (status != KZ_OK) return status;
-
-    struct kz_log *log = out_source->log;
-    status = kz_log_read_members(log, &restore->former, &restore->former_index,
-                                 &restore->former_batch, error);
+    if (restore->to != 0 && is_same_directory(restore->source, restore->data)) {
+        return kz_error_set(error, KZ_USAGE,
+                            "--to does not shorten a ledger in place. Restore from a copy, which "
+                            "keeps the later entries: kezek snapshot save NEWDIR --data %s",
+                            restore->source);
+    }
+    enum kz_status status = kz_log_read_members(log, &restore->former, &restore->former_index,
+                                                &restore->former_batch, error);
     if (bootstrap->members.count == 0) copy_voters(&bootstrap->members, &restore->former);
     if (status == KZ_OK && bootstrap->members.count == 0) {
         status = kz_error_set(error, KZ_USAGE,
                               "the ledger names no nodes: list the nodes of the new cluster with "
                               "--cluster 1=ADDR:PORT,2=ADDR:PORT,…");
     }
-    if (status == KZ_OK) status = kz_cluster_bootstrap_prepare(bootstrap, log, error);
+    if (status != KZ_OK) return status;
+    status = restore->to == 0
+                 ? kz_cluster_bootstrap_prepare(bootstrap, log, error)
+                 : kz_cluster_bootstrap_prepare_after(bootstrap, log, restore->to, error);
     if (status == KZ_OK) status = read_end(restore, log, error);
-    if (status != KZ_OK) kz_ledger_access_close(out_source);
     return status;
 }
 
@@ -113,14 +124,6 @@ static bool is_unreadable(enum kz_status status)
 }
 
 /* ---- Restoring in place ---- */
-
-static bool is_same_directory(const char *a, const char *b)
-{
-    struct stat one;
-    struct stat other;
-    return stat(a, &one) == 0 && stat(b, &other) == 0 && one.st_dev == other.st_dev &&
-           one.st_ino == other.st_ino;
-}
 
 /* Returns true if the ledger belongs to a single-node cluster, and the new cluster is the same node
  * at the same address. That node can simply continue, so there is nothing to restore. */
@@ -203,6 +206,9 @@ static uint64_t find_last(const struct kz_log *existing, const struct kz_identit
  * If no command would be lost, SOURCE can lack only entries that the nodes generated, and the new
  * cluster can generate those again. The restore is then allowed if SOURCE has additional commands,
  * or is at least as recent as EXISTING. An older SOURCE that adds no commands is refused.
+ *
+ * A restore that stops at an entry is meant to be older. The later commands of SOURCE do not count
+ * as lost, because the operator has chosen to leave them out, and SOURCE keeps them.
  */
 static enum kz_status check_replaceable(const struct kz_restore *restore, struct kz_log *source,
                                         struct kz_log *existing, const struct kz_identity *identity,
@@ -210,7 +216,9 @@ static enum kz_status check_replaceable(const struct kz_restore *restore, struct
 {
     uint32_t count = 0;
     const char *data = restore->data;
-    const struct kz_ledger_end *end = &restore->end;
+    const struct kz_ledger_end whole = {.index = kz_log_last_index(source),
+                                        .term = kz_log_last_term(source)};
+    const struct kz_ledger_end *end = restore->to != 0 ? &whole : &restore->end;
     const struct kz_term_run *runs = kz_log_term_runs(existing, &count);
     uint64_t last = find_last(existing, identity);
     uint64_t term = kz_terms_find(runs, count, last);
@@ -232,7 +240,7 @@ static enum kz_status check_replaceable(const struct kz_restore *restore, struct
             kz_divergence_point_count_commands(source, shared, end->index, &source_count, error);
     if (status != KZ_OK) return status;
 
-    if (existing_count == 0 && (source_count > 0 || !is_newer)) return KZ_OK;
+    if (existing_count == 0 && (source_count > 0 || !is_newer || restore->to != 0)) return KZ_OK;
     if (source_count > 0) {
         return kz_error_set(
             error, KZ_EXISTS,
@@ -286,7 +294,7 @@ static enum kz_status check_existing(struct kz_restore *restore, struct kz_log *
     return status;
 }
 
-/* Copies all of LOG into the temporary directory DRAFT, bootstraps the new cluster there, and
+/* Copies LOG into the temporary directory DRAFT, bootstraps the new cluster there, and
  * replaces DATA's ledger with that copy. */
 static enum kz_status build_and_install(struct kz_restore *restore, const struct kz_staging *draft,
                                         struct kz_log *log, struct kz_error *error)
@@ -294,8 +302,10 @@ static enum kz_status build_and_install(struct kz_restore *restore, const struct
     struct kz_ledger_builder *copy = NULL;
     struct kz_ledger_end end;
     struct kz_cluster_bootstrap *bootstrap = &restore->bootstrap;
+    uint64_t last = restore->to != 0 ? restore->to : kz_log_last_index(log);
     enum kz_status status = kz_ledger_builder_create(draft->draft_path, &copy, error);
-    if (status == KZ_OK) status = kz_integrity_check_run(log, "restored", copy, &end, error);
+    if (status == KZ_OK)
+        status = kz_integrity_check_run_to(log, last, "restored", copy, &end, error);
     if (status == KZ_OK) status = assign_administrator_id(bootstrap, &end, error);
     if (status == KZ_OK) status = kz_ledger_builder_finish(copy, error);
     if (status == KZ_OK)

@@ -11,7 +11,7 @@
  * same directory, the new cluster's `membership` entry is appended to the existing ledger.
  *
  * Invariants:
- * 1. All of SOURCE is read and checked before anything in DATA changes.
+ * 1. Every restored entry is read and checked before anything in DATA changes.
  * 2. Nothing is deleted. After an interruption, running the same restore again completes it, and
  *    kezekd does not start on DATA until then.
  * 3. The same restore on other machines produces the same ledger. Repeating a completed restore
@@ -31,9 +31,11 @@ struct kz_restore {
     /* The new cluster. If it lists no nodes, the voters of the ledger's last `membership` entry are
      * used. */
     struct kz_cluster_bootstrap bootstrap;
+    /* The last entry of SOURCE to restore, or 0 for all. SOURCE keeps the later ones. */
+    uint64_t to;
 
     /* The fields from here on are outputs, which the caller can report to the user. */
-    struct kz_ledger_end end; /* The last entry of SOURCE. */
+    struct kz_ledger_end end; /* The last entry that is restored. */
     /* The number of entries at the end of SOURCE that have not been applied. */
     uint64_t unapplied_count;
     /* True if the directory `data` already belonged to the new cluster before this restore. */
@@ -49,11 +51,11 @@ struct kz_restore {
     struct kz_batch *former_batch;
 };
 
-/* Opens the source ledger, reads the old cluster's nodes from it, and prepares the bootstrap of the
+/* Reads the old cluster's nodes from LOG, the ledger of SOURCE, and prepares the bootstrap of the
  * new cluster.
- * Errors: KZ_USAGE (neither the caller nor the ledger lists any nodes), and those of
- * kz_ledger_access_open() and kz_cluster_bootstrap_prepare(). */
-enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_ledger_access *out_source,
+ * Errors: KZ_USAGE (neither the caller nor the ledger lists any nodes, or `to` is set for a restore
+ * in place), and those of kz_cluster_bootstrap_prepare(). */
+enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_log *log,
                                 struct kz_error *error);
 
 /* Performs the restore, and closes SOURCE.

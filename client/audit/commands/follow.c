@@ -2,6 +2,7 @@
 /* The command `kezek-audit follow`, which keeps a mirror of a running cluster's ledger and checks
  * the result of each new entry and every checkpoint. */
 #include "client/audit/audit.h"
+#include "client/replay/mirror/end_index.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/mirror/mirror.h"
 #include "log/files/directory.h"
@@ -194,6 +195,11 @@ static int follow(const struct kz_mirror_options *given, uint64_t to, const char
         if (error.status != KZ_LOCKED) write_status(&session, error.text);
         return kz_report_error(&error);
     }
+    uint64_t last = kz_mirror_end_at(session.mirror, to);
+    if (to != 0 && last > to)
+        kz_report("--to %" PRIu64 ": the mirror already ends at entry %" PRIu64
+                  ", and is not shortened. For a shorter copy, give --data a new directory",
+                  to, last);
     kz_report("a mirror checks results and checkpoints, but not the signatures of staff or "
               "witnesses; `kezek-audit verify` checks those too");
     static const int numbers[] = {SIGINT, SIGTERM};
@@ -236,7 +242,7 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
         {"--status-file", kz_option_text, .out = &status_file, .value_name = "FILE",
          .help = "File that is replaced every second with `ready` or the current problem"},
         {"--to", kz_option_number, .out = &to, .min = 1, .max = UINT32_MAX, .value_name = "INDEX",
-         .help = "Exit once the mirror has stored the entry with this index (default: continue "
+         .help = "Store the entries up to this index, and then exit (default: continue "
                  "until interrupted)"},
     };
     size_t option_count = sizeof options / sizeof options[0];

@@ -161,6 +161,23 @@ static int run_query(const struct cli *given, const struct subcommand *query,
     return exit_code;
 }
 
+/* The parser also accepts the global options of `kezek`, which concern a running cluster. */
+static void warn_of_cluster_options(int count, char **arguments)
+{
+    for (int i = 0; i < count; i++) {
+        if (strncmp(arguments[i], "--", 2) != 0) continue;
+        const char *given = arguments[i] + 2;
+        size_t size = strcspn(given, "=");
+        for (int k = 0; k < kz_common_option_count; k++) {
+            const char *name = kz_common_options[k].name;
+            if (strcmp(name, "o") != 0 && strlen(name) == size && memcmp(name, given, size) == 0)
+                kz_report("--%s is ignored, because this query only reads --data. `kezek` queries "
+                          "a cluster, and `kezek-audit verify` verifies a copy",
+                          name);
+        }
+    }
+}
+
 int kz_audit_query(int count, char **arguments)
 {
     struct cli cli;
@@ -184,6 +201,7 @@ int kz_audit_query(int count, char **arguments)
     if (!kz_cli_bind(&cli, &query, used)) return KZ_EXIT_USAGE;
     const char *data = kz_cli_value(&cli, "data");
     if (data == NULL) return kz_cli_fail_usage(&query);
+    warn_of_cluster_options(count, arguments);
 
     struct kz_ledger_access source;
     int exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);

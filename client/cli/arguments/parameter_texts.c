@@ -51,12 +51,17 @@ static const struct {
     {"snapshot save", {"directory", "New directory in which the snapshot is saved.", "DIR"}},
     {"snapshot save",
      {"data",
-      "Data directory of a stopped node or gateway to copy from (default: copy from the cluster).",
+      "Data directory of a mirror or a stopped node to copy (default: copy from the cluster).",
       "DIR"}},
     {"snapshot restore",
      {"directory", "Snapshot to restore, or the data directory of a node or gateway.", "DIR"}},
     {"snapshot restore",
      {"data", "Data directory of the new node (default: the one in --config).", "DIR"}},
+    {"snapshot restore",
+     {"to",
+      "Last entry to restore, as an index or as a time with its UTC offset, such as "
+      "2026-09-01T10:00+05:00. The later commands are listed (default: restore all entries).",
+      "WHEN"}},
     {"member add",
      {"node",
       "ID and peer address of the new node, and optionally its public key as `kezekd key` prints "

@@ -8,6 +8,7 @@
  */
 #include "client/cli/cli.h"
 
+#include "client/cli/commands/restore_point.h"
 #include "client/cli/restore_config_update.h"
 #include "client/common/process/addresses.h"
 #include "log/backup/restore.h"
@@ -58,6 +59,10 @@ static void print_notes(const struct kz_restore *operation)
                       "a restore checks the ledger's checksums, but not its signatures or results. "
                       "To check those, run: kezek-audit verify --data %s",
                       operation->source);
+    (void)kz_cli_fail(EXIT_OK, "a notifier or gateway that follows this ledger writes to real "
+                               "families and witnesses. To test a backup while the town runs, use "
+                               "`sudo kezek-setup rehearse` instead");
+    if (operation->to != 0) return;
     list_nodes(&operation->former, nodes);
     (void)kz_cli_fail(EXIT_OK,
                       "the ledger ends with entry %" PRIu64 " of term %" PRIu64
@@ -81,19 +86,23 @@ static int print(const struct cli *cli, const struct kz_restore *operation)
 }
 
 /* Restores the ledger and, unless CONFIGURATION is NULL, writes the new cluster id into that
- * file. */
-static enum kz_status restore(struct kz_restore *operation, struct kz_node_config *configuration,
-                              struct kz_error *error)
+ * file. TO is the value of --to, or NULL. */
+static enum kz_status restore(struct kz_restore *operation, const char *to,
+                              struct kz_node_config *configuration, struct kz_error *error)
 {
     struct kz_ledger_access source;
-    enum kz_status status = kz_restore_begin(operation, &source, error);
+    enum kz_status status =
+        kz_ledger_access_open(operation->source, KZ_LOG_READ_ONLY, &source, error);
     if (status != KZ_OK) return status;
-    if (configuration != NULL) {
+    if (to != NULL) status = kz_restore_point_find(source.log, to, &operation->to, error);
+    if (status == KZ_OK) status = kz_restore_begin(operation, source.log, error);
+    if (status == KZ_OK && configuration != NULL)
         status = kz_node_config_check(configuration, &operation->bootstrap.members, error);
-        if (status != KZ_OK) {
-            kz_ledger_access_close(&source);
-            return status;
-        }
+    if (status == KZ_OK && to != NULL)
+        status = kz_restore_point_list_omitted(source.log, operation->to, error);
+    if (status != KZ_OK) {
+        kz_ledger_access_close(&source);
+        return status;
     }
     status = kz_restore_run(operation, &source, error);
     if (status != KZ_OK || configuration == NULL) return status;
@@ -143,7 +152,9 @@ int kz_cli_snapshot_restore(const struct cli *cli, const struct subcommand *self
                            error.text);
     }
     if (operation.data == NULL) operation.data = configuration.data;
-    if (status == KZ_OK) status = restore(&operation, has_file ? &configuration : NULL, &error);
+    if (status == KZ_OK)
+        status =
+            restore(&operation, kz_cli_value(cli, "to"), has_file ? &configuration : NULL, &error);
     if (status == KZ_OK) {
         print_notes(&operation);
         (void)print(cli, &operation);

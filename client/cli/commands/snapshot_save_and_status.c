@@ -6,6 +6,7 @@
  */
 #include "client/cli/cli.h"
 
+#include "client/replay/history/change_index.h"
 #include "log/backup/effective_user_switch.h"
 #include "log/backup/integrity_check.h"
 #include "log/backup/offline_ledger_access.h"
@@ -213,9 +214,9 @@ static enum kz_status copy_to(const struct cli *cli, const struct kz_staging *st
     return status;
 }
 
-/* Saves a snapshot of the ledger in FROM, which is the directory of a stopped node, a gateway or a
- * mirror. If the command runs as root, the snapshot is created as the user who owns its parent
- * directory, so that this user can copy it to other machines. */
+/* Saves a snapshot of the ledger in FROM, which is the directory of a gateway, a mirror or a
+ * stopped node. If the command runs as root, the snapshot is created as the user who owns its
+ * parent directory, so that this user can copy it to other machines. */
 static int save_directory(const struct cli *cli, const char *from, const char *directory)
 {
     struct kz_error error = {.text = ""};
@@ -225,6 +226,9 @@ static int save_directory(const struct cli *cli, const char *from, const char *d
     if (path == NULL) return kz_cli_fail(EXIT_REFUSED, "out of memory");
 
     enum kz_status status = kz_ledger_access_open(from, KZ_LOG_READ_ONLY, &source, &error);
+    /* Unlike a node, a mirror only appends entries, so it can be read while it runs. */
+    if (status == KZ_LOCKED && kz_change_index_is_open(from))
+        status = kz_ledger_access_open_live(from, &source, &error);
     if (status == KZ_OK) {
         status = kz_effective_user_become_owner(dirname(path), &error);
         if (status == KZ_OK) status = kz_staging_open(directory, false, &staging, &error);

@@ -193,7 +193,10 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
         request_confirmation(receiver);
         receiver->on_current(receiver->data);
     } else {
-        take(receiver, entries, count);
+        while (count > 0 && receiver->end_index != 0 &&
+               entries[count - 1].index > receiver->end_index)
+            count--;
+        if (count > 0) take(receiver, entries, count);
     }
 }
 

@@ -23,6 +23,7 @@ struct kz_receiver {
     uint32_t closing;        /* The number of connections that are still closing. */
     /* The batch that ends with the mirror's last entry, or NULL if there is no entry. */
     struct kz_batch *last;
+    uint64_t end_index; /* Entries after this one are dropped, unless it is 0. */
     bool is_current;
     bool is_finished;
     /* Why the nodes cannot be watched with this key and cluster file, or KZ_OK. */

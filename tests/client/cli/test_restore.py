@@ -66,6 +66,56 @@ class Restore(Case):
     def export(self, data: pathlib.Path) -> list[str]:
         return subprocess.run([AUDIT, "export", "--data", data], check=True, capture_output=True, text=True).stdout.splitlines()
 
+    # ---- Stopping at an entry or a time ----
+
+    def test_it_stops_at_an_entry_and_lists_the_later_commands(self):
+        whole = self.export(self.long)
+        shutil.copytree(self.long, self.data)
+        for _ in range(2):
+            done = self.restore(self.long, "--to", str(SHORT))
+            self.assertEqual([line for line in done.stderr.splitlines() if line.startswith("{")], whole[SHORT:])
+        self.assertEqual([self.export(self.long), self.export(self.data / "before-restore-1")], [whole, whole])
+        restored, self.data = self.export(self.data), self.place / "other"
+        self.restore(self.short)
+        self.assertEqual(restored, self.export(self.data))
+
+    def test_a_time_leaves_out_the_entries_of_a_clock_that_jumped(self):
+        year_2100 = 4102444800000
+        self.node.entries[LONG] = fake.entry(fake.record(5, CLERK[32:], year_2100, b"r" * 16), term=4, word="invalid")
+        jumped = self.save("jumped", LONG)
+        for when, last in (("2100-01-01T04:59+05:00", LONG - 1), ("2100-01-01T05:00+05:00", LONG)):
+            self.data = self.place / f"to-{last}"
+            done = self.restore(jumped, "--to", when)
+            self.assertEqual(json.loads(done.stdout)["last_index"], last)
+            self.assertEqual("kezek actor revoke" in done.stderr, last < LONG)
+
+    def test_it_stops_before_a_corrupted_entry(self):
+        file = self.long / "ledger/data.mdb"
+        file.write_bytes(file.read_bytes().replace(withdraw(LONG), withdraw(LONG + 1)))
+        self.restore(self.long, code=7)
+        self.assertIn("unreadable: 1", self.restore(self.long, "--to", str(SHORT)).stderr)
+
+    def test_a_wrong_end_changes_nothing(self):
+        for when, message in (("0", "must be"), ("2100-01-01T10:00", "UTC offset"), (str(LONG + 1), "ends at entry"),
+                              ("2001-01-01T00:00Z", "begins after")):
+            self.assertIn(message, self.restore(self.long, "--to", when, code=2).stderr)
+        self.assertFalse(self.data.exists())
+        self.data = self.long
+        self.assertIn("snapshot save", self.restore(self.long, "--to", "2", code=2).stderr)
+        self.assertIn("has newer entries", self.restore(self.short, "--to", "2", code=1).stderr)
+        self.assertEqual(len(self.export(self.long)), LONG)
+
+    def test_a_second_cluster_from_the_same_entry_needs_another_id(self):
+        self.restore(self.long, "--to", str(SHORT))
+        restored, self.data = self.data, self.place / "again"
+        self.assertIn("--cluster-id", self.restore(restored, "--to", str(SHORT), code=2).stderr)
+        self.restore(restored, "--to", str(SHORT), "--cluster-id", "ab" * 16)
+
+    def test_a_query_of_a_copy_names_the_options_that_it_ignores(self):
+        done = subprocess.run([AUDIT, "actor", "list", "--data", self.long, "--cluster-file=a", "-o", "json"],
+                              capture_output=True, text=True)
+        self.assertEqual(re.findall(r"(\S+) is ignored", done.stderr), ["--cluster-file"])
+
     # ---- What it makes ----
 
     def test_nothing_but_the_source_has_to_be_named(self):

@@ -20,6 +20,23 @@ class Follow(City):
         self.assertEqual(self.follower.start("--to", str(last)).wait(), 0)
         self.check_copy(last)
 
+    def test_it_stores_nothing_after_the_given_entry(self):
+        self.apply()
+        last = self.last_index() - 5
+        for index in (last, last - 1):
+            self.assertEqual(self.follower.start("--to", str(index)).wait(), 0)
+            status = self.run_program(KEZEK, "snapshot", "status", str(self.follower.data), "-o", "json")
+            self.assertEqual(json.loads(status)["last_index"], last)
+        self.assertIn(f"already ends at entry {last}", self.follower.log())
+
+    def test_a_running_mirror_can_be_saved(self):
+        last = self.last_index()
+        self.follower.start().wait_for("entries are stored and verified")
+        saved = self.run_program(KEZEK, "snapshot", "save", f"{self.follower.data}.saved", "--data",
+                                 str(self.follower.data), "-o", "json")
+        self.assertGreaterEqual(json.loads(saved)["last_index"], last)
+        self.assertEqual(self.follower.end(), 0)
+
     def test_it_starts_from_an_image_also_after_a_crash(self):
         for _ in range(3):
             self.follower.start("--image-every", "1000").wait_for("entries are stored and verified")
