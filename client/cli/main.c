@@ -35,6 +35,20 @@ static void suggest_sudo(const struct cli *cli)
                                    "first machine");
 }
 
+/* Only a command that writes exactly one entry uses --request, and `actor add` refuses it. */
+static void warn_of_unused_request(const struct cli *cli, const struct subcommand *subcommand)
+{
+    static const uint8_t none[sizeof cli->request];
+    bool is_used =
+        subcommand->run == kz_cli_entry || subcommand->run == kz_cli_details_set ||
+        subcommand->run == kz_cli_details_remove || subcommand->run == kz_cli_territory_open ||
+        subcommand->run == kz_cli_pseudonyms_accept || subcommand->run == kz_cli_actor_add;
+
+    if (!is_used && memcmp(cli->request, none, sizeof none) != 0)
+        (void)kz_cli_fail(EXIT_OK, "--request is ignored, because `%s` takes no request id",
+                          subcommand->name);
+}
+
 static int run(int argc, char **argv)
 {
     struct cli cli;
@@ -59,6 +73,7 @@ static int run(int argc, char **argv)
     const struct subcommand *subcommand = kz_cli_find(cli.arguments, cli.argument_count, &used);
     if (subcommand == NULL) return kz_cli_unknown_command(cli.arguments, cli.argument_count);
     if (!kz_cli_bind(&cli, subcommand, used)) return EXIT_USAGE;
+    warn_of_unused_request(&cli, subcommand);
     int code = subcommand->run(&cli, subcommand);
     if (code == EXIT_NOT_ALLOWED) suggest_sudo(&cli);
     return code;

@@ -111,10 +111,11 @@ class Restore(Case):
         self.assertIn("--cluster-id", self.restore(restored, "--to", str(SHORT), code=2).stderr)
         self.restore(restored, "--to", str(SHORT), "--cluster-id", "ab" * 16)
 
-    def test_a_query_of_a_copy_names_the_options_that_it_ignores(self):
+    def test_ignored_options_are_named(self):
         done = subprocess.run([AUDIT, "actor", "list", "--data", self.long, "--cluster-file=a", "-o", "json"],
                               capture_output=True, text=True)
         self.assertEqual(re.findall(r"(\S+) is ignored", done.stderr), ["--cluster-file"])
+        self.assertIn("--request is ignored", self.restore(self.long, "--request", "ab" * 16).stderr)
 
     # ---- What it makes ----
 
