@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Finds the ledger and the archive for a restore: on the backup machine, in a directory, or on this machine."""
+"""The source of a restore: a ledger and archives on the backup machine, in a directory, or on this machine."""
+import json
 import os
 import shutil
 import tarfile
@@ -7,9 +8,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from kezek_setup.backup import store
-from kezek_setup.base import files, paths, system
+from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure, say
+from kezek_setup.parts import node
 from kezek_setup.transfer import client, ticket
 
 
@@ -73,6 +75,16 @@ def locate(state: State, typed: str) -> Source:
     if ":" not in typed:
         raise Failure(f"{typed} is neither a directory nor an invitation")
     return download(state, ticket.Ticket.parse(typed))
+
+
+def restore_ledger(state: State, ledger: Path, cluster_id: str, address: str, tuning: dict[str, str],
+                   *options: str) -> str:
+    """Makes this machine's node the only member of a new cluster with LEDGER. Returns a description of its entries."""
+    node.configure(state, 1, cluster_id, address, False, tuning)
+    restored = json.loads(system.run(
+        "kezek", "snapshot", "restore", ledger, "--cluster", f"1={network.endpoint(address, node.PEER_PORT)}",
+        "--cluster-id", cluster_id, *options, "-o", "json"))
+    return f"{restored['last_index']} entries, the last from {system.format_time(restored['time'] / 1000)}"
 
 
 def stop_own_mirror(source: Source) -> None:

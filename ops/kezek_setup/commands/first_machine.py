@@ -15,7 +15,7 @@ from kezek_setup.backup import archive, links, notifier_store, town_files
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure, say
-from kezek_setup.commands import questions, town
+from kezek_setup.commands import consent, questions, town
 from kezek_setup.parts import cluster, guests, introductions, mail, node, portal, recovery, succession, web, witnesses
 from kezek_setup.transfer import mailbox
 
@@ -27,10 +27,16 @@ NOTIFIER_LEASE_S = 10
 """The time for which a notifier may go on sending after its key was revoked."""
 
 
+def add_recovery_option(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--recovery-file", metavar="FILE", type=Path,
+                        help="The town's recovery file. It is asked for if missing.")
+
+
 def add_options(parser: argparse.ArgumentParser) -> None:
-    add = parser.add_argument
-    add("--recovery-file", metavar="FILE", type=Path, help="The town's recovery file. It is asked for if missing.")
-    add("--abandon", metavar="HASH", help="Key of a machine that was itself lost while it replaced the first one.")
+    add_recovery_option(parser)
+    parser.add_argument("--abandon", metavar="HASH",
+                        help="Key of a machine that was itself lost while it replaced the first one.")
+    consent.add_option(parser)
 
 
 def ask_recovery_file(given: Path | None) -> Path:
@@ -89,6 +95,15 @@ def refuse_living_machine(address: str) -> None:
     """The first machine's keys are about to be revoked, so that machine must be off."""
     if network.accepts_connections(address, mailbox.PORT):
         raise Failure(STILL_RUNNING)
+
+
+def consequences(state: State, former: Secrets, domain: str) -> list[str]:
+    if former.is_of(state):
+        return ["Missing secrets are put back, and the portal restarts. A notifier's store that is put back repeats "
+                "recent notifications."]
+    revoked = ["The keys of the former first machine are revoked, and unused invitations stop working."]
+    return [f"This machine becomes the first machine of {domain}, and notifies real families. Recent notifications "
+            "may be repeated.", *(revoked if former.description else [])]
 
 
 def succeed(state: State, former: Secrets, administrator: cluster.Cluster, abandoned: str | None) -> None:

@@ -10,21 +10,23 @@ import json
 import secrets
 from pathlib import Path
 
-from kezek_setup.backup import links, source, store, town_files
+from kezek_setup.backup import links, rewind, source, store, town_files
 from kezek_setup.base import network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.commands import first_machine, invite, questions
+from kezek_setup.commands import consent, first_machine, invite, questions
 from kezek_setup.commands.first_machine import Secrets
-from kezek_setup.parts import cluster, history, mail, node, succession, web
+from kezek_setup.parts import cluster, history, mail, node, portal, succession, web
 
 SUMMARY = "Rebuild the town on this machine from its backup."
-USAGE = "[INVITATION | DIRECTORY] [--recovery-file FILE] [OPTIONS]"
+USAGE = "[INVITATION | DIRECTORY] [--recovery-file FILE] [--to WHEN] [OPTIONS]"
 DESCRIPTION = """\
 `sudo kezek-setup invite restore` on the backup machine prints this command with its invitation.
 DIRECTORY is a copy of /var/lib/kezek-backup, or a snapshot. Without either, the command uses this
 machine's own backup. The domain and the mail server are needed only without a recovery file. After
-an interruption, run the same command again."""
+an interruption, run the same command again. To test the backup, use `rehearse` instead."""
+STOP_NODES = ("--to starts a new cluster, but the old one is still running. Run `sudo systemctl disable --now kezekd` "
+              "on every node, and then restore with a new invitation")
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -33,6 +35,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         help="Text that `invite restore` printed, or a copy of the backup or a snapshot (default: this machine's "
              "own backup).")
     first_machine.add_options(parser)
+    add("--to", metavar="WHEN", help="Stop at this entry index, or at this time in the town, such as 2026-09-01T10:00. "
+                                     "The later commands are listed, and left out.")
     add("--date", metavar="YYYY-MM-DD", help="Restore the secrets of this day instead of the newest ones.")
     add("--ledger", metavar="DIR", type=Path, help="Restore this copy of the ledger instead of the backup's.")
     add("--pseudonym-keys", metavar="FILE", type=Path, help="Without a recovery file: your copy of the pseudonym keys.")
@@ -62,6 +66,8 @@ def open_backup(arguments: argparse.Namespace) -> tuple[source.Source, Secrets]:
         raise questions.Invalid("this backup has only the ledger, because it was set up by hand. Give your copy of "
                                 f"{paths.PSEUDONYM_KEYS} with --pseudonym-keys, and that of {paths.ADDRESSES} with "
                                 "--addresses")
+    if arguments.date is not None:
+        say("--date is ignored, because no archive is opened without --recovery-file.")
     personal = arguments.key or cluster.personal_key_path()
     return found, Secrets(loose, {}, cluster.Key.read(personal) if arguments.key or personal.exists() else None, {})
 
@@ -105,34 +111,53 @@ def surviving_cluster(found: source.Source, backup: Secrets, former: history.His
         return old.run("cluster", "describe")
 
 
-def start_new_cluster(state: State, found: source.Source, backup: Secrets, address: str, key: cluster.Key) -> None:
-    if "cluster_id" not in state.unfinished:
+def require_room(state: State, found: source.Source, end: int | None) -> None:
+    """A restore to an earlier entry may replace this machine's stopped node, if it has listed all of its commands."""
+    if end is None or not node.has_data() or not state.may_replace(paths.NODE_CONFIG):
         node.require_room(state)
+        return
+    if system.is_active(node.UNIT):
+        raise Failure(STOP_NODES)
+    last = min(rewind.last_entry(ledger)["index"] for ledger in (found.ledger, paths.NODE_DATA))
+    save = (f"Run `sudo kezek snapshot save best --data {paths.NODE_DATA}`, and repeat this command with "
+            "`--ledger best`")
+    if found.ledger.samefile(paths.NODE_DATA):
+        raise Failure(f"--to does not shorten a ledger in place. {save}")
+    if any(rewind.commands_after(paths.NODE_DATA, last)):
+        raise Failure(f"this machine's node has commands after entry {last}, which the list above lacks. {save}")
+
+
+def start_new_cluster(state: State, found: source.Source, backup: Secrets, address: str, end: int | None) -> None:
+    key, ledger = cluster.ensure_key(paths.MACHINE_KEY), found.ledger
+    if "cluster_id" not in state.unfinished:
         state.unfinished["cluster_id"] = secrets.token_hex(16)
-        state.save()
-    cluster_id, ledger = state.unfinished["cluster_id"], found.ledger
+    state.unfinished["to"] = str(end or "")
+    state.save()
     source.stop_own_mirror(found)
-    actors = json.loads(system.run("kezek-audit", "actor", "list", "--data", ledger, "-o", "json"))
     # Without a valid administrator's key, the restore itself makes this machine's key one (R41).
-    granting = backup.administrator or key
-    if not cluster.is_administrator(actors, granting.hash):
-        granting = key
+    spare = backup.administrator or key
+    is_valid = {at: cluster.is_administrator(rewind.actors(ledger, at), spare.hash) for at in {end, None}}
+    granting = spare if all(is_valid.values()) else key
     if "ledger" not in state.unfinished:
         say("Restoring the ledger")
         system.run("systemctl", "disable", "--quiet", node.UNIT)  # A reboot must not bootstrap an empty cluster.
-        node.configure(state, 1, cluster_id, address, False, backup.node_options)
-        restored = json.loads(system.run(
-            "kezek", "snapshot", "restore", ledger, "--cluster", f"1={network.endpoint(address, node.PEER_PORT)}",
-            "--cluster-id", cluster_id, *(["--administrator", key.hash] if granting == key else []), "-o", "json"))
-        state.unfinished["ledger"] = (f"{restored['last_index']} entries, the last from "
-                                      f"{system.format_time(restored['time'] / 1000)}")
+        state.unfinished["ledger"] = source.restore_ledger(
+            state, ledger, state.unfinished["cluster_id"], address, backup.node_options,
+            *(["--administrator", key.hash] if granting == key else []), *(["--to", str(end)] if end else []))
         state.save()
     say(f"The ledger has {state.unfinished['ledger']}")
     endpoint = node.start()
     with cluster.connect(granting, endpoint=endpoint) as new:
         new.grant(key.hash, "administrator", "operator")
     with cluster.connect(key, endpoint=endpoint) as new:
+        if end is not None:
+            rewind.revoke_again(new, key, ledger, end)
+            if is_valid[None]:  # The recovery file may be newer than that entry.
+                new.grant(spare.hash, "administrator")
         cluster.install_cluster_file(state, new.run("cluster", "describe"))
+    if end is not None:
+        rewind.set_mirror_aside(portal.GATEWAY, paths.GATEWAY_KEY, paths.MACHINE_KEY)
+        rewind.set_mirror_aside(portal.NOTIFIER, paths.NOTIFIER_KEY, paths.MACHINE_KEY)
 
 
 def rejoin_cluster(state: State, backup: Secrets, cluster_file: str, address: str, abandoned: str | None) -> None:
@@ -174,26 +199,63 @@ def conclude(state: State, administrator: cluster.Cluster, backup: Secrets, doma
     first_machine.advise_on_recovery_file(state, backup)
 
 
+def check(state: State, found: source.Source, backup: Secrets, former: history.History, answers: questions.Answers,
+          end: int | None) -> str | None:
+    """Fails, without a change, unless the restore can begin. Returns the cluster file of a cluster to rejoin."""
+    succession.refuse_if_replaced(state)
+    if "ledger" in state.unfinished and (begun := state.unfinished.get("to", "")) != str(end or ""):
+        raise Failure(f"an interrupted restore has written its ledger. Finish it {'with' if begun else 'without'} "
+                      f"--to {begun}".strip())
+    former_address = backup.description.get("address")
+    if former_address not in (None, "", answers["address"]) and not backup.is_of(state) \
+            and "claim" not in state.unfinished:
+        first_machine.refuse_living_machine(str(former_address))
+    cluster_file = None if "ledger" in state.unfinished else surviving_cluster(found, backup, former)
+    if cluster_file is not None and end is not None:
+        raise Failure(STOP_NODES)
+    if not backup.is_of(state):
+        state.refuse_foreign(paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG)
+        web.require_room(state, "proxy" in answers)
+    cluster.refuse_other_cluster(state, cluster.id_in(cluster_file or ""))
+    if state.answers and not state.unfinished and former.cluster_id not in state.cluster_ids[-1:]:
+        raise Failure("this machine already runs a town; restore on a new machine")
+    if cluster_file is None and "cluster_id" not in state.unfinished:
+        require_room(state, found, end)
+    return cluster_file
+
+
+def consequences(found: source.Source, arguments: argparse.Namespace, is_new_cluster: bool) -> list[str]:
+    if not is_new_cluster:
+        return ["--ledger is ignored, because the running cluster keeps its own."] if arguments.ledger else []
+    listed = ["A new cluster starts from this copy of the ledger, and entries that the copy lacks are lost. Other "
+              "machines need new invitations, and auditors and partners need the new cluster file.",
+              "If the real town still runs, its families get false notifications. To test the backup, run `sudo "
+              "kezek-setup rehearse` on the backup machine instead."]
+    if arguments.to is not None:
+        listed.append("The commands listed above are undone, but revoked keys stay revoked. Families that lose an "
+                      "application, a turn or a referral are notified. Witnesses that saw those entries refuse the "
+                      "ledger until `sudo kezek-setup witness restart`.")
+    if found.ledger == paths.BACKUP_LEDGER:
+        listed.append("This machine stops being the backup.")
+    return listed
+
+
 def run(arguments: argparse.Namespace) -> int:
     questions.given(arguments, {})
     found, backup = open_backup(arguments)
     answers, server = settle_answers(backup, arguments)
     address = answers["address"] = network.own_address(arguments.address or State.load().answers.get("address"))
     former = history.of_copy(found.ledger)
+    end = None if arguments.to is None else rewind.choose_end(found.ledger, arguments.to)
+    is_new_cluster = check(earlier := State.load(), found, backup, former, answers, end) is None
+    consent.require(first_machine.consequences(earlier, backup, answers["domain"])
+                    + consequences(found, arguments, is_new_cluster), arguments.yes, is_released=end is None)
     with locked() as state:
-        succession.refuse_if_replaced(state)
-        former_address = backup.description.get("address")
-        if former_address not in (None, "", address) and not backup.is_of(state) and "claim" not in state.unfinished:
-            first_machine.refuse_living_machine(str(former_address))
-        cluster_file = None if "ledger" in state.unfinished else surviving_cluster(found, backup, former)
-        if not backup.is_of(state):
-            state.refuse_foreign(paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG)
-            web.require_room(state, "proxy" in answers)
-        cluster.refuse_other_cluster(state, cluster.id_in(cluster_file or ""))
-        if state.answers and not state.unfinished and former.cluster_id not in state.cluster_ids[-1:]:
-            raise Failure("this machine already runs a town; restore on a new machine")
+        cluster_file = check(state, found, backup, former, answers, end)
+        if is_new_cluster != (cluster_file is None):
+            raise Failure("the old nodes have just stopped or returned, so nothing was changed. Run this command again")
         if cluster_file is None:
-            start_new_cluster(state, found, backup, address, cluster.ensure_key(paths.MACHINE_KEY))
+            start_new_cluster(state, found, backup, address, end)
         else:
             rejoin_cluster(state, backup, cluster_file, address, arguments.abandon)
         is_newest = bool(backup.description) and arguments.date is None and not arguments.abandon

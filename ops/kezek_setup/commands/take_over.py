@@ -10,7 +10,7 @@ from kezek_setup.backup import store
 from kezek_setup.base import paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.commands import first_machine, invite
+from kezek_setup.commands import consent, first_machine, invite
 from kezek_setup.parts import alerts, cluster, mail, portal, roster, web
 
 SUMMARY = "Take over the duties of a lost first machine."
@@ -62,7 +62,7 @@ def require_survivor(state: State) -> None:
                           "and run this command again")
 
 
-def claim(state: State, town: first_machine.Secrets, abandoned: str | None) -> None:
+def require_quorum_and_rights(town: first_machine.Secrets) -> None:
     assert town.administrator is not None
     with cluster.connect(town.administrator) as administrator:
         if administrator.refuses_key():
@@ -71,6 +71,11 @@ def claim(state: State, town: first_machine.Secrets, abandoned: str | None) -> N
         if system.attempt(*administrator.command, "actor", "list").returncode != 0:
             raise Failure("this machine reaches no quorum of the nodes, which a takeover needs. Check its network, and "
                           f"start the other nodes. If they are lost, see {paths.MANUAL}/backup-and-recovery.md")
+
+
+def claim(state: State, town: first_machine.Secrets, abandoned: str | None) -> None:
+    assert town.administrator is not None
+    with cluster.connect(town.administrator) as administrator:
         first_machine.succeed(state, town, administrator, abandoned)
     state.unfinished["command"] = NAME
     state.save()
@@ -104,11 +109,13 @@ def run(arguments: argparse.Namespace) -> int:
         refuse_old_secrets(time.time() - confirmed, time.clock_gettime(time.CLOCK_BOOTTIME))
     town = first_machine.Secrets.open(paths.ARCHIVE_COPY, system.format_time(confirmed), arguments.recovery_file)
     answers = town.answers | {"address": invite.reachable_address(None)}
+    if "domain" not in answers:
+        raise Failure("the town's secrets name no domain; use `sudo kezek-setup restore` with --domain")
+    web.require_room(earlier, "proxy" in answers)
+    require_quorum_and_rights(town)
+    consent.require(first_machine.consequences(earlier, town, answers["domain"]), arguments.yes, is_released=True)
     with locked() as state:
         require_survivor(state)
-        if "domain" not in answers:
-            raise Failure("the town's secrets name no domain; use `sudo kezek-setup restore` with --domain")
-        web.require_room(state, "proxy" in answers)
         claim(state, town, arguments.abandon)
         is_newest = arguments.abandon is None
         with first_machine.assuming_duties(state, town, answers, None, is_newest) as administrator:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The encrypted archive, the recovery file, the retention of archives, and the mail settings."""
+"""The encrypted archive, the recovery file, the retention of archives, rehearsals, and the mail settings."""
 import datetime
 import time
 import types
@@ -7,11 +7,12 @@ import unittest
 from unittest import mock
 
 import sandbox
-from kezek_setup.backup import archive, links, store
-from kezek_setup.base import paths, system
+from kezek_setup.backup import archive, isolation, links, rehearsal, rehearsal_record, store
+from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import alerts, cluster, portal, recovery, roster
+from kezek_setup.checks import backup, finding
+from kezek_setup.parts import alerts, cluster, facts, portal, recovery, roster
 
 
 class Archives(sandbox.Sandbox):
@@ -97,6 +98,46 @@ class Retention(sandbox.Sandbox):
             parcel = {"written": time.time() + offset, "problem": ""}
             self.patch(links, "first_machine", lambda state: mock.Mock(fetch_parcel=lambda: parcel))
             self.assertRaisesRegex(Failure, "clocks", links.exchange, State(link={"address": "first:7005"}))
+
+
+class Rehearsals(sandbox.Sandbox):
+    def status(self, reported):
+        found = backup.with_rehearsals(finding.Finding("ok", "it is current"), {"10.0.0.2": reported})
+        self.assertEqual(bool(found.problems), found.status == "FIX")
+        return found.status
+
+    def test_only_a_failed_or_overdue_rehearsal_needs_fixing(self):
+        for outcome, days, status in (("passed", 360, "ok"), ("passed", 370, "FIX"), ("failed", 0, "FIX"),
+                                      ("never", 360, "ok"), ("never", 370, "FIX")):
+            self.assertEqual(self.status({"rehearsal": f"{outcome} {int(time.time()) - days * 86400}"}), status)
+        for reported in ({}, {"rehearsal": "passed"}, {"rehearsal": "passed " + "9" * 30}):
+            self.assertEqual((rehearsal_record.read(reported), self.status(reported)), (None, "ok"))
+
+    def test_the_upkeep_starts_the_first_year_and_keeps_an_outcome(self):
+        for outcome in ("never", "failed"):
+            rehearsal_record.begin(State(link={"kind": "backup"}))
+            self.assertEqual(rehearsal_record.read(facts.recorded()).outcome, outcome)
+            rehearsal_record.write("failed")
+
+    def test_a_copy_that_shares_anything_with_the_machine_is_not_started(self):
+        paths.CONFIG.mkdir(parents=True)
+        own = isolation.surroundings()
+        other = dict.fromkeys(own, -1)
+        isolation.require_isolation(other)
+        for name in own:
+            self.assertRaisesRegex(Failure, name, isolation.require_isolation, other | {name: own[name]})
+
+    def test_the_copy_gets_the_files_but_no_program_of_the_town(self):
+        program, contacts = paths.CONFIG / "sms", self.root / "srv/contacts.json"
+        stored = {path: archive.File(text.encode()) for path, text in {
+            paths.GATEWAY_CONFIG: f"population-program = {program}\ncontacts = {contacts}\n", contacts: "{}",
+            paths.NOTIFIER_CONFIG: f"program = {program}\n", program: "send", paths.PSEUDONYM_KEYS: "keys"}.items()}
+        copy = {str(path): file.content.decode() for path, file in rehearsal.for_copy(stored).items()}
+        self.assertNotIn(str(program), str(copy))
+        self.assertEqual(copy[files.parse_options(copy[str(paths.GATEWAY_CONFIG)])["contacts"]], "{}")
+        for path in (contacts, paths.PSEUDONYM_KEYS):
+            del stored[path]
+            self.assertRaisesRegex(Failure, f"lacks {path}", rehearsal.for_copy, stored)
 
 
 class MailSettings(sandbox.Sandbox):
