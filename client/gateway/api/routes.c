@@ -186,6 +186,8 @@ static const struct kz_route routes[] = {
           ANYBODY, APPLICATION, NOTIFIER, JSON(16), WRITE, NEVER),
     ROUTE(POST, "/api/v1/applications/#/addresses/renew", kz_post_address_renew,
           ANYBODY, APPLICATION, NOTIFIER, JSON(16), WRITE, NEVER),
+    ROUTE(GET, "/api/v1/applications/#/addresses/unsubscribe", kz_get_address_unsubscribe,
+          ANYBODY, APPLICATION, NONE, NO_BODY, READ, NEVER),
     ROUTE(POST, "/api/v1/applications/#/addresses/unsubscribe", kz_post_address_unsubscribe,
           ANYBODY, APPLICATION, NOTIFIER, FORM(8), WRITE, NEVER),
     ROUTE(POST, "/api/v1/applications/#/addresses/contact", kz_post_contact,

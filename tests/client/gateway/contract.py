@@ -47,7 +47,7 @@ def strict(schema: object) -> object:
 def validator(template: str, method: str, status: int, kind: str) -> jsonschema.Draft202012Validator:
     responses = DESCRIBED["paths"][template][method]["responses"]
     assert str(status) in responses, "the status is not described"
-    content = resolve(responses[str(status)])["content"]
+    content = resolve(responses[str(status)]).get("content", {"": {"schema": {}}})  # A redirect has no body.
     assert kind in content, f"the type {kind!r} is not described"
     return jsonschema.Draft202012Validator(strict(content[kind]["schema"]))
 

@@ -48,7 +48,8 @@ class Interface(unittest.TestCase):
         said = done.stdout + done.stderr
         # The linter does not see that `lang` is one of three values, none of which is "consistency".
         self.assertIn("ambiguous paths: `/consistency/{old}/{new}` and `/{lang}/n/{n}`", said)
-        self.assertEqual((done.returncode, said.count("Warning was generated")), (0, 1), said)
+        self.assertIn("unsubscribe/get/responses", said)  # A redirect has no 2xx response.
+        self.assertEqual((done.returncode, said.count("Warning was generated")), (0, 2), said)
 
     def test_the_router_and_the_description_have_the_same_routes(self):
         described = [(method.upper(), re.sub(r"\{\w+\}", "#", path))

@@ -127,6 +127,16 @@ void kz_reply_bytes(struct kz_call *call, unsigned status, const char *type, con
     send_response(call, &(struct kz_http_response){status, type, headers, bytes, size});
 }
 
+void kz_reply_redirect(struct kz_call *call, const char *path)
+{
+    char headers[HEADERS_SIZE];
+    size_t used = write_headers(call, 302, KZ_CACHING_NEVER, headers);
+    int size = snprintf(headers + used, sizeof headers - used, "Location: %s\r\n", path);
+
+    KZ_ASSERT(used + (size_t)size < sizeof headers);
+    send_response(call, &(struct kz_http_response){.status = 302, .headers = headers});
+}
+
 void kz_reply_file(struct kz_call *call, const char *type, const char *name, char *text,
                    size_t size)
 {

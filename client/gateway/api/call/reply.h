@@ -19,6 +19,9 @@ void kz_reply(struct kz_call *call, unsigned status, json_t *json);
  * cache, TEXT must be NUL-terminated. */
 void kz_reply_text(struct kz_call *call, char *text, size_t size);
 
+/* Redirects to PATH, which must be short and must not contain unchecked input. */
+void kz_reply_redirect(struct kz_call *call, const char *path);
+
 /* Responds with the body in CACHED, or with 304 if the client already has that version. */
 void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached);
 

@@ -103,6 +103,7 @@ void kz_post_address(struct kz_call *call);
 void kz_post_address_erase(struct kz_call *call);
 void kz_post_address_confirm(struct kz_call *call);
 void kz_post_address_renew(struct kz_call *call);
+void kz_get_address_unsubscribe(struct kz_call *call);
 void kz_post_address_unsubscribe(struct kz_call *call);
 void kz_get_address_status(struct kz_call *call);
 void kz_get_unreached(struct kz_call *call);

@@ -8,7 +8,9 @@
 #include "client/gateway/ipc/client.h"
 #include "client/gateway/ipc/notifier_line.h"
 #include "statemachine/base/allocator.h"
+#include "statemachine/base/hex.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -172,6 +174,22 @@ void kz_post_address_confirm(struct kz_call *call)
 void kz_post_address_renew(struct kz_call *call)
 {
     forward(call, "renew");
+}
+
+/* Leads to the page that asks first, because mail scanners open links too. A link with a damaged
+ * token leads to the application's page, where the family can remove the address with its code. */
+void kz_get_address_unsubscribe(struct kz_call *call)
+{
+    char token[2 * KZ_ID_SIZE + 1];
+    uint8_t bytes[KZ_ID_SIZE];
+    char path[128];
+    bool is_valid = kz_http_request_field(call->request, "token", token, sizeof token) &&
+                    kz_hex_read(token, bytes, sizeof bytes);
+
+    (void)snprintf(path, sizeof path, "/%s/n/%" PRIu64 "%s%s", kz_languages[call->language],
+                   call->numbers[0], is_valid ? "#stop=" : "",
+                   is_valid ? kz_hex_write(bytes, sizeof bytes, token) : "");
+    kz_reply_redirect(call, path);
 }
 
 /* The token is in the query, because a mail program posts a fixed form to the URL (RFC 8058). */
