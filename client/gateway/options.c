@@ -21,6 +21,7 @@ enum {
     SERVE = 1 << KZ_COMMAND_SERVE,
     KEYS = 1 << KZ_COMMAND_KEYS,
     MESSAGES = 1 << KZ_COMMAND_MESSAGES,
+    MAIL = 1 << KZ_COMMAND_MAIL,
 };
 
 /* Expands to the initializers of struct kz_option for a string option that is stored in
@@ -213,15 +214,43 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
         {"--program", TEXT(program), .commands = MESSAGES, .value_name = "FILE",
          .help = "Program that sends one notification, for example as an SMS. It reads {to, "
                  "language, text} as JSON from standard input"},
-        {"--mail-server", TEXT(mail_server), .commands = MESSAGES, .value_name = "URL",
+        {"--mail-server", TEXT(mail_server), .commands = MESSAGES | MAIL, .value_name = "URL",
          .help = "Mail server, as smtp://HOST[:PORT] or smtps://HOST[:PORT]"},
-        {"--mail-from", TEXT(mail_from), .commands = MESSAGES, .value_name = "ADDRESS",
+        {"--mail-from", TEXT(mail_from), .commands = MESSAGES | MAIL, .value_name = "ADDRESS",
          .help = "Sender address of e-mail notifications"},
-        {"--mail-login", TEXT(mail_login), .commands = MESSAGES, .value_name = "FILE",
+        {"--mail-login", TEXT(mail_login), .commands = MESSAGES | MAIL, .value_name = "FILE",
          .help = "File that contains NAME:PASSWORD for the mail server"},
-        {"--mail-helo", TEXT(mail_helo), .commands = MESSAGES, .value_name = "HOST",
+        {"--mail-helo", TEXT(mail_helo), .commands = MESSAGES | MAIL, .value_name = "HOST",
          .help = "Full host name or IP address that is sent to the mail server in EHLO (default: "
                  "the portal's host)"},
+        {"--mail-per-minute", kz_option_number, &options->mail_per_minute, .min = 1,
+         .max = RATE_LIMIT_MAX, .commands = MESSAGES, .value_name = "N",
+         .help = "Maximum number of e-mails in any minute (default: no limit)"},
+        {"--mail-per-day", kz_option_number, &options->mail_per_day, .min = 1,
+         .max = RATE_LIMIT_MAX, .commands = MESSAGES, .value_name = "N",
+         .help = "Maximum number of e-mails in any 24 hours (default: no limit). Half is kept for "
+                 "turns and deadlines"},
+        {"--program-per-minute", kz_option_number, &options->program_per_minute, .min = 1,
+         .max = RATE_LIMIT_MAX, .commands = MESSAGES, .value_name = "N",
+         .help = "Maximum number of messages through --program in any minute (default: no limit)"},
+        {"--program-per-day", kz_option_number, &options->program_per_day, .min = 1,
+         .max = RATE_LIMIT_MAX, .commands = MESSAGES, .value_name = "N",
+         .help = "Maximum number of messages through --program in any 24 hours (default: no "
+                 "limit). Half is kept for turns and deadlines"},
+        {"--portal", TEXT(portal), .commands = MAIL, .value_name = "URL",
+         .help = "Public URL of the portal, for the default of --mail-helo"},
+        {"--to", TEXT(to), .flags = KZ_OPTION_REQUIRED, .commands = MAIL, .value_name = "ADDRESS",
+         .help = "Recipient of the e-mail"},
+        {"--subject", TEXT(subject), .commands = MAIL, .value_name = "TEXT",
+         .help = "Subject of the e-mail, whose text is read from standard input. Without it, the "
+                 "login, the sender and the recipient are tested, and nothing is sent"},
+        {"--downgrade-store", kz_option_switch, &options->downgrade_store,
+         .flags = KZ_OPTION_COMMAND_LINE_ONLY, .commands = MESSAGES,
+         .help = "Convert the stopped notifier's store to the format of release 623385f, and exit"},
+        {"--erase-contacts", kz_option_switch, &options->erase_contacts,
+         .flags = KZ_OPTION_COMMAND_LINE_ONLY, .commands = MESSAGES,
+         .help = "Let --downgrade-store erase the contacts, looks and reasons, which that format "
+                 "cannot hold"},
         {"--push-services", TEXT(push_services), .commands = MESSAGES, .value_name = "HOST,…",
          .help = "Web Push services to which notifications may be sent, as host names or as "
                  "*.DOMAIN. No other host is contacted"},
@@ -235,9 +264,11 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
          .help = "Private key of an administrator, for --demo"},
         {"--demo-clock-file", TEXT(demo_clock_file), .commands = SERVE, .value_name = "FILE",
          .help = "File to which --demo writes the time that a visitor asks for"},
-        {"--config", TEXT(config), .flags = KZ_OPTION_COMMAND_LINE_ONLY, .value_name = "FILE",
+        {"--config", TEXT(config), .flags = KZ_OPTION_COMMAND_LINE_ONLY,
+         .commands = SERVE | KEYS | MESSAGES, .value_name = "FILE",
          .help = "Read further options from FILE. The command line overrides the file"},
         {"--check-config", kz_option_switch, &options->check_config,
+         .commands = SERVE | KEYS | MESSAGES,
          .help = "Validate the options and the files that they name, and exit"},
         {"--help", kz_option_switch, &options->help, .flags = KZ_OPTION_COMMAND_LINE_ONLY,
          .help = "Print this help and exit"},
@@ -320,6 +351,8 @@ static enum kz_status check_keys(const struct kz_gateway_options *options, struc
 
 static enum kz_status check_messages(struct kz_gateway_options *options, struct kz_error *error)
 {
+    if (options->erase_contacts && !options->downgrade_store)
+        return kz_error_set(error, KZ_USAGE, "--erase-contacts needs --downgrade-store");
     if (!normalize_url(options->portal))
         return kz_error_set(
             error, KZ_USAGE,
@@ -358,7 +391,7 @@ enum kz_status kz_gateway_options_read(int argc, char *const *argv, enum kz_gate
     if (out_options->config[0] != '\0')
         status = kz_config_file_read(out_options->config, on_setting, parser, error);
     if (status == KZ_OK) status = kz_option_parser_check_required(parser, error);
-    if (status != KZ_OK) return status;
+    if (status != KZ_OK || command == KZ_COMMAND_MAIL) return status;
     if (command == KZ_COMMAND_KEYS) return check_keys(out_options, error);
     status = command == KZ_COMMAND_SERVE ? check_serve(out_options, error)
                                          : check_messages(out_options, error);
@@ -368,7 +401,7 @@ enum kz_status kz_gateway_options_read(int argc, char *const *argv, enum kz_gate
 void kz_gateway_options_print_help(FILE *out)
 {
     static const char *const headings[KZ_COMMAND_END] = {"options", "options of keys",
-                                                         "options of messages"};
+                                                         "options of messages", "options of mail"};
 
     (void)fprintf(out, "kezek-gateway %s: the HTTP gateway of a Kezek cluster\n\n", kz_version());
     (void)fputs(
@@ -378,6 +411,8 @@ void kz_gateway_options_print_help(FILE *out)
         "       kezek-gateway keys --generate|--fingerprint --pseudonym-keys FILE\n"
         "       kezek-gateway messages --cluster-file FILE --key FILE --data DIR --messages PATH\n"
         "                              --addresses DIR --portal URL\n"
+        "       kezek-gateway mail --mail-server URL --mail-from ADDRESS --to ADDRESS [--subject "
+        "TEXT]\n"
         "       kezek-gateway trial DIR\n\n"
         "Without a subcommand, the gateway serves the portal and the HTTP API. `keys` converts "
         "children's\n"
@@ -385,7 +420,7 @@ void kz_gateway_options_print_help(FILE *out)
         "a separate\n"
         "process, so that an attacker who takes over the HTTP server gets neither the pseudonym "
         "keys nor the\n"
-        "stored notification addresses.\n",
+        "stored notification addresses. `mail` sends one e-mail in the same way as `messages`.\n",
         out);
     for (enum kz_gateway_command command = 0; command < KZ_COMMAND_END; command++) {
         struct kz_option_parser parser;
@@ -401,7 +436,11 @@ void kz_gateway_options_print_help(FILE *out)
         "Directory with a ledger, on which the policy that is read as JSON from standard input is "
         "simulated. The gateway runs this for the settings page.",
         KZ_HELP_WIDTH, out);
-    (void)fputs("\nexit codes: 0 after SIGTERM, 1 after a failure, 2 for invalid options\n", out);
+    (void)fputs(
+        "\nexit codes: 0 after SIGTERM, 1 after a failure, 2 for invalid options. `mail` exits "
+        "with 65 if\n"
+        "the recipient does not exist, and with 75 if the provider's daily limit is used up\n",
+        out);
 }
 
 /* ---- The connection to the cluster ---- */

@@ -22,6 +22,7 @@ enum kz_gateway_command {
     KZ_COMMAND_SERVE,    /* The HTTP server, which has no subcommand name. */
     KZ_COMMAND_KEYS,     /* `keys`, the pseudonym server. */
     KZ_COMMAND_MESSAGES, /* `messages`, the notifier, which sends families' notifications. */
+    KZ_COMMAND_MAIL,     /* `mail`, which sends one e-mail. */
     KZ_COMMAND_END,
 };
 
@@ -66,6 +67,12 @@ struct kz_gateway_options {
     char mail_from[KZ_OPTION_SIZE];
     char mail_login[KZ_OPTION_SIZE];
     char mail_helo[KZ_OPTION_SIZE];
+    uint64_t mail_per_minute;
+    uint64_t mail_per_day;
+    uint64_t program_per_minute;
+    uint64_t program_per_day;
+    char to[KZ_OPTION_SIZE];
+    char subject[KZ_OPTION_SIZE];
     char push_services[KZ_OPTION_SIZE];
     char push_test[KZ_OPTION_SIZE];
     char demo_key[KZ_OPTION_SIZE];
@@ -73,6 +80,8 @@ struct kz_gateway_options {
     char config[KZ_OPTION_SIZE];
     bool generate;
     bool fingerprint;
+    bool downgrade_store;
+    bool erase_contacts;
     bool demo;
     bool open_entries;
     bool check_config;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The dispatcher of notifications. A job moves from the queue of checks to the queue of its
- * channel, and from there into flight. It waits in a separate list for a retry, or for daytime. */
+/* The dispatcher of notifications. A job moves from the queue of checks to the outbox of its
+ * service, and from there into flight. It waits in a separate list for a retry, or for daytime. */
 #include "client/notifier/dispatcher.h"
 
 #include "client/common/process/logger.h"
@@ -12,25 +12,25 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define TICK_MS 1000
-/* The delay before the first retry. It doubles with each further attempt, up to the maximum. */
-#define RETRY_FIRST_MS 1000
-#define RETRY_MAX_MS   600000
-#define WARNING_MS     60000 /* The time between warnings while a channel keeps failing. */
+#define TICK_MS    1000
+#define WARNING_MS 60000 /* The time between warnings while a channel keeps failing. */
 /* The maximum number of jobs that one queue runs in one iteration of the event loop. */
 #define JOBS_MAX 1000
 
+TAILQ_HEAD(job_queue, notification_job);
+
 /* A job to check one subscription and to send it the notification that is due, if any. */
 struct notification_job {
+    struct kz_outbox_item item; /* It comes first, so that an item can be converted to its job. */
     struct kz_dispatcher *dispatcher;
-    struct notification_job *next;
+    TAILQ_ENTRY(notification_job) link;
+    struct job_queue *queue; /* NULL while the message is in flight. */
     /* The subscription's number. The job holds no pointer, because the subscription may be erased
      * while the job waits. */
     uint64_t subscription;
     uint8_t channel;
     bool is_backlog;
     bool was_refused;
-    unsigned failures;
     /* A waiting job runs when both have come: a time on the event loop's clock, and one on the
      * cluster's. */
     uint64_t retry_ms;
@@ -38,14 +38,7 @@ struct notification_job {
     struct kz_report report; /* What the message in flight says. */
 };
 
-struct job_queue {
-    struct notification_job *first;
-    struct notification_job **last;
-};
-
 struct channel {
-    struct job_queue due;
-    unsigned in_flight;
     uint64_t refused_count; /* The jobs with `was_refused`. */
     uint64_t next_warning_ms;
     struct kz_channel_metrics metrics;
@@ -58,11 +51,14 @@ struct kz_dispatcher {
     uv_timer_t tick;
     struct job_queue checks;
     struct job_queue waiting;
+    struct job_queue due; /* The jobs that are queued in an outbox, by their last examination. */
+    struct kz_outbox *outboxes;
     struct channel channels[KZ_CHANNEL_END];
     /* True if a write to the subscription store failed. Sending pauses until it succeeds again. */
     bool has_store_error;
     struct kz_error store_error;
     uint64_t next_warning_ms; /* For decisions that cannot be read. */
+    bool needs_review;        /* True once a second, to examine the jobs in `due` again. */
     bool is_stopping;
     unsigned open_handles;
     uint64_t unlogged[KZ_DELIVERY_END]; /* The attempts since the last summary in the log. */
@@ -77,19 +73,21 @@ static void wake(struct kz_dispatcher *dispatcher)
     if (!dispatcher->is_stopping) (void)uv_idle_start(&dispatcher->wake, on_wake);
 }
 
+/* Moves JOB to the end of QUEUE, or into no queue if that is NULL. */
 static void push(struct job_queue *queue, struct notification_job *job)
 {
-    job->next = NULL;
-    *(queue->first == NULL ? &queue->first : queue->last) = job;
-    queue->last = &job->next;
+    if (queue != &job->dispatcher->due) kz_outbox_dequeue(&job->item);
+    if (job->queue != NULL) TAILQ_REMOVE(job->queue, job, link);
+    if (queue != NULL) TAILQ_INSERT_TAIL(queue, job, link);
+    job->queue = queue;
 }
 
-static struct notification_job *pop(struct job_queue *queue)
+static int64_t cluster_time(const struct kz_dispatcher *dispatcher)
 {
-    struct notification_job *job = queue->first;
+    int64_t now = 0;
 
-    if (job != NULL) queue->first = job->next;
-    return job;
+    (void)dispatcher->options.current_state(dispatcher->options.context, &now);
+    return now;
 }
 
 static void set_backlog(struct notification_job *job, bool is_backlog)
@@ -111,6 +109,8 @@ static void finish(struct notification_job *job, struct kz_subscription *subscri
     if (subscription != NULL) subscription->is_queued = false;
     if (job->was_refused && --channel->refused_count == 0) channel->metrics.refusal[0] = '\0';
     set_backlog(job, false);
+    push(NULL, job);
+    kz_outbox_release(&job->item);
     free(job);
 }
 
@@ -192,6 +192,66 @@ void kz_dispatcher_end(struct kz_dispatcher *dispatcher, struct kz_subscription 
     kz_dispatcher_check(dispatcher, subscription);
 }
 
+/* ---- Outboxes ---- */
+
+static struct kz_outbox *outbox_of(struct kz_dispatcher *dispatcher, enum kz_channel channel,
+                                   const char *address)
+{
+    const struct kz_sender *sender = &dispatcher->options.senders[channel];
+    const char *service =
+        sender->service_of == NULL ? "" : sender->service_of(sender->context, address);
+    struct kz_outbox **next = &dispatcher->outboxes;
+    struct kz_error error;
+
+    while (*next != NULL && ((*next)->channel != channel || strcmp((*next)->service, service) != 0))
+        next = &(*next)->next;
+    if (*next == NULL) {
+        *next = kz_allocator_system.allocate(NULL, sizeof **next);
+        kz_outbox_init(*next, channel, service, sender,
+                       kz_subscription_store_database(dispatcher->options.store));
+    }
+    note_store_status(dispatcher, kz_quota_load(&(*next)->quota, &error), &error);
+    return *next;
+}
+
+/* Lets the family's page show that the notification of JOB is delayed. */
+static void mark_trying(const struct notification_job *job, struct kz_subscription *subscription)
+{
+    if (subscription->outcome == KZ_OUTCOME_TRYING &&
+        subscription->notification == job->report.notification)
+        return;
+    subscription->notification = (uint8_t)job->report.notification;
+    subscription->outcome = KZ_OUTCOME_TRYING;
+    store(job->dispatcher, subscription);
+}
+
+static void enqueue(struct notification_job *job, struct kz_subscription *subscription,
+                    const struct kz_situation *situation)
+{
+    enum kz_urgency urgency = subscription->is_confirmed ? KZ_ROUTINE : KZ_CONFIRMATION;
+
+    /* This includes earlier news, because the news of the turn has to wait for it. */
+    if (subscription->is_confirmed && situation->exists &&
+        kz_application_turn(&situation->application) != 0)
+        urgency = KZ_URGENT;
+    push(&job->dispatcher->due, job);
+    kz_outbox_put(outbox_of(job->dispatcher, job->channel, subscription->address), &job->item,
+                  urgency);
+    if (kz_outbox_holds_back(&job->item, situation->view.now)) mark_trying(job, subscription);
+}
+
+void kz_dispatcher_resume(struct kz_dispatcher *dispatcher)
+{
+    struct kz_error error;
+
+    for (struct kz_outbox *outbox = dispatcher->outboxes; outbox != NULL; outbox = outbox->next) {
+        kz_pause_skip_wait(&outbox->pause);
+        if (outbox->quota.blocked_until == 0) continue;
+        outbox->pause.is_paused = true;
+        note_store_status(dispatcher, kz_quota_block(&outbox->quota, 0, &error), &error);
+    }
+}
+
 /* ---- Finding what is due ---- */
 
 /* Returns true if MACHINE lacks entries that SUBSCRIPTION already covers, because its node lags or
@@ -211,7 +271,7 @@ static void warn_unreadable(struct kz_dispatcher *dispatcher, const struct kz_er
     kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error->text);
 }
 
-/* Returns the subscription of JOB if a notification can be sent to it now. JOB's report and
+/* Returns the subscription of JOB if a notification is due, and queues JOB. Its report and
  * OUT_SITUATION then describe it. Otherwise returns NULL, and JOB is finished or waits. */
 static struct kz_subscription *examine(struct notification_job *job,
                                        const struct kz_machine *machine, int64_t now,
@@ -247,11 +307,12 @@ static struct kz_subscription *examine(struct notification_job *job,
         push(&dispatcher->waiting, job);
     } else if (job->daytime != 0) {
         set_backlog(job, false);
-        job->failures = 0; /* A failure in the morning raises the alert again. */
+        job->item.failures = 0; /* A failure in the morning raises the alert again. */
         push(&dispatcher->waiting, job);
     } else {
         set_backlog(job, true);
         job->report = kz_report_of(check.due, out_situation);
+        enqueue(job, subscription, out_situation);
         return subscription;
     }
     return NULL;
@@ -269,8 +330,6 @@ static void count_attempt(struct notification_job *job, const struct kz_delivery
     struct kz_dispatcher *dispatcher = job->dispatcher;
     struct channel *channel = &dispatcher->channels[job->channel];
 
-    KZ_ASSERT(channel->in_flight > 0);
-    channel->in_flight--;
     channel->metrics.attempts[delivery->result]++;
     dispatcher->unlogged[delivery->result]++;
     if (delivery->result == KZ_DELIVERY_ACCEPTED) {
@@ -280,7 +339,7 @@ static void count_attempt(struct notification_job *job, const struct kz_delivery
     if (delivery->result != KZ_DELIVERY_RETRY) return;
     channel->refused_count += !job->was_refused;
     job->was_refused = true;
-    if (job->failures == 0) channel->metrics.is_failing = true;
+    if (!job->item.attempt.is_retry) channel->metrics.is_failing = true;
     if (channel->metrics.is_failing)
         (void)snprintf(channel->metrics.refusal, sizeof channel->metrics.refusal,
                        "the last notification was refused: %s", reason_of(delivery));
@@ -299,7 +358,7 @@ static void log_failure(const struct notification_job *job, uint64_t application
                         "address_unknown channel=%s application=%" PRIu64 " reason=%s", name,
                         application, reason);
     } else if (now_ms >= channel->next_warning_ms ||
-               (job->failures == 0 && !channel->metrics.is_failing)) {
+               (!job->item.attempt.is_retry && !channel->metrics.is_failing)) {
         channel->next_warning_ms = now_ms + WARNING_MS;
         kz_logger_write(KZ_LEVEL_WARNING,
                         "notification_refused channel=%s application=%" PRIu64 " reason=%s", name,
@@ -307,48 +366,39 @@ static void log_failure(const struct notification_job *job, uint64_t application
     }
 }
 
-static void schedule_retry(struct notification_job *job, uint32_t retry_after_s)
-{
-    uint64_t wait_ms = RETRY_FIRST_MS;
-
-    for (unsigned i = 0; i < job->failures && wait_ms < RETRY_MAX_MS; i++)
-        wait_ms *= 2;
-    if (wait_ms > RETRY_MAX_MS) wait_ms = RETRY_MAX_MS;
-    if (wait_ms < retry_after_s * UINT64_C(1000)) wait_ms = retry_after_s * UINT64_C(1000);
-    job->failures++;
-    job->retry_ms = uv_now(job->dispatcher->options.loop) + wait_ms;
-    push(&job->dispatcher->waiting, job);
-}
-
 static void on_sent(void *data, const struct kz_delivery *delivery)
 {
-    static const uint8_t outcomes[KZ_DELIVERY_END] = {[KZ_DELIVERY_ACCEPTED] = KZ_OUTCOME_SENT,
-                                                      [KZ_DELIVERY_RETRY] = KZ_OUTCOME_TRYING,
-                                                      [KZ_DELIVERY_REJECTED] = KZ_OUTCOME_FAILED};
     struct notification_job *job = data;
     struct kz_dispatcher *dispatcher = job->dispatcher;
     struct kz_subscription *subscription =
         kz_subscription_store_find(dispatcher->options.store, job->subscription);
+    int64_t now = cluster_time(dispatcher);
+    uint64_t now_ms = uv_now(dispatcher->options.loop);
+    struct kz_error error;
 
+    note_store_status(dispatcher, kz_outbox_end(&job->item, delivery, now, now_ms, &error), &error);
+    wake(dispatcher);
+    if (delivery->fault == KZ_FAULT_UNTRIED) {
+        push(&dispatcher->checks, job);
+        return;
+    }
     if (subscription != NULL && delivery->result != KZ_DELIVERY_ACCEPTED &&
         !dispatcher->is_stopping)
         log_failure(job, subscription->application, delivery);
     count_attempt(job, delivery);
-    wake(dispatcher);
     if (subscription == NULL) {
         finish(job, NULL);
-        return;
-    }
-    subscription->notification = (uint8_t)job->report.notification;
-    subscription->outcome = outcomes[delivery->result];
-    if (delivery->result == KZ_DELIVERY_RETRY) {
-        if (job->failures == 0) store(dispatcher, subscription);
-        schedule_retry(job, delivery->retry_after_s);
+    } else if (delivery->result == KZ_DELIVERY_RETRY) {
+        mark_trying(job, subscription);
+        job->retry_ms = now_ms + kz_backoff_ms(job->item.failures - 1);
+        push(&dispatcher->waiting, job);
     } else if (kz_notification_is_final(job->report.notification)) {
         erase(job, subscription);
     } else {
-        (void)dispatcher->options.current_state(dispatcher->options.context,
-                                                &subscription->sent_at);
+        subscription->notification = (uint8_t)job->report.notification;
+        subscription->outcome =
+            delivery->result == KZ_DELIVERY_ACCEPTED ? KZ_OUTCOME_SENT : KZ_OUTCOME_FAILED;
+        subscription->sent_at = now;
         kz_notified_add_report(&subscription->notified, &job->report);
         subscription->notified.pending |= subscription->recurred;
         store(dispatcher, subscription);
@@ -363,8 +413,12 @@ static void send_message(struct notification_job *job, struct kz_subscription *s
     static struct kz_notification_text message;
     struct kz_dispatcher *dispatcher = job->dispatcher;
     const struct kz_sender *sender = &dispatcher->options.senders[job->channel];
+    struct kz_error error;
+    enum kz_status status =
+        kz_outbox_begin(&job->item, situation->view.now, uv_now(dispatcher->options.loop), &error);
 
-    dispatcher->channels[job->channel].in_flight++;
+    note_store_status(dispatcher, status, &error);
+    push(NULL, job);
     subscription->recurred = 0;
     if (sender->send == NULL) {
         on_sent(job, &(struct kz_delivery){.result = KZ_DELIVERY_RETRY,
@@ -377,19 +431,44 @@ static void send_message(struct notification_job *job, struct kz_subscription *s
     sender->send(sender->context, &message, on_sent, job);
 }
 
-static bool can_send(const struct kz_dispatcher *dispatcher, unsigned number)
+static void send_from(struct kz_dispatcher *dispatcher, const struct kz_outbox *outbox,
+                      const struct kz_machine *machine, int64_t now)
 {
-    const struct kz_sender *sender = &dispatcher->options.senders[number];
-    const struct channel *channel = &dispatcher->channels[number];
+    const struct kz_sending_limits *limits = &outbox->quota.limits;
+    uint64_t now_ms = uv_now(dispatcher->options.loop);
+    struct kz_situation situation;
 
-    return channel->due.first != NULL && !dispatcher->has_store_error &&
-           (sender->send == NULL || channel->in_flight < sender->in_flight_max);
+    /* A message that is more urgent may still be among the checks. */
+    if (limits->per_minute + limits->per_day > 0 && !TAILQ_EMPTY(&dispatcher->checks)) return;
+    for (unsigned i = 0; i < JOBS_MAX; i++) {
+        struct kz_outbox_item *item = kz_outbox_next(outbox, now, now_ms);
+        if (item == NULL || dispatcher->has_store_error) return;
+        struct notification_job *job = (struct notification_job *)item;
+        struct kz_subscription *subscription = examine(job, machine, now, &situation);
+        /* The examination may have changed the job's urgency or its service. */
+        if (subscription != NULL && kz_outbox_next(outbox, now, now_ms) == item)
+            send_message(job, subscription, &situation);
+    }
+    wake(dispatcher);
+}
+
+/* Examines the first jobs of QUEUE, each at most once. */
+static void examine_first(struct job_queue *queue, const struct kz_machine *machine, int64_t now)
+{
+    const struct notification_job *last = TAILQ_LAST(queue, job_queue);
+    struct notification_job *next = TAILQ_FIRST(queue);
+    struct kz_situation situation;
+
+    for (unsigned i = 0; i < JOBS_MAX && next != NULL; i++) {
+        struct notification_job *job = next;
+        next = job == last ? NULL : TAILQ_NEXT(job, link);
+        (void)examine(job, machine, now, &situation);
+    }
 }
 
 static void on_wake(uv_idle_t *idle)
 {
     struct kz_dispatcher *dispatcher = idle->data;
-    struct kz_situation situation;
     int64_t now = 0;
     const struct kz_machine *machine =
         dispatcher->options.current_state(dispatcher->options.context, &now);
@@ -397,42 +476,35 @@ static void on_wake(uv_idle_t *idle)
     (void)uv_idle_stop(idle);
     /* If nothing can be sent now, the next tick tries again. */
     if (machine == NULL || dispatcher->has_store_error || dispatcher->is_stopping) return;
-    for (unsigned i = 0; i < JOBS_MAX && dispatcher->checks.first != NULL; i++) {
-        struct notification_job *job = pop(&dispatcher->checks);
-        if (examine(job, machine, now, &situation) != NULL)
-            push(&dispatcher->channels[job->channel].due, job);
-    }
-    for (unsigned number = 0; number < KZ_CHANNEL_END; number++) {
-        for (unsigned i = 0; i < JOBS_MAX && can_send(dispatcher, number); i++) {
-            struct notification_job *job = pop(&dispatcher->channels[number].due);
-            struct kz_subscription *subscription = examine(job, machine, now, &situation);
-            if (subscription != NULL) send_message(job, subscription, &situation);
-        }
-        if (can_send(dispatcher, number)) wake(dispatcher);
-    }
-    if (dispatcher->checks.first != NULL) wake(dispatcher);
+    /* A job can stay in its outbox for a day. Meanwhile it may become urgent or untrue, or its
+     * address may have to be erased. */
+    if (dispatcher->needs_review) examine_first(&dispatcher->due, machine, now);
+    dispatcher->needs_review = false;
+    examine_first(&dispatcher->checks, machine, now);
+    for (struct kz_outbox *outbox = dispatcher->outboxes; outbox != NULL; outbox = outbox->next)
+        send_from(dispatcher, outbox, machine, now);
+    if (!TAILQ_EMPTY(&dispatcher->checks)) wake(dispatcher);
 }
 
 /* ---- Periodic work, once a second ---- */
 
 static void release_waiting_jobs(struct kz_dispatcher *dispatcher)
 {
-    struct job_queue waiting = dispatcher->waiting;
     uint64_t now_ms = uv_now(dispatcher->options.loop);
-    int64_t now = 0;
+    int64_t now = cluster_time(dispatcher);
 
-    (void)dispatcher->options.current_state(dispatcher->options.context, &now);
-    dispatcher->waiting.first = NULL;
-    for (struct notification_job *job; (job = pop(&waiting)) != NULL;) {
-        bool has_come = job->retry_ms <= now_ms && !kz_is_before_daytime(now, job->daytime);
-        push(has_come ? &dispatcher->checks : &dispatcher->waiting, job);
+    for (struct notification_job *next = TAILQ_FIRST(&dispatcher->waiting); next != NULL;) {
+        struct notification_job *job = next;
+        next = TAILQ_NEXT(job, link);
+        if (job->retry_ms <= now_ms && !kz_is_before_daytime(now, job->daytime))
+            push(&dispatcher->checks, job);
     }
 }
 
 static bool is_idle(const struct kz_dispatcher *dispatcher)
 {
-    for (unsigned number = 0; number < KZ_CHANNEL_END; number++)
-        if (dispatcher->channels[number].in_flight > 0) return false;
+    for (struct kz_outbox *outbox = dispatcher->outboxes; outbox != NULL; outbox = outbox->next)
+        if (outbox->in_flight > 0) return false;
     return true;
 }
 
@@ -458,6 +530,7 @@ static void on_tick(uv_timer_t *timer)
     dispatcher->has_store_error = status != KZ_OK;
     release_waiting_jobs(dispatcher);
     log_summary(dispatcher);
+    dispatcher->needs_review = true;
     wake(dispatcher);
 }
 
@@ -472,6 +545,9 @@ struct kz_dispatcher_metrics kz_dispatcher_metrics(const struct kz_dispatcher *d
 
     for (unsigned number = 0; number < KZ_CHANNEL_END; number++)
         metrics.channels[number] = dispatcher->channels[number].metrics;
+    for (struct kz_outbox *outbox = dispatcher->outboxes; outbox != NULL; outbox = outbox->next)
+        kz_outbox_describe(outbox, cluster_time(dispatcher),
+                           &metrics.channels[outbox->channel].condition);
     return metrics;
 }
 
@@ -483,6 +559,12 @@ struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *o
     struct kz_dispatcher *dispatcher = kz_allocator_system.allocate(NULL, sizeof *dispatcher);
 
     dispatcher->options = *options;
+    TAILQ_INIT(&dispatcher->checks);
+    TAILQ_INIT(&dispatcher->waiting);
+    TAILQ_INIT(&dispatcher->due);
+    /* A stored block or count must be visible before the first message is due. */
+    for (enum kz_channel channel = KZ_CHANNEL_NONE + 1; channel < KZ_CHANNEL_END; channel++)
+        (void)outbox_of(dispatcher, channel, "");
     for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         dispatcher->catalogues[i] = kz_catalogue_open(languages[i]);
     (void)uv_idle_init(options->loop, &dispatcher->wake);
@@ -494,8 +576,11 @@ struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *o
 
 static void free_jobs(struct job_queue *queue)
 {
-    for (struct notification_job *job; (job = pop(queue)) != NULL;)
+    for (struct notification_job *next = TAILQ_FIRST(queue); next != NULL;) {
+        struct notification_job *job = next;
+        next = TAILQ_NEXT(job, link);
         free(job);
+    }
 }
 
 static void on_closed(uv_handle_t *handle)
@@ -505,8 +590,12 @@ static void on_closed(uv_handle_t *handle)
     if (--dispatcher->open_handles > 0) return;
     free_jobs(&dispatcher->checks);
     free_jobs(&dispatcher->waiting);
-    for (unsigned number = 0; number < KZ_CHANNEL_END; number++)
-        free_jobs(&dispatcher->channels[number].due);
+    free_jobs(&dispatcher->due);
+    while (dispatcher->outboxes != NULL) {
+        struct kz_outbox *outbox = dispatcher->outboxes;
+        dispatcher->outboxes = outbox->next;
+        free(outbox);
+    }
     for (unsigned i = 0; i < KZ_SUBSCRIPTION_LANGUAGES; i++)
         kz_catalogue_close(dispatcher->catalogues[i]);
     free(dispatcher);

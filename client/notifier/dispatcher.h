@@ -9,7 +9,7 @@
  * message is sent twice only if the process exits, or the connection breaks, before the outcome is
  * known.
  * 3. The text is written at each attempt, from the current state. A retry is never out of date.
- * 4. Each channel has its own queue, so a slow channel delays no other.
+ * 4. Each service has its own outbox, so a slow or paused service delays no other.
  * 5. Nothing is sent while `current_state` returns NULL, or at night.
  * 6. Nothing is sent about an application that staff ended quietly (store/decisions.h).
  */
@@ -17,7 +17,7 @@
 #define KZ_NOTIFIER_DISPATCHER_H
 
 #include "client/gateway/details/directory.h"
-#include "client/notifier/channels/sender.h"
+#include "client/notifier/pacing/outbox.h"
 #include "client/notifier/store/subscription_store.h"
 
 #include <uv.h>
@@ -66,6 +66,9 @@ void kz_dispatcher_repeat(struct kz_dispatcher *dispatcher, struct kz_subscripti
  * notification. */
 void kz_dispatcher_end(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
 
+/* Lets each paused service be probed at once, even if its provider has imposed a block. */
+void kz_dispatcher_resume(struct kz_dispatcher *dispatcher);
+
 /* Returns why the store cannot be written, or NULL. Sending pauses until it can. */
 const char *kz_dispatcher_store_problem(const struct kz_dispatcher *dispatcher);
 
@@ -81,6 +84,7 @@ struct kz_dispatcher_metrics {
         /* The reason for that failure, or "". Unlike `is_failing`, it lasts through the night:
          * until the channel accepts a notification, or no refused one is left. */
         char refusal[512];
+        struct kz_outbox_condition condition;
     } channels[KZ_CHANNEL_END];
 };
 

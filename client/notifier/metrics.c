@@ -18,7 +18,7 @@ static void write_gauge(FILE *out, const char *name, const char *help, uint64_t 
     (void)fprintf(out, "%s %" PRIu64 "\n", name, value);
 }
 
-static void write_channels(FILE *out, const struct kz_channel_metrics *channels)
+static void write_attempts(FILE *out, const struct kz_channel_metrics *channels)
 {
     static const char *const results[KZ_DELIVERY_END] = {[KZ_DELIVERY_ACCEPTED] = "accepted",
                                                          [KZ_DELIVERY_RETRY] = "refused",
@@ -30,20 +30,38 @@ static void write_channels(FILE *out, const struct kz_channel_metrics *channels)
         for (unsigned result = 0; result < KZ_DELIVERY_END; result++)
             (void)fprintf(out, "%s{channel=\"%s\",result=\"%s\"} %" PRIu64 "\n", name,
                           kz_channel_name(i), results[result], channels[i].attempts[result]);
-    name = "kezek_notifier_backlog";
-    write_head(out, name, "gauge",
-               "Addresses with a notification that is due and not yet accepted, except those that "
-               "wait for daytime.");
-    for (unsigned i = KZ_CHANNEL_NONE + 1; i < KZ_CHANNEL_END; i++)
-        (void)fprintf(out, "%s{channel=\"%s\"} %" PRIu64 "\n", name, kz_channel_name(i),
-                      channels[i].backlog);
-    name = "kezek_notifier_failing";
-    write_head(out, name, "gauge",
-               "1 if the channel refused a new notification and has accepted none since, "
-               "otherwise 0.");
-    for (unsigned i = KZ_CHANNEL_NONE + 1; i < KZ_CHANNEL_END; i++)
-        (void)fprintf(out, "%s{channel=\"%s\"} %d\n", name, kz_channel_name(i),
-                      channels[i].is_failing);
+}
+
+static void write_channel_gauges(FILE *out, const struct kz_channel_metrics *channels)
+{
+    static const char *const gauges[][2] = {
+        {"kezek_notifier_backlog", "Addresses with a notification that is due and not yet "
+                                   "accepted, except those that wait for daytime."},
+        {"kezek_notifier_failing",
+         "1 if the channel refused a new notification and has accepted none since, otherwise 0."},
+        {"kezek_notifier_paused",
+         "1 if the channel, or one of its push services, is paused after a failure, otherwise 0."},
+        {"kezek_notifier_blocked_seconds",
+         "Time for which the provider's daily limit or a Retry-After of over a minute still "
+         "forbids any attempt."},
+        {"kezek_notifier_daily_limit_reached",
+         "1 if the configured daily limit is used up, or holds back less urgent notifications, "
+         "otherwise 0."},
+        {"kezek_notifier_daily_limit_used",
+         "Messages of the last 24 hours that count towards the configured daily limit."},
+    };
+
+    for (size_t gauge = 0; gauge < sizeof gauges / sizeof gauges[0]; gauge++) {
+        write_head(out, gauges[gauge][0], "gauge", gauges[gauge][1]);
+        for (unsigned i = KZ_CHANNEL_NONE + 1; i < KZ_CHANNEL_END; i++) {
+            const struct kz_outbox_condition *condition = &channels[i].condition;
+            const uint64_t values[sizeof gauges / sizeof gauges[0]] = {
+                channels[i].backlog,  channels[i].is_failing, condition->is_paused,
+                condition->blocked_s, condition->is_limited,  condition->used_count};
+            (void)fprintf(out, "%s{channel=\"%s\"} %" PRIu64 "\n", gauges[gauge][0],
+                          kz_channel_name(i), values[gauge]);
+        }
+    }
 }
 
 /* Returns TEXT as one line of printable ASCII, or null if it is NULL or empty. Paths and the words
@@ -58,6 +76,11 @@ static json_t *line_or_null(const char *text)
     return size == 0 ? json_null() : json_stringn(line, size);
 }
 
+static const char *problem_of(const struct kz_channel_metrics *channel)
+{
+    return channel->condition.text[0] != '\0' ? channel->condition.text : channel->refusal;
+}
+
 static json_t *channel_results(const struct kz_channel_metrics *channels)
 {
     json_t *results = json_object();
@@ -66,7 +89,7 @@ static json_t *channel_results(const struct kz_channel_metrics *channels)
         (void)json_object_set_new(results, kz_channel_name(i),
                                   json_pack("{sI so}", "accepted",
                                             (json_int_t)channels[i].attempts[KZ_DELIVERY_ACCEPTED],
-                                            "refusal", line_or_null(channels[i].refusal)));
+                                            "refusal", line_or_null(problem_of(&channels[i]))));
     return results;
 }
 
@@ -89,7 +112,8 @@ void kz_notifier_metrics_write(const struct kz_dispatcher *dispatcher,
                 "Damaged copies of the store that have not been removed, plus the damaged records "
                 "and pages that were read since the start.",
                 kz_subscription_store_damage(store));
-    write_channels(file, metrics.channels);
+    write_attempts(file, metrics.channels);
+    write_channel_gauges(file, metrics.channels);
     (void)fclose(file);
 
     json_t *response = json_pack("{ss so so}", "metrics", text, "obstacle", line_or_null(problem),

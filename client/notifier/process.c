@@ -35,7 +35,7 @@
 struct process {
     const struct kz_gateway_options *options;
     uv_loop_t loop;
-    uv_signal_t signals[2];
+    uv_signal_t signals[3];
     /* Polls for readiness, and for messages in flight during shutdown. */
     uv_timer_t timer;
     struct kezek_uv *kezek;
@@ -187,6 +187,10 @@ static void on_signal(uv_signal_t *signal, int number)
     struct process *process = signal->data;
 
     if (process->server == NULL) return;
+    if (number == SIGUSR1) {
+        kz_dispatcher_resume(process->dispatcher);
+        return;
+    }
     kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
     kz_program_stop(process->program);
     kz_ipc_server_close(process->server);
@@ -225,8 +229,9 @@ static enum kz_status open_channels(struct process *process, struct kz_sender *s
                                          kz_option_or_null(options->mail_login),
                                          kz_option_or_null(options->mail_helo), options->portal};
     char key[KZ_PATH_SIZE];
-    const struct kz_push_options push = {
-        options->push_services, kz_option_or_null(options->push_test), key, options->portal};
+    const struct kz_push_options push = {options->push_services,
+                                         kz_option_or_null(options->push_test), key,
+                                         options->portal, options->outbound_proxy};
     enum kz_status status = kz_path_join(options->addresses, KZ_PUSH_KEY_NAME, key, error);
 
     process->transfers = kz_transfers_create(&process->loop);
@@ -245,6 +250,10 @@ static enum kz_status open_channels(struct process *process, struct kz_sender *s
         if (status == KZ_OK)
             (void)kz_push_key_check(process->store, kz_push_public(process->push), is_key_new);
     }
+    senders[KZ_CHANNEL_MAIL].limits =
+        (struct kz_sending_limits){options->mail_per_minute, options->mail_per_day};
+    senders[KZ_CHANNEL_PROGRAM].limits =
+        (struct kz_sending_limits){options->program_per_minute, options->program_per_day};
     return status;
 }
 
@@ -292,7 +301,7 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
 
 static void watch_signals(struct process *process)
 {
-    static const int numbers[] = {SIGTERM, SIGINT};
+    static const int numbers[] = {SIGTERM, SIGINT, SIGUSR1};
 
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
         (void)uv_signal_init(&process->loop, &process->signals[i]);

@@ -158,10 +158,10 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "The notifier has less than a tenth of the addresses that it had within the last day"}
       - alert: KezekNotificationsRefused
-        expr: kezek_notifier_failing == 1
+        expr: kezek_notifier_failing == 1 or kezek_notifier_paused == 1 or kezek_notifier_daily_limit_reached == 1
         for: 15m
         labels: {severity: warning}
-        annotations: {summary: "A channel refuses notifications, and has accepted none for 15 minutes"}
+        annotations: {summary: "For 15 minutes, a channel has refused notifications, been paused or been at its daily limit"}
       - alert: KezekNotificationBacklog
         expr: kezek_notifier_backlog > 20
         for: 15m

@@ -9,9 +9,18 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+struct fuzzed_store {
+    const uint8_t *bytes;
+    size_t size;
+};
+
 static void check_record(void *context, const struct kz_subscription *subscription)
 {
-    (void)context;
+    const struct fuzzed_store *file = context;
+    uint8_t record[KZ_STORE_V1_RECORD_SIZE_MAX];
+    size_t size = kz_store_v1_encode(subscription, record);
+
+    KZ_ASSERT(memmem(file->bytes, file->size, record, size) != NULL);
     if (subscription->channel == KZ_CHANNEL_NONE) return;
     KZ_ASSERT(subscription->channel < KZ_CHANNEL_END && subscription->application != 0);
     KZ_ASSERT(strlen(subscription->address) <= KZ_SUBSCRIPTION_TEXT_MAX);
@@ -31,7 +40,8 @@ static void read_file(const uint8_t *data, size_t size, bool is_record)
         kz_write_u64(&writer, kz_checksum(data, size));
     }
     if (size > 0) kz_write_bytes(&writer, data, size);
-    (void)kz_store_v1_read(bytes, file_size, check_record, NULL);
+    (void)kz_store_v1_read(bytes, file_size, check_record,
+                           &(struct fuzzed_store){bytes, file_size});
     free(bytes);
 }
 

@@ -192,8 +192,9 @@ static bool check_addresses(const struct config_check *check)
 {
     const struct kz_gateway_options *options = check->options;
     char key[KZ_PATH_SIZE];
-    struct kz_push_options push_options = {
-        options->push_services, kz_option_or_null(options->push_test), NULL, options->portal};
+    struct kz_push_options push_options = {options->push_services,
+                                           kz_option_or_null(options->push_test), NULL,
+                                           options->portal, options->outbound_proxy};
     struct kz_push *push = NULL;
 
     if (!check_path(check, "addresses", options->addresses, KZ_PATH_DIRECTORY,

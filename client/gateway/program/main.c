@@ -1,16 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The entry point of kezek-gateway. It runs the HTTP server, the pseudonym server (subcommand
- * `keys`) or the notifier (subcommand `messages`). The subcommand `trial DIR` is internal: the HTTP
- * server starts it as a child process to run a what-if simulation. */
+ * `keys`) or the notifier (subcommand `messages`), or sends one e-mail (`mail`). The subcommand
+ * `trial DIR` is internal: the HTTP server starts it as a child process to run a what-if
+ * simulation. */
+#include "client/common/process/service_access.h"
 #include "client/common/process/version.h"
 #include "client/gateway/program/config_check.h"
 #include "client/gateway/program/service.h"
 #include "client/gateway/pseudonyms/key_file.h"
 #include "client/gateway/pseudonyms/server.h"
 #include "client/gateway/whatif/process.h"
+#include "client/notifier/mail_command.h"
 #include "client/notifier/process.h"
+#include "client/notifier/store/downgrade.h"
 #include "log/files/standard_streams.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 static enum kz_status print_fingerprint(const char *path, struct kz_error *error)
@@ -38,10 +43,38 @@ static int run_keys(const struct kz_gateway_options *options)
     return 1;
 }
 
+static int downgrade_store(const struct kz_gateway_options *options)
+{
+    struct kz_service_access service;
+    struct kz_store_downgrade result;
+    struct kz_error error = {.text = ""};
+
+    kz_service_access_init(&service, "kezek-messages", "kezek-gateway", options->config,
+                           options->addresses);
+    if (kz_service_access_switch_user(&service, options->config, &error) != KZ_OK ||
+        kz_store_downgrade(options->addresses, options->erase_contacts, &result, &error) != KZ_OK) {
+        (void)fprintf(stderr, "kezek-gateway: %s\n", error.text);
+        return 1;
+    }
+    if (!result.was_needed) {
+        (void)printf("%s has no store that needs converting.\n", options->addresses);
+        return 0;
+    }
+    (void)printf("Converted the store in %s. Addresses kept: %" PRIu64 ".\n", options->addresses,
+                 result.kept_count);
+    if (result.unsent_count > 0)
+        (void)printf("Addresses with unsent news that the earlier release cannot send: %" PRIu64
+                     ".\n",
+                     result.unsent_count);
+    if (result.losses[0] != '\0') (void)printf("Erased the %s.\n", result.losses);
+    return 0;
+}
+
 static enum kz_gateway_command read_command(int argc, char *const *argv)
 {
     if (argc > 1 && strcmp(argv[1], "keys") == 0) return KZ_COMMAND_KEYS;
     if (argc > 1 && strcmp(argv[1], "messages") == 0) return KZ_COMMAND_MESSAGES;
+    if (argc > 1 && strcmp(argv[1], "mail") == 0) return KZ_COMMAND_MAIL;
     return KZ_COMMAND_SERVE;
 }
 
@@ -73,9 +106,11 @@ static int run(int argc, char **argv)
         (void)printf("kezek-gateway %s\n", kz_version());
         return 0;
     }
+    if (command == KZ_COMMAND_MAIL) return kz_mail_command_run(&options);
     if (options.check_config)
         return kz_config_check(command, &options, &error) == KZ_OK ? 0 : refuse(&error);
     if (command == KZ_COMMAND_KEYS) return run_keys(&options);
+    if (options.downgrade_store) return downgrade_store(&options);
     return command == KZ_COMMAND_MESSAGES ? kz_notifier_run(&options) : kz_serve(&options);
 }
 

@@ -2,7 +2,6 @@
 /* The e-mail channel. It validates the options, and passes formatted messages to its threads. */
 #include "client/notifier/channels/mail.h"
 
-#include "client/notifier/channels/mail_format.h"
 #include "client/notifier/channels/mail_threads.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -11,16 +10,19 @@
 #include <arpa/inet.h>
 #include <ctype.h>
 #include <curl/curl.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/random.h>
 #include <time.h>
 
 #define HOST_NAME_SIZE_MAX 253
+#define QUIT_TIMEOUT_S     2
 
 struct kz_mail {
     struct kz_mail_threads *threads;
     char from[KZ_MAIL_NAME_SIZE];
+    char service[3 * KZ_MAIL_NAME_SIZE]; /* The server and the sender. */
 };
 
 /* ---- The options ---- */
@@ -122,20 +124,76 @@ enum kz_status kz_mail_check(const struct kz_mail_options *options, struct kz_er
     return status;
 }
 
+/* ---- Sending ---- */
+
+static char *format(const struct kz_mail_content *content, const char *from)
+{
+    uint8_t random[KZ_ID_SIZE];
+    char id[2 * KZ_ID_SIZE + 1];
+    ssize_t random_size = getrandom(random, sizeof random, 0);
+
+    KZ_ASSERT(random_size == sizeof random);
+    return kz_mail_format(content, from, (int64_t)time(NULL),
+                          kz_hex_write(random, sizeof random, id));
+}
+
+static void *run_disconnect(void *session)
+{
+    kz_mail_session_disconnect(session);
+    return NULL;
+}
+
+/* Disconnects SESSION. A server that never answers QUIT must not delay the outcome. */
+static void disconnect_promptly(struct kz_mail_session *session)
+{
+    const struct timespec deadline = {.tv_sec = time(NULL) + QUIT_TIMEOUT_S};
+    pthread_t thread;
+
+    if (pthread_create(&thread, NULL, run_disconnect, session) != 0) {
+        kz_mail_session_disconnect(session);
+    } else if (pthread_timedjoin_np(thread, NULL, &deadline) != 0) {
+        kz_mail_session_interrupt(session);
+        (void)pthread_join(thread, NULL);
+    }
+}
+
+enum kz_status kz_mail_send_one(const struct kz_mail_options *options,
+                                const struct kz_mail_content *content,
+                                struct kz_mail_outcome *out_outcome, struct kz_error *error)
+{
+    struct kz_mail_server server = {0};
+    enum kz_status status = read_options(options, &server, error);
+
+    if (status == KZ_OK) {
+        struct kz_mail_session *session = kz_mail_session_create(&server);
+        char *text = content->text == NULL ? NULL : format(content, server.from);
+        *out_outcome = kz_mail_session_send(session, content->to, text);
+        disconnect_promptly(session);
+        kz_mail_session_destroy(session);
+        free(text);
+    }
+    explicit_bzero(&server, sizeof server);
+    return status;
+}
+
 /* ---- The channel ---- */
 
 static void send_message(void *context, const struct kz_notification_text *message,
                          kz_delivery_callback sent, void *data)
 {
     const struct kz_mail *mail = context;
-    uint8_t random[KZ_ID_SIZE];
-    char id[2 * KZ_ID_SIZE + 1];
-    ssize_t random_size = getrandom(random, sizeof random, 0);
+    const struct kz_mail_content content = {message->to->address, message->summary,
+                                            message->long_text, message->unsubscribe};
 
-    KZ_ASSERT(random_size == sizeof random);
-    char *text = kz_mail_format(message, mail->from, (int64_t)time(NULL),
-                                kz_hex_write(random, sizeof random, id));
-    kz_mail_threads_send(mail->threads, message->to->address, text, sent, data);
+    kz_mail_threads_send(mail->threads, content.to, format(&content, mail->from), sent, data);
+}
+
+static const char *service_of(void *context, const char *address)
+{
+    const struct kz_mail *mail = context;
+    (void)address;
+
+    return mail->service;
 }
 
 enum kz_status kz_mail_open(uv_loop_t *loop, const struct kz_mail_options *options,
@@ -150,6 +208,7 @@ enum kz_status kz_mail_open(uv_loop_t *loop, const struct kz_mail_options *optio
         KZ_ASSERT(code == CURLE_OK); /* It fails only if memory runs out. */
         mail->threads = kz_mail_threads_open(loop, &server);
         memcpy(mail->from, server.from, sizeof mail->from);
+        (void)snprintf(mail->service, sizeof mail->service, "%s %s", server.name, server.from);
         *out_mail = mail;
     }
     explicit_bzero(&server, sizeof server);
@@ -170,6 +229,8 @@ void kz_mail_abort(struct kz_mail *mail)
 
 struct kz_sender kz_mail_sender(struct kz_mail *mail)
 {
-    return (struct kz_sender){
-        .send = send_message, .context = mail, .in_flight_max = KZ_MAIL_CONNECTIONS_MAX};
+    return (struct kz_sender){.send = send_message,
+                              .service_of = service_of,
+                              .context = mail,
+                              .in_flight_max = KZ_MAIL_CONNECTIONS_MAX};
 }

@@ -4,7 +4,8 @@
 #ifndef KZ_NOTIFIER_CHANNELS_MAIL_H
 #define KZ_NOTIFIER_CHANNELS_MAIL_H
 
-#include "client/notifier/channels/sender.h"
+#include "client/notifier/channels/mail_format.h"
+#include "client/notifier/channels/mail_session.h"
 #include "statemachine/base/status.h"
 
 #include <uv.h>
@@ -25,6 +26,12 @@ struct kz_mail_options {
 /* Validates OPTIONS.
  * Errors: KZ_USAGE (an option is invalid; ERROR says which), and those of kz_mail_login_read(). */
 enum kz_status kz_mail_check(const struct kz_mail_options *options, struct kz_error *error);
+
+/* Sends one e-mail without a channel, and blocks until OUT_OUTCOME is known. If CONTENT's text is
+ * NULL, the dialogue stops after the recipient. Errors: those of kz_mail_check(). */
+enum kz_status kz_mail_send_one(const struct kz_mail_options *options,
+                                const struct kz_mail_content *content,
+                                struct kz_mail_outcome *out_outcome, struct kz_error *error);
 
 /* Opens the channel. OPTIONS need to be valid only during the call.
  * Errors: those of kz_mail_check(). */

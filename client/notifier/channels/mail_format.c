@@ -6,6 +6,7 @@
 #include "statemachine/base/base64.h"
 
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
 /* The number of subject bytes in one encoded word. With "Subject: ", its line has 73 characters of
@@ -24,7 +25,7 @@ static size_t prefix_size(const char *text, size_t limit)
     size_t size = strlen(text);
 
     if (size <= limit) return size;
-    for (size = limit; ((unsigned char)text[size] & 0xc0) == 0x80; size--) {
+    for (size = limit; size > 1 && ((unsigned char)text[size] & 0xc0) == 0x80; size--) {
     }
     return size;
 }
@@ -55,23 +56,22 @@ static void write_unsubscribe(FILE *out, const char *url)
 /* Writes TEXT in base64, after converting its line endings to CRLF (RFC 2046, section 4.1.1). */
 static void write_body(FILE *out, const char *text)
 {
-    uint8_t bytes[2 * KZ_NOTIFICATION_TEXT_SIZE];
+    uint8_t bytes[LINE_BYTES];
     char line[KZ_BASE64_SIZE(LINE_BYTES) + 1];
-    size_t size = 0;
+    char previous = '\0';
 
-    for (; *text != '\0'; text++) {
-        KZ_ASSERT(size + 2 <= sizeof bytes);
-        if (*text == '\n') bytes[size++] = '\r';
-        if (*text != '\r') bytes[size++] = (uint8_t)*text;
-    }
-    for (size_t offset = 0; offset < size; offset += LINE_BYTES) {
-        size_t left = size - offset;
-        (void)kz_base64_write(bytes + offset, left < LINE_BYTES ? left : LINE_BYTES, line);
+    while (*text != '\0') {
+        size_t size = 0;
+        while (size < LINE_BYTES && *(text += strspn(text, "\r")) != '\0') {
+            previous = (char)(*text == '\n' && previous != '\r' ? '\r' : *text++);
+            bytes[size++] = (uint8_t)previous;
+        }
+        (void)kz_base64_write(bytes, size, line);
         (void)fprintf(out, "%s\r\n", line);
     }
 }
 
-char *kz_mail_format(const struct kz_notification_text *message, const char *from, int64_t now_s,
+char *kz_mail_format(const struct kz_mail_content *message, const char *from, int64_t now_s,
                      const char *id)
 {
     char *text = NULL;
@@ -85,13 +85,13 @@ char *kz_mail_format(const struct kz_notification_text *message, const char *fro
     (void)gmtime_r(&now, &parts);
     (void)strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S +0000", &parts);
     (void)fprintf(out, "Date: %s\r\nFrom: Kezek <%s>\r\nTo: <%s>\r\nMessage-ID: <%s%s>\r\n", date,
-                  from, message->to->address, id, strchr(from, '@'));
-    write_subject(out, message->summary);
+                  from, message->to, id, strchr(from, '@'));
+    write_subject(out, message->subject);
     write_unsubscribe(out, message->unsubscribe);
     (void)fputs("MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n"
                 "Content-Transfer-Encoding: base64\r\nAuto-Submitted: auto-generated\r\n\r\n",
                 out);
-    write_body(out, message->long_text);
+    write_body(out, message->text);
     int failed = fclose(out);
     KZ_ASSERT(failed == 0); /* A memory stream fails only if memory runs out. */
     return text;

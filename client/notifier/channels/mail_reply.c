@@ -25,6 +25,14 @@ static const char *const other_causes[] = {
     "relay not", "relay access", "relay denied", "quota",           "full",        "spam",
     "policy",    "blocked",      "greylist",     "try again later",
 };
+/* A provider's daily limit is named by a phrase from each of these two lists. */
+static const char *const day_phrases[] = {"daily",    "per day", " a day",
+                                          "24 hours", "5.4.5",   "submissionquota"};
+static const char *const limit_phrases[] = {"limit", "quota", "too many"};
+/* Phrases about one recipient. The last ones introduce a quotation of the recipient's server. */
+static const char *const recipient_phrases[] = {
+    "the recipient",   "this recipient", "receiv",  "greylist",           "mailbox full",
+    "mailbox is full", "said:",          "callout", "unverified address", "undeliverable address"};
 
 void kz_mail_reply_append(struct kz_mail_reply *reply, const char *line, size_t size)
 {
@@ -100,10 +108,38 @@ bool kz_mail_reply_is_unknown_recipient(const struct kz_mail_reply *reply, const
     size_t size = strspn(status, "0123456789.");
     if (size == 0 || strncmp(status, "5.0.0 ", 6) == 0)
         return contains_any(text, unknown_phrases, COUNT(unknown_phrases));
+    /* Yandex uses the status of a policy, with which "unknown user" could also mean the login. */
+    if (strncmp(status, "5.7.1 ", 6) == 0) return strcasestr(text, "no such user") != NULL;
     for (size_t i = 0; i < COUNT(unknown_codes); i++)
         if (strlen(unknown_codes[i]) == size && memcmp(status, unknown_codes[i], size) == 0)
             return true;
     return false;
+}
+
+enum kz_delivery_fault kz_mail_reply_fault(const struct kz_mail_reply *reply,
+                                           enum kz_mail_stage stage, const char *to)
+{
+    char redacted[KZ_MAIL_REPLY_SIZE];
+    char text[KZ_MAIL_REPLY_SIZE];
+    const char *domain = to + strcspn(to, "@");
+
+    /* No part of the family's address may be mistaken for the server's words. */
+    domain += *domain == '@';
+    kz_mail_reply_redact(reply, to, redacted);
+    hide_words(redacted, domain, strlen(domain), text);
+    bool is_refusal = (text[0] == '4' || text[0] == '5') && strlen(text) > CODE_SIZE;
+    bool is_daily_limit = is_refusal && contains_any(text, day_phrases, COUNT(day_phrases)) &&
+                          contains_any(text, limit_phrases, COUNT(limit_phrases));
+    if (stage < KZ_MAIL_RECIPIENT) return is_daily_limit ? KZ_FAULT_DAILY_LIMIT : KZ_FAULT_SERVICE;
+    if (!is_refusal) return KZ_FAULT_UNCLEAR;
+    /* The status X.2.X describes a mailbox (RFC 3463). After the message, Exchange means the
+     * sender's. X.1.2 is a domain that was not found. */
+    const char *subject = text + CODE_SIZE + 1;
+    if (contains_any(text, recipient_phrases, COUNT(recipient_phrases)) ||
+        strncmp(subject, ".1.2 ", 5) == 0 ||
+        (strncmp(subject, ".2.", 3) == 0 && strcasestr(text, "submission") == NULL))
+        return KZ_FAULT_RECIPIENT;
+    return is_daily_limit ? KZ_FAULT_DAILY_LIMIT : KZ_FAULT_UNCLEAR;
 }
 
 void kz_mail_reply_redact(const struct kz_mail_reply *reply, const char *to,

@@ -18,13 +18,17 @@
 #define REPLY_TIMEOUT_S    600L
 #define TOTAL_TIMEOUT_S    1800L
 #define SOCKETS_MAX        8 /* libcurl tries several addresses of a host at once. */
+/* Left to itself, libcurl prefers Kerberos, for which there is no ticket, and then mechanisms that
+ * servers often offer without supporting them for every account. It tries only one. */
+#define USUAL_MECHANISMS "AUTH=PLAIN;AUTH=LOGIN"
+#define OTHER_MECHANISMS "AUTH=CRAM-MD5;AUTH=DIGEST-MD5;AUTH=NTLM"
 
 struct kz_mail_session {
     const struct kz_mail_server *server;
     CURL *easy;
     const char *unsent;         /* The rest of the current e-mail. */
     struct kz_mail_reply reply; /* The reply to the last command before QUIT. */
-    bool is_at_recipient;       /* That command was RCPT. */
+    enum kz_mail_stage stage;
     bool is_quitting;
     char error[CURL_ERROR_SIZE];
 
@@ -77,13 +81,18 @@ static int on_progress(void *data, curl_off_t download_size, curl_off_t download
     return is_interrupted;
 }
 
-void kz_mail_session_interrupt(struct kz_mail_session *session)
+static void shut_down_sockets(struct kz_mail_session *session, bool is_final)
 {
     uv_mutex_lock(&session->mutex);
-    session->is_interrupted = true;
+    session->is_interrupted |= is_final;
     for (unsigned i = 0; i < session->socket_count; i++)
         (void)shutdown(session->sockets[i], SHUT_RDWR);
     uv_mutex_unlock(&session->mutex);
+}
+
+void kz_mail_session_interrupt(struct kz_mail_session *session)
+{
+    shut_down_sockets(session, true);
 }
 
 /* ---- Sending ---- */
@@ -102,6 +111,7 @@ static size_t on_read(char *buffer, size_t item_size, size_t capacity, void *dat
 /* Receives each command and each line of a reply. */
 static int on_trace(CURL *easy, curl_infotype type, char *bytes, size_t size, void *data)
 {
+    static const char *const commands[] = {"EHLO ", "AUTH ", "MAIL ", "RCPT ", "DATA\r"};
     struct kz_mail_session *session = data;
     (void)easy;
 
@@ -109,42 +119,99 @@ static int on_trace(CURL *easy, curl_infotype type, char *bytes, size_t size, vo
         session->is_quitting = size >= 4 && memcmp(bytes, "QUIT", 4) == 0;
     if (session->is_quitting) {
         /* libcurl has sent QUIT after a refusal. The result must not wait for the reply. */
-        kz_mail_session_interrupt(session);
+        shut_down_sockets(session, session->stage != KZ_MAIL_GREETING);
         return 0;
     }
     if (type == CURLINFO_HEADER_OUT) {
-        session->is_at_recipient = size >= 5 && memcmp(bytes, "RCPT ", 5) == 0;
+        for (enum kz_mail_stage stage = KZ_MAIL_GREETING; stage <= KZ_MAIL_MESSAGE; stage++)
+            if (size >= 5 && memcmp(bytes, commands[stage], 5) == 0) session->stage = stage;
         session->reply = (struct kz_mail_reply){0};
     }
     if (type == CURLINFO_HEADER_IN) kz_mail_reply_append(&session->reply, bytes, size);
     return 0;
 }
 
-enum kz_delivery_result kz_mail_session_send(struct kz_mail_session *session, const char *to,
-                                             const char *text,
-                                             char out_reason[static KZ_MAIL_REPLY_SIZE])
+static bool lacks_mechanism(const struct kz_mail_session *session, CURLcode code)
+{
+    return code == CURLE_LOGIN_DENIED && session->stage == KZ_MAIL_GREETING;
+}
+
+static CURLcode perform_once(struct kz_mail_session *session)
+{
+    session->stage = KZ_MAIL_GREETING;
+    session->is_quitting = false;
+    session->reply = (struct kz_mail_reply){0};
+    return curl_easy_perform(session->easy);
+}
+
+static CURLcode perform(struct kz_mail_session *session)
+{
+    CURLcode code = perform_once(session);
+
+    if (!lacks_mechanism(session, code)) return code;
+    (void)curl_easy_setopt(session->easy, CURLOPT_LOGIN_OPTIONS, OTHER_MECHANISMS);
+    return perform_once(session);
+}
+
+static CURLcode send_email(struct kz_mail_session *session, const char *to, const char *text)
 {
     struct curl_slist *recipients = curl_slist_append(NULL, to);
+
+    KZ_ASSERT(recipients != NULL);
+    session->unsent = text;
+    (void)curl_easy_setopt(session->easy, CURLOPT_MAIL_RCPT, recipients);
+    CURLcode code = perform(session);
+    (void)curl_easy_setopt(session->easy, CURLOPT_MAIL_RCPT, NULL);
+    curl_slist_free_all(recipients);
+    return code;
+}
+
+static CURLcode send_command(struct kz_mail_session *session, const char *verb, const char *address)
+{
+    char command[4 * KZ_MAIL_NAME_SIZE];
+    char *escaped = curl_easy_escape(session->easy, address, 0); /* libcurl decodes the command. */
+
+    KZ_ASSERT(escaped != NULL);
+    (void)snprintf(command, sizeof command, "%s:<%s>", verb, escaped);
+    curl_free(escaped);
+    (void)curl_easy_setopt(session->easy, CURLOPT_UPLOAD, 0L);
+    (void)curl_easy_setopt(session->easy, CURLOPT_NOBODY, 1L);
+    (void)curl_easy_setopt(session->easy, CURLOPT_CUSTOMREQUEST, command);
+    return perform(session);
+}
+
+static CURLcode send_envelope(struct kz_mail_session *session, const char *to)
+{
+    CURLcode code = send_command(session, "MAIL FROM", session->server->from);
+
+    return code == CURLE_OK ? send_command(session, "RCPT TO", to) : code;
+}
+
+struct kz_mail_outcome kz_mail_session_send(struct kz_mail_session *session, const char *to,
+                                            const char *text)
+{
     struct kz_mail_reply *reply = &session->reply;
 
-    KZ_ASSERT(recipients != NULL && session->easy != NULL);
-    session->unsent = text;
-    session->is_at_recipient = session->is_quitting = false;
-    *reply = (struct kz_mail_reply){0};
-    (void)curl_easy_setopt(session->easy, CURLOPT_MAIL_RCPT, recipients);
-    CURLcode code = curl_easy_perform(session->easy);
-    curl_slist_free_all(recipients);
-    if (code == CURLE_OK) return KZ_DELIVERY_ACCEPTED;
+    KZ_ASSERT(session->easy != NULL);
+    CURLcode code = text == NULL ? send_envelope(session, to) : send_email(session, to, text);
+    if (code == CURLE_OK) return (struct kz_mail_outcome){.result = KZ_DELIVERY_ACCEPTED};
 
-    bool is_unknown = session->is_at_recipient &&
-                      kz_mail_reply_is_unknown_recipient(reply, session->server->from, to);
+    struct kz_mail_outcome outcome = {.result = KZ_DELIVERY_REJECTED, .stage = session->stage};
+    if (session->stage < KZ_MAIL_RECIPIENT ||
+        !kz_mail_reply_is_unknown_recipient(reply, session->server->from, to)) {
+        outcome.result = KZ_DELIVERY_RETRY;
+        outcome.fault = kz_mail_reply_fault(reply, session->stage, to);
+    }
     if (reply->text[0] != '4' && reply->text[0] != '5') {
         const char *error = session->error[0] != '\0' ? session->error : curl_easy_strerror(code);
+        if (lacks_mechanism(session, code))
+            error =
+                "the server offers no login with a password; enable AUTH LOGIN or AUTH PLAIN on it";
         *reply = (struct kz_mail_reply){0};
         kz_mail_reply_append(reply, error, strlen(error));
     }
-    kz_mail_reply_redact(reply, to, out_reason);
-    return is_unknown ? KZ_DELIVERY_REJECTED : KZ_DELIVERY_RETRY;
+    kz_mail_reply_redact(reply, to, outcome.reason);
+    return outcome;
 }
 
 /* ---- Creating and destroying ---- */
@@ -164,6 +231,7 @@ static void set_server(CURL *easy, const struct kz_mail_server *server)
     (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* Do not wait for an abandoned lookup. */
     if (server->login.name[0] == '\0') return;
+    (void)curl_easy_setopt(easy, CURLOPT_LOGIN_OPTIONS, USUAL_MECHANISMS);
     (void)curl_easy_setopt(easy, CURLOPT_USERNAME, server->login.name);
     (void)curl_easy_setopt(easy, CURLOPT_PASSWORD, server->login.password);
 }

@@ -18,6 +18,14 @@ struct kz_mail_server {
     bool requires_tls;
 };
 
+struct kz_mail_outcome {
+    enum kz_delivery_result result;
+    /* The remaining members describe a failure. */
+    enum kz_delivery_fault fault;
+    enum kz_mail_stage stage;
+    char reason[KZ_MAIL_REPLY_SIZE]; /* A line for the log. */
+};
+
 struct kz_mail_session;
 
 /* Creates a session, which connects with its first e-mail. SERVER must outlive it. */
@@ -25,11 +33,10 @@ struct kz_mail_session *kz_mail_session_create(const struct kz_mail_server *serv
 /* Frees SESSION, which must be disconnected. */
 void kz_mail_session_destroy(struct kz_mail_session *session);
 
-/* Sends the formatted e-mail TEXT to the address TO. Unless it is accepted, OUT_REASON receives a
- * line for the log, and the session can only be disconnected. */
-enum kz_delivery_result kz_mail_session_send(struct kz_mail_session *session, const char *to,
-                                             const char *text,
-                                             char out_reason[static KZ_MAIL_REPLY_SIZE]);
+/* Sends the formatted e-mail TEXT to the address TO. If TEXT is NULL, the dialogue stops after the
+ * recipient. After that, or after a failure, the session can only be disconnected. */
+struct kz_mail_outcome kz_mail_session_send(struct kz_mail_session *session, const char *to,
+                                            const char *text);
 /* Sends QUIT and closes the connection. Nothing can be sent afterwards. */
 void kz_mail_session_disconnect(struct kz_mail_session *session);
 

@@ -27,8 +27,7 @@ struct email {
     char *text;
     kz_delivery_callback sent;
     void *data;
-    enum kz_delivery_result result;
-    char reason[KZ_MAIL_REPLY_SIZE];
+    struct kz_mail_outcome outcome;
 };
 
 struct email_queue {
@@ -86,9 +85,9 @@ static void run_thread(void *data)
     struct email *email = thread->first_email;
 
     for (unsigned count = 1; email != NULL; count++) {
-        email->result =
-            kz_mail_session_send(thread->session, email->to, email->text, email->reason);
-        bool continues = email->result == KZ_DELIVERY_ACCEPTED && count < EMAILS_PER_CONNECTION;
+        email->outcome = kz_mail_session_send(thread->session, email->to, email->text);
+        bool continues =
+            email->outcome.result == KZ_DELIVERY_ACCEPTED && count < EMAILS_PER_CONNECTION;
         uv_mutex_lock(&threads->mutex);
         push(&threads->finished, email);
         email = continues ? pop(&threads->waiting) : NULL;
@@ -107,12 +106,24 @@ static void run_thread(void *data)
 /* ---- The event loop's side ---- */
 
 /* Ends EMAIL without an attempt. The caller holds the mutex. */
-static void give_back(struct kz_mail_threads *threads, struct email *email, const char *reason)
+static void give_back(struct kz_mail_threads *threads, struct email *email,
+                      enum kz_delivery_fault fault, const char *reason)
 {
-    email->result = KZ_DELIVERY_RETRY;
-    (void)snprintf(email->reason, sizeof email->reason, "%s", reason);
+    email->outcome = (struct kz_mail_outcome){.result = KZ_DELIVERY_RETRY, .fault = fault};
+    (void)snprintf(email->outcome.reason, sizeof email->outcome.reason, "%s", reason);
     push(&threads->finished, email);
     (void)uv_async_send(&threads->wake);
+}
+
+static void give_back_waiting(struct kz_mail_threads *threads)
+{
+    for (struct email *email; (email = pop(&threads->waiting)) != NULL;)
+        give_back(threads, email, KZ_FAULT_UNTRIED, "");
+}
+
+static bool was_refused(const struct email *email)
+{
+    return email->outcome.result == KZ_DELIVERY_RETRY && email->outcome.fault != KZ_FAULT_UNTRIED;
 }
 
 /* Starts THREAD with the first waiting e-mail. The caller holds the mutex. */
@@ -124,7 +135,8 @@ static void start_thread(struct kz_mail_threads *threads, struct mail_thread *th
                                    .state = THREAD_SENDING,
                                    .since_ms = now_ms()};
     if (uv_thread_create(&thread->id, run_thread, thread) == 0) return;
-    give_back(threads, thread->first_email, "cannot start a thread; check the limit on tasks");
+    give_back(threads, thread->first_email, KZ_FAULT_SERVICE,
+              "cannot start a thread; check the limit on tasks");
     kz_mail_session_disconnect(thread->session);
     kz_mail_session_destroy(thread->session);
     thread->state = THREAD_UNUSED;
@@ -177,17 +189,23 @@ static void on_wake(uv_async_t *wake)
     struct kz_mail_threads *threads = wake->data;
 
     uv_mutex_lock(&threads->mutex);
+    /* After a refusal, the dispatcher decides whether the server may be contacted again. */
+    for (const struct email *email = threads->finished.first; email != NULL; email = email->next)
+        if (was_refused(email)) give_back_waiting(threads);
     bool has_work = schedule(threads);
     struct email_queue finished = threads->finished;
     threads->finished.first = NULL;
     uv_mutex_unlock(&threads->mutex);
     if (has_work) (void)uv_timer_start(&threads->tick, on_tick, TICK_MS, 0);
     for (struct email *email; (email = pop(&finished)) != NULL;) {
-        const char *reason = email->result == KZ_DELIVERY_ACCEPTED ? NULL : email->reason;
-        if (email->result == KZ_DELIVERY_RETRY)
+        const struct kz_mail_outcome *outcome = &email->outcome;
+        const char *reason = outcome->reason;
+        if (was_refused(email))
             kz_logger_write(KZ_LEVEL_WARNING, "mail_failed server=%s reply=%ld reason=%s",
                             threads->server.name, strtol(reason, NULL, 10), reason);
-        email->sent(email->data, &(struct kz_delivery){.result = email->result, .reason = reason});
+        email->sent(email->data, &(struct kz_delivery){.result = outcome->result,
+                                                       .fault = outcome->fault,
+                                                       .reason = reason});
         free(email->text);
         free(email);
     }
@@ -211,8 +229,7 @@ void kz_mail_threads_send(struct kz_mail_threads *threads, const char *to, char 
 void kz_mail_threads_abort(struct kz_mail_threads *threads)
 {
     uv_mutex_lock(&threads->mutex);
-    for (struct email *email; (email = pop(&threads->waiting)) != NULL;)
-        give_back(threads, email, "the notifier is stopping");
+    give_back_waiting(threads);
     for (unsigned i = 0; i < KZ_MAIL_CONNECTIONS_MAX; i++)
         if (threads->all[i].state != THREAD_UNUSED)
             kz_mail_session_interrupt(threads->all[i].session);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The Web Push channel. It encrypts messages (RFC 8291), signs requests with VAPID (RFC 8292) and
- * posts them with libcurl. Each service on the operator's list has its own queue and its own limit
- * of requests, so a slow service delays no other. */
+ * posts them with libcurl. */
 #include "client/notifier/channels/web_push.h"
 
 #include "client/common/crypto/web_push.h"
@@ -11,16 +10,12 @@
 #include "statemachine/base/assert.h"
 #include "statemachine/base/base64.h"
 
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
 #define REQUESTS_MAX 50 /* The maximum number of requests in flight to one service. */
-/* A message that has waited this long in a queue is returned to the dispatcher, which checks
- * whether it is still true. */
-#define WAIT_MAX_MS 60000
-#define TIMEOUT_MS  60000
+#define TIMEOUT_MS   60000
 /* The pause after a 429 without Retry-After, and the longest pause that a service can ask for. */
 #define PAUSE_DEFAULT_S 10
 #define PAUSE_MAX_S     86400
@@ -31,11 +26,8 @@
 #define HEADER_SIZE 2048
 
 struct push_delivery {
-    struct push_delivery *next;
     struct kz_push *push;
-    char *endpoint;
     struct kz_push_target target;
-    uint64_t queued_ms;
     struct curl_slist *headers;
     kz_delivery_callback sent;
     void *data;
@@ -43,29 +35,15 @@ struct push_delivery {
     uint8_t body[];
 };
 
-/* The messages for one service. */
-struct push_queue {
-    struct push_delivery *first;
-    struct push_delivery *last;
-    unsigned request_count;
-    uint64_t paused_until_ms;
-};
-
 struct kz_push {
     struct kz_transfers *transfers;
     struct kz_push_key *key;
     struct kz_push_services services;
-    struct push_queue queues[KZ_PUSH_SERVICES_MAX];
     json_t *authorizations; /* An object with the Authorization header for each origin. */
     time_t authorizations_since;
     char portal[1024];
-    bool is_aborted;
+    char proxy[1024];
 };
-
-static uint64_t now_ms(void)
-{
-    return uv_hrtime() / 1000000;
-}
 
 /* ---- Signing and encrypting the message ---- */
 
@@ -158,66 +136,69 @@ static size_t discard(char *bytes, size_t item_size, size_t size, void *data)
     return item_size * size;
 }
 
-/* Returns the number of seconds for which the service of QUEUE must still be left alone. */
-static uint32_t pause_left_s(const struct push_queue *queue)
-{
-    uint64_t now = now_ms();
-
-    return now < queue->paused_until_ms ? (uint32_t)((queue->paused_until_ms - now + 999) / 1000)
-                                        : 0;
-}
-
-/* Reports RESULT and frees DELIVERY. The reason names only the origin, because the rest of the
- * endpoint identifies a browser. */
-static void finish(struct push_delivery *delivery, enum kz_delivery_result result,
-                   const char *cause)
-{
-    char reason[2 * KZ_PUSH_HOST_SIZE];
-    struct kz_delivery report = {.result = result};
-
-    (void)snprintf(reason, sizeof reason, "%s: %s", delivery->target.origin, cause);
-    if (result != KZ_DELIVERY_ACCEPTED) report.reason = reason;
-    if (result == KZ_DELIVERY_RETRY)
-        report.retry_after_s = pause_left_s(&delivery->push->queues[delivery->target.service]);
-    delivery->sent(delivery->data, &report);
-    curl_slist_free_all(delivery->headers);
-    free(delivery->endpoint);
-    free(delivery);
-}
-
-/* Pauses QUEUE for as long as the response of EASY, which had STATUS 429 or 503, asks. */
-static void pause_queue(struct push_queue *queue, CURL *easy, long status)
+/* Returns the time for which the response of EASY asks not to be contacted, or 0. */
+static uint32_t retry_after_s(CURL *easy, long status)
 {
     curl_off_t pause_s = 0;
 
+    /* Microsoft's service answers 406 to a sender that exceeds its rate. */
+    if (status != 406 && status != 429 && status < 500) return 0;
     (void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &pause_s); /* It also parses dates. */
-    if (pause_s <= 0) pause_s = status == 429 ? PAUSE_DEFAULT_S : 0;
-    uint64_t until_ms = now_ms() + 1000 * (uint64_t)(pause_s < PAUSE_MAX_S ? pause_s : PAUSE_MAX_S);
-    if (until_ms > queue->paused_until_ms) queue->paused_until_ms = until_ms;
+    if (pause_s <= 0) return status == 429 ? PAUSE_DEFAULT_S : 0;
+    return (uint32_t)(pause_s < PAUSE_MAX_S ? pause_s : PAUSE_MAX_S);
 }
 
-static void advance(const struct kz_push *push, struct push_queue *queue);
+static struct kz_delivery classify(const struct push_delivery *delivery, CURL *easy, CURLcode code,
+                                   long status)
+{
+    struct kz_delivery report = {.result = KZ_DELIVERY_RETRY,
+                                 .retry_after_s = retry_after_s(easy, status)};
+    /* Below a wildcard, the subscriber has chosen the host. */
+    bool is_bad_host = code == CURLE_COULDNT_RESOLVE_HOST &&
+                       delivery->push->services.names[delivery->target.service][0] == '*';
 
+    if (status >= 200 && status < 300) {
+        report.result = KZ_DELIVERY_ACCEPTED;
+    } else if (status == 404 || status == 410) {
+        report.result = KZ_DELIVERY_REJECTED;
+    } else if (report.retry_after_s > 0) {
+        report.fault = KZ_FAULT_SERVICE;
+    } else if (is_bad_host || status == 400 || status == 401 || status == 403) {
+        report.fault = KZ_FAULT_RECIPIENT; /* It may have subscribed with another key. */
+    }
+    return report;
+}
+
+/* The reason names only the origin, because the rest of the endpoint identifies a browser. */
 static void on_done(void *data, CURL *easy, CURLcode code, long status)
 {
     struct push_delivery *delivery = data;
-    struct kz_push *push = delivery->push;
-    struct push_queue *queue = &push->queues[delivery->target.service];
-    enum kz_delivery_result result = KZ_DELIVERY_RETRY;
-    char cause[32];
+    const char *origin = delivery->target.origin;
+    char reason[2 * KZ_PUSH_HOST_SIZE];
+    long proxy_status = 0;
 
-    KZ_ASSERT(queue->request_count > 0);
-    queue->request_count--;
-    if (status >= 200 && status < 300) result = KZ_DELIVERY_ACCEPTED;
-    if (status == 404 || status == 410) result = KZ_DELIVERY_REJECTED;
-    if (status == 429 || status == 503) pause_queue(queue, easy, status);
+    (void)curl_easy_getinfo(easy, CURLINFO_HTTP_CONNECTCODE, &proxy_status);
+    if (proxy_status >= 300) {
+        status = 0;
+        (void)snprintf(reason, sizeof reason,
+                       "%s: the outbound proxy answered with HTTP status %ld", origin,
+                       proxy_status);
+    } else if (status >= 200) {
+        (void)snprintf(reason, sizeof reason, "%s: HTTP status %ld", origin, status);
+    } else {
+        (void)snprintf(reason, sizeof reason, "%s%s: %s", origin,
+                       delivery->push->proxy[0] == '\0' ? "" : " through the outbound proxy",
+                       curl_easy_strerror(code));
+    }
+    struct kz_delivery report = classify(delivery, easy, code, status);
     curl_easy_cleanup(easy);
-    if (result == KZ_DELIVERY_RETRY)
-        kz_logger_write(KZ_LEVEL_WARNING, "push_failed service=%s status=%ld reason=%s",
-                        delivery->target.origin, status, curl_easy_strerror(code));
-    (void)snprintf(cause, sizeof cause, "HTTP status %ld", status);
-    finish(delivery, result, status >= 200 ? cause : curl_easy_strerror(code));
-    advance(push, queue);
+    if (report.result != KZ_DELIVERY_ACCEPTED) report.reason = reason;
+    if (report.result == KZ_DELIVERY_RETRY)
+        kz_logger_write(KZ_LEVEL_WARNING, "push_failed service=%s status=%ld reason=%s", origin,
+                        status, curl_easy_strerror(code));
+    delivery->sent(delivery->data, &report);
+    curl_slist_free_all(delivery->headers);
+    free(delivery);
 }
 
 static void set_headers(struct push_delivery *delivery, CURL *easy)
@@ -233,20 +214,21 @@ static void set_headers(struct push_delivery *delivery, CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, delivery->headers);
 }
 
-static void post(struct push_delivery *delivery)
+static void post(struct push_delivery *delivery, const char *endpoint)
 {
     const struct kz_push *push = delivery->push;
     CURL *easy = curl_easy_init();
 
     KZ_ASSERT(easy != NULL);
-    (void)curl_easy_setopt(easy, CURLOPT_URL, delivery->endpoint);
+    (void)curl_easy_setopt(easy, CURLOPT_URL, endpoint);
     (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "https");
-    (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
+    kz_transfers_set_proxy(easy, push->proxy);
     (void)curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
     (void)curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_2TLS);
     /* Prefer to multiplex messages on an existing connection. */
     (void)curl_easy_setopt(easy, CURLOPT_PIPEWAIT, 1L);
-    (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_socket);
+    if (push->proxy[0] == '\0')
+        (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_socket);
     (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, &delivery->target);
     (void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard);
     (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE, (long)delivery->body_size);
@@ -255,32 +237,6 @@ static void post(struct push_delivery *delivery)
         (void)curl_easy_setopt(easy, CURLOPT_CAINFO, push->services.test_certificate);
     set_headers(delivery, easy);
     kz_transfers_begin(push->transfers, easy, TIMEOUT_MS, on_done, delivery);
-}
-
-/* Returns the reason not to post the first message of QUEUE, or NULL. */
-static const char *find_obstacle(const struct kz_push *push, const struct push_queue *queue)
-{
-    if (push->is_aborted) return "the notifier is stopping";
-    if (pause_left_s(queue) > 0) return "the service has asked for a pause";
-    if (now_ms() - queue->first->queued_ms > WAIT_MAX_MS) return "the service is too slow";
-    return NULL;
-}
-
-/* Posts or returns the messages of QUEUE, until the next one must wait for a request to end. */
-static void advance(const struct kz_push *push, struct push_queue *queue)
-{
-    while (queue->first != NULL) {
-        struct push_delivery *delivery = queue->first;
-        const char *obstacle = find_obstacle(push, queue);
-        if (obstacle == NULL && queue->request_count == REQUESTS_MAX) return;
-        queue->first = delivery->next;
-        if (obstacle != NULL) {
-            finish(delivery, KZ_DELIVERY_RETRY, obstacle);
-        } else {
-            queue->request_count++;
-            post(delivery);
-        }
-    }
 }
 
 static void send_message(void *context, const struct kz_notification_text *message,
@@ -292,6 +248,7 @@ static void send_message(void *context, const struct kz_notification_text *messa
 
     if (!kz_push_services_find(&push->services, message->to->address, &target)) {
         sent(data, &(struct kz_delivery){.result = KZ_DELIVERY_RETRY,
+                                         .fault = KZ_FAULT_RECIPIENT,
                                          .reason = "the service is no longer in push-services"});
         return;
     }
@@ -301,27 +258,25 @@ static void send_message(void *context, const struct kz_notification_text *messa
                                          .reason = "the browser's key is invalid"});
         return;
     }
-    struct push_queue *queue = &push->queues[target.service];
     struct push_delivery *delivery = kz_allocator_system.allocate(NULL, sizeof *delivery + size);
-    *delivery = (struct push_delivery){.push = push,
-                                       .endpoint = strdup(message->to->address),
-                                       .target = target,
-                                       .queued_ms = now_ms(),
-                                       .sent = sent,
-                                       .data = data,
-                                       .body_size = size};
-    KZ_ASSERT(delivery->endpoint != NULL);
+    *delivery = (struct push_delivery){
+        .push = push, .target = target, .sent = sent, .data = data, .body_size = size};
     memcpy(delivery->body, body, size);
-    *(queue->first == NULL ? &queue->first : &queue->last->next) = delivery;
-    queue->last = delivery;
-    advance(push, queue);
+    post(delivery, message->to->address);
+}
+
+static const char *service_of(void *context, const char *endpoint)
+{
+    const struct kz_push *push = context;
+    struct kz_push_target target;
+
+    if (!kz_push_services_find(&push->services, endpoint, &target)) return "";
+    return push->services.names[target.service];
 }
 
 void kz_push_abort(struct kz_push *push)
 {
-    if (push == NULL) return;
-    push->is_aborted = true; /* The end of each request then empties its queue. */
-    kz_transfers_abort(push->transfers);
+    if (push != NULL) kz_transfers_abort(push->transfers);
 }
 
 /* ---- Creating the channel ---- */
@@ -336,6 +291,7 @@ enum kz_status kz_push_create(const struct kz_push_options *options, struct kz_t
     push->transfers = transfers;
     push->authorizations = json_object();
     (void)snprintf(push->portal, sizeof push->portal, "%s", options->portal);
+    (void)snprintf(push->proxy, sizeof push->proxy, "%s", options->proxy);
     if (status == KZ_OK && options->key != NULL)
         status = kz_push_key_open(options->key, &push->key, error);
     if (status == KZ_OK) {
@@ -356,9 +312,10 @@ void kz_push_destroy(struct kz_push *push)
 
 struct kz_sender kz_push_sender(struct kz_push *push)
 {
-    /* A limit for the whole channel would let one slow service fill it. The queues are bounded all
-     * the same, because each subscription has at most one message in flight. */
-    return (struct kz_sender){.send = send_message, .context = push, .in_flight_max = UINT_MAX};
+    return (struct kz_sender){.send = send_message,
+                              .service_of = service_of,
+                              .context = push,
+                              .in_flight_max = REQUESTS_MAX};
 }
 
 const uint8_t *kz_push_public(const struct kz_push *push)

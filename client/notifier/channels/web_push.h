@@ -2,7 +2,7 @@
 /* The Web Push channel (RFC 8030), which lets a browser show a message while no page is open. Push
  * endpoints come from untrusted clients. The channel therefore contacts only the services on the
  * operator's list, uses only HTTPS, follows no redirects, and refuses host names that resolve to a
- * local address. */
+ * local address. With a proxy, it is the proxy that resolves them. */
 #ifndef KZ_NOTIFIER_CHANNELS_WEB_PUSH_H
 #define KZ_NOTIFIER_CHANNELS_WEB_PUSH_H
 
@@ -28,6 +28,7 @@ struct kz_push_options {
     const char *key;
     /* The portal's URL, which is sent to the operators of push services as a contact. */
     const char *portal;
+    const char *proxy; /* The URL of the outbound proxy, or "". */
 };
 
 /* Creates the channel. OPTIONS need to be valid only during the call.
@@ -36,7 +37,7 @@ enum kz_status kz_push_create(const struct kz_push_options *options, struct kz_t
                               struct kz_push **out_push, struct kz_error *error);
 void kz_push_destroy(struct kz_push *push); /* Frees PUSH, which may be NULL. */
 
-/* Ends the messages in flight with KZ_DELIVERY_RETRY, and refuses later ones. PUSH may be NULL. */
+/* Ends the messages in flight with KZ_DELIVERY_RETRY. PUSH may be NULL. */
 void kz_push_abort(struct kz_push *push);
 
 struct kz_sender kz_push_sender(struct kz_push *push);

@@ -112,7 +112,9 @@ def copy_as_owner(path: Path) -> Copy:
 
 def require_same_store(path: Path, copy: Copy | None) -> None:
     """Fails if the store whose data was backed up earlier is missing, or if a new one has taken its place."""
-    if paths.NOTIFIER_STORE_ID.exists() and (copy is None or copy.store_id != paths.NOTIFIER_STORE_ID.read_text()):
+    was_downgraded = copy is not None and copy.store_id == MIGRATED and copy.has_data  # That drops the ID.
+    if (paths.NOTIFIER_STORE_ID.exists() and not was_downgraded
+            and (copy is None or copy.store_id != paths.NOTIFIER_STORE_ID.read_text())):
         raise Failure(f"the families' addresses in {path} were lost, so the backup keeps its earlier copy. Restore "
                       f"them, or accept the loss with `sudo rm {paths.NOTIFIER_STORE_ID}`. {ADVICE}")
     if copy is not None and copy.has_data:

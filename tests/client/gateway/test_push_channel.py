@@ -3,10 +3,13 @@
 """Tests the notifier's Web Push channel against push services that hang or ask for a pause."""
 import base64
 import email.utils
+import os
 import pathlib
+import subprocess
 import sys
 import time
 import unittest
+from unittest import mock
 
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -14,7 +17,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 sys.path.insert(0, str(pathlib.Path(__file__).with_name("notify")))
 
 from notifying_town import Family, NotifyingTown  # noqa: E402
-from servers import PushService  # noqa: E402
+from servers import Proxy, PushService  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 POINT = ec.generate_private_key(ec.SECP256R1()).public_key().public_bytes(
@@ -75,8 +78,33 @@ class PushChannel(unittest.TestCase):
         self.assertEqual((len(limited.requests), len(down.requests)), (1, 1))
         self.assertNotIn("secret", self.town.log())
 
+    def test_messages_go_through_a_proxy_with_a_private_address(self) -> None:
+        town, service = self.town, PushService(self.town.directory)
+        proxy = Proxy(service)
+        proxy.status = 407
+        with mock.patch.dict(os.environ, no_proxy="*"):
+            town.start_notifier("--push-test", f"{service.host},{service.certificate}", "--push-services",
+                                "push.invalid", "--outbound-proxy", f"http://me:hush%40@127.0.0.1:{proxy.server_port}")
+        family = self.subscribe(service)
+        other = town.subscribe("push", "https://push.invalid/1", keys=KEYS)
+        town.call_everybody()
+        self.assertEqual([town.wait_for(lambda: town.outcome(each)) for each in (family, other)], ["trying"] * 2)
+        proxy.status = 200
+        town.wait_for(lambda: town.outcome(family) == "told")
+        login = f"Basic {base64.b64encode(b'me:hush@').decode()}"
+        self.assertEqual(proxy.requests, {(service.host, login), ("push.invalid:443", login)})
+        self.assertIn("the outbound proxy answered with HTTP status 40", town.log())
+        self.assertNotIn("hush", town.log())
 
-class DefaultServices(unittest.TestCase):
+
+class Options(unittest.TestCase):
+    def test_an_invalid_proxy_is_refused_without_showing_its_password(self) -> None:
+        for url in ("me:hush@proxy:1", "socks5://me:hush@proxy:1", "http://me:hush@proxy", "http://me:hush@proxy:0",
+                    "http://me:hush@proxy:1/a.pac", "http://me:hush@@proxy:1", f"http://me:{'hush' * 300}@proxy:1"):
+            done = subprocess.run([os.environ["KEZEK_GATEWAY"], "--outbound-proxy", url], capture_output=True)
+            self.assertIn(b"must be http://HOST:PORT", done.stderr)
+            self.assertNotIn(b"hush", done.stderr)
+
     def test_kezek_setup_writes_the_list_of_the_example(self):
         sys.path.append(str(ROOT / "ops"))
         from kezek_setup.parts.portal import PUSH_SERVICES

@@ -33,6 +33,8 @@ static void only_a_clear_reply_means_that_the_recipient_is_unknown(void **state)
         "556 5.1.10 <a@b.kz>: Recipient address rejected: Domain b.kz does not accept mail",
         "550 Unrouteable address",
         "550 No such user here",
+        "550 5.7.1 No such user! 1700000000-AbC",
+        "550 invalid mailbox a@b.kz: user not found",
         "550 5.0.0 <a@b.kz>... User unknown",
     };
     static const char *const doubtful[] = {
@@ -65,6 +67,34 @@ static void only_a_clear_reply_means_that_the_recipient_is_unknown(void **state)
     assert_false(is_unknown("550 5.1.1 Sender unknown", "sender@b.kz"));
 }
 
+static void a_recipient_cannot_pass_for_the_providers_daily_limit(void **state)
+{
+    static const struct {
+        enum kz_mail_stage stage;
+        enum kz_delivery_fault fault;
+        const char *text;
+    } cases[] = {
+        {KZ_MAIL_GREETING, KZ_FAULT_SERVICE, ""},
+        {KZ_MAIL_LOGIN, KZ_FAULT_SERVICE, "535 5.7.8 Wrong password"},
+        {KZ_MAIL_SENDER, KZ_FAULT_DAILY_LIMIT, "451 Too many messages per day"},
+        {KZ_MAIL_MESSAGE, KZ_FAULT_DAILY_LIMIT, "550 5.4.5 Daily user sending limit exceeded"},
+        {KZ_MAIL_MESSAGE, KZ_FAULT_DAILY_LIMIT, "554 5.2.0 SubmissionQuotaExceededException"},
+        {KZ_MAIL_MESSAGE, KZ_FAULT_UNCLEAR, ""},
+        {KZ_MAIL_RECIPIENT, KZ_FAULT_UNCLEAR, "554 5.7.1 Relay access denied"},
+        {KZ_MAIL_RECIPIENT, KZ_FAULT_UNCLEAR, "550 No route to daily.quota at daily-limit.kz"},
+        {KZ_MAIL_RECIPIENT, KZ_FAULT_RECIPIENT, "552 5.2.2 Over its daily quota"},
+        {KZ_MAIL_RECIPIENT, KZ_FAULT_RECIPIENT, "450 4.1.1 host said: daily limit"},
+    };
+    (void)state;
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct kz_mail_reply reply = reply_of(cases[i].text);
+        if (kz_mail_reply_fault(&reply, cases[i].stage, "daily.quota@daily-limit.kz") !=
+            cases[i].fault)
+            fail_msg("%s", cases[i].text);
+    }
+}
+
 static void a_redacted_reply_is_one_line_without_the_recipient(void **state)
 {
     char text[KZ_MAIL_REPLY_SIZE];
@@ -85,12 +115,11 @@ static void a_redacted_reply_is_one_line_without_the_recipient(void **state)
 
 static void an_email_has_short_lines_and_can_be_unsubscribed(void **state)
 {
-    char address[] = "ana@example.kz";
-    const struct kz_subscription to = {.address = address};
-    struct kz_notification_text message = {.to = &to, .long_text = "a\nb\n"};
+    char subject[KZ_NOTIFICATION_TEXT_SIZE] = "";
+    struct kz_mail_content message = {"ana@example.kz", subject, "a\nb\r\n", ""};
     (void)state;
 
-    memset(message.summary, 'x', sizeof message.summary - 1);
+    memset(subject, 'x', sizeof subject - 1);
     char *text = kz_mail_format(&message, "kezek@example.kz", 0, "1");
     for (const char *line = text; *line != '\0'; line = strstr(line, "\r\n") + 2)
         assert_in_range(strcspn(line, "\r\n"), 0, 76);
@@ -98,7 +127,7 @@ static void an_email_has_short_lines_and_can_be_unsubscribed(void **state)
     assert_null(strstr(text, "List-Unsubscribe"));
     free(text);
 
-    (void)snprintf(message.unsubscribe, sizeof message.unsubscribe, "https://a.kz/u?token=1");
+    message.unsubscribe = "https://a.kz/u?token=1";
     text = kz_mail_format(&message, "kezek@example.kz", 0, "1");
     assert_non_null(strstr(text, "\r\nList-Unsubscribe: <https://a.kz/u?token=1>\r\n"
                                  "List-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n"));
@@ -170,6 +199,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_a_clear_reply_means_that_the_recipient_is_unknown),
+        cmocka_unit_test(a_recipient_cannot_pass_for_the_providers_daily_limit),
         cmocka_unit_test(a_redacted_reply_is_one_line_without_the_recipient),
         cmocka_unit_test(an_email_has_short_lines_and_can_be_unsubscribed),
         cmocka_unit_test(a_suffix_allows_only_the_hosts_below_its_domain),

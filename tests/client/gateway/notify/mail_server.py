@@ -12,6 +12,7 @@ e-mail after the tenth of a connection: these are in `kept_back`, not in `messag
 """
 from __future__ import annotations
 
+import base64
 import contextlib
 import dataclasses
 import email
@@ -27,7 +28,7 @@ DELIVERED_PER_CONNECTION = 10
 
 @dataclasses.dataclass(frozen=True)
 class Fault:
-    stage: str  # GREETING, EHLO, MAIL, RCPT, DATA, QUIT, or END for the end of the data.
+    stage: str  # GREETING, EHLO, AUTH, MAIL, RCPT, DATA, QUIT, or END for the end of the data.
     reply: str  # HANG, CLOSE, or the reply's lines. "{to}" stands for the recipient.
 
 
@@ -55,6 +56,8 @@ FAULTS = {
     "closes_before_confirming": Fault("END", CLOSE),
     "hangs": Fault("END", HANG),
 }
+DAILY_LIMIT = Fault("END", "550 5.4.5 Daily user sending limit exceeded")
+WRONG_PASSWORD = Fault("AUTH", "535 5.7.8 Wrong password")
 
 
 class MailServer(socketserver.ThreadingTCPServer):
@@ -68,6 +71,8 @@ class MailServer(socketserver.ThreadingTCPServer):
         self.kept_back: list[email.message.EmailMessage] = []
         self.names: list[str] = []  # The argument of each EHLO.
         self.failures: list[tuple[Fault, str]] = []  # Each fault that took effect, and the recipient if known.
+        self.mechanisms = ""  # What EHLO offers after AUTH.
+        self.logins: list[list[str]] = []  # The mechanism and the decoded responses of each login.
         self.unknown: set[str] = set()
         self.fault: Fault | None = None
         self.faults: dict[str, Fault] = {}
@@ -133,6 +138,8 @@ class MailSession(socketserver.StreamRequestHandler):
         if verb == "EHLO":
             self.name = argument
             self.server.names.append(argument)
+        elif verb == "AUTH":
+            self.read_login(argument)
         elif verb == "MAIL":
             self.sender, self.recipient = argument, ""
         elif verb == "RCPT":
@@ -143,10 +150,21 @@ class MailSession(socketserver.StreamRequestHandler):
             self.reply(f"504 5.5.2 <{self.name}>: Helo command rejected: need fully-qualified hostname")
         elif verb == "RCPT" and self.recipient in self.server.unknown:
             self.reply(f"550 5.1.1 <{self.recipient}>: Recipient address rejected: User unknown")
+        elif verb == "EHLO" and self.server.mechanisms:
+            self.reply(f"250-mail.example.kz\r\n250 AUTH {self.server.mechanisms}")
+        elif verb == "AUTH":
+            self.reply("235 2.7.0 Authentication successful")
         elif verb == "DATA":
             self.receive()
         else:
             self.reply("250 mail.example.kz")
+
+    def read_login(self, mechanism: str) -> None:
+        login = [mechanism]
+        for challenge in {"LOGIN": [b"Username:", b"Password:"], "CRAM-MD5": [b"<1@mail>"]}.get(mechanism, [b""]):
+            self.reply(f"334 {base64.b64encode(challenge).decode()}")
+            login += base64.b64decode(self.rfile.readline()).decode(errors="replace").strip("\0").split("\0")
+        self.server.logins.append(login)
 
     def receive(self) -> None:
         self.reply("354 End data with a dot")

@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A mail server and a push service on loopback, which keep what they get."""
+"""A mail server, a push service and a proxy on loopback, which keep what they get."""
 from __future__ import annotations
 
+import contextlib
 import http.server
 import pathlib
+import select
+import socket
 import ssl
 import subprocess
 import threading
@@ -60,3 +63,29 @@ class PushRequest(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *_: object) -> None:
         pass
+
+
+class Proxy(http.server.ThreadingHTTPServer):
+    """Tunnels to one push service while `status` is 200, and answers 404 for any other host."""
+
+    def __init__(self, service: PushService) -> None:
+        self.service, self.status = service, 200
+        self.requests: set[tuple[str, str]] = set()  # The target and the login.
+        super().__init__(("127.0.0.1", 0), ProxyRequest)
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
+class ProxyRequest(http.server.BaseHTTPRequestHandler):
+    server: Proxy
+
+    def do_CONNECT(self) -> None:
+        self.server.requests.add((self.path, self.headers["Proxy-Authorization"]))
+        status = self.server.status if self.path == self.server.service.host else 404
+        self.send_response_only(status)
+        self.end_headers()
+        if status != 200:
+            return
+        with socket.create_connection(self.server.service.server_address) as far, contextlib.suppress(OSError):
+            peers = {far: self.connection, self.connection: far}
+            while data := (source := select.select(list(peers), [], [])[0][0]).recv(65536):
+                peers[source].sendall(data)
