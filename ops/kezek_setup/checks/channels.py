@@ -17,10 +17,22 @@ from kezek_setup.parts import mail, portal, statements
 
 PROBE_INTERVAL_S = 10 * 60
 """Providers block a mailbox that logs in too often."""
+HOLD_S = 5 * 60
+"""Each check renews the hold while the notifier is blocked, so the hold ends soon after the block."""
 BACKLOG_MAX = 20
 UNKNOWN_RECIPIENTS_MAX = 10
 STORE_DAMAGED = "the notifier's store is damaged"
 CHANGE_SERVER = "sudo kezek-setup town --mail-server HOST[:PORT] [--mail-login FILE]"
+
+
+def gauge(metrics: dict[str, int], name: str, channel: str) -> int:
+    return metrics.get(f'kezek_notifier_{name}{{channel="{channel}"}}', 0)
+
+
+def hold_if_blocked(server: mail.MailServer, metrics: dict[str, int]) -> None:
+    """Keeps this machine's probes and alerts away from a server that has blocked the notifier."""
+    if blocked_s := gauge(metrics, "blocked_seconds", "mail"):
+        server.hold(min(blocked_s, HOLD_S))
 
 
 def refusal_of(machine: Machine, server: mail.MailServer, recipient: str) -> str:
@@ -50,12 +62,18 @@ def failure_of(channel: str, text: str, *advice: str) -> Problem:
                    causes=[service_failed(portal.NOTIFIER)])
 
 
+def advice_for(metrics: dict[str, int], channel: str) -> list[str]:
+    if gauge(metrics, "blocked_seconds", channel) or gauge(metrics, "daily_limit_reached", channel):
+        return [f"Sending continues by itself. To send more, see {paths.MANUAL}/notifications.md#sending-limits"]
+    return [f"To change the server or its login: {CHANGE_SERVER}"] if channel == "mail" else []
+
+
 def problems_of(metrics: dict[str, int], channel: str) -> Iterator[Problem]:
-    backlog = metrics.get(f'kezek_notifier_backlog{{channel="{channel}"}}', 0)
+    backlog = gauge(metrics, "backlog", channel)
     unknown_count = attempts(metrics, channel, "no_recipient")
     status, reason = portal.status_page(f"/readyz?of={channel}")
     if status != 200:
-        yield failure_of(channel, f"the channel {channel} fails: {reason}")
+        yield failure_of(channel, f"the channel {channel} fails: {reason}", *advice_for(metrics, channel))
     elif unknown_count > max(UNKNOWN_RECIPIENTS_MAX, attempts(metrics, channel, "accepted")):
         yield failure_of(channel, f"the channel {channel} says that most recipients ({unknown_count}) do not exist",
                          f"After the repair, reset the count: sudo systemctl restart {portal.NOTIFIER}")
@@ -68,16 +86,20 @@ def check_mail(machine: Machine) -> Finding:
     server = mail.MailServer.of_notifier()
     if server is None:
         return Finding("-", "families get no e-mail") if paths.NOTIFIER_CONFIG.exists() else ELSEWHERE
+    metrics = portal.metrics()
+    if metrics.get("kezek_notifier_sending") and (problems := list(problems_of(metrics, "mail"))):
+        return verdict(problems)
+    hold_if_blocked(server, metrics)
+    # An idle notifier does not notice a changed password.
     if refusal := refusal_of(machine, server, mail.OUTSIDE_RECIPIENT):
         advice = (CHANGE_SERVER if machine.state.answers else
                   f"edit {paths.NOTIFIER_CONFIG}, then: sudo systemctl restart {portal.NOTIFIER}")
         return verdict([failure_of("mail", refusal, f"Check that server. To use another one: {advice}")])
-    metrics, text = portal.metrics(), f"{server.url} accepts outside recipients from {server.sender}"
+    text = f"{server.url} accepts outside recipients from {server.sender}"
     if not metrics.get("kezek_notifier_sending"):
         return unknown(f"{text}, but the notifier is not known to be sending")
-    accepted_count = attempts(metrics, "mail", "accepted")
-    if (problems := list(problems_of(metrics, "mail"))) or accepted_count:
-        return verdict(problems, f"{text}, and took {accepted_count} from the notifier; bounces are not checked")
+    if accepted_count := attempts(metrics, "mail", "accepted"):
+        return Finding("ok", f"{text}, and took {accepted_count} from the notifier; bounces are not checked")
     return Finding("-", f"{text}; the notifier has sent no e-mail since its start")
 
 
@@ -110,6 +132,8 @@ def check_alerts(machine: Machine) -> Finding:
                                 [*(advice if machine.state.answers or machine.state.link else []),
                                  f"To do without e-mail, edit {paths.ALERT_SCRIPT} so that it reaches you."],
                                 CHORE_GRACE_S, is_shared=True)])
+    if paths.NOTIFIER_CONFIG.exists():
+        hold_if_blocked(route.server, portal.metrics())
     if refusal := refusal_of(machine, route.server, route.email):
         return blocked(Problem(statements.CANNOT_MAIL, refusal,
                                ["Let this machine use that server, or change it.", machine.on_first(CHANGE_SERVER)],

@@ -28,15 +28,18 @@ class Route:
 
     def remember(self) -> None:
         """Keeps the route in memory for the time when the disk cannot be read."""
+        stored = dataclasses.asdict(self)
+        stored["helo"] = stored["server"].pop("helo") if self.server else ""  # Released versions refuse it there.
         with contextlib.suppress(OSError):
-            files.write(paths.ALERT_ROUTE, json.dumps(dataclasses.asdict(self)).encode())
+            files.write(paths.ALERT_ROUTE, json.dumps(stored).encode())
 
     @staticmethod
     def remembered() -> "Route":
         if not paths.ALERT_ROUTE.exists():
             return Route()
         stored = json.loads(paths.ALERT_ROUTE.read_bytes())
-        return Route(stored["email"], stored["server"] and mail.MailServer(**stored["server"]))
+        return Route(stored["email"],
+                     stored["server"] and mail.MailServer(**stored["server"], helo=stored.get("helo", "")))
 
     @property
     def gap(self) -> str:

@@ -1,20 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the mail server and sends alerts through it, under the same rules as the notifier."""
-import base64
+"""Tests the mail server and sends alerts with `kezek-gateway mail`, which runs the notifier's own code."""
 import contextlib
-import email.message
-import email.utils
-import smtplib
-import ssl
+import os
+import subprocess
+import time
 import urllib.parse
-from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
-from kezek_setup.base import files, network, paths
-from kezek_setup.base.system import Failure
+from kezek_setup.base import files, network, paths, state
+from kezek_setup.base.system import Failure, format_time
 
-TIMEOUT_S = 15
+TIMEOUT_S = 30
+SUBJECT_LENGTH_MAX = 250
+DAILY_LIMIT_HOLD_S = 25 * 3600
+"""As long as the notifier waits, because some providers extend their block at each attempt."""
 OUTSIDE_RECIPIENT = "postmaster@gmail.com"
 """Stands for a family in probes, and gets no message. Servers refuse reserved domains such as example.com."""
 
@@ -24,6 +24,7 @@ class MailServer:
     url: str
     sender: str
     login: str = ""  # NAME:PASSWORD
+    helo: str = field(default="", compare=False)  # The notifier's `mail-helo`, or else the portal's host.
 
     @staticmethod
     def of_notifier() -> "MailServer | None":
@@ -31,48 +32,61 @@ class MailServer:
         if "mail-server" not in options:
             return None
         login = read_login(Path(options["mail-login"])) if "mail-login" in options else ""
-        return MailServer(options["mail-server"], options.get("mail-from", ""), login)
+        helo = options.get("mail-helo") or urllib.parse.urlsplit(options.get("portal", "")).hostname or ""
+        return MailServer(options["mail-server"], options.get("mail-from", ""), login, helo)
 
     @property
     def is_local(self) -> bool:
         return network.is_loopback(urllib.parse.urlsplit(self.url).hostname or "")
 
-    @contextlib.contextmanager
-    def session(self) -> Iterator[smtplib.SMTP]:
-        """Yields an authenticated session. Any server on another machine must offer TLS."""
-        url = urllib.parse.urlsplit(self.url)
-        host, context, name = url.hostname or "", ssl.create_default_context(), self.sender.rpartition("@")[2]
+    @property
+    def hold_file(self) -> Path:
+        return paths.RUNTIME / f"mail-hold-{state.digest(f'{self.url} {self.sender}'.encode())[:16]}"
+
+    def held_until(self) -> float:
+        """Returns the time until which this machine must not contact the server, or 0."""
+        with contextlib.suppress(OSError, ValueError):
+            until = float(self.hold_file.read_text())
+            return until if 0 < until - time.time() <= DAILY_LIMIT_HOLD_S else 0
+        return 0
+
+    def hold(self, duration_s: float) -> None:
+        with contextlib.suppress(OSError):
+            files.write(self.hold_file, str(max(self.held_until(), time.time() + duration_s)).encode())
+
+    def run_client(self, arguments: list[str], text: str) -> "subprocess.CompletedProcess[str]":
+        """Passes the login in a file that exists only in memory."""
+        command = ["kezek-gateway", "mail", f"--mail-server={self.url}", f"--mail-from={self.sender}", *arguments]
+        if host := self.helo.strip("[]"):
+            command.append(f"--portal=https://[{host}]" if ":" in host else f"--portal=https://{host}")
+        with open(os.memfd_create("mail-login"), "wb", buffering=0) as login:
+            if self.login:
+                login.write(self.login.encode(errors="surrogateescape"))
+                command.append(f"--mail-login=/dev/fd/{login.fileno()}")
+            return subprocess.run(command, input=text, capture_output=True, encoding="utf-8", errors="replace",
+                                  pass_fds=[login.fileno()], timeout=TIMEOUT_S, check=False)
+
+    def contact(self, arguments: list[str], text: str = "") -> None:
+        if until := self.held_until():
+            raise Failure(f"the daily limit of {self.sender} at {self.url} is used up, and an attempt before "
+                          f"{format_time(until)} could extend the block. If the provider has lifted it, remove "
+                          f"{self.hold_file}")
         try:
-            with (smtplib.SMTP_SSL(host, url.port or 465, name, timeout=TIMEOUT_S, context=context)
-                  if url.scheme == "smtps" else smtplib.SMTP(host, url.port or 25, name, TIMEOUT_S)) as smtp:
-                if url.scheme == "smtp" and not self.is_local:
-                    smtp.starttls(context=context)
-                smtp.ehlo_or_helo_if_needed()
-                if self.login:
-                    user, _, password = self.login.partition(":")
-                    log_in(smtp, user.strip(), password)
-                yield smtp
-        except smtplib.SMTPAuthenticationError as error:
-            raise Failure(f"the mail server {self.url} refuses the login: {reply_of(error)}") from error
-        except smtplib.SMTPResponseException as error:
-            raise Failure(f"the mail server {self.url} refuses mail from {self.sender}: {reply_of(error)}") from error
-        except smtplib.SMTPRecipientsRefused as error:
-            recipient, reply = next(iter(error.recipients.items()))
-            whom = "outside recipients, such as families" if recipient == OUTSIDE_RECIPIENT else recipient
-            raise Failure(f"the mail server {self.url} refuses mail from {self.sender} to {whom}: "
-                          f"{reply_of(smtplib.SMTPResponseException(*reply))}") from error
-        except (OSError, UnicodeError) as error:
-            raise Failure(f"cannot use the mail server {self.url}: {error}") from error
+            result = self.run_client(arguments, text)
+        except subprocess.TimeoutExpired as error:
+            raise Failure(f"cannot use the mail server {self.url}: it did not answer within {TIMEOUT_S} s") from error
+        except OSError as error:
+            raise Failure(f"cannot run kezek-gateway: {error.strerror}") from error
+        if result.returncode == os.EX_TEMPFAIL:
+            self.hold(DAILY_LIMIT_HOLD_S)
+        if result.returncode != 0:
+            reason = result.stderr.strip().removeprefix("kezek-gateway: ")
+            raise Failure(reason.replace(OUTSIDE_RECIPIENT, "outside recipients, such as families")
+                          or f"`kezek-gateway mail` ended with the status {result.returncode}")
 
     def probe(self, recipient: str = OUTSIDE_RECIPIENT) -> None:
         """Fails unless the server accepts the login, the sender and the recipient. It sends no message."""
-        with self.session() as smtp:
-            code, reply = smtp.mail(self.sender)
-            if code != 250:
-                raise smtplib.SMTPSenderRefused(code, reply, self.sender)
-            code, reply = smtp.rcpt(recipient)
-            if code not in (250, 251):
-                raise smtplib.SMTPRecipientsRefused({recipient: (code, reply)})
+        self.contact([f"--to={recipient}"])
 
     def dns_advice(self) -> str:
         domain = self.sender.rpartition("@")[2]
@@ -83,29 +97,7 @@ class MailServer:
                 f"  DMARC  _dmarc.{domain}  \"v=DMARC1; p=none\"")
 
     def send(self, recipient: str, subject: str, text: str) -> None:
-        message = email.message.EmailMessage()
-        message["From"], message["To"], message["Subject"] = self.sender, recipient, subject
-        message["Date"] = email.utils.formatdate()
-        message["Message-ID"] = email.utils.make_msgid(domain=self.sender.rpartition("@")[2])
-        message["Auto-Submitted"] = "auto-generated"
-        message.set_content(text, cte="quoted-printable")
-        with self.session() as smtp:
-            smtp.send_message(message)
-
-
-def log_in(smtp: smtplib.SMTP, user: str, password: str) -> None:
-    if (user + password).isascii():
-        smtp.login(user, password)
-        return
-    # smtplib handles only ASCII. The mechanism PLAIN (RFC 4616) is defined for UTF-8.
-    code, reply = smtp.docmd("AUTH", "PLAIN " + base64.b64encode(f"\0{user}\0{password}".encode()).decode())
-    if code != 235:
-        raise smtplib.SMTPAuthenticationError(code, reply)
-
-
-def reply_of(error: smtplib.SMTPResponseException) -> str:
-    reply = error.smtp_error
-    return f"{error.smtp_code} {reply.decode(errors='replace') if isinstance(reply, bytes) else reply}"
+        self.contact([f"--to={recipient}", f"--subject={subject[:SUBJECT_LENGTH_MAX]}"], text.replace("\0", "?"))
 
 
 def read_login(path: Path) -> str:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(name book channels mail_login typed_text)
+foreach(name book channels mail_login outbox typed_text)
     kz_test(test_notifier_${name} test_${name}.c LINKS kz_notifier)
 endforeach()
 foreach(name store store_damage store_faults)
@@ -17,7 +17,7 @@ target_compile_definitions(test_notifier_transitions PRIVATE
 if(NOT TARGET kezekd)
     return()
 endif()
-foreach(name recipients signed_bodies)
+foreach(name mail_command recipients signed_bodies)
     add_test(NAME notifier_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(notifier_${name} PROPERTIES ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")

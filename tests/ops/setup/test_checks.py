@@ -5,7 +5,6 @@ import http.server
 import os
 import shutil
 import signal
-import smtplib
 import socket
 import ssl
 import subprocess
@@ -56,8 +55,8 @@ class Town(sandbox.Sandbox):
         self.patch(network, "addresses_of", lambda name: {"m1", "m2"})
         self.patch(web, "serves_portal", lambda site, host, may_relay=True: host not in self.stopped)
         self.patch(roster, "node_hosts", lambda: {n: f"m{n}" for n in (1, 2, 3)})
-        self.smtp = self.patch(smtplib, "SMTP", mock.MagicMock())().__enter__()
-        self.smtp.mail.return_value = self.smtp.rcpt.return_value = 250, b"ok"
+        self.smtp = mock.Mock(returncode=0)
+        self.mail_client = self.patch(mail.MailServer, "run_client", mock.Mock(return_value=self.smtp))
         rows = mock.Mock(side_effect=lambda subject, *_: self.rows[subject])
         self.machine = survey.Machine(
             State(answers={"certificate": "own.pem"}, guests=[Guest("backup", machine_id="4", address="m4")]),
@@ -181,7 +180,7 @@ class Town(sandbox.Sandbox):
         self.assertIn(f"the disk of {paths.SETUP} does not answer", self.found("disks").text)
 
     def test_channels(self):
-        self.turns("mail", self.smtp, {"rcpt": lambda to: (250 if "@a.test" in to else 554, b"no relaying")},
+        self.turns("mail", self.smtp, {"returncode": 1, "stderr": f"to {mail.OUTSIDE_RECIPIENT}: 554 no relaying"},
                    "outside recipients, such as families: 554 no relaying")
         for name, channel in ("mail", "mail"), ("channels", "push"):
             self.turns(name, self.pages, {f"gateway/readyz?of={channel}": (503, "its reply")}, "its reply")
@@ -196,12 +195,22 @@ class Town(sandbox.Sandbox):
         for _ in range(15):
             self.found("alerts")
             self.now += 60
-        self.assertEqual(self.smtp.rcpt.call_count, 2)
+        self.assertEqual(self.mail_client.call_count, 2)
+
+    def test_a_server_that_has_blocked_the_notifier_gets_no_probe_and_no_alert(self):
+        self.pages["gateway/readyz?of=mail"] = 503, "paused for 60 more minutes"
+        with mock.patch.dict(self.metrics, {'kezek_notifier_blocked_seconds{channel="mail"}': 3600}):
+            self.assertIn("paused for 60", self.found("mail").text)
+            self.assertIn("daily limit", self.found("alerts").text)
+            self.assertRaisesRegex(system.Failure, "daily limit", self.machine.route.send, "subject", "text")
+        self.mail_client.assert_not_called()
+        self.now += 600
+        self.assertEqual(self.found("alerts").status, "ok")
 
     def test_alerts_and_upkeep(self):
         self.turns("alerts", self.machine, {"route": alerts.Route()}, "--email")
         self.turns("alerts", self.machine, {"route": alerts.Route("me@a.test")}, "--mail-server")
-        self.turns("alerts", self.smtp, {"rcpt": lambda to: (550, b"unknown")}, "to me@a.test: 550")
+        self.turns("alerts", self.smtp, {"returncode": 65, "stderr": "to me@a.test: 550"}, "to me@a.test: 550")
         machines.record_round({})
         self.turns("upkeep", self, {"stopped": {machines.TIMER}}, "is not running")
         self.turns("upkeep", self, {"now": self.now + 300}, "sends no alerts")
