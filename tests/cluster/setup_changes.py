@@ -83,8 +83,9 @@ def change_the_settings(admin: Administrator, visitors: Visitors) -> None:
 
 def retire(admin: Administrator, machine: Machine, options: str = "") -> None:
     admin.type(machine, f"sudo kezek-setup retire --yes {options}")
-    left = machine.run("sudo find /var/lib /etc/kezek /etc/ssl /etc/nginx/sites-enabled -path '*/kezek*' -type f "
-                       "! -path '*/dpkg/*' ! -path '*/systemd/*' ! -name '*.example' ! -name tell")
+    left = machine.run("sudo find /var/lib /etc -path '*/kezek*' -type f "
+                       "! -path '*/dpkg/*' ! -path '*/systemd/*' ! -name '*.example' ! -name tell "
+                       "! -path '*/needrestart/*'")
     demand(not left, f"these files remain:\n{left}")
     demand("has no data" in admin.type(machine, "sudo kezek-setup retire"), "a second retirement finds something")
 

@@ -19,6 +19,7 @@ import setup_alerts
 import setup_by_hand
 import setup_changes
 import setup_failures
+import setup_restores
 import setup_second_year
 import setup_survival
 import setup_witnesses
@@ -229,7 +230,7 @@ SCENARIOS = {function.__name__: function for function in (
     setup_failures.use_other_certificates, setup_by_hand.adopt_a_released_town, setup_witnesses.keep_a_witness,
     setup_survival.lose_each_machine, setup_survival.take_over_after_an_upgrade, setup_survival.empty_the_only_node,
     setup_alerts.tell_the_operator, setup_changes.change_the_settings, setup_changes.change_the_machines,
-    setup_second_year.live_a_second_year, use_debian_13)}
+    setup_restores.rehearse_and_rewind, setup_second_year.live_a_second_year, use_debian_13)}
 
 
 def main(package: str, *names: str) -> None:

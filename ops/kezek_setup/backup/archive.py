@@ -115,7 +115,7 @@ def decrypt(path: Path, key: recovery.Recovery) -> Archive:
         raise Failure(f"this recovery file does not open {path}. It belongs to another town, or the town's recovery "
                       "file was replaced before or after that day")
     if result.returncode != 0:
-        raise Failure(f"{path} is corrupted. Restore the secrets of an earlier day with --date:"
+        raise Failure(f"{path} is corrupted. `restore --date` can use the secrets of an earlier day:"
                       f"{system.complaint(result)}")
     archive: Archive = {}
     with tarfile.open(fileobj=io.BytesIO(result.stdout)) as tar:

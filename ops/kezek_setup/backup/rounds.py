@@ -2,7 +2,7 @@
 """The work that keeps a machine in step with the rest of its town. The upkeep does one round of it each minute."""
 from collections.abc import Callable
 
-from kezek_setup.backup import links, store
+from kezek_setup.backup import links, rehearsal_record, store
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
 from kezek_setup.parts import addresses, cluster, guests, succession, web
@@ -14,6 +14,7 @@ STEPS: dict[str, Callable[[State], None]] = {
     "invitations": guests.settle,
     "mailboxes": links.serve,
     "archives": lambda state: store.prune(keep_newest=store.is_backup(state)),
+    "rehearsal": rehearsal_record.begin,
     "link": links.follow,
     "portal": web.maintain,
 }

@@ -77,8 +77,17 @@ def addresses_of(name: str) -> set[str]:
         return set()
 
 
-def resolves(name: str) -> bool:
-    return bool(addresses_of(name))
+def has_no_record(name: str) -> bool:
+    """Returns false if the name server does not answer."""
+    try:
+        socket.getaddrinfo(name, 0)
+    except OSError as error:
+        return error.errno in (socket.EAI_NONAME, socket.EAI_NODATA)
+    return False
+
+
+def is_name(host: str) -> bool:
+    return ":" not in host and not host.replace(".", "").isdecimal()
 
 
 def accepts_connections(host: str, port: int) -> bool:

@@ -91,9 +91,6 @@ def check_services(machine: Machine) -> Finding:
         command = machine.state.unfinished.get("command", "restore")
         return blocked(Problem(here(f"a {command} has not finished"), f"a {command} has not finished",
                                [f"Run the same `sudo kezek-setup {command}` again."], SLOW_GRACE_S))
-    if moves := addresses.pending():
-        return blocked(Problem(here("a move has not finished"), "the ledger does not have the new addresses yet",
-                               [f"Here, on the first machine and on each moved one: {addresses.command_line(moves)}"]))
     if node.own_host() and not network.is_own(node.own_host()):
         return blocked(failure_of(node.UNIT, f"this machine no longer has the node's address, {node.own_host()}",
                                   ["If its new address is to stay: sudo kezek-setup move"]))
@@ -104,6 +101,10 @@ def check_services(machine: Machine) -> Finding:
     if disabled := [unit for unit in running if not system.is_enabled(unit)]:
         problems.append(Problem(here("a service is not started at boot"), f"not started at boot: {', '.join(disabled)}",
                                 [f"sudo systemctl enable {' '.join(disabled)}"]))
+    if moves := addresses.pending():
+        problems.append(Problem(here("a move has not finished"), "the ledger does not have the new addresses yet",
+                                [f"Here, on the first machine and on each moved one: {addresses.command_line(moves)}",
+                                 "To take a mistaken move back, type it with its two addresses exchanged."]))
     if node.UNIT in running:
         problems += ask_node()
     if portal.GATEWAY in running:

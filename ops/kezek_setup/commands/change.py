@@ -75,12 +75,10 @@ def publish(state: State, earlier: web.Site) -> None:
     """The authority may ask any portal for its challenge, so all of them learn a new name first."""
     wanted = web.Site.chosen(state.answers)
     is_new_name = wanted.domain not in earlier.names
-    if "certificate" not in state.answers and not wanted.proxy:
-        served = web.Site.installed()
-        if not paths.NGINX_SITE.exists() and earlier.certificate is not None and earlier.certificate.exists():
-            served = earlier
+    if certbot.is_chosen(state.answers):
         names = tuple(dict.fromkeys((*earlier.names, *wanted.names)))
-        web.publish(state, dataclasses.replace(served, domain=names[0], former_domains=names[1:], proxy=""))
+        web.publish(state, dataclasses.replace(web.Site.installed(), domain=names[0], former_domains=names[1:],
+                                               proxy=""))
         if is_new_name and (hosts := lagging_portals(state, lambda host: domains.knows_name(host, wanted.domain))):
             raise Failure(f"the portal at {', '.join(hosts)} does not answer for {wanted.domain} on port 80. Upgrade "
                           "it, or add the name to its nginx site if you have edited that, and run this command again")
@@ -92,27 +90,37 @@ def publish(state: State, earlier: web.Site) -> None:
             say(f"The portal at {host} does not serve the new certificate yet. There: sudo kezek-setup check")
 
 
-def apply(state: State, earlier: web.Site, server: mail.MailServer | None, must_publish: bool) -> None:
-    """The notifier restarts last, so that it links only to a name that is served."""
+def apply(state: State, earlier: web.Site, server: mail.MailServer | None) -> bool:
+    """Returns true if the site was published. The notifier restarts last, so it links only to a name that is served.
+
+    A name cannot be put back into a certificate, so a change that only drops names is published after its commit.
+    """
     wanted = web.Site.chosen(state.answers)
     portal.configure(state, wanted.domain, server, changes_domain=wanted.domain != earlier.domain)
     certbot.use_proxy(portal.outbound_proxy())
-    if must_publish or wanted != earlier:
+    if is_new_site := wanted != dataclasses.replace(earlier, former_domains=wanted.former_domains):
         publish(state, earlier)
     portal.start(state)
+    return is_new_site
 
 
 @contextlib.contextmanager
-def transacting(state: State) -> Iterator[web.Site]:
-    """Yields the site from before the change. Afterwards, the other machines are offered the result."""
-    earlier, had_own_certificate = web.Site.chosen(state.answers), "certificate" in state.answers
+def transacting(state: State, domain: str) -> Iterator[web.Site]:
+    """Yields the site from before a change to DOMAIN. Afterwards, the certificate that is not in use is deleted."""
+    earlier, was_requested = web.Site.chosen(state.answers), certbot.is_chosen(state.answers)
+    if not paths.NGINX_SITE.exists() and (earlier.certificate is None or earlier.certificate.exists()):
+        web.publish(state, earlier)  # An edited site was moved aside, and a rollback needs one to return to.
     for guest in state.guests:  # After a rollback, the archive in its mailbox must be written again.
         guest.content_digest = ""
     state.save()
-    with transaction.changing():
-        yield earlier
-    wanted = web.Site.chosen(state.answers)
-    if earlier.domain != wanted.domain and earlier.certificate != wanted.certificate and not had_own_certificate:
-        certbot.delete(earlier.domain)
+    unused = [] if certbot.files_of(domain)[0].exists() else [domain]
+    try:
+        with transaction.changing():
+            yield earlier
+        is_replaced = domain != earlier.domain and web.Site.installed().certificate != earlier.certificate
+        unused = [earlier.domain] if was_requested and is_replaced else []
+    finally:
+        for name in unused:
+            certbot.delete(name)
     with contextlib.suppress(Failure):  # The upkeep repeats this, and reports a failure.
         links.serve(state)

@@ -117,7 +117,7 @@ def invite_machine(state: State, administrator: cluster.Cluster, kind: str, addr
              if network.is_loopback(network.host_of(row["client"]))]
     if local:
         raise Failure(f"other machines cannot reach the node at {local[0]}. Give it a network address first: "
-                      f"sudo kezek-setup move {network.host_of(local[0])}=ADDRESS")
+                      f"{paths.MANUAL}/membership.md")
     parcel = node_parcel(state, administrator, replaces, is_standby) if kind == "node" else {}
     if kind == "backup":
         recovery.ensure(state, administrator, web.Site.installed().domain)
@@ -142,17 +142,11 @@ def invite_machine(state: State, administrator: cluster.Cluster, kind: str, addr
 
 def pack_backup(attachment: Path) -> None:
     """Writes a tar file with a snapshot of the mirror and the archives, in the layout of /var/lib/kezek-backup."""
-    was_active = system.is_active(store.UNIT)
     for leftover in paths.SETUP.glob("snapshot-*"):
         shutil.rmtree(leftover)
     with tempfile.TemporaryDirectory(prefix="snapshot-", dir=paths.SETUP) as directory:
         snapshot = Path(directory, paths.BACKUP_LEDGER.name)
-        system.run("systemctl", "stop", store.UNIT)
-        try:
-            system.run("kezek", "snapshot", "save", snapshot, "--data", paths.BACKUP_LEDGER)
-        finally:
-            if was_active:
-                system.run("systemctl", "start", "--no-block", store.UNIT)
+        system.run("kezek", "snapshot", "save", snapshot, "--data", paths.BACKUP_LEDGER)
         with files.replacing(attachment, 0o640, mailbox.OWNER) as file, tarfile.open(fileobj=file, mode="w") as tar:
             tar.add(snapshot, snapshot.name)
             for path in store.archives(paths.BACKUP_ARCHIVES):

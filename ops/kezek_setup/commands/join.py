@@ -5,7 +5,7 @@ import contextlib
 import dataclasses
 from pathlib import Path
 
-from kezek_setup.backup import links, store
+from kezek_setup.backup import links, rewind, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
@@ -135,6 +135,7 @@ def prepare_gateway(state: State) -> ticket.Parcel:
 def join_as_gateway(state: State, parcel: ticket.Parcel, shared: ticket.Parcel) -> str:
     cluster.install_cluster_file(state, parcel["cluster_file"])
     install_key(state, paths.GATEWAY_KEY, parcel, portal.GATEWAY)
+    rewind.set_mirror_aside(portal.GATEWAY, paths.GATEWAY_KEY)
     say("Starting the gateway, and copying the ledger")
     further_gateway.apply(state, shared, is_joining=True)
     links.exchange(state)
@@ -172,6 +173,7 @@ def link_node(state: State, invitation: ticket.Ticket, parcel: ticket.Parcel, wa
 def join_as_backup(state: State, parcel: ticket.Parcel) -> str:
     cluster.install_cluster_file(state, parcel["cluster_file"])
     install_key(state, paths.BACKUP_KEY, parcel, store.USER)
+    rewind.set_mirror_aside(store.UNIT, paths.BACKUP_KEY)
     say("Copying the ledger and the encrypted secrets")
     state.save()
     system.attempt("systemctl", "reset-failed", store.VERIFY_UNIT)

@@ -44,8 +44,8 @@ def parse(words: list[str]) -> Moves:
             raise questions.Invalid("a move must be two network addresses without ports, such as 10.0.0.2=10.0.1.2, "
                                     f'not "{word}"')
         moves[old] = new
-    if len({*moves, *moves.values()}) != 2 * len(words):
-        raise questions.Invalid("each address may appear only once. To exchange two addresses, use a third in between")
+    if len(moves) != len(words) or moves.keys() & moves.values():
+        raise questions.Invalid("each old address may appear only once. To exchange two, use a third in between")
     return moves
 
 
@@ -53,6 +53,9 @@ def detect(state: State) -> Moves:
     old = node.own_host() or (state.address if roster.is_first(state) else "")
     if not old or network.is_own(old):
         return {}
+    if network.is_name(old):
+        raise Failure(f"{old} does not lead to this machine. Correct its DNS record or /etc/hosts, and run `sudo "
+                      f"systemctl restart {node.UNIT}`. To give up that name, run `sudo kezek-setup move {old}=NEW`")
     try:
         return {old: network.own_address(None)}
     except Failure as error:
@@ -64,17 +67,18 @@ def validate(state: State, moves: Moves) -> Moves:
     """Returns the moves that this machine has not followed yet. Fails if one of them cannot be right."""
     nodes = set(roster.node_hosts().values())
     fixed = (nodes | {node.own_host(), state.address, network.host_of(state.link.get("address", ""))}) - {""}
+    fixed |= {*addresses.pending(), *addresses.pending().values()}
     known = fixed | {machine.address for machine in roster.load(state).machines}
     for old, new in moves.items():
         if not {old, new} & known:
             raise Failure(f"{old} is not an address of this town, which has {', '.join(sorted(known))}")
-        if {old, new} <= nodes:
+        if old in nodes and new in {moves.get(other, other) for other in nodes - {old}}:
             raise Failure(f"{new} is the address of another node")
         if old == node.own_host() and not network.is_own(new):
             raise Failure(f"this machine does not have the address {new}; configure its network first")
         if not peers.responds(new, node.CLIENT_PORT) and old in nodes:
             raise Failure(f"no machine responds at {new}. Check the address, and allow port {node.CLIENT_PORT} there")
-    return {old: new for old, new in moves.items() if old in fixed or old in addresses.pending()}
+    return {old: new for old, new in moves.items() if old in fixed}
 
 
 def announce(moves: Moves, is_confirmed: bool) -> None:
@@ -121,7 +125,7 @@ def run(arguments: argparse.Namespace) -> int:
                       f"{paths.MANUAL}/membership.md#change-a-nodes-address")
     moves = validate(earlier, given or detect(earlier))
     # An unfinished move is kept, and follows its machine if that has moved again.
-    moves = {old: moves.get(new, new) for old, new in addresses.pending().items()} | moves
+    moves = {old: moves.get(new, new) for old, new in addresses.pending().items() if moves.get(new) != old} | moves
     if not moves:
         say("This machine already uses the current addresses." if given else
             "This machine needs no change. If another one has moved, give its addresses as OLD=NEW.")

@@ -5,10 +5,10 @@ import json
 from collections.abc import Iterator
 
 from kezek_setup.backup import rounds
-from kezek_setup.base import files, network, paths
+from kezek_setup.base import files, paths
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.commands import consent, questions
+from kezek_setup.commands import consent, move, questions
 from kezek_setup.parts import cluster, erasure, guests, node, roster
 
 SUMMARY = "Remove a machine from the town, and erase its data and keys."
@@ -53,10 +53,10 @@ def remove(address: str, is_confirmed: bool) -> None:
         cluster.refresh_cluster_file(state)
         guests.settle(state)
         town = roster.load(state)
-    found = [machine for machine in town.machines if machine.address == address]
+    found = [machine for machine in town.machines if machine.address.lower() == address]
     if not found:
-        say(f"{address} is not a machine of this town, which has: {', '.join(one.address for one in town.machines)}.")
-        return
+        raise Failure(f"{address} has already left the town, or is mistyped. The town's machines are "
+                      f"{', '.join(one.address for one in town.machines)}")
     if len(found) > 1:
         raise Failure(f"several machines share the address {address}. Find the right one's keys with `sudo kezek-setup "
                       "keys`, and use `sudo kezek member remove` and `sudo kezek actor revoke`")
@@ -75,8 +75,8 @@ def remove(address: str, is_confirmed: bool) -> None:
         "  sudo kezek-setup retire")
 
 
-def ask_other_nodes() -> tuple[list[str], list[str]] | None:
-    """Returns the members' hosts, and those of this machine's keys that have a role. Returns None without a quorum.
+def ask_other_nodes() -> tuple[bool, list[str]] | None:
+    """Returns whether this machine's node is a member, and its keys that have a role. Returns None without a quorum.
 
     This machine's own node is not asked, because it may have been off when it was removed.
     """
@@ -86,15 +86,18 @@ def ask_other_nodes() -> tuple[list[str], list[str]] | None:
     described = json.loads(paths.CLUSTER_FILE.read_bytes())
     others = json.dumps(described | {"nodes": [one for one in described["nodes"] if one["id"] != own]})
     with cluster.connect(cluster.Key.generate(), cluster_file=others) as stranger:
-        rows = stranger.rows_despite_failure("endpoint", "health")
-    if not any(row["healthy"] and network.host_of(row["endpoint"]) != node.own_host() for row in rows):
+        health = {row["endpoint"]: row["healthy"] for row in stranger.rows_despite_failure("endpoint", "health")}
+        responding = {row["endpoint"]: row["node"] for row in stranger.responding_nodes()} if health else {}
+    if not any(health.get(endpoint) and node_id != own for endpoint, node_id in responding.items()):
         return None
+    addresses = {cluster.listed_nodes().get(own), files.read_options(paths.NODE_CONFIG).get("client")}
+    is_member = own in responding.values() or bool(addresses & (health.keys() - responding.keys()))
     authorized = []
     for path in (paths.MACHINE_KEY, paths.GATEWAY_KEY, paths.NOTIFIER_KEY, paths.BACKUP_KEY):
         if path.exists():
             with cluster.connect(key := cluster.Key.read(path), cluster_file=others) as client:
                 authorized += [] if client.refuses_key() else [key.hash]
-    return [network.host_of(row["endpoint"]) for row in rows], authorized
+    return is_member, authorized
 
 
 def require_removed(state: State, is_last_copy: bool) -> list[str]:
@@ -104,12 +107,12 @@ def require_removed(state: State, is_last_copy: bool) -> list[str]:
             raise Failure("no other node confirms that it has the ledger, so this machine may have the last copy of "
                           "the queue. If that town was a mistake, or now runs elsewhere, add --last-copy")
         return ["This may be the last copy of the queue. Without a backup, every application is lost for good."]
-    members, authorized = answer
+    is_member, authorized = answer
     if roster.is_first(state) and authorized:
-        raise Failure("this is the town's first machine. Turn it off, and run `sudo kezek-setup take-over` and `sudo "
-                      f"kezek-setup retire {state.address or node.own_host()}` on another one. Then start it, and run "
-                      "this command again")
-    if node.own_host() in members or (state.link and authorized and not paths.ACCEPTED_INVITATION.exists()):
+        raise Failure("this is the town's first machine. Once `sudo kezek-setup check` shows at least three working "
+                      "voters, turn it off, and run `sudo kezek-setup take-over` and `sudo kezek-setup retire "
+                      f"{state.address or node.own_host()}` on another one. Then start it, and run this command again")
+    if is_member or (state.link and authorized and not paths.ACCEPTED_INVITATION.exists()):
         listed = [one.address for one in roster.load(state).machines if one.machine_id == state.machine_id]
         raise Failure("this machine is still part of the town. First run this on the town's first machine:\n\n"
                       f"  sudo kezek-setup retire {node.own_host() or ''.join(listed) or 'ADDRESS'}")
@@ -139,5 +142,5 @@ def run(arguments: argparse.Namespace) -> int:
     elif arguments.last_copy:
         raise questions.Invalid("--last-copy applies only to this machine, so give no address")
     else:
-        remove(arguments.address.strip("[]").lower(), arguments.yes)
+        remove(move.parse_host(arguments.address) or arguments.address, arguments.yes)
     return 0

@@ -79,7 +79,7 @@ def protect_deadlines(state: State, administrator: cluster.Cluster) -> None:
 def publish(state: State, fallback: web.Site | None = None) -> None:
     """Serves the portal over HTTPS. FALLBACK is served until certbot has a certificate."""
     wanted, current = web.Site.chosen(state.answers), web.Site.installed()
-    if not state.answers.keys() & {"proxy", "certificate"}:
+    if certbot.is_chosen(state.answers):
         interim = fallback or current
         web.publish(state, dataclasses.replace(wanted, certificate=interim.certificate, key=interim.key))
         if current != wanted:
@@ -153,7 +153,7 @@ def ask_for_new_town(arguments: argparse.Namespace,
     change.require_proxy(answers)
     summary = [f"{answers.get('name', 'The town')} gets its portal at https://{answers['domain']}.",
                f"Families get e-mail from {server.sender}." if server else "Families get no e-mail."]
-    if not answers.keys() & {"proxy", "certificate"} and not network.resolves(answers["domain"]):
+    if certbot.is_chosen(answers) and network.has_no_record(answers["domain"]):
         summary.append(f"{answers['domain']} has no DNS record yet. Check its spelling, or create the record now, "
                        "because the certificate needs it.")
     consent.require(summary, arguments.yes or not has_questions)
@@ -215,11 +215,13 @@ def alter(arguments: argparse.Namespace, earlier: State) -> None:
             portal.grant_rights(administrator)
             guests.settle(state)
             say("Applying the settings. Each service whose configuration changes is restarted.")
-            must_publish = not options or bool(options.keys() & {"domain", *questions.CERTIFICATE_OPTIONS})
-            with change.transacting(state) as site:
+            with change.transacting(state, answers["domain"]) as site:
                 remember(state, answers)
-                change.apply(state, site, server, must_publish)
+                is_published = change.apply(state, site, server)
                 name_territory(administrator, answers, arguments)
+            concerns_site = arguments.drop_domain or options.keys() & {"domain", *questions.CERTIFICATE_OPTIONS}
+            if not is_published and (concerns_site or not options):
+                publish(state)
             report_on_mail(state, current, server, arguments)
             conclude(state, administrator, not state.has_administrator_browser
                      or answers["domain"] not in web.Site.chosen(current).names)

@@ -35,7 +35,9 @@ def substitute(text: str, moves: Moves) -> str:
 
 def node_configuration(text: str, moves: Moves, nodes: dict[int, str], has_quorum: bool) -> str:
     """Without a quorum to record their addresses, a node needs the list [cluster] to find the moved NODES."""
-    text, hosts = substitute(text, moves), {node_id: network.host_of(client) for node_id, client in nodes.items()}
+    text = re.sub(r"^(?!admin *= *(127\.|localhost|\[::1\])).+", lambda line: substitute(line[0], moves), text,
+                  flags=re.MULTILINE)
+    hosts = {node_id: network.host_of(client) for node_id, client in nodes.items()}
     moved = {node_id for node_id, host in hosts.items() if host in {*moves, *moves.values()}}
     own = files.parse_options(text)
     if (has_quorum and int(own["id"]) not in moved) or moved <= {int(own["id"])}:

@@ -11,6 +11,10 @@ from kezek_setup.parts import portal
 CHALLENGE_ROOT = Path("/var/www/html")
 
 
+def is_chosen(answers: dict[str, str]) -> bool:
+    return "domain" in answers and not answers.keys() & {"proxy", "certificate"}
+
+
 def files_of(domain: str) -> tuple[Path, Path]:
     """Returns the paths of the certificate chain and its key."""
     directory = paths.CERTBOT / "live" / domain
@@ -55,5 +59,6 @@ def request(state: State, names: tuple[str, ...]) -> None:
 
 
 def delete(domain: str) -> None:
-    if (paths.CERTBOT / f"renewal/{domain}.conf").exists():
-        system.run("certbot", "delete", "--non-interactive", "--cert-name", domain)
+    if (paths.CERTBOT / f"renewal/{domain}.conf").exists() \
+            and system.attempt("certbot", "delete", "--non-interactive", "--cert-name", domain).returncode != 0:
+        system.say(f"An unused certificate remains. Delete it with: sudo certbot delete --cert-name {domain}")

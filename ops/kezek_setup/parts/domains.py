@@ -14,7 +14,7 @@ from cryptography import x509
 from kezek_setup.base import network, paths
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import roster, web
+from kezek_setup.parts import portal, roster, web
 
 NAMES_MAX = 10
 
@@ -32,12 +32,12 @@ def covers(certificate: Path, name: str) -> bool:
 def former_names(current: web.Site, wanted: web.Site, dropped: list[str]) -> list[str]:
     """Returns the names that stay beside the wanted domain. No authority certifies one that has left the DNS."""
     kept = [name for name in current.names if name not in (wanted.domain, *dropped)]
-    if wanted.domain == current.domain or not wanted.is_requested:
-        return kept
-    if not network.resolves(wanted.domain):
+    if wanted.domain == current.domain or not wanted.is_requested or portal.outbound_proxy():
+        return kept  # Behind a proxy, this machine may not see the public DNS.
+    if network.has_no_record(wanted.domain):
         raise Failure(f"{wanted.domain} has no DNS record, so nothing was changed. Check its spelling, give it the "
                       f"same addresses as {current.domain}, and run this command again")
-    return list(filter(network.resolves, kept))
+    return [name for name in kept if not network.has_no_record(name)]
 
 
 def require_possible(state: State, wanted: web.Site) -> None:
@@ -57,7 +57,7 @@ def consequences(current: web.Site, wanted: web.Site) -> Iterator[str]:
                "family enters the code from its receipt there once, and staff who use it register their devices again.")
     for name in current.names:
         if name not in wanted.names:
-            yield (f"{name} will no longer be served{'' if network.resolves(name) else ', and has no DNS record'}. "
+            yield (f"{name} will no longer be served{', and has no DNS record' if network.has_no_record(name) else ''}. "
                    "Printed QR codes and earlier links with that name will not open, and staff devices that were "
                    "registered there lose their access.")
         elif wanted.certificate and not wanted.is_requested and not covers(wanted.certificate, name):

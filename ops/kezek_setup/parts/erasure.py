@@ -5,7 +5,7 @@ from pathlib import Path
 
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State
-from kezek_setup.parts import node, portal, recovery, web
+from kezek_setup.parts import certbot, node, portal, recovery, web
 from kezek_setup.transfer import mailbox
 
 PATH_OPTIONS = ("data", "key", "addresses", "mail-login", "log-key")
@@ -23,7 +23,7 @@ def targets(state: State) -> list[Path]:
     if paths.ROOT_KEY.resolve() == paths.MACHINE_KEY:
         own += [paths.ROOT_KEY.with_name("known"), paths.ROOT_KEY]
     names = [path.name.partition(".conf")[0] for path in paths.CERTBOT.glob("renewal/*.conf.retired-*")]
-    if "domain" in state.answers and "certificate" not in state.answers:
+    if certbot.is_chosen(state.answers):
         names += web.Site.chosen(state.answers).names
     own += [path for name in names for pattern in (f"live/{name}", f"archive/{name}", f"renewal/{name}.conf*")
             for path in paths.CERTBOT.glob(pattern)]

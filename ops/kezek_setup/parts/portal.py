@@ -37,13 +37,13 @@ def outbound_proxy() -> str:
     return settings().get("outbound_proxy", "")
 
 
-def write_options(state: State, path: Path, text: str, changes: dict[str, str | None]) -> None:
-    """Writes TEXT with CHANGES. If the operator has edited the file, only CHANGES are made in it."""
+def write_options(state: State, path: Path, text: str, changes: dict[str, str | None], unchanged: set[str]) -> None:
+    """Writes TEXT with CHANGES. In a file that the operator has edited, only those besides UNCHANGED are made."""
     if not state.may_replace(path):
-        text = path.read_text()
+        text, changes = path.read_text(), {name: value for name, value in changes.items() if name not in unchanged}
     if any(files.parse_options(text).get(name) != value for name, value in changes.items()):
         text = files.change_options(text, changes)
-    has_password = "@" in (changes["outbound-proxy"] or "")
+    has_password = "@" in files.parse_options(text).get("outbound-proxy", "")
     state.edit(path, text.encode(), 0o640 if has_password else 0o644, f"root:{GATEWAY}" if has_password else None)
 
 
@@ -67,12 +67,17 @@ def configure(state: State, domain: str, server: mail.MailServer | None, is_new_
         changes[name] = None if value == "none" or (server is None and name.startswith("mail-")) else value
     if changes_domain or is_new_town:
         changes["portal"] = f"https://{domain}"
-    if server and server.login:
+    unchanged = {"outbound-proxy"} if (changes["outbound-proxy"] or "") == outbound_proxy() else set()
+    login_path = Path(files.read_options(paths.NOTIFIER_CONFIG).get("mail-login", paths.MAIL_LOGIN))
+    if server and login_path != paths.MAIL_LOGIN and login_path.exists() \
+            and mail.read_login(login_path) == server.login:
+        changes["mail-login"] = str(login_path)
+    elif server and server.login:
         state.edit(paths.MAIL_LOGIN, f"{server.login}\n".encode(), 0o600)
     write_options(state, paths.GATEWAY_CONFIG, log_identity.with_identity(gateway, identity),
-                  {"outbound-proxy": changes["outbound-proxy"]})
+                  {"outbound-proxy": changes["outbound-proxy"]}, unchanged)
     log_identity.remember()
-    write_options(state, paths.NOTIFIER_CONFIG, notifier, changes)
+    write_options(state, paths.NOTIFIER_CONFIG, notifier, changes, unchanged)
     if changes["mail-login"] is None and state.may_replace(paths.MAIL_LOGIN):
         paths.MAIL_LOGIN.unlink(missing_ok=True)
 

@@ -63,6 +63,14 @@ class Transactions(Town):
         with locked():
             self.assertEqual(files.read_options(paths.NOTIFIER_CONFIG)["portal"], "https://b.kz")
 
+    def test_a_rollback_returns_to_a_site_even_if_the_operator_has_moved_it_aside(self):
+        self.state.answers["proxy"] = "10.0.0.9/32"
+        self.create(paths.NGINX_CONFIG, "")
+        with self.assertRaisesRegex(Failure, "cause"), change.transacting(self.state, "b.kz"):
+            self.change()
+            raise Failure("cause")
+        self.assertEqual(web.Site.installed(), web.Site("a.kz", proxy="10.0.0.9/32"))
+
     def test_without_a_terminal_only_a_released_line_goes_on_unconfirmed(self):
         self.patch(sys, "stdin", mock.Mock(isatty=lambda: False))
         consent.require(["It hurts."], False, is_released=True)
@@ -87,11 +95,18 @@ class Settings(Town):
             self.assertEqual((files.read_options(path)["outbound-proxy"], path.stat().st_mode & 0o777),
                              ("http://name:secret@proxy.kz:3128", 0o640))
 
+    def test_edited_options_that_nobody_asked_to_change_are_kept(self):
+        for path, changes in ((paths.GATEWAY_CONFIG, {"outbound-proxy": "http://p.kz:1"}),
+                              (paths.NOTIFIER_CONFIG, {"mail-login": self.create(self.root / "own", SERVER.login)})):
+            path.write_text(text := files.change_options(path.read_text(), changes))
+            portal.configure(self.state, "a.kz", SERVER)
+            self.assertEqual(path.read_text(), text)
+
     def test_a_new_domain_keeps_the_sender(self):
         self.assertEqual(questions.default_sender(self.answers(domain="b.kz"), SERVER.login), "kezek@a.kz")
 
     def plan(self, resolving, dropped=(), **options):
-        self.patch(network, "resolves", resolving.__contains__)
+        self.patch(network, "has_no_record", lambda name: name not in resolving)
         answers = self.answers(**options)
         text = " ".join(change.plan(self.state, answers, list(dropped)))
         self.state.answers = answers
@@ -143,6 +158,11 @@ class Addresses(unittest.TestCase):
         self.assertEqual(addresses.substitute("10.0.0.2:1 10.0.0.22:1 110.0.0.2:1 [fd::1]:2",
                                               {"10.0.0.2": "fd::2", "fd::1": "a.kz"}),
                          "[fd::2]:1 10.0.0.22:1 110.0.0.2:1 a.kz:2")
+
+    def test_the_admin_port_stays_on_the_loopback(self):
+        text = "id = 1\npeer = 127.0.0.1:7002\nadmin = 127.0.0.1:7003\n"
+        self.assertEqual(addresses.node_configuration(text, {"127.0.0.1": "10.0.0.1"}, {}, True),
+                         text.replace("127.0.0.1", "10.0.0.1", 1))
 
     def test_an_unmoved_node_is_changed_only_without_a_quorum_and_only_once(self):
         moves = {"10.0.0.22": "10.0.1.1"}
