@@ -201,6 +201,11 @@ def default_sender(answers: Answers, login: str) -> str:
     return answers.get("mail_from") or (parse_email(user) if "@" in user else f"kezek@{answers['domain']}")
 
 
+def mail_server(answers: Answers, sender: str, login: str) -> mail.MailServer:
+    helo = files.read_options(paths.NOTIFIER_CONFIG).get("mail-helo") or answers["domain"]
+    return mail.MailServer(answers["mail_server"], sender, login, helo)
+
+
 def given_mail_server(answers: Answers, must_test: bool) -> mail.MailServer | None:
     login_file = answers.pop("mail_login", None)
     if answers["mail_server"] == NONE:
@@ -213,7 +218,7 @@ def given_mail_server(answers: Answers, must_test: bool) -> mail.MailServer | No
         login = current.login  # A password is sent only to the server that it was given for.
     else:
         login = ""
-    server = mail.MailServer(answers["mail_server"], default_sender(answers, login), login)
+    server = mail_server(answers, default_sender(answers, login), login)
     try:
         if must_test or current is None:
             server.probe()
@@ -232,8 +237,8 @@ def ask_mail_server(answers: Answers) -> mail.MailServer | None:
             return given_mail_server(answers, must_test=True)
         user = ask("User name on the mail server, or none", str, user or NONE)
         login = "" if user == NONE else f"{user}:{getpass.getpass('Password: ')}"
-        server = mail.MailServer(answers["mail_server"], ask("Sender of the notifications", parse_email,
-                                                             default_sender(answers, login)), login)
+        server = mail_server(answers, ask("Sender of the notifications", parse_email, default_sender(answers, login)),
+                             login)
         try:
             server.probe()
         except Failure as error:

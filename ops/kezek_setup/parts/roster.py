@@ -79,7 +79,7 @@ def describe(state: State) -> dict[str, Any]:
     with contextlib.suppress(Failure, OSError):  # Without this member, they keep the server that they know.
         server = mail.MailServer.of_notifier()
         described["mail"] = None if server is None or server.is_local else {
-            "url": server.url, "sender": server.sender, "login": server.login}
+            "url": server.url, "sender": server.sender, "login": server.login, "helo": server.helo}
     return described
 
 
@@ -114,7 +114,7 @@ def load(state: State) -> Roster:
     server = stored["mail"]
     return Roster([Machine(one["machine_id"], one["address"], one["duties"], one["node_id"])
                    for one in stored["machines"]], stored["email"],
-                  server and mail.MailServer(server["url"], server["sender"], server["login"]))
+                  server and mail.MailServer(server["url"], server["sender"], server["login"], server.get("helo", "")))
 
 
 def other_hosts(state: State) -> list[str]:
