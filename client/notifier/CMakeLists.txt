@@ -6,7 +6,7 @@ kz_library(kz_notifier
     contacts/contact_store.c contacts/retention.c contacts/staff_log.c contacts/stored_numbers.c contacts/typed_text.c
     content/cause.c content/due_notification.c content/notification.c content/place_name.c content/recipient.c
     content/subscription.c content/templates.c content/transitions.c
-    pacing/outbox.c pacing/pause.c pacing/quota.c
+    pacing/outbox.c pacing/pause.c pacing/allowance.c
     requests/contacts.c requests/decisions.c requests/handler.c requests/mask.c requests/reminders.c requests/request.c
     requests/responses.c requests/subscriptions.c requests/unreached.c
     store/database.c store/database_file.c store/database_schema.c store/decisions.c store/disk_probe.c store/store_v1.c

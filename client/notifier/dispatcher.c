@@ -210,7 +210,7 @@ static struct kz_outbox *outbox_of(struct kz_dispatcher *dispatcher, enum kz_cha
         kz_outbox_init(*next, channel, service, sender,
                        kz_subscription_store_database(dispatcher->options.store));
     }
-    note_store_status(dispatcher, kz_quota_load(&(*next)->quota, &error), &error);
+    note_store_status(dispatcher, kz_allowance_load(&(*next)->allowance, &error), &error);
     return *next;
 }
 
@@ -246,9 +246,9 @@ void kz_dispatcher_resume(struct kz_dispatcher *dispatcher)
 
     for (struct kz_outbox *outbox = dispatcher->outboxes; outbox != NULL; outbox = outbox->next) {
         kz_pause_skip_wait(&outbox->pause);
-        if (outbox->quota.blocked_until == 0) continue;
+        if (outbox->allowance.blocked_until == 0) continue;
         outbox->pause.is_paused = true;
-        note_store_status(dispatcher, kz_quota_block(&outbox->quota, 0, &error), &error);
+        note_store_status(dispatcher, kz_allowance_block(&outbox->allowance, 0, &error), &error);
     }
 }
 
@@ -434,7 +434,7 @@ static void send_message(struct notification_job *job, struct kz_subscription *s
 static void send_from(struct kz_dispatcher *dispatcher, const struct kz_outbox *outbox,
                       const struct kz_machine *machine, int64_t now)
 {
-    const struct kz_sending_limits *limits = &outbox->quota.limits;
+    const struct kz_sending_limits *limits = &outbox->allowance.limits;
     uint64_t now_ms = uv_now(dispatcher->options.loop);
     struct kz_situation situation;
 

@@ -51,6 +51,26 @@ class MixedVersions(SigningCase):
         self.assertEqual(self.staff(self.clerk, f"{path}/decisions")[1]["decisions"][0]["reason"], "Abroad")
         self.assertEqual(self.look(self.clerk, family), (200, SHOWN))
 
+    def test_the_days_count_survives_a_run_of_the_released_notifier(self) -> None:
+        def start_with_limit() -> None:
+            self.run_versions("now", "now")
+            arguments = self.town.processes["messages"].args[1:]
+            self.town.stop("messages")
+            self.town.wait_for(lambda: self.town.get("/readyz?of=notifier")[0] == 503)
+            self.town.start("messages", *arguments, "--program-per-day", 100)
+            wait_for_metric(b"sending 1")
+
+        def wait_for_metric(line: bytes) -> None:
+            self.town.wait_for(lambda: b"\nkezek_notifier_" + line in self.town.get("/metrics")[1])
+
+        start_with_limit()
+        self.add(self.join(), "+77010000009")
+        wait_for_metric(b'attempts_total{channel="program",result="accepted"} 1')
+        self.run_versions("now", "then")
+        wait_for_metric(b"store_damage 0")
+        start_with_limit()
+        wait_for_metric(b'daily_limit_used{channel="program"} 1')
+
     @unittest.skipUnless(COMMIT == "58186e3", "later releases do not store such recipients")
     def test_refused_recipients_stay_stored_and_get_nothing(self):
         self.messenger.use_program("failing", 1)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Orders a service's messages by urgency, and applies its pause and its quota. */
+/* Orders a service's messages by urgency, and applies its pause and its allowance. */
 #include "client/notifier/pacing/outbox.h"
 
 #include "client/common/process/logger.h"
@@ -21,7 +21,7 @@ void kz_outbox_init(struct kz_outbox *outbox, enum kz_channel channel, const cha
                                  .in_flight_max = sender->send == NULL ? 1 : sender->in_flight_max};
     for (unsigned i = 0; i < KZ_OUTBOX_QUEUES; i++)
         TAILQ_INIT(&outbox->queues[i]);
-    kz_quota_init(&outbox->quota, database, channel, service, sender->limits);
+    kz_allowance_init(&outbox->allowance, database, channel, service, sender->limits);
 }
 
 /* ---- The queues ---- */
@@ -68,7 +68,7 @@ struct kz_outbox_item *kz_outbox_next(const struct kz_outbox *outbox, int64_t no
     for (unsigned i = 0; i < KZ_OUTBOX_QUEUES; i++) {
         struct kz_outbox_item *item = TAILQ_FIRST(&outbox->queues[i]);
         if (item == NULL || !kz_pause_allows(&outbox->pause, item->failures > 0, now_ms) ||
-            !kz_quota_allows(&outbox->quota, item->urgency, now))
+            !kz_allowance_allows(&outbox->allowance, item->urgency, now))
             continue;
         if (!outbox->pause.is_paused) return item;
         /* Messages take turns as the probe, so that no recipient can prolong the pause. */
@@ -88,10 +88,10 @@ enum kz_status kz_outbox_begin(struct kz_outbox_item *item, int64_t now, uint64_
     kz_outbox_dequeue(item);
     outbox->in_flight++;
     /* After a restart, only the stored block shows that this message has to be a probe. */
-    if (outbox->quota.blocked_until != 0) outbox->pause.is_paused = true;
+    if (outbox->allowance.blocked_until != 0) outbox->pause.is_paused = true;
     item->attempt = kz_pause_begin_attempt(&outbox->pause, item->failures > 0, now_ms);
     item->begun_at = now;
-    return kz_quota_take(&outbox->quota, item->urgency, now, error);
+    return kz_allowance_take(&outbox->allowance, item->urgency, now, error);
 }
 
 static void update_pause(const struct kz_outbox_item *item, struct kz_delivery delivery,
@@ -113,14 +113,14 @@ static void update_pause(const struct kz_outbox_item *item, struct kz_delivery d
 static enum kz_status update_block(struct kz_outbox *outbox, const struct kz_delivery *delivery,
                                    int64_t now, struct kz_error *error)
 {
-    uint64_t left_s = kz_quota_blocked_s(&outbox->quota, now);
-    uint32_t wait_s =
-        delivery->fault == KZ_FAULT_DAILY_LIMIT ? KZ_QUOTA_BLOCK_MAX_S : delivery->retry_after_s;
+    uint64_t left_s = kz_allowance_blocked_s(&outbox->allowance, now);
+    uint32_t wait_s = delivery->fault == KZ_FAULT_DAILY_LIMIT ? KZ_ALLOWANCE_BLOCK_MAX_S
+                                                              : delivery->retry_after_s;
 
     if (wait_s > SHORT_WAIT_MAX_S && wait_s > left_s)
-        return kz_quota_block(&outbox->quota, now + wait_s * INT64_C(1000), error);
-    bool has_ended = outbox->quota.blocked_until != 0 && left_s == 0;
-    return has_ended ? kz_quota_block(&outbox->quota, 0, error) : KZ_OK;
+        return kz_allowance_block(&outbox->allowance, now + wait_s * INT64_C(1000), error);
+    bool has_ended = outbox->allowance.blocked_until != 0 && left_s == 0;
+    return has_ended ? kz_allowance_block(&outbox->allowance, 0, error) : KZ_OK;
 }
 
 enum kz_status kz_outbox_end(struct kz_outbox_item *item, const struct kz_delivery *delivery,
@@ -138,7 +138,7 @@ enum kz_status kz_outbox_end(struct kz_outbox_item *item, const struct kz_delive
     item->own_failures +=
         delivery->fault == KZ_FAULT_RECIPIENT || delivery->fault == KZ_FAULT_UNCLEAR;
     enum kz_status refunded =
-        kz_quota_refund(&outbox->quota, item->urgency, item->begun_at, was_tried, error);
+        kz_allowance_refund(&outbox->allowance, item->urgency, item->begun_at, was_tried, error);
     return refunded == KZ_OK ? status : refunded;
 }
 
@@ -148,33 +148,33 @@ bool kz_outbox_holds_back(const struct kz_outbox_item *item, int64_t now)
 {
     const struct kz_outbox *outbox = item->outbox;
 
-    return outbox->pause.is_paused || kz_quota_blocked_s(&outbox->quota, now) > 0 ||
-           kz_quota_is_used_up(&outbox->quota, item->urgency, now);
+    return outbox->pause.is_paused || kz_allowance_blocked_s(&outbox->allowance, now) > 0 ||
+           kz_allowance_is_used_up(&outbox->allowance, item->urgency, now);
 }
 
 static void describe_limit(const struct kz_outbox *outbox, int64_t now,
                            struct kz_outbox_condition *condition)
 {
-    const struct kz_sending_quota *quota = &outbox->quota;
-    bool is_used_up = kz_quota_is_used_up(quota, KZ_URGENT, now);
+    const struct kz_allowance *allowance = &outbox->allowance;
+    bool is_used_up = kz_allowance_is_used_up(allowance, KZ_URGENT, now);
     bool is_reserved = false;
 
-    condition->used_count += kz_quota_used(quota, now);
+    condition->used_count += kz_allowance_used(allowance, now);
     for (unsigned i = 0; i < KZ_OUTBOX_QUEUES; i++)
-        is_reserved |=
-            !TAILQ_EMPTY(&outbox->queues[i]) && kz_quota_is_used_up(quota, i % KZ_URGENCY_END, now);
+        is_reserved |= !TAILQ_EMPTY(&outbox->queues[i]) &&
+                       kz_allowance_is_used_up(allowance, i % KZ_URGENCY_END, now);
     if (!is_used_up && !is_reserved) return;
     condition->is_limited = true;
     (void)snprintf(condition->text, sizeof condition->text,
                    "the daily limit (%s-per-day = %" PRIu64 ") is used up%s",
-                   kz_channel_name(outbox->channel), quota->limits.per_day,
+                   kz_channel_name(outbox->channel), allowance->limits.per_day,
                    is_used_up ? "" : ", except for the part that is kept for turns and deadlines");
 }
 
 void kz_outbox_describe(const struct kz_outbox *outbox, int64_t now,
                         struct kz_outbox_condition *condition)
 {
-    uint64_t blocked_s = kz_quota_blocked_s(&outbox->quota, now);
+    uint64_t blocked_s = kz_allowance_blocked_s(&outbox->allowance, now);
     const char *reason = outbox->pause.reason[0] != '\0'
                              ? outbox->pause.reason
                              : "see the log from before the notifier's restart";

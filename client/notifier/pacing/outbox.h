@@ -5,8 +5,8 @@
 #ifndef KZ_NOTIFIER_PACING_OUTBOX_H
 #define KZ_NOTIFIER_PACING_OUTBOX_H
 
+#include "client/notifier/pacing/allowance.h"
 #include "client/notifier/pacing/pause.h"
-#include "client/notifier/pacing/quota.h"
 
 #include <sys/queue.h>
 
@@ -36,7 +36,7 @@ struct kz_outbox {
     unsigned in_flight;
     unsigned in_flight_max;
     struct kz_pause pause;
-    struct kz_sending_quota quota;
+    struct kz_allowance allowance;
 };
 
 /* The condition of a channel's outboxes. */
@@ -48,7 +48,7 @@ struct kz_outbox_condition {
     char text[512];      /* Why messages are held back, or "". */
 };
 
-/* SERVICE must outlive OUTBOX. The caller then loads the quota. */
+/* SERVICE must outlive OUTBOX. The caller then loads the allowance. */
 void kz_outbox_init(struct kz_outbox *outbox, enum kz_channel channel, const char *service,
                     const struct kz_sender *sender, struct kz_database *database);
 

@@ -28,7 +28,7 @@ static void restart(const char *service, uint64_t per_minute, uint64_t per_day)
 
     kz_outbox_init(&outbox, KZ_CHANNEL_MAIL, service, &sender, database);
     outbox.in_flight_max = 8;
-    assert_int_equal(kz_quota_load(&outbox.quota, NULL), KZ_OK);
+    assert_int_equal(kz_allowance_load(&outbox.allowance, NULL), KZ_OK);
     memset(items, 0, sizeof items);
     memset(accepted, 0, sizeof accepted);
     item_count = 0;

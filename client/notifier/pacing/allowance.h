@@ -8,8 +8,8 @@
  * 3. The day's counts and the block are rows of the table `counters`, which earlier releases
  *    ignore. A message is counted there before it is sent.
  */
-#ifndef KZ_NOTIFIER_PACING_QUOTA_H
-#define KZ_NOTIFIER_PACING_QUOTA_H
+#ifndef KZ_NOTIFIER_PACING_ALLOWANCE_H
+#define KZ_NOTIFIER_PACING_ALLOWANCE_H
 
 #include "client/notifier/channels/sender.h"
 #include "client/notifier/store/database.h"
@@ -18,7 +18,7 @@
 #define KZ_WINDOW_SLOTS 61
 /* The block after a provider's daily limit. Some providers begin their 24 hours anew with each
  * attempt, so it leaves an hour for the alerts that the town's other machines try to send. */
-#define KZ_QUOTA_BLOCK_MAX_S (25 * 3600)
+#define KZ_ALLOWANCE_BLOCK_MAX_S (25 * 3600)
 
 enum kz_urgency {
     KZ_URGENT,       /* The family has a turn, a referral or a transfer, and so a last day. */
@@ -32,7 +32,7 @@ struct kz_window_slot {
     uint32_t count;
 };
 
-struct kz_sending_quota {
+struct kz_allowance {
     struct kz_database *database;
     int64_t first_row;
     struct kz_sending_limits limits;
@@ -42,29 +42,32 @@ struct kz_sending_quota {
     bool is_loaded;
 };
 
-/* Prepares the quota of SERVICE, which allows nothing until kz_quota_load() has succeeded. */
-void kz_quota_init(struct kz_sending_quota *quota, struct kz_database *database,
-                   enum kz_channel channel, const char *service, struct kz_sending_limits limits);
+/* Prepares the allowance of SERVICE, which allows nothing until kz_allowance_load() has succeeded.
+ */
+void kz_allowance_init(struct kz_allowance *allowance, struct kz_database *database,
+                       enum kz_channel channel, const char *service,
+                       struct kz_sending_limits limits);
 
-bool kz_quota_allows(const struct kz_sending_quota *quota, enum kz_urgency urgency, int64_t now);
-/* Returns true if the daily limit leaves no room for a message of URGENCY. */
-bool kz_quota_is_used_up(const struct kz_sending_quota *quota, enum kz_urgency urgency,
+bool kz_allowance_allows(const struct kz_allowance *allowance, enum kz_urgency urgency,
                          int64_t now);
+/* Returns true if the daily limit leaves no room for a message of URGENCY. */
+bool kz_allowance_is_used_up(const struct kz_allowance *allowance, enum kz_urgency urgency,
+                             int64_t now);
 /* Returns the messages of the last 24 hours. They are counted only if there is a daily limit. */
-uint64_t kz_quota_used(const struct kz_sending_quota *quota, int64_t now);
+uint64_t kz_allowance_used(const struct kz_allowance *allowance, int64_t now);
 /* Returns the rest of the provider's block, or 0. */
-uint64_t kz_quota_blocked_s(const struct kz_sending_quota *quota, int64_t now);
+uint64_t kz_allowance_blocked_s(const struct kz_allowance *allowance, int64_t now);
 
 /* The errors of the remaining functions are those of database.h. */
 
-enum kz_status kz_quota_load(struct kz_sending_quota *quota, struct kz_error *error);
-enum kz_status kz_quota_take(struct kz_sending_quota *quota, enum kz_urgency urgency, int64_t now,
-                             struct kz_error *error);
+enum kz_status kz_allowance_load(struct kz_allowance *allowance, struct kz_error *error);
+enum kz_status kz_allowance_take(struct kz_allowance *allowance, enum kz_urgency urgency,
+                                 int64_t now, struct kz_error *error);
 /* Takes back a refused message. If it WAS_TRIED, it still counts towards the rate. */
-enum kz_status kz_quota_refund(struct kz_sending_quota *quota, enum kz_urgency urgency,
-                               int64_t taken_at, bool was_tried, struct kz_error *error);
+enum kz_status kz_allowance_refund(struct kz_allowance *allowance, enum kz_urgency urgency,
+                                   int64_t taken_at, bool was_tried, struct kz_error *error);
 /* Allows nothing before UNTIL. 0 ends a block. */
-enum kz_status kz_quota_block(struct kz_sending_quota *quota, int64_t until,
-                              struct kz_error *error);
+enum kz_status kz_allowance_block(struct kz_allowance *allowance, int64_t until,
+                                  struct kz_error *error);
 
 #endif
