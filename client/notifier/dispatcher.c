@@ -262,6 +262,20 @@ static bool is_behind(const struct kz_machine *machine, const struct kz_subscrip
                               kz_machine_time(machine));
 }
 
+/* After a restore to before a jump of the clock, a record can cover entries that are dated far in
+ * the future. The ledger will not get those again, so the record is moved back to its end. */
+static void forget_future(struct kz_dispatcher *dispatcher, const struct kz_machine *machine,
+                          int64_t now, struct kz_subscription *subscription)
+{
+    const int64_t skew_max_ms = 3600000;
+    if (subscription->notified.time <= now + skew_max_ms ||
+        kz_machine_time(machine) > now + skew_max_ms)
+        return;
+    subscription->notified.index = kz_machine_applied(machine);
+    subscription->notified.time = kz_machine_time(machine);
+    store(dispatcher, subscription);
+}
+
 static void warn_unreadable(struct kz_dispatcher *dispatcher, const struct kz_error *error)
 {
     uint64_t now_ms = uv_now(dispatcher->options.loop);
@@ -285,6 +299,7 @@ static struct kz_subscription *examine(struct notification_job *job,
         finish(job, NULL);
         return NULL;
     }
+    forget_future(dispatcher, machine, now, subscription);
     if (is_behind(machine, subscription) ||
         !read_situation(dispatcher, machine, now, subscription->application, out_situation)) {
         push(&dispatcher->waiting, job);

@@ -448,6 +448,16 @@ static void a_family_whose_number_another_has_after_a_restore_is_not_told_its_ne
     assert_non_null(strstr(check(), "is missing from the queue"));
 }
 
+static void a_restore_to_before_a_jump_of_the_clock_silences_no_family(void **state)
+{
+    (void)state;
+    address->notified.time = town.time + INT64_C(365) * 24 * 3600 * 1000;
+    call(0);
+    (void)check();
+    assert_int_equal(attempts, 1);
+    assert_true(address->notified.time <= town.time);
+}
+
 static void a_referral_that_a_restore_removed_is_reported(void **state)
 {
     (void)state;
@@ -722,6 +732,7 @@ int main(void)
         TEST(an_unconfirmed_address_gets_no_news_and_is_erased_after_a_week),
         TEST(a_family_whose_application_a_restore_lost_is_notified),
         TEST(a_family_whose_number_another_has_after_a_restore_is_not_told_its_news),
+        TEST(a_restore_to_before_a_jump_of_the_clock_silences_no_family),
         TEST(a_referral_that_a_restore_removed_is_reported),
         TEST(a_channel_that_fails_through_the_night_is_failing_again_in_the_morning),
         TEST(a_rest_that_version_1_kept_silent_about_is_sent_after_the_upgrade),
