@@ -119,7 +119,7 @@ bool kz_mail_reply_is_unknown_recipient(const struct kz_mail_reply *reply, const
 enum kz_delivery_fault kz_mail_reply_fault(const struct kz_mail_reply *reply,
                                            enum kz_mail_stage stage, const char *to)
 {
-    char redacted[KZ_MAIL_REPLY_SIZE];
+    char redacted[KZ_MAIL_REPLY_SIZE] = "";
     char text[KZ_MAIL_REPLY_SIZE];
     const char *domain = to + strcspn(to, "@");
 

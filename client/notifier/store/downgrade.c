@@ -33,8 +33,9 @@ static void describe_losses(void *context, const struct kz_sql_value *columns)
 static void write_record(FILE *file, const struct kz_subscription *subscription)
 {
     uint8_t record[KZ_STORE_V1_RECORD_SIZE_MAX];
+    size_t size = kz_store_v1_encode(subscription, record);
 
-    (void)fwrite(record, 1, kz_store_v1_encode(subscription, record), file);
+    (void)fwrite(record, 1, size, file);
 }
 
 static void export_subscription(void *context, const struct kz_subscription *subscription)
