@@ -127,6 +127,8 @@ static void a_pause_that_bad_recipients_caused_does_not_delay_a_new_message(void
     (void)state;
     add(30, KZ_URGENT, &UNCLEAR);
     (void)run(HOUR_S);
+    while (run(1) == 0) { /* The new message comes just after a failed probe. */
+    }
     add(1, KZ_URGENT, &ACCEPTED);
     (void)run(1);
     assert_int_equal(accepted[KZ_URGENT], 1);

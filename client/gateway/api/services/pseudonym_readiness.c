@@ -25,7 +25,7 @@
 #define LAST_CENTURY_FROM      2050
 #define UTC_OFFSET_MAX_MINUTES 840
 #define PROBLEM_SIZE           (2 * KZ_PSEUDONYM_STATUS_SIZE + 256)
-#define MANUAL                 "docs/operating/pseudonym-keys.md"
+#define MANUAL                 "docs/operating/keys.md"
 
 struct key_problem {
     /* True for a step of a normal start, which is not logged. */
