@@ -28,6 +28,7 @@ from outside import Outside
 ROW = re.compile(r"^\| ([^|]+) \| `([^`|]+)` \|$", re.MULTILINE)
 LOST, REPLACED = 2, 5  # the IDs of the node that loses its disk, and of the one that takes its place
 DATA, PORTAL, BACKUP = "/var/lib/kezek", "/var/lib/kezek-gateway/ledger", "/var/lib/kezek-backup/ledger"
+EDIT = "echo | sudo tee --append /etc/kezek/kezekd.conf"
 KILL = "sudo systemctl kill --signal KILL kezekd"
 
 
@@ -57,6 +58,12 @@ def add_town(operator: Operator, town: int) -> int:
     return index
 
 
+def restart_the_nodes(operator: Operator) -> None:
+    for machine in operator.nodes:
+        machine.run(EDIT)
+    demand("Restarted kezekd" in operator.follow("Restart the nodes"), "an edited configuration was not applied")
+
+
 def upgrade_and_downgrade(operator: Operator, package: pathlib.Path) -> None:
     """The new package has the same contents and a higher version."""
     subprocess.run(["sh", "-ec", 'dpkg-deb --raw-extract "$0" new; sed -i "/^Version:/s/$/+1/" new/DEBIAN/control\n'
@@ -77,7 +84,7 @@ def refuse_an_unsafe_restart(operator: Operator) -> None:
     show_process = "systemctl show --property MainPID kezekd"
     before = machine.run(show_process)
     new.run("sudo systemctl stop kezekd")
-    output = machine.run(block.replace("--timeout 60", "--timeout 10").strip() + " || true")
+    output = machine.run(f"{EDIT}; ! {block}")
     demand(new.address in output and machine.run(show_process) == before, f"the block missed the new node: {output}")
     new.run("sudo systemctl start kezekd")
 
@@ -211,7 +218,7 @@ def main(package: pathlib.Path, release: str) -> None:
         family = guide_gateway.set_up(operator, outside)
         set_up_backup(operator)
         guide_keys.replace_all(operator, outside, family, lambda: wait_for_backup(operator, add_town(operator, 1)))
-        operator.follow("Restart the nodes")
+        restart_the_nodes(operator)
         upgrade_and_downgrade(operator, package)
         units.wait_for_address(town[2])
         change_the_members(operator)
