@@ -153,7 +153,7 @@ def ask_for_new_town(arguments: argparse.Namespace,
     change.require_proxy(answers)
     summary = [f"{answers.get('name', 'The town')} gets its portal at https://{answers['domain']}.",
                f"Families get e-mail from {server.sender}." if server else "Families get no e-mail."]
-    if certbot.is_chosen(answers) and network.has_no_record(answers["domain"]):
+    if certbot.is_chosen(answers) and not network.addresses_of(answers["domain"]):
         summary.append(f"{answers['domain']} has no DNS record yet. Check its spelling, or create the record now, "
                        "because the certificate needs it.")
     consent.require(summary, arguments.yes or not has_questions)

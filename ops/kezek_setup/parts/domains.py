@@ -34,7 +34,7 @@ def former_names(current: web.Site, wanted: web.Site, dropped: list[str]) -> lis
     kept = [name for name in current.names if name not in (wanted.domain, *dropped)]
     if wanted.domain == current.domain or not wanted.is_requested or portal.outbound_proxy():
         return kept  # Behind a proxy, this machine may not see the public DNS.
-    if network.has_no_record(wanted.domain):
+    if not network.addresses_of(wanted.domain):
         raise Failure(f"{wanted.domain} has no DNS record, so nothing was changed. Check its spelling, give it the "
                       f"same addresses as {current.domain}, and run this command again")
     return [name for name in kept if not network.has_no_record(name)]

@@ -107,6 +107,7 @@ class Settings(Town):
 
     def plan(self, resolving, dropped=(), **options):
         self.patch(network, "has_no_record", lambda name: name not in resolving)
+        self.patch(network, "addresses_of", lambda name: {"10.0.0.1"} if name in resolving else set())
         answers = self.answers(**options)
         text = " ".join(change.plan(self.state, answers, list(dropped)))
         self.state.answers = answers
