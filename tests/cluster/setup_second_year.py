@@ -2,14 +2,13 @@
 """The scenario of setup_town.py in which a town that the package of 58186e3 made goes through a year of changes."""
 from __future__ import annotations
 
-import subprocess
-
 import cluster
 import stock_witness
-from attack import ROOT, Skip, demand
+from attack import demand
 from machines import Machine
 from setup_actors import (DOMAIN, TOWN, Administrator, Child, Visitors, add_village, call_first_child, kezek, portal,
                           printed_link, roles, set_village_hour, upkeep)
+from setup_upgrades import released_package
 from setup_witnesses import NAME, SHOW, behind_https, demand_cosigning, printed_log
 
 NEW_DOMAIN = "queue.test"
@@ -110,10 +109,7 @@ def change_everything(admin: Administrator, visitors: Visitors, year: Year, reco
 
 
 def live_a_second_year(admin: Administrator, visitors: Visitors) -> None:
-    built = subprocess.run([ROOT / "ops/released", "--package", "58186e3"], stdout=subprocess.PIPE, text=True)
-    if built.returncode != 0:
-        raise Skip("the released package cannot be built here")
-    founder, outside = Administrator(admin.town, built.stdout.strip()), visitors.outside
+    founder, outside = Administrator(admin.town, released_package()), visitors.outside
     first = founder.new_machine()
     outside.point(DOMAIN, first.address)
     outside.mail.login = "kezek@kezek.test:first year"

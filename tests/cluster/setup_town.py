@@ -22,6 +22,7 @@ import setup_failures
 import setup_restores
 import setup_second_year
 import setup_survival
+import setup_upgrades
 import setup_witnesses
 import stock_witness
 from attack import NOT_RUN, Skip, demand
@@ -230,13 +231,16 @@ SCENARIOS = {function.__name__: function for function in (
     setup_failures.use_other_certificates, setup_by_hand.adopt_a_released_town, setup_witnesses.keep_a_witness,
     setup_survival.lose_each_machine, setup_survival.take_over_after_an_upgrade, setup_survival.empty_the_only_node,
     setup_alerts.tell_the_operator, setup_changes.change_the_settings, setup_changes.change_the_machines,
-    setup_restores.rehearse_and_rewind, setup_second_year.live_a_second_year, use_debian_13)}
+    setup_restores.rehearse_and_rewind, setup_upgrades.upgrade_and_downgrade, setup_second_year.live_a_second_year,
+    use_debian_13)}
 
 
 def main(package: str, *names: str) -> None:
     releases = {name: "trixie" if name == "use_debian_13" else machines.THIS_RELEASE for name in names or SCENARIOS}
     if releases.keys() & {"keep_a_witness", "adopt_a_released_town", "live_a_second_year"}:
         stock_witness.programs()  # The namespaces have no route to the package archive.
+    if releases.keys() & {"upgrade_and_downgrade", "live_a_second_year"}:
+        setup_upgrades.released_package()
     machines.enter(*set(releases.values()))
     for name, release in releases.items():
         print(f"== {name}", flush=True)

@@ -33,7 +33,7 @@ def check_keys(machine: Machine) -> Finding:
             return unknown("cannot be checked until the gateway has the current ledger")
         if portal.metric("pseudonyms_ready") != 1:
             problems.append(Problem(service_failed(portal.GATEWAY), "the pseudonym keys are not in use: "
-                                    f"{portal.status_page('/readyz')[1]}", [f"See {paths.MANUAL}/pseudonym-keys.md"]))
+                                    f"{portal.status_page('/readyz')[1]}", [f"See {paths.MANUAL}/keys.md"]))
         facts.append("the pseudonym keys match the cluster's fingerprint")
     if (path := recovery.path_on_this_machine(machine.state)) is not None:
         problems.append(Problem(here("the recovery file is still"), "the recovery file is still on this machine",

@@ -26,7 +26,7 @@ def describe() -> Parcel:
     site, options = web.Site.installed(), files.read_options(paths.GATEWAY_CONFIG)
     if not site.proxy and (site.certificate is None or site.key is None):
         raise Failure(f"{paths.NGINX_SITE} names no certificate, which a further gateway needs too. Finish this "
-                      f"machine's set-up, or add the gateway by hand: {paths.MANUAL}/gateway.md")
+                      f"machine's set-up, or add the gateway by hand: {paths.MANUAL}/install.md")
     # An older gateway would refuse these options, so they travel in members that only a newer one reads.
     population = {name: value for name, value in options.items() if name.startswith("population-")}
     program = Path(population["population-program"]).read_bytes() if "population-program" in population else b""

@@ -135,7 +135,7 @@ def start(state: State, restart: bool = False) -> None:
 def trusted_pseudonym_keys() -> bytes:
     """Returns the pseudonym keys for copying. Keys that the gateway rejects must not replace good copies."""
     if not paths.PSEUDONYM_KEYS.exists():
-        raise Failure(f"{paths.PSEUDONYM_KEYS} does not exist; see {paths.MANUAL}/pseudonym-keys.md")
+        raise Failure(f"{paths.PSEUDONYM_KEYS} does not exist; see {paths.MANUAL}/keys.md")
     keys = files.read_untrusted(paths.PSEUDONYM_KEYS)
     status, reason = status_page("/readyz")
     if status != 200:
