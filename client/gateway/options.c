@@ -439,7 +439,8 @@ void kz_gateway_options_print_help(FILE *out)
     (void)fputs(
         "\nexit codes: 0 after SIGTERM, 1 after a failure, 2 for invalid options. `mail` exits "
         "with 65 if\n"
-        "the recipient does not exist, and with 75 if the provider's daily limit is used up\n",
+        "the recipient does not exist, 75 if the provider's daily limit is used up, and 77 if\n"
+        "the login is refused\n",
         out);
 }
 

@@ -78,5 +78,6 @@ int kz_mail_command_run(const struct kz_gateway_options *options)
     if (outcome.result == KZ_DELIVERY_ACCEPTED) return 0;
     explain(options, &outcome);
     if (outcome.result == KZ_DELIVERY_REJECTED) return EX_DATAERR;
+    if (outcome.fault == KZ_FAULT_LOGIN) return EX_NOPERM;
     return outcome.fault == KZ_FAULT_DAILY_LIMIT ? EX_TEMPFAIL : 1;
 }

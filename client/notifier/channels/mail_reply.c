@@ -130,6 +130,7 @@ enum kz_delivery_fault kz_mail_reply_fault(const struct kz_mail_reply *reply,
     bool is_refusal = (text[0] == '4' || text[0] == '5') && strlen(text) > CODE_SIZE;
     bool is_daily_limit = is_refusal && contains_any(text, day_phrases, COUNT(day_phrases)) &&
                           contains_any(text, limit_phrases, COUNT(limit_phrases));
+    if (stage == KZ_MAIL_LOGIN && reply->text[0] == '5' && !is_daily_limit) return KZ_FAULT_LOGIN;
     if (stage < KZ_MAIL_RECIPIENT) return is_daily_limit ? KZ_FAULT_DAILY_LIMIT : KZ_FAULT_SERVICE;
     if (!is_refusal) return KZ_FAULT_UNCLEAR;
     /* The status X.2.X describes a mailbox (RFC 3463). After the message, Exchange means the

@@ -54,6 +54,7 @@ struct kz_mail_threads {
     struct email_queue waiting;
     struct email_queue finished;
     struct mail_thread all[KZ_MAIL_CONNECTIONS_MAX];
+    bool has_logged_in; /* The last e-mail passed the login, and there has been work ever since. */
 };
 
 static uint64_t now_ms(void)
@@ -169,7 +170,10 @@ static bool schedule(struct kz_mail_threads *threads)
             kz_mail_session_interrupt(thread->session);
         }
     }
-    for (unsigned i = 0; i < KZ_MAIL_CONNECTIONS_MAX && active < ACTIVE_MAX; i++) {
+    /* Simultaneous logins with an outdated password would lock the account at once. */
+    unsigned active_max =
+        threads->has_logged_in || threads->server.login.name[0] == '\0' ? ACTIVE_MAX : 1;
+    for (unsigned i = 0; i < KZ_MAIL_CONNECTIONS_MAX && active < active_max; i++) {
         if (threads->all[i].state != THREAD_UNUSED || threads->waiting.first == NULL) continue;
         start_thread(threads, &threads->all[i]);
         active++;
@@ -190,9 +194,13 @@ static void on_wake(uv_async_t *wake)
 
     uv_mutex_lock(&threads->mutex);
     /* After a refusal, the dispatcher decides whether the server may be contacted again. */
-    for (const struct email *email = threads->finished.first; email != NULL; email = email->next)
+    for (const struct email *email = threads->finished.first; email != NULL; email = email->next) {
         if (was_refused(email)) give_back_waiting(threads);
+        if (email->outcome.fault != KZ_FAULT_UNTRIED)
+            threads->has_logged_in = !was_refused(email) || email->outcome.stage > KZ_MAIL_LOGIN;
+    }
     bool has_work = schedule(threads);
+    if (!has_work) threads->has_logged_in = false;
     struct email_queue finished = threads->finished;
     threads->finished.first = NULL;
     uv_mutex_unlock(&threads->mutex);

@@ -17,7 +17,8 @@ enum kz_delivery_result {
 enum kz_delivery_fault {
     KZ_FAULT_UNCLEAR,     /* It may or may not depend on the recipient. */
     KZ_FAULT_RECIPIENT,   /* For example, a full mailbox. */
-    KZ_FAULT_SERVICE,     /* For example, a refused login. */
+    KZ_FAULT_SERVICE,     /* For example, a refused connection. */
+    KZ_FAULT_LOGIN,       /* The login was refused. Repeating it can lock the account. */
     KZ_FAULT_DAILY_LIMIT, /* The provider says that the sender has used up its day. */
     KZ_FAULT_UNTRIED,     /* The channel has returned the message without an attempt. */
 };

@@ -4,8 +4,9 @@
  *
  *   OFFSET COUNT VALUE
  *        0    61 a slot of urgent messages: its number times 2^32, plus its count
- *       61    61 the same for the other messages
- *      122     1 the end of the provider's block
+ *       61    61 the same for confirmations
+ *      122    61 the same for routine messages
+ *      183     1 the end of the provider's block
  */
 #include "client/notifier/pacing/allowance.h"
 
@@ -14,11 +15,11 @@
 
 #define MINUTE_SLOT_MS INT64_C(1000)
 #define DAY_SLOT_MS    INT64_C(1440000)
-#define BLOCK_ROW      (INT64_C(2) * KZ_WINDOW_SLOTS)
-/* The parts of the daily limit, in percent, up to which messages that are not urgent are sent. A
- * wave of routine messages thus leaves room for confirmations. */
-#define ROUTINE_PERCENT      40
-#define CONFIRMATION_PERCENT 50
+#define BLOCK_ROW      ((int64_t)KZ_URGENCY_END * KZ_WINDOW_SLOTS)
+/* The parts of the daily limit, in percent, for confirmations and routine messages. Anybody can
+ * cause confirmations, so neither kind may take all that the two share. */
+#define EACH_PERCENT   40
+#define SHARED_PERCENT 50
 
 /* ---- Windows ---- */
 
@@ -57,19 +58,25 @@ static void subtract(struct kz_window_slot *window, int64_t number)
 
 uint64_t kz_allowance_used(const struct kz_allowance *allowance, int64_t now)
 {
-    return sum(allowance->day[0], now / DAY_SLOT_MS) + sum(allowance->day[1], now / DAY_SLOT_MS);
+    uint64_t count = 0;
+
+    for (unsigned urgency = 0; urgency < KZ_URGENCY_END; urgency++)
+        count += sum(allowance->day[urgency], now / DAY_SLOT_MS);
+    return count;
 }
 
 bool kz_allowance_is_used_up(const struct kz_allowance *allowance, enum kz_urgency urgency,
                              int64_t now)
 {
     uint64_t limit = allowance->limits.per_day;
-    uint64_t percent = urgency == KZ_ROUTINE ? ROUTINE_PERCENT : CONFIRMATION_PERCENT;
 
     if (limit == 0) return false;
-    return kz_allowance_used(allowance, now) >= limit ||
-           (urgency != KZ_URGENT &&
-            100 * sum(allowance->day[1], now / DAY_SLOT_MS) >= percent * limit);
+    uint64_t used = kz_allowance_used(allowance, now);
+    if (used >= limit) return true;
+    if (urgency == KZ_URGENT) return false;
+    uint64_t shared = used - sum(allowance->day[KZ_URGENT], now / DAY_SLOT_MS);
+    return 100 * shared >= SHARED_PERCENT * limit ||
+           100 * sum(allowance->day[urgency], now / DAY_SLOT_MS) >= EACH_PERCENT * limit;
 }
 
 uint64_t kz_allowance_blocked_s(const struct kz_allowance *allowance, int64_t now)
@@ -141,7 +148,7 @@ static enum kz_status change_day(struct kz_allowance *allowance, enum kz_urgency
                                  void (*change)(struct kz_window_slot *window, int64_t number),
                                  struct kz_error *error)
 {
-    int64_t window = urgency != KZ_URGENT;
+    int64_t window = urgency;
     uint32_t position = position_of(time / DAY_SLOT_MS);
     const struct kz_window_slot *slot = &allowance->day[window][position];
 

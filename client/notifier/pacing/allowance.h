@@ -37,7 +37,7 @@ struct kz_allowance {
     int64_t first_row;
     struct kz_sending_limits limits;
     struct kz_window_slot minute[KZ_WINDOW_SLOTS];
-    struct kz_window_slot day[2][KZ_WINDOW_SLOTS]; /* The urgent messages, and all others. */
+    struct kz_window_slot day[KZ_URGENCY_END][KZ_WINDOW_SLOTS];
     int64_t blocked_until;
     bool is_loaded;
 };

@@ -12,6 +12,9 @@
 #define UNCLEAR_MAX_MS    60000
 #define UNCLEAR_COUNT_MAX 3
 #define PROBE_HUNG_MS     30000
+/* An account's count of failed logins is reset only after a period without any. */
+#define LOGIN_FIRST_MS 60000
+#define LOGIN_LATER_MS 3600000
 
 uint64_t kz_backoff_ms(unsigned earlier_count)
 {
@@ -61,6 +64,11 @@ static void note_failure(struct kz_pause *pause, struct kz_attempt attempt,
     pause->is_certain = is_certain;
     (void)snprintf(pause->reason, sizeof pause->reason, "%s",
                    delivery->reason == NULL ? "unknown" : delivery->reason);
+    if (delivery->fault == KZ_FAULT_LOGIN) {
+        wait_until(&pause->all,
+                   now_ms + (pause->has_login_failed ? LOGIN_LATER_MS : LOGIN_FIRST_MS));
+        pause->has_login_failed = true;
+    }
     back_off(&pause->retries, BACKOFF_MAX_MS, now_ms);
     if (is_certain || !attempt.is_retry)
         back_off(&pause->all, is_certain ? BACKOFF_MAX_MS : UNCLEAR_MAX_MS, now_ms);

@@ -20,7 +20,8 @@ struct kz_backoff {
 /* A zeroed struct is not paused. */
 struct kz_pause {
     bool is_paused;
-    bool is_certain;        /* The last failure did not depend on the recipient. */
+    bool is_certain; /* The last failure did not depend on the recipient. */
+    bool has_login_failed;
     unsigned unclear_count; /* The first attempts that have failed since the last success. */
     struct kz_backoff all;
     struct kz_backoff retries;

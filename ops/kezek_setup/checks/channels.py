@@ -37,6 +37,8 @@ def hold_if_blocked(server: mail.MailServer, metrics: dict[str, int]) -> None:
 
 def refusal_of(machine: Machine, server: mail.MailServer, recipient: str) -> str:
     """Returns why the server refuses a recipient, or an empty string. The upkeep reuses a recent answer."""
+    if machine.is_upkeep and (refusal := server.login_refusal()):
+        return refusal
     path = paths.RUNTIME / f"probe-{state.digest(repr((server, recipient)).encode())[:16]}.json"
     with contextlib.suppress(OSError, ValueError):
         last = json.loads(path.read_bytes())
@@ -65,7 +67,8 @@ def failure_of(channel: str, text: str, *advice: str) -> Problem:
 def advice_for(metrics: dict[str, int], channel: str) -> list[str]:
     if gauge(metrics, "blocked_seconds", channel) or gauge(metrics, "daily_limit_reached", channel):
         return [f"Sending continues by itself. To send more, see {paths.MANUAL}/notifications.md#sending-limits"]
-    return [f"To change the server or its login: {CHANGE_SERVER}"] if channel == "mail" else []
+    return [f"To change the server or its login: {CHANGE_SERVER}",
+            f"To retry at once: sudo systemctl restart {portal.NOTIFIER}"] if channel == "mail" else []
 
 
 def problems_of(metrics: dict[str, int], channel: str) -> Iterator[Problem]:

@@ -15,6 +15,9 @@ TIMEOUT_S = 30
 SUBJECT_LENGTH_MAX = 250
 DAILY_LIMIT_HOLD_S = 25 * 3600
 """As long as the notifier waits, because some providers extend their block at each attempt."""
+LOGIN_PERIOD_S = 3600
+"""A refused login is repeated in the next hour of the clock. All machines thus leave the account alone at the same
+time, which lets the server reset its count of failed logins."""
 OUTSIDE_RECIPIENT = "postmaster@gmail.com"
 """Stands for a family in probes, and gets no message. Servers refuse reserved domains such as example.com."""
 
@@ -54,6 +57,22 @@ class MailServer:
         with contextlib.suppress(OSError):
             files.write(self.hold_file, str(max(self.held_until(), time.time() + duration_s)).encode())
 
+    @property
+    def refusal_file(self) -> Path:
+        return paths.RUNTIME / "mail-login-refusal"
+
+    def login_attempt(self) -> str:
+        """Identifies this login in the current period."""
+        return state.digest(repr((self.url, self.login, int(time.time() // LOGIN_PERIOD_S))).encode())
+
+    def login_refusal(self) -> str:
+        """Returns why the server refused this login in the current period, or an empty string."""
+        with contextlib.suppress(OSError, ValueError):
+            attempt, _, reason = self.refusal_file.read_text(encoding="utf-8").partition(" ")
+            if attempt == self.login_attempt():
+                return f"{reason}; the login is repeated each hour, and by `sudo kezek-setup check`"
+        return ""
+
     def run_client(self, arguments: list[str], text: str) -> "subprocess.CompletedProcess[str]":
         """Passes the login in a file that exists only in memory."""
         command = ["kezek-gateway", "mail", f"--mail-server={self.url}", f"--mail-from={self.sender}", *arguments]
@@ -79,8 +98,13 @@ class MailServer:
             raise Failure(f"cannot run kezek-gateway: {error.strerror}") from error
         if result.returncode == os.EX_TEMPFAIL:
             self.hold(DAILY_LIMIT_HOLD_S)
+        reason = result.stderr.strip().removeprefix("kezek-gateway: ")
+        with contextlib.suppress(OSError):
+            if result.returncode == os.EX_NOPERM:
+                files.write(self.refusal_file, f"{self.login_attempt()} {reason}".encode())
+            elif self.login_refusal():
+                self.refusal_file.unlink()
         if result.returncode != 0:
-            reason = result.stderr.strip().removeprefix("kezek-gateway: ")
             raise Failure(reason.replace(OUTSIDE_RECIPIENT, "outside recipients, such as families")
                           or f"`kezek-gateway mail` ended with the status {result.returncode}")
 
@@ -97,6 +121,8 @@ class MailServer:
                 f"  DMARC  _dmarc.{domain}  \"v=DMARC1; p=none\"")
 
     def send(self, recipient: str, subject: str, text: str) -> None:
+        if refusal := self.login_refusal():
+            raise Failure(refusal)
         self.contact([f"--to={recipient}", f"--subject={subject[:SUBJECT_LENGTH_MAX]}"], text.replace("\0", "?"))
 
 

@@ -53,8 +53,9 @@ class MailChannel(unittest.TestCase):
         self.start("--mail-login", str(town.directory / "login"))
         self.wait_for_readiness("paused until a notification is accepted; the last one was refused: 535")
         server.repair()
+        town.processes["messages"].send_signal(signal.SIGUSR1)
         town.wait_for(lambda: len(server.messages) == 40)
-        self.assertLess(server.failures.count((WRONG_PASSWORD, "")), 32)
+        self.assertLess(server.failures.count((WRONG_PASSWORD, "")), 5)
         self.wait_for_readiness("40 notifications")
 
     def test_the_providers_daily_limit_stops_all_attempts_across_a_restart(self) -> None:

@@ -75,7 +75,8 @@ static void a_recipient_cannot_pass_for_the_providers_daily_limit(void **state)
         const char *text;
     } cases[] = {
         {KZ_MAIL_GREETING, KZ_FAULT_SERVICE, ""},
-        {KZ_MAIL_LOGIN, KZ_FAULT_SERVICE, "535 5.7.8 Wrong password"},
+        {KZ_MAIL_LOGIN, KZ_FAULT_LOGIN, "535 5.7.8 Wrong password"},
+        {KZ_MAIL_LOGIN, KZ_FAULT_SERVICE, "454 4.7.0 Temporary authentication failure"},
         {KZ_MAIL_SENDER, KZ_FAULT_DAILY_LIMIT, "451 Too many messages per day"},
         {KZ_MAIL_MESSAGE, KZ_FAULT_DAILY_LIMIT, "550 5.4.5 Daily user sending limit exceeded"},
         {KZ_MAIL_MESSAGE, KZ_FAULT_DAILY_LIMIT, "554 5.2.0 SubmissionQuotaExceededException"},

@@ -80,6 +80,17 @@ class MailCommand(sandbox.Sandbox):
         clock.return_value += 3601
         self.client.probe()
 
+    def test_alerts_repeat_a_refused_login_only_each_hour(self) -> None:
+        self.server.fault = WRONG_PASSWORD
+        clock = self.patch(time, "time", mock.Mock())
+        for clock.return_value in range(0, 7200, 600):
+            self.assertRaisesRegex(Failure, "535", self.client.send, TO, "Subject", "Text")
+        self.assertEqual(len(self.server.names), 2)
+        self.server.repair()
+        mail.MailServer(self.server.url, "kezek@example.kz", "kezek:new").send(TO, "Subject", "Text")
+        self.client.probe()
+        self.client.send(TO, "Subject", "Text")
+
     def test_an_alert_greets_with_the_notifiers_name(self) -> None:
         for lines, name in (("portal = https://a.example.kz:8443/", "a.example.kz"),
                             ("portal = http://[::1]", "[IPv6:::1]"), ("portal = http://localhost", "example.kz"),

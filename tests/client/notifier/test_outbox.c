@@ -11,7 +11,7 @@
 static const struct kz_delivery ACCEPTED = {.result = KZ_DELIVERY_ACCEPTED};
 static const struct kz_delivery UNCLEAR = {.result = KZ_DELIVERY_RETRY};
 static const struct kz_delivery FULL = {.result = KZ_DELIVERY_RETRY, .fault = KZ_FAULT_RECIPIENT};
-static const struct kz_delivery NO_LOGIN = {.result = KZ_DELIVERY_RETRY, .fault = KZ_FAULT_SERVICE};
+static const struct kz_delivery DOWN = {.result = KZ_DELIVERY_RETRY, .fault = KZ_FAULT_SERVICE};
 
 static struct kz_database *database;
 static struct kz_outbox outbox;
@@ -96,7 +96,7 @@ static void a_failing_service_gets_single_probes_until_it_works(void **state)
 {
     (void)state;
     for (unsigned is_clear = 0; is_clear <= 1; is_clear++) {
-        struct kz_delivery answer = is_clear ? NO_LOGIN : UNCLEAR;
+        struct kz_delivery answer = is_clear ? DOWN : UNCLEAR;
         restart("a", 0, 0);
         add(40, KZ_URGENT, &answer);
         assert_int_equal(run(25), 8 + 4);
@@ -107,6 +107,19 @@ static void a_failing_service_gets_single_probes_until_it_works(void **state)
         assert_int_equal(run(610), 40);
         assert_false(condition().is_paused);
     }
+}
+
+static void a_refused_login_is_repeated_after_a_minute_and_then_hourly(void **state)
+{
+    struct kz_delivery answer = {.result = KZ_DELIVERY_RETRY, .fault = KZ_FAULT_LOGIN};
+    (void)state;
+    add(1, KZ_URGENT, &answer);
+    assert_int_equal(run(60), 1);
+    add(39, KZ_URGENT, &answer);
+    assert_int_equal(run(HOUR_S), 1);
+    assert_int_equal(run(HOUR_S), 1);
+    answer = ACCEPTED;
+    assert_int_equal(run(60), 40);
 }
 
 static void bad_recipients_neither_pause_the_service_nor_use_up_its_limits(void **state)
@@ -137,7 +150,7 @@ static void a_pause_that_bad_recipients_caused_does_not_delay_a_new_message(void
 static void a_hung_probe_is_followed_by_another(void **state)
 {
     (void)state;
-    add(2, KZ_URGENT, &NO_LOGIN);
+    add(2, KZ_URGENT, &DOWN);
     (void)run(2);
     assert_int_equal(kz_outbox_begin(&items[0], now, (uint64_t)now, NULL), KZ_OK);
     assert_int_equal(run(30), 0);
@@ -168,6 +181,19 @@ static void half_of_the_day_is_kept_for_urgent_messages_across_restarts(void **s
     }
     assert_int_equal(run(21 * HOUR_S), 0);
     assert_int_equal(run(HOUR_S / 2), 40);
+}
+
+static void a_flood_of_confirmations_leaves_room_for_all_other_messages(void **state)
+{
+    (void)state;
+    restart("a", 0, 100);
+    add(500, KZ_CONFIRMATION, &ACCEPTED);
+    (void)run(HOUR_S);
+    add(100, KZ_ROUTINE, &ACCEPTED);
+    add(50, KZ_URGENT, &ACCEPTED);
+    (void)run(HOUR_S);
+    assert_int_equal(accepted[KZ_ROUTINE], 10);
+    assert_int_equal(accepted[KZ_URGENT], 50);
 }
 
 static void a_providers_block_survives_a_restart_and_ends_with_one_probe(void **state)
@@ -207,11 +233,13 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_failing_service_gets_single_probes_until_it_works),
+        TEST(a_refused_login_is_repeated_after_a_minute_and_then_hourly),
         TEST(bad_recipients_neither_pause_the_service_nor_use_up_its_limits),
         TEST(a_pause_that_bad_recipients_caused_does_not_delay_a_new_message),
         TEST(a_hung_probe_is_followed_by_another),
         TEST(urgent_messages_go_first_within_the_rate),
         TEST(half_of_the_day_is_kept_for_urgent_messages_across_restarts),
+        TEST(a_flood_of_confirmations_leaves_room_for_all_other_messages),
         TEST(a_providers_block_survives_a_restart_and_ends_with_one_probe),
         TEST(a_clock_that_was_ahead_blocks_nothing),
     };

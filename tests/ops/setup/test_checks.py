@@ -197,6 +197,13 @@ class Town(sandbox.Sandbox):
             self.now += 60
         self.assertEqual(self.mail_client.call_count, 2)
 
+    def test_the_upkeep_repeats_a_refused_login_only_each_hour(self):
+        self.machine.is_upkeep = True
+        self.smtp.returncode, self.smtp.stderr = os.EX_NOPERM, "535 wrong password"
+        for self.now in range(0, 7200, 600):
+            self.assertIn("535", self.found("alerts").text)
+        self.assertEqual(self.mail_client.call_count, 2)
+
     def test_a_server_that_has_blocked_the_notifier_gets_no_probe_and_no_alert(self):
         self.pages["gateway/readyz?of=mail"] = 503, "paused for 60 more minutes"
         with mock.patch.dict(self.metrics, {'kezek_notifier_blocked_seconds{channel="mail"}': 3600}):
