@@ -269,10 +269,13 @@ class Visitors:
         demand(status == 200 and body["state"] == "enrolled", f"the enrolment got {status}: {body}")
 
 
+def offset_at(hour: int) -> int:
+    """Returns the offset from UTC, in minutes, at which it is now HOUR o'clock."""
+    return (60 * hour - int(time.time()) // 60 + 720) % 1440 - 720
+
+
 def set_village_hour(machine: machines.Machine, territory: int, hour: int) -> None:
-    """Gives the territory the time zone in which it is now HOUR o'clock."""
-    offset = (60 * hour - int(time.time()) // 60 + 720) % 1440 - 720
-    kezek(machine, f"territory set {territory} --name Ауыл --utc-offset-minutes={offset}")
+    kezek(machine, f"territory set {territory} --name Ауыл --utc-offset-minutes={offset_at(hour)}")
 
 
 def add_village(machine: machines.Machine, territory: int, places: int = 1) -> None:

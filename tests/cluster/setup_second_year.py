@@ -6,8 +6,8 @@ import cluster
 import stock_witness
 from attack import demand
 from machines import Machine
-from setup_actors import (DOMAIN, TOWN, Administrator, Child, Visitors, add_village, call_first_child, kezek, portal,
-                          printed_link, roles, set_village_hour, upkeep)
+from setup_actors import (DOMAIN, TOWN, Administrator, Child, Visitors, add_village, call_first_child, kezek,
+                          offset_at, portal, printed_link, roles, set_village_hour, upkeep)
 from setup_upgrades import released_package
 from setup_witnesses import NAME, SHOW, behind_https, demand_cosigning, printed_log
 
@@ -114,7 +114,7 @@ def live_a_second_year(admin: Administrator, visitors: Visitors) -> None:
     outside.point(DOMAIN, first.address)
     outside.mail.login = "kezek@kezek.test:first year"
     first.put(outside.mail.login.encode(), "login")
-    link = printed_link(founder.type(first, f"{TOWN} --mail-login login"))
+    link = printed_link(founder.type(first, f"{TOWN} --mail-login login --utc-offset-minutes={offset_at(3)}"))
     demand(visitors.use_browser("accept", link), "the link made no administrator")
     recovery_file = founder.take_recovery_file(first)
     year = Year(admin, visitors, first)
