@@ -69,7 +69,6 @@ async function enrol(page, application, iin) {
   await (await expect(row.getByRole("button", { name: kindergarten.enrol }), staff.introduce)).click();
   await page.fill("#iin", iin);
   await page.keyboard.press("Enter");
-  await page.getByRole("button", { name: new RegExp(kindergarten.year_right.replace("{year}", "\\d+")) }).click(); // Test numbers have no date.
   await expect(page.getByText(kindergarten.enrolled.replace("{application}", application)), staff.introduce);
 }
 
