@@ -95,7 +95,8 @@ def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
     before = first.run(configuration)
 
     admin.mistype(first, f"sudo kezek-setup town --domain {DOMAIN} --name A --mail-server none", "did not write")
-    demand(admin.check(first).keys() - {"holidays"} == {"keys", "backup", "alerts"}, "check misjudges the town")
+    demand(admin.check(first).keys() - {"holidays"} == {"keys", "backup", "alerts", "versions"},
+           "check misjudges the town")
     demand("are not backed up" in admin.check(backup)["backup"], "check accepts a backup without the secrets")
     backup.run("""printf '#!/bin/sh\\necho "$1" >> /root/told\\n' | sudo tee /etc/kezek/tell""")
     backup.run("sudo systemctl stop kezek-backup")
@@ -117,6 +118,7 @@ def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
     recovery_file = admin.take_recovery_file(first)
     second = admin.new_machine()
     admin.type(second, admin.invite(first, "node"))
+    admin.answer(first, "sudo kezek-setup upgrade", ("Continue?", "yes"))
     upkeep(first, backup)
     demand(admin.check(first).keys() - {"holidays"} == {"quorum"}, "check misjudges the town with its new machines")
     demand(first.run(configuration) == before, "kezek-setup changed the operator's configuration")

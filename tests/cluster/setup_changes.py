@@ -35,10 +35,13 @@ def fail_to_change_the_domain(admin: Administrator, visitors: Visitors, first: M
 
 
 def use_a_proxy(admin: Administrator, visitors: Visitors, first: Machine) -> None:
-    admin.mistype(first, f"sudo kezek-setup town --outbound-proxy {OUTSIDE}:1", "accepts no connection")
-    tunnels = visitors.outside.tunnels
-    admin.type(first, f"sudo kezek-setup town --outbound-proxy http://kezek:s%40cret@{visitors.outside.proxy} "
-                      "--mail-per-day 500")
+    for port in 1, 25:
+        admin.mistype(first, f"sudo kezek-setup town --outbound-proxy {OUTSIDE}:{port}", "Nothing was changed")
+    output = admin.answer(first, f"sudo kezek-setup town --outbound-proxy http://kezek@{visitors.outside.proxy} "
+                                 "--mail-per-day 500", ("Password", "s@cret"))
+    demand("cret" not in output and "--mail-per-day 500" in output, "the output does not name just the changes")
+    (tunnels := visitors.outside.tunnels).clear()
+    first.run("sudo grep -q 's%40cret' /etc/kezek/gateway.conf")
     first.run("! grep -rs 's%40cret' /etc/kezek /etc/systemd | grep .; systemctl show certbot | grep certbot.env")
     demand("outbound" not in admin.check(first) and "fcm.googleapis.com" in tunnels, "check avoids the proxy")
     first.run("sudo systemctl stop kezek-upkeep.timer kezek-upkeep; sudo sed -i '1i renew_before_expiry = 10 years' "

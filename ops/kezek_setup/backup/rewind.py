@@ -2,6 +2,7 @@
 """A restore that stops at an earlier entry: what it leaves out, and the rights and mirrors that are then outdated."""
 import collections
 import json
+import re
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -47,6 +48,10 @@ def describe(command: cluster.Row) -> str:
 
 def choose_end(ledger: Path, when: str) -> int:
     """Lists the commands after WHEN, and returns the index of the last entry to restore."""
+    if not re.match(r"[0-9]+$|[0-9]{4}-", when):
+        raise Failure(f'--to must be an entry\'s index or a time such as 2026-09-01T10:00+05:00, not "{when}"')
+    if not re.search(r"^[0-9]+$|:[0-9.]+(Z|[+-][0-9:]+)$", when):
+        say(f"{when} is read as the town's local time. The times below are in this machine's zone.")
     last = last_entry(ledger, when)
     index: int = last["index"]
     if not any(actor["role"] == "portal" for actor in actors(ledger, index)):

@@ -66,5 +66,6 @@ def changing() -> Iterator[None]:
         roll_back()
         if isinstance(error, Failure):
             raise type(error)(f"{error}\nThe town's configuration is as it was before this command") from error
+        say("\nThe change is undone.")
         raise
     files.remove(paths.UNDO_LOG)

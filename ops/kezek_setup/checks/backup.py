@@ -70,7 +70,7 @@ def check_backup(machine: Machine) -> Finding:
                                 ["After a takeover, wait five minutes. Otherwise: sudo kezek-setup invite backup"],
                                 CHORE_GRACE_S)])
     if not backups:
-        return verdict([Problem(NO_SECRETS, "no backup has the pseudonym keys and families' addresses, so they are "
+        return verdict([Problem(NO_SECRETS, "no backup has the pseudonym keys and families' addresses, so the town is "
                                 "lost with this machine", ["sudo kezek-setup invite backup"], CHORE_GRACE_S)])
     lost = {peer.machine_id for peer in machine.others if peer.is_lost}
     problems = [stalled(problem, [] if guest.machine_id in lost else [f"On {report.address}: sudo kezek-setup check"],

@@ -60,7 +60,8 @@ def check_certificate(machine: Machine) -> Finding:
         return ELSEWHERE
     problems, unrenewed, advice = [], "nothing renews the certificate", how_to_renew(machine, site)
     if answers and "certificate" not in answers and not site.proxy and not site.uses_certbot:
-        advice = [f"Once {answers['domain']} leads to this machine: sudo kezek-setup town"]
+        names = " and ".join(web.Site.chosen(answers).names)
+        advice = [f"Once the DNS record of {names} leads to this machine: sudo kezek-setup town"]
         problems.append(Problem(unrenewed, "certbot has no certificate yet, so none will be renewed", advice,
                                 CHORE_GRACE_S))
     elif site.uses_certbot and not system.is_active("certbot.timer"):

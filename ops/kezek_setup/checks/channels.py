@@ -97,7 +97,7 @@ def check_mail(machine: Machine) -> Finding:
     if refusal := refusal_of(machine, server, mail.OUTSIDE_RECIPIENT):
         advice = (CHANGE_SERVER if machine.state.answers else
                   f"edit {paths.NOTIFIER_CONFIG}, then: sudo systemctl restart {portal.NOTIFIER}")
-        return verdict([failure_of("mail", refusal, f"Check that server. To use another one: {advice}")])
+        return verdict([failure_of("mail", refusal, f"Check that server. For a new login or server: {advice}")])
     text = f"{server.url} accepts outside recipients from {server.sender}"
     if not metrics.get("kezek_notifier_sending"):
         return unknown(f"{text}, but the notifier is not known to be sending")

@@ -3,12 +3,14 @@
 import argparse
 import contextlib
 import dataclasses
+import re
 from collections.abc import Callable, Iterator
 
 from kezek_setup.backup import links
-from kezek_setup.base import network, paths, system, transaction
+from kezek_setup.base import paths, system, transaction
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure, say
+from kezek_setup.checks import outbound
 from kezek_setup.commands import questions
 from kezek_setup.parts import certbot, cluster, domains, mail, portal, web
 
@@ -21,8 +23,8 @@ def plan(state: State, answers: questions.Answers, dropped: list[str]) -> list[s
     current = web.Site.chosen(state.answers)
     if answers["domain"] in dropped:
         raise questions.Invalid(f"--drop-domain: {answers['domain']} is the portal's name; give another with --domain")
-    for name in sorted(set(dropped) - set(current.names)):
-        say(f"{name} is not a name of this portal, which has: {', '.join(current.names)}.")
+    if unknown := set(dropped) - {*current.names, *web.Site.installed().names}:
+        raise Failure(f"{min(unknown)} is already dropped, or mistyped. The portal has: {', '.join(current.names)}")
     answers["former_domains"] = " ".join(domains.former_names(current, web.Site.chosen(answers), dropped))
     noticed: list[str] = []
     if (wanted := web.Site.chosen(answers)) != current:
@@ -34,12 +36,24 @@ def plan(state: State, answers: questions.Answers, dropped: list[str]) -> list[s
 
 
 def require_proxy(answers: questions.Answers) -> None:
+    """A proxy that forbids the destination or inspects TLS is accepted, and `check` says what it must allow."""
     url = answers.get("outbound_proxy", questions.NONE)
-    address = url.removeprefix("http://").rpartition("@")[2]
-    if url not in (questions.NONE, portal.outbound_proxy()) \
-            and not network.accepts_connections(network.host_of(address), int(address.rpartition(":")[2])):
-        raise Failure(f"the proxy {address} accepts no connection from this machine, so nothing was changed. Correct "
+    if url in (questions.NONE, portal.outbound_proxy()):
+        return
+    destination = outbound.Destination("", portal.PUSH_SERVICES.partition(",")[0], outbound.HTTPS_PORT, url)
+    if (reason := outbound.probe(destination)) and not re.search("failed: 403|certificate is refused", reason):
+        raise Failure(f"cannot reach {destination} {destination.route}: {reason}\nNothing was changed. Correct "
                       "--outbound-proxy")
+
+
+def describe(answers: questions.Answers, earlier: questions.Answers, server: mail.MailServer | None) -> str:
+    """Names the settings that differ, without their passwords."""
+    changed = [f"--{name.replace('_', '-')} {re.sub('//.*@', '//', answers[name])}" for name in questions.PARSERS
+               if name in answers and answers[name] != earlier.get(name)]
+    if server and server.login and not (paths.MAIL_LOGIN.exists()
+                                        and paths.MAIL_LOGIN.read_bytes() == f"{server.login}\n".encode()):
+        changed.append("the mail login")
+    return f"Applying {', '.join(changed)}" if changed else "Checking the services"
 
 
 def wanted_territory(current: cluster.Row, arguments: argparse.Namespace) -> cluster.Row:

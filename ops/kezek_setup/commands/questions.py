@@ -90,9 +90,17 @@ def parse_outbound_proxy(text: str) -> str:
     match = re.fullmatch(rf"(?:http://)?((?:[\w.~%-]+:[\w.~%-]*@)?(?:{HOST_NAME}|\[[0-9a-f:]+\]):([0-9]{{1,5}}))/?",
                          text, re.ASCII | re.IGNORECASE)
     if text != NONE and (match is None or not 0 < int(match[2]) < 65536 or len(text) > PROXY_SIZE_MAX):
-        raise Invalid(f"the proxy must be http://HOST:PORT or http://NAME:PASSWORD@HOST:PORT, with at most "
-                      f"{PROXY_SIZE_MAX} characters, or none. Percent-encode punctuation in the login, as %40 for @")
+        raise Invalid(f"the proxy must be http://HOST:PORT or http://NAME@HOST:PORT, with at most "
+                      f"{PROXY_SIZE_MAX} characters, or none. Percent-encode punctuation in the name, as %40 for @")
     return f"http://{match[1]}" if match else NONE
+
+
+def with_password(url: str) -> str:
+    """Asks for the password of a URL that names only a user, because sudo logs the command line."""
+    if (match := re.fullmatch(r"((?:http://)?[^:@/]+)(@[^@]+)", url)) is None:
+        return url
+    password = getpass.getpass("Password for the proxy: ") if sys.stdin.isatty() else input()
+    return f"{match[1]}:{urllib.parse.quote(password, safe='')}{match[2]}"
 
 
 def parse_limit(text: str) -> str:
@@ -223,8 +231,8 @@ def given_mail_server(answers: Answers, must_test: bool) -> mail.MailServer | No
         if must_test or current is None:
             server.probe()
     except Failure as error:
-        raise Failure(f"{error}\nCorrect --mail-server, --mail-login or --mail-from. To add e-mail later, use "
-                      "--mail-server none") from error
+        later = "" if current else ". To add e-mail later, use --mail-server none"
+        raise Failure(f"{error}\nCorrect --mail-server, --mail-login or --mail-from{later}") from error
     return server
 
 

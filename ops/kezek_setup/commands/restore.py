@@ -182,8 +182,8 @@ def rejoin_cluster(state: State, backup: Secrets, cluster_file: str, address: st
             node.join(operator, lost_id)
 
 
-def conclude(state: State, administrator: cluster.Cluster, backup: Secrets, domain: str, address: str) -> None:
-    say(f"\nThe town is restored. The DNS record of {domain} must lead to this machine.\n"
+def conclude(state: State, administrator: cluster.Cluster, backup: Secrets, site: web.Site, address: str) -> None:
+    say(f"\nThe town is restored. The DNS record of {' and '.join(site.names)} must lead to this machine.\n"
         "Staff's browsers and families' receipts keep working.")
     first_machine.advise_on_nodes(administrator)
     has_linked_backup = any(guest.kind == "backup" and (guest.link_secret or links.latest_report(guest))
@@ -260,6 +260,6 @@ def run(arguments: argparse.Namespace) -> int:
             rejoin_cluster(state, backup, cluster_file, address, arguments.abandon)
         is_newest = bool(backup.description) and arguments.date is None and not arguments.abandon
         with first_machine.assuming_duties(state, backup, answers, server, is_newest) as administrator:
-            conclude(state, administrator, backup, answers["domain"], address)
+            conclude(state, administrator, backup, web.Site.chosen(answers), address)
         source.discard_download()
     return 0

@@ -62,7 +62,7 @@ def remove(address: str, is_confirmed: bool) -> None:
                       "keys`, and use `sudo kezek member remove` and `sudo kezek actor revoke`")
     [leaving] = found
     if leaving == town.first:
-        raise Failure(f"{address} is this machine; run `sudo kezek-setup retire` without an address")
+        raise Failure(f"{address} is this machine, the town's first. Give the address of the one that leaves")
     with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:
         consent.require(list(consequences(leaving, town, administrator.rows("member", "list"))), is_confirmed)
         with locked() as state:

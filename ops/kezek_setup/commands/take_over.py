@@ -84,7 +84,8 @@ def claim(state: State, town: first_machine.Secrets, abandoned: str | None) -> N
 def conclude(state: State, town: first_machine.Secrets, administrator: cluster.Cluster) -> None:
     say("\nThis machine is now the town's first machine. The backup and the other machines follow it within a few\n"
         "minutes, if they can reach it on port 7005.\n")
-    place = "your proxy" if "proxy" in state.answers else f"the DNS record of {state.answers['domain']}"
+    site = web.Site.chosen(state.answers)
+    place = "your proxy" if site.proxy else f"the DNS record of {' and '.join(site.names)}"
     say(f"Remove the lost machine ({town.description['address']}) from {place}, and add this one if it is missing.")
     if (server := mail.MailServer.of_notifier()) is not None and server.is_local:
         say("The mail server ran on the lost machine. Install one here, or: sudo kezek-setup town --mail-server HOST")

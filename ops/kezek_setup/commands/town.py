@@ -31,7 +31,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add("--drop-domain", metavar="NAME", action="append", default=[], help="Stop serving this former domain name.")
     add("--mail-per-minute", metavar="N", help="Largest number of e-mails to families in a minute, or none.")
     add("--mail-per-day", metavar="N", help="Largest number of e-mails to families in 24 hours, or none.")
-    add("--outbound-proxy", metavar="URL", help="HTTP proxy for push services, witnesses and certbot, or none.")
+    add("--outbound-proxy", metavar="URL", help="HTTP proxy for push services, witnesses and certbot, or none. With "
+                                                "http://NAME@HOST:PORT, the password is asked for.")
     consent.add_option(parser)
 
 
@@ -39,7 +40,7 @@ def require_room(state: State) -> None:
     """Fails, before anything is changed, if this machine has data or configuration from elsewhere."""
     state.require_finished()
     if state.cluster_ids and not state.answers:
-        raise Failure("this machine has already joined a town. `sudo kezek-setup check` shows its state")
+        raise Failure("this machine has already joined a town. Change its settings on the town's first machine")
     state.refuse_foreign(paths.NODE_CONFIG, paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG, paths.NGINX_SITE)
     if not state.cluster_ids:
         state.refuse_foreign(paths.CLUSTER_FILE, paths.PSEUDONYM_KEYS, paths.BACKUP_LEDGER,
@@ -214,7 +215,7 @@ def alter(arguments: argparse.Namespace, earlier: State) -> None:
             recovery.ensure(state, administrator, current["domain"])
             portal.grant_rights(administrator)
             guests.settle(state)
-            say("Applying the settings. Each service whose configuration changes is restarted.")
+            say(change.describe(answers, current, server))
             with change.transacting(state, answers["domain"]) as site:
                 remember(state, answers)
                 is_published = change.apply(state, site, server)
@@ -231,6 +232,8 @@ def run(arguments: argparse.Namespace) -> int:
     if abs(arguments.utc_offset_minutes or 0) > 840:
         raise questions.Invalid("--utc-offset-minutes must be between -840 and 840, not "
                                 f"{arguments.utc_offset_minutes}")
+    if arguments.outbound_proxy is not None:
+        arguments.outbound_proxy = questions.with_password(arguments.outbound_proxy)
     questions.given(arguments, {})
     with locked() as earlier:  # This also undoes an interrupted change.
         require_room(earlier)

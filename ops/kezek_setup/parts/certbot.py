@@ -52,8 +52,8 @@ def request(state: State, names: tuple[str, ...]) -> None:
     advice = (f"The DNS record of {' and '.join(failed)} must have this machine's public address and none of a lost "
               "machine, and port 80 must be open to the internet" if details else
               "This machine must reach the certificate authority, directly or with --outbound-proxy URL")
-    advice += "".join(f". To give up the former name, add --drop-domain {name}"
-                      for name in names[1:] if details and name in failed)
+    if names[0] not in failed:
+        advice += f". If you have given that name up, run `sudo kezek-setup town` with --drop-domain {failed[0]}"
     raise Failure(f"certbot got no certificate for {' and '.join(names)}:"
                   f"{system.last_lines(details or output.split('Ask for help')[0])}\n{advice}")
 

@@ -57,7 +57,7 @@ def consequences(current: web.Site, wanted: web.Site) -> Iterator[str]:
                "family enters the code from its receipt there once, and staff who use it register their devices again.")
     for name in current.names:
         if name not in wanted.names:
-            yield (f"{name} will no longer be served{', and has no DNS record' if network.has_no_record(name) else ''}. "
+            yield (f"{name} will no longer be served{' (no DNS record)' if network.has_no_record(name) else ''}. "
                    "Printed QR codes and earlier links with that name will not open, and staff devices that were "
                    "registered there lose their access.")
         elif wanted.certificate and not wanted.is_requested and not covers(wanted.certificate, name):

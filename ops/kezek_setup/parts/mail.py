@@ -129,6 +129,8 @@ class MailServer:
 def read_login(path: Path) -> str:
     """Returns the first line that is not blank, as client/notifier/channels/mail_login.c does."""
     login = path.read_text(encoding="utf-8-sig", errors="replace").lstrip(" \t\n").partition("\n")[0]
+    if "\0" in login or "\ufffd" in login:
+        raise Failure(f"{path} is not in UTF-8; save it again in that encoding")
     if ":" not in login[1:]:
         raise Failure(f"{path}: the first line must be NAME:PASSWORD")
     return login

@@ -5,7 +5,7 @@ import shutil
 from dataclasses import dataclass
 from pathlib import Path
 
-from kezek_setup.base import paths, system
+from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.system import Failure, say
 
 APT = ("apt-get", "--yes", "--quiet", "--no-remove", "--no-install-recommends", "--allow-downgrades",
@@ -72,6 +72,11 @@ def check_configuration(root: Path, version: str) -> None:
                                                        "--config", path)).returncode != 0:
             raise Failure(f"version {version} does not accept {path}:{system.complaint(result)}\nCorrect the file, or "
                           "comment out an option that this version does not know, and run this command again")
+    for name, address in files.read_options(paths.NODE_CONFIG).items():
+        host = network.host_of(address)
+        if name in ("client", "peer", "admin") and not network.is_name(host) and not network.is_own(host):
+            raise Failure(f"{paths.NODE_CONFIG} has `{name} = {address}`, which is not an address of this machine, so "
+                          "the node would not start. Correct the file, or run `sudo kezek-setup move`")
 
 
 def install(directory: Path) -> None:

@@ -12,7 +12,7 @@ from kezek_setup.base import files, network, paths, system, transaction
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure
 from kezek_setup.commands import change, consent, invite_administrator, move, questions
-from kezek_setup.parts import addresses, erasure, mail, portal, web
+from kezek_setup.parts import addresses, erasure, mail, package, portal, web
 
 SERVER = mail.MailServer("smtp://mail.kz", "kezek@a.kz", "name:old")
 
@@ -129,6 +129,7 @@ class Settings(Town):
     def test_an_impossible_domain_is_refused(self):
         self.assertRaisesRegex(Failure, "no DNS record", self.plan, ["a.kz"], domain="b.kz")
         self.assertRaisesRegex(Failure, "is the portal's name", self.plan, [], ["a.kz"])
+        self.assertRaisesRegex(Failure, "mistyped", self.plan, [], ["c.kz"])
         self.create(paths.NGINX_SITE, "edited")
         self.assertRaisesRegex(Failure, "you have edited", self.plan, ["b.kz"], domain="b.kz")
 
@@ -140,6 +141,16 @@ class Settings(Town):
         own = {"certificate": pem, "certificate_key": f"{pem}.key"}
         self.assertRaisesRegex(Failure, "not valid for b.kz", self.plan, [], domain="b.kz", **own)
         self.assertIn("not valid for a.kz", self.plan([], domain="q.b.kz", **own)[1])
+
+    def test_a_node_is_not_restarted_onto_an_address_that_the_machine_lacks(self):
+        self.create(paths.NODE_CONFIG, "peer = 127.0.0.1:7002\nclient = 10.0.0.33:7001\n")
+        self.patch(network, "is_own", network.is_loopback)
+        self.assertRaisesRegex(Failure, "client = 10.0.0.33", package.check_configuration, self.root, "1")
+
+    def test_a_login_file_in_another_encoding_is_named(self):
+        for encoding in "utf-16", "cp1251":
+            path = self.create(self.root / "login.txt", "name:пароль".encode(encoding))
+            self.assertRaisesRegex(Failure, "login.txt is not in UTF-8", mail.read_login, path)
 
     def test_wrong_values_are_refused(self):
         for parse, typed in (*((questions.parse_outbound_proxy, text) for text in (
