@@ -86,8 +86,9 @@ def has_no_record(name: str) -> bool:
     return False
 
 
-def is_name(host: str) -> bool:
-    return ":" not in host and not host.replace(".", "").isdecimal()
+def is_foreign_address(host: str) -> bool:
+    """Returns true for an IP address that this machine lacks. A node with a host name listens on all addresses."""
+    return (":" in host or host.replace(".", "").isdecimal()) and not is_own(host)
 
 
 def accepts_connections(host: str, port: int) -> bool:

@@ -91,7 +91,7 @@ def check_services(machine: Machine) -> Finding:
         command = machine.state.unfinished.get("command", "restore")
         return blocked(Problem(here(f"a {command} has not finished"), f"a {command} has not finished",
                                [f"Run the same `sudo kezek-setup {command}` again."], SLOW_GRACE_S))
-    if node.own_host() and not network.is_own(node.own_host()):
+    if network.is_foreign_address(node.own_host()):
         return blocked(failure_of(node.UNIT, f"this machine no longer has the node's address, {node.own_host()}",
                                   ["If its new address is to stay: sudo kezek-setup move"]))
     units = expected_units(machine)

@@ -51,11 +51,8 @@ def parse(words: list[str]) -> Moves:
 
 def detect(state: State) -> Moves:
     old = node.own_host() or (state.address if roster.is_first(state) else "")
-    if not old or network.is_own(old):
+    if not network.is_foreign_address(old):
         return {}
-    if network.is_name(old):
-        raise Failure(f"{old} does not lead to this machine. Correct its DNS record or /etc/hosts, and run `sudo "
-                      f"systemctl restart {node.UNIT}`. To give up that name, run `sudo kezek-setup move {old}=NEW`")
     try:
         return {old: network.own_address(None)}
     except Failure as error:
@@ -74,7 +71,7 @@ def validate(state: State, moves: Moves) -> Moves:
             raise Failure(f"{old} is not an address of this town, which has {', '.join(sorted(known))}")
         if old in nodes and new in {moves.get(other, other) for other in nodes - {old}}:
             raise Failure(f"{new} is the address of another node")
-        if old == node.own_host() and not network.is_own(new):
+        if old == node.own_host() and network.is_foreign_address(new):
             raise Failure(f"this machine does not have the address {new}; configure its network first")
         if not peers.responds(new, node.CLIENT_PORT) and old in nodes:
             raise Failure(f"no machine responds at {new}. Check the address, and allow port {node.CLIENT_PORT} there")
@@ -84,7 +81,7 @@ def validate(state: State, moves: Moves) -> Moves:
 def announce(moves: Moves, is_confirmed: bool) -> None:
     """Asks only if a node that works would be restarted."""
     consequences = [f"The machine at {old} is reached at {new} from now on." for old, new in moves.items()]
-    if node.own_host() in moves and network.is_own(node.own_host()) and node.is_ready():
+    if node.own_host() in moves and not network.is_foreign_address(node.own_host()) and node.is_ready():
         consent.require([*consequences, "This machine's node restarts, and is missing until the ledger has its new "
                          "address. Unless the other voters have a quorum, nobody can apply meanwhile."], is_confirmed)
     else:

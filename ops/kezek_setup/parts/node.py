@@ -58,7 +58,7 @@ def is_ready() -> bool:
 
 def start() -> str:
     """Starts the node and waits until its cluster accepts writes. Returns the node's client address."""
-    if not network.is_own(own_host()) and not system.is_active(UNIT):
+    if network.is_foreign_address(own_host()):
         raise Failure(f"this machine no longer has the address {own_host()}; run `sudo kezek-setup move` first")
     system.start_service(UNIT)
     options = files.read_options(paths.NODE_CONFIG)

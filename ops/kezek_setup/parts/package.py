@@ -73,8 +73,7 @@ def check_configuration(root: Path, version: str) -> None:
             raise Failure(f"version {version} does not accept {path}:{system.complaint(result)}\nCorrect the file, or "
                           "comment out an option that this version does not know, and run this command again")
     for name, address in files.read_options(paths.NODE_CONFIG).items():
-        host = network.host_of(address)
-        if name in ("client", "peer", "admin") and not network.is_name(host) and not network.is_own(host):
+        if name in ("client", "peer", "admin") and network.is_foreign_address(network.host_of(address)):
             raise Failure(f"{paths.NODE_CONFIG} has `{name} = {address}`, which is not an address of this machine, so "
                           "the node would not start. Correct the file, or run `sudo kezek-setup move`")
 

@@ -12,12 +12,14 @@ import portal
 
 SAMPLE = pathlib.Path(__file__).resolve().parents[3] / "ops/systemd/gateway.conf.example"
 MESSAGES = SAMPLE.with_name("messages.conf.example")
-ELSEWHERE = {"endpoints", "config", "check-config", "help", "version", "demo", "demo-key", "demo-clock-file", "push-test"}
+ELSEWHERE = {"endpoints", "config", "check-config", "help", "version", "demo", "demo-key", "demo-clock-file", "push-test",
+             "downgrade-store", "erase-contacts"}
 
 
 class Sample(unittest.TestCase):
     def test_it_has_every_option(self):
         said = subprocess.run([portal.GATEWAY, "--help"], check=True, capture_output=True, text=True).stdout
+        said = said.partition("options of mail:")[0]
         for sample, part in (SAMPLE, said.split("options of keys:")[0]), (MESSAGES, said.split("options of messages:")[1]):
             options = set(re.findall(r"^  --([a-z-]+) ", part, re.MULTILINE)) - ELSEWHERE
             keys = re.findall(r"^(?:# )?([a-z-]+) = ", sample.read_text(), re.MULTILINE)

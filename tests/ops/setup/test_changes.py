@@ -143,7 +143,7 @@ class Settings(Town):
         self.assertIn("not valid for a.kz", self.plan([], domain="q.b.kz", **own)[1])
 
     def test_a_node_is_not_restarted_onto_an_address_that_the_machine_lacks(self):
-        self.create(paths.NODE_CONFIG, "peer = 127.0.0.1:7002\nclient = 10.0.0.33:7001\n")
+        self.create(paths.NODE_CONFIG, "peer = router.kz:7002\nclient = 10.0.0.33:7001\n")
         self.patch(network, "is_own", network.is_loopback)
         self.assertRaisesRegex(Failure, "client = 10.0.0.33", package.check_configuration, self.root, "1")
 
