@@ -94,7 +94,7 @@ test("the task list follows the town, claims nothing that it could not read, and
     assert.match(await firstHeading(), /^The first day/);
     assert.match(await statuses(), /^Done, To do, To do, .*, Add kindergartens first, Optional, Add kindergartens first$/);
     await follow(page.getByRole("link", { name: "Invite the heads" }));
-    Object.assign(answers, office(administrator), { "territories/1/calendar": { ...CALENDAR, days_off: ["2026-12-16", "2027-01-01"] } });
+    Object.assign(answers, office(administrator), { "territories/1/calendar": { ...CALENDAR, days_off: ["2026-12-16", "2027-01-01", "2027-01-04", "2027-01-07"] } });
     await follow(page.locator(".home"));
     await page.getByText("Loading").waitFor({ state: "detached" });
     assert.deepEqual([await firstHeading(), await statuses()], ["Daily work", ""]);
