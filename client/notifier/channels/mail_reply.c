@@ -29,6 +29,9 @@ static const char *const other_causes[] = {
 static const char *const day_phrases[] = {"daily",    "per day", " a day",
                                           "24 hours", "5.4.5",   "submissionquota"};
 static const char *const limit_phrases[] = {"limit", "quota", "too many"};
+/* Phrases about the recipient's domain. */
+static const char *const destination_phrases[] = {"destination", "recipient domain",
+                                                  "to this domain", "to domain"};
 /* Phrases about one recipient. The last ones introduce a quotation of the recipient's server. */
 static const char *const recipient_phrases[] = {
     "the recipient",   "this recipient", "receiv",  "greylist",           "mailbox full",
@@ -140,7 +143,10 @@ enum kz_delivery_fault kz_mail_reply_fault(const struct kz_mail_reply *reply,
         strncmp(subject, ".1.2 ", 5) == 0 ||
         (strncmp(subject, ".2.", 3) == 0 && strcasestr(text, "submission") == NULL))
         return KZ_FAULT_RECIPIENT;
-    return is_daily_limit ? KZ_FAULT_DAILY_LIMIT : KZ_FAULT_UNCLEAR;
+    /* A limit on the mail to one domain must not block the mail to all others. */
+    bool names_destination = strcmp(text, redacted) != 0 ||
+                             contains_any(text, destination_phrases, COUNT(destination_phrases));
+    return is_daily_limit && !names_destination ? KZ_FAULT_DAILY_LIMIT : KZ_FAULT_UNCLEAR;
 }
 
 void kz_mail_reply_redact(const struct kz_mail_reply *reply, const char *to,

@@ -85,6 +85,10 @@ static void a_recipient_cannot_pass_for_the_providers_daily_limit(void **state)
         {KZ_MAIL_RECIPIENT, KZ_FAULT_UNCLEAR, "550 No route to daily.quota at daily-limit.kz"},
         {KZ_MAIL_RECIPIENT, KZ_FAULT_RECIPIENT, "552 5.2.2 Over its daily quota"},
         {KZ_MAIL_RECIPIENT, KZ_FAULT_RECIPIENT, "450 4.1.1 host said: daily limit"},
+        {KZ_MAIL_RECIPIENT, KZ_FAULT_UNCLEAR, "451 4.7.1 Daily limit for this destination"},
+        {KZ_MAIL_RECIPIENT, KZ_FAULT_UNCLEAR, "451 Too many messages per day to daily-limit.kz"},
+        {KZ_MAIL_RECIPIENT, KZ_FAULT_DAILY_LIMIT,
+         "450 4.7.1 <daily.quota@daily-limit.kz>: Recipient address rejected: daily quota"},
     };
     (void)state;
 
