@@ -4,7 +4,7 @@
 #ifndef KZ_NOTIFIER_CHANGE_FEED_H
 #define KZ_NOTIFIER_CHANGE_FEED_H
 
-#include "client/notifier/dispatcher.h"
+#include "client/notifier/dispatch/dispatcher.h"
 #include "client/replay/mirror/mirror.h"
 
 struct kz_change_feed;

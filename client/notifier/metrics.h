@@ -5,7 +5,7 @@
 #define KZ_NOTIFIER_METRICS_H
 
 #include "client/gateway/ipc/server.h"
-#include "client/notifier/dispatcher.h"
+#include "client/notifier/dispatch/dispatcher.h"
 
 /* Writes a JSON object with these members to OUT:
  *

@@ -98,7 +98,7 @@ FLOORS = {
     "client/gateway/api": ["services", "state", "call", "operations", "handlers", "routes", "router"],
     "client/gateway/views": ["base", "territories", "queues", "applications", "kindergartens", "staff"],
     "client/notifier": ["content", "store", "channels", "mail_command", "pacing", "push_key_check", "subscription_check",
-                        "dispatcher", "territory_pass", "change_feed", "metrics", "contacts", "requests", "process"],
+                        "dispatch", "territory_pass", "change_feed", "metrics", "contacts", "requests", "process"],
     "node/shell": ["base", "options", "disk", "state_images", "sockets", "admin", "signature_pool", "loop", "main"],
 }
 

@@ -5,7 +5,7 @@
 #define KZ_NOTIFIER_REQUESTS_REQUEST_H
 
 #include "client/gateway/views/view.h"
-#include "client/notifier/dispatcher.h"
+#include "client/notifier/dispatch/dispatcher.h"
 
 struct kz_database;
 struct kz_push;

@@ -6,9 +6,10 @@ foreach(name store store_damage store_faults)
     kz_test(test_notifier_${name} test_${name}.c store_fixture.c faulty_disk.c LINKS kz_notifier)
 endforeach()
 kz_long_only(test_notifier_store_faults)
-foreach(name dispatcher transitions)
-    kz_test(test_notifier_${name} test_${name}.c LINKS kz_notifier kz_rules_check)
+foreach(name deadline_news dispatcher section_news)
+    kz_test(test_notifier_${name} test_${name}.c dispatcher_fixture.c LINKS kz_notifier kz_rules_check)
 endforeach()
+kz_test(test_notifier_transitions test_transitions.c LINKS kz_notifier kz_rules_check)
 target_compile_definitions(test_notifier_channels PRIVATE
     EXAMPLE_PATH="${PROJECT_SOURCE_DIR}/ops/systemd/messages.conf.example")
 target_compile_definitions(test_notifier_transitions PRIVATE

@@ -6,15 +6,15 @@
  * 1. A subscription has at most one job, and so at most one message in flight.
  * 2. A notification stays due until its channel accepts it or says that the address does not exist.
  *    That outcome is recorded before the next message is sent to the same subscription, so a
- * message is sent twice only if the process exits, or the connection breaks, before the outcome is
- * known.
+ *    message is sent twice only if the process exits, or the connection breaks, before the outcome
+ *    is known.
  * 3. The text is written at each attempt, from the current state. A retry is never out of date.
  * 4. Each service has its own outbox, so a slow or paused service delays no other.
  * 5. Nothing is sent while `current_state` returns NULL, or at night.
  * 6. Nothing is sent about an application that staff ended quietly (store/decisions.h).
  */
-#ifndef KZ_NOTIFIER_DISPATCHER_H
-#define KZ_NOTIFIER_DISPATCHER_H
+#ifndef KZ_NOTIFIER_DISPATCH_DISPATCHER_H
+#define KZ_NOTIFIER_DISPATCH_DISPATCHER_H
 
 #include "client/gateway/details/directory.h"
 #include "client/notifier/pacing/outbox.h"
