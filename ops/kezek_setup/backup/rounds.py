@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 from kezek_setup.backup import links, rehearsal_record, store
 from kezek_setup.base.state import State
-from kezek_setup.base.system import Failure
+from kezek_setup.base.system import Failure, say
 from kezek_setup.parts import addresses, cluster, guests, succession, web
 
 STEPS: dict[str, Callable[[State], None]] = {
@@ -31,3 +31,9 @@ def run(state: State) -> dict[str, str]:
         except (Failure, OSError) as error:
             problems[name] = str(error)
     return problems
+
+
+def run_and_report(state: State) -> None:
+    """Ends a command whose own change is complete, so a step that fails is only a warning."""
+    for name, cause in run(state).items():
+        say(f"\nWarning ({name}): {cause}\nThis is tried again each minute. See `sudo kezek-setup check`.\n")

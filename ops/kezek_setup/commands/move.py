@@ -137,13 +137,13 @@ def run(arguments: argparse.Namespace) -> int:
         wait_for_node()
         try:
             addresses.finish(state)
-        except Failure as error:
+        except addresses.Waiting as error:
             advise(state, moves, str(error))
             return 0
         if paths.NODE_CONFIG.exists():
             node.start()
         if paths.GATEWAY_CONFIG.exists():
             portal.start(state)
-        rounds.run(state)
+        rounds.run_and_report(state)
         advise(state, moves, "")
     return 0

@@ -70,7 +70,7 @@ def remove(address: str, is_confirmed: bool) -> None:
                 administrator.run("member", "remove", str(leaving.node_id), "--timeout", "90")
             for guest in [one for one in state.guests if one.machine_id and one.machine_id == leaving.machine_id]:
                 guests.dismiss(state, administrator, guest)
-            rounds.run(state)
+            rounds.run_and_report(state)
     say(f"\n{address} has left the town. Unless it is lost, erase its data and keys there:\n\n"
         "  sudo kezek-setup retire")
 

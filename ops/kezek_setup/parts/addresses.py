@@ -10,10 +10,14 @@ import re
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import cluster, node, portal
+from kezek_setup.parts import cluster, node, portal, roster
 
 Moves = dict[str, str]
 """The new host for each old one."""
+
+
+class Waiting(Failure):
+    """The move needs only other machines, so the upkeep can finish it."""
 
 
 def pending() -> Moves:
@@ -90,19 +94,23 @@ def finish(state: State) -> None:
     if not (moves := pending()):
         return
     configure(state, moves)
-    reason, nodes = cluster.NO_KEY, substitute(paths.CLUSTER_FILE.read_text(), moves)
+    nodes = substitute(paths.CLUSTER_FILE.read_text(), moves)
+    failure = Failure("the cluster refuses this machine's key, so the move cannot finish. Follow the advice of "
+                      "`sudo kezek-setup check` on the keys, or retire this machine and let it join again")
     for path in cluster.reading_keys(None):
         with cluster.connect(cluster.Key.read(path), cluster_file=nodes, is_fixed=True) as client:
             exit_code = system.attempt(*client.command, "member", "list", "--timeout", "5").returncode
             if exit_code == cluster.EXIT_NOT_ALLOWED:
                 continue
             if exit_code != 0:
-                raise Failure("the nodes have no quorum at their new addresses")
-            if not (reason := "; ".join(record(client, moves))):
+                raise Waiting("the nodes have no quorum at their new addresses")
+            if not (remaining := record(client, moves)):
                 files.write(paths.CLUSTER_FILE, client.run("cluster", "describe").encode(), 0o644)
                 break
-    if reason:
-        raise Failure(reason)
+            if path == paths.MACHINE_KEY or not roster.is_first(state):  # The first machine cannot wait for itself.
+                failure = Waiting("; ".join(remaining))
+    else:
+        raise failure
     if set(map(network.host_of, cluster.listed_nodes().values())) <= set(moves.values()):
         # The mirrors know no node that could tell them the new addresses.
         system.run("systemctl", "try-restart", portal.NOTIFIER, portal.GATEWAY, "kezek-backup")

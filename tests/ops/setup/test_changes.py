@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Changes of a running town: the undo log, the question, domains, addresses and the erasure of a machine."""
 import argparse
+import json
 import os
 import subprocess
 import sys
@@ -8,11 +9,12 @@ import unittest
 from unittest import mock
 
 import sandbox
+from kezek_setup.backup import rounds
 from kezek_setup.base import files, network, paths, system, transaction
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure
 from kezek_setup.commands import change, consent, invite_administrator, move, questions
-from kezek_setup.parts import addresses, erasure, mail, package, portal, web
+from kezek_setup.parts import addresses, cluster, erasure, mail, package, portal, web
 
 SERVER = mail.MailServer("smtp://mail.kz", "kezek@a.kz", "name:old")
 
@@ -182,6 +184,39 @@ class Addresses(unittest.TestCase):
         listed = self.text.replace("join = yes\n", "[cluster]\n1 = 10.0.1.1:7002\n2 = 10.0.0.2:7002\n")
         for text in self.text, listed:
             self.assertEqual(addresses.node_configuration(text, moves, self.nodes, False), listed)
+
+
+class Moves(Town):
+    def move(self, *exit_codes, members=()):
+        """Moves another machine. The nodes answer this machine's keys with EXIT_CODES, and accept any further ones."""
+        self.state.cluster_ids = ["1"]
+        self.state.save()
+        described = json.dumps({"nodes": [{"id": 2, "client": "10.0.0.2:7001"}]})
+        self.create(paths.CLUSTER_FILE, described)
+        for path in paths.MACHINE_KEY, paths.GATEWAY_KEY:
+            cluster.ensure_key(path)
+        codes = iter(exit_codes)
+        self.commands.side_effect = lambda *words, **_: subprocess.CompletedProcess(
+            words, next(codes, 0) if "--timeout" in words else 0,
+            (described if "describe" in words else json.dumps(members)).encode())
+        self.patch(cluster, "personal_key_path", lambda: self.root / "none")
+        self.patch(network, "accepts_connections", lambda *_: False)
+        self.patch(move, "validate", lambda state, moves: moves)
+        self.patch(portal, "start", mock.Mock())
+        self.assertEqual(move.run(argparse.Namespace(moves=["10.0.0.2=10.0.1.2"], yes=True)), 0)
+        return self.output.getvalue()
+
+    def test_a_move_waits_for_other_machines_but_fails_with_a_revoked_key(self):
+        members, refused = [{"id": 2, "client": "10.0.0.2:7001", "peer": "10.0.0.2:7002"}], cluster.EXIT_NOT_ALLOWED
+        self.assertIn("by itself. So far, the nodes have no quorum", self.move(1))
+        self.assertIn("by itself. So far, node 2 does not answer", self.move(members=members))
+        for codes in [refused], [refused, refused]:
+            self.assertRaisesRegex(Failure, "cannot finish", self.move, *codes, members=members)
+
+    def test_a_duty_that_fails_after_a_move_is_reported(self):
+        self.patch(rounds, "STEPS", {"portal": mock.Mock(side_effect=Failure("nginx is broken"))})
+        self.assertIn("nginx is broken", self.move())
+        self.assertEqual(addresses.pending(), {})
 
 
 class Erasure(Town):
