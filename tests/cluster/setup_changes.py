@@ -52,6 +52,17 @@ def use_a_proxy(admin: Administrator, visitors: Visitors, first: Machine) -> Non
     first.run("sudo systemctl start kezek-upkeep.timer")
 
 
+def replace_revoked_keys(admin: Administrator, visitors: Visitors, first: Machine) -> None:
+    revoked = {actor["key_hash"] for actor in kezek(first, "actor list") if actor["role"] in ("portal", "auditor")}
+    for key_hash in revoked:
+        kezek(first, f"actor revoke {key_hash}")
+    output = admin.type(first, "sudo kezek-setup town --mail-per-minute 60")
+    demand({actor["role"] for actor in kezek(first, "actor list") if actor["key_hash"] in revoked} == {"none"},
+           "a change has given a revoked key its role again")
+    demand(output.count("has no role") == 2, "the new keys are not announced")
+    visitors.subscribe(visitors.apply())
+
+
 def change_the_settings(admin: Administrator, visitors: Visitors) -> None:
     first, outside = admin.new_machine(), visitors.outside
     outside.point(DOMAIN, first.address)
@@ -61,6 +72,7 @@ def change_the_settings(admin: Administrator, visitors: Visitors) -> None:
 
     first.run("echo '# edited' | sudo tee -a /etc/kezek/messages.conf")
     fail_to_change_the_domain(admin, visitors, first)
+    replace_revoked_keys(admin, visitors, first)
     use_a_proxy(admin, visitors, first)
 
     kezek(first, "territory set 2 --name Ақсу --utc-offset-minutes 300")
@@ -79,6 +91,10 @@ def change_the_settings(admin: Administrator, visitors: Visitors) -> None:
     outside.point(DOMAIN, None)
     [drop] = re.findall(r"sudo kezek-setup town --drop-domain .*", admin.check(first)["certificate"])
     admin.mistype(first, drop, "missing: --yes", 2)
+    admin.mistype(first, f"{drop} --yes --name Ақсу", "separate commands", 2)
+    before = first.run(f"sudo ln -s /bin/false /usr/local/bin/certbot; {CONFIGURATION}")
+    admin.mistype(first, f"{drop} --yes", "is as it was")
+    demand(first.run(f"sudo rm /usr/local/bin/certbot; {CONFIGURATION}") == before, "a failed drop has left a change")
     admin.type(first, f"{drop} --yes")
     first.run("sudo certbot renew --force-renewal --no-random-sleep-on-renew", LONG_S)
     demand("certificate" not in admin.check(first), "the certificate is wrong without the former name")

@@ -107,7 +107,7 @@ def publish(state: State, earlier: web.Site) -> None:
 def apply(state: State, earlier: web.Site, server: mail.MailServer | None) -> bool:
     """Returns true if the site was published. The notifier restarts last, so it links only to a name that is served.
 
-    A name cannot be put back into a certificate, so a change that only drops names is published after its commit.
+    A name cannot be put back into a certificate, so the caller publishes a change that only drops names at its end.
     """
     wanted = web.Site.chosen(state.answers)
     portal.configure(state, wanted.domain, server, changes_domain=wanted.domain != earlier.domain)

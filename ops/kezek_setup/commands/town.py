@@ -209,19 +209,23 @@ def alter(arguments: argparse.Namespace, earlier: State) -> None:
     with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:
         for territory in administrator.rows("territory", "list")[:1]:
             noticed += change.territory_consequences(territory, change.wanted_territory(territory, arguments))
+        noticed += [f"The key of {unit} is lost or has no role. That service restarts with a new key, and a revoked "
+                    "one stays revoked." for unit in portal.unauthorized(administrator)]
         consent.require(noticed, arguments.yes or not noticed, is_released=not arguments.drop_domain)
         with locked() as state:
             require_unchanged(state, earlier)
             recovery.ensure(state, administrator, current["domain"])
-            portal.grant_rights(administrator)
+            portal.replace_unauthorized_keys(administrator)
             guests.settle(state)
             say(change.describe(answers, current, server))
             with change.transacting(state, answers["domain"]) as site:
                 remember(state, answers)
                 is_published = change.apply(state, site, server)
                 name_territory(administrator, answers, arguments)
-            concerns_site = arguments.drop_domain or options.keys() & {"domain", *questions.CERTIFICATE_OPTIONS}
-            if not is_published and (concerns_site or not options):
+                if arguments.drop_domain and not is_published:
+                    change.publish(state, site)
+                    is_published = True
+            if not is_published and (not options or options.keys() & {"domain", *questions.CERTIFICATE_OPTIONS}):
                 publish(state)
             report_on_mail(state, current, server, arguments)
             conclude(state, administrator, not state.has_administrator_browser
@@ -232,6 +236,9 @@ def run(arguments: argparse.Namespace) -> int:
     if abs(arguments.utc_offset_minutes or 0) > 840:
         raise questions.Invalid("--utc-offset-minutes must be between -840 and 840, not "
                                 f"{arguments.utc_offset_minutes}")
+    if arguments.drop_domain and (arguments.name is not None or arguments.utc_offset_minutes is not None):
+        raise questions.Invalid("neither --drop-domain nor a change of the town's name or time can be undone if the "
+                                "other fails, so give them in separate commands")
     if arguments.outbound_proxy is not None:
         arguments.outbound_proxy = questions.with_password(arguments.outbound_proxy)
     questions.given(arguments, {})

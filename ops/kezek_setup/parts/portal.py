@@ -82,10 +82,31 @@ def configure(state: State, domain: str, server: mail.MailServer | None, is_new_
         paths.MAIL_LOGIN.unlink(missing_ok=True)
 
 
+def service_keys() -> dict[str, tuple[Path, str]]:
+    """Returns the key file and the role of each service that connects to the nodes."""
+    notifier = {NOTIFIER: (paths.NOTIFIER_KEY, "auditor")} if paths.NOTIFIER_CONFIG.exists() else {}
+    return {GATEWAY: (paths.GATEWAY_KEY, "portal"), **notifier}
+
+
 def grant_rights(administrator: cluster.Cluster) -> None:
-    administrator.grant(cluster.ensure_key(paths.GATEWAY_KEY, GATEWAY).hash, "portal")
-    if paths.NOTIFIER_CONFIG.exists():
-        administrator.grant(cluster.ensure_key(paths.NOTIFIER_KEY, NOTIFIER).hash, "auditor")
+    for unit, (path, role) in service_keys().items():
+        administrator.grant(cluster.ensure_key(path, unit).hash, role)
+
+
+def unauthorized(administrator: cluster.Cluster) -> dict[str, tuple[Path, str]]:
+    """Returns those of the service keys that are missing, or lack their role."""
+    granted = {(actor["key_hash"], actor["role"]) for actor in administrator.rows("actor", "list")}
+    return {unit: (path, role) for unit, (path, role) in service_keys().items()
+            if not path.exists() or (cluster.Key.read(path).hash, role) not in granted}
+
+
+def replace_unauthorized_keys(administrator: cluster.Cluster) -> None:
+    """A revoked key may have leaked. The role is granted last, so that an interrupted replacement is repeated."""
+    for unit, (path, role) in unauthorized(administrator).items():
+        path.unlink(missing_ok=True)
+        key = cluster.ensure_key(path, unit)
+        system.run("systemctl", "try-restart", "--no-block", unit)
+        administrator.grant(key.hash, role)
 
 
 def key_hashes() -> set[str]:
