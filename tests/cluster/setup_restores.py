@@ -6,6 +6,8 @@ import re
 import shlex
 
 import cluster
+import setup_witnesses
+import stock_witness
 from attack import demand
 from machines import Machine
 from setup_actors import (DOMAIN, LONG_S, TOWN, Administrator, Child, Visitors, kezek, printed_command,
@@ -110,11 +112,16 @@ def rehearse(admin: Administrator, visitors: Visitors, first: Machine, backup: M
 
 
 def restore_to_an_entry(admin: Administrator, visitors: Visitors, first: Machine, backup: Machine) -> None:
+    """A witness, two further nodes and a further portal have seen the entries that are left out."""
+    second, third = admin.new_machine(), admin.new_machine()
+    for machine in (second, third):
+        admin.type(machine, admin.invite(first, "node"))
     kezek(first, f"actor add --role clerk --territory 1 --key-hash {STOLEN_KEY}")
     kept = visitors.apply()
     kezek(first, f"withdraw {kept.application}")
     kezek(first, f"actor revoke {STOLEN_KEY}")
     visitors.subscribe(lost := visitors.apply())
+    setup_witnesses.demand_cosigning(visitors, first, DOMAIN)
     admin.type(first, "sudo kezek-setup renew")
     recovery_file = admin.take_recovery_file(first)
     for machine in (first, backup):
@@ -124,7 +131,8 @@ def restore_to_an_entry(admin: Administrator, visitors: Visitors, first: Machine
     listed = admin.mistype(first, f"{admin.invite(backup, 'restore')} {options}", "the old one is still running")
     demand(re.search(rf"withdraw .*application {kept.application}\b", listed), "the withdrawal is not listed")
 
-    first.run("sudo systemctl disable --now kezekd")
+    for machine in (first, second, third):
+        machine.run("sudo systemctl disable --now kezekd")
     restore = f"{admin.invite(backup, 'restore')} {options}"
     files = "sudo sha256sum /etc/kezek/*.conf /var/lib/kezek-setup/state.json /var/lib/kezek/ledger/data.mdb"
     before = first.run(files)
@@ -141,6 +149,13 @@ def restore_to_an_entry(admin: Administrator, visitors: Visitors, first: Machine
     backup.run(f"sudo sh -c 'kezek-audit show {lost.application} --data /var/lib/kezek-backup/ledger.before-restore-*'")
     upkeep(first, backup)
     admin.type(backup, REHEARSE)
+    for machine in (second, third):
+        join = admin.invite(first, "node")
+        machine.run(re.search("`(sudo systemctl stop .*)`", admin.mistype(machine, join, "a node's data"))[1])
+        admin.type(machine, join)
+    visitors.outside.point(DOMAIN, second.address)
+    demand(visitors.state_of(kept) == "waiting", "the further portal still shows the withdrawal")
+    visitors.outside.point(DOMAIN, first.address)
 
 
 def rehearse_and_rewind(admin: Administrator, visitors: Visitors) -> None:
@@ -158,9 +173,15 @@ def rehearse_and_rewind(admin: Administrator, visitors: Visitors) -> None:
     rehearse(admin, visitors, first, backup)
     fail_rehearsals(admin, first, backup, child)
     demand(backup.run("systemctl show -P MainPID kezek-backup") == mirror, "a rehearsal stopped the backup")
-    restore_to_an_entry(admin, visitors, first, backup)
-    for machine in (first, backup):
-        machine.run(f"rm {RECOVERY_FILE}; sudo systemctl start kezek-upkeep.timer")
-    upkeep(first, backup, first)
-    for machine in (first, backup):
-        demand(admin.check(machine).keys() <= {"holidays"}, f"check finds faults on {machine.name}")
+    with (stock_witness.Witness(visitors.outside.directory, setup_witnesses.NAME) as witness,
+          setup_witnesses.behind_https(visitors.outside, witness) as url):
+        setup_witnesses.add_to_own_configuration(admin, first, witness, url)
+        restore_to_an_entry(admin, visitors, first, backup)
+        demand("witness restart" in admin.check(first)["witnesses"], "check does not lead to the restart")
+        log = setup_witnesses.printed_log(admin.type(first, "sudo kezek-setup witness restart --yes"))
+        witness.add_log(*log)
+        setup_witnesses.demand_cosigning(visitors, first, log[0])
+        for machine in (first, backup):
+            machine.run(f"rm {RECOVERY_FILE}; sudo systemctl start kezek-upkeep.timer")
+        admin.enter_holidays(first)
+        admin.demand_clean()

@@ -237,7 +237,7 @@ SCENARIOS = {function.__name__: function for function in (
 
 def main(package: str, *names: str) -> None:
     releases = {name: "trixie" if name == "use_debian_13" else machines.THIS_RELEASE for name in names or SCENARIOS}
-    if releases.keys() & {"keep_a_witness", "adopt_a_released_town", "live_a_second_year"}:
+    if releases.keys() & {"keep_a_witness", "adopt_a_released_town", "rehearse_and_rewind", "live_a_second_year"}:
         stock_witness.programs()  # The namespaces have no route to the package archive.
     if releases.keys() & {"upgrade_and_downgrade", "live_a_second_year"}:
         setup_upgrades.released_package()
