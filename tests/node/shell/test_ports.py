@@ -323,7 +323,7 @@ class DiskFull(unittest.TestCase):
             node.start().wait_ready()
             with node.connect() as writer:
                 writer.send_raw(b"".join(cluster.seal(WRITE, i) for i in range(20000)))
-                cluster.wait_for(lambda: "File too large" in node.log(), what="the largest file")
+                cluster.wait_for(lambda: "ledger: File too large" in node.log(), what="the largest file")
                 with node.connect() as other:
                     other.send(ECHO, 1, b"x")
                     self.assertEqual(other.receive(), (ECHO, 1, b"x"))
