@@ -153,6 +153,8 @@ def restore_to_an_entry(admin: Administrator, visitors: Visitors, first: Machine
         join = admin.invite(first, "node")
         machine.run(re.search("`(sudo systemctl stop .*)`", admin.mistype(machine, join, "a node's data"))[1])
         admin.type(machine, join)
+    demand("kezek-gateway" in admin.check(second).get("services", ""), "check accepts the outdated portal")
+    admin.type(second, admin.invite(first, "gateway"))
     visitors.outside.point(DOMAIN, second.address)
     demand(visitors.state_of(kept) == "waiting", "the further portal still shows the withdrawal")
     visitors.outside.point(DOMAIN, first.address)
