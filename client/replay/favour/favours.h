@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds favours: places that would have gone to another child without the recent entries of one
- * member of staff. docs/internals/favours.md specifies the computation.
+ * member of staff. docs/reference/favours.md specifies the computation.
  *
  * Call kz_favours_prepare() before the state machine applies each entry of a ledger, and
  * kz_favours_take() afterwards. The module performs no I/O, and aborts if memory runs out. */

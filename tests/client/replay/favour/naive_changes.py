@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A naive model of "Changes" in docs/internals/favours.md. It compares all facts before and after every entry."""
+"""A naive model of "Changes" in docs/reference/favours.md. It compares all facts before and after every entry."""
 
 from collections import defaultdict
 from dataclasses import dataclass, field

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A naive model of "Distributions" in docs/internals/favours.md. It sorts the whole queue again for each place."""
+"""A naive model of "Distributions" in docs/reference/favours.md. It sorts the whole queue again for each place."""
 
 from dataclasses import dataclass
 from types import SimpleNamespace

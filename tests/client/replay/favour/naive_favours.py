@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A naive model of the comparisons and findings in docs/internals/favours.md. It does not rank the findings."""
+"""A naive model of the comparisons and findings in docs/reference/favours.md. It does not rank the findings."""
 
 import copy
 import datetime

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A naive model of "Places that are removed afterwards" in docs/internals/favours.md."""
+"""A naive model of "Places that are removed afterwards" in docs/reference/favours.md."""
 
 from dataclasses import dataclass
 
