@@ -14,19 +14,20 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 SAMPLE = ROOT / "ops/systemd/kezekd.conf.example"
 NOTICE = re.compile(r'KZ_LEVEL_(?:WARNING|ERROR),\s*"([a-z_%]+)')
 GATEWAY_EVENT = re.compile(r'KZ_LEVEL_(?:WARNING|ERROR),\s*"([a-z_]+)')
+EVENT_PAGES = (ROOT / "docs/operating/monitoring.md", ROOT / "docs/reference/log-events.md")
 FLAGS_ALONE = {"config", "check-config", "help", "version", "demo-clock", "cluster"}
 
 
 class Guide(unittest.TestCase):
     def test_each_warning_of_the_journal_is_explained(self):
-        guide = (ROOT / "docs/operating/monitoring.md").read_text()
+        guide = "".join(page.read_text() for page in EVENT_PAGES)
         events = {event for file in (ROOT / "node").rglob("*.c") for event in NOTICE.findall(file.read_text())}
         self.assertGreater(len(events), 20)
         unexplained = {event for event in events if f"`{event}`" not in guide and event != "entry_%s"}
         self.assertEqual(unexplained, set())
 
     def test_each_warning_of_the_gateway_is_explained(self):
-        guide = (ROOT / "docs/operating/monitoring.md").read_text()
+        guide = "".join(page.read_text() for page in EVENT_PAGES)
         sources = (ROOT / "client/gateway").rglob("*.c")
         events = {event for file in sources for event in GATEWAY_EVENT.findall(file.read_text())}
         self.assertGreater(len(events), 10)

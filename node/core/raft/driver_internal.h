@@ -7,6 +7,19 @@
  *   driver_step.c            calls raft_step() and processes its update
  *   driver_append_entries.c  sends AppendEntries, with entries from the cache or the disk
  *   entry_term_history.c           accesses libraft's record of the log's terms
+ *
+ * The ownership of memory in raft_step():
+ * - RAFT_START, RAFT_CONFIGURATION: The configuration moves into libraft. The entries remain the
+ *   driver's.
+ * - RAFT_RECEIVE: The message and its array of entries remain the driver's. The driver frees the
+ *   batch if the update has RAFT_UPDATE_ENTRIES; otherwise libraft has freed it.
+ * - RAFT_SUBMIT: The array and the batch remain the driver's, and the batch must not be NULL. The
+ *   driver sets each entry's term.
+ * - The entries and messages of an update are valid only until the next step. The driver copies the
+ *   arrays and never frees them.
+ *
+ * libraft also requires that time never goes back, that terms are positive and never fall, and that
+ * a persisted index is contiguous and within the log.
  */
 #ifndef KZ_RAFT_DRIVER_INTERNAL_H
 #define KZ_RAFT_DRIVER_INTERNAL_H

@@ -1,5 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The privacy notice of a territory: /kk/privacy/TERRITORY. docs/internals/portal.md lists the source of each statement. */
+/** The privacy notice of a territory: /kk/privacy/TERRITORY.
+ *
+ * The department comes from the territory's details, and the population check from /api/v1/config. The other statements
+ * are fixed texts in the group `privacy`. Revise them when their source changes:
+ *
+ *   what the ledger holds      docs/reference/ledger-format.md, desk/evidence.ts
+ *   pseudonyms, the register   docs/operating/keys.md, docs/operating/population-register.md
+ *   who sees what              tests/client/gateway/rights/table.txt, the public types in schema.c, `open-entries`
+ *   contacts, looks, reasons   docs/reference/notifier.md
+ *   backups                    DAYS_KEPT in ops/kezek_setup/backup/store.py
+ *   logs                       ops/nginx/kezek.conf, which leaves the machine's access log on
+ *   the browser's storage      data/store.ts, data/typed.ts, data/sending.ts, static/worker.js */
 import type { VNode } from "preact";
 import { objecting, privacy } from "words/families";
 
