@@ -3,10 +3,14 @@
 #include "client/common/crypto/signature.h"
 
 #include "client/common/crypto/private_key_file.h"
+#include "statemachine/base/assert.h"
 
+#include <openssl/core_names.h>
 #include <openssl/ecdsa.h>
 #include <openssl/err.h>
-#include <openssl/x509.h>
+#include <openssl/evp.h>
+#include <openssl/sha.h>
+#include <pthread.h>
 #include <string.h>
 
 /* The bytes that precede the 64-byte point in the SubjectPublicKeyInfo of a P-256 key (RFC 5480).
@@ -24,6 +28,30 @@ static EVP_PKEY *read_ed25519(const uint8_t *spki)
     kz_key_spki(public_key, canonical);
     if (memcmp(spki, canonical, sizeof canonical) != 0) return NULL;
     return EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, NULL, public_key, KZ_KEY_SIZE);
+}
+
+/* Returns NULL unless the point is on the curve. In OpenSSL 3.0, d2i_PUBKEY() would take longer
+ * than the verification, because it sets up all decoders for each key. */
+static EVP_PKEY *read_p256(const uint8_t *spki)
+{
+    char group[] = SN_X9_62_prime256v1;
+    uint8_t point[1 + 64];
+    OSSL_PARAM parameters[] = {
+        OSSL_PARAM_utf8_string(OSSL_PKEY_PARAM_GROUP_NAME, group, sizeof group - 1),
+        OSSL_PARAM_octet_string(OSSL_PKEY_PARAM_PUB_KEY, point, sizeof point),
+        OSSL_PARAM_END,
+    };
+    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_from_name(NULL, "EC", NULL);
+    EVP_PKEY *key = NULL;
+
+    memcpy(point, spki + P256_SPKI_SIZE - sizeof point, sizeof point);
+    if (context == NULL || EVP_PKEY_fromdata_init(context) != 1 ||
+        EVP_PKEY_fromdata(context, &key, EVP_PKEY_PUBLIC_KEY, parameters) != 1) {
+        EVP_PKEY_free(key);
+        key = NULL;
+    }
+    EVP_PKEY_CTX_free(context);
+    return key;
 }
 
 static bool verify_ed25519(EVP_PKEY *key, const void *text, size_t text_size,
@@ -57,17 +85,55 @@ static size_t to_der(const uint8_t *signature, uint8_t out_der[static 80])
     return size > 0 ? (size_t)size : 0;
 }
 
-static bool verify_p256(EVP_PKEY *key, const void *text, size_t text_size, const uint8_t *signature)
+/* The last P-256 key of a thread. An import has one key for all its entries, and preparing it takes
+ * a third of a verification's time. */
+static _Thread_local uint8_t last_spki[P256_SPKI_SIZE];
+static pthread_key_t last_context;
+
+static void free_context(void *context)
 {
+    EVP_PKEY_CTX_free(context);
+}
+
+static void create_last_context(void)
+{
+    int error = pthread_key_create(&last_context, free_context);
+
+    KZ_ASSERT(error == 0);
+}
+
+/* Returns a context that verifies with SPKI until this thread's next call, or NULL. */
+static EVP_PKEY_CTX *prepare_p256(const uint8_t *spki)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+
+    (void)pthread_once(&once, create_last_context);
+    EVP_PKEY_CTX *last = pthread_getspecific(last_context);
+    if (last != NULL && memcmp(spki, last_spki, sizeof last_spki) == 0) return last;
+
+    EVP_PKEY *key = read_p256(spki);
+    EVP_PKEY_CTX *context = key == NULL ? NULL : EVP_PKEY_CTX_new_from_pkey(NULL, key, NULL);
+    EVP_PKEY_free(key);
+    if (context == NULL || EVP_PKEY_verify_init(context) != 1 ||
+        pthread_setspecific(last_context, context) != 0) {
+        EVP_PKEY_CTX_free(context);
+        return NULL;
+    }
+    EVP_PKEY_CTX_free(last);
+    memcpy(last_spki, spki, sizeof last_spki);
+    return context;
+}
+
+static bool verify_p256(const uint8_t *spki, const void *text, size_t text_size,
+                        const uint8_t *signature)
+{
+    uint8_t hash[SHA256_DIGEST_LENGTH];
     uint8_t der[80];
     size_t size = to_der(signature, der);
-    EVP_MD_CTX *context = EVP_MD_CTX_new();
-    bool is_valid = size > 0 && context != NULL &&
-                    EVP_DigestVerifyInit(context, NULL, EVP_sha256(), NULL, key) == 1 &&
-                    EVP_DigestVerify(context, der, size, text, text_size) == 1;
+    EVP_PKEY_CTX *context = prepare_p256(spki);
 
-    EVP_MD_CTX_free(context);
-    return is_valid;
+    return size > 0 && context != NULL && SHA256(text, text_size, hash) != NULL &&
+           EVP_PKEY_verify(context, der, size, hash, sizeof hash) == 1;
 }
 
 bool kz_signature_verify(const uint8_t *spki, size_t spki_size, const void *text, size_t text_size,
@@ -81,8 +147,7 @@ bool kz_signature_verify(const uint8_t *spki, size_t spki_size, const void *text
         key = read_ed25519(spki);
         is_valid = key != NULL && verify_ed25519(key, text, text_size, signature);
     } else if (spki_size == P256_SPKI_SIZE && memcmp(spki, P256, sizeof P256) == 0) {
-        key = d2i_PUBKEY(NULL, &spki, (long)spki_size);
-        is_valid = key != NULL && verify_p256(key, text, text_size, signature);
+        is_valid = verify_p256(spki, text, text_size, signature);
     }
     EVP_PKEY_free(key);
     ERR_clear_error();

@@ -109,6 +109,22 @@ static void keys_in_another_form_are_no_keys(void **state)
     assert_false(is_right(&text));
 }
 
+static void the_previous_key_is_not_used_for_another(void **state)
+{
+    static const char generator[] =
+        "6b17d1f2e12c4247f8bce6e563a440f277037d812deb33a0f4a13945d898c296"
+        "4fe342e2fe1a7f9b8ee7eb4a7c0f9e162bce33576b315ececbb6406837bf51f5";
+    struct signed_text text = read_case(2);
+    struct signed_text other = text;
+    (void)state;
+
+    assert_true(kz_hex_read(generator, other.key + other.key_size - 64, 64));
+    for (size_t i = 0; i < 4; i++) {
+        assert_true(is_right(&text));
+        assert_false(is_right(&other));
+    }
+}
+
 static void zeros_sign_nothing(void **state)
 {
     (void)state;
@@ -127,6 +143,7 @@ int main(void)
         cmocka_unit_test(signatures_of_the_standards_are_right),
         cmocka_unit_test(any_other_byte_makes_them_wrong),
         cmocka_unit_test(keys_in_another_form_are_no_keys),
+        cmocka_unit_test(the_previous_key_is_not_used_for_another),
         cmocka_unit_test(zeros_sign_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
