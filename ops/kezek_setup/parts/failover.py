@@ -82,7 +82,7 @@ def relayed_server(server: str, domain: str, others: tuple[str, ...]) -> str:
 
 def relay_server(server: str, domain: str, has_tls: bool) -> str:
     return block(
-        "server", f"listen {RELAY} backlog=4096;", *re.findall(r"client_max_body_size .*", server), "access_log off;",
+        "server", f"listen {RELAY} backlog=4096;", *re.findall(r"client_\w+_size .*", server), "access_log off;",
         "proxy_http_version 1.1;", "proxy_buffering off;", "proxy_connect_timeout 2s;",
         block("location /", *to_portal("kezek_others", domain, has_tls, "$http_x_real_ip"),
               "proxy_next_upstream error timeout http_502 non_idempotent;", "proxy_intercept_errors on;",

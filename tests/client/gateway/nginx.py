@@ -31,7 +31,9 @@ def configure(directory: pathlib.Path) -> pathlib.Path:
     temporary = "".join(f"{name}_temp_path {directory};\n"
                         for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
     text = main.read_text().replace("/etc/nginx", str(debian)).replace("/var/log/nginx", str(directory))
-    text = text.replace("/run/nginx.pid", f"{directory}/pid").replace("user www-data;", "")
+    text = text.replace("/run/nginx.pid", f"{directory}/pid")
+    # The workers must reach their temporary files. The directive has no effect unless root runs the test.
+    text = text.replace("user www-data;", "user root;")
     text = text.replace("http {", "http {\n" + temporary)
     main.write_text(text.replace("worker_processes auto;", "worker_processes 1;"))  # however many cores there are
     return main
