@@ -49,7 +49,7 @@ kz_library(kz_gateway
     api/handlers/public/health_and_metrics.c api/handlers/public/pages.c api/handlers/public/preview.c
     api/handlers/public/proofs.c api/handlers/public/queries.c api/handlers/public/territories.c
     api/handlers/public/witnesses.c
-    api/handlers/staff/actor_listing.c api/handlers/staff/application_listing.c
+    api/handlers/staff/actor_listing.c api/handlers/staff/application_listing.c api/handlers/staff/batch.c
     api/handlers/staff/details_and_calendar.c api/handlers/staff/identity_numbers.c
     api/handlers/staff/invitation_links.c api/handlers/staff/invitations.c api/handlers/staff/kindergartens.c
     api/handlers/staff/kindergarten_overview.c

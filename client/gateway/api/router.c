@@ -241,6 +241,26 @@ static void run_route(struct kz_call *call)
     call->route->run(call);
 }
 
+static void set_route(struct kz_call *call, const struct kz_route_match *match)
+{
+    call->route = match->route;
+    memcpy(call->numbers, match->numbers, sizeof call->numbers);
+    memcpy(call->texts, match->texts, sizeof call->texts);
+}
+
+/* A part of a batch passes all phases, and gets no right from its batch. */
+static void dispatch_part(struct kz_call *part)
+{
+    const struct kz_route_match match = kz_routes_match(part->request);
+
+    if (match.route == NULL || match.route->body.entry_type == 0) {
+        kz_reply_error(part, "invalid", "path: must be an endpoint that takes a signed record");
+        return;
+    }
+    set_route(part, &match);
+    run_route(part);
+}
+
 /* ---- Requests without a route ---- */
 
 /* Handles a request that matches no endpoint. It serves a page of the portal, or responds with
@@ -313,9 +333,8 @@ void kz_router_dispatch(void *gateway, struct kz_exchange *exchange)
     enum kz_http_method method = call->request->method;
 
     set_language(call);
-    call->route = match.route;
-    memcpy(call->numbers, match.numbers, sizeof call->numbers);
-    memcpy(call->texts, match.texts, sizeof call->texts);
+    set_route(call, &match);
+    call->dispatch_part = dispatch_part;
     if (match.route != NULL) {
         run_route(call);
     } else if (match.allows_post) {

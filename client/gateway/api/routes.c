@@ -252,6 +252,8 @@ static const struct kz_route routes[] = {
           ADMINISTRATOR, TERRITORY, NONE, NO_BODY, READ, NEVER),
     ROUTE(POST, "/api/v1/territories/#/known", kz_post_known,
           ADMINISTRATOR, TERRITORY, NONE, JSON(64), READ, NEVER),
+    ROUTE(POST, "/api/v1/batch", kz_post_batch,
+          ADMINISTRATOR, ANYWHERE, NONE, JSON(64), WRITE, NEVER),
     ROUTE(POST, "/api/v1/territories/#/trial", kz_post_trial,
           ADMINISTRATOR, TERRITORY, NONE, JSON(8), READ, NEVER),
     ROUTE(POST, "/api/v1/policies", kz_post_setting,

@@ -99,6 +99,8 @@ static void run_turn(struct kz_exchange *exchange)
 
     if (exchange->phase == PHASE_STREAMING) {
         exchange->stream.on_turn(exchange->stream.data);
+    } else if (exchange->phase == PHASE_HANDLING) {
+        exchange->on_continue(exchange->continue_data);
     } else {
         begin_handling(exchange);
         options->on_request(options->context, exchange);
@@ -152,6 +154,15 @@ void kz_exchange_requeue(struct kz_exchange *exchange)
     exchange->phase = PHASE_WAITING;
     exchange->was_requeued = true;
     kz_connection_account(exchange);
+    kz_http_schedule(exchange);
+}
+
+void kz_exchange_continue(struct kz_exchange *exchange, void (*on_turn)(void *data), void *data)
+{
+    KZ_ASSERT(exchange->phase == PHASE_HANDLING &&
+              exchange->priority.request_class != KZ_CLASS_CLAIM);
+    exchange->on_continue = on_turn;
+    exchange->continue_data = data;
     kz_http_schedule(exchange);
 }
 

@@ -63,6 +63,8 @@ struct kz_exchange {
     char *rest; /* The bytes that arrived after the current request. */
     size_t rest_size;
     size_t parsed_size;
+    void (*on_continue)(void *data); /* The arguments of kz_exchange_continue(). */
+    void *continue_data;
     struct kz_stream_callbacks stream;
     LIST_ENTRY(kz_exchange) link;
 };

@@ -109,6 +109,10 @@ struct kz_exchange_turn kz_exchange_turn_of(const struct kz_exchange *exchange);
  * request can be given back only once. */
 void kz_exchange_requeue(struct kz_exchange *exchange);
 
+/* Has ON_TURN called with DATA in the client's next turn, so that a handler can divide long work.
+ * The handler must not respond until then. Repeated calls give one turn. A claim has no turns. */
+void kz_exchange_continue(struct kz_exchange *exchange, void (*on_turn)(void *data), void *data);
+
 /* Accounts SIZE bytes, which the handler holds until it responds, to the client. Returns false if
  * the client may not have that much now. */
 bool kz_exchange_reserve_memory(struct kz_exchange *exchange, size_t size);

@@ -136,6 +136,25 @@ static bool sign_record(json_t *json, char caller, uint8_t request[static KZ_ID_
     return true;
 }
 
+/* If BODY is a batch, returns it with its records signed, and otherwise NULL. */
+static char *sign_batch(const char *body, char caller, uint8_t request[static KZ_ID_SIZE])
+{
+    json_t *json = json_loads(body, 0, NULL);
+    const json_t *items = json_object_get(json, "requests");
+    char id[2 * KZ_ID_SIZE + 1];
+
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        json_t *item = json_array_get(items, i);
+        request[KZ_ID_SIZE - 1]++;
+        if (sign_record(json_object_get(item, "body"), caller, request))
+            (void)json_object_set_new(item, "request",
+                                      json_string(kz_hex_write(request, KZ_ID_SIZE, id)));
+    }
+    char *text = items == NULL ? NULL : json_dumps(json, JSON_COMPACT);
+    json_decref(json);
+    return text;
+}
+
 /* Returns BODY with its records signed, or NULL if it has none. IDS holds two request ids. */
 static char *sign_body(const char *body, char caller, uint8_t ids[static 2 * KZ_ID_SIZE])
 {
@@ -170,6 +189,8 @@ char *credentials_write_request(char caller, char *text)
     const char *body = text == NULL ? "" : strsep(&text, "|");
     char *signed_body = has_key ? sign_body(body, caller, ids) : NULL;
     if (signed_body != NULL) body = signed_body;
+    char *batch = has_key ? sign_batch(body, caller, ids) : NULL;
+    if (batch != NULL) body = batch;
 
     (void)fprintf(out, "%s HTTP/1.1\r\nHost: kezek.invalid\r\n", start);
     while (text != NULL)
@@ -183,5 +204,6 @@ char *credentials_write_request(char caller, char *text)
                   kz_hex_write(ids, KZ_ID_SIZE, id), strlen(body), body);
     KZ_ASSERT(fclose(out) == 0);
     free(signed_body);
+    free(batch);
     return request;
 }

@@ -24,6 +24,8 @@ struct kz_exchange {
     enum server_condition condition;
     bool has_turn;
     struct kz_exchange_turn turn;
+    void (*on_continue)(void *data);
+    void *continue_data;
     struct kz_stream_callbacks stream;
     struct kz_http_request request;
 };
@@ -74,6 +76,8 @@ static void run_turn(void *task)
     exchange->has_turn = false;
     if (exchange->state == EXCHANGE_STREAMING) {
         exchange->stream.on_turn(exchange->stream.data);
+    } else if (exchange->state == EXCHANGE_HANDLED) {
+        exchange->on_continue(exchange->continue_data);
     } else if (exchange->state == EXCHANGE_QUEUED) {
         exchange->state = EXCHANGE_HANDLED;
         instance.options.on_request(instance.options.context, exchange);
@@ -147,7 +151,7 @@ static void take_response(struct kz_exchange *exchange, const struct kz_http_res
         (void)fprintf(stderr, "%u %s %.*s\n", response->status,
                       exchange->request.path == NULL ? "-" : exchange->request.path,
                       (int)response->size, response->size == 0 ? "" : response->body);
-    KZ_ASSERT(exchange->state == EXCHANGE_HANDLED);
+    KZ_ASSERT(exchange->state == EXCHANGE_HANDLED && !exchange->has_turn);
     KZ_ASSERT(response->status >= 200 && response->status <= 505 && response->status != 500);
     for (const char *line = response->headers; line != NULL && *line != '\0'; line += size + 2) {
         size = strcspn(line, "\r\n");
@@ -235,6 +239,15 @@ void kz_exchange_requeue(struct kz_exchange *exchange)
     KZ_ASSERT(exchange->state == EXCHANGE_HANDLED && !exchange->turn.was_requeued);
     exchange->state = EXCHANGE_QUEUED;
     exchange->turn.was_requeued = true;
+    enqueue(exchange);
+}
+
+void kz_exchange_continue(struct kz_exchange *exchange, void (*on_turn)(void *data), void *data)
+{
+    KZ_ASSERT(exchange->state == EXCHANGE_HANDLED &&
+              exchange->turn.request_class != KZ_CLASS_CLAIM);
+    exchange->on_continue = on_turn;
+    exchange->continue_data = data;
     enqueue(exchange);
 }
 

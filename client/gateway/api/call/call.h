@@ -98,6 +98,14 @@ struct kz_call {
     uint8_t child[KZ_ID_SIZE];
     void (*on_child)(struct kz_call *call);
     struct kz_write write;
+    /* The router's entry for the parts of a batch, which handlers cannot include. */
+    void (*dispatch_part)(struct kz_call *part);
+    /* A part shares the exchange of its batch, and passes its response to this callback instead.
+     * The callback is NULL for any other call. */
+    struct {
+        void (*on_response)(void *data, const struct kz_http_response *response);
+        void *data;
+    } part;
     bool has_ended;
     struct kz_call *next_ended;
 };

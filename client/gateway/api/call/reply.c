@@ -52,6 +52,17 @@ static char *serialize(json_t *json)
     return text;
 }
 
+static void deliver(struct kz_call *call, const struct kz_http_response *response)
+{
+    struct kz_exchange *exchange = kz_call_end(call);
+
+    if (call->part.on_response != NULL) {
+        call->part.on_response(call->part.data, response);
+    } else {
+        kz_exchange_respond(exchange, response);
+    }
+}
+
 /* ---- Errors ---- */
 
 static void send_problem(struct kz_call *call, const struct kz_problem *problem)
@@ -69,7 +80,7 @@ static void send_problem(struct kz_call *call, const struct kz_problem *problem)
         (void)snprintf(headers + size, sizeof headers - size, "Retry-After: %" PRIu32 "\r\n",
                        problem->retry_ms / 1000 + 1);
     }
-    kz_exchange_respond(kz_call_end(call), &response);
+    deliver(call, &response);
     free(text);
 }
 
@@ -109,7 +120,7 @@ void kz_reply_error(struct kz_call *call, const char *code, const char *detail)
 
 static void send_response(struct kz_call *call, const struct kz_http_response *response)
 {
-    if (!refuse_if_revoked(call)) kz_exchange_respond(kz_call_end(call), response);
+    if (!refuse_if_revoked(call)) deliver(call, response);
 }
 
 void kz_reply_unrouted(struct kz_call *call, const struct kz_http_response *response)

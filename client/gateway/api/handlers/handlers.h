@@ -38,6 +38,9 @@ void kz_post_pseudonyms(struct kz_call *call);
 /* The applications that an import compares with a register (known_children.c). */
 void kz_post_known(struct kz_call *call);
 
+/* Many signed commands in one request (batch.c). */
+void kz_post_batch(struct kz_call *call);
+
 /* The applications of a territory, for its administrators (application_listing.c). */
 void kz_get_applications(struct kz_call *call);
 

@@ -107,6 +107,8 @@ def body_of(scene, row, application):
             return CONTACT
         case "territories/{t}/contacts":
             return {"contacts": [CONTACT | {"application": application.number}]}
+        case "batch":  # test_batch.py tests the rights of the requests in a batch.
+            return {"requests": [{"path": "/api/v1/applications", "request": SECRET, "body": {"record": ""}}]}
         case "territories/{t}/known":
             return {"after": 0}
         case "territories/{t}/trial":

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The handler of POST /api/v1/territories/T/known. It describes applications so that an import can
- * compare them with a register or be undone, including what others have done to them since. */
+ * compare them with a register or be undone, including what others have done to them since. It
+ * works in turns, and describes each application as of one turn. */
+#include "client/gateway/api/call/body.h"
 #include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/family/resting_application.h"
 #include "client/gateway/api/handlers/handlers.h"
@@ -9,10 +11,15 @@
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define CHILDREN_MAX 1000
+/* One turn examines and describes at most this many applications. */
+#define EXAMINED_MAX  2000
+#define DESCRIBED_MAX 100
 
 /* The facts of an application that an import can change. */
 enum fact { FACT_DATE, FACT_CATEGORY, FACT_QUEUE, FACT_PLACE, FACT_WISHES, FACT_CODE, FACT_END };
@@ -32,22 +39,23 @@ struct known {
 
 /* Applications in ascending order of their numbers. */
 struct selection {
-    struct known *items;
+    struct known items[DESCRIBED_MAX];
     size_t count;
-    size_t capacity;
+};
+
+struct known_listing {
+    struct kz_call *call;
+    struct kz_page_request page; /* Its cursor is the last application that was examined. */
+    /* The sorted pseudonyms. With none, the applications that are live or attend are listed. */
+    uint8_t children[CHILDREN_MAX][KZ_ID_SIZE];
+    size_t child_count;
+    size_t described_count;
+    FILE *out; /* It writes the response to `text`. */
+    char *text;
+    size_t size;
 };
 
 /* ---- Selecting applications ---- */
-
-static void add(struct selection *selection, const struct kz_application_view *view)
-{
-    if (selection->count == selection->capacity) {
-        selection->capacity = selection->capacity == 0 ? 64 : 2 * selection->capacity;
-        selection->items = realloc(selection->items, selection->capacity * sizeof(struct known));
-        KZ_ASSERT(selection->items != NULL);
-    }
-    selection->items[selection->count++] = (struct known){.view = *view};
-}
 
 /* Reads the first application of CALL's territory whose number is greater than AFTER. */
 static bool read_next(const struct kz_call *call, uint64_t after,
@@ -64,36 +72,43 @@ static int compare_children(const void *a, const void *b)
     return memcmp(a, b, KZ_ID_SIZE);
 }
 
-/* Selects PAGE of the applications of the children in LIST. Returns false if the list is invalid.
- */
-static bool select_children(const struct kz_call *call, const json_t *list,
-                            const struct kz_page_request *page, struct selection *selection)
+/* Returns false if LIST is invalid. */
+static bool read_children(struct known_listing *listing, const json_t *list)
 {
-    uint8_t children[CHILDREN_MAX][KZ_ID_SIZE];
-    struct kz_application_view view = {.number = page->cursor};
     size_t count = json_array_size(list);
 
     if (count == 0 || count > CHILDREN_MAX) return false;
     for (size_t i = 0; i < count; i++) {
         const char *text = json_string_value(json_array_get(list, i));
-        if (text == NULL || !kz_hex_read(text, children[i], KZ_ID_SIZE)) return false;
+        if (text == NULL || !kz_hex_read(text, listing->children[i], KZ_ID_SIZE)) return false;
     }
-    qsort(children, count, KZ_ID_SIZE, compare_children);
-    while (selection->count < page->limit && read_next(call, view.number, &view))
-        if (bsearch(view.child, children, count, KZ_ID_SIZE, compare_children) != NULL)
-            add(selection, &view);
+    qsort(listing->children, count, KZ_ID_SIZE, compare_children);
+    listing->child_count = count;
     return true;
 }
 
-/* Selects PAGE of the applications that are live or attend. */
-static void select_page(const struct kz_call *call, const struct kz_page_request *page,
-                        struct selection *selection)
+static bool is_wanted(const struct known_listing *listing, const struct kz_application_view *view)
 {
-    struct kz_application_view view = {.number = page->cursor};
+    if (listing->child_count == 0)
+        return view->attends != 0 || (view->state != KZ_ENROLLED && view->state != KZ_WITHDRAWN);
+    return bsearch(view->child, listing->children, listing->child_count, KZ_ID_SIZE,
+                   compare_children) != NULL;
+}
 
-    while (selection->count < page->limit && read_next(call, view.number, &view))
-        if (view.attends != 0 || (view.state != KZ_ENROLLED && view.state != KZ_WITHDRAWN))
-            add(selection, &view);
+/* Selects the applications of one turn. Returns false if the page ends with them. */
+static bool select_next(struct known_listing *listing, struct selection *selection)
+{
+    struct kz_application_view view;
+
+    for (size_t i = 0; i < EXAMINED_MAX && selection->count < DESCRIBED_MAX; i++) {
+        if (listing->described_count + selection->count == listing->page.limit ||
+            !read_next(listing->call, listing->page.cursor, &view))
+            return false;
+        listing->page.cursor = view.number;
+        if (is_wanted(listing, &view))
+            selection->items[selection->count++] = (struct known){.view = view};
+    }
+    return true;
 }
 
 /* ---- Finding what has happened to them ---- */
@@ -161,8 +176,12 @@ static bool note_step(const struct kz_call *call, const struct kz_step *step, st
 static bool scan_history(const struct kz_call *call, struct kz_queue_history history,
                          struct selection *selection)
 {
+    uint64_t first = selection->items[0].view.number;
+    uint64_t last = selection->items[selection->count - 1].view.number;
+
     for (uint32_t i = 0; i < history.count; i++) {
         const struct kz_step *step = kz_queue_history_at(history, i);
+        if (step->application < first || step->application > last) continue;
         struct known *known = bsearch(&step->application, selection->items, selection->count,
                                       sizeof *known, compare_number);
         if (known != NULL && !note_step(call, step, known)) return false;
@@ -260,46 +279,83 @@ static json_t *describe(const struct kz_call *call, const struct known *known)
         describe_authors(known), "imported", describe_import(known));
 }
 
-/* NEXT is the cursor of the next page, or 0 if there is none. */
-static void reply(struct kz_call *call, const struct selection *selection, uint64_t next)
+/* Returns the number of bytes that it has added to the response. */
+static size_t append(struct known_listing *listing, const struct selection *selection)
 {
-    json_t *found = json_array();
+    size_t size = 0;
 
-    for (size_t i = 0; i < selection->count; i++)
-        (void)json_array_append_new(found, describe(call, &selection->items[i]));
-    kz_reply(call, 200,
-             json_pack("{so so*}", "applications", found, "next",
-                       next == 0 ? NULL : json_integer((json_int_t)next)));
+    for (size_t i = 0; i < selection->count; i++) {
+        json_t *json = describe(listing->call, &selection->items[i]);
+        char *text = json_dumps(json, JSON_COMPACT);
+        KZ_ASSERT(text != NULL);
+        if (listing->described_count++ > 0) (void)fputc(',', listing->out);
+        (void)fputs(text, listing->out);
+        size += strlen(text) + 1;
+        free(text);
+        json_decref(json);
+    }
+    return size;
+}
+
+static void reply(struct known_listing *listing)
+{
+    if (listing->described_count > 0 && listing->described_count == listing->page.limit) {
+        (void)fprintf(listing->out, "],\"next\":%" PRIu64 "}", listing->page.cursor);
+    } else {
+        (void)fputs("]}", listing->out);
+    }
+    bool is_written = fflush(listing->out) == 0 && !ferror(listing->out);
+    KZ_ASSERT(is_written);
+    kz_reply_text(listing->call, listing->text, listing->size);
+}
+
+static void on_turn(void *data)
+{
+    struct known_listing *listing = data;
+    struct kz_call *call = listing->call;
+    struct selection selection = {.count = 0};
+    bool has_more = select_next(listing, &selection);
+
+    if (!find_changes(call, &selection)) {
+        kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
+    } else if (kz_body_reserve(call, append(listing, &selection))) {
+        if (has_more) {
+            kz_exchange_continue(call->exchange, on_turn, listing);
+            return;
+        }
+        reply(listing);
+    }
+    (void)fclose(listing->out);
+    free(listing->text);
+    free(listing);
 }
 
 void kz_post_known(struct kz_call *call)
 {
     const json_t *after = json_object_get(call->body, "after");
     const json_t *children = json_object_get(call->body, "child");
-    struct selection selection = {0};
     bool is_listing = children == NULL && after != NULL;
     const struct kz_paging paging = {
         KZ_CURSOR_AFTER, is_listing ? KZ_PAGE_LIMIT_MAX : KZ_PAGE_WHOLE, KZ_PAGE_LIMIT_MAX};
-    struct kz_page_request page;
+    struct known_listing wanted = {.call = call};
 
-    if (!kz_paging_read(call, paging, &page)) return;
+    if (!kz_paging_read(call, paging, &wanted.page)) return;
     if (is_listing) {
         if (!json_is_integer(after) || json_integer_value(after) < 0) {
             kz_reply_error(call, "invalid", "after: must be 0 or the number of an application");
             return;
         }
-        if (!page.has_cursor) page.cursor = (uint64_t)json_integer_value(after);
-        select_page(call, &page, &selection);
-    } else if (!select_children(call, children, &page, &selection)) {
+        if (!wanted.page.has_cursor) wanted.page.cursor = (uint64_t)json_integer_value(after);
+    } else if (!read_children(&wanted, children)) {
         kz_reply_error(call, "invalid",
                        "child: must be an array of 1 to 1000 pseudonyms of 32 hexadecimal digits");
         return;
     }
-    bool is_full = selection.count > 0 && selection.count == page.limit;
-    if (find_changes(call, &selection)) {
-        reply(call, &selection, is_full ? selection.items[selection.count - 1].view.number : 0);
-    } else {
-        kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
-    }
-    free(selection.items);
+    if (!kz_body_reserve(call, sizeof wanted)) return;
+    struct known_listing *listing = kz_allocator_system.allocate(NULL, sizeof *listing);
+    *listing = wanted;
+    listing->out = open_memstream(&listing->text, &listing->size);
+    KZ_ASSERT(listing->out != NULL);
+    (void)fputs("{\"applications\":[", listing->out);
+    on_turn(listing);
 }
