@@ -57,6 +57,27 @@ async function entriesOf(act) {
   return entries;
 }
 
+const BATCH = "**/api/v1/batch";
+const FORBIDDEN = { status: 403, retry_after: 0, body: { type: "not_allowed", title: "…" } };
+
+/** Lets ACT handle each batch that has an entry of this TYPE. It gets the route and the batch's requests. */
+const onBatch = (page, type, act) =>
+  page.route(BATCH, (route) => {
+    const { requests } = route.request().postDataJSON();
+    return requests.some(({ path }) => path.endsWith(`/${type}`)) ? act(route, requests) : route.continue();
+  });
+
+/** Sends the REQUESTS of a batch for which IS_SENT holds, and returns a response in which the others are forbidden. */
+async function sendOnly(requests, isSent) {
+  const responses = [];
+  for (const [i, { path, request, body }] of requests.entries()) {
+    const options = { method: "POST", headers: { "Idempotency-Key": request }, body: JSON.stringify(body) };
+    const response = isSent(path, i) && (await fetch(town.url + path, options));
+    responses.push(response ? { status: response.status, retry_after: 0, body: await response.json() } : FORBIDDEN);
+  }
+  return { json: { responses } };
+}
+
 const typesOf = (entries) => entries.map(({ type }) => type).sort();
 
 /** Returns the causes of the moves that the family sees in its history. */
@@ -83,15 +104,14 @@ async function importWithInterruption(page) {
   await proceed(page);
 
   // The browser is closed after the applications were sent, and before any place is recorded.
-  let lost = 0;
   let interrupt = () => {};
   const interrupted = new Promise((resolve) => (interrupt = resolve));
-  await page.route("**/attend", () => ++lost === 3 && interrupt());
+  await onBatch(page, "attend", interrupt);
   const entries = await entriesOf(async () => {
     await page.getByRole("button", { name: "Bring in: 10" }).click();
     await interrupted;
     await compare(page, FIRST);
-    await page.unroute("**/attend");
+    await page.unroute(BATCH);
     await proceed(page);
     await sees(page, words.ledger.unfinished);
     const { queues } = (await ask("territories/1/queues")).body;
@@ -231,11 +251,10 @@ async function importWishes(page) {
   await page.getByText(fill(words.ledger.other_town, { other: "Текелі", town: "Үштөбе" })).waitFor();
   await checkLook(page);
   const entries = await entriesOf(async () => {
-    let sent = 0;
-    await page.route("**/wish", (route) => (++sent <= 2 ? route.continue() : route.fulfill({ status: 403, json: { type: "not_allowed", title: "…" } })));
+    await onBatch(page, "wish", async (route, requests) => route.fulfill(await sendOnly(requests, (_, i) => i < 2)));
     await press(page, "Bring in: 8 (Үштөбе)");
     await page.locator(".error[role=alert]").waitFor();
-    await page.unroute("**/wish");
+    await page.unroute(BATCH);
     await checkTitled(page, WRONG_TOWN);
     await press(page, "Bring in the lists: 5 (Үштөбе)");
     await sees(page, words.ledger.same);
@@ -278,21 +297,25 @@ async function undoImport(page, colleague, numbers) {
   await preview(page, 6);
   assert.match(await page.innerText("details"), new RegExp(`${numbers[0]}\\s+${words.since.family}[^]*${numbers[1]}\\s+${words.since.department}`));
   await checkLook(page);
-  const before = (number, ...entry) => page.route(`**/${number}/withdraw`, (route) => town.write(...entry).then(() => route.continue()));
-  await before(numbers[2], "wish", numbers[2], 13);
-  await before(numbers[3], "twin", numbers[3], numbers[2], "--evidence", "5b".repeat(16));
-  await page.route(`**/${numbers[4]}/withdraw`, (route) => route.fetch().then(() => route.abort()), { times: 1 });
-  const retried = page.waitForResponse(`**/${numbers[4]}/withdraw`);
-  await page.route("**/leave", (route) => retried.then(() => route.fulfill({ status: 403, json: { type: "not_allowed", title: "…" } })));
+  const statuses = [];
+  await onBatch(page, "withdraw", async (route, requests) => {
+    if (statuses.length === 0) {
+      await town.write("wish", numbers[2], 13);
+      await town.write("twin", numbers[3], numbers[2], "--evidence", "5b".repeat(16));
+    }
+    const response = await sendOnly(requests, (path) => path.endsWith("/withdraw"));
+    statuses.push(response.json.responses.map(({ status }) => status).sort());
+    await (statuses.length === 1 ? route.abort() : route.fulfill(response));
+  });
   await press(page, words.undoing.yes);
-  assert.equal((await retried).status(), 200);
   await page.locator(".error[role=alert]").waitFor();
-  await page.unroute("**/leave");
+  assert.deepEqual(statuses, Array(2).fill([200, 200, 200, 403, 412, 412]));
+  await page.unroute(BATCH);
 
   await preview(page, 1);
   let hold = () => {};
   const held = new Promise((resolve) => (hold = resolve));
-  await page.route("**/leave", hold);
+  await onBatch(page, "leave", hold);
   await press(page, words.undoing.yes);
   const route = await held;
   assert.equal(await page.getByRole("button", { name: "Back" }).count(), 0);
@@ -406,3 +429,29 @@ test("a kindergarten's sections are told apart by the language, and a reload kee
     await page.getByText(words.register.intro).waitFor();
     assert.equal(await page.evaluate(() => history.state.letters), undefined);
   }));
+
+test("two administrators who import one file at once and lose responses give the queue the file's order", () =>
+  onPhone((one) =>
+    onPhone(async (other) => {
+      const [territory, pages] = [5, [one, other]];
+      const iins = Array.from({ length: 200 }, (_, i) => makeIin(2022, 100 + i)).filter(Boolean);
+      const rows = iins.map((iin, i) => Object.assign(i % 10 ? child(1) : placed(1, "№ 1"), { 0: i + 1, 2: iin }));
+      await town.kezek("territory", "set", territory, "--name", "Жаркент", "--utc-offset-minutes", 300);
+      await town.kezek("kindergarten", "set", 51, "--territory", territory, "--name", "№ 1", "--open", "true");
+      for (const [i, page] of pages.entries()) {
+        await appoint(page, 17 + i, "--role", "administrator", "--territory", territory);
+        await compare(page, rows);
+        await proceed(page);
+        await page.route(BATCH, (route) => route.fetch().then(() => route.abort()), { times: 1 });
+      }
+      const first = (await town.index()) + 1;
+      await Promise.all(pages.map((page) => press(page, words.register.bring)));
+      for (const page of pages) await sees(page, words.register.done);
+
+      const entries = (await town.entries(first)).filter(({ result }) => result === "ok");
+      const resting = new Set(entries.filter(({ type }) => type === "rest").map(({ application }) => application));
+      const waiting = entries.filter(({ type, index }) => type === "application" && !resting.has(index));
+      const expected = rows.filter((row) => !row[STATUS]).map(([number]) => number);
+      assert.deepEqual(waiting.map(({ applied_at }) => applied_at % 1000), expected);
+      assert.equal(entries.filter(({ type }) => type === "attend").length, rows.length - expected.length);
+    })));

@@ -3,13 +3,17 @@
 
 export type Bytes = Uint8Array<ArrayBuffer>;
 
+const HEX = "0123456789abcdef";
+
 export function fromHex(text: string): Bytes {
   if (!/^([0-9a-f]{2})*$/.test(text)) throw new Error("not hex");
-  return Uint8Array.from(text.match(/../g) ?? [], (digits) => parseInt(digits, 16));
+  const bytes = new Uint8Array(text.length / 2);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = parseInt(text.slice(2 * i, 2 * i + 2), 16);
+  return bytes;
 }
 
 export function toHex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return bytes.reduce((text, byte) => text + HEX[byte >> 4] + HEX[byte & 15], "");
 }
 
 export function fromBase64(text: string): Bytes {
@@ -19,7 +23,7 @@ export function fromBase64(text: string): Bytes {
 }
 
 export function toBase64(bytes: Uint8Array): string {
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+  return btoa(bytes.reduce((text, byte) => text + String.fromCharCode(byte), ""));
 }
 
 export function toBase64url(bytes: Uint8Array): string {

@@ -69,6 +69,20 @@ function fromTerritories(path, list) {
   return { index: list.index, ...counts, next: end < matches.length ? end + 1 : null, territories: matches.slice(first - 1, end) };
 }
 
+/** Answers each request of a batch from the table. */
+async function answerBatch({ requests }, answers, mismatches) {
+  const responses = [];
+  for (const { path, request, body: sent } of requests) {
+    const found = answers[path.slice("/api/v1/".length)];
+    const part = { method: "POST", url: path, headers: { "idempotency-key": request }, body: JSON.stringify(sent) };
+    const given = typeof found === "function" ? await found(part) : found;
+    const { status, body } = given.status && given.body ? given : { status: 200, body: given };
+    mismatches.push(...responseMismatches(part, status, JSON.stringify(body)));
+    responses.push({ status, retry_after: 0, body });
+  }
+  return { responses };
+}
+
 /** Public answers may be kept for `max_age` seconds. The gateway says one, but a slow machine needs longer for a page. */
 async function answer(request, response, path, answers, mismatches) {
   if (path.startsWith("events") && !answers.events) {
@@ -83,7 +97,8 @@ async function answer(request, response, path, answers, mismatches) {
   const bytes = await buffer(request);
   const body = String(bytes);
   mismatches.push(...tokenMismatches(request, bytes));
-  const own = answers[path] ?? answers[path.split("?")[0]];
+  const batch = path === "batch" ? await answerBatch(JSON.parse(body), answers, mismatches) : undefined;
+  const own = batch ?? answers[path] ?? answers[path.split("?")[0]];
   const isDerived = own === undefined && /^territories\/(\d+|search)(\?|$)/.test(path);
   const found = isDerived ? answers.territories : own;
   const answered = typeof found === "function" ? await found({ ...request, headers: request.headers, body }) : found;

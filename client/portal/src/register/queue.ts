@@ -120,7 +120,11 @@ async function findCode(child: Compared, applications: Known[], codes: Map<strin
 
 async function compareChildren(children: Child[], active: Known[], pseudonyms: Map<string, string>, job: Job): Promise<Compared[]> {
   const { now } = job.town;
-  const applications = await findKnown(children.map(({ iin }) => pseudonyms.get(iin)!), job);
+  // An active application of the child's own kind is always preferred, so only the others need their ended ones.
+  const listed = groupBy(active, ({ child }) => child);
+  const kindsOf = (iin: string): Kind[] => listed.get(pseudonyms.get(iin)!)?.map(({ kind }) => kind) ?? [];
+  const unlisted = children.filter(({ iin, kind }) => !kindsOf(iin).includes(kind));
+  const applications = await findKnown(unlisted.map(({ iin }) => pseudonyms.get(iin)!), job);
   const undone = findUndone([...active, ...[...applications.values()].flat()], now);
   const rows = groupBy(children, ({ iin }) => iin);
   const allKinds = new Set(children.map(({ kind }) => kind));
@@ -128,7 +132,7 @@ async function compareChildren(children: Child[], active: Known[], pseudonyms: M
   const compared: Compared[] = [];
   for (const one of children) {
     const pseudonym = pseudonyms.get(one.iin)!;
-    const own = applications.get(pseudonym) ?? [];
+    const own = applications.get(pseudonym) ?? listed.get(pseudonym) ?? [];
     const known = findApplication(one, own.filter(({ application }) => !undone.has(application)), { ownKinds: rows.get(one.iin)!.map(({ kind }) => kind), allKinds, now });
     const child: Compared = { ...one, child: pseudonym, applied_ms: appliedAt(one, now), known, isImported: false, code: "" };
     await findCode(child, own, codes, job);

@@ -21,7 +21,8 @@ export interface Progress {
 
 export type Tell = (progress: Progress) => void;
 
-const later = (seconds: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1000 * seconds));
+export const pauseAfter = ({ wait }: Problem): Promise<void> =>
+  new Promise((resolve) => setTimeout(resolve, 1000 * (wait || PAUSE_S)));
 
 /** Calls ACT for all ITEMS, TOGETHER at a time, and repeats a call while the gateway is unreachable or busy.
  * Throws: the first other error, once the calls that were running have ended. */
@@ -38,7 +39,7 @@ export async function forAll<T>(items: T[], { tell }: { tell: Tell }, together: 
       } catch (problem) {
         if (!mayHaveArrived(problem)) return void errors.push(problem);
         tell({ done, all: items.length, problem: problem as Problem });
-        await later((problem as Problem).wait || PAUSE_S);
+        await pauseAfter(problem as Problem);
       }
     }
   }
@@ -71,17 +72,15 @@ export function forParts<T>(items: T[], size: number, job: { tell: Tell }, toget
 /** Signs COMMAND and posts it to PATH. The request id is a hash of OCCASION and the command, so a retry is written once.
  *
  * The ledger also answers a later, deliberate repetition with the first result. A command that can be undone and then
- * be needed again must therefore have a new OCCASION for each run, such as newKey(). The id begins with the hexadecimal
- * PREFIX. Throws: a Problem. */
+ * be needed again must therefore have a new OCCASION for each run, such as newKey(). Throws: a Problem. */
 export async function writeOnce<T>(
   path: string,
   command: Command,
   { session, actor }: { session: Session; actor: Actor },
   occasion: string,
   besides: object = {},
-  prefix = "",
 ): Promise<T> {
-  const request = (prefix + toHex(await sha256(fromText(occasion + JSON.stringify(command))))).slice(0, 32);
+  const request = toHex(await sha256(fromText(occasion + JSON.stringify(command)))).slice(0, 32);
   return prepareWrite<T>(session, actor, path, command, request, besides)();
 }
 

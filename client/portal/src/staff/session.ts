@@ -68,6 +68,12 @@ async function askFate<T>(key: string): Promise<T> {
   return told as T;
 }
 
+/** Reads the cluster's id into SESSION again, and returns whether it differs from CLUSTER. Throws: a Problem. */
+export async function wasRestored(session: Session, cluster: string): Promise<boolean> {
+  session.cluster = (await ask<Staff>("staff", { authorize: session.authorize })).cluster;
+  return session.cluster !== cluster;
+}
+
 /** Returns a function that posts COMMAND to PATH, signed as ACTOR, with the same bytes at each call. Only if the cluster
  * was restored under a new id, it signs again. The REQUEST id stays, so the ledger still takes the command once. */
 export function prepareWrite<T>(session: Session, actor: Actor, path: string, command: Command, request: string, besides = {}) {
@@ -81,8 +87,7 @@ export function prepareWrite<T>(session: Session, actor: Actor, path: string, co
       return await ask<T>(path, { body: { ...signed, ...besides }, key: request });
     } catch (problem) {
       if (!(problem instanceof Problem) || problem.type !== "unauthorized") throw problem;
-      session.cluster = (await ask<Staff>("staff", { authorize: session.authorize })).cluster;
-      if (session.cluster === cluster) throw problem;
+      if (!(await wasRestored(session, cluster))) throw problem;
       cluster = session.cluster;
       signed = undefined;
       return send();

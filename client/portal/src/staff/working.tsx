@@ -64,7 +64,7 @@ export function Working({ sentence, isWaiting, heed }: Work) {
 
   if (isWaiting) return <p role="status">{words.other_tab}</p>;
   if (!sentence) return null;
-  if (!progress) return <p role="status">{words.preparing}</p>;
+  if (!progress?.all) return <p role="status">{words.preparing}</p>;
   const { done, all, problem } = progress;
   const left_ms = ((began.current.drawn - began.current.at) / done) * (all - done);
   const minutes = Math.ceil(left_ms / MINUTE_MS);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes the entries of an import. The entries of one child are written in order, and each leaves a state from which the next
  * comparison continues. */
-import { newKey, type Problem } from "../../data/ask";
 import type { Config } from "../../data/config";
 import type { Schemas } from "../../data/schemas";
 import { drawCode, hashCode } from "../../data/secret";
 import type { Command } from "../../record/record";
-import { forAll, isRefusal, writeOnce, WRITES } from "../../staff/bulk";
+import { type Entry, type Refusal, type Steps, writeLanes } from "../../staff/batch";
+import { isRefusal } from "../../staff/bulk";
 import { keepAll, recallAll } from "../kept";
 import { groupBy } from "../layout/marks";
 import { codeKey, type Job, read } from "../queue";
@@ -19,41 +19,33 @@ const REQUEST_PREFIX = "6b7a722f";
 /** The first version of the rules that has wishes and twins. Under an earlier one, a precondition on them never holds. */
 const WISH_RULES = 4;
 
-type Write = <T>(path: string, command: Command, besides?: object) => Promise<T>;
 /** Returns the precondition that the application is still as KNOWN describes it, and has TWINS if they are given. */
 type SeenOf = (known: Known, twins?: number[]) => object;
 
-/** An entry that the rules refused, with the child or the correction that it was for. */
-export interface Refusal<T> {
-  item: T;
-  problem: Problem;
-}
-
-/** Calls ACT for all ITEMS. Each run has request ids of its own, so a correction can be made, undone and made again. */
-async function writeAll<T>(items: T[], job: Job, act: (item: T, write: Write, seenOf: SeenOf) => Promise<unknown>, together = WRITES): Promise<Refusal<T>[]> {
+/** Writes the entries of all ITEMS, and returns the refusals in their order. Each queue is a lane, because the
+ * application number decides between equal dates (R5). */
+async function writeAll<T>(
+  items: T[],
+  queueOf: (item: T) => Pick<Known, "birth_year" | "kind">,
+  job: Job,
+  stepsOf: (item: T, seenOf: SeenOf) => Steps,
+  { isSequential = false } = {},
+): Promise<Refusal<T>[]> {
   if (job.signal.aborted) return [];
   const { rules } = await read<Config>("config", job);
   const seenOf: SeenOf = ({ state, category, birth_year, kind, applied_ms, attends, wishes }, twins) => ({
     seen: { state, category, birth_year, kind, applied_at: localTime(applied_ms, job.town.now), attends, ...(rules >= WISH_RULES && { wishes, twins }) },
   });
-  const occasion = newKey();
-  const refusals: Refusal<T>[] = [];
-  await forAll(items, job, together, async (item) => {
-    if (job.signal.aborted) return;
-    try {
-      await act(item, (path, command, besides) => writeOnce(path, command, job, occasion, besides, REQUEST_PREFIX), seenOf);
-    } catch (problem) {
-      if (!isRefusal(problem)) throw problem;
-      refusals.push({ item, problem });
-    }
-  });
-  return refusals;
+  const lanes = [...groupBy(items, (item) => `${queueOf(item).birth_year} ${queueOf(item).kind}`).values()];
+  const writer = { ...job, prefix: REQUEST_PREFIX, isSequential };
+  const refusals = groupBy(await writeLanes(lanes, writer, (item) => stepsOf(item, seenOf)), ({ item }) => item);
+  return items.flatMap((item) => refusals.get(item) ?? []);
 }
 
 type Change = Command & { application: number };
 
-const change = (write: Write, command: Change, besides?: object): Promise<unknown> =>
-  write(`applications/${command.application}/${command.type}`, command, besides);
+const change = (command: Change, besides?: object): Entry =>
+  ({ path: `applications/${command.application}/${command.type}`, command, besides });
 
 /** Ends the application, or removes the place that it has. */
 const endingOf = ({ application, attends }: Known): Change => ({ type: attends ? "leave" : "withdraw", application });
@@ -73,12 +65,13 @@ async function giveCodes(children: Compared[], job: Job): Promise<Map<Compared, 
 
 /** Creates the application of CHILD, and returns its number. A closed register takes no date, so the date is corrected afterwards.
  * For a child with a place, the gateway makes the application rest, so that it is not called. */
-async function apply(child: Compared, code: string, isClosed: boolean, { town, mark }: Job, write: Write): Promise<number> {
+async function* apply(child: Compared, code: string, isClosed: boolean, { town, mark }: Job): Steps<number> {
   const { birth_year, kind, category, applied_ms } = child;
   const fields = { territory: town.territory, birth_year, kind, category, evidence: mark };
   const command = { type: "application", ...fields, child: child.child, secret_hash: await hashCode(code), applied_at: isClosed ? undefined : applied_ms } as const;
-  const { application } = await write<Schemas["Entered"]>("applications", command, child.attends === undefined ? {} : { rest_with_code: code });
-  if (isClosed && !child.isUndated) await change(write, { type: "redate", application, applied_at: applied_ms, evidence: mark });
+  const besides = child.attends === undefined ? {} : { rest_with_code: code };
+  const { application } = (yield { path: "applications", command, besides }) as Schemas["Entered"];
+  if (isClosed && !child.isUndated) yield change({ type: "redate", application, applied_at: applied_ms, evidence: mark });
   return application;
 }
 
@@ -87,14 +80,14 @@ export async function bring(children: Compared[], kindergartenOf: KindergartenOf
   const codes = await giveCodes(children.filter(({ known }) => !known), job);
   // Children with a place come first, so that they pass through the queue before others stand in it.
   const ordered = [...children.filter(({ attends }) => attends !== undefined), ...children.filter(({ attends }) => attends === undefined)];
-  return writeAll(ordered, job, async (child, write) => {
-    const application = child.known?.application ?? (await apply(child, codes.get(child)!, isClosed, job, write));
+  return writeAll(ordered, (child) => child, job, async function* (child) {
+    const application = child.known?.application ?? (yield* apply(child, codes.get(child)!, isClosed, job));
     if (child.attends === undefined) return;
     try {
-      await change(write, { type: "attend", application, kindergarten: kindergartenOf(child)!, evidence: job.mark });
+      yield change({ type: "attend", application, kindergarten: kindergartenOf(child)!, evidence: job.mark });
     } catch (problem) {
       // Another administrator has just imported this child, so our application is a second one.
-      if (isRefusal(problem) && problem.type === "duplicate") await change(write, { type: "withdraw", application });
+      if (isRefusal(problem) && problem.type === "duplicate") yield change({ type: "withdraw", application });
       throw problem;
     }
   });
@@ -104,31 +97,28 @@ export async function bring(children: Compared[], kindergartenOf: KindergartenOf
  * so each queue's lists are written one after another, in calling order. Throws: a Problem that concerns all entries. */
 export async function wish(children: Compared[], wishOf: WishOf, job: Job): Promise<Refusal<Compared>[]> {
   const due = children.filter((child): child is Present => child.known !== undefined && listToWrite(child, wishOf) !== undefined);
-  const queues = groupBy(due.sort((a, b) => a.known.position! - b.known.position!), ({ known }) => `${known.birth_year} ${known.kind}`);
-  let done = 0;
-  const whole: Job = { ...job, tell: ({ problem }) => job.tell({ done, all: due.length, problem }) };
-  async function writeList(child: Present, write: Write, seenOf: SeenOf): Promise<void> {
+  due.sort((a, b) => a.known.position! - b.known.position!);
+  async function* writeList(child: Present, seenOf: SeenOf): Steps {
     const [first, second = 0, third = 0, fourth = 0, fifth = 0] = listToWrite(child, wishOf)!;
-    await change(write, { type: "wish", application: child.known.application, first, second, third, fourth, fifth }, seenOf(child.known));
-    done++;
+    yield change({ type: "wish", application: child.known.application, first, second, third, fourth, fifth }, seenOf(child.known));
   }
-  // Unlike Promise.all(), this reports a failure only when no queue is still being written.
-  const refusals: Refusal<Compared>[][] = [];
-  await forAll([...queues.values()], { tell: () => {} }, WRITES, async (queue) => void refusals.push(await writeAll(queue, whole, writeList, 1)));
-  return refusals.flat();
+  return writeAll(due, ({ known }) => known, job, writeList, { isSequential: true });
 }
 
 /** Ends the APPLICATIONS, each with one entry. One that has changed or got a twin since it was read is refused. Throws: a Problem
  * that concerns all entries. */
 export const undo = (applications: Known[], job: Job): Promise<Refusal<Known>[]> =>
-  writeAll(applications, job, (known, write, seenOf) => change(write, endingOf(known), seenOf(known, [])));
+  writeAll(applications, (known) => known, job, async function* (known, seenOf) {
+    yield change(endingOf(known), seenOf(known, []));
+  });
 
 /** Gives new codes to the children. Throws: a Problem that concerns all entries. */
 export async function renew(children: Present[], job: Job): Promise<Refusal<Compared>[]> {
   const codes = await giveCodes(children, job);
-  return writeAll(children, job, async (child, write, seenOf) =>
-    change(write, { type: "secret", application: child.known.application, secret_hash: await hashCode(codes.get(child)!) }, seenOf(child.known)),
-  );
+  return writeAll(children, ({ known }) => known, job, async function* (child, seenOf) {
+    const secret_hash = await hashCode(codes.get(child)!);
+    yield change({ type: "secret", application: child.known.application, secret_hash }, seenOf(child.known));
+  });
 }
 
 function commandsOf({ subject, known, wanted, kindergarten }: Correction, evidence: string): Change[] {
@@ -150,8 +140,9 @@ const comesFirst = ({ subject, known, wanted }: Correction): number => Number(su
 /** Writes the corrections, which are in the order of SUBJECTS for each application. An application that has changed since it was
  * compared is refused. Throws: a Problem that concerns all entries. */
 export function correct(corrections: Correction[], job: Job): Promise<Refusal<Correction[]>[]> {
-  return writeAll([...groupBy(corrections, ({ known }) => known).values()], job, async (own, write, seenOf) => {
+  const byApplication = [...groupBy(corrections, ({ known }) => known).values()];
+  return writeAll(byApplication, (own) => own[0].known, job, async function* (own, seenOf) {
     const commands = [...own].sort((a, b) => comesFirst(b) - comesFirst(a)).flatMap((correction) => commandsOf(correction, job.mark));
-    for (const [i, command] of commands.entries()) await change(write, command, i === 0 ? seenOf(own[0].known) : {});
+    for (const [i, command] of commands.entries()) yield change(command, i === 0 ? seenOf(own[0].known) : {});
   });
 }

@@ -8,6 +8,7 @@ import { register } from "words/register";
 
 import { useNotifications } from "../../data/config";
 import { Button, Way } from "../../parts/button";
+import type { Refusal } from "../../staff/batch";
 import { refusalOf } from "../../staff/refused";
 import { WISHES_MAX } from "../../wishes/wished";
 import { t } from "../../words/say";
@@ -21,7 +22,7 @@ import { markLetters } from "../reloading";
 import { Screen, type Step } from "../step";
 import { Corrections, lineOf } from "./corrections";
 import { type Correction, findCorrections, isUnfinished, isUnrelated } from "./differences";
-import { bring, correct, type Refusal, renew, wish } from "./entries";
+import { bring, correct, renew, wish } from "./entries";
 import { type Compared, isActive, isCodeInUse, isLive, type Present } from "./known";
 import { type Line, Listing } from "./listing";
 import { countSpread, countUnanswered } from "./naming";
