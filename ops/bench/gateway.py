@@ -8,6 +8,7 @@ measurements:
   rush        the morning at which places become open to all: families claim, while others read their positions
   proofs      the size of a position's proof in a large ledger, and the time to create and to verify one
   audit       `kezek-audit follow` and `verify` of that ledger
+  import      importing and correcting a register in Chromium, with one node; it runs only if --only names it
 
 `cpu_seconds` is the CPU time of the measured program alone, so it is also valid on a busy machine.
 """
@@ -33,6 +34,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 sys.path[:0] = [str(ROOT / "tests/client/gateway"), str(ROOT / "tests/statemachine/rules")]
 
+import gateway_import  # noqa: E402
 import nodes  # noqa: E402
 import portal  # noqa: E402  (the town that the tests use)
 from model import stories  # noqa: E402
@@ -257,9 +259,19 @@ def main() -> int:
                         help="Number of families that claim a place in `rush` (default: %(default)s).")
     parser.add_argument("--ledger", type=int, default=1_000_000, metavar="N",
                         help="Number of applications in the ledger for `proofs` and `audit` (default: %(default)s).")
+    parser.add_argument("--register", type=int, default=30_000, metavar="N",
+                        help="Number of children in `import`, from 100 to 50000 (default: %(default)s).")
+    parser.add_argument("--round-trip", type=int, default=0, metavar="MS",
+                        help="Round trip between the browser and nginx in `import` (default: none, and no nginx).")
+    parser.add_argument("--rounds", type=int, default=3, metavar="N",
+                        help="Number of runs of each build in `import` (default: %(default)s).")
+    parser.add_argument("--baseline", type=pathlib.Path, metavar="DIR",
+                        help="Another build directory, which `import` measures in turn.")
     parser.add_argument("--only", default="listeners,reads,rush,proofs,audit", metavar="NAME,…",
-                        help="Measurements to run, from the list above (default: all).")
+                        help="Measurements to run, from the list above (default: all but `import`).")
     options = parser.parse_args()
+    if not 100 <= options.register <= 50_000 or options.rounds < 1 or options.round_trip < 0:
+        parser.error("--register must be between 100 and 50000, --rounds at least 1, and --round-trip at least 0")
     programs = options.build / "bin"
     portal.KEZEK, portal.AUDIT, portal.GATEWAY = (str(programs / name) for name in ("kezek", "kezek-audit", "kezek-gateway"))
     portal.cluster.PROGRAM = str(programs / "kezekd")
@@ -268,6 +280,9 @@ def main() -> int:
         measure_town(options)
     if any(map(options.wants, ("proofs", "audit"))):
         measure_ledger(options)
+    if options.wants("import"):
+        for figures in gateway_import.measure(options):
+            say("import", **figures)
     return 0
 
 
