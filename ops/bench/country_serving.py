@@ -22,14 +22,14 @@ from country_store import Store
 
 Rows = Iterator[tuple[str, str]]
 
-EVENING, MORNING = "2026-09-01T18:00:01+05:00", "2026-09-02T07:00:00+05:00"
+EVENING, MORNING = "2026-09-01T18:00:00+05:00", "2026-09-02T07:00:00+05:00"
 OPERATOR = 3
 """A free actor number, for moving the leadership."""
 QUIET_WRITE_COUNT = 21
 QUIET_PAUSE_S = (0.1, 0.2)
 """The pause is random, so that the writes fall on all phases of the leader's heartbeat."""
-BEFORE_MORNING_S, AFTER_MORNING_S = 8, 7
-"""The time that the nodes have to restart before 07:00, and the time for which applications are sent after it."""
+BEFORE_HOUR_S, AFTER_HOUR_S = 10, 7
+"""The time for a restart before the evening or the morning, and the time for which applications are sent after it."""
 MORNING_WRITES_PER_S = 200
 PAGE_COUNT, OPEN_PAGES_S, OPEN_PAGES_WRITES_PER_S = 2000, 10, 10
 SILENCE_S = 1.5
@@ -63,48 +63,51 @@ def quiet_write(store: Store, scale: float) -> Rows:
         ", ".join(f"{median:.1f}" for median in medians) + " ms"
 
 
-# ---- The morning ----
+# ---- The evening and the morning ----
 
 @contextlib.contextmanager
-def before_morning(store: Store, scale: float, has_gateway: bool) -> Iterator[tuple[Site, float]]:
-    """Yields three nodes that published the places last evening, and their 07:00 on the scale of time.monotonic()."""
-    with store.site(store.country(scale) if has_gateway else store.without_actors(scale), 3) as site:
-        site.start_nodes(EVENING)
-        site.wait_for_checkpoint()
-        if has_gateway:
-            site.start_gateway()
-        hour = site.start_nodes(MORNING, delay_s=BEFORE_MORNING_S)
-        site.wait_for_checkpoint()
-        if has_gateway:
-            site.wait_for_gateway(site.metric("applied_index"))
-        if time.monotonic() > hour - 1:
-            raise RuntimeError(f"the restart took more than {BEFORE_MORNING_S - 1} s; measure on a quieter machine")
-        time.sleep(hour - 1 - time.monotonic())
-        term = site.metric("term")
-        yield site, hour
-        if site.metric("due") or site.metric("term") != term:
-            raise RuntimeError(f"the morning took more than {AFTER_MORNING_S} s, or caused an election")
+def restarted_before(site: Site, instant: str) -> Iterator[float]:
+    """Restarts the nodes and any gateway shortly before the instant, and yields it on the scale of time.monotonic()."""
+    hour = site.start_nodes(instant, delay_s=BEFORE_HOUR_S)
+    if "gateway" in site.processes:
+        site.restart_gateway()
+    if time.monotonic() > hour - 1:
+        raise RuntimeError(f"the restart took more than {BEFORE_HOUR_S - 1} s; measure on a quieter machine")
+    time.sleep(hour - 1 - time.monotonic())
+    term = site.metric("term")
+    yield hour
+    if site.metric("due") or site.metric("term") != term:
+        raise RuntimeError(f"the entries of {instant} took more than {AFTER_HOUR_S} s, or caused an election")
 
 
 def morning(store: Store, scale: float) -> Rows:
-    with before_morning(store, scale, has_gateway=False) as (site, hour):
-        entries = site.metric("applied_index") - site.metric("applications")
-        report = site.bench("probe", "--rate", 2 * MORNING_WRITES_PER_S, "--warmup-ms", 500,
-                            "--seconds", math.ceil(hour - time.monotonic()) + AFTER_MORNING_S)
-        entries = site.metric("applied_index") - site.metric("applications") - entries
+    with store.site(store.without_actors(scale), 3) as site:
+        site.start_nodes(EVENING)
+        site.wait_for_checkpoint()
+        with restarted_before(site, MORNING) as hour:
+            entries = site.metric("applied_index") - site.metric("applications")
+            report = site.bench("probe", "--rate", 2 * MORNING_WRITES_PER_S, "--warmup-ms", 500,
+                                "--seconds", math.ceil(hour - time.monotonic()) + AFTER_HOUR_S)
+            entries = site.metric("applied_index") - site.metric("applications") - entries
     yield "Entries of the morning", f"{entries:,}"
     yield "Longest wait of an application during the morning, at the nodes", f"{report['writes']['max_ms']:.0f} ms"
 
 
 def morning_gateway(store: Store, scale: float) -> Rows:
-    with before_morning(store, scale, has_gateway=True) as (site, hour):
-        connection, longest_ms = site.connect(), 0.0
-        for territory in draw_territories(scale, (AFTER_MORNING_S + 1) * MORNING_WRITES_PER_S):
-            longest_ms = max(longest_ms, site.apply(connection, territory)[1])
-            time.sleep(1 / MORNING_WRITES_PER_S)
-            if time.monotonic() > hour + AFTER_MORNING_S:
-                break
-    yield "Longest wait of an application during the morning, through a gateway", f"{longest_ms:.0f} ms"
+    territories = draw_territories(scale, (AFTER_HOUR_S + 1) * MORNING_WRITES_PER_S)
+    with store.site(store.country(scale), 3) as site:
+        site.start_nodes()
+        site.wait_for_checkpoint()
+        site.start_gateway()
+        for name, instant in (("evening", EVENING), ("morning", MORNING)):
+            with restarted_before(site, instant) as hour:
+                connection, longest_ms = site.connect(), 0.0
+                for territory in territories:
+                    longest_ms = max(longest_ms, site.apply(connection, territory)[1])
+                    time.sleep(1 / MORNING_WRITES_PER_S)
+                    if time.monotonic() > hour + AFTER_HOUR_S:
+                        break
+            yield f"Longest wait of an application during the {name}, through a gateway", f"{longest_ms:.0f} ms"
 
 
 # ---- Open pages ----

@@ -19,6 +19,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "tests" / fold
                 for folder in ("cluster", "client/gateway")]
 
 import cluster as cluster  # noqa: E402
+import device as device  # noqa: E402, F401
 import portal as portal  # noqa: E402
 
 TIMEOUT_S = 1800.0
@@ -149,9 +150,10 @@ class Site:
             self.processes[name] = subprocess.Popen([self.program("kezek-gateway"), *map(str, words)], stderr=log)
 
     def start_gateway(self, *options: object) -> float:
-        """Starts a gateway with an empty mirror. Returns the seconds until it was ready and had every entry."""
+        """Returns the seconds until the gateway was ready and had every entry. Its first mirror is empty."""
         socket, keys = self.directory / "keys.socket", self.directory / "pseudonym-keys"
-        self.spawn("keys", "keys", "--pseudonyms", socket, "--pseudonym-keys", keys, "--pseudonym-rate", 10_000)
+        if "keys" not in self.processes:
+            self.spawn("keys", "keys", "--pseudonyms", socket, "--pseudonym-keys", keys, "--pseudonym-rate", 10_000)
         cluster.wait_for(socket.exists, what="the pseudonym server")
         last_index, begun = self.metric("applied_index"), time.monotonic()
         self.spawn("gateway", "--listen", f"127.0.0.1:{self.port}", "--endpoints", self.nodes.endpoints,
@@ -165,6 +167,10 @@ class Site:
         gateway.terminate()
         if gateway.wait() != 0:
             raise RuntimeError(f"the gateway exited with {gateway.returncode}")
+
+    def restart_gateway(self, *options: object) -> None:
+        self.stop_gateway()
+        self.start_gateway(*options)
 
     def wait_for_gateway(self, index: int) -> None:
         def is_ready() -> bool:

@@ -33,6 +33,17 @@ def add_build_option(parser: argparse.ArgumentParser) -> None:
                         help="Build directory whose programs are measured (default: build/release, which is built first).")
 
 
+def existing_build(text: str) -> pathlib.Path:
+    if not (pathlib.Path(text) / "bin/kezekd").exists():
+        raise argparse.ArgumentTypeError(f"{text} has no bin/kezekd; name a build directory, such as build/release")
+    return pathlib.Path(text).resolve()
+
+
+def add_baseline_option(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--baseline", type=existing_build, metavar="DIR",
+                        help="Build directory of another version, which is measured in turn with --build.")
+
+
 class Bench:
     """Programs of BUILD; nodes live in DIRECTORY while the context lasts."""
 
