@@ -151,6 +151,9 @@ bool kz_machine_request(const struct kz_machine *machine, const uint8_t request[
  * predict that effect. The grants are followed by one `transfer` for each queue in which one is due
  * (R48). Call the function again after the returned entries have been applied.
  *
+ * An entry of a large territory counts as several, so that the entries of one call take about the
+ * same time to apply in a city as in villages. The result is 0 only if nothing is due.
+ *
  * It examines all territories only while a daily entry is due, and once after a territory changed.
  */
 uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz_entry *out_entries,
@@ -206,6 +209,10 @@ bool kz_machine_secret(const struct kz_machine *machine, uint64_t number,
 /* Returns the smallest application ID greater than AFTER, or 0 if there is none. Use it to iterate
  * over all applications that were ever accepted. */
 uint64_t kz_machine_next_application(const struct kz_machine *machine, uint64_t after);
+
+/* Indexes the new applications by territory. A query does that itself if necessary, so this only
+ * keeps the first one from having to index them all. */
+void kz_machine_index_applications(const struct kz_machine *machine);
 
 /* Does the same for the applications of TERRITORY, in O(log n) time. This function and
  * kz_machine_search_applications() first add the applications that are new since their last call to
@@ -337,6 +344,7 @@ struct kz_place_totals {
     uint32_t free; /* The number of free places, in all stages. */
     uint32_t open; /* Of those, the number that anybody may claim. */
     uint32_t attending;
+    uint32_t arriving; /* The number of children that are in a transfer to these places. */
 };
 
 /* Stores the next totals of TERRITORY in OUT_TOTALS, or returns false at the end. CURSOR must start

@@ -397,6 +397,7 @@ static struct kz_place_totals totals_of(const struct kz_machine *machine, uint32
         .free = clamp(kz_place_count_free(machine, place)),
         .open = clamp(place->open),
         .attending = place->children[KZ_CHILDREN_ATTENDING].count,
+        .arriving = place->children[KZ_CHILDREN_ARRIVING].count,
     };
 }
 

@@ -7,6 +7,11 @@
  * `transfer` entries that are due, which transfers.c validates and executes. */
 #include "statemachine/rules/internal.h"
 
+/* The time to apply a clock entry grows with the number of place records in its territory. For each
+ * so many of them, the entry counts once more against the capacity of kz_machine_due(). */
+#define DAILY_WEIGHT_PLACES 16
+#define GRANT_WEIGHT_PLACES 1024
+
 /* Returns true if the daily entry of TYPE (`publish` or `morning`) for DATE is due at TIME. This
  * requires three conditions:
  * - TIME falls on DATE in the territory's time zone.
@@ -232,11 +237,15 @@ static uint32_t due_daily(const struct kz_machine *machine, int64_t time,
     struct kz_ranked_cursor cursor;
     struct kz_rank_key key;
     uint32_t count = 0;
+    uint32_t used = 0;
 
     kz_ranked_begin(&cursor, &machine->territory_order, 0);
-    while (count < capacity && kz_ranked_next(machine->ranks, &cursor, &key))
-        count += due_in_territory(kz_territory_at(machine, key.slot), time, out_entries + count,
-                                  capacity - count);
+    while (used < capacity && kz_ranked_next(machine->ranks, &cursor, &key)) {
+        const struct kz_territory *territory = kz_territory_at(machine, key.slot);
+        uint32_t added = due_in_territory(territory, time, out_entries + count, capacity - count);
+        count += added;
+        used += added * (1 + territory->places.count / DAILY_WEIGHT_PLACES);
+    }
     return count;
 }
 
@@ -278,12 +287,18 @@ uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz
         count = due_daily(machine, time, out_entries, capacity);
     if (count > 0) return count;
 
-    for (uint32_t rank = 0; rank < machine->calling.count && count < capacity; rank++) {
-        uint32_t slot = kz_slot_at(machine, &machine->calling, rank);
-        count += due_in_queue(machine, kz_queue_at(machine, slot), time, out_entries + count,
-                              capacity - count);
+    uint32_t used = 0;
+    for (uint32_t rank = 0; rank < machine->calling.count && used < capacity; rank++) {
+        const struct kz_queue *queue =
+            kz_queue_at(machine, kz_slot_at(machine, &machine->calling, rank));
+        uint32_t weight =
+            1 + kz_territory_at(machine, queue->territory)->places.count / GRANT_WEIGHT_PLACES;
+        uint32_t added = due_in_queue(machine, queue, time, out_entries + count,
+                                      (capacity - used - 1) / weight + 1);
+        count += added;
+        used += added * weight;
     }
-    for (uint32_t rank = 0; rank < machine->transferring.count && count < capacity; rank++) {
+    for (uint32_t rank = 0; rank < machine->transferring.count && used + rank < capacity; rank++) {
         uint32_t slot = kz_slot_at(machine, &machine->transferring, rank);
         out_entries[count++] = due_transfer(machine, kz_queue_at(machine, slot), time);
     }

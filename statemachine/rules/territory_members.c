@@ -37,16 +37,21 @@ struct kz_slots kz_members_kindergartens(const struct kz_machine *machine, uint3
     return (struct kz_slots){slots->items, slots->count};
 }
 
-struct kz_slots kz_members_applications(const struct kz_machine *machine, uint32_t territory)
+void kz_machine_index_applications(const struct kz_machine *machine)
 {
-    uint32_t wanted = kz_territory_find(machine, territory);
-    if (wanted == KZ_NO_SLOT) return (struct kz_slots){0};
-
     while (machine->cache->application_count < machine->applications.used) {
         uint32_t slot = machine->cache->application_count++;
         uint32_t owner = kz_queue_at(machine, kz_application_at(machine, slot)->queue)->territory;
         append(machine, &members_at(machine, owner)->applications, slot);
     }
+}
+
+struct kz_slots kz_members_applications(const struct kz_machine *machine, uint32_t territory)
+{
+    uint32_t wanted = kz_territory_find(machine, territory);
+    if (wanted == KZ_NO_SLOT) return (struct kz_slots){0};
+
+    kz_machine_index_applications(machine);
     const struct kz_vector *slots = &members_at(machine, wanted)->applications;
     return (struct kz_slots){slots->items, slots->count};
 }

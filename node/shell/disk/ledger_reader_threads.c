@@ -7,6 +7,10 @@
 #include "node/core/ledger/checkpoint_merkle_roots.h"
 #include "statemachine/base/infallible_allocation.h"
 
+#include <sys/resource.h>
+
+#define HASH_NICE 10
+
 /* ---- Entries ---- */
 
 struct load_job {
@@ -102,6 +106,8 @@ static void hash(void *context, struct kz_job *job)
     struct kz_ledger_reader *loader = context;
     struct hashing *hashing = (struct hashing *)job;
 
+    /* No client waits for a checkpoint. On Linux, this affects only the calling thread. */
+    (void)setpriority(PRIO_PROCESS, 0, HASH_NICE);
     /* The first checkpoint can take a minute, so each chunk is an operation of its own. */
     uint64_t at = hashing->request.at;
     while (loader->tree.size < at && hashing->status == KZ_OK && !loader->hasher.is_stopping) {

@@ -472,6 +472,38 @@ static void all_calls_of_a_morning_are_foreseen_at_once(void **state)
     town_destroy(&town);
 }
 
+static void the_entries_of_a_city_count_as_several(void **state)
+{
+    (void)state;
+    struct town town = town_create();
+    struct kz_entry village = town_entry(KZ_TERRITORY);
+    struct kz_entry due[8];
+
+    village.territory = (struct kz_territory_fields){2, {"Village", 7}, 0};
+    assert_int_equal(town_apply(&town, village), KZ_RESULT_OK);
+    for (uint32_t number = 1; number <= 1024; number++) {
+        struct kz_entry entry = town_entry(KZ_KINDERGARTEN);
+        entry.kindergarten = (struct kz_kindergarten_fields){
+            .kindergarten = number, .territory = 1, .name = {"Garden", 6}, .open = true};
+        assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
+        town_vacancy(&town, number, 1);
+    }
+    for (int i = 0; i < 10; i++)
+        (void)town_application(&town, KZ_GENERAL);
+    town_set_hour(&town, 0, 18);
+    (void)town_do_what_is_due(&town);
+    town_set_hour(&town, 1, 7);
+    for (uint32_t territory = 1; territory <= 2; territory++) {
+        assert_int_equal(kz_machine_due(town.machine, town.time, due, 8), 1);
+        assert_int_equal(due[0].clock.territory, territory);
+        assert_int_equal(town_apply(&town, due[0]), KZ_RESULT_OK);
+    }
+    assert_int_equal(kz_machine_due(town.machine, town.time, due, 8), 4);
+    assert_int_equal(kz_machine_due(town.machine, town.time, due, 1), 1);
+    assert_int_equal(town_do_what_is_due(&town), 10);
+    town_destroy(&town);
+}
+
 /* Makes a town that gives its places by wishes. */
 static struct town town_by_wishes(void)
 {
@@ -564,6 +596,7 @@ int main(void)
         cmocka_unit_test(the_next_due_time_follows_changed_territories_and_an_earlier_clock),
         cmocka_unit_test(without_territories_the_clock_never_looks),
         cmocka_unit_test(all_calls_of_a_morning_are_foreseen_at_once),
+        cmocka_unit_test(the_entries_of_a_city_count_as_several),
         cmocka_unit_test(calls_by_wishes_are_played_ahead),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
