@@ -16,7 +16,7 @@ kz_library(kz_gateway_base
     http/admission.c http/connection.c http/cors.c http/curl_transfers.c http/exchange.c http/fair_queue.c
     http/ip_address.c http/request.c http/response.c http/server.c http/shares.c http/stream.c
     invitations/file_format.c invitations/invitation.c invitations/store.c
-    ipc/client.c ipc/notifier_line.c ipc/program_runner.c ipc/server.c
+    ipc/client.c ipc/line_output.c ipc/notifier_line.c ipc/program_runner.c ipc/server.c
     pseudonyms/client.c pseudonyms/document.c pseudonyms/iin.c pseudonyms/key_file.c
     pseudonyms/recorded_fingerprint.c pseudonyms/server.c
     views/applications/application.c views/applications/calendar_reminder.c views/applications/ending.c

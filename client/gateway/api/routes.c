@@ -335,9 +335,13 @@ struct kz_route_match kz_routes_match(const struct kz_http_request *request)
     struct kz_route_match none = {.route = NULL};
 
     for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
+        if (routes[i].method != method) continue;
         struct kz_route_match match = {.route = &routes[i]};
-        if (!matches(routes[i].path, request->path, &match)) continue;
-        if (routes[i].method == method) return match;
+        if (matches(routes[i].path, request->path, &match)) return match;
+    }
+    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
+        struct kz_route_match unused;
+        if (!matches(routes[i].path, request->path, &unused)) continue;
         none.allows_get = none.allows_get || routes[i].method == KZ_HTTP_GET;
         none.allows_post = none.allows_post || routes[i].method == KZ_HTTP_POST;
     }

@@ -137,10 +137,8 @@ static void linger(struct kz_exchange *exchange)
     }
 }
 
-static void on_written(uv_write_t *write, int status)
+static void finish_response(struct kz_exchange *exchange, int status)
 {
-    struct kz_exchange *exchange = write->handle->data;
-
     free(exchange->sending);
     exchange->sending = NULL;
     if (exchange->phase != PHASE_WRITING) return;
@@ -154,7 +152,16 @@ static void on_written(uv_write_t *write, int status)
     }
 }
 
-/* libuv writes as much as the socket accepts at once, without waiting for the next iteration. */
+static void on_written(uv_write_t *write, int status)
+{
+    finish_response(write->handle->data, status);
+}
+
+static void on_written_at_once(uv_timer_t *timer)
+{
+    finish_response(timer->data, 0);
+}
+
 void kz_exchange_write(struct kz_exchange *exchange, char *bytes, size_t size)
 {
     uv_buf_t buffer = uv_buf_init(bytes, (unsigned)size);
@@ -163,9 +170,16 @@ void kz_exchange_write(struct kz_exchange *exchange, char *bytes, size_t size)
     exchange->phase = PHASE_WRITING;
     exchange->sending = bytes;
     exchange->sending_size = size;
-    kz_connection_set_timeout(exchange, KZ_HTTP_WRITE_MS);
-    if (uv_write(&exchange->write, (uv_stream_t *)&exchange->tcp, &buffer, 1, on_written) != 0)
-        kz_connection_close(exchange);
+    /* Most responses fit in the socket. A write request would cost a further system call. */
+    int sent = uv_try_write((uv_stream_t *)&exchange->tcp, &buffer, 1);
+    if (sent > 0) buffer = uv_buf_init(bytes + sent, (unsigned)size - (unsigned)sent);
+    if (buffer.len == 0) {
+        (void)uv_timer_start(&exchange->timer, on_written_at_once, 0, 0);
+    } else {
+        kz_connection_set_timeout(exchange, KZ_HTTP_WRITE_MS);
+        if (uv_write(&exchange->write, (uv_stream_t *)&exchange->tcp, &buffer, 1, on_written) != 0)
+            kz_connection_close(exchange);
+    }
     kz_connection_account(exchange);
 }
 

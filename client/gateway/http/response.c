@@ -2,8 +2,7 @@
 /* Serializes HTTP responses, and adds the security headers that every response carries. */
 #include "client/gateway/http/response.h"
 
-#include "statemachine/base/allocator.h"
-#include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -87,7 +86,7 @@ static size_t write_head(char *out, const struct kz_http_response *response,
 char *kz_http_response_write(const struct kz_http_response *response, const char *extra_headers,
                              bool closes, bool is_head, size_t *out_size)
 {
-    char *bytes = kz_allocator_system.allocate(NULL, head_capacity(response) + response->size);
+    char *bytes = kz_alloc_resize(NULL, head_capacity(response) + response->size);
     size_t size = write_head(bytes, response, extra_headers);
     const char *connection = closes ? "Connection: close\r\n" : "";
 
@@ -108,7 +107,7 @@ char *kz_http_response_write(const struct kz_http_response *response, const char
 char *kz_http_response_write_stream(const struct kz_http_response *response,
                                     const char *extra_headers, size_t *out_size)
 {
-    char *bytes = kz_allocator_system.allocate(NULL, head_capacity(response));
+    char *bytes = kz_alloc_resize(NULL, head_capacity(response));
     size_t size = write_head(bytes, response, extra_headers);
 
     size += (size_t)sprintf(bytes + size, "Connection: close\r\n\r\n");

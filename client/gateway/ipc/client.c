@@ -3,6 +3,7 @@
  * connection breaks or times out. */
 #include "client/gateway/ipc/client.h"
 
+#include "client/gateway/ipc/line_output.h"
 #include "client/gateway/ipc/server.h"
 #include "statemachine/base/allocator.h"
 
@@ -23,14 +24,6 @@ struct ipc_request {
     struct ipc_request *next;
 };
 
-/* The buffer of a write in progress. It is allocated separately because it may outlive its
- * request. */
-struct write_buffer {
-    uv_write_t write;
-    size_t size;
-    char line[];
-};
-
 /* One connection to the server. It is allocated separately from the client, so that a new
  * connection can be opened while the old one is still closing. */
 struct ipc_link {
@@ -38,6 +31,7 @@ struct ipc_link {
     uv_connect_t connect;
     struct kz_ipc_client *owner; /* The client, or NULL once it has dropped this connection. */
     bool is_connected;
+    struct kz_line_output output;
     size_t size;
     char line[KZ_IPC_RESPONSE_SIZE];
     char input[4096];
@@ -46,6 +40,7 @@ struct ipc_link {
 struct kz_ipc_client {
     uv_loop_t *loop;
     uv_timer_t timer; /* It expires at the deadline of the oldest pending request. */
+    uv_idle_t sender; /* It runs while `link` has requests to send. */
     char path[1024];
     struct ipc_link *link;
     struct ipc_request *first;
@@ -96,6 +91,8 @@ static void drop(struct kz_ipc_client *client, bool is_hung)
 
     client->is_hung = is_hung;
     if (link != NULL) {
+        (void)uv_idle_stop(&client->sender);
+        kz_line_output_finish(&link->output);
         link->owner = NULL;
         client->link = NULL;
         uv_close((uv_handle_t *)&link->pipe, on_link_closed);
@@ -169,7 +166,8 @@ struct kz_ipc_client *kz_ipc_client_open(uv_loop_t *loop, const char *path)
     client->last = &client->first;
     strncpy(client->path, path, sizeof client->path - 1);
     (void)uv_timer_init(loop, &client->timer);
-    client->timer.data = client;
+    (void)uv_idle_init(loop, &client->sender);
+    client->timer.data = client->sender.data = client;
     return client;
 }
 
@@ -178,38 +176,28 @@ static void on_closed(uv_handle_t *handle)
     free(handle->data);
 }
 
-void kz_ipc_client_close(struct kz_ipc_client *client)
+static void on_sender_closed(uv_handle_t *handle)
 {
-    drop(client, false);
+    struct kz_ipc_client *client = handle->data;
     uv_close((uv_handle_t *)&client->timer, on_closed);
 }
 
-static void on_written(uv_write_t *write, int status)
+void kz_ipc_client_close(struct kz_ipc_client *client)
 {
-    struct write_buffer *write_buffer = write->data;
-    (void)status; /* A failed connection is detected by on_read(). */
-    explicit_bzero(write_buffer->line, write_buffer->size);
-    free(write_buffer);
+    drop(client, false);
+    uv_close((uv_handle_t *)&client->sender, on_sender_closed);
 }
 
-static void send_line(struct kz_ipc_client *client, const char *line)
+/* Sends all requests of one iteration of the event loop together. */
+static void send_requests(uv_idle_t *sender)
 {
-    size_t size = strlen(line);
-    struct write_buffer *write_buffer =
-        kz_allocator_system.allocate(NULL, sizeof *write_buffer + size + 1);
-    uv_buf_t buffer = uv_buf_init(write_buffer->line, (unsigned)size + 1);
+    struct kz_ipc_client *client = sender->data;
+    struct ipc_link *link = client->link;
 
-    memcpy(write_buffer->line, line, size);
-    write_buffer->line[size] = '\n';
-    write_buffer->size = size + 1;
-    write_buffer->write.data = write_buffer;
-    if (uv_write(&write_buffer->write, (uv_stream_t *)&client->link->pipe, &buffer, 1,
-                 on_written) == 0)
-        return;
-    explicit_bzero(write_buffer->line, write_buffer->size);
-    free(write_buffer);
+    (void)uv_idle_stop(sender);
+    if (kz_line_output_flush(&link->output, (uv_stream_t *)&link->pipe)) return;
     /* If connecting has failed, on_connected() drops the connection, and knows the reason. */
-    if (client->link->is_connected) drop(client, false);
+    if (link->is_connected) drop(client, false);
 }
 
 void kz_ipc_client_send(struct kz_ipc_client *client, const char *line,
@@ -229,7 +217,8 @@ void kz_ipc_client_send(struct kz_ipc_client *client, const char *line,
     client->pending_count++;
     watch_oldest(client);
     if (client->link == NULL) connect_to_server(client);
-    send_line(client, line);
+    kz_line_output_add(&client->link->output, line);
+    (void)uv_idle_start(&client->sender, send_requests);
 }
 
 const char *kz_ipc_client_failure(struct kz_ipc_client *client)

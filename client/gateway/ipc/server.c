@@ -3,6 +3,7 @@
  * synchronously. */
 #include "client/gateway/ipc/server.h"
 
+#include "client/gateway/ipc/line_output.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
@@ -35,11 +36,6 @@ struct ipc_connection {
     char input[4096];
 };
 
-struct response {
-    uv_write_t write;
-    char text[];
-};
-
 static void on_connection_closed(uv_handle_t *handle)
 {
     struct ipc_connection *connection = handle->data;
@@ -55,14 +51,6 @@ static void disconnect(struct ipc_connection *connection)
     uv_close((uv_handle_t *)&connection->pipe, on_connection_closed);
 }
 
-static void on_written(uv_write_t *write, int status)
-{
-    struct ipc_connection *connection = write->handle->data;
-
-    free(write->data);
-    if (status < 0) disconnect(connection);
-}
-
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)
 {
     struct ipc_connection *connection = handle->data;
@@ -70,7 +58,7 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buf
     *out_buffer = uv_buf_init(connection->input, sizeof connection->input);
 }
 
-static void handle_line(struct ipc_connection *connection)
+static void handle_line(struct ipc_connection *connection, struct kz_line_output *responses)
 {
     struct kz_ipc_server *server = connection->server;
     char *text = server->response;
@@ -80,35 +68,26 @@ static void handle_line(struct ipc_connection *connection)
     server->handler(server->context, connection->line, text);
     explicit_bzero(connection->line, connection->size);
     connection->size = 0;
-
-    size_t size = strlen(text);
-    struct response *response = kz_allocator_system.allocate(NULL, sizeof *response + size + 1);
-    memcpy(response->text, text, size);
-    response->text[size] = '\n';
-    explicit_bzero(text, size);
-    response->write.data = response;
-    uv_buf_t buffer = uv_buf_init(response->text, (unsigned)size + 1);
-    if (uv_write(&response->write, (uv_stream_t *)&connection->pipe, &buffer, 1, on_written) != 0) {
-        free(response);
-        disconnect(connection);
-    }
+    kz_line_output_add(responses, text);
+    explicit_bzero(text, strlen(text));
 }
 
 static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
     struct ipc_connection *connection = stream->data;
+    struct kz_line_output responses = {.count = 0};
+    bool has_failed = got < 0;
 
-    if (got < 0) disconnect(connection);
-    for (ssize_t i = 0; i < got && !uv_is_closing((uv_handle_t *)stream); i++) {
+    for (ssize_t i = 0; i < got && !has_failed; i++) {
         if (buffer->base[i] == '\n') {
-            handle_line(connection);
+            handle_line(connection, &responses);
         } else if (connection->size < connection->server->line_max) {
             connection->line[connection->size++] = buffer->base[i];
         } else {
-            /* The line is longer than any valid request. */
-            disconnect(connection);
+            has_failed = true; /* The line is longer than any valid request. */
         }
     }
+    if (!kz_line_output_flush(&responses, stream) || has_failed) disconnect(connection);
     if (got > 0) explicit_bzero(buffer->base, (size_t)got);
 }
 

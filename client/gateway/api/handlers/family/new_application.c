@@ -2,6 +2,7 @@
 /* The handler of POST /api/v1/applications. A family's application is validated, gets the
  * child's pseudonym, is checked in the population register if there is one, and is then submitted.
  * Staff send a signed record instead. */
+#include "client/common/json/json_writer.h"
 #include "client/gateway/api/call/budget.h"
 #include "client/gateway/api/handlers/family/resting_application.h"
 #include "client/gateway/api/handlers/handlers.h"
@@ -21,6 +22,7 @@
  * the same moment, so clients are always asked to wait for this time. */
 #define LIMITED_RETRY_MS  3599000
 #define LOOKUP_TIMEOUT_MS 2000
+#define RESPONSE_SIZE     256
 #define TITLE_SIZE        512
 
 /* ---- The response ---- */
@@ -55,13 +57,19 @@ static void on_created(struct kz_call *call)
     uint32_t position = call->write.is_repeated
                             ? kz_application_first_position(call, call->write.index)
                             : application.position;
-    kz_reply(call, 201,
-             json_pack("{sI sI si ss so sI}", "application", (json_int_t)call->write.index,
-                       "territory", (json_int_t)application.queue.territory, "birth_year",
-                       (int)application.queue.birth_year, "kind",
-                       kz_enum_name(&kz_kind_names, application.queue.kind), "applied_at",
-                       kz_json_instant(&local, application.applied_at), "position",
-                       (json_int_t)position));
+    char instant[KZ_INSTANT_SIZE];
+    char text[RESPONSE_SIZE];
+    char *end = kz_put_unsigned(kz_put_key(text, "application"), call->write.index);
+    end = kz_put_unsigned(kz_put_key(end, "territory"), application.queue.territory);
+    end = kz_put_unsigned(kz_put_key(end, "birth_year"), application.queue.birth_year);
+    end = kz_put_quoted(kz_put_key(end, "kind"),
+                        kz_enum_name(&kz_kind_names, application.queue.kind));
+    end = kz_put_quoted(
+        kz_put_key(end, "applied_at"),
+        kz_instant_write(application.applied_at, local.territory.utc_offset_minutes, instant));
+    end = stpcpy(kz_put_unsigned(kz_put_key(end, "position"), position), "}");
+    text[0] = '{';
+    kz_reply_bytes(call, 201, "application/json", text, (size_t)(end - text));
 }
 
 /* ---- Validation ---- */
