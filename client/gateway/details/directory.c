@@ -113,8 +113,8 @@ json_t *kz_directory_find(struct kz_details_directory *directory, const struct k
     return details;
 }
 
-static const struct kz_catalogue *catalogue_of(struct kz_details_directory *directory,
-                                               const char *language)
+struct kz_catalogue *kz_directory_catalogue(struct kz_details_directory *directory,
+                                            const char *language)
 {
     size_t i = 0;
 
@@ -152,7 +152,7 @@ json_t *kz_directory_facts(struct kz_details_directory *directory, const struct 
         .name = whole.name,
         .kindergarten = kindergarten,
         .section = is_section ? &section : NULL,
-        .catalogue = catalogue_of(directory, language),
+        .catalogue = kz_directory_catalogue(directory, language),
     });
     int failed = json_object_set_new(directory->cache, key, json_pack("[Io]", stamp, facts));
     KZ_ASSERT(failed == 0);

@@ -30,6 +30,10 @@ bool kz_directory_load_file(struct kz_details_directory *directory, const char *
 json_t *kz_directory_find(struct kz_details_directory *directory, const struct kz_machine *machine,
                           uint32_t territory, uint32_t kindergarten, const char *language);
 
+/* Returns the translations for LANGUAGE, which belong to DIRECTORY. The first call parses them. */
+struct kz_catalogue *kz_directory_catalogue(struct kz_details_directory *directory,
+                                            const char *language);
+
 /* Returns what people read about KINDERGARTEN, which must exist: the optional members of the schema
  * Kindergarten of openapi.json. A section has its share of its parent's details, and the member
  * `section`. The result has the same owner and lifetime as that of kz_directory_find(). */

@@ -3,6 +3,7 @@
 #include "client/gateway/details/search_score.h"
 
 #include "client/gateway/details/search_typo.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <string.h>
 
@@ -88,15 +89,17 @@ void kz_search_score_areas(struct kz_area_scores *scores, const struct kz_search
                            char *const areas[static KZ_ADDRESS_END])
 {
     for (unsigned level = 0; level < KZ_ADDRESS_END; level++) {
-        if (scores->areas[level] != NULL && strcmp(scores->areas[level], areas[level]) == 0)
-            continue;
-        scores->areas[level] = areas[level];
+        uint64_t hash = kz_hash64(areas[level], strlen(areas[level]), 0);
+        struct kz_scored_area *area = &scores->cache[level][hash % KZ_SCORED_AREAS];
+
+        scores->words[level] = area->words;
+        if (area->text != NULL && strcmp(area->text, areas[level]) == 0) continue;
+        area->text = areas[level];
         for (size_t i = 0; i < phrase->count; i++) {
             const struct kz_phrase_word *word = &phrase->words[i];
             if (word->is_generic) continue;
-            scores->words[level][i] =
-                score_in_area(run_of(phrase, i, i), word->stem_size, areas[level]);
-            if (word->level != level) scores->words[level][i].penalty += 1 + level;
+            area->words[i] = score_in_area(run_of(phrase, i, i), word->stem_size, areas[level]);
+            if (word->level != level) area->words[i].penalty += 1 + level;
         }
     }
 }

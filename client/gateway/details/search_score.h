@@ -31,14 +31,21 @@ struct kz_search_score {
     unsigned penalty; /* How unlikely the reading is. */
 };
 
-/* The scores of a phrase's words in the areas of one territory. Zero it before each search. */
-struct kz_area_scores {
-    const char *areas[KZ_ADDRESS_END];
-    struct kz_search_score words[KZ_ADDRESS_END][KZ_PHRASE_WORDS_MAX];
+#define KZ_SCORED_AREAS 512
+
+struct kz_scored_area {
+    const char *text;
+    struct kz_search_score words[KZ_PHRASE_WORDS_MAX];
 };
 
-/* Updates SCORES for the folded AREAS, which must outlive it. An area that the previous territory
- * had too is not scored again. */
+/* The scores of a phrase's words in the areas of one territory. Zero it before each search. */
+struct kz_area_scores {
+    const struct kz_search_score *words[KZ_ADDRESS_END];
+    /* Many territories share an area, so its scores are kept, in the slot of its hash. */
+    struct kz_scored_area cache[KZ_ADDRESS_END][KZ_SCORED_AREAS];
+};
+
+/* Updates SCORES for the folded AREAS, which must outlive it. */
 void kz_search_score_areas(struct kz_area_scores *scores, const struct kz_search_phrase *phrase,
                            char *const areas[static KZ_ADDRESS_END]);
 

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define SLICE_ROWS 64 /* One update builds at most this many rows. */
+
 /* The groups in which matches are listed. Within each, the score decides. */
 enum match_group {
     EXACT_NAME, /* Every word matches, and one is the name or its beginning. */
@@ -29,7 +31,8 @@ struct kz_territory_index {
     struct ranked_row *matches;    /* The result of the last search. */
     uint32_t count;
     uint32_t match_count;
-    uint32_t capacity; /* The capacity of both arrays. */
+    uint32_t capacity;           /* The capacity of both arrays. */
+    struct kz_area_scores areas; /* The working memory of a search. */
 };
 
 struct kz_territory_index *kz_territory_index_create(void)
@@ -62,25 +65,27 @@ static void grow(struct kz_territory_index *index)
     index->capacity = capacity;
 }
 
-void kz_territory_index_update(struct kz_territory_index *index, const struct kz_machine *machine,
+bool kz_territory_index_update(struct kz_territory_index *index, const struct kz_machine *machine,
                                const struct kz_details_directory *directory)
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
+    unsigned built_count = 0;
+    uint32_t count = 0;
 
-    for (index->count = 0; kz_machine_territory_at(machine, index->count + 1, &territory, &policy);
-         index->count++) {
-        if (index->count == index->capacity) grow(index);
-        kz_territory_row_update(&index->rows[index->count], machine, directory, &territory);
+    for (; kz_machine_territory_at(machine, count + 1, &territory, &policy); count++) {
+        if (built_count == SLICE_ROWS) return false;
+        if (count == index->capacity) grow(index);
+        built_count += kz_territory_row_update(&index->rows[count], machine, directory, &territory);
     }
+    index->count = count;
+    return true;
 }
 
-void kz_territory_index_visit(struct kz_territory_index *index, const struct kz_machine *machine,
-                              const struct kz_details_directory *directory,
+void kz_territory_index_visit(const struct kz_territory_index *index,
                               void (*visit)(void *data, const struct kz_territory_row *row),
                               void *data)
 {
-    kz_territory_index_update(index, machine, directory);
     for (uint32_t i = 0; i < index->count; i++)
         visit(data, &index->rows[i]);
 }
@@ -168,18 +173,15 @@ static bool is_worth_showing(struct kz_search_score score, struct kz_search_scor
 }
 
 struct kz_territory_matches kz_territory_index_search(struct kz_territory_index *index,
-                                                      const struct kz_machine *machine,
-                                                      const struct kz_details_directory *directory,
                                                       const struct kz_territory_query *query)
 {
     struct kz_territory_matches result = {.total = 0};
-    struct kz_area_scores areas = {.areas = {NULL}};
     struct kz_search_score best = {.unmatched = 0};
     struct kz_search_phrase phrase;
     uint32_t candidate_count = 0;
 
     KZ_ASSERT(query->among_count <= KZ_TERRITORY_AMONG_MAX);
-    kz_territory_index_update(index, machine, directory);
+    memset(&index->areas, 0, sizeof index->areas);
     kz_search_phrase_parse(query->text, &phrase);
     for (uint32_t i = 0; i < index->count; i++) {
         const struct kz_territory_row *row = &index->rows[i];
@@ -187,7 +189,7 @@ struct kz_territory_matches kz_territory_index_search(struct kz_territory_index 
         result.total++;
         result.open += row->status == KZ_TERRITORY_OPEN;
         result.unopened += row->status == KZ_TERRITORY_UNOPENED;
-        const struct ranked_row ranked = rank_row(row, &phrase, &areas);
+        const struct ranked_row ranked = rank_row(row, &phrase, &index->areas);
         if (ranked.score.rank == KZ_RANK_NONE) continue;
         if (candidate_count == 0 || kz_search_score_compare(ranked.score, best) < 0)
             best = ranked.score;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An index of the names and areas of all territories, for finding one by typed text.
  *
- * Invariant: a row has the stamp of the details that it was built from (kz_directory_stamp()). Each
- * search first rebuilds the rows whose stamp has changed, so a result is never out of date.
+ * Invariant: a row has the stamp of the details that it was built from (kz_directory_stamp()). A
+ * search directly follows a complete update, so a result is never out of date.
  */
 #ifndef KZ_DETAILS_TERRITORY_INDEX_H
 #define KZ_DETAILS_TERRITORY_INDEX_H
@@ -37,31 +37,27 @@ struct kz_territory_match {
 struct kz_territory_index *kz_territory_index_create(void);
 void kz_territory_index_destroy(struct kz_territory_index *index); /* INDEX may be NULL. */
 
-/* Finds the territories that match QUERY best, in any language. It reads every row once, and parses
- * only details that have changed.
+/* Rebuilds a limited number of the rows whose territories have changed. Returns true if the update
+ * is complete, and false if it must be called again. */
+bool kz_territory_index_update(struct kz_territory_index *index, const struct kz_machine *machine,
+                               const struct kz_details_directory *directory);
+
+/* Finds the territories that match QUERY best, in any language. It reads every row once.
  *
  * Names come before areas. Among equal scores, these come first: the type that the text names,
  * present names, cities and open territories. The alphabet decides the rest. A text without words
  * matches all territories, ordered by status and then by creation. */
 struct kz_territory_matches kz_territory_index_search(struct kz_territory_index *index,
-                                                      const struct kz_machine *machine,
-                                                      const struct kz_details_directory *directory,
                                                       const struct kz_territory_query *query);
 
 /* Returns the match at POSITION of the last search, counted from 0. It reads every row once. */
 struct kz_territory_match kz_territory_index_match(const struct kz_territory_index *index,
                                                    uint32_t position, const char *language);
 
-/* Calls VISIT for each territory. It parses only details that have changed. */
-void kz_territory_index_visit(struct kz_territory_index *index, const struct kz_machine *machine,
-                              const struct kz_details_directory *directory,
+/* Calls VISIT for each territory. */
+void kz_territory_index_visit(const struct kz_territory_index *index,
                               void (*visit)(void *data, const struct kz_territory_row *row),
                               void *data);
-
-/* Rebuilds the rows of the territories that have changed. Searches and visits do this themselves.
- */
-void kz_territory_index_update(struct kz_territory_index *index, const struct kz_machine *machine,
-                               const struct kz_details_directory *directory);
 
 /* Returns true if TERRITORY existed at the last update, and KZ_LABEL_SHORT did not distinguish it
  * from a namesake. The cost is linear in the number of territories. */

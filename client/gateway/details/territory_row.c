@@ -117,7 +117,7 @@ static json_t *localize_keys(const json_t *content, const char *const *keys, siz
     return details;
 }
 
-void kz_territory_row_update(struct kz_territory_row *row, const struct kz_machine *machine,
+bool kz_territory_row_update(struct kz_territory_row *row, const struct kz_machine *machine,
                              const struct kz_details_directory *directory,
                              const struct kz_territory_fields *territory)
 {
@@ -126,7 +126,7 @@ void kz_territory_row_update(struct kz_territory_row *row, const struct kz_machi
     uint64_t stamp = kz_directory_stamp(directory, machine, territory);
     bool is_from_file = false;
 
-    if (row->name_count > 0 && row->stamp == stamp) return;
+    if (row->name_count > 0 && row->stamp == stamp) return false;
     kz_territory_row_finish(row);
     *row = (struct kz_territory_row){.stamp = stamp, .territory = territory->territory};
     json_t *content = kz_directory_parse(directory, machine, row->territory, 0, &is_from_file);
@@ -140,6 +140,7 @@ void kz_territory_row_update(struct kz_territory_row *row, const struct kz_machi
         json_decref(texts);
     }
     json_decref(content);
+    return true;
 }
 
 void kz_territory_row_finish(struct kz_territory_row *row)

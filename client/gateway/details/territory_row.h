@@ -28,8 +28,9 @@ struct kz_territory_row {
     uint64_t label_hashes[KZ_LANGUAGE_END][KZ_LABEL_END];
 };
 
-/* Builds ROW for TERRITORY, unless it is up to date. A new row must be zeroed. */
-void kz_territory_row_update(struct kz_territory_row *row, const struct kz_machine *machine,
+/* Builds ROW for TERRITORY, unless it is up to date. A new row must be zeroed. Returns true if it
+ * was built. */
+bool kz_territory_row_update(struct kz_territory_row *row, const struct kz_machine *machine,
                              const struct kz_details_directory *directory,
                              const struct kz_territory_fields *territory);
 void kz_territory_row_finish(struct kz_territory_row *row);

@@ -332,7 +332,7 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->limits = create_limits(options);
     gateway->territory_index = kz_territory_index_create();
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++) {
-        gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
+        gateway->catalogues[i] = kz_directory_catalogue(gateway->directory, kz_languages[i]);
         gateway->territory_lists[i] = kz_territory_list_create();
     }
     if (kz_event_loop_init(&service.loop, &error) != KZ_OK) {
@@ -384,10 +384,8 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_files_close(gateway->pages);
     kz_directory_destroy(gateway->directory);
     kz_territory_index_destroy(gateway->territory_index);
-    for (unsigned i = 0; i < KZ_LANGUAGE_END; i++) {
-        kz_catalogue_close(gateway->catalogues[i]);
+    for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
         kz_territory_list_destroy(gateway->territory_lists[i]);
-    }
     (void)uv_loop_close(&service.loop);
     return 0;
 }

@@ -82,7 +82,8 @@ bool kz_sections_find(const struct kz_change_index *changes, const struct kz_mac
 
     if (!kz_machine_kindergarten(machine, kindergarten, &fields)) return false;
     struct kz_section section = read_written(changes, fields.territory, kindergarten, to);
-    if (!kz_section_counts(section.parent,
+    if (section.parent == 0 ||
+        !kz_section_counts(section.parent,
                            read_written(changes, fields.territory, section.parent, to).parent))
         return false;
     *out_section = section;

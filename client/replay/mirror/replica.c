@@ -206,6 +206,7 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
             (*out_taken)++;
         }
     }
+    kz_machine_index_applications(replica->state.machine);
     if (decoded != KZ_OK || kz_batch_end(batch) <= replica->changes->end + SEAL_EVERY)
         return decoded;
     return kz_change_index_seal(replica->changes, batch, error);

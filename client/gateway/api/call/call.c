@@ -76,6 +76,17 @@ struct kz_exchange *kz_call_end(struct kz_call *call)
     return call->exchange;
 }
 
+static void run_handler(void *data)
+{
+    struct kz_call *call = data;
+    call->route->run(call);
+}
+
+void kz_call_run_again(struct kz_call *call)
+{
+    kz_exchange_continue(call->exchange, run_handler, call);
+}
+
 /* ---- The mirror ---- */
 
 struct kz_view kz_call_view(const struct kz_call *call)

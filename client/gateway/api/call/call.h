@@ -146,6 +146,10 @@ struct kz_call *kz_call_create(struct kz_gateway *gateway, struct kz_exchange *e
  * get its response or be queued again. Handlers use reply.h instead. */
 struct kz_exchange *kz_call_end(struct kz_call *call);
 
+/* Runs the handler of CALL again in the client's next turn. A handler that finds a shared cache out
+ * of date updates a part of it and calls this, so that other requests do not wait for all of it. */
+void kz_call_run_again(struct kz_call *call);
+
 /* Returns the inputs for building CALL's response: the mirror's current state machine, the
  * cluster's time, the language and the contact details. */
 struct kz_view kz_call_view(const struct kz_call *call);

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A hash index of family codes. Each lookup first adds the applications that are not indexed
- * yet. */
+/* A hash index of family codes. Applications are added only when a lookup needs them. */
 #include "client/gateway/api/state/family_code_index.h"
 
 #include "statemachine/base/allocator.h"
@@ -9,7 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SEGMENT_SHIFT 12
+#define SEGMENT_SHIFT      12
+#define SLICE_APPLICATIONS 4096
 
 /* An index from families' secret codes to their applications. It covers the applications with IDs
  * up to `last`. When a family's code is replaced, the new code is added but the old one is not
@@ -60,22 +60,22 @@ void kz_code_index_update(struct kz_code_index *codes, const struct kz_mirror_en
     if (fields->application <= codes->last) add(codes, fields->application, fields->secret_hash);
 }
 
-/* Indexes the applications that were created since the last lookup. */
-static void catch_up(struct kz_code_index *codes, const struct kz_machine *machine)
+bool kz_code_index_catch_up(struct kz_code_index *codes, const struct kz_machine *machine)
 {
     uint64_t number = kz_machine_next_application(machine, codes->last);
 
-    for (; number != 0; number = kz_machine_next_application(machine, number)) {
+    for (unsigned i = 0; number != 0 && i < SLICE_APPLICATIONS; i++) {
         uint8_t secret[KZ_ID_SIZE];
         if (kz_machine_secret(machine, number, secret)) add(codes, number, secret);
         codes->last = number;
+        number = kz_machine_next_application(machine, number);
     }
+    return number == 0;
 }
 
 uint64_t kz_code_index_find(struct kz_code_index *codes, const struct kz_machine *machine,
                             const uint8_t hash[static KZ_HASH_SIZE])
 {
-    catch_up(codes, machine);
     if (key_of(hash) == 0) return 0;
     struct kz_index_search search = kz_index_begin_search(&codes->index, key_of(hash));
     for (uint32_t slot; (slot = kz_index_next(&search)) != KZ_NO_SLOT;) {

@@ -14,9 +14,12 @@ void kz_code_index_destroy(struct kz_code_index *codes);
 /* Updates the index if ENTRY replaces the secret code of an application. */
 void kz_code_index_update(struct kz_code_index *codes, const struct kz_mirror_entry *entry);
 
-/* Returns the number of the application whose code has the SHA-256 hash HASH, or 0 if there is
- * none. Costs O(1), except that the first lookup after the start indexes all applications, which
- * takes a few tenths of a second per million. */
+/* Indexes a limited number of new applications. Returns true if none is left, and false if it must
+ * be called again. */
+bool kz_code_index_catch_up(struct kz_code_index *codes, const struct kz_machine *machine);
+
+/* Returns the number of the indexed application whose code has the SHA-256 hash HASH, or 0 if there
+ * is none. */
 uint64_t kz_code_index_find(struct kz_code_index *codes, const struct kz_machine *machine,
                             const uint8_t hash[static KZ_HASH_SIZE]);
 

@@ -49,7 +49,7 @@ json_t *kz_view_queues(const struct kz_view *view, struct kz_wishless_counts *wi
                           kz_enum_name(&kz_kind_names, kind), "count",
                           (json_int_t)count_waiting(&calling), "waiting", waiting(calling.waiting),
                           "open_places", (json_int_t)queue.open_places, "without_wishes",
-                          (json_int_t)kz_wishless_counts_get(wishless, view->machine, id)));
+                          (json_int_t)kz_wishless_counts_get(wishless, id)));
         }
     }
     return json_pack("{sI sI so}", "index", (json_int_t)kz_machine_applied(view->machine),

@@ -9,9 +9,12 @@
 
 #include <stdlib.h>
 
+#define SLICE_STEPS 2048
+
 struct wishless_queue {
     struct kz_queue_id id;
-    uint32_t step_count; /* The number of steps that `count` reflects. */
+    uint32_t step_count;         /* The number of steps that `count` reflects. */
+    uint32_t initial_step_count; /* The number of steps when the counting began. */
     uint32_t count;
     struct kz_application_map counted; /* The value is 1 for each application in `count`. */
 };
@@ -59,18 +62,31 @@ static void recount(struct wishless_queue *queue, const struct kz_machine *machi
     queue->count = queue->count + is - was;
 }
 
-uint32_t kz_wishless_counts_get(struct kz_wishless_counts *counts, const struct kz_machine *machine,
-                                struct kz_queue_id id)
+bool kz_wishless_counts_update(struct kz_wishless_counts *counts, const struct kz_machine *machine,
+                               uint32_t territory)
 {
-    struct kz_queue_history history = kz_change_index_history(counts->changes, id);
-    struct wishless_queue *queue = kz_queue_map_find_or_add(&counts->queues, id);
+    struct kz_queue_view view;
+    uint32_t read_count = 0;
 
-    for (uint32_t i = queue->step_count; i < history.count; i++) {
-        const struct kz_step *step = kz_queue_history_at(history, i);
-        /* The first call sees every application arrive, so it can skip all other steps. */
-        bool is_needed = queue->step_count > 0 || step->state_before == KZ_NOT_HERE;
-        if (is_needed && step->application != 0) recount(queue, machine, step->application);
+    for (uint32_t cursor = 0; kz_machine_next_queue(machine, territory, &cursor, &view);) {
+        struct kz_queue_history history = kz_change_index_history(counts->changes, view.id);
+        struct wishless_queue *queue = kz_queue_map_find_or_add(&counts->queues, view.id);
+
+        if (queue->step_count == 0) queue->initial_step_count = history.count;
+        for (; queue->step_count < history.count; queue->step_count++) {
+            if (read_count++ == SLICE_STEPS) return false;
+            const struct kz_step *step = kz_queue_history_at(history, queue->step_count);
+            /* Each application of the initial steps arrives in one, so the others add nothing. */
+            bool is_needed =
+                queue->step_count >= queue->initial_step_count || step->state_before == KZ_NOT_HERE;
+            if (is_needed && step->application != 0) recount(queue, machine, step->application);
+        }
     }
-    queue->step_count = history.count;
+    return true;
+}
+
+uint32_t kz_wishless_counts_get(struct kz_wishless_counts *counts, struct kz_queue_id id)
+{
+    const struct wishless_queue *queue = kz_queue_map_find_or_add(&counts->queues, id);
     return queue->count;
 }

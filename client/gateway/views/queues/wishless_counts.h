@@ -12,9 +12,12 @@ struct kz_wishless_counts;
 struct kz_wishless_counts *kz_wishless_counts_create(const struct kz_change_index *changes);
 void kz_wishless_counts_destroy(struct kz_wishless_counts *counts);
 
-/* Returns the count of the queue ID. MACHINE must have applied the same entries as the index. The
- * cost is linear in the queue's steps since the previous call for it. */
-uint32_t kz_wishless_counts_get(struct kz_wishless_counts *counts, const struct kz_machine *machine,
-                                struct kz_queue_id id);
+/* Reads a limited number of the new steps of TERRITORY's queues. Returns true if none is left, and
+ * false if it must be called again. MACHINE must have applied the same entries as the index. */
+bool kz_wishless_counts_update(struct kz_wishless_counts *counts, const struct kz_machine *machine,
+                               uint32_t territory);
+
+/* Returns the count of the queue ID, directly after a complete update of its territory. */
+uint32_t kz_wishless_counts_get(struct kz_wishless_counts *counts, struct kz_queue_id id);
 
 #endif

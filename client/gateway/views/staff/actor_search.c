@@ -111,9 +111,7 @@ struct kz_actor_search *kz_actor_search_create(const struct kz_view *view,
     search->machine = view->machine;
     read_words(search, text);
     read_digits(search, text);
-    if (search->word_count > 0)
-        kz_territory_index_visit(territories, view->machine, view->directory, score_territory,
-                                 search);
+    if (search->word_count > 0) kz_territory_index_visit(territories, score_territory, search);
     if (search->territory_count > 1)
         qsort(search->territories, search->territory_count, sizeof *search->territories,
               compare_territories);

@@ -93,18 +93,6 @@ void kz_view_add_territory_names(const struct kz_view *view, const struct kz_act
     json_decref(names);
 }
 
-void kz_view_mark_ambiguous_territories(const struct kz_view *view,
-                                        struct kz_territory_index *index, json_t *rows)
-{
-    kz_territory_index_update(index, view->machine, view->directory);
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        json_t *row = json_array_get(rows, i);
-        uint32_t territory = (uint32_t)json_integer_value(json_object_get(row, "territory"));
-        if (kz_territory_index_is_ambiguous(index, territory, view->language))
-            (void)json_object_set_new(row, "territory_ambiguous", json_true());
-    }
-}
-
 bool kz_view_is_actor_number_free(const struct kz_view *view, uint32_t number)
 {
     struct kz_actor_fields actor;

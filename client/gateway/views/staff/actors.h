@@ -3,7 +3,6 @@
 #ifndef KZ_VIEWS_ACTORS_H
 #define KZ_VIEWS_ACTORS_H
 
-#include "client/gateway/details/territory_index.h"
 #include "client/gateway/views/view.h"
 
 json_t *kz_view_actor(const struct kz_actor_fields *actor);
@@ -34,11 +33,6 @@ void kz_view_add_kindergarten_name(const struct kz_view *view, const struct kz_a
 /* Adds to ITEM the name, district and region of ACTOR's territory, as far as they are known. */
 void kz_view_add_territory_names(const struct kz_view *view, const struct kz_actor_fields *actor,
                                  json_t *item);
-
-/* Marks each of the actors in ROWS whose territory cannot be distinguished from another one by its
- * name, district and region. It scans INDEX for each of the ROWS. */
-void kz_view_mark_ambiguous_territories(const struct kz_view *view,
-                                        struct kz_territory_index *index, json_t *rows);
 
 /* Returns true if NUMBER is not 0, no actor has it, and no entry has the request id that would
  * create it. */

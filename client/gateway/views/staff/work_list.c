@@ -7,7 +7,7 @@
 
 /* A page makes at most STEPS searches. Each finds at most STEP_FOUND applications among
  * STEP_EXAMINED of the territory. */
-#define STEPS         64
+#define STEPS         32
 #define STEP_FOUND    256
 #define STEP_EXAMINED 4096
 #define YEARS         (KZ_BIRTH_YEAR_MAX - KZ_BIRTH_YEAR_MIN + 1)

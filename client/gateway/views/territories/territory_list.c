@@ -6,6 +6,7 @@
 #include "client/gateway/details/directory.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/base/xxh3_hash.h"
 
 #include <inttypes.h>
@@ -13,11 +14,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TIMES     3
-#define HEAD_SIZE 64
-#define TAIL_SIZE 32
+#define TIMES       3
+#define HEAD_SIZE   64
+#define TAIL_SIZE   32
+#define SLICE_ITEMS 64 /* One call serializes at most this many items. */
 
 struct listed_territory {
+    uint32_t territory;
+    int32_t schedule[3]; /* The time zone and the two hours, which determine the times. */
     uint64_t stamp;
     char *text;
     size_t size;
@@ -74,26 +78,46 @@ static void serialize(struct listed_territory *item, const struct kz_view *view,
     }
 }
 
-static void update(struct listed_territory *item, const struct kz_view *view, uint32_t territory)
+/* Serializes ITEM unless it is up to date. Returns true if it was serialized. */
+static bool update(struct listed_territory *item, const struct kz_view *view,
+                   const struct kz_territory_fields *territory,
+                   const struct kz_policy_fields *policy)
+{
+    uint64_t stamp = kz_hash64(policy, sizeof *policy,
+                               kz_directory_stamp(view->directory, view->machine, territory));
+
+    if (item->text != NULL && item->stamp == stamp) return false;
+    serialize(item, view, territory->territory);
+    item->territory = territory->territory;
+    item->schedule[0] = territory->utc_offset_minutes;
+    item->schedule[1] = policy->evening;
+    item->schedule[2] = policy->morning;
+    item->stamp = stamp;
+    return true;
+}
+
+static void write_times(struct listed_territory *item, const struct kz_view *view)
 {
     struct kz_local local;
     char text[KZ_INSTANT_SIZE];
-    bool exists = kz_local_read(view, territory, &local);
+    bool exists = kz_local_read(view, item->territory, &local);
 
     KZ_ASSERT(exists);
-    /* A difference in the policy's padding would only serialize the item again. */
-    uint64_t stamp =
-        kz_hash64(&local.policy, sizeof local.policy,
-                  kz_directory_stamp(view->directory, view->machine, &local.territory));
-    if (item->text == NULL || item->stamp != stamp) serialize(item, view, territory);
-    item->stamp = stamp;
-
     const int64_t times[TIMES] = {view->now, local.next_evening, local.next_morning};
     for (size_t i = 0; i < TIMES; i++) {
         size_t size = strlen(kz_instant_write(times[i], local.territory.utc_offset_minutes, text));
         KZ_ASSERT(item->times[i][size] == '"');
         memcpy(item->times[i], text, size);
     }
+}
+
+/* Gives ITEM the times of OTHER. Returns false if their schedules differ, which is rare. */
+static bool copy_times(struct listed_territory *item, const struct listed_territory *other)
+{
+    if (memcmp(item->schedule, other->schedule, sizeof item->schedule) != 0) return false;
+    for (size_t i = 0; i < TIMES; i++)
+        memcpy(item->times[i], other->times[i], strcspn(other->times[i], "\""));
+    return true;
 }
 
 char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_view *view,
@@ -104,22 +128,27 @@ char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_vi
     size_t size = HEAD_SIZE + TAIL_SIZE;
     uint32_t skipped = (uint32_t)page->cursor - 1;
     uint32_t count = 0;
+    unsigned serialized_count = 0;
     bool has_more = false;
 
+    memset(&policy, 0, sizeof policy); /* Its padding is part of each stamp. */
     while (kz_machine_territory_at(view->machine, skipped + count + 1, &territory, &policy)) {
         has_more = count == page->limit;
         if (has_more) break;
         while (skipped + count >= list->capacity)
             grow(list);
         struct listed_territory *item = &list->items[skipped + count++];
-        update(item, view, territory.territory);
+        if (serialized_count == SLICE_ITEMS) return NULL;
+        serialized_count += update(item, view, &territory, &policy);
         size += item->size + 1;
     }
-    char *text = kz_allocator_system.allocate(NULL, size);
+    char *text = kz_alloc_resize(NULL, size);
     char *end = text + snprintf(text, HEAD_SIZE, "{\"index\":%" PRIu64 ",\"territories\":[",
                                 kz_machine_applied(view->machine));
     for (uint32_t i = skipped; i < skipped + count; i++) {
         if (i > skipped) *end++ = ',';
+        if (i == skipped || !copy_times(&list->items[i], &list->items[i - 1]))
+            write_times(&list->items[i], view);
         memcpy(end, list->items[i].text, list->items[i].size);
         end += list->items[i].size;
     }

@@ -16,7 +16,8 @@ struct kz_territory_list *kz_territory_list_create(void);
 void kz_territory_list_destroy(struct kz_territory_list *list); /* LIST may be NULL. */
 
 /* Returns PAGE of the list as allocated JSON text, whose items equal those of kz_view_territory().
- * VIEW must have the same language in every call. */
+ * VIEW must have the same language in every call. One call serializes a limited number of new or
+ * changed territories. If that is not enough, it returns NULL, and must be repeated. */
 char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_view *view,
                               const struct kz_page_request *page);
 

@@ -86,8 +86,7 @@ json_t *kz_view_territory_search(const struct kz_view *view, struct kz_territory
                                  const struct kz_territory_query *query,
                                  const struct kz_page_request *page)
 {
-    const struct kz_territory_matches matches =
-        kz_territory_index_search(index, view->machine, view->directory, query);
+    const struct kz_territory_matches matches = kz_territory_index_search(index, query);
     json_t *list = json_array();
     uint32_t skipped = (uint32_t)page->cursor - 1;
 

@@ -45,4 +45,10 @@ bool kz_overview_advance(struct kz_overview *overview, const struct kz_change_in
 /* Returns the complete OVERVIEW as a new object in the schema Overview of openapi.json. */
 json_t *kz_overview_to_json(const struct kz_overview *overview);
 
+/* These functions return the same object in parts: all but its list `kindergartens`, and the item
+ * of that list at PLACE, counted from 0. */
+json_t *kz_overview_head_to_json(const struct kz_overview *overview,
+                                 uint32_t *out_kindergarten_count);
+json_t *kz_overview_kindergarten_to_json(const struct kz_overview *overview, uint32_t place);
+
 #endif

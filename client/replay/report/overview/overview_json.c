@@ -199,7 +199,7 @@ static void append_cell(json_t *list, const struct kz_overview *overview,
                               date_or_null(cell->free_since));
 }
 
-static json_t *describe_kindergarten(const struct kz_overview *overview, uint32_t place)
+json_t *kz_overview_kindergarten_to_json(const struct kz_overview *overview, uint32_t place)
 {
     const struct kz_overview_kindergarten *kindergarten = &overview->kindergartens[place];
     struct kz_supply_figures total = {.capacity = kindergarten->mixed_capacity,
@@ -281,7 +281,8 @@ void kz_overview_json_add_totals(json_t *object, const struct kz_overview *overv
     set_number(object, "room_unknown", overview->room_unknown);
 }
 
-json_t *kz_overview_to_json(const struct kz_overview *overview)
+json_t *kz_overview_head_to_json(const struct kz_overview *overview,
+                                 uint32_t *out_kindergarten_count)
 {
     json_t *object = json_pack("{sI sI}", "index", (json_int_t)overview->index, "territory",
                                (json_int_t)overview->territory);
@@ -292,9 +293,17 @@ json_t *kz_overview_to_json(const struct kz_overview *overview)
         object, "districts",
         describe_each(overview, 0, overview->district_count, describe_district));
     (void)json_object_set_new(
-        object, "kindergartens",
-        describe_each(overview, 0, overview->kindergarten_count, describe_kindergarten));
-    (void)json_object_set_new(
         object, "sections", describe_each(overview, 0, overview->section_count, describe_section));
+    *out_kindergarten_count = overview->kindergarten_count;
+    return object;
+}
+
+json_t *kz_overview_to_json(const struct kz_overview *overview)
+{
+    uint32_t count = 0;
+    json_t *object = kz_overview_head_to_json(overview, &count);
+
+    (void)json_object_set_new(object, "kindergartens",
+                              describe_each(overview, 0, count, kz_overview_kindergarten_to_json));
     return object;
 }

@@ -74,9 +74,13 @@ static void copy_arrivals(struct kz_overview_snapshot *snapshot, const struct kz
     struct kz_application_view view;
     uint64_t child = 0;
     uint32_t capacity = 0;
+    uint32_t number = 0;
 
-    for (uint32_t i = 0; i < snapshot->kindergarten_count; i++) {
-        uint32_t number = snapshot->kindergartens[i].number;
+    /* The totals are sorted by kindergarten. */
+    for (uint32_t i = 0; i < snapshot->totals_count; i++) {
+        if (snapshot->totals[i].arriving == 0 || snapshot->totals[i].kindergarten == number)
+            continue;
+        number = snapshot->totals[i].kindergarten;
         for (uint32_t skip = 0;
              skip < kz_machine_children(machine, number, KZ_CHILDREN_ARRIVING, skip, &child, 1);
              skip++) {

@@ -37,6 +37,10 @@ void kz_post_find(struct kz_call *call)
         kz_reply_error(call, "invalid", "secret_hash: must be 64 hexadecimal digits");
         return;
     }
+    if (!kz_code_index_catch_up(gateway->codes, kz_mirror_machine(gateway->mirror))) {
+        kz_call_run_again(call);
+        return;
+    }
     uint64_t number = kz_code_index_find(gateway->codes, kz_mirror_machine(gateway->mirror), hash);
     if (number == 0) {
         kz_reply_error(call, "unknown_application", "no application has this code");

@@ -16,6 +16,7 @@
 #include "client/gateway/openapi.h"
 #include "client/gateway/views/applications/calendar_reminder.h"
 #include "client/gateway/views/applications/forecast.h"
+#include "client/gateway/views/queues/wishless_counts.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 
@@ -142,8 +143,14 @@ void kz_get_kindergartens(struct kz_call *call)
 void kz_get_queues(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    kz_paging_reply(
-        call, kz_view_queues(&view, call->gateway->wishless, (uint32_t)call->numbers[0]), "queues");
+    struct kz_wishless_counts *wishless = call->gateway->wishless;
+    uint32_t territory = (uint32_t)call->numbers[0];
+
+    if (kz_wishless_counts_update(wishless, view.machine, territory)) {
+        kz_paging_reply(call, kz_view_queues(&view, wishless, territory), "queues");
+    } else {
+        kz_call_run_again(call);
+    }
 }
 
 /* Responds with all of QUEUE as a CSV file. If CATALOGUE (the translations for one language) is

@@ -16,6 +16,10 @@ void kz_get_territories(struct kz_call *call)
     if (!kz_paging_read(call, KZ_PAGING_OPTIONAL, &page)) return;
     char *text =
         kz_territory_list_write(call->gateway->territory_lists[call->language], &view, &page);
+    if (text == NULL) {
+        kz_call_run_again(call);
+        return;
+    }
     kz_reply_text(call, text, strlen(text));
     free(text);
 }
@@ -48,6 +52,9 @@ void kz_get_territory_search(struct kz_call *call)
                                       &query.among_count)) {
         kz_reply_error(call, "invalid",
                        "among: must be at most 200 territory numbers, separated by commas");
+    } else if (!kz_territory_index_update(call->gateway->territory_index, view.machine,
+                                          view.directory)) {
+        kz_call_run_again(call);
     } else if (kz_paging_read(call, paging, &page)) {
         kz_reply(call, 200,
                  kz_view_territory_search(&view, call->gateway->territory_index, &query, &page));

@@ -2,6 +2,7 @@
 /* The handler of GET /api/v1/actors, which lists actors for an administrator. With one of its
  * parameters it returns a page of the matching actors, with their names. A page reads every actor
  * once, but builds JSON only for its own rows. */
+#include "client/gateway/api/call/list_reply.h"
 #include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/ledger_scan.h"
@@ -47,6 +48,14 @@ struct actor_matches {
     struct actor_match *items;
     uint32_t count;
     size_t total; /* The number of actors that an empty search of the same list would find. */
+};
+
+/* A copy of an actor and its times, so that its row can be written in a later turn. */
+struct listed_actor {
+    struct kz_actor_fields fields;
+    int64_t since;
+    int64_t last; /* The time of its last entry or, in a merged row, of its device's. */
+    bool merges_sections;
 };
 
 /* ---- The request ---- */
@@ -155,17 +164,33 @@ static json_t *day_of(const struct kz_view *view, uint32_t territory, int64_t ti
     return kz_json_date(kz_date_at(time, fields.utc_offset_minutes, &minutes));
 }
 
-static json_t *describe(const struct kz_call *call, const struct kz_view *view,
-                        const struct kz_actor_fields *actor)
+static struct listed_actor copy_actor(const struct kz_call *call, const struct kz_view *view,
+                                      const struct kz_actor_fields *actor, bool merges_sections)
 {
-    json_t *row = kz_view_actor(actor);
-    int64_t last = 0;
-    int64_t since = read_times(call, view, actor->number, &last);
+    struct listed_actor listed = {.fields = *actor, .merges_sections = merges_sections};
+    struct kz_actor_fields part = {.number = 0};
 
-    kz_view_add_other_roles(view, actor, row);
-    kz_view_add_section(view, actor, row);
-    (void)json_object_set_new(row, "since", day_of(view, actor->territory, since));
-    (void)json_object_set_new(row, "last_entry", day_of(view, actor->territory, last));
+    listed.since = read_times(call, view, actor->number, &listed.last);
+    while (merges_sections && actor->role == KZ_ROLE_KINDERGARTEN &&
+           kz_view_next_device_actor(view, actor, &part)) {
+        int64_t last = 0;
+        (void)read_times(call, view, part.number, &last);
+        if (last > listed.last) listed.last = last;
+    }
+    return listed;
+}
+
+static json_t *describe(const struct kz_call *call, const void *actors, uint32_t position)
+{
+    const struct listed_actor *listed = (const struct listed_actor *)actors + position;
+    const struct kz_actor_fields *actor = &listed->fields;
+    const struct kz_view view = kz_call_view(call);
+    json_t *row = kz_view_actor(actor);
+
+    kz_view_add_other_roles(&view, actor, row);
+    kz_view_add_section(&view, actor, row);
+    (void)json_object_set_new(row, "since", day_of(&view, actor->territory, listed->since));
+    (void)json_object_set_new(row, "last_entry", day_of(&view, actor->territory, listed->last));
     return row;
 }
 
@@ -189,6 +214,15 @@ static bool next_removed(const struct kz_view *view, const struct kz_actor_field
     return false;
 }
 
+/* Most keys have one actor, and this is much cheaper than finding its sections. */
+static bool is_first_of_key(const struct kz_view *view, const struct kz_actor_fields *actor)
+{
+    struct kz_actor_fields first;
+
+    return kz_machine_next_actor_of_key(view->machine, actor->key_hash, 0, &first) &&
+           first.number == actor->number;
+}
+
 /* Returns true if a merged list has no row for ACTOR. A present device has the row of its first
  * actor. A removed one has that of its last, once its removal is finished. */
 static bool is_merged(const struct kz_view *view, const struct kz_actor_fields *actor)
@@ -198,7 +232,8 @@ static bool is_merged(const struct kz_view *view, const struct kz_actor_fields *
     uint32_t parent = former_parent(view, actor);
 
     if (actor->role == KZ_ROLE_KINDERGARTEN)
-        return kz_view_next_device_actor(view, actor, &first) && first.number != actor->number;
+        return !is_first_of_key(view, actor) && kz_view_next_device_actor(view, actor, &first) &&
+               first.number != actor->number;
     if (parent == 0) return false;
     return next_removed(view, actor, parent, &later) ||
            (kz_head_rights_next(view->changes, view->machine, actor->key_hash, parent, &first) &&
@@ -224,45 +259,66 @@ static void merge_former_sections(const struct kz_view *view, const struct kz_ac
 }
 
 /* Makes ROW, which describes the head ACTOR, describe all actors of its device. */
-static void merge_sections(const struct kz_call *call, const struct kz_view *view,
-                           const struct kz_actor_fields *actor, json_t *row)
+static void merge_sections(const struct kz_view *view, const struct kz_actor_fields *actor,
+                           json_t *row)
 {
     struct kz_actor_fields part = {.number = 0};
     json_t *actors = json_array();
-    int64_t latest = 0;
 
     while (kz_view_next_device_actor(view, actor, &part)) {
-        int64_t last = 0;
-        (void)read_times(call, view, part.number, &last);
-        if (last > latest) latest = last;
         json_t *item = kz_view_actor(&part);
         kz_view_add_section(view, &part, item);
         (void)json_array_append_new(actors, item);
     }
+    /* The actor may have been removed since it was copied. */
+    if (json_array_size(actors) == 0) (void)json_array_append_new(actors, kz_view_actor(actor));
     json_int_t other_roles = json_integer_value(json_object_get(row, "other_roles")) -
                              (json_int_t)(json_array_size(actors) - 1);
     bool were_revoked = kz_head_rights_were_revoked(view->changes, view->machine, actor->key_hash,
                                                     actor->kindergarten);
     (void)json_object_update_new(
-        row, json_pack("{so so sb sI so}", "section_actors", actors, "missing_sections",
+        row, json_pack("{so so sb sI}", "section_actors", actors, "missing_sections",
                        kz_view_missing_sections(view, actor->key_hash, actor->kindergarten),
-                       "is_being_removed", were_revoked, "other_roles", other_roles, "last_entry",
-                       day_of(view, actor->territory, latest)));
+                       "is_being_removed", were_revoked, "other_roles", other_roles));
+}
+
+static json_t *describe_with_names(const struct kz_call *call, const void *actors,
+                                   uint32_t position)
+{
+    const struct listed_actor *listed = (const struct listed_actor *)actors + position;
+    const struct kz_actor_fields *actor = &listed->fields;
+    const struct kz_view view = kz_call_view(call);
+    json_t *row = describe(call, actors, position);
+
+    if (listed->merges_sections && actor->role == KZ_ROLE_KINDERGARTEN)
+        merge_sections(&view, actor, row);
+    if (listed->merges_sections && actor->role == KZ_ROLE_NONE)
+        merge_former_sections(&view, actor, row);
+    kz_view_add_kindergarten_name(&view, actor, row);
+    kz_view_add_territory_names(&view, actor, row);
+    if (kz_territory_index_is_ambiguous(call->gateway->territory_index, actor->territory,
+                                        view.language))
+        (void)json_object_set_new(row, "territory_ambiguous", json_true());
+    return row;
 }
 
 /* ---- Lists ---- */
 
 /* Lists the actors of TERRITORY, or all actors if it is 0. */
-static json_t *list_whole(const struct kz_call *call, const struct kz_view *view,
-                          uint32_t territory)
+static struct kz_reply_list list_whole(const struct kz_call *call, const struct kz_view *view,
+                                       uint32_t territory)
 {
+    struct listed_actor *actors = NULL;
     struct kz_actor_fields actor;
-    json_t *rows = json_array();
+    uint32_t capacity = 0;
+    uint32_t count = 0;
 
-    for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++)
-        if (territory == 0 || actor.territory == territory)
-            (void)json_array_append_new(rows, describe(call, view, &actor));
-    return json_pack("{so}", "actors", rows);
+    for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
+        if (territory != 0 && actor.territory != territory) continue;
+        actors = kz_alloc_reserve(actors, count, &capacity, sizeof *actors);
+        actors[count++] = copy_actor(call, view, &actor, false);
+    }
+    return (struct kz_reply_list){"actors", count, describe, free, actors};
 }
 
 /* The best match comes first, then the latest removal, and then the earliest registration. */
@@ -319,34 +375,30 @@ static struct actor_matches find_matches(const struct kz_call *call, const struc
     return matches;
 }
 
-static json_t *list_page(const struct kz_call *call, const struct kz_view *view,
-                         const struct administered *own, const struct actor_query *query)
+/* Lists the page of QUERY, and adds its counts to HEAD. */
+static struct kz_reply_list list_page(const struct kz_call *call, const struct kz_view *view,
+                                      const struct administered *own,
+                                      const struct actor_query *query, json_t *head)
 {
     struct actor_matches matches = find_matches(call, view, own, query);
     const struct kz_page_request *page = &query->page;
-    json_t *rows = json_array();
-
     uint32_t count = kz_page_count(page, matches.count);
+    struct listed_actor *actors = kz_alloc_zeroed((count + 1) * sizeof *actors);
+
     KZ_ASSERT(count == 0 || matches.items != NULL);
     for (uint32_t i = 0; i < count; i++) {
         struct kz_actor_fields actor;
         bool exists =
             kz_machine_actor_at(view->machine, matches.items[page->cursor - 1 + i].ordinal, &actor);
         KZ_ASSERT(exists);
-        json_t *row = describe(call, view, &actor);
-        if (query->merges_sections && actor.role == KZ_ROLE_KINDERGARTEN)
-            merge_sections(call, view, &actor, row);
-        if (query->merges_sections && actor.role == KZ_ROLE_NONE)
-            merge_former_sections(view, &actor, row);
-        kz_view_add_kindergarten_name(view, &actor, row);
-        kz_view_add_territory_names(view, &actor, row);
-        (void)json_array_append_new(rows, row);
+        actors[i] = copy_actor(call, view, &actor, query->merges_sections);
     }
     free(matches.items);
-    kz_view_mark_ambiguous_territories(view, call->gateway->territory_index, rows);
-    return json_pack("{sI sI so so}", "total", (json_int_t)matches.total, "count",
-                     (json_int_t)matches.count, "next",
-                     kz_page_next(kz_page_following(page, matches.count)), "actors", rows);
+    (void)json_object_update_new(head,
+                                 json_pack("{sI sI so}", "total", (json_int_t)matches.total,
+                                           "count", (json_int_t)matches.count, "next",
+                                           kz_page_next(kz_page_following(page, matches.count))));
+    return (struct kz_reply_list){"actors", count, describe_with_names, free, actors};
 }
 
 /* ---- The endpoint ---- */
@@ -357,18 +409,22 @@ static void reply_actors(struct kz_call *call)
     struct actor_query query;
 
     if (!read_query(call, &query)) return;
+    if (query.is_paged &&
+        !kz_territory_index_update(call->gateway->territory_index, view.machine, view.directory)) {
+        kz_call_run_again(call);
+        return;
+    }
     struct administered own = find_administered(call);
     if (own.count == 0) { /* The administrator was removed during the scan. */
         kz_reply_error(call, "not_allowed", NULL);
         return;
     }
-    json_t *response = json_pack("{sI sI}", "index", (json_int_t)kz_machine_applied(view.machine),
-                                 "next_number", (json_int_t)kz_view_next_actor_number(&view));
-    (void)json_object_update_new(response, query.is_paged
-                                               ? list_page(call, &view, &own, &query)
-                                               : list_whole(call, &view, own.territories[0]));
+    json_t *head = json_pack("{sI sI}", "index", (json_int_t)kz_machine_applied(view.machine),
+                             "next_number", (json_int_t)kz_view_next_actor_number(&view));
+    kz_reply_list(call, head,
+                  query.is_paged ? list_page(call, &view, &own, &query, head)
+                                 : list_whole(call, &view, own.territories[0]));
     free(own.territories);
-    kz_reply(call, 200, response);
 }
 
 void kz_get_actors(struct kz_call *call)

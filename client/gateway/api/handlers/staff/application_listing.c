@@ -3,15 +3,24 @@
  * its administrators. A page has a bounded cost, however large the cluster is. It can therefore be
  * empty although more pages follow. */
 #include "client/gateway/api/call/authentication.h"
+#include "client/gateway/api/call/list_reply.h"
 #include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/views/applications/ending.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <string.h>
 
 #define PAGE_EXAMINED_MAX 250000 /* The applications of the territory that one page examines. */
+
+/* A copy of an application, so that its row can be written in a later turn. */
+struct listed_application {
+    struct kz_application_view view;
+    uint8_t secret[KZ_ID_SIZE];
+    bool has_ended;
+};
 
 /* Fills SEARCH from the query. Returns NULL on success, or an error message. */
 static const char *read_search(const struct kz_call *call, struct kz_application_search *search)
@@ -41,21 +50,19 @@ static json_t *number_or_null(uint64_t number)
 
 /* Describes a live or attending application with everything that a move to another territory has to
  * preserve. A transfer is only a flag, so that its members cannot be linked. */
-static json_t *describe_current(const struct kz_machine *machine,
-                                const struct kz_application_view *application)
+static json_t *describe_current(const struct listed_application *listed)
 {
+    const struct kz_application_view *application = &listed->view;
     char child[2 * KZ_ID_SIZE + 1];
     char code[2 * KZ_ID_SIZE + 1];
-    uint8_t secret[KZ_ID_SIZE] = {0};
     json_t *wishes = json_array();
 
-    (void)kz_machine_secret(machine, application->number, secret);
     for (unsigned i = 0; i < KZ_WISHES_MAX && application->wishes[i] != 0; i++)
         (void)json_array_append_new(wishes, json_integer(application->wishes[i]));
     return json_pack(
         "{ss ss ss sI sb so so so sb so so}", "child",
         kz_hex_write(application->child, KZ_ID_SIZE, child), "secret",
-        kz_hex_write(secret, sizeof secret, code), "category",
+        kz_hex_write(listed->secret, KZ_ID_SIZE, code), "category",
         kz_enum_name(&kz_category_names, application->category), "applied_ms",
         (json_int_t)application->applied_at, "owed", (int)application->owed, "wishes", wishes,
         "twin", number_or_null(application->twin), "attends", number_or_null(application->attends),
@@ -72,19 +79,19 @@ static json_t *describe_ended(const struct kz_call *call, const struct kz_view *
     return json_pack("{so}", "moved_to", number_or_null(may_see ? ending.successor : 0));
 }
 
-static json_t *describe(const struct kz_call *call, const struct kz_view *view, uint64_t number,
-                        bool has_ended)
+static json_t *describe(const struct kz_call *call, const void *applications, uint32_t position)
 {
-    struct kz_application_view application;
-    bool exists = kz_machine_application(view->machine, number, &application);
+    const struct listed_application *listed =
+        (const struct listed_application *)applications + position;
+    const struct kz_application_view *application = &listed->view;
+    const struct kz_view view = kz_call_view(call);
+    json_t *row = json_pack("{sI si ss ss}", "application", (json_int_t)application->number,
+                            "birth_year", (int)application->queue.birth_year, "kind",
+                            kz_enum_name(&kz_kind_names, application->queue.kind), "state",
+                            kz_enum_name(&kz_application_state_names, application->state));
 
-    KZ_ASSERT(exists);
-    json_t *row = json_pack("{sI si ss ss}", "application", (json_int_t)number, "birth_year",
-                            (int)application.queue.birth_year, "kind",
-                            kz_enum_name(&kz_kind_names, application.queue.kind), "state",
-                            kz_enum_name(&kz_application_state_names, application.state));
-    (void)json_object_update_new(row, has_ended ? describe_ended(call, view, &application)
-                                                : describe_current(view->machine, &application));
+    (void)json_object_update_new(row, listed->has_ended ? describe_ended(call, &view, application)
+                                                        : describe_current(listed));
     return row;
 }
 
@@ -107,20 +114,26 @@ static json_t *describe_queues(const struct kz_machine *machine,
     return list;
 }
 
-static json_t *read_page(const struct kz_call *call, const struct kz_application_search *search,
-                         uint32_t limit)
+static void reply_page(struct kz_call *call, const struct kz_application_search *search,
+                       uint32_t limit)
 {
     const struct kz_view view = kz_call_view(call);
     uint64_t numbers[KZ_PAGE_LIMIT_MAX];
     uint64_t next = 0;
     uint32_t count = kz_machine_search_applications(view.machine, search, numbers, limit, &next);
-    json_t *rows = json_array();
+    struct listed_application *listed = kz_alloc_zeroed((count + 1) * sizeof *listed);
 
-    for (uint32_t i = 0; i < count; i++)
-        (void)json_array_append_new(rows, describe(call, &view, numbers[i], search->wants_ended));
-    return json_pack("{sI so so so}", "index", (json_int_t)kz_machine_applied(view.machine),
-                     "queues", describe_queues(view.machine, search), "applications", rows, "next",
-                     kz_page_next(next));
+    for (uint32_t i = 0; i < count; i++) {
+        bool exists = kz_machine_application(view.machine, numbers[i], &listed[i].view);
+        KZ_ASSERT(exists);
+        (void)kz_machine_secret(view.machine, numbers[i], listed[i].secret);
+        listed[i].has_ended = search->wants_ended;
+    }
+    json_t *head =
+        json_pack("{sI so so}", "index", (json_int_t)kz_machine_applied(view.machine), "queues",
+                  describe_queues(view.machine, search), "next", kz_page_next(next));
+    kz_reply_list(call, head,
+                  (struct kz_reply_list){"applications", count, describe, free, listed});
 }
 
 void kz_get_applications(struct kz_call *call)
@@ -135,6 +148,6 @@ void kz_get_applications(struct kz_call *call)
         kz_reply_error(call, "invalid", failure);
     } else if (kz_paging_read(call, paging, &page)) {
         search.after = page.cursor;
-        kz_reply(call, 200, read_page(call, &search, page.limit));
+        reply_page(call, &search, page.limit);
     }
 }

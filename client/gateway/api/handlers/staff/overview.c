@@ -3,6 +3,7 @@
  * works through. */
 #include "client/gateway/api/handlers/staff/overview.h"
 
+#include "client/gateway/api/call/list_reply.h"
 #include "client/gateway/api/call/paging.h"
 #include "client/gateway/details/directory.h"
 #include "client/replay/report/overview/area_overview.h"
@@ -86,6 +87,18 @@ static struct kz_call *take_first(struct overview_backlog *backlog)
 
 /* ---- A territory ---- */
 
+static json_t *describe_kindergarten(const struct kz_call *call, const void *overview,
+                                     uint32_t position)
+{
+    (void)call;
+    return kz_overview_kindergarten_to_json(overview, position);
+}
+
+static void release_overview(void *overview)
+{
+    kz_overview_destroy(overview);
+}
+
 static void advance_territory(struct kz_overviews *overviews)
 {
     struct overview_backlog *backlog = &overviews->territories;
@@ -98,10 +111,11 @@ static void advance_territory(struct kz_overviews *overviews)
         backlog->is_complete = kz_overview_advance(
             overviews->of_territory, kz_mirror_changes(job->call->gateway->mirror), SLICE_ROWS);
     } else {
-        json_t *json = kz_overview_to_json(overviews->of_territory);
-        kz_overview_destroy(overviews->of_territory);
+        struct kz_reply_list list = {"kindergartens", .describe = describe_kindergarten,
+                                     .release = release_overview, .data = overviews->of_territory};
+        json_t *head = kz_overview_head_to_json(overviews->of_territory, &list.count);
         overviews->of_territory = NULL;
-        kz_reply(take_first(backlog), 200, json);
+        kz_reply_list(take_first(backlog), head, list);
     }
 }
 

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Appends one slice of rows to the text of a response in each turn. */
+#include "client/gateway/api/call/list_reply.h"
+
+#include "statemachine/base/infallible_allocation.h"
+
+#include <string.h>
+
+#define SLICE_SIZE 32768 /* A turn ends with the row that passes this many bytes. */
+
+struct list_writer {
+    struct kz_call *call;
+    struct kz_reply_list list;
+    uint32_t written_count;
+    char *text;
+    size_t size;
+    size_t capacity;
+};
+
+static int append(const char *bytes, size_t size, void *data)
+{
+    struct list_writer *writer = data;
+
+    if (writer->size + size >= writer->capacity) {
+        writer->capacity = writer->size + writer->size / 4 + size + SLICE_SIZE;
+        writer->text = kz_alloc_resize(writer->text, writer->capacity);
+    }
+    memcpy(writer->text + writer->size, bytes, size);
+    writer->size += size;
+    writer->text[writer->size] = '\0';
+    return 0;
+}
+
+/* Appends JSON, and releases it. */
+static void append_json(struct list_writer *writer, json_t *json)
+{
+    int failed = json_dump_callback(json, append, writer, JSON_COMPACT);
+
+    KZ_ASSERT(failed == 0);
+    json_decref(json);
+}
+
+static void write_slice(void *data)
+{
+    struct list_writer *writer = data;
+    struct kz_call *call = writer->call;
+    const struct kz_reply_list *list = &writer->list;
+    size_t size_before = writer->size;
+
+    while (writer->written_count < list->count && writer->size - size_before < SLICE_SIZE) {
+        if (writer->written_count > 0) (void)append(",", 1, writer);
+        append_json(writer, list->describe(call, list->data, writer->written_count++));
+    }
+    if (writer->written_count == list->count) {
+        (void)append("]}", 2, writer);
+        kz_reply_text(call, writer->text, writer->size);
+    } else if (kz_exchange_reserve_memory(call->exchange, writer->size - size_before)) {
+        kz_exchange_continue(call->exchange, write_slice, writer);
+        return;
+    } else {
+        kz_reply_error(call, "busy",
+                       "the responses to this address hold too much memory; request one at a time, "
+                       "or use the parameter limit");
+    }
+    list->release(list->data);
+    free(writer->text);
+    free(writer);
+}
+
+void kz_reply_list(struct kz_call *call, json_t *head, struct kz_reply_list list)
+{
+    struct list_writer *writer = kz_alloc_zeroed(sizeof *writer);
+
+    *writer = (struct list_writer){.call = call, .list = list};
+    /* Members keep their order, so the text ends with the empty list, which is then reopened. */
+    KZ_ASSERT(json_object_get(head, list.key) == NULL);
+    (void)json_object_set_new(head, list.key, json_array());
+    append_json(writer, head);
+    writer->size -= strlen("]}");
+    write_slice(writer);
+}
