@@ -17,6 +17,7 @@
 
 #define PREFIX         "image-"
 #define READ_SIZE      ((size_t)8 << 20)
+#define FREE_SIZE      ((off_t)8 << 20)
 #define FILE_MODE      0600
 #define DIRECTORY_MODE 0700
 
@@ -166,4 +167,33 @@ void kz_image_files_remove_new(const char *directory)
 
     path_of(directory, "new", path);
     (void)unlink(path);
+}
+
+static void remove_gradually(const char *path)
+{
+    struct stat state;
+    int file = open(path, O_WRONLY | O_CLOEXEC);
+    (void)unlink(path);
+    if (file < 0) return;
+    /* A file that still has a name, as in a backup made of hard links, must stay intact. */
+    off_t size = fstat(file, &state) == 0 && state.st_nlink == 0 ? state.st_size : 0;
+    while (size > FREE_SIZE && ftruncate(file, size - FREE_SIZE) == 0 && fsync(file) == 0)
+        size -= FREE_SIZE;
+    (void)close(file);
+}
+
+void kz_image_files_remove_gradually(const char *directory, uint64_t index)
+{
+    char path[KZ_PATH_SIZE];
+
+    path_of_image(directory, index, path);
+    remove_gradually(path);
+}
+
+void kz_image_files_remove_new_gradually(const char *directory)
+{
+    char path[KZ_PATH_SIZE];
+
+    path_of(directory, "new", path);
+    remove_gradually(path);
 }

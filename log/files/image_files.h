@@ -55,4 +55,9 @@ enum kz_status kz_image_files_commit(const char *directory, uint64_t index, uint
 void kz_image_files_remove(const char *directory, uint64_t index);
 void kz_image_files_remove_new(const char *directory);
 
+/* These do the same, but free the file's blocks in small, synced steps. A file system that frees a
+ * gigabyte at once can delay the syncs of all other files by hundreds of milliseconds. */
+void kz_image_files_remove_gradually(const char *directory, uint64_t index);
+void kz_image_files_remove_new_gradually(const char *directory);
+
 #endif

@@ -371,8 +371,9 @@ static enum kz_status check_file(const char *path, struct kz_error *error)
 static enum kz_status check_length(const struct kz_store *store, struct kz_error *error)
 {
     struct stat file;
-    if (fstat(store->file, &file) != 0) return kz_lmdb_fail(store, errno, error);
+    /* The length is read last, because another process may extend the file and commit meanwhile. */
     uint64_t used = kz_store_used_bytes(store);
+    if (fstat(store->file, &file) != 0) return kz_lmdb_fail(store, errno, error);
     if ((uint64_t)file.st_size >= used) return KZ_OK;
     return kz_error_set(error, KZ_CORRUPT,
                         "ledger %s: the data file is truncated: %llu of %llu bytes", store->path,

@@ -15,6 +15,7 @@
 #include "node/shell/disk/ledger_reader_threads.h"
 #include "node/shell/disk/ledger_writer.h"
 #include "node/shell/disk/vote_writer.h"
+#include "node/shell/image_schedule.h"
 #include "node/shell/signature_pool.h"
 #include "node/shell/sockets/sockets.h"
 #include "node/shell/state_images.h"
@@ -43,6 +44,7 @@ struct node {
     struct kz_vote_writer vote_writer;
     struct kz_ledger_reader loader;
     struct kz_signature_pool signature_pool;
+    struct kz_image_schedule images;
     /* The node's metrics. write_page() fills in those that other components maintain. */
     struct kz_node_metrics metrics;
     struct kz_arena *arena; /* The memory of the core's state machine. */
@@ -154,7 +156,8 @@ static void execute_update(struct node *node, const struct kz_update *update)
 }
 
 /* Once a second, reports the node's health to systemd, moves the write-ahead log's records to LMDB,
- * probes the disk, and informs the core whether the wall clock is synchronized. */
+ * probes the disk, begins a state image if one is due, and informs the core whether the wall clock
+ * is synchronized. */
 static void run_periodic_tasks(struct node *node, uint64_t now_ms)
 {
     struct kz_core_metrics metrics;
@@ -165,6 +168,7 @@ static void run_periodic_tasks(struct node *node, uint64_t now_ms)
     kz_core_health(node->core, &health);
     kz_systemd_notify(&node->systemd, &health, metrics.applied_index >= metrics.replay_target);
     kz_ledger_writer_maintain(&node->writer);
+    if (node->phase == PHASE_RUNNING) kz_image_schedule_run(&node->images, &metrics);
     node->clock_due_ms = now_ms + KZ_DISK_PROBE_MS;
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_CLOCK,
                                                   .synchronized = kz_system_is_synchronized()});
@@ -270,6 +274,7 @@ static unsigned write_page(void *context, const char *path, FILE *out)
     kz_sockets_metrics(node->sockets, &metrics->sockets);
     metrics->sockets.refused += node->admin.refused;
     metrics->load_failures = node->loader.failures;
+    metrics->image_failures = node->images.failure_count;
     metrics->writer_cpu_seconds = kz_worker_cpu_seconds(&node->writer.worker);
     metrics->loader_cpu_seconds = kz_worker_cpu_seconds(&node->loader.worker);
     metrics->checker_cpu_seconds = kz_signature_pool_cpu_seconds(&node->signature_pool);
@@ -300,6 +305,26 @@ static bool verify_signature(const uint8_t key[static KZ_PUBLIC_KEY_SIZE], const
     uint8_t spki[KZ_KEY_SPKI_SIZE];
     kz_key_spki(key, spki);
     return kz_signature_verify(spki, sizeof spki, text, size, signature);
+}
+
+/* Opens the newest state image for CORE, and schedules the next one. */
+static void open_image(struct node *node, struct kz_core_options *core)
+{
+    const struct kz_node_options *options = node->options;
+    struct kz_images_opened *image = &node->metrics.image;
+
+    kz_images_open(options->data, node->directory->log, core, node->arena, image);
+    if (image->index != 0)
+        kz_logger_write(KZ_LEVEL_INFO, "image_opened index=%llu bytes=%llu ms=%.0f",
+                        (unsigned long long)image->index, (unsigned long long)image->bytes,
+                        image->seconds * 1000);
+    node->images = (struct kz_image_schedule){
+        .directory = options->data,
+        .interval = options->image_every > 1 ? options->image_every : 0,
+        .state_bytes_max = core->state_bytes_max,
+        .attempted_index = image->index,
+    };
+    kz_image_schedule_start(&node->images, core->ledger.applied);
 }
 
 static enum kz_status create_core(struct node *node)
@@ -345,7 +370,7 @@ static enum kz_status create_core(struct node *node)
     enum kz_status status = kz_log_read_members(directory->log, &core.ledger.members,
                                                 &members_index, &members, &node->error);
     if (status != KZ_OK) return status;
-    kz_images_open(options->data, directory->log, &core, node->arena, &node->metrics.image);
+    open_image(node, &core);
     status = kz_core_create(&core, &node->core, &node->error);
     if (status != KZ_OK) kz_core_image_close(core.image);
     kz_batch_release(members);
@@ -424,6 +449,16 @@ static void close_handle(uv_handle_t *handle, void *context)
     if (!uv_is_closing(handle)) uv_close(handle, NULL);
 }
 
+static void save_image(const struct node *node)
+{
+    struct kz_log *log = node->directory->log;
+    struct kz_error error;
+
+    if (kz_images_save(node->options->data, log, node->core, &node->metrics.image, KZ_IMAGE_AT_STOP,
+                       &error) != KZ_OK)
+        kz_images_log_failure(kz_log_applied_index(log), error.text);
+}
+
 /* Releases everything that start() created, even if it failed halfway. */
 static void finish(struct node *node)
 {
@@ -438,10 +473,10 @@ static void finish(struct node *node)
     uv_run(&node->loop, UV_RUN_DEFAULT);
     int busy = uv_loop_close(&node->loop);
     KZ_ASSERT(busy == 0);
+    kz_image_schedule_finish(&node->images);
     /* The state image (the saved state machine, for a fast restart) is written last. By now the
      * node has handed over any leadership and closed all connections, so this delays no client. */
-    if (node->status == KZ_OK && node->options->image_every != 0)
-        kz_images_save(node->options->data, node->directory->log, node->core, &node->metrics.image);
+    if (node->status == KZ_OK && node->options->image_every != 0) save_image(node);
     if (node->core != NULL) kz_core_destroy(node->core);
     kz_arena_destroy(node->arena);
     kz_sockets_destroy(node->sockets);

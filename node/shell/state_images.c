@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Selects and opens a state image when the node starts, and saves one within a time limit when the
- * node stops. */
+/* Selects and opens the newest usable state image, and replaces it with a newer one. */
 #include "node/shell/state_images.h"
 
 #include "client/common/process/logger.h"
@@ -65,7 +64,6 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
     unsigned count = list_images(directory, indexes);
 
     *out_opened = (struct kz_images_opened){.index = 0};
-    kz_image_files_remove_new(directory);
     for (unsigned i = 0; i < count && options->image == NULL; i++) {
         struct kz_error error;
         enum kz_status status =
@@ -81,26 +79,25 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
                               "lost: compare it with the other nodes and the backup"
                             : "the node replays the ledger instead");
     }
-    uint64_t took_ns = uv_hrtime() - begin_ns;
-    out_opened->seconds = (double)took_ns / 1e9;
-    if (options->image == NULL) return;
-    out_opened->index = kz_core_image_index(options->image);
-    kz_logger_write(KZ_LEVEL_INFO, "image_opened index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
-                    out_opened->index, out_opened->bytes, took_ns / 1000000);
+    out_opened->seconds = (double)(uv_hrtime() - begin_ns) / 1e9;
+    if (options->image != NULL) out_opened->index = kz_core_image_index(options->image);
 }
 
 /* ---- Saving ---- */
 
-/* The time limit for saving a state image. systemd kills a node that takes too long to stop
+/* The time limit for saving at a stop. systemd kills a node that takes too long to stop
  * (TimeoutStopSec). The node closes its ledger only after it has saved the image, so a kill would
  * leave the ledger unclosed. The previous version of Kezek cannot open an unclosed ledger, so a
  * downgrade would then fail. */
 #define SAVE_NS ((uint64_t)60 * 1000000000)
-/* After each SYNC_SIZE bytes of a state image, the file is synced and the time limit is checked. */
-#define SYNC_SIZE ((size_t)64 << 20)
+/* After this many bytes, the file is synced and the time limit is checked. A running node's own
+ * syncs can wait behind these bytes, so there are fewer of them. */
+#define STOP_SYNC_SIZE    ((size_t)64 << 20)
+#define RUNNING_SYNC_SIZE ((size_t)1 << 20)
 
 struct image_output {
     FILE *file;
+    size_t sync_size;
     size_t unsynced;
     uint64_t end_ns;
     struct kz_error *error;
@@ -121,24 +118,30 @@ static enum kz_status write_bytes(void *context, const void *bytes, size_t size)
     enum kz_status status = KZ_OK;
 
     for (size_t done = 0, chunk_size; done < size && status == KZ_OK; done += chunk_size) {
-        chunk_size = size - done < SYNC_SIZE ? size - done : SYNC_SIZE;
+        chunk_size = size - done < output->sync_size ? size - done : output->sync_size;
         if (fwrite((const uint8_t *)bytes + done, 1, chunk_size, output->file) != chunk_size)
             return kz_file_fail("write", "state/new", output->error);
         output->unsynced += chunk_size;
-        if (output->unsynced >= SYNC_SIZE) status = sync_output(output);
+        if (output->unsynced >= output->sync_size) status = sync_output(output);
     }
     return status;
 }
 
 /* Writes DIR/state/new. */
 static enum kz_status write_new(const char *directory, const struct kz_core *core,
-                                const struct kz_batch *entry, struct kz_error *error)
+                                const struct kz_batch *entry, enum kz_image_occasion occasion,
+                                struct kz_error *error)
 {
     int file;
     enum kz_status status = kz_image_files_create(directory, &file, error);
 
     if (status != KZ_OK) return status;
-    struct image_output output = {fdopen(file, "w"), 0, uv_hrtime() + SAVE_NS, error};
+    struct image_output output = {
+        .file = fdopen(file, "w"),
+        .sync_size = occasion == KZ_IMAGE_AT_STOP ? STOP_SYNC_SIZE : RUNNING_SYNC_SIZE,
+        .end_ns = occasion == KZ_IMAGE_AT_STOP ? uv_hrtime() + SAVE_NS : UINT64_MAX,
+        .error = error,
+    };
     if (output.file == NULL) {
         status = kz_file_fail("write", "state/new", error);
         (void)close(file);
@@ -152,8 +155,8 @@ static enum kz_status write_new(const char *directory, const struct kz_core *cor
 }
 
 static enum kz_status save(const char *directory, struct kz_log *log, const struct kz_core *core,
-                           const struct kz_core_metrics *metrics, uint64_t *out_bytes,
-                           struct kz_error *error)
+                           const struct kz_core_metrics *metrics, enum kz_image_occasion occasion,
+                           uint64_t *out_bytes, struct kz_error *error)
 {
     uint64_t index = metrics->applied_index;
     struct kz_batch *entry;
@@ -164,36 +167,47 @@ static enum kz_status save(const char *directory, struct kz_log *log, const stru
                             metrics->machine.bytes);
     enum kz_status status = kz_log_read(log, index, 1, KZ_RECORD_SIZE_MAX, &entry, error);
     if (status != KZ_OK) return status;
-    status = write_new(directory, core, entry, error);
+    status = write_new(directory, core, entry, occasion, error);
     kz_batch_release(entry);
     return status == KZ_OK ? kz_image_files_commit(directory, index, out_bytes, error) : status;
 }
 
-void kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core,
-                    const struct kz_images_opened *opened)
+enum kz_status kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core,
+                              const struct kz_images_opened *opened,
+                              enum kz_image_occasion occasion, struct kz_error *error)
 {
     uint64_t begin_ns = uv_hrtime();
     uint64_t index = kz_log_applied_index(log);
     uint64_t indexes[KZ_IMAGE_FILES_MAX];
     uint64_t bytes = 0;
     struct kz_core_metrics metrics;
-    struct kz_error error;
 
     kz_core_metrics(core, &metrics);
     if (index == opened->index || index != metrics.applied_index || index < metrics.replay_target)
-        return;
-    if (save(directory, log, core, &metrics, &bytes, &error) != KZ_OK) {
+        return KZ_OK;
+    enum kz_status status = save(directory, log, core, &metrics, occasion, &bytes, error);
+    if (status != KZ_OK) {
         kz_image_files_remove_new(directory);
-        kz_logger_write(KZ_LEVEL_WARNING,
-                        "image_failed index=%" PRIu64
-                        " reason=\"%s\" hint=\"the next start replays more of the ledger\"",
-                        index, error.text);
-        if (error.status != KZ_NO_SPACE) kz_failure_marker_create(directory);
-        return;
+        if (status != KZ_NO_SPACE) kz_failure_marker_create(directory);
+        return status;
     }
     unsigned count = list_images(directory, indexes);
-    for (unsigned i = 0; i < count; i++)
-        if (indexes[i] != index) kz_image_files_remove(directory, indexes[i]);
+    for (unsigned i = 0; i < count; i++) {
+        if (indexes[i] == index) continue;
+        if (occasion == KZ_IMAGE_AT_STOP)
+            kz_image_files_remove(directory, indexes[i]);
+        else
+            kz_image_files_remove_gradually(directory, indexes[i]);
+    }
     kz_logger_write(KZ_LEVEL_INFO, "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
                     index, bytes, (uv_hrtime() - begin_ns) / 1000000);
+    return KZ_OK;
+}
+
+void kz_images_log_failure(uint64_t index, const char *reason)
+{
+    kz_logger_write(KZ_LEVEL_WARNING,
+                    "image_failed index=%" PRIu64
+                    " reason=\"%s\" hint=\"the next start replays more of the ledger\"",
+                    index, reason);
 }

@@ -311,6 +311,8 @@ static void write_metrics(const struct kz_node_metrics *metrics, FILE *out)
     write_disk(metrics, out);
     write_corruption(&metrics->core, out);
     write_image(&metrics->image, out);
+    counter(out, "kezek_image_failures_total", "State images that the running node could not save.",
+            metrics->image_failures);
     write_process(metrics, out);
 }
 

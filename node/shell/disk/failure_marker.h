@@ -3,7 +3,7 @@
  * next start.
  *
  * Some disk failures happen just before the process exits: a failed write of the vote or the ledger
- * stops the node, and the state image is saved only during shutdown. Monitoring can no longer
+ * stops the node, and a state image is saved during shutdown. Monitoring can no longer
  * scrape that process, so the next process reports the failure in its metrics.
  */
 #ifndef KZ_DISK_FAILURE_MARKER_H

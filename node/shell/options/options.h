@@ -52,8 +52,7 @@ struct kz_node_options {
     uint64_t scrub_days;
     /* The minimum speed of the background check for corruption, in MiB per second. */
     uint64_t scrub_rate;
-    /* If this is not 0, the node saves its state machine to a file at shutdown, for a fast restart.
-     * Despite the option's name, the value is not an interval. */
+    /* The number of entries between two state images. 1 means only at shutdown, and 0 never. */
     uint64_t image_every;
     /* The maximum share of the machine's memory for the state machine, in percent. */
     uint64_t state_memory;

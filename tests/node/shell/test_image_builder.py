@@ -1,0 +1,124 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests the state images that a real node saves while it runs."""
+from __future__ import annotations
+
+import contextlib
+import os
+import pathlib
+import signal
+import subprocess
+import unittest
+from collections.abc import Callable
+
+import cluster
+import small_disk
+
+
+def status_of(process: int | str) -> str:
+    """Returns the status of a live process, and otherwise an empty string."""
+    with contextlib.suppress(OSError):
+        status = pathlib.Path(f"/proc/{process}/status").read_text()
+        return "" if "(zombie)" in status else status
+    return ""
+
+
+class ImageBuilder(unittest.TestCase):
+    def start(self, count: int = 1) -> None:
+        self.nodes = cluster.Cluster(count, "--image-every", "10")
+        self.addCleanup(self.nodes.__exit__, None)
+        self.nodes.start().wait_ready()
+        self.node = self.nodes.leader()
+        self.state = self.node.directory / "state"
+        self.state.mkdir(exist_ok=True)
+
+    def write(self) -> None:
+        subprocess.run([os.environ["KEZEK"], "territory", "set", "1", "--name", os.urandom(4).hex(),
+                        "--utc-offset-minutes", "300", "--endpoints", self.nodes.endpoints],
+                       check=True, stdout=subprocess.DEVNULL)
+
+    def write_until(self, condition: Callable[[], object]) -> None:
+        def attempt() -> object:
+            self.write()
+            return condition()
+        cluster.wait_for(attempt)
+
+    def builders(self) -> list[int]:
+        parent = f"PPid:\t{self.node.process.pid}\n"
+        return [int(name) for name in os.listdir("/proc") if name.isdigit() and parent in status_of(name)]
+
+    def hang_builder(self) -> int:
+        """Returns a builder that hangs in open(), as on a stalled disk, and leaves an incomplete image."""
+        self.start()
+        os.mkfifo(self.state / "image-1")
+        (self.state / "new").touch()
+        self.write_until(lambda: not (self.state / "new").exists())
+        builder, = self.builders()
+        (self.state / "new").write_bytes(b"half of an image")
+        return builder
+
+    def test_a_crashed_leader_starts_from_an_image_that_was_built_on_another(self) -> None:
+        self.start(3)
+        self.write_until(lambda: all(node.log().count("image_saved") >= 2 for node in self.nodes))
+        self.node.kill()
+        self.node.start().wait_ready()
+        self.assertGreater(self.node.metrics()["kezek_image_index"], 0)
+        self.write()
+        for node in self.nodes:
+            self.assertNotRegex(node.log(), "image_refused|image_failed|digest_differs")
+
+    def test_a_crash_ends_the_builder_and_its_file_is_replaced(self) -> None:
+        builder = self.hang_builder()
+        self.node.kill()
+        cluster.wait_for(lambda: not status_of(builder))
+        (self.state / "image-1").unlink()
+        self.node.start().wait_ready()
+        self.write_until(lambda: "image_saved" in self.node.log())
+        self.assertNotRegex(self.node.log(), "image_refused|image_failed")
+
+    def test_a_hung_builder_blocks_neither_writes_nor_the_stop(self) -> None:
+        builder = self.hang_builder()
+        self.write()
+        self.assertEqual(self.node.stop(), 0)
+        self.assertEqual(status_of(builder), "")
+        image, = self.state.iterdir()
+        self.assertIn(f"image_saved index={image.name.removeprefix('image-')} ", self.node.log())
+
+    def test_a_builder_that_is_killed_for_lack_of_memory_is_reported_and_retried(self) -> None:
+        builder = self.hang_builder()
+        self.assertEqual(pathlib.Path(f"/proc/{builder}/oom_score_adj").read_text(), "1000\n")
+        os.kill(builder, signal.SIGKILL)
+        (self.state / "image-1").unlink()
+        self.write_until(lambda: "image_saved" in self.node.log())
+        self.assertRegex(self.node.log(), "image_failed .*signal 9")
+        self.assertEqual(self.node.metrics()["kezek_image_failures_total"], 1)
+
+    def test_a_damaged_image_is_replaced_and_its_hard_link_stays_intact(self) -> None:
+        self.start()
+        backup, size = self.nodes.directory / "backup", 20 << 20
+        backup.touch()
+        os.truncate(backup, size)
+        os.link(backup, self.state / "image-1")
+        self.write_until(lambda: "image_saved" in self.node.log())
+        self.assertFalse((self.state / "image-1").exists())
+        self.assertEqual(backup.stat().st_size, size)
+
+    def test_saving_resumes_when_a_full_disk_has_room_again(self) -> None:
+        self.start()
+        try:
+            disk = small_disk.SmallDisk(self.nodes.directory, "disk", 16 << 20)
+        except OSError as error:
+            self.skipTest(str(error))
+        self.addCleanup(disk.unmount)
+        self.addCleanup(self.node.stop)
+        disk.fill()
+        self.state.rmdir()
+        self.state.symlink_to(disk.path)
+        self.write_until(lambda: self.node.metrics()["kezek_image_failures_total"] > 0)
+        self.assertRegex(self.node.log(), "image_failed .*No space")
+        disk.make_room()
+        self.write_until(lambda: "image_saved" in self.node.log())
+
+
+if __name__ == "__main__":
+    unittest.main()
