@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Connects the mirror to the dispatcher. An entry about one application leads to a check at once.
- * Entries about a whole territory are collected for a second, and then cost one pass over that
- * territory's applications. */
+ * Entries about a kindergarten or a whole territory are collected for a second, and then cost one
+ * pass over its applications. */
 #include "client/notifier/change_feed.h"
 
 #include "client/notifier/territory_pass.h"
 #include "client/replay/explain/passed_over.h"
 #include "client/replay/explain/section_entry.h"
 #include "statemachine/base/allocator.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 
@@ -26,6 +27,11 @@
 #define EVENING_SEARCH 2U
 #define START_SEARCH   4U
 
+struct searched_queue {
+    struct kz_queue_id id;
+    struct kz_passed_over_index *index;
+};
+
 struct kz_change_feed {
     uv_timer_t timer;
     struct kz_mirror *mirror;
@@ -33,6 +39,11 @@ struct kz_change_feed {
     struct kz_dispatcher *dispatcher;
     bool has_started;
     struct kz_territory_pass pass;
+    struct kz_count_map kindergartens; /* Its keys are the kindergartens that have changed. */
+    /* The queues that the running pass has searched in its current territory. */
+    struct searched_queue *queues;
+    uint32_t queue_count;
+    uint32_t queue_capacity;
 };
 
 /* ---- Entries about one application ---- */
@@ -43,13 +54,15 @@ static void add_step(struct kz_change_feed *feed, const struct kz_step *step)
     unsigned count = kz_subscription_store_list(feed->store, step->application, list);
 
     for (unsigned i = 0; i < count; i++) {
+        if (list[i]->last_step_index < step->index) list[i]->last_step_index = step->index;
         list[i]->recurred |= kz_notified_add_step(&list[i]->notified, step);
         kz_dispatcher_check(feed->dispatcher, list[i]);
     }
 }
 
-static void check_application(struct kz_change_feed *feed, uint64_t application)
+static void check_application(void *context, uint64_t application)
 {
+    struct kz_change_feed *feed = context;
     struct kz_subscription *list[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     unsigned count = kz_subscription_store_list(feed->store, application, list);
 
@@ -78,12 +91,37 @@ static void add_own_list(struct kz_change_feed *feed, const struct kz_mirror_ent
     }
 }
 
-/* ---- Entries about a territory ---- */
+/* ---- Entries about a kindergarten or a territory ---- */
 
 static struct kz_queue_history history_of(const struct kz_change_feed *feed,
                                           struct kz_queue_id queue)
 {
     return kz_change_index_history(kz_mirror_changes(feed->mirror), queue);
+}
+
+static void forget_queues(struct kz_change_feed *feed)
+{
+    while (feed->queue_count > 0)
+        kz_passed_over_index_destroy(feed->queues[--feed->queue_count].index);
+}
+
+/* Returns the running pass's index of QUEUE. A new index begins at the time SINCE. */
+static struct kz_passed_over_index *index_of(struct kz_change_feed *feed, struct kz_queue_id queue,
+                                             int64_t since)
+{
+    if (feed->queue_count > 0 && feed->queues[0].id.territory != queue.territory)
+        forget_queues(feed);
+    for (uint32_t i = 0; i < feed->queue_count; i++) {
+        const struct searched_queue *known = &feed->queues[i];
+        if (known->id.birth_year == queue.birth_year && known->id.kind == queue.kind)
+            return known->index;
+    }
+    struct kz_passed_over_index *index =
+        kz_passed_over_index_create(history_of(feed, queue), since);
+    feed->queues = kz_alloc_reserve(feed->queues, feed->queue_count, &feed->queue_capacity,
+                                    sizeof *feed->queues);
+    feed->queues[feed->queue_count++] = (struct searched_queue){queue, index};
+    return index;
 }
 
 /* Notes if the family of SUBSCRIPTION was passed over in the last WINDOW_MS, after it subscribed.
@@ -94,13 +132,12 @@ static void search_passed_over(struct kz_change_feed *feed, struct kz_subscripti
     const struct kz_machine *machine = kz_mirror_machine(feed->mirror);
     int64_t since = kz_machine_time(machine) - window_ms;
     struct kz_application_view application;
-    struct kz_passed_over passed_over;
     struct kz_error error;
 
+    if (!kz_machine_application(machine, subscription->application, &application)) return;
+    struct kz_passed_over_index *index = index_of(feed, application.queue, since);
     if (since < subscription->requested_at) since = subscription->requested_at;
-    if (!kz_machine_application(machine, subscription->application, &application) ||
-        !kz_passed_over_find(history_of(feed, application.queue), &application, since,
-                             &passed_over))
+    if (!kz_passed_over_index_has(index, history_of(feed, application.queue), &application, since))
         return;
     uint64_t added = kz_notified_add_passed_over(&subscription->notified);
     subscription->recurred |= added;
@@ -121,6 +158,17 @@ static unsigned do_work(struct kz_change_feed *feed, uint64_t application, uint3
     return work == CHECK ? 0 : count;
 }
 
+static void check_kindergartens(struct kz_change_feed *feed)
+{
+    for (uint32_t i = 0; i < feed->kindergartens.capacity; i++) {
+        uint32_t kindergarten = feed->kindergartens.cells[i].key;
+        if (kindergarten != 0)
+            kz_machine_visit_linked(kz_mirror_machine(feed->mirror), kindergarten,
+                                    check_application, feed);
+    }
+    kz_count_map_finish(&feed->kindergartens);
+}
+
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_change_feed *feed = timer->data;
@@ -132,6 +180,8 @@ static void on_timer(uv_timer_t *timer)
     for (unsigned i = 0; i < APPLICATIONS_MAX && searches < SEARCHES_MAX; i++) {
         uint64_t application = kz_territory_pass_next(&feed->pass, machine, &work);
         if (application == 0) {
+            forget_queues(feed);
+            check_kindergartens(feed);
             if (feed->pass.collected.used != 0)
                 (void)uv_timer_start(timer, on_timer, COLLECT_MS, 0);
             return;
@@ -141,12 +191,26 @@ static void on_timer(uv_timer_t *timer)
     (void)uv_timer_start(timer, on_timer, 1, 0);
 }
 
+static void start_timer(struct kz_change_feed *feed)
+{
+    if (!uv_is_active((uv_handle_t *)&feed->timer))
+        (void)uv_timer_start(&feed->timer, on_timer, COLLECT_MS, 0);
+}
+
 /* Schedules WORK for the subscriptions in TERRITORY, or for all subscriptions if it is 0. */
 static void collect(struct kz_change_feed *feed, uint32_t territory, uint32_t work)
 {
     kz_territory_pass_add(&feed->pass, kz_mirror_machine(feed->mirror), territory, work);
-    if (!uv_is_active((uv_handle_t *)&feed->timer))
-        (void)uv_timer_start(&feed->timer, on_timer, COLLECT_MS, 0);
+    start_timer(feed);
+}
+
+static void collect_kindergarten(struct kz_change_feed *feed, uint32_t kindergarten)
+{
+    uint32_t *work = kz_count_map_at(&feed->kindergartens, kindergarten);
+
+    KZ_ASSERT(work != NULL);
+    *work = CHECK;
+    start_timer(feed);
 }
 
 void kz_change_feed_add_entry(struct kz_change_feed *feed, const struct kz_mirror_entry *entry)
@@ -164,7 +228,7 @@ void kz_change_feed_add_entry(struct kz_change_feed *feed, const struct kz_mirro
     case KZ_PUBLISH: collect(feed, fields->clock.territory, EVENING_SEARCH); break;
     case KZ_MORNING: collect(feed, fields->clock.territory, CHECK); break;
     case KZ_POLICY: collect(feed, fields->policy.territory, CHECK); break;
-    case KZ_KINDERGARTEN: collect(feed, fields->kindergarten.territory, CHECK); break;
+    case KZ_KINDERGARTEN: collect_kindergarten(feed, fields->kindergarten.kindergarten); break;
     case KZ_DETAILS:
         if (kz_section_entry_read(kz_mirror_machine(feed->mirror), fields, &section) &&
             section.parent != 0)
@@ -226,6 +290,9 @@ static void on_closed(uv_handle_t *handle)
     struct kz_change_feed *feed = handle->data;
 
     kz_territory_pass_finish(&feed->pass);
+    kz_count_map_finish(&feed->kindergartens);
+    forget_queues(feed);
+    free(feed->queues);
     free(feed);
 }
 

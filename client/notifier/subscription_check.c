@@ -91,7 +91,8 @@ static enum kz_status read_cause(struct kz_subscription_store *store,
         kz_decisions_read(kz_subscription_store_database(store), &situation->view,
                           application->number, &decisions, error);
     if (status != KZ_OK) return status;
-    situation->cause = kz_cause_find(situation->view.changes, application, due);
+    situation->cause =
+        kz_cause_find(situation->view.changes, application, situation->step_index_max, due);
     if (decisions.count > 0) ending = kz_ending_step(&situation->view, application);
     for (size_t i = 0; i < decisions.count; i++) {
         const struct kz_decision *decision = &decisions.items[i];
@@ -112,6 +113,8 @@ enum kz_status kz_subscription_check(struct kz_subscription_store *store,
                                      struct kz_error *error)
 {
     int64_t now = situation->view.now;
+    if (subscription->last_step_index != 0)
+        situation->step_index_max = subscription->last_step_index;
     enum kz_notification due = find_due(subscription, situation, now, &out_check->has_changed);
     bool is_just_requested =
         due == KZ_NOTIFICATION_CONFIRM && now - subscription->requested_at < HOUR_MS;

@@ -5,6 +5,8 @@
 A node, a gateway and the notifier run on this machine. Each family that will be called subscribes by e-mail through the
 gateway and confirms its address. The clock runs from 07:00, when the node calls the families, until Postfix has logged
 the last delivery. Postfix syncs each e-mail to its queue, and then discards it. The result is one line of JSON.
+
+With --searches, it instead measures the work of finding the families to notify, and needs neither Postfix nor root.
 """
 from __future__ import annotations
 
@@ -19,11 +21,12 @@ from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FOLDERS = ("cluster", "client/gateway", "client/gateway/notify", "statemachine/rules")
-sys.path[:0] = [str(ROOT / "tests" / folder) for folder in FOLDERS]
+sys.path[:0] = [str(ROOT / "tests" / folder) for folder in FOLDERS] + [str(ROOT / "ops")]
 
 import cluster  # noqa: E402
 import debian_mail_servers as debian  # noqa: E402
 import nodes  # noqa: E402
+import notification_searches  # noqa: E402
 import portal  # noqa: E402
 from mail_server import MailServer  # noqa: E402
 from model import stories  # noqa: E402
@@ -85,13 +88,21 @@ def main() -> int:
     nodes.add_build_option(parser)
     parser.add_argument("--notifications", type=int, default=24_297, metavar="N",
                         help="Number of families that are called and notified (default: %(default)s).")
+    parser.add_argument("--searches", type=int, metavar="CHILDREN",
+                        help="Measure the closing of a kindergarten, a morning and the search for families that were "
+                             "passed over, in a city with this many children. A large city has 100000.")
     options = parser.parse_args()
     count = options.notifications
     if count < 1:
         parser.error(f"--notifications must be at least 1, not {count}")
-    debian.enter(debian.Postfix)
+    if options.searches is not None and options.searches < 1000:
+        parser.error(f"--searches must be at least 1000, not {options.searches}")
     portal.KEZEK, portal.AUDIT, portal.GATEWAY, cluster.PROGRAM = (
         str(options.build / "bin" / name) for name in ("kezek", "kezek-audit", "kezek-gateway", "kezekd"))
+    if options.searches is not None:
+        print(json.dumps(notification_searches.measure(options.searches)))
+        return 0
+    debian.enter(debian.Postfix)
     entries = city(count)
     town = NotifyingTown(f"{EVENING}T18:01:00+05:00", entries)
     with town, debian.Postfix() as postfix:

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Read-only searches for the applications of a territory or of a child. */
+/* Read-only searches for the applications of a territory, a kindergarten or a child. */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
@@ -62,6 +62,34 @@ uint32_t kz_machine_search_applications(const struct kz_machine *machine,
     *out_next = examined < slots.count ? last : 0;
     KZ_ASSERT(*out_next == 0 || *out_next > search->after);
     return count;
+}
+
+static void visit_set(const struct kz_machine *machine, const struct kz_ranked *set,
+                      kz_application_visitor *visit, void *context)
+{
+    struct kz_ranked_cursor cursor;
+    struct kz_rank_key key;
+
+    kz_ranked_begin(&cursor, set, 0);
+    while (kz_ranked_next(machine->ranks, &cursor, &key))
+        visit(context, key.number);
+}
+
+void kz_machine_visit_linked(const struct kz_machine *machine, uint32_t kindergarten,
+                             kz_application_visitor *visit, void *context)
+{
+    uint32_t owner = kz_kindergarten_find(machine, kindergarten);
+    uint32_t slot;
+
+    if (owner == KZ_NO_SLOT) return;
+    for (uint32_t i = 0; (slot = kz_place_in_order(machine, owner, i)) != KZ_NO_SLOT; i++) {
+        const struct kz_place *place = kz_place_at(machine, slot);
+        for (unsigned set = 0; set < KZ_WAITING_SETS; set++)
+            visit_set(machine, &place->wanted[set], visit, context);
+        for (unsigned group = 0; group < KZ_CHILDREN_END; group++)
+            visit_set(machine, &place->children[group], visit, context);
+        visit_set(machine, &place->others, visit, context);
+    }
 }
 
 uint32_t kz_machine_applications_of_child(const struct kz_machine *machine,

@@ -13,6 +13,9 @@
  *                 or the graph of movers
  *   withdrawn     none
  *
+ * A referred application is also in `others` of its place, and a called, paused or resting one in
+ * `others` of each place that it wants.
+ *
  * Code that changes a field by which these sets are sorted must call kz_application_unlink() before
  * the change and kz_application_link() after it. The hash index `child_index` contains all
  * applications that are live or attend a kindergarten.
@@ -47,12 +50,27 @@ static void update_attendance_sets(struct kz_machine *machine, uint32_t slot, bo
     }
 }
 
+static void update_other_sets(struct kz_machine *machine, uint32_t slot, bool insert)
+{
+    const struct kz_application *application = kz_application_at(machine, slot);
+    struct kz_rank_key key = {0, application->number, slot};
+
+    if (application->state == KZ_REFERRED) {
+        kz_set_change(machine, &kz_place_at(machine, application->held)->others, key, insert);
+    } else if (kz_is_in(application, KZ_IN(KZ_CALLED) | KZ_IN(KZ_PAUSED) | KZ_IN(KZ_RESTING))) {
+        const struct kz_preferences *wishes = kz_preferences_of(machine, slot);
+        for (uint32_t i = 0; i < wishes->count; i++)
+            kz_set_change(machine, &kz_place_at(machine, wishes->places[i])->others, key, insert);
+    }
+}
+
 /* Inserts the application into the sorted sets for its current state. If INSERT is false, the
  * application is removed from these sets instead. */
 static void update_sets(struct kz_machine *machine, uint32_t slot, bool insert)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
 
+    update_other_sets(machine, slot, insert);
     if (application->state == KZ_WAITING) {
         machine->waiting = insert ? machine->waiting + 1 : machine->waiting - 1;
         kz_preferences_update_sets(machine, slot, insert);

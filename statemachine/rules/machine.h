@@ -220,6 +220,14 @@ void kz_machine_index_applications(const struct kz_machine *machine);
 uint64_t kz_machine_next_application_in(const struct kz_machine *machine, uint32_t territory,
                                         uint64_t after);
 
+typedef void kz_application_visitor(void *context, uint64_t number);
+
+/* Calls VISIT once for each application that is linked to KINDERGARTEN, in no particular order. It
+ * is linked if it is referred there, attends it or is in a transfer to it. It is also linked if it
+ * wishes for it, and has neither a referral nor a transfer. The cost is linear in their number. */
+void kz_machine_visit_linked(const struct kz_machine *machine, uint32_t kindergarten,
+                             kz_application_visitor *visit, void *context);
+
 /* One step of a search through the applications of a territory, in order of ID. */
 struct kz_application_search {
     uint32_t territory;

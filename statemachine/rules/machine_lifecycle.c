@@ -13,7 +13,7 @@
 
 #define TAG_REGISTERS 0x3152474dU /* "MGR1" */
 #define FIRST_RULES   1
-#define LAYOUT        18 /* The version of the record layout in state.h. */
+#define LAYOUT        19 /* The version of the record layout in state.h. */
 
 #define REGISTERS      offsetof(struct kz_machine, layout)
 #define REGISTERS_SIZE (sizeof(struct kz_machine) - REGISTERS)

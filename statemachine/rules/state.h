@@ -24,6 +24,7 @@
  *   place ─────┬─ shares      its free places in each bulletin, oldest bulletin first
  *              ├─ wanted      the waiting applications that want it, in the same four sets
  *              ├─ children    the applications that attend it, are to come, or wish to come
+ *              ├─ others      those that are referred to it, or want it but are not waiting
  *              └─ edges       to and from the places between which movers want to move
  *   edge ──────── movers      the movers that attend one place and want the other
  *
@@ -161,6 +162,9 @@ struct kz_place {
     /* The `enrolled` applications of each enum kz_children. The movers are sorted by their order
      * (R47), and the others by ID. */
     struct kz_ranked children[KZ_CHILDREN_END];
+    /* The applications that are referred here, and the called, paused and resting ones that want
+     * this kindergarten, by ID. No rule reads this set; it serves kz_machine_visit_linked(). */
+    struct kz_ranked others;
     /* The edges that begin and end here, sorted by the slot of the place at their other end. */
     struct kz_ranked edges_out;
     struct kz_ranked edges_in;

@@ -40,10 +40,11 @@ static bool has_cause(const struct kz_application_view *application,
 }
 
 const struct kz_step *kz_cause_find(const struct kz_change_index *changes,
-                                    const struct kz_application_view *application,
+                                    const struct kz_application_view *application, uint64_t to,
                                     enum kz_notification notification)
 {
     if (!has_cause(application, notification)) return NULL;
-    const struct kz_step *step = kz_last_step_find(changes, application, leads_to, &notification);
+    const struct kz_step *step =
+        kz_last_step_find_up_to(changes, application, to, leads_to, &notification);
     return step == NULL || kz_step_attendance_event(step) == KZ_TRANSFER_CANCELLED ? NULL : step;
 }

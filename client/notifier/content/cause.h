@@ -8,9 +8,10 @@
 #include "client/notifier/content/notification.h"
 
 /* Returns the newest step of APPLICATION that led to NOTIFICATION. Returns NULL if the notification
- * names no author, like a reminder, or if the step is the act of another member of a transfer. */
+ * names no author, like a reminder, or if the step is the act of another member of a transfer.
+ * APPLICATION has no step after the entry TO. */
 const struct kz_step *kz_cause_find(const struct kz_change_index *changes,
-                                    const struct kz_application_view *application,
+                                    const struct kz_application_view *application, uint64_t to,
                                     enum kz_notification notification);
 
 #endif

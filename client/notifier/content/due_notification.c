@@ -106,7 +106,8 @@ bool kz_situation_read(const struct kz_view *view, uint64_t application,
                        struct kz_situation *out_situation)
 {
     const struct kz_machine *machine = view->machine;
-    struct kz_situation situation = {.view = *view, .application = {.number = application}};
+    struct kz_situation situation = {
+        .view = *view, .application = {.number = application}, .step_index_max = UINT64_MAX};
     const uint32_t *wishes = situation.application.wishes;
     struct kz_kindergarten_fields wish;
     struct kz_reassignment reassignment;
@@ -277,8 +278,8 @@ static void refresh_lapse(struct kz_notified_state *notified, const struct kz_si
 
     if ((notified->pending & (BIT(KZ_NOTIFICATION_LAPSED) | BIT(KZ_NOTIFICATION_RENEWED))) == 0)
         return;
-    const struct kz_step *last =
-        kz_last_step_find(situation->view.changes, application, is_lapse_or_renewal, NULL);
+    const struct kz_step *last = kz_last_step_find_up_to(
+        situation->view.changes, application, situation->step_index_max, is_lapse_or_renewal, NULL);
     bool is_undone = last != NULL && last->type == KZ_RENEW;
     if (is_undone) notified->pending &= ~BIT(KZ_NOTIFICATION_LAPSED);
     if (!is_undone || application->state == KZ_REFERRED)

@@ -30,6 +30,8 @@ struct kz_situation {
     struct kz_kindergarten_fields kindergarten;
     /* True if the department has reassigned the child to the section that it attends. */
     bool is_reassigned;
+    /* The application has no step after this entry, so a search for one begins here. */
+    uint64_t step_index_max;
     /* The dispatcher sets these two for the notification that is due: the result of
      * kz_cause_find(), and whether staff have given a reason for that entry. */
     const struct kz_step *cause;

@@ -57,6 +57,8 @@ struct kz_subscription {
     /* ---- The remaining fields exist only in memory, and are not saved to the file ---- */
     /* The bits of `notified.pending` that were set since the message in flight was written. */
     uint64_t recurred;
+    /* The entry of the application's newest step, or 0 if it is not known. */
+    uint32_t last_step_index;
     bool is_queued; /* True while the dispatcher has a job for this subscription. */
 };
 

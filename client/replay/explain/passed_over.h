@@ -32,4 +32,19 @@ bool kz_passed_over_find(struct kz_queue_history history,
                          const struct kz_application_view *application, int64_t since,
                          struct kz_passed_over *out);
 
+/* An index of one queue's grants, for a caller that asks about many of its applications. It reads
+ * each step only for the first question after that step. */
+struct kz_passed_over_index;
+
+/* Creates an index that covers the steps of HISTORY from the time SINCE on. */
+struct kz_passed_over_index *kz_passed_over_index_create(struct kz_queue_history history,
+                                                         int64_t since);
+void kz_passed_over_index_destroy(struct kz_passed_over_index *index); /* INDEX may be NULL. */
+
+/* Returns what kz_passed_over_find() returns for the covered steps, in logarithmic time. HISTORY
+ * may have grown since the last call. However, a new claim is not matched with a grant that an
+ * earlier call has read, so the index should serve only one pass over the queue. */
+bool kz_passed_over_index_has(struct kz_passed_over_index *index, struct kz_queue_history history,
+                              const struct kz_application_view *application, int64_t since);
+
 #endif

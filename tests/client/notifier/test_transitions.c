@@ -131,7 +131,7 @@ static void check_languages(enum kz_notification notification, struct kz_situati
 static void check_texts(enum kz_notification notification, struct kz_situation situation)
 {
     const struct kz_application_view *application = &situation.application;
-    const struct kz_step *found = kz_cause_find(&changes, application, notification);
+    const struct kz_step *found = kz_cause_find(&changes, application, UINT64_MAX, notification);
     struct kz_step cause = found != NULL ? *found : (struct kz_step){0};
     bool is_moving = application->destination != 0;
     uint32_t phase =

@@ -311,6 +311,42 @@ static const char *check_open(const struct kz_machine *machine)
     return NULL;
 }
 
+struct link_sum {
+    uint64_t kindergarten;
+    uint64_t sum; /* The sum of a hash of each pair of a kindergarten and an application. */
+};
+
+static void add_link(void *context, uint64_t number)
+{
+    struct link_sum *links = context;
+    if (links->kindergarten != 0)
+        links->sum += kz_hash64(&number, sizeof number, links->kindergarten);
+}
+
+/* Compares kz_machine_visit_linked() with a scan of all applications. */
+static const char *check_links(const struct kz_machine *machine)
+{
+    struct link_sum visited = {0};
+    struct link_sum scanned = {0};
+    struct kz_application_view view;
+
+    for (uint32_t slot = 0; slot < machine->kindergartens.used; slot++) {
+        visited.kindergarten = kz_kindergarten_at(machine, slot)->number;
+        kz_machine_visit_linked(machine, (uint32_t)visited.kindergarten, add_link, &visited);
+    }
+    for (uint32_t slot = 0; slot < machine->applications.used; slot++) {
+        (void)kz_machine_application(machine, kz_application_at(machine, slot)->number, &view);
+        uint32_t linked[3 + KZ_WISHES_MAX] = {view.kindergarten, view.attends, view.destination};
+        if (view.kindergarten == 0 && view.destination == 0)
+            memcpy(linked + 3, view.wishes, sizeof view.wishes);
+        for (size_t i = 0; i < sizeof linked / sizeof linked[0]; i++) {
+            scanned.kindergarten = linked[i];
+            add_link(&scanned, view.number);
+        }
+    }
+    return visited.sum == scanned.sum ? NULL : "a kindergarten has the wrong linked applications";
+}
+
 const char *kz_check(const struct kz_machine *machine)
 {
     check_trees(machine);
@@ -321,6 +357,7 @@ const char *kz_check(const struct kz_machine *machine)
     if (wrong == NULL) wrong = check_actors(machine);
     if (wrong == NULL) wrong = check_positions(machine);
     if (wrong == NULL) wrong = check_open(machine);
+    if (wrong == NULL) wrong = check_links(machine);
     if (wrong == NULL) wrong = kz_check_transfers(machine);
     return wrong;
 }

@@ -2,14 +2,30 @@
 /* Searches an application's steps backwards, through all queues that it has been in. */
 #include "client/gateway/views/applications/last_step.h"
 
-const struct kz_step *kz_last_step_find(const struct kz_change_index *changes,
-                                        const struct kz_application_view *application,
-                                        kz_step_filter *matches, const void *context)
+/* Returns the number of steps in HISTORY up to the entry TO. */
+static uint32_t count_up_to(struct kz_queue_history history, uint64_t to)
+{
+    uint32_t low = 0;
+
+    for (uint32_t high = history.count; low < high;) {
+        uint32_t middle = low + (high - low) / 2;
+        if (kz_queue_history_at(history, middle)->index <= to)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+const struct kz_step *kz_last_step_find_up_to(const struct kz_change_index *changes,
+                                              const struct kz_application_view *application,
+                                              uint64_t to, kz_step_filter *matches,
+                                              const void *context)
 {
     struct kz_queue_history history = kz_change_index_history(changes, application->queue);
     const struct kz_step *end = changes->rows + changes->count;
 
-    for (uint32_t left = history.count; left > 0;) {
+    for (uint32_t left = count_up_to(history, to); left > 0;) {
         const struct kz_step *step = kz_queue_history_at(history, --left);
         if (step->index < application->number) break;
         if (step->application != application->number || step >= end) continue;
@@ -19,9 +35,16 @@ const struct kz_step *kz_last_step_find(const struct kz_change_index *changes,
         end = step--;
         history = kz_change_index_history(
             changes, (struct kz_queue_id){step->territory, step->birth_year, step->kind});
-        left = history.count;
+        left = count_up_to(history, step->index);
     }
     return NULL;
+}
+
+const struct kz_step *kz_last_step_find(const struct kz_change_index *changes,
+                                        const struct kz_application_view *application,
+                                        kz_step_filter *matches, const void *context)
+{
+    return kz_last_step_find_up_to(changes, application, UINT64_MAX, matches, context);
 }
 
 static bool is_wish(const struct kz_step *step, const void *context)

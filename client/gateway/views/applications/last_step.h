@@ -13,7 +13,15 @@ const struct kz_step *kz_last_step_find(const struct kz_change_index *changes,
                                         const struct kz_application_view *application,
                                         kz_step_filter *matches, const void *context);
 
-/* Returns the index of the newest `wish` entry of APPLICATION, or 0, at the same cost. */
+/* Does the same, but skips the steps after the entry TO in logarithmic time. APPLICATION must have
+ * no step among those. */
+const struct kz_step *kz_last_step_find_up_to(const struct kz_change_index *changes,
+                                              const struct kz_application_view *application,
+                                              uint64_t to, kz_step_filter *matches,
+                                              const void *context);
+
+/* Returns the index of the newest `wish` entry of APPLICATION, or 0, as kz_last_step_find() does.
+ */
 uint64_t kz_last_step_wish_index(const struct kz_change_index *changes,
                                  const struct kz_application_view *application);
 

@@ -6,6 +6,7 @@
 #include "client/gateway/views/applications/last_step.h"
 #include "client/replay/history/sections.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/kindergarten_request.h"
 
 /* ---- The list ---- */
@@ -62,7 +63,27 @@ struct closing {
     const struct kz_machine *machine;
     json_t *numbers; /* A set whose keys are the bytes of the numbers that are closed. */
     json_t *closure; /* The response. */
+    /* The applications that are linked to the closed numbers, once for each of those. */
+    uint64_t *linked;
+    uint32_t linked_count;
+    uint32_t linked_capacity;
 };
+
+static void add_linked(void *context, uint64_t number)
+{
+    struct closing *closing = context;
+
+    closing->linked = kz_alloc_reserve(closing->linked, closing->linked_count,
+                                       &closing->linked_capacity, sizeof *closing->linked);
+    closing->linked[closing->linked_count++] = number;
+}
+
+static int compare_numbers(const void *a, const void *b)
+{
+    uint64_t one = *(const uint64_t *)a;
+    uint64_t other = *(const uint64_t *)b;
+    return (one > other) - (one < other);
+}
 
 static bool is_closing(const struct closing *closing, uint32_t kindergarten)
 {
@@ -78,6 +99,7 @@ static void include(struct closing *closing, uint32_t kindergarten, bool is_ordi
 
     (void)json_object_setn_new_nocheck(closing->numbers, (const char *)&kindergarten,
                                        sizeof kindergarten, json_true());
+    kz_machine_visit_linked(closing->machine, kindergarten, add_linked, closing);
     while (kz_machine_next_places_at(closing->machine, kindergarten, &cursor, &places))
         if (!is_ordinary_only || places.kind == KZ_ORDINARY)
             (void)json_integer_set(count, json_integer_value(count) + places.free_places);
@@ -137,7 +159,6 @@ json_t *kz_view_closure(const struct kz_view *view, struct kz_closure_scope scop
     struct kz_kindergarten_fields fields;
     struct kz_kindergarten_fields part;
     struct kz_application_view application;
-    uint64_t number = 0;
     uint32_t cursor = 0;
 
     if (!kz_machine_kindergarten(machine, scope.kindergarten, &fields)) return NULL;
@@ -152,10 +173,14 @@ json_t *kz_view_closure(const struct kz_view *view, struct kz_closure_scope scop
     } else {
         include(&closing, scope.kindergarten, scope.is_ordinary_only);
     }
-    while ((number = kz_machine_next_application_in(machine, fields.territory, number)) != 0)
-        if (kz_machine_application(machine, number, &application) &&
+    if (closing.linked_count > 0)
+        qsort(closing.linked, closing.linked_count, sizeof *closing.linked, compare_numbers);
+    for (uint32_t i = 0; i < closing.linked_count; i++)
+        if ((i == 0 || closing.linked[i] != closing.linked[i - 1]) &&
+            kz_machine_application(machine, closing.linked[i], &application) &&
             (!scope.is_ordinary_only || application.queue.kind == KZ_ORDINARY))
             classify(&closing, &application);
+    free(closing.linked);
     json_decref(closing.numbers);
     return closing.closure;
 }

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pathlib
 import re
 import sys
+from collections.abc import Iterable
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
@@ -15,7 +16,7 @@ Family = tuple[int, portal.Code]
 
 
 class NotifyingTown(portal.Town):
-    def __init__(self, instant: str = "2026-11-24T10:00:00+05:00", entries: list[dict] | None = None,
+    def __init__(self, instant: str = "2026-11-24T10:00:00+05:00", entries: Iterable[dict] | None = None,
                  nodes: int = 1) -> None:
         super().__init__(instant, nodes, 1, entries=entries)
         self.options = ["--messages", str(self.directory / "messages.socket")]
