@@ -24,7 +24,8 @@ from notifying_town import NotifyingTown
 KINDERGARTENS, CHILDREN_PER_PLACE, LISTS_PER_SUBSCRIPTION = 420, 4, 5
 MAIL_CHANNEL = 2
 NOON_MS = country_ledger.instant(country_ledger.LAST_DAY, 12)
-IDLE_SECONDS, IDLE_SHARE = 3, 0.25
+REACTION_SECONDS = 3
+IDLE_SECONDS, IDLE_SHARE = 0.25, 0.02
 """An idle notifier still reviews its unsent messages every second. The figures include that work."""
 CLERK = 10
 
@@ -66,6 +67,7 @@ def cpu_seconds(process: int) -> float:
 
 def wait_until_idle(process: int) -> float:
     """Returns the CPU time that PROCESS has used by then, in seconds."""
+    time.sleep(REACTION_SECONDS)
     while True:
         before = cpu_seconds(process)
         time.sleep(IDLE_SECONDS)
@@ -89,7 +91,7 @@ def preview_closure(town: NotifyingTown, clerk: device.Device) -> None:
 def advance(town: NotifyingTown, instant: str) -> None:
     """Sets the clock, and leaves the notifier time to connect to the restarted node."""
     town.set_clock(f"{instant}:01+05:00")
-    time.sleep(IDLE_SECONDS)
+    time.sleep(REACTION_SECONDS)
 
 
 def measure(children: int) -> dict[str, object]:
