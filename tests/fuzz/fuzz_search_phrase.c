@@ -12,7 +12,7 @@ static struct kz_search_score score(const struct kz_search_phrase *phrase, const
 {
     char folded[KZ_PHRASE_FOLDED_SIZE];
     char *const areas[KZ_ADDRESS_END] = {folded, folded, folded};
-    struct kz_area_scores scores = {.areas = {NULL}};
+    struct kz_area_scores scores = {.words = {NULL}};
 
     (void)kz_search_fold(text, strlen(text), folded, sizeof folded);
     kz_search_score_areas(&scores, phrase, areas);

@@ -166,7 +166,7 @@ static uint32_t find_grant(const struct kz_passed_over_index *index,
 static void add_grant(struct kz_passed_over_index *index, struct kz_queue_history history,
                       uint32_t row)
 {
-    for (uint8_t set = 0; set < KZ_WAITING_SETS; set++) {
+    for (unsigned set = 0; set < KZ_WAITING_SETS; set++) {
         struct furthest_grants *grants = &index->furthest[set];
         const struct waiting_key reach = reach_of(history, row, set);
         while (grants->count > 0 &&

@@ -6,6 +6,7 @@
 #include "tests/statemachine/rules/check_transfers.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 static void add(struct kz_hash128 *sum, struct kz_hash128 hash)
 {
