@@ -46,6 +46,7 @@ static void write_slice(void *data)
     struct kz_call *call = writer->call;
     const struct kz_reply_list *list = &writer->list;
     size_t size_before = writer->size;
+    size_t data_size = writer->written_count == 0 ? list->count * list->row_size : 0;
 
     while (writer->written_count < list->count && writer->size - size_before < SLICE_SIZE) {
         if (writer->written_count > 0) (void)append(",", 1, writer);
@@ -54,7 +55,7 @@ static void write_slice(void *data)
     if (writer->written_count == list->count) {
         (void)append("]}", 2, writer);
         kz_reply_text(call, writer->text, writer->size);
-    } else if (kz_exchange_reserve_memory(call->exchange, writer->size - size_before)) {
+    } else if (kz_exchange_reserve_memory(call->exchange, data_size + writer->size - size_before)) {
         kz_exchange_continue(call->exchange, write_slice, writer);
         return;
     } else {

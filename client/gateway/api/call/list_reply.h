@@ -13,10 +13,11 @@ struct kz_reply_list {
     json_t *(*describe)(const struct kz_call *call, const void *data, uint32_t position);
     void (*release)(void *data);
     void *data;
+    size_t row_size; /* About how many bytes `data` holds for each row. */
 };
 
-/* Responds with the object HEAD, to which it adds LIST, and releases both. The text counts as the
- * client's memory, and the response is `busy` if the client may not have that much. */
+/* Responds with the object HEAD, to which it adds LIST, and releases both. The data and the text
+ * count as the client's memory, and the response is `busy` if the client may not have that much. */
 void kz_reply_list(struct kz_call *call, json_t *head, struct kz_reply_list list);
 
 #endif

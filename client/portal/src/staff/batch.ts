@@ -2,7 +2,8 @@
 /** Writes the entries of many items in batches, because a browser spends more on a request than on a signature.
  *
  * The items are divided into lanes, and each lane has one batch in flight. A batch has the next entry of each of its
- * items, so an item's entries are written one after another, and a lane's items are submitted in their order. */
+ * items, so an item's entries are written one after another, and a lane's items are submitted in their order.
+ * Unless the writer is sequential, an entry that must be retried is written after the rest of its batch. */
 import { ask, newKey, Problem } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import type { Command } from "../record/record";

@@ -318,7 +318,7 @@ static struct kz_reply_list list_whole(const struct kz_call *call, const struct 
         actors = kz_alloc_reserve(actors, count, &capacity, sizeof *actors);
         actors[count++] = copy_actor(call, view, &actor, false);
     }
-    return (struct kz_reply_list){"actors", count, describe, free, actors};
+    return (struct kz_reply_list){"actors", count, describe, free, actors, sizeof *actors};
 }
 
 /* The best match comes first, then the latest removal, and then the earliest registration. */
@@ -398,7 +398,8 @@ static struct kz_reply_list list_page(const struct kz_call *call, const struct k
                                  json_pack("{sI sI so}", "total", (json_int_t)matches.total,
                                            "count", (json_int_t)matches.count, "next",
                                            kz_page_next(kz_page_following(page, matches.count))));
-    return (struct kz_reply_list){"actors", count, describe_with_names, free, actors};
+    return (struct kz_reply_list){"actors", count,  describe_with_names,
+                                  free,     actors, sizeof *actors};
 }
 
 /* ---- The endpoint ---- */

@@ -132,8 +132,9 @@ static void reply_page(struct kz_call *call, const struct kz_application_search 
     json_t *head =
         json_pack("{sI so so}", "index", (json_int_t)kz_machine_applied(view.machine), "queues",
                   describe_queues(view.machine, search), "next", kz_page_next(next));
-    kz_reply_list(call, head,
-                  (struct kz_reply_list){"applications", count, describe, free, listed});
+    kz_reply_list(
+        call, head,
+        (struct kz_reply_list){"applications", count, describe, free, listed, sizeof *listed});
 }
 
 void kz_get_applications(struct kz_call *call)

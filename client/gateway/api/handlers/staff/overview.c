@@ -16,6 +16,8 @@
 #define SLICE_ROWS    8192
 #define SLICE_DETAILS 256 /* A slice reads the details of this many objects. */
 #define PAGE_PARTS    100
+/* A kindergarten's figures, and its share of the waiting children, take about this many bytes. */
+#define KINDERGARTEN_SIZE 2048
 
 struct overview_job {
     struct kz_call *call;
@@ -112,7 +114,8 @@ static void advance_territory(struct kz_overviews *overviews)
             overviews->of_territory, kz_mirror_changes(job->call->gateway->mirror), SLICE_ROWS);
     } else {
         struct kz_reply_list list = {"kindergartens", .describe = describe_kindergarten,
-                                     .release = release_overview, .data = overviews->of_territory};
+                                     .release = release_overview, .data = overviews->of_territory,
+                                     .row_size = KINDERGARTEN_SIZE};
         json_t *head = kz_overview_head_to_json(overviews->of_territory, &list.count);
         overviews->of_territory = NULL;
         kz_reply_list(take_first(backlog), head, list);
