@@ -129,7 +129,8 @@ def main() -> int:
                         help="Another build directory, which is measured in turn with the first.")
     parser.add_argument("--entries", type=int, default=10_000_000, metavar="N",
                         help="Number of applications with which the ledger is filled (default: %(default)s).")
-    parser.add_argument("--nodes", type=int, choices=(1, 3), default=1, help="Number of nodes (default: %(default)s).")
+    parser.add_argument("--nodes", type=int, choices=(1, 3), default=1,
+                        help="Number of nodes in the cluster that is measured (default: %(default)s).")
     parser.add_argument("--rounds", type=int, default=3, metavar="N",
                         help="Number of times that each measurement is repeated (default: %(default)s).")
     options = parser.parse_args()
