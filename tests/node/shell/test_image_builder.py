@@ -50,6 +50,12 @@ class ImageBuilder(unittest.TestCase):
     def hang_builder(self) -> int:
         """Returns a builder that hangs in open(), as on a stalled disk, and leaves an incomplete image."""
         self.start()
+        # A builder exits at once if LMDB has no results yet. A clean stop stores them.
+        self.node.stop()
+        self.node.journal.unlink()
+        self.node.start().wait_ready()
+        for image in self.state.iterdir():
+            image.unlink()
         os.mkfifo(self.state / "image-1")
         (self.state / "new").touch()
         self.write_until(lambda: not (self.state / "new").exists())
