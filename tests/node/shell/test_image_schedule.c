@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests when an image is due, with a state that leaves no memory for a builder. */
+#include "node/shell/image_builder.h"
 #include "node/shell/image_schedule.h"
 
 #include <setjmp.h>
@@ -37,8 +38,11 @@ static void no_image_is_due_without_an_interval(void **state)
     assert_int_equal(failures_at(&schedule, UINT32_MAX), 0);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
+    /* A builder that starts by mistake executes this program, and must not run the tests again. */
+    if (kz_image_builder_is_invoked(argc, argv)) return 1;
+
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(lack_of_memory_is_reported_once_in_each_interval_after_the_replay),
         cmocka_unit_test(no_image_is_due_without_an_interval),
