@@ -188,7 +188,9 @@ enum kz_status kz_images_save(const char *directory, struct kz_log *log, const s
     enum kz_status status = save(directory, log, core, &metrics, occasion, &bytes, error);
     if (status != KZ_OK) {
         kz_image_files_remove_new(directory);
-        if (status != KZ_NO_SPACE) kz_failure_marker_create(directory);
+        /* A running node reports the failure in its own metrics. */
+        if (status != KZ_NO_SPACE && occasion == KZ_IMAGE_AT_STOP)
+            kz_failure_marker_create(directory);
         return status;
     }
     unsigned count = list_images(directory, indexes);

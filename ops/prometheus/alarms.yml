@@ -217,6 +217,10 @@ groups:
         expr: kezek_disk_failed_before_start == 1
         labels: {severity: warning}
         annotations: {summary: "A disk failure stopped the node, or affected its state image"}
+      - alert: KezekImageNotSaved
+        expr: increase(kezek_image_failures_total[30m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "A node could not save its state image, so a start after a crash takes longer"}
       - alert: KezekSlowDisk
         expr: increase(kezek_slow_syncs_total[10m]) > 10
         labels: {severity: warning}

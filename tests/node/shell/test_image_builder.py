@@ -109,6 +109,15 @@ class ImageBuilder(unittest.TestCase):
         self.assertFalse((self.state / "image-1").exists())
         self.assertEqual(backup.stat().st_size, size)
 
+    def test_a_failure_that_the_running_node_reported_raises_no_alert_after_a_restart(self) -> None:
+        self.start()
+        (self.state / "new").mkdir()
+        self.write_until(lambda: self.node.metrics()["kezek_image_failures_total"] > 0)
+        (self.state / "new").rmdir()
+        self.node.stop()
+        self.node.start().wait_ready()
+        self.assertEqual(self.node.metrics()["kezek_disk_failed_before_start"], 0)
+
     def test_saving_resumes_when_a_full_disk_has_room_again(self) -> None:
         self.start()
         try:
@@ -127,4 +136,4 @@ class ImageBuilder(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)
