@@ -17,11 +17,12 @@ import hanging_disk  # after nodes, which extends the path
 BEFORE_KILL = 1.5  # seconds of load
 AFTER_KILL = 3.0
 HANG = 8.0
+RECOVERY = 4.0
 
 
 def measure(build: pathlib.Path, directory: pathlib.Path, kills: int, *flags: str, hang: bool = False) -> dict:
     """One load over all kills; the killed node comes back each time. `kill_gaps_ms` has the longest gap after each."""
-    seconds = int(kills * (BEFORE_KILL + (HANG + 2 if hang else AFTER_KILL))) + 3
+    seconds = int(kills * (BEFORE_KILL + (HANG if hang else AFTER_KILL) + RECOVERY))
     bench = nodes.Bench(build, directory, *flags)
     if hang:
         for node in bench.nodes:
@@ -43,6 +44,8 @@ def measure(build: pathlib.Path, directory: pathlib.Path, kills: int, *flags: st
                 leader.start()
             leader.wait_ready()
         result = nodes.finish(load)
+    if any(at / 1000 + (HANG if hang else AFTER_KILL) > seconds for at in killed_at):
+        sys.exit("the load ended before the last failover, because the nodes recovered slowly; use fewer --kills")
     gaps = result.get("gaps", [])
     result["kill_gaps_ms"] = [max((gap["ms"] for gap in gaps if abs(gap["at_ms"] - at) < 1000), default=0)
                               for at in killed_at]

@@ -11,6 +11,8 @@ def prepare(node):
     switches = node.directory.with_name(f"hanging-{node.number}")
     switches.mkdir()
     library = pathlib.Path(cluster.PROGRAM).with_name("libkezek-failing-calls.so")
+    if not library.exists():  # The loader would only warn, and nothing would hang.
+        raise FileNotFoundError(f"{library} is missing; build the target kezek-failing-calls")
     node.environment = {"LD_PRELOAD": str(library), "KZ_HANG": str(switches)}
 
 
