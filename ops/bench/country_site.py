@@ -72,7 +72,8 @@ class Site:
         for node in self.nodes:
             node.cluster_id = cluster_id
             shutil.copytree(self.ledger, node.directory)
-            run(self.program("kezek-audit"), "bootstrap", "--data", node.directory, "--cluster-id", cluster_id,
+            # A baseline may know only this earlier name of `bootstrap`.
+            run(self.program("kezek-audit"), "found", "--data", node.directory, "--cluster-id", cluster_id,
                 "--cluster", node.roster)
         os.sync()  # Otherwise the nodes' syncs would wait for the copies to be written.
         return self

@@ -24,6 +24,8 @@ OPENAPI = pathlib.Path(__file__).resolve().parents[2] / "client/gateway/openapi.
 STAFF = 3
 """A free actor number."""
 SLOWEST_SHOWN = 5
+RETRY_PAUSES_S = (0, 2, 10)
+"""A gateway may refuse a costly read that closely follows other work."""
 QUERIES = {
     "/api/v1/territories": ["lang=kk", "lang=ru", "lang=en"],
     "/api/v1/territories/search": ["text=aksai", "text=a&limit=100", "text=karabulak+raion+aktobe+oblast+abai", ""],
@@ -89,14 +91,19 @@ def longest_wait_beside(site: Site, request: Request, headers: dict[str, str]) -
 
 def measure_requests(site: Site, staff: device.Device) -> dict[str, float]:
     queue = f"/api/v1/queues/1/{BIRTH_YEAR}/ordinary"
-    last_page = json.loads(site.get(f"{queue}?first={json.loads(site.get(queue)[1])['count']}")[1])
-    application = last_page["rows"][0]["application"]
+    count = cluster.wait_for(lambda: json.loads(site.get(queue)[1]).get("count"), what="the queue")
+    rows = cluster.wait_for(lambda: json.loads(site.get(f"{queue}?first={count}")[1]).get("rows"), what="its last page")
+    application = rows[0]["application"]
     # A restarted gateway offers proofs once it has checked the last checkpoint's positions.
     cluster.wait_for(lambda: site.get(f"/api/v1/applications/{application}/proof")[0] != 503, what="a proof")
     waits: dict[str, float] = {}
     for path, body in list_requests(application):
         method = "GET" if body is None else "POST"
-        status, wait_ms = longest_wait_beside(site, (path, body), staff.authorize(method, path, body=body))
+        for pause_s in RETRY_PAUSES_S:
+            time.sleep(pause_s)
+            status, wait_ms = longest_wait_beside(site, (path, body), staff.authorize(method, path, body=body))
+            if status != 503:
+                break
         if status not in (200, 404):  # An earlier version lacks some routes.
             raise RuntimeError(f"{method} {path} got the status {status}")
         waits[path] = max(wait_ms, waits.get(path, 0))

@@ -265,7 +265,7 @@ def main() -> int:
                         help="Round trip between the browser and nginx in `import` (default: none, and no nginx).")
     parser.add_argument("--rounds", type=int, default=3, metavar="N",
                         help="Number of runs of each build in `import` (default: %(default)s).")
-    parser.add_argument("--baseline", type=pathlib.Path, metavar="DIR",
+    parser.add_argument("--baseline", type=nodes.existing_build, metavar="DIR",
                         help="Another build directory, which `import` measures in turn.")
     parser.add_argument("--only", default="listeners,reads,rush,proofs,audit", metavar="NAME,…",
                         help="Measurements to run, from the list above (default: all but `import`).")

@@ -23,8 +23,9 @@ from notifying_town import NotifyingTown
 
 KINDERGARTENS, CHILDREN_PER_PLACE, LISTS_PER_SUBSCRIPTION = 420, 4, 5
 MAIL_CHANNEL = 2
+PASSED_OVER_CONDITION = 0x80
 NOON_MS = country_ledger.instant(country_ledger.LAST_DAY, 12)
-REACTION_SECONDS = 3
+REACTION_SECONDS, SCHEDULE_SECONDS = 3, 600
 IDLE_SECONDS, IDLE_SHARE = 0.25, 0.02
 """An idle notifier still reviews its unsent messages every second. The figures include that work."""
 CLERK = 10
@@ -58,6 +59,12 @@ def subscribe(path: pathlib.Path, wishes: list[country_ledger.Fields], index: in
                              (*row, notifier_store.checksum(row)))
 
 
+def count_passed_over(path: pathlib.Path) -> int:
+    with contextlib.closing(sqlite3.connect(path)) as database:
+        query = "SELECT count(*) FROM subscriptions WHERE notified_conditions & ?"
+        return int(database.execute(query, (PASSED_OVER_CONDITION,)).fetchone()[0])
+
+
 def cpu_seconds(process: int) -> float:
     clock = ctypes.c_int()
     if ctypes.CDLL(None).clock_getcpuclockid(process, ctypes.byref(clock)) != 0:
@@ -89,8 +96,9 @@ def preview_closure(town: NotifyingTown, clerk: device.Device) -> None:
 
 
 def advance(town: NotifyingTown, instant: str) -> None:
-    """Sets the clock, and leaves the notifier time to connect to the restarted node."""
+    """Sets the clock, waits for the scheduled entries, and leaves the notifier time to connect again."""
     town.set_clock(f"{instant}:01+05:00")
+    cluster.wait_for(lambda: not town.nodes.leader().metrics()["kezek_due"], SCHEDULE_SECONDS, "the scheduled entries")
     time.sleep(REACTION_SECONDS)
 
 
@@ -104,7 +112,8 @@ def measure(children: int) -> dict[str, object]:
         mail = ("--mail-server", f"smtp://127.0.0.1:{cluster.free_ports(1)[0]}", "--mail-from", "kezek@example.kz")
         town.start_notifier(*mail)
         town.stop("messages")
-        subscribe(town.directory / "addresses" / notifier_store.NAME, wishes, town.figure("applied_index"))
+        store = town.directory / "addresses" / notifier_store.NAME
+        subscribe(store, wishes, town.figure("applied_index"))
         town.start_notifier(*mail)
         gateway, notifier = town.processes["gateway"].pid, town.processes["messages"].pid
         preview = cost_ms(gateway, lambda: preview_closure(town, clerk))
@@ -113,6 +122,8 @@ def measure(children: int) -> dict[str, object]:
         advance(town, "2026-09-01T18:00")
         morning = cost_ms(notifier, lambda: advance(town, "2026-09-02T07:00"))
         evening = cost_ms(notifier, lambda: advance(town, "2026-09-02T18:00"))
+        town.stop("messages")
+        found = count_passed_over(store)
     return {"name": "notification searches", "children": children, "subscriptions": len(wishes),
             "closure_preview_cpu_ms": preview, "closure_cpu_ms": closing, "morning_cpu_ms": morning,
-            "passed_over_cpu_ms": evening}
+            "passed_over_cpu_ms": evening, "passed_over_families": found}

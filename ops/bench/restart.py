@@ -125,8 +125,7 @@ def print_table(rounds: dict[str, list[dict[str, Result]]]) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     nodes.add_build_option(parser)
-    parser.add_argument("--baseline", type=nodes.programs, metavar="DIR",
-                        help="Another build directory, which is measured in turn with the first.")
+    nodes.add_baseline_option(parser)
     parser.add_argument("--entries", type=int, default=10_000_000, metavar="N",
                         help="Number of applications with which the ledger is filled (default: %(default)s).")
     parser.add_argument("--nodes", type=int, choices=(1, 3), default=1,
