@@ -44,6 +44,11 @@ class ExplainSkips(unittest.TestCase):
 
 {start}{summary}""")
 
+    def test_a_stage_that_passed_still_shows_what_it_skipped(self):
+        _, inner = self.run_ctest(disk="echo needs root; exit 77", good="true")
+        _, outer = self.run_ctest(stage=f"echo '{inner}'")
+        self.assertIn("Skipped, by reason:\n  needs root\n      some cases of stage\n\n", outer)
+
     def test_a_run_without_skips_is_unchanged(self):
         self.assertEqual(*self.run_ctest(good="true"))
 

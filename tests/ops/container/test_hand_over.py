@@ -157,6 +157,10 @@ class Container(Host):
             self.start("test", name)
             self.assertRegex(self.calls("podman", "run")[0][-3], "^localhost/kezek-long:")
 
+    def test_a_stage_of_the_long_suite_gets_its_packages(self):
+        self.start("test", "long", "-R", "fuzzing")
+        self.assertRegex(self.calls("podman", "run")[0][-5], "^localhost/kezek-long:")
+
     def test_new_files_belong_to_the_caller(self):
         self.fake("docker", ENGINE)
         for engine, info, user, keeps_id in (("podman", "true", "1234:56", True), ("podman", "false", "1234:56", False),

@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash
+# Builds a CMake preset and runs its tests, for ops/test and the stages of the long suite.
+
+cmake_options=()
+
+step() { printf '\n== %s (%d s so far)\n' "$*" $SECONDS; }
+
+# build PRESET [TARGET...]
+build() {
+    local targets=("${@:2}")
+    step "build $1"
+    {
+        cmake --preset "$1" "${cmake_options[@]}" &&
+            cmake --build --preset "$1" --target "${targets[@]:-all}" -- -k 0
+    } >"build/$1.log" 2>&1 || { grep -v '^\[' "build/$1.log"; exit 1; }
+}
+
+# run PRESET [OPTION...]
+# Passes the options to ctest, and ends a hanging test after 15 minutes. Many tests wait for processes, so more of them
+# run at a time than there are cores. CI reads results.xml.
+run() {
+    ctest --test-dir "build/$1" --output-on-failure --output-junit results.xml --no-tests=error --timeout 900 \
+        -j $(($(nproc) * 2)) "${@:2}" | ops/explain-skips "build/$1"
+}
