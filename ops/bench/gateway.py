@@ -272,6 +272,9 @@ def main() -> int:
     options = parser.parse_args()
     if not 100 <= options.register <= 50_000 or options.rounds < 1 or options.round_trip < 0:
         parser.error("--register must be between 100 and 50000, --rounds at least 1, and --round-trip at least 0")
+    names = [*parser.get_default("only").split(","), "import"]
+    if unknown := [name for name in options.only.split(",") if name not in names]:
+        parser.error(f'there is no measurement "{unknown[0]}"; choose from {", ".join(names)}')
     programs = options.build / "bin"
     portal.KEZEK, portal.AUDIT, portal.GATEWAY = (str(programs / name) for name in ("kezek", "kezek-audit", "kezek-gateway"))
     portal.cluster.PROGRAM = str(programs / "kezekd")

@@ -127,14 +127,15 @@ def main() -> int:
     nodes.add_build_option(parser)
     nodes.add_baseline_option(parser)
     parser.add_argument("--entries", type=int, default=10_000_000, metavar="N",
-                        help="Number of applications with which the ledger is filled (default: %(default)s).")
+                        help="Least number of applications with which the ledger is filled (default: %(default)s).")
     parser.add_argument("--nodes", type=int, choices=(1, 3), default=1,
                         help="Number of nodes in the cluster that is measured (default: %(default)s).")
     parser.add_argument("--rounds", type=int, default=3, metavar="N",
                         help="Number of times that each measurement is repeated (default: %(default)s).")
     options = parser.parse_args()
-    if options.rounds < 1:
-        parser.error(f"--rounds must be at least 1, not {options.rounds}")
+    for name, value in ("--rounds", options.rounds), ("--entries", options.entries):
+        if value < 1:
+            parser.error(f"{name} must be at least 1, not {value}")
     builds = ({"baseline": options.baseline} if options.baseline else {}) | {"build": options.build}
     rounds: dict[str, list[dict[str, Result]]] = {label: [] for label in builds}
     with tempfile.TemporaryDirectory(prefix="kezek-restart-") as directory:
