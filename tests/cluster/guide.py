@@ -64,6 +64,21 @@ def restart_the_nodes(operator: Operator) -> None:
     demand("Restarted kezekd" in operator.follow("Restart the nodes"), "an edited configuration was not applied")
 
 
+def save_an_image(operator: Operator) -> None:
+    """The restrictions of the node's unit must permit the process that saves state images."""
+    machine = operator.nodes[-1]
+    machine.run("echo 'image-every = 2' | sudo tee --append /etc/kezek/kezekd.conf; sudo systemctl restart kezekd")
+    operator.wait_for_nodes()
+
+    def write_and_read_log() -> list[str]:
+        add_town(operator, 1)
+        log = machine.run("sudo journalctl _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID kezekd)")
+        return re.findall(r"image_(?:saved|failed).*", log)
+
+    events = cluster.wait_for(write_and_read_log, what="a state image")
+    demand(all(event.startswith("image_saved") for event in events), f"the running node saved no image: {events}")
+
+
 def upgrade_and_downgrade(operator: Operator, package: pathlib.Path) -> None:
     """The new package has the same contents and a higher version."""
     subprocess.run(["sh", "-ec", 'dpkg-deb --raw-extract "$0" new; sed -i "/^Version:/s/$/+1/" new/DEBIAN/control\n'
@@ -219,6 +234,7 @@ def main(package: pathlib.Path, release: str) -> None:
         set_up_backup(operator)
         guide_keys.replace_all(operator, outside, family, lambda: wait_for_backup(operator, add_town(operator, 1)))
         restart_the_nodes(operator)
+        save_an_image(operator)
         upgrade_and_downgrade(operator, package)
         units.wait_for_address(town[2])
         change_the_members(operator)
