@@ -3,7 +3,10 @@
 
 The root is made by debootstrap and cached in build/machines/RELEASE, or under the folder that KEZEK_TEST_MACHINES_CACHE
 names. It has no compiler and no Python. Its only apt source is a local repository with the packages in AVAILABLE and
-all that they depend on or recommend, so apt works without a network. Delete the folder to get newer packages.
+all that they depend on or recommend, so apt works without a network. Delete the cache to get newer packages.
+
+The root PREINSTALLED is a copy of this machine's release that already has the LIBRARIES, which saves each machine the
+time to install them.
 """
 from __future__ import annotations
 
@@ -18,10 +21,12 @@ import tempfile
 PROJECT = pathlib.Path(__file__).resolve().parents[2]
 CACHE = pathlib.Path(os.environ.get("KEZEK_TEST_MACHINES_CACHE", PROJECT / "build/machines")).resolve()
 THIS_RELEASE = platform.freedesktop_os_release().get("VERSION_CODENAME", "")
+PREINSTALLED = f"{THIS_RELEASE}-preinstalled"
 USER = "admin"
 INSTALLED = "systemd,systemd-sysv,dbus,sudo,iproute2,ca-certificates,curl"
-AVAILABLE = ("libcurl4 libinih1 libjansson4 liblmdb0 libsqlite3-0 libssl3 libuv1 python3 python3-cryptography age "
-             "nginx certbot exim4-daemon-light pebble openssh-client")
+LIBRARIES = ("libcurl4 libinih1 libjansson4 liblmdb0 libsqlite3-0 libssl3 libuv1 python3 python3-cryptography "
+             "python3-certbot")
+AVAILABLE = f"{LIBRARIES} age nginx certbot exim4-daemon-light pebble openssh-client"
 REPOSITORY = "var/local/debian"
 
 # apt answers its own questions, as the user would, and skips the syncs that a short-lived machine does not need.
@@ -76,6 +81,14 @@ def fill_repository(release: str, root: pathlib.Path) -> None:
             chroot . apt-get -qq update""", root)
 
 
+def preinstall(root: pathlib.Path) -> None:
+    prepare(THIS_RELEASE)
+    shell(f"""rm -rf {root.name} {root.name}.partial
+        cp -a {THIS_RELEASE} {root.name}.partial
+        chroot {root.name}.partial apt-get install --no-install-recommends {LIBRARIES}
+        mv {root.name}.partial {root.name}""", CACHE)
+
+
 def path(release: str) -> pathlib.Path:
     return CACHE / release
 
@@ -87,8 +100,12 @@ def prepare(release: str) -> None:
     CACHE.mkdir(parents=True, exist_ok=True)
     with root.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
+        if contents.exists() and contents.read_text() == AVAILABLE:
+            return
+        if release == PREINSTALLED:
+            preinstall(root)
+            return
         if not root.exists():
             bootstrap(release, root)
-        if not contents.exists() or contents.read_text() != AVAILABLE:
-            fill_repository(release, root)
-            contents.write_text(AVAILABLE)
+        fill_repository(release, root)
+        contents.write_text(AVAILABLE)

@@ -26,6 +26,7 @@ import setup_upgrades
 import setup_witnesses
 import stock_witness
 from attack import NOT_RUN, Skip, demand
+from debian_root import PREINSTALLED, THIS_RELEASE
 from outside import Outside
 from setup_actors import (DOMAIN, EMAIL, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, add_village,
                           call_first_child, device, kezek, printed_command, printed_link, roles, set_village_hour,
@@ -233,10 +234,12 @@ SCENARIOS = {function.__name__: function for function in (
     setup_alerts.tell_the_operator, setup_changes.change_the_settings, setup_changes.change_the_machines,
     setup_restores.rehearse_and_rewind, setup_upgrades.upgrade_and_downgrade, setup_second_year.live_a_second_year,
     use_debian_13)}
+# These start from a minimal Debian, to show that the package declares all that it needs.
+MINIMAL_ROOTS = {"lose_everything": THIS_RELEASE, "live_a_second_year": THIS_RELEASE, "use_debian_13": "trixie"}
 
 
 def main(package: str, *names: str) -> None:
-    releases = {name: "trixie" if name == "use_debian_13" else machines.THIS_RELEASE for name in names or SCENARIOS}
+    releases = {name: MINIMAL_ROOTS.get(name, PREINSTALLED) for name in names or SCENARIOS}
     if releases.keys() & {"keep_a_witness", "adopt_a_released_town", "rehearse_and_rewind", "live_a_second_year"}:
         stock_witness.programs()  # The namespaces have no route to the package archive.
     if releases.keys() & {"upgrade_and_downgrade", "live_a_second_year"}:
