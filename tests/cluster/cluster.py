@@ -49,17 +49,19 @@ _xxhash.XXH3_64bits.argtypes = [ctypes.c_char_p, ctypes.c_size_t]
 
 
 def wait_for(condition, timeout: float = PATIENCE_S, what: str = "a condition"):
-    """Returns the first true value of condition(); raises TimeoutError after so many seconds. To ask a node takes
-    milliseconds of a core, so who has waited long asks less often: that makes a wait a twentieth longer at most."""
+    """Returns the first true value of condition(); raises TimeoutError after so many seconds. A slow condition
+    is checked less often, so that waiting does not occupy a core. This makes a wait at most a twentieth longer."""
     begun = time.monotonic()
     while True:
+        asked = time.monotonic()
         value = condition()
         if value:
             return value
         waited = time.monotonic() - begun
         if waited > timeout:
             raise TimeoutError(f"Timed out after waiting {timeout:g} s for {what}")
-        time.sleep(min(max(waited / 20, 0.01), 0.05))
+        pause_max = max(0.05, 4 * (time.monotonic() - asked))
+        time.sleep(min(max(waited / 20, 0.01), pause_max))
 
 
 def is_free(port: int) -> bool:
