@@ -6,7 +6,7 @@ enable_testing()
 
 # kz_stages(names... [AFTER stage] [LANE name])
 # A stage runs only if the stage AFTER has passed. The stages of one lane run one at a time, and are started in
-# preference to stages without a lane.
+# preference to stages without a lane. Only the background lane runs beside quiet_faults.
 function(kz_stages)
     cmake_parse_arguments(PARSE_ARGV 0 stage "" "AFTER;LANE" "")
     foreach(name ${stage_UNPARSED_ARGUMENTS})
@@ -16,13 +16,15 @@ function(kz_stages)
         if(stage_LANE)
             set_tests_properties(${name} PROPERTIES RESOURCE_LOCK ${stage_LANE} COST 100000)
         endif()
+        if(TEST quiet_faults AND NOT name STREQUAL quiet_faults AND NOT stage_LANE STREQUAL background)
+            set_tests_properties(${name} PROPERTIES DEPENDS quiet_faults)
+        endif()
     endforeach()
 endfunction()
 
 # This build also installs the portal's npm packages, which the other builds and the linters share.
 kz_stages(release_build)
 kz_stages(quiet_faults AFTER release_build)
-set_tests_properties(quiet_faults PROPERTIES RUN_SERIAL ON)
 
 # Each of these keeps all cores busy.
 kz_stages(address_sanitizer thread_sanitizer mutants AFTER release_build LANE processor)
