@@ -48,8 +48,9 @@ class Year:
         print(f"-- after {step}", flush=True)
         visitors, child = self.visitors, self.children.pop()
         qr_code = f"/kk/n/{self.waiting.application}"
-        demand(visitors.outside.https(DOMAIN, qr_code)[0] == 200 and visitors.use_browser("open", qr_code),
-               "the old QR code does not open")
+        status, _, page = visitors.outside.https(DOMAIN, qr_code)
+        demand(status == 200, f"the old QR code got {status}: {page[:500]!r}")
+        demand(visitors.use_browser("open", qr_code), "the old QR code does not open")
         earlier_count = len(visitors.mails_to(child.address))
         demand(visitors.use_browser("enrol", str(child.application), portal.iin(child.number), person="head"),
                "the head cannot enrol")
