@@ -21,7 +21,7 @@ def change_by(days: list[dict], today: datetime.date, position: int) -> dict | N
     before = next((day["after"] for day in days if day["date"] < then.isoformat()), None)
     if before is None:  # it joined since
         then, before = datetime.date.fromisoformat(days[-1]["date"]), days[-1]["moves"][0]["after"]
-    if before == 0 or then == today:
+    if before == 0 or then >= today:
         return None
     return {"days": (today - then).days, "before": before, "after": position, "by": position - before}
 
@@ -42,6 +42,14 @@ class Past(unittest.TestCase):
                     self.assertEqual(child["change"], change_by(days, today, child["position"]), (seed, child))
                     found += child["change"] is not None
         self.assertGreater(found, 100)
+
+    def test_there_is_no_change_yet_if_a_new_time_zone_turns_the_date_back(self):
+        with portal.Town("2026-12-01T00:10:00+05:00") as town:
+            number = town.write("apply", "--territory", 1, "--birth-year", 2022, "--kind", "ordinary",
+                                "--category", "general", "--child", "5b" * 16)["index"]
+            town.kezek("territory", "set", 1, "--name", "Екібастұз", "--utc-offset-minutes", 240)
+            child = town.get(f"/api/v1/applications/{number}")[1]
+            self.assertEqual((child["as_of"][:10], child["position"], child["change"]), ("2026-11-30", 1, None))
 
 
 if __name__ == "__main__":

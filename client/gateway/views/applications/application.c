@@ -138,7 +138,8 @@ static char *put_change(char *out, const struct kz_application_view *application
 {
     char *brace;
 
-    if (application->position == 0 || past->position == 0 || past->date == today)
+    /* The past date can be after today if the territory's UTC offset was lowered since. */
+    if (application->position == 0 || past->position == 0 || past->date >= today)
         return put_null(out, "change");
     out = begin_object(out, "change", &brace);
     out = put_number(out, "days", (uint64_t)(today - past->date));
