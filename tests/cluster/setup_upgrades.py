@@ -105,6 +105,8 @@ def upgrade_and_downgrade(admin: Administrator, visitors: Visitors) -> None:
     demand("Restarted kezekd" in admin.type(first, "sudo kezek-setup upgrade newer.deb"), "the old node still runs")
     first.run("grep edited /etc/kezek/tell")
     admin.mistype(first, "sudo kezek-setup check", "FIX  versions")
+    first.run("test -r /usr/share/kezek/kezek_setup/__pycache__/main.*.pyc")
     output = admin.type(first, "sudo apt purge --yes kezek")
+    first.run("test ! -e /usr/share/kezek")
     demand("the pseudonym keys" in output and "kezek-setup retire" in output, "the purge does not say what remains")
     demand(":7005" not in first.run("ss -ltn"), "the transfer port is still open")
