@@ -10,6 +10,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #define RATE_LIMIT_MAX 100000000
@@ -27,6 +28,21 @@ enum {
 /* Expands to the initializers of struct kz_option for a string option that is stored in
  * `options->member`: the parse function, the destination buffer, and the size of that buffer. */
 #define TEXT(member) kz_option_text_copy, options->member, .max = sizeof options->member
+/* The same for the path of a Unix socket. */
+#define SOCKET(member) parse_socket_path, options->member, .max = sizeof options->member
+
+/* libuv would silently truncate a path that does not fit a socket's address. */
+static enum kz_status parse_socket_path(const struct kz_option *option, const char *text,
+                                        struct kz_error *error)
+{
+    struct sockaddr_un address;
+
+    if (strlen(text) < sizeof address.sun_path) return kz_option_text_copy(option, text, error);
+    return kz_error_set(error, KZ_USAGE,
+                        "%s: a socket's path may have at most %zu bytes, but this one has %zu; "
+                        "choose a shorter or a relative path",
+                        option->name, sizeof address.sun_path - 1, strlen(text));
+}
 
 static enum kz_status parse_listener(const struct kz_option *option, const char *text,
                                      struct kz_error *error)
@@ -145,9 +161,9 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
         {"--contacts", TEXT(contacts), .commands = MESSAGES, .value_name = "FILE",
          .help = "The gateway's contacts file, for kindergartens' addresses in e-mails. It is read "
                  "at the start"},
-        {"--pseudonyms", TEXT(pseudonyms), .commands = SERVE, .value_name = "PATH",
+        {"--pseudonyms", SOCKET(pseudonyms), .commands = SERVE, .value_name = "PATH",
          .help = "Unix socket of `kezek-gateway keys`"},
-        {"--pseudonyms", TEXT(pseudonyms), .commands = KEYS, .value_name = "PATH",
+        {"--pseudonyms", SOCKET(pseudonyms), .commands = KEYS, .value_name = "PATH",
          .help = "Unix socket to listen on"},
         {"--pseudonyms-a-day", kz_option_number, &options->pseudonyms_a_day, .min = 1,
          .max = RATE_LIMIT_MAX, .commands = SERVE, .default_value = "100000", .value_name = "N",
@@ -203,9 +219,9 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
         {"--pseudonym-rate", kz_option_number, &options->pseudonym_rate, .min = 1, .max = 10000,
          .commands = KEYS, .default_value = "2", .value_name = "N",
          .help = "Rate limit for pseudonyms per second, with a burst of 100,000"},
-        {"--messages", TEXT(messages), .commands = SERVE, .value_name = "PATH",
+        {"--messages", SOCKET(messages), .commands = SERVE, .value_name = "PATH",
          .help = "Unix socket of `kezek-gateway messages`"},
-        {"--messages", TEXT(messages), .flags = KZ_OPTION_REQUIRED, .commands = MESSAGES,
+        {"--messages", SOCKET(messages), .flags = KZ_OPTION_REQUIRED, .commands = MESSAGES,
          .value_name = "PATH", .help = "Unix socket to listen on"},
         {"--addresses", TEXT(addresses), .flags = KZ_OPTION_REQUIRED, .commands = MESSAGES,
          .value_name = "DIR", .help = "Directory that stores families' notification addresses"},

@@ -6,6 +6,7 @@ import os
 import re
 import signal
 import socket
+import tempfile
 import unittest
 import urllib.request
 
@@ -76,6 +77,10 @@ class Town(unittest.TestCase):
         first, second = (self.enterContext(Sandbox(chooses_port=True)) for _ in range(2))
         self.assertNotEqual(first.port, second.port)
         self.assertEqual(len(call(second, "territories/1/kindergartens")["kindergartens"]), 3)
+
+    def test_a_temporary_directory_that_is_too_long_for_a_socket_is_named(self):
+        with tempfile.TemporaryDirectory(prefix="long" * 25) as directory:
+            self.assertIn("set TMPDIR", run(TOWN, env=os.environ | {"TMPDIR": directory}).stderr)
 
     def test_errors_name_their_cause(self):
         port = cluster.free_port_range(4)

@@ -84,6 +84,15 @@ class Files(unittest.TestCase):
                 self.assertEqual(code, 2, said)
                 self.assertRegex(said, f": conf:{line}: (--)?{key}.*{re.escape(advice)}")
 
+    def test_a_socket_path_that_would_be_truncated_is_refused(self):
+        for program, key in (("gateway", "pseudonyms"), ("gateway", "messages"), ("keys", "pseudonyms"),
+                             ("messages", "messages")):
+            with self.subTest(program=program, key=key):
+                self.assertEqual(self.check(program, {key: "қ" * 53 + "a"}), (0, ""))
+                code, said = self.check(program, {key: "қ" * 54})
+                self.assertEqual(code, 2, said)
+                self.assertRegex(said, rf"conf:\d+: (--)?{key}: .* at most 107 bytes, but this one has 108")
+
     def test_a_broken_file_is_named(self):
         for program, name, content, message in (
                 ("gateway", "contacts.json", b'{\n"territories": {},\n}', "contacts.json:3: "),
