@@ -42,6 +42,14 @@ enum kz_status kz_lmdb_fail(const struct kz_store *store, int code, struct kz_er
 {
     enum kz_status status = kz_lmdb_status(code);
     KZ_ASSERT(status != KZ_OK);
+    /* Each reader locks the byte of the lock file that has the number of its process ID. */
+    if (code == EAGAIN) {
+        return kz_error_set(error, status,
+                            "ledger %s is open in another container, in a process with the same "
+                            "ID: run this command in that container, for example with `podman "
+                            "exec` or `docker exec`",
+                            store->path);
+    }
     return kz_error_set(error, status, "ledger %s: %s", store->path, mdb_strerror(code));
 }
 

@@ -1,14 +1,16 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """`kezek-audit follow` reports in its status file and its log why it cannot work."""
+import fcntl
 import json
 import re
 import shutil
 import signal
+import subprocess
 import sys
 import unittest
 
-from following import KEZEK, City, cluster
+from following import KEZEK, KEZEK_AUDIT, City, cluster
 
 import small_disk  # It is in the folder of `cluster`.
 
@@ -59,6 +61,17 @@ class Files(Case):
         self.follower.data.rename(self.nodes.directory / "moved")
         self.apply(100)
         self.assertEqual(self.follower.wait(), 1)
+
+    def test_a_reader_whose_process_id_is_taken_is_sent_to_the_other_container(self):
+        self.start()
+        for command in ([KEZEK_AUDIT, "digest", "--data", self.follower.data],
+                        [KEZEK, "snapshot", "save", self.nodes.directory / "saved", "--from", self.follower.data]):
+            with (self.follower.data / "ledger/lock.mdb").open("r+b") as lock:
+                reader = subprocess.Popen(["sh", "-c", 'read line; exec "$@"', "sh", *command], stdin=subprocess.PIPE,
+                                          stderr=subprocess.PIPE, text=True)
+                fcntl.lockf(lock, fcntl.LOCK_EX, 1, reader.pid)  # A process with the same ID holds this lock.
+                self.assertIn("run this command in that container", reader.communicate("\n")[1])
+                self.assertNotEqual(reader.returncode, 0)
 
     def test_a_wrong_status_file_is_reported_and_does_not_stop_the_mirror(self):
         self.follower.start("--status-file", str(self.nodes.directory)).wait_for("stored and verified")
