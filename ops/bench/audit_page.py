@@ -101,7 +101,7 @@ def prepare(store: Store, name: str) -> pathlib.Path:
     if path.exists():
         return path
     if name == "demonstration":
-        data = nodes.ROOT / "demo/node1"
+        data = nodes.ROOT / "demo/audit/demo.ledger"
         if not data.exists():
             sys.exit(f"{data} does not exist; run ops/try --once first")
     elif name == "country":

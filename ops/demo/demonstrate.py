@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Simulates Nur-Sultan's distribution of kindergarten places in June 2021 on three local nodes, and kills the leader.
 
-ops/try starts this program. It writes only into one directory. The nodes' clock runs at normal speed, and is advanced
-from one event to the next. The program waits for each event, so a slow machine runs the same simulation. It then checks
-that nothing was lost, starts the portal, and downloads the ledger for the audit page.
+ops/try starts this program. The nodes' clock runs at normal speed, and is advanced from one event to the next. The
+program waits for each event, so a slow machine runs the same simulation. It then checks that nothing was lost, starts
+the portal, and downloads the ledger for the audit page.
 """
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ import argparse
 import collections
 import contextlib
 import datetime
-import fcntl
 import json
 import os
 import pathlib
@@ -30,6 +29,7 @@ import abuse  # noqa: E402
 import audit_folder  # noqa: E402
 import city  # noqa: E402
 import cluster  # noqa: E402  (the same helper that the tests use)
+import directories  # noqa: E402
 import movers  # noqa: E402
 import portal  # noqa: E402
 import report  # noqa: E402
@@ -44,21 +44,22 @@ ANSWERS_BEFORE_KILL = 4000
 
 
 class Demonstration:
-    def __init__(self, build: pathlib.Path, directory: pathlib.Path, seed: int, terminal: screen.Screen,
-                 listen: tuple[str, int] | None = None) -> None:
+    def __init__(self, build: pathlib.Path, directory: pathlib.Path, results: pathlib.Path, seed: int,
+                 terminal: screen.Screen, listen: tuple[str, int] | None = None) -> None:
         self.programs = build / "bin"
         self.directory = directory
+        self.results = results
         self.seed = seed
         self.screen = terminal
-        self.report = report.Report(directory)
+        self.report = report.Report(results)
         self.restart_at = 0.0
         self.movers = movers.Movers(seed)
         self.watched = 0
         cluster.PROGRAM = str(self.programs / "kezekd")
         self.nodes = cluster.Cluster(3, directory=directory)
         self.children: list[subprocess.Popen] = []
-        self.portal = portal.Portal(self.programs, build / "portal", directory, directory / "kezek.cluster", listen)
-        self.audit_folder = audit_folder.AuditFolder(build, directory / "audit")
+        self.portal = portal.Portal(self.programs, build / "portal", directory, results, listen)
+        self.audit_folder = audit_folder.AuditFolder(build, results / "audit")
 
     # ---- Programs ----
 
@@ -111,7 +112,7 @@ class Demonstration:
     def load(self, what: str, file: pathlib.Path) -> None:
         self.screen.show_activity(f"Loading the {what}")
         begun = time.monotonic()
-        self.kezek("load", os.path.relpath(file), "-o", "jsonl", output=self.answers(what))
+        self.kezek("load", str(file), "-o", "jsonl", output=self.answers(what))
         count = sum(1 for _ in self.answers(what).open("rb"))
         took = time.monotonic() - begun
         self.report.event(f"Loaded the {what}: {count:,} commands in {took:.1f} s ({count / took:,.0f} per second).")
@@ -315,7 +316,7 @@ class Demonstration:
 
     def prove(self, application: int) -> None:
         """Saves the portal's proof of a child's position, and checks it with the cluster file alone."""
-        proof = self.directory / "proof"
+        proof = self.results / "proof"
         proof.write_text(cluster.wait_for(lambda: self.portal.proof(application), what="the nodes to sign a checkpoint"))
         self.run("kezek-audit", "check", str(proof), "--cluster-file", str(self.portal.known))
         self.report.event(f"Verified the proof of its position in {os.path.relpath(proof)}, with only the nodes' public keys.")
@@ -404,33 +405,11 @@ def ignore_stop_signals() -> None:
         signal.signal(number, signal.SIG_IGN)
 
 
-def lock_directory(directory: pathlib.Path) -> None:
-    """Creates DIRECTORY, and locks it until this process exits."""
-    directory.mkdir(parents=True, exist_ok=True)
-    try:
-        fcntl.flock(os.open(directory, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        raise RuntimeError(f"Another demonstration is running in the directory {directory}. "
-                           "Press Ctrl-C in its terminal to stop it.") from None
-
-
-def clear_directory(directory: pathlib.Path) -> None:
-    """Deletes the files of an earlier run. Older releases wrote no report, and began with the register."""
-    paths = list(directory.iterdir())
-    if paths and not any(path.name in (report.FILE_NAME, "register.jsonl") for path in paths):
-        raise RuntimeError(f"The directory {directory} has files that are not from a demonstration. Move them elsewhere.")
-    for path in paths:
-        if path.is_dir():
-            shutil.rmtree(path)
-        else:
-            path.unlink()
-
-
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--build", type=pathlib.Path, required=True, help="build directory that has the programs")
     parser.add_argument("--directory", type=pathlib.Path, required=True,
-                        help="directory for the nodes' data and the report; an earlier run's files are deleted")
+                        help="directory for the report, the logs and the ledger file; an earlier run's files are deleted")
     parser.add_argument("--seed", type=int, default=1, help="seed from which the city is generated (default: 1)")
     parser.add_argument("--once", action="store_true",
                         help="exit after the checks instead of serving the portal; the exit code is 0 only if all passed")
@@ -438,6 +417,21 @@ def parse_arguments() -> argparse.Namespace:
                         help="address of the portal (default: 127.0.0.1 and the first free port from 8080); use "
                         "0.0.0.0 only inside a container, because every visitor can act as an administrator")
     return parser.parse_args()
+
+
+def demonstrate(arguments: argparse.Namespace, work: pathlib.Path, terminal: screen.Screen) -> int:
+    demonstration = Demonstration(arguments.build.resolve(), work, arguments.directory.resolve(), arguments.seed,
+                                  terminal, arguments.listen)
+    try:
+        demonstration.perform(arguments.once)
+        return 0
+    except (OSError, RuntimeError, subprocess.SubprocessError) as error:
+        terminal.fail(str(error), f"See {report.FILE_NAME} and the *.log files in the directory {arguments.directory}.")
+        demonstration.report.write(f"\nFAILED: {error}")
+        return 1
+    finally:
+        ignore_stop_signals()
+        demonstration.end()
 
 
 def main() -> int:
@@ -448,28 +442,18 @@ def main() -> int:
     if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # The nodes must not outlive a closed terminal.
         signal.signal(signal.SIGHUP, signal.default_int_handler)
     try:
-        lock_directory(arguments.directory)
+        directories.lock(arguments.directory)
         if arguments.listen:
             portal.require_free(*arguments.listen)
-        clear_directory(arguments.directory)
-        demonstration = Demonstration(arguments.build.resolve(), arguments.directory.resolve(), arguments.seed, terminal,
-                                      arguments.listen)
-    except (OSError, RuntimeError) as error:
-        terminal.fail(str(error))
-        return 1
-    try:
-        demonstration.perform(arguments.once)
-        return 0
+        directories.clear(arguments.directory)
+        with directories.work(arguments.directory) as work:
+            return demonstrate(arguments, work, terminal)
     except KeyboardInterrupt:
         terminal.say("Interrupted before the demonstration was complete.")
         return 1
-    except (OSError, RuntimeError, subprocess.SubprocessError) as error:
-        terminal.fail(str(error), f"See {report.FILE_NAME} and the *.log files in the directory {arguments.directory}.")
-        demonstration.report.write(f"\nFAILED: {error}")
+    except (OSError, RuntimeError) as error:
+        terminal.fail(str(error))
         return 1
-    finally:
-        ignore_stop_signals()
-        demonstration.end()
 
 
 if __name__ == "__main__":

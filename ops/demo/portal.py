@@ -45,12 +45,13 @@ def require_free(host: str, port: int) -> None:
 
 class Portal:
     def __init__(self, programs: pathlib.Path, pages: pathlib.Path, directory: pathlib.Path,
-                 known: pathlib.Path, listen: tuple[str, int] | None = None) -> None:
-        """`known` is the cluster file. Without `listen`, the portal takes the first free loopback port from PORT."""
+                 results: pathlib.Path, listen: tuple[str, int] | None = None) -> None:
+        """Without `listen`, the portal takes the first free loopback port from PORT."""
         self.programs = programs
         self.pages = pages
         self.directory = directory
-        self.known = known
+        self.results = results
+        self.known = results / "kezek.cluster"
         self.key = directory / "administrator.key"
         self.gateway_key = directory / "portal.key"
         self.notifier_key = directory / "notifier.key"
@@ -117,7 +118,7 @@ class Portal:
 
     def start_notifier(self, key: pathlib.Path) -> pathlib.Path:
         """Starts a notifier that sends nothing, but appends its text messages to a file. Returns its socket."""
-        messages, program = self.directory / "messages.socket", self.directory / "text-messages"
+        messages, program = self.directory / "messages.socket", self.results / "text-messages"
         program.write_text('#!/bin/sh\ncat >>"$0.jsonl"\n')
         program.chmod(0o700)
         self.run("messages", "--messages", messages, "--cluster-file", self.known, "--key", key, "--program", program,

@@ -23,7 +23,7 @@ class LostCommand(unittest.TestCase):
     def test_a_lost_command_is_named_and_the_screen_claims_nothing(self):
         directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         output = io.StringIO()
-        demonstration = demonstrate.Demonstration(BUILD, directory, 1, demonstrate.screen.Screen(output))
+        demonstration = demonstrate.Demonstration(BUILD, directory, directory, 1, demonstrate.screen.Screen(output))
         self.addCleanup(demonstration.end)
         demonstration.settle_village()
         demonstration.set_clock(9, 7)
@@ -37,7 +37,8 @@ class PlantedAbuse(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.directory = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        demonstration = demonstrate.Demonstration(BUILD, cls.directory, 1, demonstrate.screen.Screen(io.StringIO()))
+        demonstration = demonstrate.Demonstration(BUILD, cls.directory, cls.directory, 1,
+                                                  demonstrate.screen.Screen(io.StringIO()))
         cls.folder = demonstration.audit_folder
         port, = demonstrate.cluster.free_ports(1)
         try:

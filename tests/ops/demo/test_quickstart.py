@@ -34,7 +34,7 @@ def code_blocks(heading):
 
 class Quickstart(unittest.TestCase):
     def setUp(self):
-        self.checkout = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.checkout = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="менің жобам " * 6)))
         (self.checkout / "build").mkdir()
         (self.checkout / "build/release").symlink_to(BUILD)
 
