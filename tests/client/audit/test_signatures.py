@@ -1,74 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Signed entries of a ledger, signed here by openssl: test_signatures.py KEZEK-AUDIT.
+"""Signed entries of a ledger: test_signatures.py KEZEK-AUDIT."""
 
-The text that is signed is made with the second encoder, tests/statemachine/record/golden/generate.
-"""
-
-import base64
-import hashlib
-import importlib.machinery
-import importlib.util
 import json
 import os
 import pathlib
-import subprocess
 import sys
 import unittest
 
 import audit
+from signing import CLUSTER, Key
 
-GOLDEN = pathlib.Path(__file__).parents[2] / "statemachine/record" / "golden" / "generate"
-CLUSTER = "c1" * 16
 MEMBERSHIP = audit.MEMBERSHIP | {"cluster": CLUSTER}
 CLERK = {"number": 2, "role": "clerk", "territory": 0, "kindergarten": 0}
-
-
-def load(path):
-    loader = importlib.machinery.SourceFileLoader("golden", str(path))
-    module = importlib.util.module_from_spec(importlib.util.spec_from_loader("golden", loader))
-    loader.exec_module(module)
-    return module
-
-
-golden = load(GOLDEN)
-
-
-def openssl(*words, data=None):
-    return subprocess.run(["openssl", *map(str, words)], input=data, capture_output=True, check=True).stdout
-
-
-def r_and_s(der):
-    """An ECDSA signature in DER as two numbers of 32 bytes."""
-    numbers, rest = b"", der[2:]
-    while rest:
-        numbers += int.from_bytes(rest[2:2 + rest[1]], "big").to_bytes(32, "big")
-        rest = rest[2 + rest[1]:]
-    return numbers
-
-
-class Key:
-    """A key in a file."""
-
-    def __init__(self, path, *kind):
-        self.path = path
-        openssl("genpkey", "-out", path, "-algorithm", *kind)
-        self.spki = openssl("pkey", "-in", path, "-pubout", "-outform", "DER")
-        self.hash = hashlib.sha256(self.spki).hexdigest()
-        self.is_ed25519 = kind[0] == "ed25519"
-
-    def sign(self, line, cluster=CLUSTER):
-        """The entry LINE with a signature, made a second before its time."""
-        empty = {"signed_at": line["time"] - 1000, "key": "", "signature": ""}
-        trailer = len(golden.signature(empty))
-        text = (b"kezek command v1\n" + bytes.fromhex(cluster)
-                + golden.record(line | empty | {"time": empty["signed_at"]})[:-trailer])
-        file = self.path.with_suffix(".text")
-        file.write_bytes(text)
-        if self.is_ed25519:
-            made = openssl("pkeyutl", "-sign", "-rawin", "-inkey", self.path, "-in", file)
-        else:
-            made = r_and_s(openssl("dgst", "-sha256", "-sign", self.path, file))
-        return line | empty | {"key": base64.b64encode(self.spki).decode(), "signature": base64.b64encode(made).decode()}
 
 
 class Signatures(audit.Case):
@@ -77,8 +20,8 @@ class Signatures(audit.Case):
     def setUp(self):
         super().setUp()
         self.count = 0
-        self.administrator = Key(self.place / "administrator", "ed25519")
-        self.clerk = Key(self.place / "clerk", "EC", "-pkeyopt", "ec_paramgen_curve:P-256")
+        self.administrator = Key("Ed25519")
+        self.clerk = Key("P-256")
         self.lines = [MEMBERSHIP]
         self.add("territory", territory=1, name="Қарағанды", utc_offset_minutes=300)
         self.add("actor", number=1, role="administrator", territory=0, kindergarten=0, key_hash=self.administrator.hash)
@@ -92,7 +35,7 @@ class Signatures(audit.Case):
         """Appends an entry, signed when there is a KEY."""
         index = len(self.lines) + 1
         line = {"index": index, "time": MEMBERSHIP["time"] + index, "actor": actor, "type": type_} | fields
-        self.lines.append(key.sign(line) if key else line)
+        self.lines.append(key.sign_entry(line) if key else line)
 
     def verify(self, code, *arguments):
         data = self.place / f"ledger-{self.count}"
@@ -146,7 +89,7 @@ class Signatures(audit.Case):
         self.assertIn("entry 4 is bad: its signature does not match its content", self.verify(7).error)
 
     def test_the_key_is_the_one_that_the_actor_had_then(self):
-        new = Key(self.place / "new", "ed25519")
+        new = Key("Ed25519")
         change = {"number": 1, "role": "administrator", "territory": 0, "kindergarten": 0, "key_hash": new.hash}
         self.add("actor", self.administrator, actor=1, **change)
         self.add("calendar", new, actor=1, date="2026-12-16", working=False)

@@ -8,7 +8,8 @@ import unittest
 
 import audit
 from test_checkpoints import OTHER, Ledger, membership, second
-from test_signatures import CLERK, Key
+from signing import Key
+from test_signatures import CLERK
 from test_witnesses import COURT, PAPER, Witnessed
 
 
@@ -33,13 +34,13 @@ class Forgeries(Commands):
 
     def setUp(self) -> None:
         super().setUp()
-        key = Key(self.place / "key", "ed25519")
+        key = Key("Ed25519")
         time = self.lines[-1]["time"]
         self.add({"time": time, "type": "actor"} | CLERK | {"number": 1, "role": "administrator", "key_hash": key.hash})
-        self.add(key.sign({"time": time, "type": "actor", "actor": 1, "key_hash": key.hash} | CLERK))
+        self.add(key.sign_entry({"time": time, "type": "actor", "actor": 1, "key_hash": key.hash} | CLERK))
         self.privilege = {"time": time, "type": "reclassify", "actor": 2, "application": 8, "category": "out_of_turn",
                           "evidence": "00" * 16}
-        self.add(key.sign(self.privilege))
+        self.add(key.sign_entry(self.privilege))
         self.entry = len(self.lines)
         self.trusted = "--cluster-file", self.cluster_file
 
@@ -99,7 +100,7 @@ class Forgeries(Commands):
         self.assert_contradicts_itself(f"an entry from {self.second + 1} to {at} is bad")
 
     def test_an_entry_signed_with_another_key_is_rejected(self) -> None:
-        self.edit(self.entry, **Key(self.place / "other", "ed25519").sign(self.privilege))
+        self.edit(self.entry, **Key("Ed25519").sign_entry(self.privilege))
         self.assert_contradicts_itself("not signed with the key that its actor had")
 
     def test_a_false_signature_is_rejected_although_a_restored_cluster_signed_it(self) -> None:

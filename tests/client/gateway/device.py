@@ -8,9 +8,10 @@ import json
 import pathlib
 import secrets
 import struct
-import subprocess
-import tempfile
 import time
+
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec, utils
 
 import portal  # finds the two below
 
@@ -21,32 +22,19 @@ SIGNED = 2
 """The flag of a record that has a signature."""
 
 
-def openssl(*words: str, data: bytes = b"") -> bytes:
-    return subprocess.run(["openssl", *words], input=data, check=True, capture_output=True).stdout
-
-
 def url(data: bytes) -> str:
     return base64.urlsafe_b64encode(data).decode().rstrip("=")
-
-
-def read_integer(der: bytes, at: int) -> tuple[bytes, int]:
-    """An ASN.1 INTEGER as 32 bytes, and what stands behind it."""
-    end = at + 2 + der[at + 1]
-    return der[at + 2:end].lstrip(b"\0").rjust(32, b"\0"), end
 
 
 class Partner:
     """A company's portal: a key of kezek's, in the file `path`."""
 
     def __init__(self, path: pathlib.Path) -> None:
-        self.path = str(path)
-        self.key = openssl("pkey", "-in", self.path, "-pubout", "-outform", "DER")[-32:]
+        self.private = serialization.load_pem_private_key(pathlib.Path(path).read_bytes(), None)
+        self.key = self.private.public_key().public_bytes(serialization.Encoding.Raw, serialization.PublicFormat.Raw)
 
     def sign(self, text: bytes) -> bytes:
-        with tempfile.NamedTemporaryFile() as file:
-            file.write(text)
-            file.flush()
-            return openssl("pkeyutl", "-sign", "-inkey", self.path, "-rawin", "-in", file.name)
+        return self.private.sign(text)
 
     def introduce(self, method: str, path: str, *, body: object = None) -> dict[str, str]:
         """The header that says whose portal asks. See join() for `body`."""
@@ -67,19 +55,17 @@ def join(signer: Partner | Device, header: dict, method: str, path: str, ago_s: 
 
 
 class Device:
-    def __init__(self, number: int) -> None:
-        """`number` is its actor's."""
+    def __init__(self, number: int, public_key: bytes | None = None) -> None:
+        """`number` is its actor's. With another device's `public_key`, all its signatures are invalid."""
         self.number = number
-        self.file = tempfile.NamedTemporaryFile(suffix=".pem")
-        self.file.write(openssl("genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256"))
-        self.file.flush()
-        self.key = openssl("pkey", "-in", self.file.name, "-pubout", "-outform", "DER")
+        self.private = ec.generate_private_key(ec.SECP256R1())
+        self.key = public_key or self.private.public_key().public_bytes(
+            serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
         self.key_hash = hashlib.sha256(self.key).hexdigest()
 
     def sign(self, text: bytes) -> bytes:
-        der = openssl("dgst", "-sha256", "-sign", self.file.name, data=text)
-        r, end = read_integer(der, 2)
-        return r + read_integer(der, end)[0]
+        signature = self.private.sign(text, ec.ECDSA(hashes.SHA256()))
+        return b"".join(part.to_bytes(32, "big") for part in utils.decode_dss_signature(signature))
 
     def authorize(self, method: str, path: str, ago_s: int = 0, *, body: object = None) -> dict[str, str]:
         """The header of a question that was signed so long ago. See join() for `body`."""

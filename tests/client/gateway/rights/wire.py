@@ -8,28 +8,13 @@ import re
 import secrets
 import time
 
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec, utils
-
 import device
 
 VISITORS = itertools.count()
 
 
 class Key(device.Device):
-    """A device that signs without starting a process."""
-
-    def __init__(self, number, public_key=None):
-        """With another device's `public_key`, all its signatures are invalid."""
-        self.number = number
-        self.private = ec.generate_private_key(ec.SECP256R1())
-        self.key = public_key or self.private.public_key().public_bytes(
-            serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
-        self.key_hash = hashlib.sha256(self.key).hexdigest()
-
-    def sign(self, text):
-        signature = self.private.sign(text, ec.ECDSA(hashes.SHA256()))
-        return b"".join(part.to_bytes(32, "big") for part in utils.decode_dss_signature(signature))
+    """A device whose tokens may have any claims."""
 
     def token(self, claims):
         jwk = {"kty": "EC", "crv": "P-256", "x": device.url(self.key[-64:-32]), "y": device.url(self.key[-32:])}

@@ -1,14 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """Trees, checkpoints and proofs once more, from the specifications alone: RFC 6962, C2SP tlog-checkpoint, signed-note
-and tlog-proof, and docs/reference/ledger-format.md. It shares nothing with the C code; openssl signs.
+and tlog-proof, and docs/reference/ledger-format.md. It shares nothing with the C code.
 """
 
 import base64
 import hashlib
 import pathlib
 import struct
-import subprocess
-import tempfile
+
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 KINDS = ("ordinary", "correctional")
 
@@ -66,20 +67,11 @@ class Signer:
 
     def __init__(self, node, seed):
         self.node = node
-        self.private = bytes.fromhex("302e020100300506032b657004220420") + seed
-        self.key = self.openssl("pkey", "-inform", "DER", "-pubout", "-outform", "DER", "-in")[-32:]
-
-    def openssl(self, *words):
-        with tempfile.NamedTemporaryFile() as file:
-            file.write(self.private)
-            file.flush()
-            return subprocess.run(["openssl", *words, file.name], capture_output=True, check=True).stdout
+        self.private = Ed25519PrivateKey.from_private_bytes(seed)
+        self.key = self.private.public_key().public_bytes(Encoding.Raw, PublicFormat.Raw)
 
     def sign(self, text):
-        with tempfile.NamedTemporaryFile() as file:
-            file.write(text)
-            file.flush()
-            return self.openssl("pkeyutl", "-sign", "-rawin", "-keyform", "DER", "-in", file.name, "-inkey")
+        return self.private.sign(text)
 
 
 def checkpoint_text(cluster, line):

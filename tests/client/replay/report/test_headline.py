@@ -10,7 +10,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "audit"))
 
 import audit  # noqa: E402
 import test_checkpoints  # noqa: E402
-import test_signatures  # noqa: E402
+import signing  # noqa: E402
 
 INTACT = "The ledger is intact"
 QUESTIONED = "Places that need an explanation: "
@@ -31,8 +31,8 @@ class Headline(test_checkpoints.Ledger):
         return colour, *re.findall("<span>(.*)</span>", headline)
 
     def add_forged_entry(self):
-        key = test_signatures.Key(self.place / "key", "ed25519")
-        self.add(key.sign(self.child(20)) | {"category": "out_of_turn"})
+        key = signing.Key("Ed25519")
+        self.add(key.sign_entry(self.child(20)) | {"category": "out_of_turn"})
 
     def write(self, hour, type_, **fields):
         """Appends an entry HOUR hours after 05:00 on 24 October, local time. Returns its index."""

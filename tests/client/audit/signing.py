@@ -1,19 +1,26 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Signs entries without starting a process for each, for the page's tests and its benchmark."""
+"""Signs entries as staff do. The signed text comes from the second encoder, and not from the product's."""
 import base64
 import hashlib
+import importlib.machinery
+import importlib.util
 import pathlib
-import sys
 
 from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec, ed25519
-
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
-
-from test_signatures import golden, r_and_s  # noqa: E402
+from cryptography.hazmat.primitives.asymmetric import ec, ed25519, utils
 
 CLUSTER = "c1" * 16
 ALGORITHMS = ("Ed25519", "P-256")
+
+
+def load(path):
+    loader = importlib.machinery.SourceFileLoader("golden", str(path))
+    module = importlib.util.module_from_spec(importlib.util.spec_from_loader("golden", loader))
+    loader.exec_module(module)
+    return module
+
+
+golden = load(pathlib.Path(__file__).resolve().parents[2] / "statemachine/record/golden/generate")
 
 
 class Key:
@@ -28,11 +35,13 @@ class Key:
     def sign(self, text: bytes) -> bytes:
         if self.is_ed25519:
             return self.private.sign(text)
-        return r_and_s(self.private.sign(text, ec.ECDSA(hashes.SHA256())))
+        signature = self.private.sign(text, ec.ECDSA(hashes.SHA256()))
+        return b"".join(part.to_bytes(32, "big") for part in utils.decode_dss_signature(signature))
 
     def sign_entry(self, line: dict) -> dict:
-        empty = {"signed_at": line["time"], "key": "", "signature": ""}
-        record = golden.record(line | empty)[:-len(golden.signature(empty))]
+        """Returns the entry LINE with a signature that was made a second before its time."""
+        empty = {"signed_at": line["time"] - 1000, "key": "", "signature": ""}
+        record = golden.record(line | empty | {"time": empty["signed_at"]})[:-len(golden.signature(empty))]
         signature = self.sign(b"kezek command v1\n" + bytes.fromhex(CLUSTER) + record)
         return line | empty | {"key": base64.b64encode(self.spki).decode(),
                                "signature": base64.b64encode(signature).decode()}
