@@ -64,6 +64,12 @@ def wait_for(condition, timeout: float = PATIENCE_S, what: str = "a condition"):
         time.sleep(min(max(waited / 20, 0.01), pause_max))
 
 
+def preloading(*libraries: str | pathlib.Path) -> dict[str, str]:
+    """Returns the variables that preload LIBRARIES. LD_PRELOAD gets only their names, because it splits at spaces."""
+    return {"LD_PRELOAD": ":".join(map(os.path.basename, libraries)),
+            "LD_LIBRARY_PATH": ":".join(map(os.path.dirname, libraries))}
+
+
 def is_free(port: int) -> bool:
     with socket.socket() as s:
         s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # as the programs do: ended connections hold no port

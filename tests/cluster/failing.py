@@ -58,7 +58,7 @@ class Case:
 
     def __init__(self, nodes: cluster.Cluster, environment: dict[str, str], draw: random.Random) -> None:
         self.nodes, self.victim, self.draw = nodes, nodes[1], draw
-        self.victim.environment = {"LD_PRELOAD": str(LIBRARY), **environment}
+        self.victim.environment = {**cluster.preloading(LIBRARY), **environment}
         self.answers = nodes.directory / "answers.jsonl"
         self.refusing = False
 

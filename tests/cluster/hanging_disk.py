@@ -13,7 +13,7 @@ def prepare(node):
     library = pathlib.Path(cluster.PROGRAM).with_name("libkezek-failing-calls.so")
     if not library.exists():  # The loader would only warn, and nothing would hang.
         raise FileNotFoundError(f"{library} is missing; build the target kezek-failing-calls")
-    node.environment = {"LD_PRELOAD": str(library), "KZ_HANG": str(switches)}
+    node.environment = {**cluster.preloading(library), "KZ_HANG": str(switches)}
 
 
 @contextlib.contextmanager

@@ -32,7 +32,7 @@ TOLD = re.compile(r"warning slow_sync what=(?:vote|ledger|probe) took_ms=(\d+) e
 
 def make_slow(node: cluster.Node, delay_ms: int) -> None:
     """From its next start on."""
-    node.environment = {"LD_PRELOAD": str(LIBRARY), "KZ_SLOW_MS": str(delay_ms)}
+    node.environment = {**cluster.preloading(LIBRARY), "KZ_SLOW_MS": str(delay_ms)}
 
 
 def elect_with_slow_disks(figures: dict) -> None:

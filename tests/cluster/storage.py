@@ -24,7 +24,7 @@ import cluster
 from failing import LIBRARY
 
 RATE = 2_000
-SLOW_DISK = {"LD_PRELOAD": str(LIBRARY), "KZ_SLOW_MS": "20"}
+SLOW_DISK = {**cluster.preloading(LIBRARY), "KZ_SLOW_MS": "20"}
 
 
 def kill_under_load(nodes: cluster.Cluster, options: argparse.Namespace) -> attack.Load:

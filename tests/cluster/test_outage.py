@@ -69,7 +69,7 @@ class Outage(unittest.TestCase):
         self.set_clocks(date, hour)
         for node in self.nodes:
             node.environment |= {"KZ_SYNCHRONIZED": str(int(is_synchronized)),
-                                 "LD_PRELOAD": f"{clocks.LIBRARIES[0]}:{CALLS}"}
+                                 **cluster.preloading(clocks.LIBRARIES[0], CALLS)}
         self.nodes.start()
         self.addCleanup(clocks.remove_shared, [node.process.pid for node in self.nodes])
 

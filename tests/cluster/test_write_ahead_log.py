@@ -38,7 +38,7 @@ WAL_READS = 8
 def fault(call, number=1, count=1, file=None):
     """Returns the environment in which COUNT calls fail with EIO, from the NUMBER-th on."""
     only = {"KZ_FAIL_FILE": file} if file else {}
-    return {"LD_PRELOAD": str(LIBRARY), "KZ_FAIL": f"{call}:{number}:{errno.EIO}:{count}", **only}
+    return {**cluster.preloading(LIBRARY), "KZ_FAIL": f"{call}:{number}:{errno.EIO}:{count}", **only}
 
 
 class Case(unittest.TestCase):

@@ -52,7 +52,7 @@ class Weekend(unittest.TestCase):
     def start(self, synchronized: str) -> None:
         for node in self.nodes:
             node.environment |= {"KZ_SYNCHRONIZED": synchronized,
-                                 "LD_PRELOAD": f"{clocks.LIBRARIES[0]}:{CALLS}"}
+                                 **cluster.preloading(clocks.LIBRARIES[0], CALLS)}
         self.nodes.start()
         self.addCleanup(clocks.remove_shared, [node.process.pid for node in self.nodes])
 

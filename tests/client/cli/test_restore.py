@@ -21,6 +21,8 @@ import fake_node as fake
 from cli_case import KEZEK, Case, run
 from test_snapshot import FIRST, TERRITORY, withdraw
 
+import cluster  # fake_node has added its folder to the path.
+
 AUDIT = os.environ.get("KEZEK_AUDIT", "kezek-audit")
 FAILING_CALLS = pathlib.Path(os.environ.get("KEZEK_FAILING_CALLS", "libkezek-failing-calls.so"))
 LONG, SHORT = 6, 3
@@ -284,7 +286,7 @@ class Restore(Case):
             shutil.copytree(before, self.data)
             here = self.data if source is before else source
             done = subprocess.run([KEZEK, "snapshot", "restore", here, "--data", self.data], capture_output=True, env=os.environ | {
-                "LD_PRELOAD": str(FAILING_CALLS), "KZ_FAIL": f"open+write+rename:{call}:kill"})
+                **cluster.preloading(FAILING_CALLS), "KZ_FAIL": f"open+write+rename:{call}:kill"})
             self.assertIn(done.returncode, (0, -signal.SIGKILL), done.stderr)
             if not (self.data / "ledger").exists():  # kezekd would begin an empty one, but for this identity
                 self.assertEqual((self.data / "identity").read_bytes(), nobodys)

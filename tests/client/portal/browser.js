@@ -2,6 +2,7 @@
 /* What the tests of pages share: Debian's Chromium, the built pages, a phone of 360 pixels. */
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
+import { fileURLToPath } from "node:url";
 
 import { launchBrowser, openPhone, settle } from "./chromium.js";
 import { serve } from "./server.js";
@@ -9,7 +10,7 @@ import { CODE, NUMBER, waiting } from "./town.js";
 
 export { findBarriers } from "./chromium.js";
 
-export const PAGES = process.env.KEZEK_PAGES ?? new URL("../../../client/portal/dist", import.meta.url).pathname;
+export const PAGES = process.env.KEZEK_PAGES ?? fileURLToPath(new URL("../../../client/portal/dist", import.meta.url));
 /** A document of the portal's origin that loads nothing, for a test that prepares the phone before its first page. */
 export const BLANK = "/icon.svg";
 /** What a phone remembers that has the child's code. */

@@ -23,7 +23,7 @@ VISITS = 3
 class Accepting(unittest.TestCase):
     def start(self, nodes: cluster.Cluster, **environment: str) -> cluster.Node:
         node = nodes[1]
-        node.environment = {"LD_PRELOAD": str(FAILING_CALLS), **environment}
+        node.environment = {**cluster.preloading(FAILING_CALLS), **environment}
         node.start()
         return cluster.wait_for(lambda: node if "started" in node.log() else None, what="the node to listen")
 

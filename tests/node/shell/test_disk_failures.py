@@ -25,7 +25,7 @@ class DiskFailures(unittest.TestCase):
 
     def start_failing(self, call: str, file: str, first: int = 1) -> cluster.Node:
         """Starts the node so that calls on FILE fail with EIO, from the FIRST one on."""
-        self.node.environment = {"LD_PRELOAD": FAILING_CALLS, "KZ_FAIL": f"{call}:{first}:{errno.EIO}:1000000",
+        self.node.environment = {**cluster.preloading(FAILING_CALLS), "KZ_FAIL": f"{call}:{first}:{errno.EIO}:1000000",
                                  "KZ_FAIL_FILE": file}
         self.node.start()
         self.node.environment = {}

@@ -310,7 +310,7 @@ class Memory(unittest.TestCase):
         for k in range(100, 4000, 300):  # of the thousands of allocations that OpenSSL makes for a node's first key
             with self.subTest(k), tempfile.TemporaryDirectory() as directory:
                 code, _, said = run("key", "--data", directory,
-                                    environment={"LD_PRELOAD": FAILING_CALLS, "KZ_FAIL": f"malloc:{k}:12"})
+                                    environment={**cluster.preloading(FAILING_CALLS), "KZ_FAIL": f"malloc:{k}:12"})
                 self.assertEqual(code, -signal.SIGABRT)
                 self.assertIn("no memory is left", said)
 

@@ -12,6 +12,8 @@ import sys
 import tempfile
 import unittest
 
+from following import cluster
+
 GATEWAY, AUDIT, LIBRARY = sys.argv[1:4]
 # The cluster file does not exist, so no program connects to anything even if it survives.
 MIRROR = ["--cluster-file", "missing", "--key", "key", "--data", "copy"]
@@ -27,7 +29,7 @@ class EventLoop(unittest.TestCase):
     def test_a_lack_of_memory_in_libuv_is_reported(self):
         for command in COMMANDS:
             with self.subTest(command[1]), tempfile.TemporaryDirectory(prefix="kezek-test-") as directory:
-                done = subprocess.run(command, cwd=directory, env=os.environ | {"LD_PRELOAD": LIBRARY},
+                done = subprocess.run(command, cwd=directory, env=os.environ | cluster.preloading(LIBRARY),
                                       capture_output=True, text=True, timeout=60)
                 self.assertEqual(done.returncode, -signal.SIGABRT, done.stderr)
                 self.assertIn("no memory is left", done.stderr)
