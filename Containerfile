@@ -5,14 +5,17 @@ ARG BASE=docker.io/library/debian:13
 # ---- tools: the environment of ops/try and ops/test. It has no sources, because the checkout is mounted. ----
 
 FROM ${BASE} AS compilers
-COPY ops/setup ops/packages.txt ops/debian-release ops/debian-mirror /opt/setup/
+COPY ops/setup ops/packages.txt ops/debian-release ops/debian-mirror ops/private-apt.sh ops/progress ops/raft-source \
+    /opt/setup/ops/
+COPY ops/cmake/KezekRaft.cmake /opt/setup/ops/cmake/
+COPY ops/cmake/libraft /opt/setup/ops/cmake/libraft
 # policy-rc.d keeps packages from starting their servers.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d && \
-    /opt/setup/setup run && apt-get -qq install --no-install-recommends -y tini >/dev/null && apt-get clean
+    /opt/setup/ops/setup unit && apt-get -qq install --no-install-recommends -y tini >/dev/null && apt-get clean
 
 FROM compilers AS tools
 ARG PACKAGES=run
-RUN /opt/setup/setup "$PACKAGES" && apt-get clean
+RUN /opt/setup/ops/setup "$PACKAGES" && apt-get clean
 # The caller needs an account, for programs that look up their user's name.
 ARG USER_ID=1000
 ARG GROUP_ID=1000
@@ -27,6 +30,8 @@ ENTRYPOINT ["tini", "-g", "--"]
 # ---- programs: the node, the gateway with the portal, and the command-line tools ----
 
 FROM compilers AS build
+RUN /opt/setup/ops/setup run
+ENV CMAKE_PREFIX_PATH=/opt/setup/build/libraft
 COPY . /kezek
 WORKDIR /kezek
 ARG KZ_PACKAGE_VERSION=""

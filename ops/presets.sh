@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
-# Builds a CMake preset and runs its tests, for ops/test and the stages of the long suite.
+# Builds a CMake preset and runs its tests, for ops/try, ops/test and the stages of the long suite.
 
 cmake_options=()
 
@@ -9,11 +9,10 @@ step() { printf '\n== %s (%d s so far)\n' "$*" $SECONDS; }
 # build PRESET [TARGET...]
 build() {
     local targets=("${@:2}")
-    step "build $1"
-    {
-        cmake --preset "$1" "${cmake_options[@]}" &&
-            cmake --build --preset "$1" --target "${targets[@]:-all}" -- -k 0
-    } >"build/$1.log" 2>&1 || { grep -v '^\[' "build/$1.log"; exit 1; }
+    echo "Building Kezek in build/$1, which takes some minutes the first time. The log is build/$1.log."
+    mkdir -p build
+    ops/progress "Configuring build/$1" "build/$1.log" cmake --preset "$1" "${cmake_options[@]}"
+    ops/progress "Building build/$1" "build/$1.log" cmake --build --preset "$1" --target "${targets[@]:-all}" -- -k 0
 }
 
 # run PRESET [OPTION...]
@@ -21,5 +20,5 @@ build() {
 # run at a time than there are cores. CI reads results.xml.
 run() {
     ctest --test-dir "build/$1" --output-on-failure --output-junit results.xml --no-tests=error --timeout 900 \
-        -j $(($(nproc) * 2)) "${@:2}" | ops/explain-skips "build/$1"
+        --no-label-summary -j $(($(nproc) * 2)) "${@:2}" | ops/explain-skips "build/$1"
 }

@@ -67,6 +67,7 @@ block(PROPAGATE missing)
     if(KZ_RAFT_SOURCE)
         set(header ${KZ_RAFT_SOURCE}/include/raft.h.in)
     elseif(PKG_CONFIG_FOUND)
+        list(APPEND CMAKE_PREFIX_PATH ${PROJECT_SOURCE_DIR}/build/libraft) # ops/setup may have built it there.
         unset(raft_FOUND CACHE) # Search again, because the last search may have found another version.
         pkg_check_modules(raft QUIET raft)
         set(header ${raft_INCLUDEDIR}/raft.h)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(part bench container demo prometheus ci setup torture)
+foreach(part bench container demo packages prometheus ci setup torture)
     add_subdirectory(${part})
 endforeach()
 
@@ -12,5 +12,7 @@ endif()
 add_test(NAME docs_installed COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_installed_docs.py)
 
 add_test(NAME dependencies COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_dependencies.py)
+add_test(NAME line_ends COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_line_ends.py)
+add_test(NAME progress COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_progress.py)
 add_test(NAME second_opinion COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_second_opinion.py)
 add_test(NAME version COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_version.py)

@@ -103,8 +103,8 @@ def install_packages(*packages: str) -> None:
     say(f"Installing {' and '.join(missing)}, which can take a minute")
     attempt("dpkg", "--configure", "--pending")  # An interrupted installation blocks apt until this has run.
     attempt("apt-get", "update")  # The package lists that the machine already has may be enough.
-    run("apt-get", "--yes", "--quiet", "--option", "DPkg::Lock::Timeout=600", "--no-install-recommends", "install",
-        *missing)
+    run("apt-get", "--yes", "--quiet", "--option", "DPkg::Lock::Timeout=600", "--no-remove", "--no-install-recommends",
+        "install", *missing)
 
 
 def is_package_default(package: str, path: Path) -> bool:

@@ -9,8 +9,8 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-SCRIPTS = "try test container debian-release network-settings version archived-commit packages.txt".split()
-TOOLS = "bash basename cat cksum cmp cp cut date dirname env git grep mkdir mktemp printenv rm sed tail tr".split()
+SCRIPTS = "try test container debian-release network-settings progress version archived-commit packages.txt".split()
+TOOLS = "bash basename cat cksum cmp cp cut date dirname env git grep mkdir mktemp printenv rm sed sleep tail tr".split()
 FEDORA = "ID=fedora\nVERSION_ID=42\n"
 
 # Each fake records its call as one line, with a tab after each word.
@@ -103,13 +103,19 @@ class Choice(Host):
         self.assertIn('"nowhere"', self.start("test", "nowhere", status=2))
         self.assertIn("usage:", self.start("container", status=2))
 
-    def test_a_docker_client_without_an_engine_does_not_count(self):
+    def test_a_stopped_docker_is_reported_and_not_replaced(self):
         self.fake("docker", STOPPED_ENGINE)
         self.fake("sudo", 'exec "$@"')
-        for manager in "apt-get", "dnf":
+        self.fake("apt-get", INSTALLER)
+        self.assertIn("Cannot connect to the engine", self.start("try", status=1))
+        self.assertFalse(self.calls("sudo"))
+
+    def test_podman_is_installed_without_removing_a_package(self):
+        self.fake("sudo", 'exec "$@"')
+        for manager, guard in ("apt-get", "--no-remove"), ("dnf", "--setopt=obsoletes=false"):
             self.fake(manager, INSTALLER)
-            self.start("try")
-            self.assertTrue(any({manager, "install", "podman"} <= set(call) for call in self.calls("sudo")))
+            self.assertIn("as root: podman", self.start("try"))
+            self.assertTrue(any({manager, guard, "install", "podman"} <= set(call) for call in self.calls("sudo")))
             self.assertTrue(self.calls("podman", "run"))
             for name in manager, "podman":
                 (self.state / "bin" / name).unlink()
