@@ -5,12 +5,13 @@ also works with released nodes.
 """
 from __future__ import annotations
 
+import datetime
 import os
 import re
 import subprocess
 import unittest
 
-from released import NOW, THEN, cluster
+from released import IS_BEFORE_0_4, NOW, THEN, cluster
 
 SOURCE = THEN.parent / "source/client"
 PATIENCE_S = 60
@@ -24,10 +25,24 @@ class Library(unittest.TestCase):
         subprocess.run([NOW / "bin/kezek", "territory", "set", "1", "--name", "Town", "--utc-offset-minutes", "300",
                         "--endpoints", nodes.endpoints], check=True, capture_output=True, timeout=PATIENCE_S)
 
-        said = self.run_with_todays(nodes, "apply", "1", "2021")
+        if IS_BEFORE_0_4:
+            self.check_small_examples(nodes)
+        else:
+            self.check_portal_example(nodes)
+
+    def check_portal_example(self, nodes: cluster.Cluster) -> None:
+        family, year = str(nodes.directory / "family"), str(datetime.date.today().year - 3)
+        first, repeated = (self.run_with_todays(nodes, "portal/*", "apply", family, "1", year, "c1" * 16)
+                           for _ in range(2))
+        self.assertRegex(first, r"Your application has the number \d+")
+        self.assertEqual(repeated, first)
+        self.assertIn("now empty", self.run_with_todays(nodes, "portal/*", "wish", family))
+
+    def check_small_examples(self, nodes: cluster.Cluster) -> None:
+        said = self.run_with_todays(nodes, "apply", nodes.endpoints, "1", "2021")
         number = re.fullmatch(r"application (\d+) is waiting, at position 1\n", said)
         self.assertIsNotNone(number, said)
-        self.assertIn(f"\n{number[1]} application ok", self.run_with_todays(nodes, "watch", number[1]))
+        self.assertIn(f"\n{number[1]} application ok", self.run_with_todays(nodes, "watch", nodes.endpoints, number[1]))
 
     def test_todays_library_cancels_pages_and_explains_with_nodes_of_both_versions(self) -> None:
         for build in THEN, NOW:
@@ -38,11 +53,12 @@ class Library(unittest.TestCase):
 
     def run_with_todays(self, nodes: cluster.Cluster, name: str, *words: str) -> str:
         """Builds an example of the released version with its library. Returns: what it prints with today's."""
-        program = nodes.directory / name
-        subprocess.run(["cc", "-I", SOURCE / "include", SOURCE / f"examples/{name}.c", "-o", program,
-                        "-L", THEN / "client/lib", "-lkezek"], check=True)
-        return subprocess.run([program, nodes.endpoints, *words], check=True, capture_output=True, text=True,
-                              timeout=PATIENCE_S, env=os.environ | {"LD_LIBRARY_PATH": str(NOW / "client/lib")}).stdout
+        program = nodes.directory / "example"
+        subprocess.run(["cc", "-I", SOURCE / "include", *SOURCE.glob(f"examples/{name}.c"), "-o", program,
+                        "-L", THEN / "client/lib", "-lkezek", "-ljansson"], check=True)
+        variables = {"LD_LIBRARY_PATH": str(NOW / "client/lib"), "KEZEK_ENDPOINTS": nodes.endpoints}
+        return subprocess.run([program, *words], check=True, stdout=subprocess.PIPE, text=True, timeout=PATIENCE_S,
+                              env=os.environ | variables).stdout
 
 
 if __name__ == "__main__":

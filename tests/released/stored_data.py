@@ -10,7 +10,7 @@ import subprocess
 import sys
 import unittest
 
-from released import BUILDS, HAS_RULES_5, IS_FIRST_RELEASE, ROOT, TODAYS_RULES, cluster
+from released import BUILDS, HAS_RULES_5, IS_FIRST_RELEASE, ROOT, RULES, TODAYS_RULES, cluster
 
 sys.path.append(str(ROOT / "tests/client/gateway"))
 
@@ -193,6 +193,7 @@ class StoredData(unittest.TestCase):
         number = self.apply(2, portal.Code(), 201)["application"]
         self.assertEqual(self.town.get(f"/api/v1/applications/{number}")[1]["position"], 1)
 
+    @unittest.skipIf(RULES == TODAYS_RULES, "the release knows today's rules")
     def test_the_released_gateway_stops_at_new_rules_and_todays_continues_its_mirror(self) -> None:
         self.node.program = str(BUILDS["now"] / "bin/kezekd")
         self.node.restart().wait_ready()
