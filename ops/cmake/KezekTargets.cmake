@@ -99,6 +99,19 @@ function(kz_test name)
         set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)
     endif()
     add_test(NAME ${name} COMMAND ${name})
+    kz_suite(unit ${name} NEEDS ${name})
+endfunction()
+
+# kz_suite(unit|quick tests... [NEEDS targets...])
+# Adds tests to `ops/test unit` or to a plain `ops/test`, which runs both suites. These commands build only the targets
+# in NEEDS, and install only some packages (ops/packages.txt). `ops/test rest` runs the tests that are in neither suite.
+# Adding a unit test to `quick` removes it from `ops/test unit`, which must finish within a minute.
+function(kz_suite suite)
+    cmake_parse_arguments(arg "" "" "NEEDS" ${ARGN})
+    set_property(TEST ${arg_UNPARSED_ARGUMENTS} APPEND PROPERTY LABELS ${suite})
+    if(arg_NEEDS)
+        add_dependencies(kz_${suite}_tests ${arg_NEEDS})
+    endif()
 endfunction()
 
 # kz_shorten(tests...)
@@ -111,7 +124,7 @@ function(kz_shorten)
 endfunction()
 
 # kz_long_only(tests...)
-# Excludes these tests from a plain `ops/test`. The long suite runs them in the release build and with sanitizers.
+# Excludes these tests from the debug build's runs. The long suite runs them in the release build and with sanitizers.
 function(kz_long_only)
     if(NOT KZ_SANITIZE)
         set_property(TEST ${ARGN} APPEND PROPERTY LABELS release)

@@ -52,3 +52,6 @@ if(TARGET kezek-audit-page)
     set_tests_properties(acceptance_audit_page_firefox PROPERTIES LABELS release SKIP_RETURN_CODE 77 ENVIRONMENT
         "${environment};KEZEK_AUDIT_PAGE=${PROJECT_BINARY_DIR}/kezek-audit.html")
 endif()
+
+kz_suite(quick acceptance NEEDS kezekd kezek kezek-audit kezek-gateway kezek-portal)
+set_property(TEST acceptance APPEND PROPERTY LABELS tests/client/portal)

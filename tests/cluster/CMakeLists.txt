@@ -79,3 +79,6 @@ foreach(attack ${attacks})
     kz_cluster_test(faults_${CMAKE_MATCH_1} ${CMAKE_MATCH_1}.py --seconds ${CMAKE_MATCH_2})
     set_tests_properties(faults_${CMAKE_MATCH_1} PROPERTIES LABELS release RUN_SERIAL ON)
 endforeach()
+
+kz_suite(quick cluster_checkpoints cluster_founding cluster_leading cluster_snapshot
+    NEEDS kezekd kezek kezek-audit kezek-loader)

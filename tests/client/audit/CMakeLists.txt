@@ -37,3 +37,6 @@ add_test(NAME test_audit_honest_year
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_honest_year.py $<TARGET_FILE:kezek-audit> $<TARGET_FILE:kz_leader>)
 
 add_subdirectory(page)
+
+kz_suite(quick test_audit test_audit_findings test_audit_ledger_file test_audit_signatures test_audit_verdicts
+    NEEDS kezek-audit)

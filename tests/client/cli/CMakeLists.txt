@@ -34,5 +34,6 @@ if(TARGET kezekd)
     set_tests_properties(cli_live transfers_live consequences_live older_register_live keys_live actors_live
         endpoints_live territory_import_live PROPERTIES
         ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
+    kz_suite(quick cli_live NEEDS kezekd kezek kezek-audit)
     kz_shorten(keys_live endpoints_live)
 endif()

@@ -65,3 +65,12 @@ add_test(NAME gateway_witness_ahead COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/
 set_tests_properties(gateway_witness_client gateway_witness_ahead PROPERTIES ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
 kz_long_only(gateway_witness_ahead)
+
+kz_suite(quick gateway_families gateway_faults gateway_messages gateway_rights gateway_staff
+    NEEDS kezekd kezek kezek-audit kezek-gateway)
+
+# `ops/test client/notifier` also runs these tests, which start a notifier or check its configuration.
+foreach(name budgets check_config contacts lost_keys mail_channel messages notifications paging pseudonym_keys
+        push_channel readiness rights rights_posts sample section_notifications transfer_notifications work_list)
+    set_property(TEST gateway_${name} APPEND PROPERTY LABELS tests/client/notifier)
+endforeach()

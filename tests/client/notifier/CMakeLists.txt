@@ -9,6 +9,7 @@ kz_long_only(test_notifier_store_faults)
 foreach(name deadline_news dispatcher section_news)
     kz_test(test_notifier_${name} test_${name}.c dispatcher_fixture.c LINKS kz_notifier kz_rules_check)
 endforeach()
+kz_suite(quick test_notifier_dispatcher test_notifier_store_damage)
 kz_test(test_notifier_transitions test_transitions.c LINKS kz_notifier kz_rules_check)
 target_compile_definitions(test_notifier_channels PRIVATE
     EXAMPLE_PATH="${PROJECT_SOURCE_DIR}/ops/systemd/messages.conf.example")

@@ -35,3 +35,6 @@ add_test(NAME rules_model
     COMMAND python3 -m unittest test_model test_model_refusals
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(rules_model PROPERTIES LABELS release) # It tests the naive model, and no code of the product.
+
+kz_suite(unit rules_examples rules_stories NEEDS kz_replay)
+kz_suite(quick rules_property rules_property_renewals rules_property_transfers NEEDS kz_replay)

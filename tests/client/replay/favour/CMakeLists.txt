@@ -7,3 +7,5 @@ foreach(name abuses mistakes open_places ranking selection against_model)
         ENVIRONMENT "PYTHONPATH=${python_path};PYTHONDONTWRITEBYTECODE=1")
 endforeach()
 kz_shorten(test_favour_against_model)
+
+kz_suite(quick test_favour_abuses NEEDS kezek-audit)

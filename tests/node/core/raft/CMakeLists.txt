@@ -4,3 +4,4 @@ target_link_libraries(kz_driver_harness PUBLIC kz_options kz_driver PkgConfig::c
 foreach(name driver driver_alone driver_feed driver_seeds membership raft_messages tail_cache)
     kz_test(test_${name} test_${name}.c LINKS kz_driver_harness)
 endforeach()
+kz_suite(quick test_driver test_driver_seeds)
