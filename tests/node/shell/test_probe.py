@@ -40,7 +40,8 @@ class Probe(unittest.TestCase):
         return None
 
     def test_a_signal_from_another_process_is_not_corruption(self) -> None:
-        self.node.environment = {**cluster.preloading(FAILING_CALLS), "KZ_SLOW_MS": "600000"}  # the child waits in its sync
+        # The child waits in its sync.
+        self.node.environment = {**cluster.preloading(FAILING_CALLS), "KZ_SLOW_MS": "600000"}
         for number in (signal.SIGKILL, signal.SIGTERM, signal.SIGABRT, signal.SIGSEGV, signal.SIGBUS):
             with self.subTest(number.name):
                 self.node.journal.write_text("")
@@ -52,7 +53,8 @@ class Probe(unittest.TestCase):
         """Returns the messages of a start that exits after it has opened the ledger, at the latest."""
         self.node.cluster_id = "ff" * 16
         return subprocess.run(self.node.arguments(), stderr=subprocess.PIPE, text=True, timeout=cluster.PATIENCE_S,
-                              env=os.environ | {**cluster.preloading(FAILING_CALLS), "KZ_FAIL": failure}, check=False).stderr
+                              env=os.environ | {**cluster.preloading(FAILING_CALLS), "KZ_FAIL": failure},
+                              check=False).stderr
 
     def test_lack_of_memory_is_not_corruption(self) -> None:
         def opens_ledger_before(allocation: int) -> bool:

@@ -10,7 +10,8 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 SCRIPTS = "try test container debian-release network-settings progress version archived-commit packages.txt".split()
-TOOLS = "bash basename cat cksum cmp cp cut date dirname env git grep mkdir mktemp printenv rm sed sleep tail tr".split()
+TOOLS = "bash basename cat cksum cmp cp cut date dirname env git grep mkdir mktemp printenv rm sed".split()
+TOOLS += "sleep tail tr".split()
 FEDORA = "ID=fedora\nVERSION_ID=42\n"
 
 # Each fake records its call as one line, with a tab after each word.
