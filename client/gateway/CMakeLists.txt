@@ -83,8 +83,8 @@ set(page ${CMAKE_CURRENT_BINARY_DIR}/kezek-town.1)
 set(maker ${PROJECT_SOURCE_DIR}/ops/cmake/manual)
 add_custom_command(OUTPUT ${page}
     COMMAND ${CMAKE_COMMAND} -E copy ${script} ${town}
-    COMMAND ${maker} ${town} 1 >${page}
-    DEPENDS ${script} kezek ${maker} ${maker}.awk)
+    COMMAND ${maker} ${town} 1 > ${page}
+    DEPENDS ${script} kezek ${maker} ${maker}.awk VERBATIM)
 add_custom_target(kezek-town ALL DEPENDS ${page})
 install(PROGRAMS ${script} TYPE BIN)
 install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)

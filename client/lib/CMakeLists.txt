@@ -102,6 +102,6 @@ add_custom_command(OUTPUT ${MANUAL}/libkezek.3
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${MANUAL}
     COMMAND ${CMAKE_COMMAND} -E make_directory ${MANUAL}
     COMMAND awk -v folder=${MANUAL} -v version=${KEZEK_VERSION} -f ${MAKER} ${HEADERS}
-    DEPENDS ${HEADERS} ${MAKER})
+    DEPENDS ${HEADERS} ${MAKER} VERBATIM)
 add_custom_target(kezek-library-manual ALL DEPENDS ${MANUAL}/libkezek.3)
 install(DIRECTORY ${MANUAL}/ DESTINATION ${CMAKE_INSTALL_MANDIR}/man3)

@@ -80,8 +80,8 @@ function(kz_manual name section)
     set(page ${CMAKE_CURRENT_BINARY_DIR}/${name}.${section})
     set(maker ${PROJECT_SOURCE_DIR}/ops/cmake/manual)
     add_custom_command(OUTPUT ${page}
-        COMMAND ${maker} $<TARGET_FILE:${name}> ${section} >${page}
-        DEPENDS ${name} ${maker} ${maker}.awk)
+        COMMAND ${maker} $<TARGET_FILE:${name}> ${section} > ${page}
+        DEPENDS ${name} ${maker} ${maker}.awk VERBATIM)
     add_custom_target(${name}-manual ALL DEPENDS ${page})
     install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section})
 endfunction()
