@@ -206,10 +206,10 @@ def read_calls(root: pathlib.Path, build: pathlib.Path) -> dict[str, dict[str, s
         for file in (build / top).rglob("*.o"):
             path = re.sub(r"CMakeFiles/[^/]+/|\.o$", "", file.relative_to(build).as_posix())
             if (root / path).exists():  # else it was moved since, or is not ours
-                objects[str(file)] = path
+                objects[str(file.relative_to(build))] = path
     if not objects:
         return {}
-    listing = subprocess.run(["nm", "-A", "-P", *objects], check=True, capture_output=True, text=True).stdout
+    listing = subprocess.run(["nm", "-A", "-P", *objects], cwd=build, check=True, capture_output=True, text=True).stdout
     defined, needed = {}, collections.defaultdict(set)
     for line in listing.splitlines():
         file, symbol, kind = line.split()[:3]

@@ -7,6 +7,7 @@ import pty
 import re
 import select
 import shutil
+import shlex
 import subprocess
 import unittest
 
@@ -56,7 +57,7 @@ class Bash(unittest.TestCase):
         if self.pid == 0:
             os.execvpe("bash", ["bash", "--norc", "--noprofile", "-i"], environment)
         self.seen = ""
-        self.type(f"source {SCRIPT}; echo re''ady\n", "\nready")
+        self.type(f"source {shlex.quote(str(SCRIPT))}; echo re''ady\n", "\nready")
 
     def tearDown(self):
         os.close(self.terminal)

@@ -49,7 +49,7 @@ class Installed(Guide):
 
     def test_the_example_follows_a_child_to_its_place(self):
         install, start = block("libkezek", "--install").splitlines()
-        self.shell(install.replace("build/release", str(BUILD)))
+        self.shell(install.replace("build/release", '"$BUILD"'), BUILD=str(BUILD))
         self.shell(block("libkezek", "CMAKE_PREFIX_PATH"))
         program, *options = start.replace("~", str(self.home)).split()
         self.follow_a_child(self.enterContext(Sandbox(*options, program=program)))

@@ -21,7 +21,7 @@ class Values(unittest.TestCase):
 
     def test_text_cannot_become_configuration(self):
         valid = {"domain": "a.kz", "mail_server": "a.kz", "mail_from": "a@a.kz", "email": "a@a.kz", "name": "A",
-                 "proxy": "10.0.0.9", "acme_server": "https://a.kz", "certificate": __file__}
+                 "proxy": "10.0.0.9", "acme_server": "https://a.kz", "certificate": "/etc/os-release"}
         for name, value in valid.items():
             questions.PARSERS[name](value)
             for typed in ("", f"{value}\nprogram = /bin/sh", *([] if name == "name" else [f"{value}; root /"])):

@@ -65,7 +65,7 @@ class Files(Case):
     def test_a_reader_whose_process_id_is_taken_is_sent_to_the_other_container(self):
         self.start()
         for command in ([KEZEK_AUDIT, "digest", "--data", self.follower.data],
-                        [KEZEK, "snapshot", "save", self.nodes.directory / "saved", "--from", self.follower.data]):
+                        [KEZEK, "snapshot", "save", self.nodes.directory / "saved", "--data", self.follower.data]):
             with (self.follower.data / "ledger/lock.mdb").open("r+b") as lock:
                 reader = subprocess.Popen(["sh", "-c", 'read line; exec "$@"', "sh", *command], stdin=subprocess.PIPE,
                                           stderr=subprocess.PIPE, text=True)
