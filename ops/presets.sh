@@ -7,12 +7,16 @@ cmake_options=()
 step() { printf '\n== %s (%d s so far)\n' "$*" $SECONDS; }
 
 # build PRESET [TARGET...]
+# Two builds in one directory would delete each other's files, so the second one waits.
 build() {
     local targets=("${@:2}")
-    echo "Building Kezek in build/$1, which takes some minutes the first time. The log is build/$1.log."
     mkdir -p build
+    exec 8>"build/$1.lock"
+    flock --nonblock 8 || { echo "Waiting for another build in build/$1." && flock 8; }
+    echo "Building Kezek in build/$1. The log is build/$1.log."
     ops/progress "Configuring build/$1" "build/$1.log" cmake --preset "$1" "${cmake_options[@]}"
     ops/progress "Building build/$1" "build/$1.log" cmake --build --preset "$1" --target "${targets[@]:-all}" -- -k 0
+    exec 8>&-
 }
 
 # run PRESET [OPTION...]

@@ -68,6 +68,8 @@ def work(results: pathlib.Path) -> Iterator[pathlib.Path]:
     try:
         yield path
     finally:
-        for log in path.glob("*.log"):
-            shutil.copyfile(log, results / log.name)
-        shutil.rmtree(path, ignore_errors=True)
+        try:
+            for log in path.glob("*.log"):
+                shutil.copyfile(log, results / log.name)
+        finally:
+            shutil.rmtree(path, ignore_errors=True)

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests what ops/progress shows on a terminal and elsewhere."""
+"""Tests what ops/progress shows on a terminal and elsewhere, and that builds take turns."""
+import fcntl
 import os
 import pathlib
 import signal
@@ -47,6 +48,19 @@ class Progress(unittest.TestCase):
         os.killpg(self.process.pid, signal.SIGINT)
         self.assertNotIn(b"failed", self.output.read())
         self.assertEqual(self.process.wait(), -signal.SIGINT)
+
+
+class Build(unittest.TestCase):
+    def test_a_second_build_waits_for_the_first(self):
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (directory / "build").mkdir()
+        script = '. "$0"; ops/progress() { flock --nonblock build/debug.lock true || echo locked; }; build debug'
+        with (directory / "build/debug.lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            second = subprocess.Popen(["bash", "-c", script, PROGRESS.with_name("presets.sh")], cwd=directory,
+                                      stdout=subprocess.PIPE, bufsize=0)
+            self.assertIn(b"Waiting for another build", second.stdout.readline())
+        self.assertEqual(second.communicate()[0].count(b"locked"), 2)
 
 
 if __name__ == "__main__":

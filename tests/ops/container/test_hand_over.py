@@ -102,6 +102,7 @@ class Choice(Host):
     def test_wrong_arguments_are_refused_before_an_engine_is_needed(self):
         self.assertIn('"--twice"', self.start("try", "--twice", status=2))
         self.assertIn('"nowhere"', self.start("test", "nowhere", status=2))
+        self.assertIn("without dashes", self.start("test", "--unit", status=2))
         self.assertIn("usage:", self.start("container", status=2))
 
     def test_a_stopped_docker_is_reported_and_not_replaced(self):
