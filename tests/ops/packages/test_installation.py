@@ -57,8 +57,8 @@ class Installation(Machine):
         self.publish("docker", "bookworm", "Docker", package("docker-ce"))
         stanza = f"Types: deb\nURIs: file:{self.root}/%s\nSuites: bookworm\nComponents: main\nSigned-By: %s\n\n"
         self.append("etc/sources.list.d/docker.sources", stanza % ("docker", self.key))
-        self.append("etc/sources.list.d/main.sources",
-                    "# A comment\n\nEnabled: no\n" + stanza % ("old", "/old.gpg") + stanza % ("debian", self.key))
+        stanzas = "# A comment\n\nEnabled: no\n" + stanza % ("old", "/old.gpg") + stanza % ("debian", self.key)
+        self.append("etc/sources.list.d/main.sources", stanzas.replace("\n", "\r\n"))
         (self.root / "etc/sources.list").write_text(
             self.source_line("gone", "bookworm") + "# " + self.source_line("debian", "bookworm-backports"))
         self.assertIn(f"file:{self.root}/debian {self.key}\n", self.start("ops/debian-mirror", "bookworm"))
