@@ -7,7 +7,6 @@ import pty
 import re
 import select
 import shutil
-import shlex
 import subprocess
 import unittest
 
@@ -55,9 +54,10 @@ class Bash(unittest.TestCase):
         environment = dict(os.environ, PATH=f"{pathlib.Path(KEZEK).parent}:{os.environ['PATH']}", PS1="$ ", TERM="dumb")
         self.pid, self.terminal = pty.fork()
         if self.pid == 0:
+            os.chdir(SCRIPT.parent)
             os.execvpe("bash", ["bash", "--norc", "--noprofile", "-i"], environment)
         self.seen = ""
-        self.type(f"source {shlex.quote(str(SCRIPT))}; echo re''ady\n", "\nready")
+        self.type(f"source ./{SCRIPT.name}; echo re''ady\n", "\nready")
 
     def tearDown(self):
         os.close(self.terminal)
@@ -75,7 +75,7 @@ class Bash(unittest.TestCase):
         self.type("kezek terr\t", "kezek territory ")
         self.type("sh\t", "show ")
         self.type("\x15kezek apply --kind ord\t", "--kind ordinary ")
-        self.type(f"\x15kezek load {SCRIPT.parent}/kezek.b\t", "kezek.bash ")
+        self.type("\x15kezek load ./kezek.b\t", "kezek.bash ")
 
 
 class Manual(unittest.TestCase):
