@@ -44,7 +44,7 @@ class Report:
     def suggest(self, town: portal.Portal, village: int, application: int, pages: tuple[str, str, str]) -> None:
         """Lists what to try. APPLICATION waits in the village, and the first of the families' PAGES is its own."""
         waiting, attending, in_transfer = pages
-        programs, directory = os.path.relpath(town.programs), shlex.quote(str(town.directory))
+        programs, directory = shlex.quote(os.path.relpath(town.programs)), shlex.quote(str(town.directory))
         self.heading("What to try")
         self.write(f"""\
 Open the pages of three families. Each address contains the family's code, so you can act as that family.
@@ -61,7 +61,7 @@ To try any staff role, open {town.address}/en/staff.
 
 Query the cluster from another terminal. If the demonstration runs in a container, first run `ops/container shell`.
 
-  export KEZEK_CLUSTER_FILE={os.path.relpath(town.known)} KEZEK_KEY={directory}/{town.key.name}
+  export KEZEK_CLUSTER_FILE={shlex.quote(os.path.relpath(town.known))} KEZEK_KEY={directory}/{town.key.name}
   {programs}/kezek endpoint status
   {programs}/kezek queue {village} 2018 ordinary 1 10
   {programs}/kezek-audit explain --data {directory}/replay --application {application}

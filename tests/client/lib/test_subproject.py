@@ -7,6 +7,7 @@ The tests share one build tree, so that the library is compiled once.
 import os
 import pathlib
 import re
+import shlex
 import subprocess
 import tempfile
 import unittest
@@ -117,7 +118,7 @@ class Subproject(unittest.TestCase):
     def read_flags(cls, target):
         """Returns the options with which a program is compiled and linked, apart from its libraries."""
         commands = run("ninja", "-C", cls.build, "-t", "commands", target).splitlines()
-        words = " ".join(command for command in commands if f"/{target}.dir/" in command).split()
+        words = shlex.split(" ".join(command for command in commands if f"/{target}.dir/" in command))
         ignored = ("-l", "-Wl,-rpath", "-Wl,--dependency-file")
         return {word for word in words if word.startswith("-") and not word.startswith(ignored)}
 

@@ -77,7 +77,7 @@ class Quickstart(unittest.TestCase):
         for address in re.findall(r"http://\S*[^\s.]", report):
             with browser.open(address, timeout=cluster.PATIENCE_S) as response:
                 self.assertEqual(response.status, 200)
-        commands = re.findall(r"^  (export .*|\S*/bin/kezek.*)$", report, re.MULTILINE)
+        commands = re.findall(r"^  (export .*|.*/bin'?/kezek.*)$", report, re.MULTILINE)
         self.assertEqual(len(commands), 4)
         self.shell(*commands)
 
