@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Error reporting for `kezek-audit`, and the mapping of statuses to exit codes. */
 #include "client/audit/audit.h"
-#include "client/audit/verdict.h"
+#include "client/audit/verification/verdict.h"
 
 #include <stdarg.h>
 #include <stdio.h>

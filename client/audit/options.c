@@ -2,8 +2,8 @@
 /* Defines the options that several subcommands of kezek-audit share, reads the options of a
  * subcommand, and prints its help. */
 #include "client/audit/audit.h"
-#include "client/audit/statement_lines.h"
 #include "client/audit/time_to_index.h"
+#include "client/audit/verification/statement_lines.h"
 #include "client/common/i18n/catalogue.h"
 #include "client/replay/favour/favours.h"
 

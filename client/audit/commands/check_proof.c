@@ -2,8 +2,8 @@
 /* The command `kezek-audit check`, which verifies a proof. It needs only a cluster file, and no
  * ledger. */
 #include "client/audit/audit.h"
-#include "client/audit/saved_proof_comparison.h"
-#include "client/audit/witness_statement.h"
+#include "client/audit/verification/saved_proof_comparison.h"
+#include "client/audit/verification/witness_statement.h"
 #include "client/common/json/json_lines.h"
 #include "statemachine/base/hex.h"
 

@@ -3,7 +3,7 @@
  * that need an explanation. */
 #include "client/audit/audit.h"
 #include "client/audit/time_to_index.h"
-#include "client/audit/verification.h"
+#include "client/audit/verification/verification.h"
 #include "client/replay/report/listing/listing.h"
 
 #include <inttypes.h>

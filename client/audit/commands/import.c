@@ -16,7 +16,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/line_reader.h"
 #include "client/audit/replay.h"
-#include "client/audit/verification.h"
+#include "client/audit/verification/verification.h"
 #include "client/common/json/application_date_checks.h"
 #include "client/common/json/json_lines.h"
 #include "log/backup/staging_directory.h"

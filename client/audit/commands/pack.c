@@ -2,8 +2,8 @@
 /* The command `kezek-audit pack`, which writes a copy of the ledger as one ledger file. It keeps
  * the stored results, so that the file gets the same verdict as the copy. */
 #include "client/audit/audit.h"
-#include "client/audit/saved_text.h"
-#include "client/audit/witnessed_note.h"
+#include "client/audit/verification/saved_text.h"
+#include "client/audit/verification/witnessed_note.h"
 #include "log/ledger_file/reader.h"
 #include "log/ledger_file/writer.h"
 

@@ -14,7 +14,7 @@
  */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
-#include "client/audit/witnessed_note.h"
+#include "client/audit/verification/witnessed_note.h"
 #include "client/replay/proof/entry_and_position_proofs.h"
 
 #include <inttypes.h>

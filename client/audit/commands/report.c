@@ -10,8 +10,8 @@
  */
 #include "client/audit/audit.h"
 #include "client/audit/time_to_index.h"
-#include "client/audit/verification.h"
-#include "client/audit/witness_statement.h"
+#include "client/audit/verification/verification.h"
+#include "client/audit/verification/witness_statement.h"
 #include "client/replay/favour/favours.h"
 #include "client/replay/report/document/statistics_csv.h"
 #include "statemachine/base/hex.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `kezek-audit verify`, which verifies a whole ledger (see client/audit/verification.h)
- * and prints a statement about it. */
+/* The command `kezek-audit verify`, which verifies a whole ledger (see
+ * client/audit/verification/verification.h) and prints a statement about it. */
 #include "client/audit/audit.h"
-#include "client/audit/author_counts.h"
-#include "client/audit/verification.h"
-#include "client/audit/verification_statement.h"
+#include "client/audit/verification/author_counts.h"
+#include "client/audit/verification/verification.h"
+#include "client/audit/verification/verification_statement.h"
 
 #include <string.h>
 

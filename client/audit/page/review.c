@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The page's verification of a ledger, whose outcome is kept for the life of the instance. */
 #include "client/audit/page/page.h"
-#include "client/audit/verification.h"
-#include "client/audit/verification_statement.h"
+#include "client/audit/verification/verification.h"
+#include "client/audit/verification/verification_statement.h"
 #include "client/common/json/json_writer.h"
 #include "client/replay/report/listing/listing.h"
 #include "statemachine/base/hex.h"

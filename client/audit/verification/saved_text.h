@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads a small text file that somebody saved, such as a proof or a witnessed note. */
-#ifndef KZ_AUDIT_SAVED_TEXT_H
-#define KZ_AUDIT_SAVED_TEXT_H
+#ifndef KZ_AUDIT_VERIFICATION_SAVED_TEXT_H
+#define KZ_AUDIT_VERIFICATION_SAVED_TEXT_H
 
 #include "client/replay/proof/proof_text.h"
 

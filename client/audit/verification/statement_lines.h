@@ -4,8 +4,8 @@
  * Programs parse the statement that is printed without --lang, so the English messages in the
  * groups "statement" and "statement_label" must not change.
  */
-#ifndef KZ_AUDIT_STATEMENT_LINES_H
-#define KZ_AUDIT_STATEMENT_LINES_H
+#ifndef KZ_AUDIT_VERIFICATION_STATEMENT_LINES_H
+#define KZ_AUDIT_VERIFICATION_STATEMENT_LINES_H
 
 #include "client/common/i18n/catalogue.h"
 #include "statemachine/base/status.h"

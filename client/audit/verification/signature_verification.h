@@ -2,8 +2,8 @@
 /* Parallel verification of the signatures on a ledger's entries. Verifying one signature takes as
  * long as applying a hundred entries, so signatures are collected in batches of a few thousand and
  * verified on all cores. */
-#ifndef KZ_AUDIT_SIGNATURE_VERIFICATION_H
-#define KZ_AUDIT_SIGNATURE_VERIFICATION_H
+#ifndef KZ_AUDIT_VERIFICATION_SIGNATURE_VERIFICATION_H
+#define KZ_AUDIT_VERIFICATION_SIGNATURE_VERIFICATION_H
 
 #include "statemachine/record/record.h"
 

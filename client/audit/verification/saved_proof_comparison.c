@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reading of saved proofs, and their comparison with a ledger. */
-#include "client/audit/saved_proof_comparison.h"
+#include "client/audit/verification/saved_proof_comparison.h"
 
-#include "client/audit/saved_text.h"
+#include "client/audit/verification/saved_text.h"
 #include "client/replay/proof/ledger_voters.h"
 #include "log/files/directory.h"
 #include "statemachine/positions/waiting_list_copy.h"

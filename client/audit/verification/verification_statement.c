@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The formatting of the statement that `kezek-audit verify` prints. */
-#include "client/audit/verification_statement.h"
+#include "client/audit/verification/verification_statement.h"
 
 #include "client/audit/audit.h"
-#include "client/audit/witness_statement.h"
+#include "client/audit/verification/witness_statement.h"
 #include "statemachine/base/hex.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reading of witnessed notes, and their comparison with a ledger. */
-#include "client/audit/witnessed_note.h"
+#include "client/audit/verification/witnessed_note.h"
 
 #include "log/ledger_file/reader.h"
 #include "log/tlog_tiles.h"

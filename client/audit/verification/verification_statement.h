@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The summary that `kezek-audit verify` prints, which an auditor can keep as evidence. It
  * identifies the ledger, and says up to which entry the cluster's signatures cover it. */
-#ifndef KZ_AUDIT_VERIFICATION_STATEMENT_H
-#define KZ_AUDIT_VERIFICATION_STATEMENT_H
+#ifndef KZ_AUDIT_VERIFICATION_VERIFICATION_STATEMENT_H
+#define KZ_AUDIT_VERIFICATION_VERIFICATION_STATEMENT_H
 
-#include "client/audit/author_counts.h"
-#include "client/audit/statement_lines.h"
-#include "client/audit/verdict.h"
+#include "client/audit/verification/author_counts.h"
+#include "client/audit/verification/statement_lines.h"
+#include "client/audit/verification/verdict.h"
 #include "log/log.h"
 
 /* What the statement needs from the replay, even from one that ends at a bad entry. */

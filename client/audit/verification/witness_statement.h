@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What `kezek-audit` says about witnesses on the terminal. */
-#ifndef KZ_AUDIT_WITNESS_STATEMENT_H
-#define KZ_AUDIT_WITNESS_STATEMENT_H
+#ifndef KZ_AUDIT_VERIFICATION_WITNESS_STATEMENT_H
+#define KZ_AUDIT_VERIFICATION_WITNESS_STATEMENT_H
 
-#include "client/audit/statement_lines.h"
+#include "client/audit/verification/statement_lines.h"
 #include "client/replay/proof/witness_verdict.h"
 
 /* Prints on standard output which witnesses saw what, and when. The history that was verified ends

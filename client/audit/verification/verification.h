@@ -15,12 +15,12 @@
  * 6. The node's identity file, if the directory has one, is intact.
  * 7. If the cluster file pins witnesses, enough of them cosigned a prefix of the ledger.
  */
-#ifndef KZ_AUDIT_VERIFICATION_H
-#define KZ_AUDIT_VERIFICATION_H
+#ifndef KZ_AUDIT_VERIFICATION_VERIFICATION_H
+#define KZ_AUDIT_VERIFICATION_VERIFICATION_H
 
 #include "client/audit/replay.h"
-#include "client/audit/verdict.h"
-#include "client/audit/witnessed_note.h"
+#include "client/audit/verification/verdict.h"
+#include "client/audit/verification/witnessed_note.h"
 #include "client/replay/proof/proof_text.h"
 
 enum kz_verification_input { KZ_INPUT_CLUSTER_FILE, KZ_INPUT_NOTE, KZ_INPUT_PROOF };

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The outcome of verifying a whole ledger, and its summary in the user's language. */
-#ifndef KZ_AUDIT_VERDICT_H
-#define KZ_AUDIT_VERDICT_H
+#ifndef KZ_AUDIT_VERIFICATION_VERDICT_H
+#define KZ_AUDIT_VERIFICATION_VERDICT_H
 
-#include "client/audit/witnessed_note.h"
+#include "client/audit/verification/witnessed_note.h"
 #include "client/common/i18n/catalogue.h"
 #include "client/replay/proof/checkpoint_verifier.h"
 #include "client/replay/proof/witness_verdict.h"

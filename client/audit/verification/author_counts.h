@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Statistics about the authors of a ledger's entries: how many entries each one wrote, and how many
  * of those were signed or refused. */
-#ifndef KZ_AUDIT_AUTHOR_COUNTS_H
-#define KZ_AUDIT_AUTHOR_COUNTS_H
+#ifndef KZ_AUDIT_VERIFICATION_AUTHOR_COUNTS_H
+#define KZ_AUDIT_VERIFICATION_AUTHOR_COUNTS_H
 
 #include "client/audit/replay.h"
-#include "client/audit/statement_lines.h"
+#include "client/audit/verification/statement_lines.h"
 #include "client/replay/favour/array.h"
 #include "client/replay/report/count_map.h"
 #include "client/replay/report/entry_summary.h"

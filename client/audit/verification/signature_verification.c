@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parallel verification of signatures. The signed data is copied into a batch, which is divided
  * among one thread per core. */
-#include "client/audit/signature_verification.h"
+#include "client/audit/verification/signature_verification.h"
 
 #include "client/common/crypto/signature.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The sentences that summarize the verification of a ledger. */
-#include "client/audit/verdict.h"
+#include "client/audit/verification/verdict.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The lines and the error messages about witnesses that `verify`, `check` and `report` share. */
-#include "client/audit/witness_statement.h"
+#include "client/audit/verification/witness_statement.h"
 
 #include "statemachine/base/assert.h"
 

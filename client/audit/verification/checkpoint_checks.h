@@ -7,8 +7,8 @@
  * several checkpoints are therefore hashed at the same time, each on its own thread, while the
  * replay continues.
  */
-#ifndef KZ_AUDIT_CHECKPOINT_CHECKS_H
-#define KZ_AUDIT_CHECKPOINT_CHECKS_H
+#ifndef KZ_AUDIT_VERIFICATION_CHECKPOINT_CHECKS_H
+#define KZ_AUDIT_VERIFICATION_CHECKPOINT_CHECKS_H
 
 #include "client/audit/replay.h"
 #include "client/replay/proof/checkpoint_verifier.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs the checks that verification.h lists, and combines their outcomes into a verdict. */
-#include "client/audit/verification.h"
+#include "client/audit/verification/verification.h"
 
-#include "client/audit/checkpoint_checks.h"
-#include "client/audit/saved_proof_comparison.h"
-#include "client/audit/signature_verification.h"
-#include "client/audit/witness_statement.h"
+#include "client/audit/verification/checkpoint_checks.h"
+#include "client/audit/verification/saved_proof_comparison.h"
+#include "client/audit/verification/signature_verification.h"
+#include "client/audit/verification/witness_statement.h"
 #include "client/replay/proof/ledger_voters.h"
 #include "client/replay/report/entry_summary.h"
 #include "log/files/identity_and_vote_file.h"

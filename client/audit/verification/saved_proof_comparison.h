@@ -6,8 +6,8 @@
  * also contain that entry unchanged. The state and the positions that the nodes signed must follow
  * from those entries. No witness checks that.
  */
-#ifndef KZ_AUDIT_SAVED_PROOF_COMPARISON_H
-#define KZ_AUDIT_SAVED_PROOF_COMPARISON_H
+#ifndef KZ_AUDIT_VERIFICATION_SAVED_PROOF_COMPARISON_H
+#define KZ_AUDIT_VERIFICATION_SAVED_PROOF_COMPARISON_H
 
 #include "client/audit/replay.h"
 #include "client/replay/proof/checkpoint_verifier.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The option `--witnessed FILE`: reads the note that a gateway serves at /witnessed/checkpoint, and
  * compares it with a ledger. */
-#ifndef KZ_AUDIT_WITNESSED_NOTE_H
-#define KZ_AUDIT_WITNESSED_NOTE_H
+#ifndef KZ_AUDIT_VERIFICATION_WITNESSED_NOTE_H
+#define KZ_AUDIT_VERIFICATION_WITNESSED_NOTE_H
 
-#include "client/audit/saved_text.h"
+#include "client/audit/verification/saved_text.h"
 #include "client/replay/proof/witness_verdict.h"
 #include "log/log.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reading and normalization of saved text files. */
-#include "client/audit/saved_text.h"
+#include "client/audit/verification/saved_text.h"
 
 #include "client/common/json/encoding_detection.h"
 #include "log/files/directory.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Statistics about the authors of entries. The authors are sorted only for printing. */
-#include "client/audit/author_counts.h"
+#include "client/audit/verification/author_counts.h"
 
 #include "statemachine/record/key_fingerprint.h"
 

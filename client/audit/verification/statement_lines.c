@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The layout of a statement's lines, and the substitution of their values. */
-#include "client/audit/statement_lines.h"
+#include "client/audit/verification/statement_lines.h"
 
 #include "log/files/directory.h"
 #include "statemachine/record/date.h"

@@ -4,7 +4,7 @@
  * applications. When it reaches the matching checkpoint, a background thread hashes that copy.
  * A queue whose list equals the one in an earlier copy has the same hash, and is not hashed again.
  */
-#include "client/audit/checkpoint_checks.h"
+#include "client/audit/verification/checkpoint_checks.h"
 
 #include "client/replay/proof/ledger_voters.h"
 #include "log/merkle/tree.h"
