@@ -63,6 +63,12 @@ static bool find_author(struct kz_change_log *log, const struct kz_machine *mach
     return true;
 }
 
+static uint32_t position_of(const struct kz_machine *machine, uint32_t application)
+{
+    struct kz_application_view view;
+    return kz_machine_application(machine, application, &view) ? view.position : 0;
+}
+
 static void prepare_application(struct kz_change_log *log, const struct kz_machine *machine,
                                 uint32_t territory, struct kz_act *act)
 {
@@ -70,6 +76,7 @@ static void prepare_application(struct kz_change_log *log, const struct kz_machi
     struct kz_fact_subject *subject =
         kz_change_log_subject(log, territory, KZ_SUBJECT_APPLICATION, act->application);
     subject->facts = kz_facts_of_application(machine, &log->wishes, act->application);
+    act->position_before = position_of(machine, act->application);
     if (act->type == KZ_SECRET) subject->code = act;
     if (act->type == KZ_LEAVE) subject->leave = act;
     if (act->type == KZ_EXTEND && kz_machine_application(machine, act->application, &view) &&
@@ -359,6 +366,7 @@ void kz_attribution_record(struct kz_change_log *log, const struct kz_machine *m
     bool may_reverse = act != NULL || entry->type == KZ_READY || entry->type == KZ_WISH;
     const struct recording recording = {log, machine, entry, {act, .may_reverse = may_reverse}};
 
+    if (act != NULL) act->position_after = position_of(machine, act->application);
     kz_wish_table_take(&log->wishes, machine, entry);
     record_territory(&recording);
     record_sections(&recording);

@@ -24,6 +24,8 @@ struct kz_act {
     uint32_t reversal_index; /* The entry at `reversed_at`. */
     uint32_t author;         /* See kz_section_table_author(). */
     uint32_t application;
+    uint32_t position_before; /* That of the application, or 0 if it did not wait. */
+    uint32_t position_after;
     uint8_t role;
     uint8_t type;
     bool lacks_document;

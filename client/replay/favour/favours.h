@@ -51,11 +51,20 @@ struct kz_favour_child {
 
 struct kz_favour {
     uint32_t territory;
+    uint32_t named_after; /* An entry after which no other favour of the territory is named. */
     uint32_t author;
     uint8_t role;   /* KZ_ROLE_NONE if the ledger had no actors yet. */
     uint32_t signs; /* One bit for each enum kz_favour_sign. */
     uint32_t score;
     uint32_t leap; /* The positions by which the entry with these signs moved a child ahead. */
+    /* That entry, a child that gained by it, and the child's positions before and after it. They
+     * are 0 unless the entry moved the child's own application within the queue. */
+    struct {
+        uint32_t index;
+        uint32_t application;
+        uint32_t position_before;
+        uint32_t position_after;
+    } deciding;
     /* With KZ_SIGN_UNDONE, the entry that undid that entry. Otherwise both are 0. */
     uint32_t reversal_index;
     int64_t reversal_time;

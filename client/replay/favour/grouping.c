@@ -65,12 +65,6 @@ static bool is_new(struct kz_application_map *seen, uint32_t key, uint32_t stamp
     return true;
 }
 
-static bool is_listed_gain(const struct kz_effect *effect, uint64_t from)
-{
-    return effect->stage >= KZ_GAIN_HELD && effect->stage <= KZ_GAIN_FINAL &&
-           effect->child.index >= from;
-}
-
 /* Returns true if DIFFERENCE only shows that other children took the turn that one correction
  * ended, and that correction was never taken back. */
 static bool is_plain_correction(const struct kz_difference *difference)
@@ -100,7 +94,7 @@ static bool is_selected(const struct kz_difference *difference,
 {
     if (options->territory != 0 && options->territory != difference->queue.territory) return false;
     for (uint32_t i = 0; i < difference->effects.count; i++)
-        if (is_listed_gain(difference->effects.items[i], options->from))
+        if (kz_effect_is_listed_gain(difference->effects.items[i], options->from))
             return difference->acts.count > 0 && !is_plain_correction(difference) &&
                    !is_first_assignment(difference);
     return false;
@@ -126,7 +120,7 @@ static void add_difference(struct list_builder *builder, struct kz_favour *favou
     for (uint32_t i = 0; i < difference->effects.count; i++) {
         const struct kz_effect *effect = difference->effects.items[i];
         struct kz_favour_child child = effect->child;
-        if (is_listed_gain(effect, builder->from)) KZ_ARRAY_PUSH(favour->gained, child);
+        if (kz_effect_is_listed_gain(effect, builder->from)) KZ_ARRAY_PUSH(favour->gained, child);
         if (effect->stage < KZ_LOSS_OPEN || !is_new(&builder->passed, child.application, stamp))
             continue;
         int64_t end = child.outcome == KZ_PASSED_WAITING ? builder->now : effect->ended_at;
@@ -186,11 +180,11 @@ void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes
     for (uint32_t i = 0; i < members.list.count;) {
         const struct member *first = &members.list.items[i];
         const struct kz_act *act = first->difference->acts.items[0];
-        struct kz_favour favour = {first->difference->queue.territory, act->author,
+        struct kz_favour favour = {first->difference->queue.territory, act->index, act->author,
                                    .role = act->role};
         for (; i < members.list.count && members.list.items[i].group == first->group; i++) {
             add_difference(&builder, &favour, members.list.items[i].difference);
-            kz_ranking_assess(ranking, members.list.items[i].difference, &favour);
+            kz_ranking_assess(ranking, members.list.items[i].difference, options->from, &favour);
         }
         merge_gains(&favour);
         KZ_ARRAY_SORT(favour.entries, by_index);

@@ -30,6 +30,13 @@ struct kz_effect {
     bool is_direct;    /* True if the author changed a passed child's own application. */
 };
 
+/* Returns true if EFFECT is a gain that stands, and was not given before the entry FROM. */
+static inline bool kz_effect_is_listed_gain(const struct kz_effect *effect, uint64_t from)
+{
+    return effect->stage >= KZ_GAIN_HELD && effect->stage <= KZ_GAIN_FINAL &&
+           effect->child.index >= from;
+}
+
 /* The result of one comparison that counts. */
 struct kz_difference {
     struct kz_queue_id queue;

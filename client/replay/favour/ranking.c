@@ -177,8 +177,27 @@ static bool has_sign(const struct kz_ranking *ranking, const struct impact *impa
     return false;
 }
 
+static void set_deciding(struct kz_favour *favour, const struct impact *impact,
+                         const struct kz_act *act, uint64_t from)
+{
+    const struct kz_effect *gain = effect_of(impact, act);
+    for (uint32_t i = 0; !kz_effect_is_listed_gain(gain, from); i++)
+        gain = impact->difference->effects.items[i];
+    bool has_moved = gain->child.application == act->application && act->position_before != 0 &&
+                     act->position_after != 0 && act->position_before != act->position_after;
+    bool is_undone = (favour->signs >> KZ_SIGN_UNDONE & 1) != 0;
+
+    favour->deciding.index = act->index;
+    favour->deciding.application = gain->child.application;
+    favour->deciding.position_before = has_moved ? act->position_before : 0;
+    favour->deciding.position_after = has_moved ? act->position_after : 0;
+    favour->leap = leap_of(impact, act);
+    favour->reversal_index = is_undone ? act->reversal_index : 0;
+    favour->reversal_time = is_undone ? act->reversed_at : 0;
+}
+
 void kz_ranking_assess(const struct kz_ranking *ranking, const struct kz_difference *difference,
-                       struct kz_favour *favour)
+                       uint64_t from, struct kz_favour *favour)
 {
     struct impact impact = {.difference = difference};
     for (uint32_t i = 0; i < difference->effects.count; i++) {
@@ -197,13 +216,10 @@ void kz_ranking_assess(const struct kz_ranking *ranking, const struct kz_differe
             signs |= 1U << sign;
             score += weights[sign];
         }
-        if (score <= favour->score) continue;
+        if (favour->deciding.index != 0 && score <= favour->score) continue;
         favour->signs = signs;
         favour->score = score;
-        favour->leap = leap_of(&impact, act);
-        bool is_undone = (signs >> KZ_SIGN_UNDONE & 1) != 0;
-        favour->reversal_index = is_undone ? act->reversal_index : 0;
-        favour->reversal_time = is_undone ? act->reversed_at : 0;
+        set_deciding(favour, &impact, act, from);
     }
     kz_application_map_finish(&impact.ordinals);
 }

@@ -206,6 +206,8 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
     actions->has_actors = kz_machine_has_actors(machine);
     read_fields(&action, entry);
     action.evidence = evidence_status(entry, action.new_category);
+    const uint8_t *evidence = kz_entry_evidence(entry);
+    if (evidence != NULL) memcpy(action.evidence_bytes, evidence, KZ_ID_SIZE);
     if (!add_application(actions, machine, &action)) return false;
     action.has_cancelled = kz_entry_cancels(entry) && action.states[0] != action.states[1];
     if (result == KZ_RESULT_OK &&

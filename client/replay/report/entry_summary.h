@@ -52,6 +52,7 @@ struct kz_action {
      * requested none. */
     uint8_t new_category;
     uint8_t evidence; /* Whether the clerk saw a supporting document (enum kz_evidence_status). */
+    uint8_t evidence_bytes[KZ_ID_SIZE]; /* All zeros if the entry has no evidence. */
     /* True if the entry records the fingerprint of the pseudonym keys. Its result is then `ok`,
      * because the entry takes effect although the rules refuse it. */
     bool is_fingerprint;

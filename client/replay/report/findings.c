@@ -7,6 +7,8 @@
 #include "client/replay/report/section_findings.h"
 #include "statemachine/record/date.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #define DAY_S 86400
@@ -23,40 +25,60 @@
  * birth year from 2000 to 2199. */
 #define QUEUES_PER_KINDERGARTEN 400
 
+/* The numbers are a part of permanent names, so a new kind takes the next unused one. */
+static const struct {
+    const char *name;
+    int number;
+} kinds[KZ_FINDING_END] = {
+    [KZ_FINDING_OLD_DATE] = {"old_date", 1},
+    [KZ_FINDING_NO_EVIDENCE] = {"no_paper", 2},
+    [KZ_FINDING_OFF_HOURS] = {"off_hours", 3},
+    [KZ_FINDING_REDATED] = {"redated", 4},
+    [KZ_FINDING_RESTORED] = {"restored", 5},
+    [KZ_FINDING_TWINS] = {"twins", 6},
+    [KZ_FINDING_REVOKED] = {"revoked", 7},
+    [KZ_FINDING_EXTENDED] = {"extended", 8},
+    [KZ_FINDING_RENEWED] = {"renewed", 9},
+    [KZ_FINDING_CANCELLED] = {"cancelled", 10},
+    [KZ_FINDING_PROTECTION_OFF] = {"protection_off", 11},
+    [KZ_FINDING_OUTAGE_DAY_OFF] = {"outage_day_off", 12},
+    [KZ_FINDING_TAKEN_BACK] = {"taken_back", 13},
+    [KZ_FINDING_DECLINED] = {"declined", 14},
+    [KZ_FINDING_ATTEND] = {"attend", 15},
+    [KZ_FINDING_REASSIGNED] = {"reassigned", 16},
+    [KZ_FINDING_SECTION_CHANGED] = {"section_changed", 17},
+    [KZ_FINDING_SECTION_CLAIMED] = {"section_claimed", 18},
+    [KZ_FINDING_IDENTIFY] = {"identify", 19},
+    [KZ_FINDING_LEFT_AFTER_EXCHANGE] = {"left_after_exchange", 20},
+    [KZ_FINDING_CANCELLED_TRANSFERS] = {"cancelled_transfers", 21},
+    [KZ_FINDING_ATTENDS_AND_WAITS] = {"attends_and_waits", 22},
+    [KZ_FINDING_WAITS_ELSEWHERE] = {"waits_elsewhere", 23},
+    [KZ_FINDING_ATTENDS_TWICE] = {"attends_twice", 24},
+    [KZ_FINDING_IDLE_KEY] = {"idle_key", 25},
+    [KZ_FINDING_NOT_ALLOWED] = {"not_allowed", 26},
+    [KZ_FINDING_REFUSED] = {"refused", 27},
+    [KZ_FINDING_CLOCK_REFUSED] = {"clock_refused", 28},
+    [KZ_FINDING_CLOCK_CHANGED] = {"clock_changed", 29},
+};
+
 const char *kz_finding_name(enum kz_finding_kind kind)
 {
-    static const char *const names[KZ_FINDING_END] = {
-        [KZ_FINDING_OLD_DATE] = "old_date",
-        [KZ_FINDING_NO_EVIDENCE] = "no_paper",
-        [KZ_FINDING_OFF_HOURS] = "off_hours",
-        [KZ_FINDING_REDATED] = "redated",
-        [KZ_FINDING_RESTORED] = "restored",
-        [KZ_FINDING_TWINS] = "twins",
-        [KZ_FINDING_REVOKED] = "revoked",
-        [KZ_FINDING_EXTENDED] = "extended",
-        [KZ_FINDING_RENEWED] = "renewed",
-        [KZ_FINDING_CANCELLED] = "cancelled",
-        [KZ_FINDING_PROTECTION_OFF] = "protection_off",
-        [KZ_FINDING_OUTAGE_DAY_OFF] = "outage_day_off",
-        [KZ_FINDING_TAKEN_BACK] = "taken_back",
-        [KZ_FINDING_DECLINED] = "declined",
-        [KZ_FINDING_ATTEND] = "attend",
-        [KZ_FINDING_REASSIGNED] = "reassigned",
-        [KZ_FINDING_SECTION_CHANGED] = "section_changed",
-        [KZ_FINDING_SECTION_CLAIMED] = "section_claimed",
-        [KZ_FINDING_IDENTIFY] = "identify",
-        [KZ_FINDING_LEFT_AFTER_EXCHANGE] = "left_after_exchange",
-        [KZ_FINDING_CANCELLED_TRANSFERS] = "cancelled_transfers",
-        [KZ_FINDING_ATTENDS_AND_WAITS] = "attends_and_waits",
-        [KZ_FINDING_WAITS_ELSEWHERE] = "waits_elsewhere",
-        [KZ_FINDING_ATTENDS_TWICE] = "attends_twice",
-        [KZ_FINDING_IDLE_KEY] = "idle_key",
-        [KZ_FINDING_NOT_ALLOWED] = "not_allowed",
-        [KZ_FINDING_REFUSED] = "refused",
-        [KZ_FINDING_CLOCK_REFUSED] = "clock_refused",
-        [KZ_FINDING_CLOCK_CHANGED] = "clock_changed",
-    };
-    return names[kind];
+    return kinds[kind].name;
+}
+
+void kz_finding_format_name(enum kz_finding_kind kind, const struct kz_action *action,
+                            char out[static KZ_FINDING_NAME_SIZE])
+{
+    /* One entry can cause several findings of a kind, which then differ in their subjects. */
+    uint64_t subject = action->same_child;
+    if (kind == KZ_FINDING_OUTAGE_DAY_OFF) subject = action->territory;
+    if (kind == KZ_FINDING_SECTION_CHANGED) subject = action->kindergarten;
+    if (kind == KZ_FINDING_CANCELLED_TRANSFERS) subject = action->application;
+
+    int size =
+        snprintf(out, KZ_FINDING_NAME_SIZE, "N%" PRIu64 "-%d", action->index, kinds[kind].number);
+    if (subject != 0)
+        (void)snprintf(out + size, KZ_FINDING_NAME_SIZE - (size_t)size, "-%" PRIu64, subject);
 }
 
 /* ---- Detecting findings ---- */

@@ -73,6 +73,12 @@ enum kz_finding_kind {
  * "notice". */
 const char *kz_finding_name(enum kz_finding_kind kind);
 
+#define KZ_FINDING_NAME_SIZE 64
+
+/* Formats the permanent name of the finding of KIND about ACTION, such as "N1234-2". */
+void kz_finding_format_name(enum kz_finding_kind kind, const struct kz_action *action,
+                            char out[static KZ_FINDING_NAME_SIZE]);
+
 /* The reassignments that make up one finding. Each came at most an hour after the one before. */
 struct kz_sitting {
     uint32_t actor;

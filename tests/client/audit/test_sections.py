@@ -95,7 +95,7 @@ class Sections(DeskTown):
         index, child = entries[1]
         text = self.output("findings", "--from", self.start)
         self.assertIn("Children reassigned between sections: 1\n", text)
-        self.assertIn(f"clerk {CLERK}: {summary}\n", text)
+        self.assertIn(f"clerk {CLERK}: {summary} [", text)
         self.assertIn(f"Entry {index}: Reassignment to another section, № {child}, Sun (kk), Russian → Kazakh, "
                       f"entry of leaving: {index - 1}, with a supporting document\n", text)
         _, *rows = csv.reader(self.output("findings", "--from", self.start, "-o", "csv").splitlines())

@@ -85,7 +85,7 @@ class Towns(audit.Case):
     def found(self, heading: str, *arguments: object) -> dict[int, str]:
         """Returns the lines under HEADING without their time and author, by the index of their entry."""
         block = re.search(rf"(?ms)^{re.escape(heading)}: \d+\n(.*?)^$", self.output("findings", *arguments))
-        lines = re.findall(r"(?m)^ +(\d+)  .{16}  [^:]+: (.*)$", block[1]) if block else []
+        lines = re.findall(r"(?m)^ +(\d+)  .{16}  [^:]+: (.*) \[N[\d-]+\]$", block[1]) if block else []
         return {int(index): text for index, text in lines}
 
     def test_an_import_s_places_are_findings_only_after_the_import_has_ended(self) -> None:

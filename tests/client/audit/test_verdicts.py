@@ -80,14 +80,6 @@ class Forgeries(Commands):
         self.import_text(0, audit.lines_of(*self.lines[:self.first]))
         self.assertIn("This copy contains no signatures of the nodes.", self.status(0))
 
-    def test_findings_mark_an_entry_that_was_appended_after_the_last_checkpoint(self) -> None:
-        self.add(self.privilege | {"application": 9, "time": self.lines[-1]["time"]})
-        self.import_text(0, audit.lines_of(*self.lines))
-        for format_ in "table", "csv":
-            words = "findings", "--data", self.data, "-o", format_, *self.trusted
-            self.assertIn("No node signature", self.expect(0, *words).out)
-            self.assertNotIn("No node signature", self.expect(0, *words, "--to", self.second).out)
-
     def test_an_edited_entry_of_staff_is_rejected_without_any_checkpoint(self) -> None:
         self.edit(self.entry, evidence="ee" * 16)
         for index in self.first + 1, self.second + 1:

@@ -57,14 +57,22 @@ static int by_index(const void *key, const void *action)
                           (int64_t)((const struct kz_action *)action)->index);
 }
 
-const struct kz_action *kz_listing_action(const struct kz_listing *listing,
-                                          const struct kz_favour *favour, uint32_t position)
+const struct kz_action *kz_listing_action(const struct kz_listing *listing, uint32_t index)
 {
     const struct kz_action *action =
-        bsearch(&favour->entries.items[position], listing->actions.items, listing->actions.count,
-                sizeof *action, by_index);
+        bsearch(&index, listing->actions.items, listing->actions.count, sizeof *action, by_index);
     KZ_ASSERT(action != NULL);
     return action;
+}
+
+void kz_listing_format_name(const struct kz_listing *listing, const struct kz_favour *favour,
+                            char out[static KZ_FINDING_NAME_SIZE])
+{
+    if (kz_listing_action(listing, favour->named_after)->territory == favour->territory)
+        (void)snprintf(out, KZ_FINDING_NAME_SIZE, "F%" PRIu32, favour->named_after);
+    else
+        (void)snprintf(out, KZ_FINDING_NAME_SIZE, "F%" PRIu32 "-%" PRIu32, favour->named_after,
+                       favour->territory);
 }
 
 const char *kz_listing_sign_name(enum kz_favour_sign sign)

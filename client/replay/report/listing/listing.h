@@ -18,7 +18,7 @@ struct kz_listing {
     struct kz_favours *favours; /* The caller passes it to kz_favours_prepare(). */
     struct kz_findings findings;
     KZ_ARRAY(struct kz_action) actions; /* The entries that a favour may name, by index. */
-    /* The last entry that the nodes of a cluster file signed, or 0. Later entries are marked. */
+    /* The last entry that the nodes of a cluster file signed, or 0. */
     uint64_t signed_up_to;
     /* True for an empty period or an unknown territory, where an empty list means nothing. */
     bool has_empty_scope;
@@ -53,14 +53,12 @@ void kz_listing_write_csv(const struct kz_listing *listing, FILE *out);
 void kz_listing_write_json(const struct kz_listing *listing, const char *level, const char *status,
                            FILE *out);
 
-/* Returns the summary of the entry that FAVOUR names at POSITION. The first is its author's own. */
-const struct kz_action *kz_listing_action(const struct kz_listing *listing,
-                                          const struct kz_favour *favour, uint32_t position);
+/* Returns the summary of the entry INDEX, which a favour names. */
+const struct kz_action *kz_listing_action(const struct kz_listing *listing, uint32_t index);
 
-static inline bool kz_listing_is_unsigned(const struct kz_listing *listing, uint64_t index)
-{
-    return listing->signed_up_to != 0 && index > listing->signed_up_to;
-}
+/* Formats the permanent name of FAVOUR, such as "F1234". */
+void kz_listing_format_name(const struct kz_listing *listing, const struct kz_favour *favour,
+                            char out[static KZ_FINDING_NAME_SIZE]);
 
 const char *kz_listing_sign_name(enum kz_favour_sign sign);
 const char *kz_listing_outcome_name(enum kz_favour_outcome outcome);

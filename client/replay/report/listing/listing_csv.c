@@ -9,6 +9,7 @@ struct finding_rows {
     const struct kz_listing *listing;
     struct kz_csv csv;
     uint32_t rank;
+    char name[KZ_FINDING_NAME_SIZE];
     const char *kind;
     const struct kz_favour *favour; /* NULL for an entry to review. */
     const struct kz_action *first;
@@ -46,12 +47,10 @@ static void begin_row(struct finding_rows *rows, const char *part)
     kz_csv_message(csv, "favour", part);
 }
 
-static void end_row(struct finding_rows *rows, uint64_t index)
+static void end_row(struct finding_rows *rows)
 {
-    if (kz_listing_is_unsigned(rows->listing, index))
-        kz_csv_message(&rows->csv, "favour", "unsigned");
-    else
-        kz_csv_empty_cell(&rows->csv);
+    kz_csv_empty_cell(&rows->csv); /* The column "warning" only keeps its position. */
+    kz_csv_text(&rows->csv, rows->name, strlen(rows->name));
     kz_csv_end_row(&rows->csv);
 }
 
@@ -73,7 +72,7 @@ static void write_action(struct finding_rows *rows, const char *part,
     write_kindergarten(rows, action->kindergarten);
     kz_csv_empty_cell(csv);
     kz_csv_text(csv, text, strlen(text));
-    end_row(rows, action->index);
+    end_row(rows);
 }
 
 static void write_entry(struct finding_rows *rows, const struct kz_action *action)
@@ -111,7 +110,7 @@ static void write_child(struct finding_rows *rows, const struct kz_favour_child 
         kz_csv_empty_cell(csv);
     }
     kz_csv_text(csv, text, strlen(text));
-    end_row(rows, child->index);
+    end_row(rows);
 }
 
 static void write_reversal(struct finding_rows *rows)
@@ -121,16 +120,17 @@ static void write_reversal(struct finding_rows *rows)
     kz_csv_time(&rows->csv, rows->favour->reversal_time, rows->first->utc_offset_minutes);
     for (int i = 0; i < 4; i++) /* From "application" to "description". */
         kz_csv_empty_cell(&rows->csv);
-    end_row(rows, rows->favour->reversal_index);
+    end_row(rows);
 }
 
 static void write_favour(struct finding_rows *rows, const struct kz_favour *favour)
 {
     rows->rank++;
     rows->favour = favour;
-    rows->first = kz_listing_action(rows->listing, favour, 0);
+    kz_listing_format_name(rows->listing, favour, rows->name);
+    rows->first = kz_listing_action(rows->listing, favour->entries.items[0]);
     for (uint32_t i = 0; i < favour->entries.count; i++)
-        write_entry(rows, kz_listing_action(rows->listing, favour, i));
+        write_entry(rows, kz_listing_action(rows->listing, favour->entries.items[i]));
     for (uint32_t i = 0; i < favour->gained.count; i++)
         write_child(rows, &favour->gained.items[i], false);
     for (uint32_t i = 0; i < favour->passed.count; i++)
@@ -141,9 +141,9 @@ static void write_favour(struct finding_rows *rows, const struct kz_favour *favo
 void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)
 {
     static const char *const columns[] = {
-        "rank",        "kind",         "score", "signs",       "territory_number",
-        "territory",   "author",       "part",  "index",       "time",
-        "application", "kindergarten", "days",  "description", "warning"};
+        "rank",   "kind",        "score",   "signs", "territory_number", "territory",
+        "author", "part",        "index",   "time",  "application",      "kindergarten",
+        "days",   "description", "warning", "name"};
     struct finding_rows rows = {.listing = listing, .kind = "favour"};
     kz_csv_begin(&rows.csv, out, listing->catalogue);
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
@@ -158,6 +158,7 @@ void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)
         for (uint32_t i = 0; i < listing->findings.found[kind].count; i++) {
             rows.rank++;
             rows.first = &listing->findings.found[kind].items[i];
+            kz_finding_format_name(kind, rows.first, rows.name);
             if (kind == KZ_FINDING_REASSIGNED)
                 write_sitting(&rows, &listing->findings.sittings.items[i]);
             else

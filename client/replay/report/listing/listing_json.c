@@ -21,11 +21,25 @@ static void write_last_text(const char *text, FILE *out)
     (void)fputc('}', out);
 }
 
-/* Writes all members of an entry but `text`. KIND is NULL for a part of another finding. */
-static void begin_entry(const char *kind, const struct kz_action *action, FILE *out)
+static void write_evidence(const uint8_t evidence[static KZ_ID_SIZE], FILE *out)
 {
+    static const uint8_t none[KZ_ID_SIZE];
+    if (memcmp(evidence, none, KZ_ID_SIZE) == 0) return;
+    (void)fputs(",\"evidence\":\"", out);
+    for (int i = 0; i < KZ_ID_SIZE; i++)
+        (void)fprintf(out, "%02x", evidence[i]);
+    (void)fputc('"', out);
+}
+
+/* Writes all members of an entry but `text`. KIND is KZ_FINDING_END for a part of a finding. */
+static void begin_entry(enum kz_finding_kind kind, const struct kz_action *action, FILE *out)
+{
+    char name[KZ_FINDING_NAME_SIZE];
     (void)fputc('{', out);
-    if (kind != NULL) (void)fprintf(out, "\"kind\":\"%s\",", kind);
+    if (kind != KZ_FINDING_END) {
+        kz_finding_format_name(kind, action, name);
+        (void)fprintf(out, "\"kind\":\"%s\",\"name\":\"%s\",", kz_finding_name(kind), name);
+    }
     (void)fprintf(out,
                   "\"index\":%" PRIu64 ",\"time\":%" PRId64 ",\"type\":\"%s\",\"result\":\"%s\"",
                   action->index, action->time, kz_enum_name(&kz_entry_type_names, action->type),
@@ -33,9 +47,10 @@ static void begin_entry(const char *kind, const struct kz_action *action, FILE *
     write_author(action->actor, action->author, out);
     (void)fprintf(out, ",\"territory\":%" PRIu32 ",\"application\":%" PRIu64, action->territory,
                   action->application);
+    write_evidence(action->evidence_bytes, out);
 }
 
-static void write_entry(const struct kz_listing *listing, const char *kind,
+static void write_entry(const struct kz_listing *listing, enum kz_finding_kind kind,
                         const struct kz_action *action, FILE *out)
 {
     char text[KZ_ACTION_EFFECT_SIZE];
@@ -49,12 +64,12 @@ static void write_sitting(const struct kz_listing *listing, uint32_t position, F
 {
     char text[KZ_ACTION_EFFECT_SIZE];
     const struct kz_sitting *sitting = &listing->findings.sittings.items[position];
-    begin_entry(kz_finding_name(KZ_FINDING_REASSIGNED),
+    begin_entry(KZ_FINDING_REASSIGNED,
                 &listing->findings.found[KZ_FINDING_REASSIGNED].items[position], out);
     (void)fprintf(out, ",\"kindergarten\":%" PRIu32 ",\"entries\":[", sitting->parent);
     for (uint32_t i = 0; i < sitting->moves.count; i++) {
         if (i > 0) (void)fputc(',', out);
-        write_entry(listing, NULL, &sitting->moves.items[i], out);
+        write_entry(listing, KZ_FINDING_END, &sitting->moves.items[i], out);
     }
     (void)fputc(']', out);
     kz_listing_format_sitting(listing, sitting, text);
@@ -82,6 +97,7 @@ static void write_children(const struct kz_favour_child *children, uint32_t coun
 static void write_favour(const struct kz_listing *listing, uint32_t rank,
                          const struct kz_favour *favour, FILE *out)
 {
+    char name[KZ_FINDING_NAME_SIZE];
     const char *separator = "";
     (void)fprintf(out, "{\"rank\":%" PRIu32 ",\"score\":%" PRIu32 ",\"signs\":[", rank,
                   favour->score);
@@ -93,7 +109,8 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
     (void)fprintf(out, "],\"territory\":%" PRIu32, favour->territory);
     /* Of a head's several actors, all formats name that of the first entry. */
     bool is_head = favour->role == KZ_ROLE_KINDERGARTEN;
-    write_author(is_head ? kz_listing_action(listing, favour, 0)->actor : favour->author,
+    write_author(is_head ? kz_listing_action(listing, favour->entries.items[0])->actor
+                         : favour->author,
                  favour->role, out);
     if (favour->reversal_index != 0)
         (void)fprintf(out, ",\"undone_by\":{\"index\":%" PRIu32 ",\"time\":%" PRId64 "}",
@@ -101,12 +118,20 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
     (void)fputs(",\"entries\":[", out);
     for (uint32_t i = 0; i < favour->entries.count; i++) {
         if (i > 0) (void)fputc(',', out);
-        write_entry(listing, NULL, kz_listing_action(listing, favour, i), out);
+        write_entry(listing, KZ_FINDING_END, kz_listing_action(listing, favour->entries.items[i]),
+                    out);
     }
     (void)fputs("],\"gained\":[", out);
     write_children(favour->gained.items, favour->gained.count, false, out);
     (void)fputs("],\"passed\":[", out);
     write_children(favour->passed.items, favour->passed.count, true, out);
+    kz_listing_format_name(listing, favour, name);
+    (void)fprintf(out,
+                  "],\"name\":\"%s\",\"deciding\":{\"index\":%" PRIu32 ",\"application\":%" PRIu32
+                  ",\"position_before\":%" PRIu32 ",\"position_after\":%" PRIu32
+                  "},\"admissions\":[",
+                  name, favour->deciding.index, favour->deciding.application,
+                  favour->deciding.position_before, favour->deciding.position_after);
     (void)fputs("]}", out);
 }
 
@@ -136,8 +161,7 @@ void kz_listing_write_json(const struct kz_listing *listing, const char *level, 
             if (kind == KZ_FINDING_REASSIGNED)
                 write_sitting(listing, i, out);
             else
-                write_entry(listing, kz_finding_name(kind), &listing->findings.found[kind].items[i],
-                            out);
+                write_entry(listing, kind, &listing->findings.found[kind].items[i], out);
             separator = ",\n";
         }
     }

@@ -39,24 +39,40 @@ static void write_note(const struct kz_listing *listing, const char *name, FILE 
 static void write_entry(const struct kz_listing *listing, const struct kz_action *action, FILE *out)
 {
     kz_action_text_line(listing->catalogue, listing->machine, action, out);
-    if (kz_listing_is_unsigned(listing, action->index)) write_note(listing, "unsigned", out);
 }
 
-/* Writes a line for all reassignments of the finding at POSITION, and then one for each. */
-static void write_sitting(const struct kz_listing *listing, uint32_t position, FILE *out)
+static void write_moves(const struct kz_listing *listing, const struct kz_sitting *sitting,
+                        FILE *out)
 {
     char text[KZ_ACTION_EFFECT_SIZE];
-    const struct kz_sitting *sitting = &listing->findings.sittings.items[position];
-    kz_listing_format_sitting(listing, sitting, text);
-    kz_action_text_line_with(listing->catalogue, &sitting->moves.items[0], text, out);
     for (uint32_t i = 0; i < sitting->moves.count; i++) {
         const struct kz_action *move = &sitting->moves.items[i];
         kz_action_text_effect(listing->catalogue, listing->machine, move, text, sizeof text);
         (void)fputs(INDENT, out);
         write_message(listing, "favour", "entry", 0, out);
         (void)fprintf(out, " %" PRIu64 ": %s\n", move->index, text);
-        if (kz_listing_is_unsigned(listing, move->index)) write_note(listing, "unsigned", out);
     }
+}
+
+/* Writes the finding of KIND at POSITION. A sitting has a further line for each reassignment. */
+static void write_finding(const struct kz_listing *listing, enum kz_finding_kind kind,
+                          uint32_t position, FILE *out)
+{
+    char text[KZ_ACTION_EFFECT_SIZE];
+    char name[KZ_FINDING_NAME_SIZE];
+    char line[sizeof text + sizeof name + sizeof " []"];
+    const struct kz_action *action = &listing->findings.found[kind].items[position];
+    const struct kz_sitting *sitting =
+        kind == KZ_FINDING_REASSIGNED ? &listing->findings.sittings.items[position] : NULL;
+
+    if (sitting != NULL)
+        kz_listing_format_sitting(listing, sitting, text);
+    else
+        kz_action_text_effect(listing->catalogue, listing->machine, action, text, sizeof text);
+    kz_finding_format_name(kind, action, name);
+    (void)snprintf(line, sizeof line, "%s [%s]", text, name);
+    kz_action_text_line_with(listing->catalogue, action, line, out);
+    if (sitting != NULL) write_moves(listing, sitting, out);
 }
 
 static void write_child(const struct kz_listing *listing, bool is_passed,
@@ -86,32 +102,33 @@ static void write_reversal(const struct kz_listing *listing, const struct kz_fav
     char date[KZ_DATE_TEXT_SIZE];
     char hour[KZ_HOUR_TEXT_SIZE];
     int32_t minutes = 0;
-    int32_t utc_offset_minutes = kz_listing_action(listing, favour, 0)->utc_offset_minutes;
+    int32_t utc_offset_minutes =
+        kz_listing_action(listing, favour->entries.items[0])->utc_offset_minutes;
     kz_date_format(kz_date_at(favour->reversal_time, utc_offset_minutes, &minutes), date);
     kz_hour_format(minutes, hour);
     (void)fprintf(out, "%10" PRIu32 "  %s %s  ", favour->reversal_index, date, hour);
     write_message(listing, "favour", "undone_by", 0, out);
     (void)fputc('\n', out);
-    if (kz_listing_is_unsigned(listing, favour->reversal_index))
-        write_note(listing, "unsigned", out);
 }
 
 static void write_favour(const struct kz_listing *listing, uint32_t rank,
                          const struct kz_favour *favour, FILE *out)
 {
     char text[KZ_LISTING_TEXT_SIZE];
+    char name[KZ_FINDING_NAME_SIZE];
     struct kz_territory_fields territory = {.name.bytes = ""};
     struct kz_policy_fields policy;
     (void)kz_machine_territory(listing->machine, favour->territory, &territory, &policy);
-    kz_listing_format_author(listing, kz_listing_action(listing, favour, 0), text);
-    (void)fprintf(out, "\n%" PRIu32 ". ", rank);
+    kz_listing_format_author(listing, kz_listing_action(listing, favour->entries.items[0]), text);
+    kz_listing_format_name(listing, favour, name);
+    (void)fprintf(out, "\n%" PRIu32 ". [%s] ", rank, name);
     write_name(territory.name, out);
     (void)fprintf(out, ", %s.", text);
     kz_listing_format_signs(listing, favour, text);
     (void)fprintf(out, "%s%s\n", favour->signs == 0 ? "" : " ", text);
 
     for (uint32_t i = 0; i < favour->entries.count; i++)
-        write_entry(listing, kz_listing_action(listing, favour, i), out);
+        write_entry(listing, kz_listing_action(listing, favour->entries.items[i]), out);
     for (uint32_t i = 0; i < favour->gained.count; i++) {
         write_child(listing, false, &favour->gained.items[i], territory.utc_offset_minutes, out);
         (void)fputc('\n', out);
@@ -149,12 +166,8 @@ void kz_listing_write_text(const struct kz_listing *listing, FILE *out)
         is_empty = false;
         write_message(listing, "notice", kz_finding_name(kind), 0, out);
         (void)fprintf(out, ": %" PRIu32 "\n", count);
-        for (uint32_t i = 0; i < count; i++) {
-            if (kind == KZ_FINDING_REASSIGNED)
-                write_sitting(listing, i, out);
-            else
-                write_entry(listing, &listing->findings.found[kind].items[i], out);
-        }
+        for (uint32_t i = 0; i < count; i++)
+            write_finding(listing, kind, i, out);
         (void)fputc('\n', out);
     }
     if (is_empty && listing->has_empty_scope) return;

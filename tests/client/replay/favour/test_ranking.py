@@ -11,7 +11,7 @@ import time
 import unittest
 
 import audit
-from ledger_builder import CHIEF, CLERK, OTHER_CLERK, PORTAL
+from ledger_builder import CHIEF, CLERK, DOCUMENT, OTHER_CLERK, PORTAL
 from scenario import Scenario
 
 
@@ -59,7 +59,7 @@ class Signs(Scenario):
         self.assertIn(f" {index}  {local}  The change was undone\n", self.expect(0, "findings", "--data", data).out)
         rows = csv.reader(io.StringIO(self.expect(0, "findings", "--data", data, "-o", "csv").out))
         self.assertIn([f"clerk (actor {OTHER_CLERK})", "The change was undone", str(index), local, *5 * [""]],
-                      [row[6:] for row in rows])
+                      [row[6:-1] for row in rows])
 
     def test_passed_child_is_not_described_as_called(self):
         self.town.wish(PORTAL, self.first)
@@ -144,6 +144,21 @@ class Formats(Scenario):
         found = self.findings(self.town.entries, "--from", self.entry)
         self.assertEqual([(entry["kind"], entry["index"]) for entry in found["entries"]], [("no_paper", self.entry)])
         self.assertEqual(found["verification"]["level"], "consistent")
+
+    def test_each_format_has_the_permanent_names(self):
+        names = [f"F{self.entry}", f"N{self.entry}-2"]
+        found = self.findings(self.town.entries)
+        self.assertEqual([one["name"] for one in (*found["favours"], found["entries"][0])], names)
+        self.assertEqual([row[-1] for row in csv.reader(io.StringIO(self.output("-o", "csv")))][-2:], names)
+        self.assertRegex(self.output("--lang", "kk"), rf"(?s)\n1\. \[{names[0]}\] .* \[{names[1]}\]\n")
+
+    def test_json_has_the_deciding_entry_and_the_evidence(self):
+        found = self.findings(self.town.entries)
+        [favour] = found["favours"]
+        self.assertEqual(favour["deciding"], {"index": self.entry, "application": self.favourite,
+                                              "position_before": 4, "position_after": 1})
+        self.assertNotIn("evidence", favour["entries"][0])
+        self.assertEqual(found["entries"][-1]["evidence"], DOCUMENT)
 
     def test_unknown_format_is_refused(self):
         self.assertIn("table, csv or json", self.expect(2, "findings", "--data", self.data, "-o", "xml").error)
