@@ -5,7 +5,8 @@ kz_program(kezek-audit
     verification/author_counts.c verification/checkpoint_checks.c verification/saved_proof_comparison.c
     verification/saved_text.c verification/signature_verification.c verification/statement_lines.c
     verification/verdict.c verification/verification.c verification/verification_statement.c
-    verification/witness_statement.c verification/witnessed_note.c
+    verification/witness_statement.c verification/witnessed_note.c verification/earlier_copy.c
+    verification/inputs.c verification/signed_part.c
     commands/application_table.c commands/attendance.c commands/bootstrap_cluster.c commands/check_proof.c
     commands/compare.c commands/digest.c commands/entry_listing.c commands/explain.c commands/export.c
     commands/findings.c commands/follow.c commands/import.c commands/merkle_root.c commands/positions.c commands/proof.c

@@ -78,7 +78,8 @@ static void print_restore(const struct side *side, const struct side *other, uin
 {
     struct kz_voter_history history;
     struct kz_error error = {.text = ""};
-    if (kz_ledger_voters_read(side->source.log, &history, &error) != KZ_OK) {
+    struct kz_log *log = side->source.log;
+    if (kz_ledger_voters_read(log, kz_log_last_index(log), &history, &error) != KZ_OK) {
         kz_report("%s: %s", side->path, error.text);
         return;
     }

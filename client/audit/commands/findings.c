@@ -34,6 +34,16 @@ static enum kz_status take_step(void *context, const struct kz_replay_step *step
     return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the findings");
 }
 
+/* Returns true if the period has an entry. Otherwise prints a warning. */
+static bool check_period(uint64_t from, uint64_t to)
+{
+    if (from <= to) return true;
+    kz_report("the period is empty: it would begin at entry %" PRIu64 " and end at %" PRIu64
+              "; check --from and --to",
+              from, to);
+    return false;
+}
+
 static int verify_and_print(const struct kz_verification *verification, const char *format,
                             const struct kz_catalogue *catalogue)
 {
@@ -51,7 +61,7 @@ static int verify_and_print(const struct kz_verification *verification, const ch
     if (machine != NULL) {
         listing->has_empty_scope =
             !kz_replay_check_territory(machine, listing->options.territory) ||
-            listing->options.from > verification->to;
+            !check_period(listing->options.from, kz_machine_applied(machine));
         kz_listing_conclude(listing, machine, catalogue);
     } else if (verdict.intact_up_to > 0) {
         kz_report("to list the findings of the intact entries, add --to %" PRIu64,
@@ -79,11 +89,6 @@ static int find(const struct kz_ledger_access *source, const struct kz_catalogue
     if (exit_code == KZ_EXIT_OK)
         exit_code = kz_when_find_last(source, &request->to, options.territory, &verification.to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
-    if (options.from > verification.to) {
-        kz_report("the period is empty: it would begin at entry %" PRIu64 " and end at %" PRIu64
-                  "; check --from and --to",
-                  options.from, verification.to);
-    }
 
     kz_listing_init(&listing, &options);
     exit_code = verify_and_print(&verification, request->format, catalogue);

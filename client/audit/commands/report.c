@@ -3,7 +3,7 @@
  * the public.
  *
  * The first replay verifies the whole ledger, as `verify` does. The second collects the figures.
- * With a cluster file, it ends by default at the last entry that the nodes signed.
+ * With a cluster file, it ends no later than the last entry that the nodes signed.
  *
  * The page must not depend on the clock, so it shows witnesses without the limit on their age. If
  * only that limit fails them, no page is written.
@@ -247,8 +247,7 @@ static int verify_and_report(const struct kz_ledger_access *source,
         return kz_report_error(&error);
 
     if (check_permitted(&request->inputs, &verdict, to)) {
-        if (!is_given(&request->to) && request->inputs.cluster_file != NULL)
-            to = verdict.signed_up_to;
+        if (to > verdict.end) to = verdict.end;
         exit_code = write_report(source->log, request, catalogue, &verdict, from, to);
     }
     if (verdict.witness_error.status != KZ_OK)

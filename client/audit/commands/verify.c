@@ -5,8 +5,11 @@
 #include "client/audit/verification/author_counts.h"
 #include "client/audit/verification/verification.h"
 #include "client/audit/verification/verification_statement.h"
+#include "log/ledger_file/format.h"
 
+#include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 struct verify_request {
     const char *data;
@@ -16,15 +19,12 @@ struct verify_request {
 };
 
 static int verify(struct kz_log *log, const struct verify_request *request,
-                  struct kz_statement_facts *facts)
+                  struct kz_authors *authors)
 {
     struct kz_error error = {.text = ""};
     struct kz_verdict verdict;
-    const struct kz_verification verification = {.data = request->data,
-                                                 .log = log,
-                                                 .inputs = &request->inputs,
-                                                 .on_step = kz_statement_collect,
-                                                 .context = facts};
+    const struct kz_verification verification = {
+        .data = request->data, .log = log, .inputs = &request->inputs, .authors = authors};
     if (kz_verification_run(&verification, &verdict, NULL, &error) != KZ_OK) {
         kz_statement_print_failure(&request->style, "unreadable_copy", &error);
         return kz_report_error(&error);
@@ -33,7 +33,7 @@ static int verify(struct kz_log *log, const struct verify_request *request,
                                            .log = log,
                                            .verdict = &verdict,
                                            .cluster_file = request->inputs.cluster_file,
-                                           .facts = facts,
+                                           .authors = authors,
                                            .by_actor = request->by_actor};
     return kz_statement_print(&statement);
 }
@@ -41,7 +41,7 @@ static int verify(struct kz_log *log, const struct verify_request *request,
 static int open_and_verify(struct verify_request *request)
 {
     struct kz_ledger_access source;
-    struct kz_statement_facts facts = {.utc_offset_minutes = 0};
+    struct kz_authors authors = {.has_actors = false};
     struct kz_error error = {.text = ""};
     if (kz_verification_read_inputs(&request->inputs, &error) != KZ_OK) {
         kz_statement_print_failure(&request->style, "bad_input", &error);
@@ -53,24 +53,39 @@ static int open_and_verify(struct verify_request *request)
             kz_statement_print_line(&request->style, NULL, "unreadable_copy", NULL);
         return exit_code;
     }
-    exit_code = verify(source.log, request, &facts);
-    kz_authors_finish(&facts.authors);
+    exit_code = verify(source.log, request, &authors);
+    kz_authors_finish(&authors);
     kz_ledger_access_close(&source);
     return exit_code;
+}
+
+/* Returns true if PATH is a directory or a ledger file. A pipe is not read, and can hold a proof.
+ */
+static bool is_copy(const char *path)
+{
+    char magic[KZ_LEDGER_FILE_MAGIC_SIZE];
+    struct stat status;
+    if (stat(path, &status) != 0) return false;
+    FILE *file = S_ISREG(status.st_mode) ? fopen(path, "re") : NULL;
+    if (file == NULL) return S_ISDIR(status.st_mode);
+    size_t count = fread(magic, sizeof magic, 1, file);
+    (void)fclose(file);
+    return count == 1 && memcmp(magic, KZ_LEDGER_FILE_MAGIC, sizeof magic) == 0;
 }
 
 int kz_audit_verify(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
+    const char *saved = NULL;
     const char *by = "role";
     struct verify_request request = {.data = NULL};
     const char *language = NULL;
     const struct kz_option options[] = {
         kz_audit_option_data(&request.data),
         kz_audit_option_cluster_file(&request.inputs.cluster_file),
-        {"--checkpoint", kz_option_text, .out = &request.inputs.proof_file, .value_name = "FILE",
-         .help = "Proof or checkpoint that somebody saved earlier. Verification fails if the "
-                 "ledger contradicts it"},
+        {"--checkpoint", kz_option_text, .out = &saved, .value_name = "FILE",
+         .help = "Proof, checkpoint or copy of the ledger that somebody saved earlier. "
+                 "Verification fails unless the ledger continues it"},
         kz_audit_option_witnessed(&request.inputs.note.path),
         {"--by", kz_option_text, .out = &by, .value_name = "role|actor",
          .help = "Count the entries for each role, or for each actor (default: role)"},
@@ -79,6 +94,10 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
 
+    if (saved != NULL && is_copy(saved))
+        request.inputs.earlier.path = saved;
+    else
+        request.inputs.proof_file = saved;
     request.by_actor = strcmp(by, "actor") == 0;
     if (!request.by_actor && strcmp(by, "role") != 0) {
         kz_report("--by must be role or actor, not \"%s\"", by);

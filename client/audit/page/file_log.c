@@ -1,12 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The page's implementation of the reading functions of log/log.h. A browser has no LMDB, so its
  * log is always a ledger file, which has no state images. */
+#include "client/audit/page/file_log.h"
+
 #include "client/audit/audit.h"
+#include "client/audit/verification/signed_part.h"
 #include "client/replay/history/ledger_binding.h"
 #include "client/replay/history/state_images.h"
 #include "log/files/identity_and_vote_file.h"
 #include "log/ledger_file/reader.h"
 #include "statemachine/base/assert.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#define CLUSTER_FILE "cluster" /* The name that the page gives to the user's cluster file. */
+
+static bool includes_tail;
+/* The last entry that can be read. An instance that hides the tail opens only one ledger. */
+static uint64_t limit = UINT32_MAX;
+
+void kz_file_log_include_tail(void)
+{
+    includes_tail = true;
+}
+
+static enum kz_status hide_tail(struct kz_log *log, struct kz_error *error)
+{
+    struct kz_signed_part part;
+    int cluster_file = open(CLUSTER_FILE, O_RDONLY | O_CLOEXEC);
+    if (cluster_file < 0) return KZ_OK;
+    (void)close(cluster_file);
+    limit = UINT32_MAX;
+    enum kz_status status = kz_signed_part_find(log, &part, error);
+    limit = part.last;
+    return status;
+}
 
 const struct kz_ledger_file *kz_log_file(const struct kz_log *log)
 {
@@ -19,8 +48,11 @@ enum kz_status kz_audit_access(const char *path, enum kz_log_mode mode,
     struct kz_ledger_file *file = NULL;
     (void)mode;
     enum kz_status status = kz_ledger_file_open(path, &file, error);
-    if (status == KZ_OK)
-        *out_source = (struct kz_ledger_access){.path = path, .log = (struct kz_log *)file};
+    if (status != KZ_OK) return status;
+
+    *out_source = (struct kz_ledger_access){.path = path, .log = (struct kz_log *)file};
+    if (!includes_tail) status = hide_tail(out_source->log, error);
+    if (status != KZ_OK) kz_ledger_access_close(out_source);
     return status;
 }
 
@@ -31,12 +63,14 @@ void kz_ledger_access_close(struct kz_ledger_access *source)
 
 uint64_t kz_log_last_index(const struct kz_log *log)
 {
-    return kz_ledger_file_describe(kz_log_file(log))->entry_count;
+    uint64_t count = kz_ledger_file_describe(kz_log_file(log))->entry_count;
+    return count < limit ? count : limit;
 }
 
 uint64_t kz_log_applied_index(const struct kz_log *log)
 {
-    return kz_ledger_file_describe(kz_log_file(log))->result_count;
+    uint64_t count = kz_ledger_file_describe(kz_log_file(log))->result_count;
+    return count < limit ? count : limit;
 }
 
 const uint64_t *kz_log_memberships(const struct kz_log *log, uint32_t *out_count)
@@ -47,6 +81,8 @@ const uint64_t *kz_log_memberships(const struct kz_log *log, uint32_t *out_count
 enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_max, size_t size_max,
                            struct kz_batch **out_batch, struct kz_error *error)
 {
+    if (first > limit) return kz_error_set(error, KZ_NOT_FOUND, "the ledger has no such entry");
+    if (count_max > limit - first) count_max = (uint32_t)(limit - first + 1);
     return kz_ledger_file_read(kz_log_file(log), first, count_max, size_max, out_batch, error);
 }
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The page's verification of a ledger, whose outcome is kept for the life of the instance. */
+#include "client/audit/page/file_log.h"
 #include "client/audit/page/page.h"
 #include "client/audit/verification/verification.h"
 #include "client/audit/verification/verification_statement.h"
@@ -19,7 +20,7 @@ struct earlier_offset {
 static struct {
     struct kz_verification_inputs inputs;
     struct kz_ledger_access source;
-    struct kz_statement_facts facts;
+    struct kz_authors authors;
     struct kz_listing listing;
     KZ_ARRAY(struct earlier_offset) offsets;
     struct earlier_offset replaced; /* What the current entry would change, or all zeros. */
@@ -86,18 +87,6 @@ static void print_list(const char *name, void (*print_items)(const struct kz_mac
     (void)putchar(']');
 }
 
-/* Returns the time of the last signed entry, or 0 if there is none or it cannot be read. */
-static int64_t signed_time(void)
-{
-    struct kz_batch *batch = NULL;
-    uint32_t size = 0;
-    uint64_t index = review.verdict.signed_up_to;
-    if (index == 0 || kz_log_read(review.source.log, index, 1, 0, &batch, NULL) != KZ_OK) return 0;
-    int64_t time = kz_record_time(kz_batch_record(batch, 0, &size));
-    kz_batch_release(batch);
-    return time;
-}
-
 static void print_summary(void)
 {
     const struct kz_verdict *verdict = &review.verdict;
@@ -106,9 +95,11 @@ static void print_summary(void)
     (void)printf("{\"level\":\"%s\",\"last\":%" PRIu64 ",\"signed_up_to\":%" PRIu64
                  ",\"intact_up_to\":%" PRIu64 ",\"root\":\"%s\",\"first_time\":%" PRId64
                  ",\"last_time\":%" PRId64 ",\"signed_time\":%" PRId64 ",\"has_witnesses\":%s",
-                 kz_verdict_level_name(verdict->level), verdict->last, verdict->signed_up_to,
-                 verdict->intact_up_to, root, review.first_time, review.last_time, signed_time(),
-                 verdict->has_witnesses ? "true" : "false");
+                 kz_verdict_level_name(verdict->level), verdict->end, verdict->signed_up_to,
+                 verdict->intact_up_to, root, review.first_time, review.last_time,
+                 verdict->signed_time, verdict->has_witnesses ? "true" : "false");
+    (void)printf(",\"earlier_up_to\":%" PRIu64 ",\"earlier_time\":%" PRId64,
+                 verdict->continued.last, verdict->continued.time);
     print_list("territories", print_territories);
     print_list("queues", print_queues);
     print_list("kindergartens", print_kindergartens);
@@ -160,15 +151,17 @@ static enum kz_status take_step(void *context, const struct kz_replay_step *step
     review.last_time = step->entry->time;
     if (!kz_listing_take(&review.listing, step->machine, step->entry, step->result, step->writer))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the findings");
-    return kz_statement_collect(&review.facts, step, error);
+    return KZ_OK;
 }
 
 static int verify(const char *data, uint32_t days)
 {
     static const char *const input_problems[] = {[KZ_INPUT_CLUSTER_FILE] = "bad_cluster_file",
                                                  [KZ_INPUT_NOTE] = "bad_note",
+                                                 [KZ_INPUT_EARLIER] = "bad_earlier",
                                                  [KZ_INPUT_PROOF] = "bad_proof"};
     struct kz_error error = {.text = ""};
+    kz_file_log_include_tail();
     if (kz_verification_read_inputs(&review.inputs, &error) != KZ_OK)
         return print_problem(input_problems[review.inputs.last_read], &error);
     if (kz_audit_access(data, KZ_LOG_READ_ONLY, &review.source, &error) != KZ_OK)
@@ -177,6 +170,7 @@ static int verify(const char *data, uint32_t days)
     const struct kz_verification verification = {.data = data,
                                                  .log = review.source.log,
                                                  .inputs = &review.inputs,
+                                                 .authors = &review.authors,
                                                  .before_step = prepare_step,
                                                  .on_step = take_step};
     kz_listing_init(&review.listing, &(struct kz_favour_options){.days = days, .from = 1});
@@ -202,6 +196,8 @@ int kz_page_review(const struct kz_audit_command *self, int count, char **argume
         kz_audit_option_witnessed(&review.inputs.note.path),
         {"--checkpoint", kz_option_text, .out = &review.inputs.proof_file, .value_name = "FILE",
          .help = "Proof or checkpoint that somebody saved earlier"},
+        {"--earlier", kz_option_text, .out = &review.inputs.earlier.path, .value_name = "FILE",
+         .help = "Earlier copy, which the ledger must continue"},
         kz_audit_option_days(&days),
     };
     size_t option_count = sizeof options / sizeof options[0];
@@ -227,7 +223,7 @@ int kz_page_statement(const struct kz_audit_command *self, int count, char **arg
                                      .verdict = &review.verdict,
                                      .cluster_file =
                                          review.inputs.cluster_file == NULL ? NULL : name,
-                                     .facts = &review.facts};
+                                     .authors = &review.authors};
     struct kz_catalogue *catalogue = kz_audit_open_statement(language, &statement.style);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     exit_code = kz_statement_print(&statement);

@@ -224,7 +224,7 @@ static enum kz_status explain_by_restore(const struct kz_checkpoint_checks *chec
                                          struct kz_error *error)
 {
     struct kz_voter_history ledger;
-    enum kz_status status = kz_ledger_voters_read(log, &ledger, error);
+    enum kz_status status = kz_ledger_voters_read(log, kz_log_last_index(log), &ledger, error);
     if (status != KZ_OK) return status;
 
     uint64_t kept = kz_voter_history_kept(&ledger, checks->trusted->id, ledger.cluster);
@@ -249,7 +249,6 @@ enum kz_status kz_checkpoint_checks_evaluate(const struct kz_checkpoint_checks *
 {
     const struct kz_checkpoint_verifier *verifier = kz_checkpoint_checks_verifier(checks);
     uint64_t untrusted_index = kz_checkpoint_verifier_untrusted_index(verifier);
-    if (cluster_file == NULL) return KZ_OK;
     enum kz_status status =
         untrusted_index == 0 ? KZ_OK : explain_by_restore(checks, log, cluster_file, error);
     if (status != KZ_OK) return status;

@@ -38,8 +38,7 @@ enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
 uint64_t kz_checkpoint_checks_find_bad(struct kz_checkpoint_checks *checks, struct kz_error *error);
 
 /* Checks, after a replay of the whole ledger, that the nodes in CLUSTER_FILE signed the ledger.
- * Does nothing if CLUSTER_FILE is NULL. Errors: KZ_CORRUPT if they did not; the message says what
- * to do. */
+ * Errors: KZ_CORRUPT if they did not; the message says what to do. */
 enum kz_status kz_checkpoint_checks_evaluate(const struct kz_checkpoint_checks *checks,
                                              struct kz_log *log, const char *cluster_file,
                                              struct kz_error *error);

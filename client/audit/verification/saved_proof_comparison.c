@@ -103,7 +103,7 @@ enum kz_status kz_saved_proof_check_kept(const struct kz_saved_proof *saved, str
 {
     struct kz_voter_history ledger;
     if (saved->path == NULL) return KZ_OK;
-    enum kz_status status = kz_ledger_voters_read(log, &ledger, error);
+    enum kz_status status = kz_ledger_voters_read(log, kz_log_last_index(log), &ledger, error);
     if (status != KZ_OK) return status;
 
     const struct kz_signed_checkpoint *checkpoint = &saved->proof->checkpoint;

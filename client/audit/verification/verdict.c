@@ -2,6 +2,8 @@
 /* The sentences that summarize the verification of a ledger. */
 #include "client/audit/verification/verdict.h"
 
+#include "client/audit/verification/statement_lines.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -21,6 +23,11 @@ bool kz_verdict_allows(const struct kz_verdict *verdict, uint64_t to)
     return verdict->level != KZ_VERDICT_FAILED || (to > 0 && to <= verdict->intact_up_to);
 }
 
+bool kz_verdict_has_tail(const struct kz_verdict *verdict)
+{
+    return verdict->last > verdict->signed_up_to + 1;
+}
+
 static const char *flaw_name(enum kz_flaw flaw)
 {
     switch (flaw) {
@@ -30,24 +37,38 @@ static const char *flaw_name(enum kz_flaw flaw)
     case KZ_FLAW_CHECKPOINT: return "bad_checkpoint";
     case KZ_FLAW_SAVED_PROOF: return "bad_saved_proof";
     case KZ_FLAW_NODE_KEYS: return "bad_node_keys";
+    case KZ_FLAW_EARLIER_COPY: return "bad_earlier_copy";
+    case KZ_FLAW_LONG_TAIL: return "long_tail";
     case KZ_FLAW_IDENTITY: return "bad_identity";
     case KZ_FLAW_WITNESSES: return "bad_witnesses";
     }
     return NULL;
 }
 
-/* Appends the sentence NAME, which may mention VALUE, to TEXT. */
-static void append(const struct kz_catalogue *catalogue, const char *name, uint64_t value,
-                   char text[static KZ_VERDICT_TEXT_SIZE])
+struct status_line {
+    struct kz_statement_style style;
+    char *text; /* It has room for KZ_VERDICT_TEXT_SIZE bytes. */
+};
+
+/* Appends the sentence NAME, which may mention VALUE and TIME_MS. */
+static void append_dated(const struct status_line *line, const char *name, uint64_t value,
+                         int64_t time_ms)
 {
     char number[NUMBER_SIZE];
-    const struct kz_placeholder placeholder = {"n", number};
-    size_t size = strlen(text);
+    char time[KZ_STATEMENT_TIME_SIZE];
+    const struct kz_placeholder placeholders[] = {{"n", number}, {"time", time}};
+    size_t size = strlen(line->text);
 
     (void)snprintf(number, sizeof number, "%" PRIu64, value);
-    if (size > 0 && size + 1 < KZ_VERDICT_TEXT_SIZE) text[size++] = ' ';
-    kz_catalogue_format(catalogue, "copy_status", name, &placeholder, 1, text + size,
-                        KZ_VERDICT_TEXT_SIZE - size);
+    kz_statement_format_time(&line->style, time_ms, time);
+    if (size > 0 && size + 1 < KZ_VERDICT_TEXT_SIZE) line->text[size++] = ' ';
+    kz_catalogue_format(line->style.catalogue, "copy_status", name, placeholders, 2,
+                        line->text + size, KZ_VERDICT_TEXT_SIZE - size);
+}
+
+static void append(const struct status_line *line, const char *name, uint64_t value)
+{
+    append_dated(line, name, value, 0);
 }
 
 /* Returns true if CHECKPOINT has a signature that the cluster file does not confirm. */
@@ -60,24 +81,26 @@ void kz_verdict_format_status(const struct kz_verdict *verdict,
                               const struct kz_catalogue *catalogue,
                               char out_text[static KZ_VERDICT_TEXT_SIZE])
 {
+    const struct status_line line = {
+        {.catalogue = catalogue, .utc_offset_minutes = verdict->utc_offset_minutes}, out_text};
+    bool is_verified = verdict->level == KZ_VERDICT_VERIFIED;
     out_text[0] = '\0';
+    append_dated(&line, kz_verdict_level_name(verdict->level), verdict->end, verdict->signed_time);
     if (verdict->level == KZ_VERDICT_FAILED) {
-        append(catalogue, "failed", 0, out_text);
-        append(catalogue, flaw_name(verdict->flaw), verdict->flaw_index, out_text);
-        if (verdict->intact_up_to > 0) append(catalogue, "intact", verdict->intact_up_to, out_text);
+        append(&line, flaw_name(verdict->flaw), verdict->flaw_index);
+        if (verdict->intact_up_to > 0) append(&line, "intact", verdict->intact_up_to);
     } else {
-        append(catalogue, verdict->level == KZ_VERDICT_VERIFIED ? "verified" : "consistent",
-               verdict->signed_up_to, out_text);
-        if (has_other_keys(&verdict->last_trusted)) append(catalogue, "other_keys", 0, out_text);
+        if (has_other_keys(&verdict->last_trusted)) append(&line, "other_keys", 0);
         if (verdict->signed_up_to == 0)
-            append(catalogue, "no_checkpoint", 0, out_text);
-        else if (verdict->signed_up_to < verdict->last)
-            append(catalogue, "unsigned_end", verdict->signed_up_to, out_text);
-        if (verdict->level == KZ_VERDICT_VERIFIED && !verdict->has_witnesses)
-            append(catalogue, "no_witnesses", 0, out_text);
+            append(&line, "no_checkpoint", 0);
+        else if (kz_verdict_has_tail(verdict))
+            append(&line, is_verified ? "tail_left_out" : "unsigned_end", verdict->signed_up_to);
+        if (verdict->continued.last > 0)
+            append_dated(&line, "continues", verdict->continued.last, verdict->continued.time);
+        if (is_verified && !verdict->has_witnesses) append(&line, "no_witnesses", 0);
         if (verdict->staff_unsigned_count > 0)
-            append(catalogue, "staff_unsigned", verdict->staff_unsigned_count, out_text);
+            append(&line, "staff_unsigned", verdict->staff_unsigned_count);
     }
     if (verdict->restore_count > 0)
-        append(catalogue, "restored", verdict->restores[verdict->restore_count - 1].kept, out_text);
+        append(&line, "restored", verdict->restores[verdict->restore_count - 1].kept);
 }

@@ -3,6 +3,7 @@
 #ifndef KZ_AUDIT_VERIFICATION_VERDICT_H
 #define KZ_AUDIT_VERIFICATION_VERDICT_H
 
+#include "client/audit/verification/signed_part.h"
 #include "client/audit/verification/witnessed_note.h"
 #include "client/common/i18n/catalogue.h"
 #include "client/replay/proof/checkpoint_verifier.h"
@@ -21,13 +22,15 @@ enum kz_verdict_level {
 /* The first check that a ledger failed. */
 enum kz_flaw {
     KZ_FLAW_NONE,
-    KZ_FLAW_ENTRY,       /* An entry is damaged, or contradicts the rules. */
-    KZ_FLAW_SIGNATURE,   /* An entry's signature is not its author's. */
-    KZ_FLAW_CHECKPOINT,  /* A checkpoint is wrongly signed, or contradicts the entries. */
-    KZ_FLAW_SAVED_PROOF, /* The ledger contradicts a saved proof. */
-    KZ_FLAW_NODE_KEYS,   /* The nodes of the cluster file did not sign the ledger. */
-    KZ_FLAW_IDENTITY,    /* The node's identity file is damaged. */
-    KZ_FLAW_WITNESSES,   /* Only the witnesses fail. */
+    KZ_FLAW_ENTRY,        /* An entry is damaged, or contradicts the rules. */
+    KZ_FLAW_SIGNATURE,    /* An entry's signature is not its author's. */
+    KZ_FLAW_CHECKPOINT,   /* A checkpoint is wrongly signed, or contradicts the entries. */
+    KZ_FLAW_SAVED_PROOF,  /* The ledger contradicts a saved proof. */
+    KZ_FLAW_NODE_KEYS,    /* The nodes of the cluster file did not sign the ledger. */
+    KZ_FLAW_EARLIER_COPY, /* The ledger does not continue an earlier copy. */
+    KZ_FLAW_LONG_TAIL,    /* The unsigned entries at its end span more than a day. */
+    KZ_FLAW_IDENTITY,     /* The node's identity file is damaged. */
+    KZ_FLAW_WITNESSES,    /* Only the witnesses fail. */
 };
 
 /* A restore from a backup, which kept the entries 1 to `kept` of an earlier cluster. */
@@ -39,20 +42,26 @@ struct kz_verdict_restore {
 struct kz_verdict {
     enum kz_verdict_level level;
     enum kz_flaw flaw;
-    /* The entry with the bad signature or checkpoint, or the first one that could not be replayed.
-     * It is 0 for the other flaws. */
+    /* The entry with the bad signature or checkpoint, or the first one that could not be replayed
+     * or belongs to a long tail. It is 0 for the other flaws. */
     uint64_t flaw_index;
     struct kz_error error;         /* Why the ledger itself fails, or the status KZ_OK. */
     struct kz_error witness_error; /* Why the witnesses fail, or the status KZ_OK. */
 
     uint64_t last;         /* The ledger's last entry. */
     uint64_t signed_up_to; /* The last entry that `last_trusted` covers, or 0. */
+    /* The last entry on which counts and conclusions may rest. With a cluster file, it is
+     * `signed_up_to`. Without one, or if `error` is set, it is `last`. */
+    uint64_t end;
+    int64_t signed_time;             /* The time of `end` in a verified ledger. */
+    int32_t utc_offset_minutes;      /* The offset of the ledger's first territory at `end`. */
+    struct kz_signed_part continued; /* The part of an earlier copy that it continues, or zeros. */
     /* The last entry that is signed and is not put in doubt by the flaw, or 0. It is not enough
      * that an entry precedes the flaw, because only the next checkpoint exposes an edit. */
     uint64_t intact_up_to;
     struct kz_verified_checkpoint last_trusted;
     uint8_t cluster[KZ_ID_SIZE]; /* The last cluster id, or all zeros if the ledger has none. */
-    uint8_t root[KZ_HASH_SIZE];  /* The Merkle root of all entries, unless `error` is set. */
+    uint8_t root[KZ_HASH_SIZE];  /* The Merkle root up to `end`, unless `error` is set. */
 
     /* The entries of staff that have no signature. They were imported, or their signatures were
      * removed. */
@@ -74,6 +83,9 @@ const char *kz_verdict_level_name(enum kz_verdict_level level);
 /* Returns true if a command may draw conclusions from the entries 1 to TO: either the ledger did
  * not fail, or those entries are intact. */
 bool kz_verdict_allows(const struct kz_verdict *verdict, uint64_t to);
+
+/* Returns true if more than the last checkpoint itself follows the signed entries. */
+bool kz_verdict_has_tail(const struct kz_verdict *verdict);
 
 /* Formats the status that a command prints before its conclusions, as one line without a newline.
  * It gives the level or the flaw, the unsigned entries, and the last restore. */

@@ -22,6 +22,8 @@ struct verification_run {
     const struct kz_checkpoint_verifier *verifier; /* It is owned by `checks`. */
     struct kz_signatures *signatures;
     struct kz_saved_proof saved;
+    struct kz_signed_part signed_part;
+    bool has_earlier_root;
     const uint64_t *memberships;
     uint32_t memberships_left;
     struct kz_machine *machine; /* The state after a replay that succeeded, or NULL. */
@@ -65,8 +67,10 @@ static enum kz_status check_signature(struct verification_run *run,
 static enum kz_status check_checkpoints(struct verification_run *run,
                                         const struct kz_replay_step *step, struct kz_error *error)
 {
+    const struct kz_signed_part *earlier = &run->request->inputs->earlier.part;
     kz_saved_proof_take(&run->saved, step, kz_checkpoint_verifier_last_trusted(run->verifier));
-    if (step->root != NULL) memcpy(run->verdict.root, step->root, KZ_HASH_SIZE);
+    if (step->index == earlier->last && step->root != NULL)
+        run->has_earlier_root = memcmp(step->root, earlier->root, KZ_HASH_SIZE) == 0;
     return kz_checkpoint_checks_take(run->checks, step, error);
 }
 
@@ -96,25 +100,37 @@ static bool is_staff(uint8_t role)
     return role < KZ_ROLE_END && role != KZ_PORTAL;
 }
 
-static void count_unsigned(struct kz_verdict *verdict, const struct kz_replay_step *step)
+/* Collects what the verdict and the statement say about the entries up to `end`. */
+static enum kz_status summarize_step(struct verification_run *run,
+                                     const struct kz_replay_step *step, struct kz_error *error)
 {
-    if (step->entry->signature.key_size > 0 ||
-        !is_staff(kz_author_of(step->entry, step->writer, true)))
-        return;
-    verdict->staff_unsigned_count++;
-    verdict->staff_unsigned_last = step->index;
+    struct kz_verdict *verdict = &run->verdict;
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    if (step->root != NULL) memcpy(verdict->root, step->root, KZ_HASH_SIZE);
+    if (step->entry->type == KZ_TERRITORY &&
+        kz_machine_territory_at(step->machine, 1, &territory, &policy))
+        verdict->utc_offset_minutes = territory.utc_offset_minutes;
+    if (step->entry->signature.key_size == 0 &&
+        is_staff(kz_author_of(step->entry, step->writer, true))) {
+        verdict->staff_unsigned_count++;
+        verdict->staff_unsigned_last = step->index;
+    }
+    if (run->request->authors == NULL) return KZ_OK;
+    return kz_authors_count(run->request->authors, step, error);
 }
 
 static enum kz_status check_step(void *context, const struct kz_replay_step *step,
                                  struct kz_error *error)
 {
     struct verification_run *run = context;
-    count_unsigned(&run->verdict, step);
     enum kz_status status = check_membership(run, step, error);
     if (status == KZ_OK && step->entry->signature.key_size > 0)
         status = classify(run, KZ_FLAW_SIGNATURE, check_signature(run, step, error));
     if (status == KZ_OK)
         status = classify(run, KZ_FLAW_CHECKPOINT, check_checkpoints(run, step, error));
+    if (status == KZ_OK && step->index <= run->verdict.end)
+        status = summarize_step(run, step, error);
     if (status != KZ_OK || run->on_step == NULL) return status;
     return run->on_step(run->request->context, step, error);
 }
@@ -190,11 +206,40 @@ static enum kz_status check_identity(const char *data, struct kz_error *error)
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
+/* Runs the checks that need a cluster file. */
+static enum kz_status check_signed_part(struct verification_run *run, struct kz_error *error)
+{
+    const struct kz_verification_inputs *inputs = run->request->inputs;
+    struct kz_log *log = run->request->log;
+    struct kz_verdict *verdict = &run->verdict;
+    enum kz_status status =
+        kz_checkpoint_checks_evaluate(run->checks, log, inputs->cluster_file, error);
+    if (status != KZ_OK) return classify(run, KZ_FLAW_NODE_KEYS, status);
+    if (verdict->last_trusted.checkpoint.at != verdict->end)
+        return kz_error_set(error, KZ_IO, "%s changed while it was read. Verify it again",
+                            run->request->data);
+    memcpy(verdict->cluster, verdict->last_trusted.cluster, KZ_ID_SIZE);
+    verdict->signed_time = run->signed_part.time;
+
+    status =
+        kz_earlier_copy_check(&inputs->earlier, log, verdict->end, run->has_earlier_root, error);
+    if (status != KZ_OK) return classify(run, KZ_FLAW_EARLIER_COPY, status);
+    verdict->continued = inputs->earlier.part;
+
+    status = kz_signed_part_check_tail(&run->signed_part, log, error);
+    if (status == KZ_CORRUPT) verdict->flaw_index = verdict->end + 1;
+    return classify(run, KZ_FLAW_LONG_TAIL, status);
+}
+
 /* Runs every check except that of the witnesses. */
 static enum kz_status check_ledger(struct verification_run *run, struct kz_error *error)
 {
     const struct kz_verification *request = run->request;
     struct kz_verdict *verdict = &run->verdict;
+    bool has_cluster_file = request->inputs->cluster_file != NULL;
+    /* An error is left to the replay, which names the first entry that cannot be read. */
+    if (has_cluster_file) (void)kz_signed_part_find(request->log, &run->signed_part, error);
+    verdict->end = run->signed_part.last > 0 ? run->signed_part.last : verdict->last;
     enum kz_status status = replay_all(run, error);
 
     verdict->last_trusted = *kz_checkpoint_verifier_last_trusted(run->verifier);
@@ -208,10 +253,8 @@ static enum kz_status check_ledger(struct verification_run *run, struct kz_error
         status = kz_saved_proof_evaluate(&run->saved, verdict->last, &verdict->last_trusted, error);
     if (status != KZ_OK) return classify(run, KZ_FLAW_SAVED_PROOF, status);
 
-    status = kz_checkpoint_checks_evaluate(run->checks, request->log, request->inputs->cluster_file,
-                                           error);
-    if (status != KZ_OK) return classify(run, KZ_FLAW_NODE_KEYS, status);
-    if (kz_log_file(request->log) != NULL) return KZ_OK;
+    if (has_cluster_file) status = check_signed_part(run, error);
+    if (status != KZ_OK || kz_log_file(request->log) != NULL) return status;
     return classify(run, KZ_FLAW_IDENTITY, check_identity(request->data, error));
 }
 
@@ -244,7 +287,8 @@ static enum kz_status list_restores(struct verification_run *run, struct kz_erro
 {
     struct kz_voter_history history;
     uint64_t listed = 0;
-    enum kz_status status = kz_ledger_voters_read(run->request->log, &history, error);
+    enum kz_status status =
+        kz_ledger_voters_read(run->request->log, run->verdict.end, &history, error);
     if (status != KZ_OK) return status;
 
     for (unsigned i = 0; i < history.count; i++) {
@@ -260,7 +304,7 @@ static enum kz_status list_restores(struct verification_run *run, struct kz_erro
 
 /* ---- The verdict ---- */
 
-/* Returns the value of `intact_up_to`. Witnesses or a saved proof that disagree put the nodes'
+/* Returns the value of `intact_up_to`. Witnesses, a proof or a copy that disagree put the nodes'
  * signatures themselves in doubt, and so does a flaw that belongs to no single entry. */
 static uint64_t find_intact(const struct verification_run *run)
 {
@@ -270,6 +314,7 @@ static uint64_t find_intact(const struct verification_run *run)
         (verdict->has_witnesses && verdict->witness_error.status == KZ_OK);
 
     if (verdict->flaw == KZ_FLAW_NONE) return verdict->signed_up_to;
+    if (run->request->inputs->earlier.path != NULL && !run->has_earlier_root) return 0;
     if (verdict->flaw_index == 0 || !are_witnesses_satisfied || run->saved.differs) return 0;
     return verdict->signed_up_to < verdict->flaw_index ? verdict->signed_up_to
                                                        : verdict->flaw_index - 1;
@@ -281,6 +326,7 @@ static enum kz_status reach_verdict(struct verification_run *run, struct kz_erro
     enum kz_status status = check_ledger(run, error);
     if (status == KZ_CORRUPT) {
         verdict->error = *error;
+        verdict->end = verdict->last;
         /* The witnesses and the restores may explain a bad ledger, as far as it can be read. */
         (void)check_witnesses(run, error);
         (void)list_restores(run, error);
@@ -303,13 +349,13 @@ static enum kz_status reach_verdict(struct verification_run *run, struct kz_erro
 static enum kz_status rewind_to(struct verification_run *run, uint64_t to, struct kz_error *error)
 {
     bool is_allowed = kz_verdict_allows(&run->verdict, to);
+    if (to > run->verdict.end) to = run->verdict.end;
     if (is_allowed && to == run->verdict.last) return KZ_OK;
 
     kz_machine_destroy(run->machine);
     run->machine = NULL;
     const struct kz_replay replay = {.log = run->request->log,
                                      .to = to,
-                                     .hash = true,
                                      .verb = "read",
                                      .before_step = run->request->before_step,
                                      .on_step = run->request->on_step,
@@ -324,9 +370,10 @@ enum kz_status kz_verification_run(const struct kz_verification *verification,
     const struct kz_verification_inputs *inputs = verification->inputs;
     uint64_t last = kz_log_last_index(verification->log);
     uint64_t to = verification->to == 0 ? last : verification->to;
+    bool is_whole = to == last && inputs->cluster_file == NULL;
     enum kz_status status = KZ_OK;
     struct verification_run run = {.request = verification,
-                                   .on_step = to == last ? verification->on_step : NULL,
+                                   .on_step = is_whole ? verification->on_step : NULL,
                                    .checks = kz_checkpoint_checks_create(
                                        inputs->cluster_file == NULL ? NULL : &inputs->trusted),
                                    .signatures = kz_signatures_create(),
@@ -341,37 +388,11 @@ enum kz_status kz_verification_run(const struct kz_verification *verification,
     }
     kz_signatures_destroy(run.signatures);
     kz_checkpoint_checks_destroy(run.checks);
-    if (status == KZ_OK) status = rewind_to(&run, to, error);
+    if (status == KZ_OK && out_machine != NULL) status = rewind_to(&run, to, error);
     if (status == KZ_OK) *out_verdict = run.verdict;
     if (status == KZ_OK && out_machine != NULL)
         *out_machine = run.machine;
     else
         kz_machine_destroy(run.machine);
     return status;
-}
-
-enum kz_status kz_verification_read_inputs(struct kz_verification_inputs *inputs,
-                                           struct kz_error *error)
-{
-    struct kz_signers signers;
-    enum kz_status status = KZ_OK;
-    inputs->last_read = KZ_INPUT_CLUSTER_FILE;
-    if (inputs->cluster_file != NULL)
-        status = kz_saved_proof_read_cluster(inputs->cluster_file, &inputs->trusted, error);
-    else if (inputs->proof_file != NULL)
-        status =
-            kz_error_set(error, KZ_USAGE,
-                         "--checkpoint needs --cluster-file, which has the keys to verify it with");
-    if (status != KZ_OK) return status;
-
-    inputs->last_read = KZ_INPUT_NOTE;
-    status = kz_witnessed_note_read_pinned(&inputs->note, &inputs->trusted.witnesses,
-                                           inputs->cluster_file, error);
-    if (status != KZ_OK || inputs->proof_file == NULL) return status;
-
-    inputs->last_read = KZ_INPUT_PROOF;
-    status = kz_saved_proof_read(inputs->proof_file, &inputs->proof, error);
-    if (status != KZ_OK) return status;
-    return kz_saved_proof_check(inputs->proof_file, &inputs->proof, &inputs->trusted, &signers,
-                                error);
 }

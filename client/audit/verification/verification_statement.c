@@ -4,22 +4,11 @@
 
 #include "client/audit/audit.h"
 #include "client/audit/verification/witness_statement.h"
+#include "client/replay/history/time_search.h"
 #include "statemachine/base/hex.h"
 
 #include <stdio.h>
 #include <string.h>
-
-enum kz_status kz_statement_collect(void *context, const struct kz_replay_step *step,
-                                    struct kz_error *error)
-{
-    struct kz_statement_facts *facts = context;
-    struct kz_territory_fields territory;
-    struct kz_policy_fields policy;
-    if (step->entry->type == KZ_TERRITORY &&
-        kz_machine_territory_at(step->machine, 1, &territory, &policy))
-        facts->utc_offset_minutes = territory.utc_offset_minutes;
-    return kz_authors_count(&facts->authors, step, error);
-}
 
 static bool is_ledger_bad(const struct kz_statement *statement)
 {
@@ -35,14 +24,10 @@ static enum kz_status write_time(const struct kz_statement *statement, uint64_t 
 {
     int64_t time = 0;
     (void)snprintf(out_text, KZ_STATEMENT_TIME_SIZE, "?");
-    for (; time == 0 && index <= statement->verdict->last; index++) {
-        uint32_t size = 0;
-        struct kz_batch *batch = NULL;
-        enum kz_status status = kz_log_read(statement->log, index, 1, 0, &batch, error);
+    for (; time == 0 && index <= statement->verdict->end; index++) {
+        enum kz_status status = kz_time_search_read(statement->log, index, &time, error);
         if (status != KZ_OK)
             return status == KZ_CORRUPT && is_ledger_bad(statement) ? KZ_OK : status;
-        time = kz_record_time(kz_batch_record(batch, 0, &size));
-        kz_batch_release(batch);
     }
     kz_statement_format_time(&statement->style, time, out_text);
     return KZ_OK;
@@ -52,7 +37,7 @@ static void print_counts(const struct kz_statement *statement)
 {
     const struct kz_statement_style *style = &statement->style;
     const struct kz_verdict *verdict = statement->verdict;
-    const struct kz_statement_values entries = {.count = verdict->last,
+    const struct kz_statement_values entries = {.count = verdict->end,
                                                 .last = kz_log_applied_index(statement->log)};
     const struct kz_statement_values of_staff = {.count = verdict->staff_unsigned_count,
                                                  .last = verdict->staff_unsigned_last};
@@ -62,7 +47,7 @@ static void print_counts(const struct kz_statement *statement)
 
     kz_statement_print_line(style, NULL, lacks_results ? "verified_without_results" : "verified",
                             &entries);
-    kz_authors_print(&statement->facts->authors, statement->by_actor, style);
+    kz_authors_print(statement->authors, statement->by_actor, style);
     if (of_staff.count > 0) kz_statement_print_line(style, NULL, "staff_unsigned", &of_staff);
 }
 
@@ -103,7 +88,7 @@ static enum kz_status print_period(const struct kz_statement *statement, struct 
     char time[KZ_STATEMENT_TIME_SIZE];
     const struct kz_statement_values values = {.since = since, .time = time};
     enum kz_status status = write_time(statement, 1, since, error);
-    if (status == KZ_OK) status = write_time(statement, statement->verdict->last, time, error);
+    if (status == KZ_OK) status = write_time(statement, statement->verdict->end, time, error);
     if (status == KZ_OK) kz_statement_print_line(&statement->style, "period", "period", &values);
     return status;
 }
@@ -140,11 +125,25 @@ static void print_unsigned(const struct kz_statement *statement)
     const char *message = is_bad ? "doubtful_entries" : "unsigned_entries";
 
     if (values.first > values.last) return;
+    if (statement->cluster_file != NULL && !is_bad && !kz_verdict_has_tail(statement->verdict))
+        return;
     if (values.first == 1)
         message = is_bad ? "doubtful_all" : "unsigned_all";
     else if (values.first == values.last)
         message = is_bad ? "doubtful_entry" : "unsigned_entry";
     kz_statement_print_line(&statement->style, "not_signed", message, &values);
+}
+
+static void print_continued(const struct kz_statement_style *style,
+                            const struct kz_signed_part *part)
+{
+    char time[KZ_STATEMENT_TIME_SIZE];
+    char root[2 * KZ_HASH_SIZE + 1];
+    const struct kz_statement_values values = {
+        .last = part->last, .time = time, .other = kz_hex_write(part->root, KZ_HASH_SIZE, root)};
+    kz_statement_format_time(style, part->time, time);
+    kz_statement_print_line(style, "continues", "continues", &values);
+    kz_statement_print_line(style, "", "signed_root", &values);
 }
 
 static enum kz_status print_lines(const struct kz_statement *statement, struct kz_error *error)
@@ -161,10 +160,11 @@ static enum kz_status print_lines(const struct kz_statement *statement, struct k
     if (status != KZ_OK) return status;
     if (is_ledger_bad(statement))
         kz_statement_print_text(style, "details", verdict->error.text);
-    else
+    else if (!style->is_localized || statement->cluster_file == NULL)
         kz_statement_print_text(style, "root", kz_hex_write(verdict->root, KZ_HASH_SIZE, root));
     if (verdict->signed_up_to > 0) status = print_signed(statement, error);
     print_unsigned(statement);
+    if (verdict->continued.last > 0) print_continued(style, &verdict->continued);
     if (verdict->has_witnesses)
         kz_witness_statement_print_in(style, &verdict->witnesses, verdict->last);
     if (verdict->witness_error.status != KZ_OK)
@@ -179,7 +179,8 @@ int kz_statement_print(const struct kz_statement *statement)
 {
     struct kz_error error = {.text = ""};
     struct kz_statement local = *statement;
-    if (local.style.is_localized) local.style.utc_offset_minutes = local.facts->utc_offset_minutes;
+    if (local.style.is_localized)
+        local.style.utc_offset_minutes = local.verdict->utc_offset_minutes;
     if (print_lines(&local, &error) != KZ_OK && local.verdict->level != KZ_VERDICT_FAILED)
         return kz_report_error(&error);
     return kz_report_verdict(local.verdict);

@@ -9,16 +9,6 @@
 #include "client/audit/verification/verdict.h"
 #include "log/log.h"
 
-/* What the statement needs from the replay, even from one that ends at a bad entry. */
-struct kz_statement_facts {
-    struct kz_authors authors;
-    int32_t utc_offset_minutes; /* The latest offset of the ledger's first territory. */
-};
-
-/* A replay callback whose CONTEXT is a struct kz_statement_facts. Errors: KZ_NO_MEMORY. */
-enum kz_status kz_statement_collect(void *context, const struct kz_replay_step *step,
-                                    struct kz_error *error);
-
 struct kz_statement {
     struct kz_statement_style style;
     struct kz_log *log;
@@ -26,7 +16,7 @@ struct kz_statement {
     /* The path of the cluster file with the trusted node keys, or NULL if the keys were taken from
      * the ledger itself. */
     const char *cluster_file;
-    const struct kz_statement_facts *facts;
+    const struct kz_authors *authors;
     bool by_actor; /* True to count the entries of each actor instead of each role. */
 };
 

@@ -2,6 +2,7 @@
 /* Reading of witnessed notes, and their comparison with a ledger. */
 #include "client/audit/verification/witnessed_note.h"
 
+#include "client/replay/history/time_search.h"
 #include "log/ledger_file/reader.h"
 #include "log/tlog_tiles.h"
 
@@ -60,22 +61,6 @@ enum kz_status kz_witnessed_note_read_packed(struct kz_witnessed_note *note, con
                         path, reason.text);
 }
 
-/* Reads the time of entry INDEX. A time that is not positive is read as 1, so that it counts as
- * old. */
-static enum kz_status read_time(struct kz_log *log, uint64_t index, int64_t *out_time_s,
-                                struct kz_error *error)
-{
-    struct kz_batch *batch = NULL;
-    uint32_t size = 0;
-    enum kz_status status = kz_log_read(log, index, 1, 0, &batch, error);
-    if (status != KZ_OK) return status;
-
-    int64_t time_s = kz_record_time(kz_batch_record(batch, 0, &size)) / 1000;
-    *out_time_s = time_s > 0 ? time_s : 1;
-    kz_batch_release(batch);
-    return KZ_OK;
-}
-
 enum kz_status kz_witnessed_note_compare(const struct kz_witnessed_note *note, struct kz_log *log,
                                          struct kz_tree_comparison *out_tree,
                                          struct kz_error *error)
@@ -89,12 +74,13 @@ enum kz_status kz_witnessed_note_compare(const struct kz_witnessed_note *note, s
             .relation = checkpoint->size == 0 ? KZ_TREE_CONSISTENT : KZ_TREE_LONGER};
         return KZ_OK;
     }
-    int64_t time_s = 0;
-    enum kz_status status = read_time(log, checkpoint->size, &time_s, error);
+    int64_t time_ms = 0;
+    enum kz_status status = kz_time_search_read(log, checkpoint->size, &time_ms, error);
     if (status == KZ_OK) status = kz_tlog_tiles(log, checkpoint->size, &tiles, error);
     if (status != KZ_OK) return status;
     kz_tiles_root(tiles, root);
     kz_tiles_destroy(tiles);
+    int64_t time_s = time_ms < 1000 ? 1 : time_ms / 1000; /* An entry without a time is old. */
     bool is_same = memcmp(root, checkpoint->root, sizeof root) == 0;
     *out_tree =
         (struct kz_tree_comparison){is_same ? KZ_TREE_CONSISTENT : KZ_TREE_DIFFERENT, time_s};

@@ -222,8 +222,9 @@ static bool open_cluster(struct service *service)
         kz_write_probe_open(&service->loop, kezek_uv_client(gateway->kezek), gateway->voter_probe);
     if (options->demo_key[0] != '\0' && !open_administrator(service)) return false;
     if (kz_mirror_open(&service->loop, &mirror, &gateway->mirror, &mirror_error) == KZ_OK &&
-        kz_ledger_voters_read(kz_mirror_log(gateway->mirror), &gateway->voters, &mirror_error) ==
-            KZ_OK)
+        kz_ledger_voters_read(kz_mirror_log(gateway->mirror),
+                              kz_log_last_index(kz_mirror_log(gateway->mirror)), &gateway->voters,
+                              &mirror_error) == KZ_OK)
         return true;
     kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", mirror_error.text);
     return false;

@@ -6,8 +6,8 @@
 
 #include <inttypes.h>
 
-static enum kz_status read_time(struct kz_log *log, uint64_t index, int64_t *out_time,
-                                struct kz_error *error)
+enum kz_status kz_time_search_read(struct kz_log *log, uint64_t index, int64_t *out_time,
+                                   struct kz_error *error)
 {
     uint32_t size = 0;
     struct kz_batch *batch = NULL;
@@ -31,7 +31,7 @@ enum kz_status kz_time_search_find(struct kz_log *log, int64_t time, uint64_t *o
     while (low < high) {
         int64_t found = 0;
         uint64_t middle = low + (high - low) / 2;
-        enum kz_status status = read_time(log, middle, &found, error);
+        enum kz_status status = kz_time_search_read(log, middle, &found, error);
         if (status != KZ_OK) return status;
         if (found < time) {
             low = middle + 1;

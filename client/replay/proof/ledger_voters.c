@@ -27,18 +27,18 @@ static enum kz_status take(struct kz_log *log, uint64_t index, struct kz_voter_h
     return status;
 }
 
-enum kz_status kz_ledger_voters_read(struct kz_log *log, struct kz_voter_history *out_history,
-                                     struct kz_error *error)
+enum kz_status kz_ledger_voters_read(struct kz_log *log, uint64_t last,
+                                     struct kz_voter_history *out_history, struct kz_error *error)
 {
     uint32_t count = 0;
     struct kz_voter_history history = {.count = 0};
     const uint64_t *memberships = kz_log_memberships(log, &count);
 
-    for (uint32_t i = 0; i < count; i++) {
+    for (uint32_t i = 0; i < count && memberships[i] <= last; i++) {
         enum kz_status status = take(log, memberships[i], &history, error);
         if (status != KZ_OK) return status;
     }
-    kz_voter_history_extend(&history, kz_log_last_index(log));
+    kz_voter_history_extend(&history, last);
     *out_history = history;
     return KZ_OK;
 }

@@ -95,6 +95,12 @@ class Restores(unittest.TestCase):
             self.assertRegex(said, rf"^right: .*\n.*\nrestored since: .* kept entries 1 to {self.end(proof)};")
             self.audit("verify", "--data", "c", "--cluster-file", "after-b1.kezek", "--checkpoint", f"{proof}.proof")
 
+    def test_an_earlier_copy_is_continued_only_by_a_restore_that_kept_it(self) -> None:
+        words = "verify", "--data", "c", "--cluster-file", "after-b1.kezek", "--checkpoint"
+        for copy in "a", "b1":
+            self.assertRegex(self.audit(*words, copy), rf"(?s)restored +after entry {self.end(copy)} .*\ncontinues ")
+        self.assertRegex(self.audit(*words, "b3", code=7), rf"entries {self.end('b1') + 1} to .* lost in the restore")
+
     def test_a_proof_needs_a_majority_of_the_voters_of_its_time(self) -> None:
         self.assertIn("signed by 1 of 1 nodes", self.audit("check", "b1.proof", "--cluster-file", "b3.kezek"))
         proof = (self.place / "a.proof").read_text()

@@ -71,9 +71,9 @@ class Forgeries(Commands):
         self.assertEqual(self.import_text(0, audit.lines_of(*self.lines)).error, "")
         self.assertIn("consistent but unverified", self.status(0))
         self.assertEqual(self.status(0, *self.trusted),
-                         f"The copy is verified: entries 1 to {self.second} are signed with the keys in the cluster "
-                         f"file. The entries after {self.second} have no signatures of the nodes in this copy, so "
-                         "anybody could have edited them. The cluster file pins no witnesses, so it was not checked "
+                         f"The copy is verified up to 2026-10-24 18:00: entries 1 to {self.second} are signed with the "
+                         "keys in the cluster file. Later entries are not signed yet, and were left out. "
+                         "The cluster file pins no witnesses, so it was not checked "
                          "whether the nodes' owner rewrote the ledger and signed it again.")
 
     def test_a_truncated_copy_does_not_claim_that_the_nodes_signed_nothing(self) -> None:

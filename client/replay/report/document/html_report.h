@@ -15,7 +15,7 @@ struct kz_report_data {
     /* The number of `digest` and `checkpoint` entries whose hashes matched the local replay. */
     uint64_t agreed;
     /* The index of the last entry that a trusted checkpoint covers, or 0 if there is none. Trust is
-     * based on the node keys in the cluster file. */
+     * based on the node keys in the cluster file. The statistics do not go beyond it. */
     uint64_t signed_up_to;
     bool has_later_flaw; /* True if the ledger fails verification after the report's entries. */
     /* NULL if no witnesses are pinned. It must be evaluated without a limit on the age. */

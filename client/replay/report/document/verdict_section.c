@@ -16,7 +16,7 @@ struct verdict {
  * forgery. */
 static bool is_proven(const struct kz_report_data *data)
 {
-    return data->signed_up_to > 0 && data->signed_up_to >= data->statistics->last_index;
+    return data->signed_up_to > 0;
 }
 
 static bool is_unwitnessed(const struct kz_report_data *data)
@@ -90,8 +90,6 @@ static void write_signed(const struct kz_html *html, const struct kz_report_data
     uint64_t signed_up_to = data->signed_up_to;
     if (signed_up_to == 0)
         kz_html_check(html, "open", KZ_ICON_DASH, "unsigned", "unsigned_detail", 0);
-    else if (!is_proven(data))
-        kz_html_check(html, "open", KZ_ICON_DASH, "signed_part", "signed_detail", signed_up_to);
     else
         kz_html_check(html, "yes", KZ_ICON_CHECK_MARK, "signed", "signed_detail", signed_up_to);
 }

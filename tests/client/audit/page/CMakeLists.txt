@@ -29,7 +29,7 @@ function(kz_agreement name browser label script)
 endfunction()
 
 set(audit $<TARGET_FILE:kezek-audit>)
-foreach(name audit checkpoints findings ledger_file sections signatures statements verdicts witnesses)
+foreach(name audit checkpoints findings ledger_file sections signatures signed_part statements verdicts witnesses)
     kz_agreement(${name} chromium release tests/client/audit/test_${name}.py ${audit})
 endforeach()
 foreach(name verdicts signatures)

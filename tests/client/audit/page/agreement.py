@@ -66,6 +66,8 @@ class Comparison(unittest.TestCase):
         names = {option: name for option, name in FILE_NAMES.items() if option in paths}
         if not all(paths[option].is_file() for option in names):
             return
+        if "--checkpoint" in names and paths["--checkpoint"].read_bytes().startswith(b"KEZEKLGR"):
+            names["--checkpoint"] = "earlier"
         for option, name in names.items():
             shutil.copy(paths[option], self.place / name)
         if "--data" in paths and paths["--data"].is_file():
@@ -90,7 +92,8 @@ class Comparison(unittest.TestCase):
         self.codes.append(code)
 
     def compare_ledger(self, options, language):
-        review = self.page.run("review", *options)
+        renamed = {"--checkpoint": "--earlier"} if "earlier" in options else {}
+        review = self.page.run("review", *(renamed.get(word, word) for word in options))
         self.assertIsNone(review.reason, review.error)
         summary = json.loads(review.out)
         good = "verified" if "cluster" in options else "consistent"
@@ -98,24 +101,26 @@ class Comparison(unittest.TestCase):
         if "problem" in summary:
             return review.code
         self.assert_same(["statement", *language], ["verify", *options, *language])
-        if "proof" in options:
+        if "--checkpoint" in options:
             return review.code
         for format_ in "csv", "json":
             words = ["findings", "-o", format_, *language]
             _, findings = self.assert_same(words, words + options)
         if review.code == 0:
-            self.assertIn(summary["root"], self.native("root", "--data", "ledger")[1])
+            self.assertIn(summary["root"], self.native("root", "--data", "ledger", "--at", summary["last"])[1])
+            for command, option in ("journal", "--to"), ("table", "--at"):
+                words = [command, "--data", "ledger", *language]
+                self.assert_same(words, [*words, option, summary["last"]])
             if summary["root"] not in self.seen:
                 self.seen.add(summary["root"])
-                self.compare_views(json.loads(findings)["favours"], language)
+                self.compare_views(json.loads(findings)["favours"], summary["last"], language)
         return review.code
 
-    def compare_views(self, favours, language):
-        for command in "journal", "table":
-            self.assert_same([command, "--data", "ledger", *language])
+    def compare_views(self, favours, last, language):
         for favour in favours[:2]:
             child = favour["gained"][0]
-            self.assert_same(["explain", child["application"], "--data", "ledger", "-o", "json-all", *language])
+            words = ["explain", child["application"], "--data", "ledger", "-o", "json-all", *language]
+            self.assert_same(words, [*words, "--to", last])
             queue = ["--data", "ledger", "--territory", favour["territory"], "--birth-year", child["birth_year"],
                      "--kind", child["kind"]]
             moments = min(favour["entries"][0]["index"], child["index"]) - 1, child["index"]

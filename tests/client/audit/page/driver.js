@@ -4,7 +4,7 @@ import { Engine, EngineError } from "../../../../client/portal/src/auditPage/eng
 import { SignatureVerifier } from "../../../../client/portal/src/auditPage/engine/signatures";
 import { fromHex } from "../../../../client/portal/src/bytes";
 
-const inputs = ["ledger", "cluster", "note", "proof"].map((id) => Object.assign(document.createElement("input"), { id, type: "file" }));
+const inputs = ["ledger", "earlier", "cluster", "note", "proof"].map((id) => Object.assign(document.createElement("input"), { id, type: "file" }));
 document.body.append(...inputs);
 
 window.driver = {

@@ -47,7 +47,7 @@ class Page:
     choose_file: Callable[[str, str], None]
 
     def open(self, **files: pathlib.Path) -> None:
-        """Starts a new engine. The files are named ledger, cluster, note and proof."""
+        """Starts a new engine. The files are named ledger, earlier, cluster, note and proof."""
         for name, path in files.items():
             self.choose_file(f"#{name}", str(path.resolve()))
         self.evaluate("window.driver.open()")
