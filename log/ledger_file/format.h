@@ -27,6 +27,7 @@
 #define KZ_LEDGER_FILE_MAGIC         "KEZEKLGR"
 #define KZ_LEDGER_FILE_MAGIC_SIZE    8
 #define KZ_LEDGER_FILE_VERSION       1
+#define KZ_LEDGER_FILE_VERSION_MAX   255 /* A greater number is damage, not a newer format. */
 #define KZ_LEDGER_FILE_HEADER_SIZE   32
 #define KZ_LEDGER_FILE_NOTE_SIZE_MAX 16384
 /* The size of the largest block with the checksum that precedes it. */

@@ -83,10 +83,12 @@ static enum kz_status scan_header(struct kz_ledger_file *file, uint8_t *buffer,
     if (status != KZ_OK) return status;
 
     uint32_t version = kz_read_u32(&reader);
+    if (version > KZ_LEDGER_FILE_VERSION_MAX) return fail_header(file, error);
     if (version > KZ_LEDGER_FILE_VERSION)
         return kz_error_set(error, KZ_NEWER,
                             "%s has the format version %" PRIu32
-                            ", but this program supports only version %d: upgrade it",
+                            ", but this program supports only version %d: upgrade it. If it is up "
+                            "to date, the file is damaged",
                             file->path, version, KZ_LEDGER_FILE_VERSION);
     header->note = file->note;
     header->note_size = kz_read_u32(&reader);

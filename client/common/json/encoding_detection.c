@@ -25,6 +25,8 @@ const char *kz_text_encoding_fault(const char *text, size_t size)
         return "it is saved as UTF-16; save it again as UTF-8";
     if (begins(text, size, "PK\x03\x04", 4) || begins(text, size, "\xd0\xcf\x11\xe0", 4))
         return "it is a workbook or an archive, not a text file";
+    /* An editor would destroy a binary file, so the advice to save it again must not be given. */
+    if (begins(text, size, "KEZEKLGR", 8)) return "it is a ledger file, not a text file";
     if (!kz_utf8_is_text(text, size))
         return "it is saved in an encoding like windows-1251; save it again as UTF-8";
     return NULL;

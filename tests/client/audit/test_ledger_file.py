@@ -104,6 +104,13 @@ class Files(Witnessed, WithFile):
         self.expect(1, "found", "--data", self.write(encode(self.records)), "--cluster-id", "ab" * 16,
                     "--cluster", "1=127.0.0.1:1")
 
+    def test_a_file_that_an_editor_saved_is_damaged_and_not_newer(self):
+        self.assert_refused(encode(self.records).replace(b"\0", b" "), 7, "is damaged")
+
+    def test_nobody_is_advised_to_save_a_ledger_file_as_text(self):
+        file = self.write(encode(self.records))
+        self.assertIn("it is a ledger file", self.expect(2, "check", file, "--cluster-file", self.cluster_file).error)
+
     def test_a_forgery_with_correct_checksums_is_rejected(self):
         for result in 7, 200:
             self.assert_refused(encode(self.records, bytes([0, 0, 0, result])), 7, "entry 4 is bad: its result")
