@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_program(kezek-audit
     author_scan.c change_index_builder.c copy_access.c errors.c line_reader.c main.c open_ledger.c options.c
-    output_file.c overtaking_explanation.c read_ahead.c replay.c result_finder.c state_at_time.c time_to_index.c
+    output_file.c overtaking_explanation.c read_ahead.c replay.c result_finder.c state_at_time.c
+    territory_filter.c time_to_index.c
     verification/author_counts.c verification/checkpoint_checks.c verification/saved_proof_comparison.c
     verification/saved_text.c verification/signature_verification.c verification/statement_lines.c
     verification/verdict.c verification/verification.c verification/verification_statement.c

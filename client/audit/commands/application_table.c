@@ -3,6 +3,7 @@
  * translated values, dates and kindergarten names. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
+#include "client/audit/territory_filter.h"
 #include "client/audit/time_to_index.h"
 #include "client/replay/report/action_text.h"
 #include "statemachine/base/assert.h"
@@ -192,16 +193,16 @@ static void write_row(struct kz_csv *csv, const struct kz_machine *machine,
     kz_csv_end_row(csv);
 }
 
-/* Writes the applications of TERRITORY, or of all territories if it is 0. */
 static void write_table(struct kz_csv *csv, const struct kz_machine *machine,
-                        const struct origins *origins, uint64_t territory)
+                        const struct origins *origins,
+                        const struct kz_territory_filter *territories)
 {
     uint64_t number = 0;
     write_columns(csv);
     while ((number = kz_machine_next_application(machine, number)) != 0) {
         struct kz_application_view view;
         if (kz_machine_application(machine, number, &view) &&
-            (territory == 0 || territory == view.queue.territory))
+            kz_territory_filter_selects(territories, view.queue.territory))
             write_row(csv, machine, origins, &view);
     }
 }
@@ -212,11 +213,11 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
     const char *data = NULL;
     const char *language = "en";
     struct kz_when at = {0};
-    uint64_t territory = 0;
+    struct kz_territory_filter territories = {.count = 0};
     const struct kz_option options[] = {
         kz_audit_option_data(&data),
         kz_audit_option_at(&at),
-        kz_audit_option_territory(&territory),
+        kz_territory_filter_option(&territories),
         kz_audit_option_lang(&language),
     };
     size_t option_count = sizeof options / sizeof options[0];
@@ -227,12 +228,12 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     struct kz_machine *machine = NULL;
     struct origins origins = {0};
-    exit_code = kz_replay_to(data, &at, (uint32_t)territory, record_origin, &origins, &machine);
+    exit_code = kz_replay_to(data, &at, territories.items[0], record_origin, &origins, &machine);
     if (exit_code == KZ_EXIT_OK) {
         struct kz_csv csv;
-        (void)kz_replay_check_territory(machine, (uint32_t)territory);
+        kz_territory_filter_check(&territories, machine);
         kz_csv_begin(&csv, stdout, catalogue);
-        write_table(&csv, machine, &origins, territory);
+        write_table(&csv, machine, &origins, &territories);
         kz_machine_destroy(machine);
     }
     kz_actions_finish(&origins.actions);

@@ -3,6 +3,7 @@
  * row per entry. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
+#include "client/audit/territory_filter.h"
 #include "client/audit/time_to_index.h"
 #include "client/replay/report/findings.h"
 #include "client/replay/report/journal/journal_writer.h"
@@ -18,7 +19,7 @@ struct listing_request {
     const char *language;
     struct kz_when from;
     struct kz_when to;
-    uint64_t territory; /* The territory to list, or 0 for all. */
+    struct kz_territory_filter territories;
 };
 
 struct entry_listing {
@@ -26,7 +27,7 @@ struct entry_listing {
     struct kz_journal_writer writer;
     struct kz_findings findings;
     uint64_t from;
-    uint64_t territory;
+    const struct kz_territory_filter *territories;
     uint64_t rows;
 };
 
@@ -40,7 +41,7 @@ static enum kz_status write_step(void *context, const struct kz_replay_step *ste
                           step->writer, &action, &kinds))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the entry listing");
     if (step->index >= entry_listing->from &&
-        (entry_listing->territory == 0 || entry_listing->territory == action.territory)) {
+        kz_territory_filter_selects(entry_listing->territories, action.territory)) {
         kz_journal_writer_row(&entry_listing->writer, step->machine, step->entry, &action, kinds);
         entry_listing->rows++;
     }
@@ -54,7 +55,7 @@ static int write(const struct kz_ledger_access *source, const struct listing_req
     uint64_t to = 0;
     struct kz_machine *machine = NULL;
     struct kz_error error = {.text = ""};
-    uint32_t territory = (uint32_t)request->territory;
+    uint32_t territory = request->territories.items[0];
     int exit_code = kz_when_find_first(source, &request->from, territory, &entry_listing->from);
     if (exit_code == KZ_EXIT_OK)
         exit_code = kz_when_find_last(source, &request->to, territory, &to);
@@ -69,7 +70,7 @@ static int write(const struct kz_ledger_access *source, const struct listing_req
     enum kz_status status = kz_replay_run(&replay, &machine, &error);
     kz_journal_writer_finish(&entry_listing->writer);
     if (status != KZ_OK) return kz_report_error(&error);
-    (void)kz_replay_check_territory(machine, territory);
+    kz_territory_filter_check(&request->territories, machine);
     kz_machine_destroy(machine);
     if (entry_listing->rows >= SPREADSHEET_ROWS_MAX)
         kz_report("the listing has %" PRIu64 " rows, but a spreadsheet can open only %d: select "
@@ -84,7 +85,7 @@ int kz_audit_entry_listing(const struct kz_audit_command *self, int count, char 
     struct listing_request request = {.language = "en"};
     const struct kz_option options[] = {
         kz_audit_option_data(&request.data),     kz_audit_option_from(&request.from),
-        kz_audit_option_to(&request.to),         kz_audit_option_territory(&request.territory),
+        kz_audit_option_to(&request.to),         kz_territory_filter_option(&request.territories),
         kz_audit_option_lang(&request.language),
     };
     size_t option_count = sizeof options / sizeof options[0];
@@ -96,7 +97,7 @@ int kz_audit_entry_listing(const struct kz_audit_command *self, int count, char 
     struct kz_ledger_access source;
     exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
-        struct entry_listing entry_listing = {.territory = request.territory};
+        struct entry_listing entry_listing = {.territories = &request.territories};
         kz_csv_begin(&entry_listing.csv, stdout, catalogue);
         exit_code = write(&source, &request, &entry_listing);
         kz_findings_finish(&entry_listing.findings);

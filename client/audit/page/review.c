@@ -1,110 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The page's verification of a ledger, whose outcome is kept for the life of the instance. */
+#include "client/audit/page/area_listing.h"
 #include "client/audit/page/file_log.h"
 #include "client/audit/page/page.h"
+#include "client/audit/page/summary.h"
 #include "client/audit/verification/verification.h"
 #include "client/audit/verification/verification_statement.h"
-#include "client/common/json/json_writer.h"
 #include "client/replay/report/listing/listing.h"
-#include "statemachine/base/hex.h"
-
-#include <inttypes.h>
-
-/* A UTC offset that a territory had until a `territory` entry changed it. */
-struct earlier_offset {
-    uint32_t territory;
-    int32_t minutes;
-    int64_t until;
-};
 
 static struct {
     struct kz_verification_inputs inputs;
     struct kz_ledger_access source;
     struct kz_authors authors;
     struct kz_listing listing;
-    KZ_ARRAY(struct earlier_offset) offsets;
-    struct earlier_offset replaced; /* What the current entry would change, or all zeros. */
-    int64_t first_time;
-    int64_t last_time;
     bool has_verdict;
     struct kz_verdict verdict;
     struct kz_machine *machine; /* It is NULL if the ledger failed. */
 } review;
-
-/* ---- The summary ---- */
-
-static void print_offsets(uint32_t territory)
-{
-    const char *separator = "";
-    (void)fputs(",\"earlier_offsets\":[", stdout);
-    for (uint32_t i = 0; i < review.offsets.count; i++) {
-        const struct earlier_offset *offset = &review.offsets.items[i];
-        if (offset->territory != territory) continue;
-        (void)printf("%s{\"until\":%" PRId64 ",\"utc_offset_minutes\":%" PRId32 "}", separator,
-                     offset->until, offset->minutes);
-        separator = ",";
-    }
-    (void)putchar(']');
-}
-
-static void print_territories(const struct kz_machine *machine)
-{
-    struct kz_territory_fields territory;
-    struct kz_policy_fields policy;
-    for (uint32_t i = 1; kz_machine_territory_at(machine, i, &territory, &policy); i++) {
-        (void)printf("%s{\"territory\":%" PRIu32 ",\"utc_offset_minutes\":%d,\"name\":",
-                     i == 1 ? "" : ",", territory.territory, (int)territory.utc_offset_minutes);
-        kz_json_print_text(territory.name.bytes, territory.name.size, stdout);
-        print_offsets(territory.territory);
-        (void)putchar('}');
-    }
-}
-
-static void print_queues(const struct kz_machine *machine)
-{
-    struct kz_queue_view queue;
-    for (uint32_t i = 1; kz_machine_queue_at(machine, i, &queue); i++)
-        (void)printf("%s{\"territory\":%" PRIu32 ",\"birth_year\":%d,\"kind\":\"%s\"}",
-                     i == 1 ? "" : ",", queue.id.territory, queue.id.birth_year,
-                     kz_enum_name(&kz_kind_names, queue.id.kind));
-}
-
-static void print_kindergartens(const struct kz_machine *machine)
-{
-    struct kz_kindergarten_fields kindergarten;
-    for (uint32_t i = 1; kz_machine_kindergarten_at(machine, i, &kindergarten); i++) {
-        (void)printf("%s{\"kindergarten\":%" PRIu32 ",\"name\":", i == 1 ? "" : ",",
-                     kindergarten.kindergarten);
-        kz_json_print_text(kindergarten.name.bytes, kindergarten.name.size, stdout);
-        (void)putchar('}');
-    }
-}
-
-static void print_list(const char *name, void (*print_items)(const struct kz_machine *machine))
-{
-    (void)printf(",\"%s\":[", name);
-    if (review.machine != NULL) print_items(review.machine);
-    (void)putchar(']');
-}
-
-static void print_summary(void)
-{
-    const struct kz_verdict *verdict = &review.verdict;
-    char root[2 * KZ_HASH_SIZE + 1] = "";
-    if (verdict->error.status == KZ_OK) (void)kz_hex_write(verdict->root, KZ_HASH_SIZE, root);
-    (void)printf("{\"level\":\"%s\",\"last\":%" PRIu64 ",\"signed_up_to\":%" PRIu64
-                 ",\"intact_up_to\":%" PRIu64 ",\"root\":\"%s\",\"first_time\":%" PRId64
-                 ",\"last_time\":%" PRId64 ",\"signed_time\":%" PRId64 ",\"has_witnesses\":%s",
-                 kz_verdict_level_name(verdict->level), verdict->end, verdict->signed_up_to,
-                 verdict->intact_up_to, root, review.first_time, review.last_time,
-                 verdict->signed_time, verdict->has_witnesses ? "true" : "false");
-    (void)printf(",\"earlier_up_to\":%" PRIu64 ",\"earlier_time\":%" PRId64,
-                 verdict->continued.last, verdict->continued.time);
-    print_list("territories", print_territories);
-    print_list("queues", print_queues);
-    print_list("kindergartens", print_kindergartens);
-    (void)puts("}");
-}
 
 static const char *ledger_problem(enum kz_status status)
 {
@@ -124,20 +36,11 @@ static int print_problem(const char *problem, const struct kz_error *error)
     return kz_report_error(error);
 }
 
-/* ---- The commands ---- */
-
 static void prepare_step(void *context, const struct kz_machine *machine,
                          const struct kz_entry *entry)
 {
-    struct kz_territory_fields before;
-    struct kz_policy_fields policy;
     (void)context;
-    review.replaced = (struct earlier_offset){0};
-    if (entry->type == KZ_TERRITORY &&
-        kz_machine_territory(machine, entry->territory.territory, &before, &policy) &&
-        before.utc_offset_minutes != entry->territory.utc_offset_minutes)
-        review.replaced =
-            (struct earlier_offset){before.territory, before.utc_offset_minutes, entry->time};
+    kz_page_summary_prepare(machine, entry);
     kz_favours_prepare(review.listing.favours, machine, entry);
 }
 
@@ -145,12 +48,9 @@ static enum kz_status take_step(void *context, const struct kz_replay_step *step
                                 struct kz_error *error)
 {
     (void)context;
-    if (review.replaced.territory != 0 && step->result == KZ_RESULT_OK)
-        KZ_ARRAY_PUSH(review.offsets, review.replaced);
-    if (review.first_time == 0) review.first_time = step->entry->time;
-    review.last_time = step->entry->time;
     if (!kz_listing_take(&review.listing, step->machine, step->entry, step->result, step->writer))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the findings");
+    kz_page_summary_take(step, &review.listing.findings);
     return KZ_OK;
 }
 
@@ -181,7 +81,7 @@ static int verify(const char *data, uint32_t days)
     if (review.machine != NULL) kz_listing_conclude(&review.listing, review.machine, NULL);
     if (review.verdict.level == KZ_VERDICT_VERIFIED)
         review.listing.signed_up_to = review.verdict.signed_up_to;
-    print_summary();
+    kz_page_summary_print(&review.verdict, review.machine);
     return kz_report_verdict(&review.verdict);
 }
 
@@ -237,19 +137,24 @@ int kz_page_findings(const struct kz_audit_command *self, int count, char **argu
     char status[KZ_VERDICT_TEXT_SIZE];
     const char *language = "en";
     const char *format = "table";
+    struct kz_territory_filter territories = {.count = 0};
     const struct kz_option options[] = {
         kz_audit_option_lang(&language),
+        kz_territory_filter_option(&territories),
         {"-o", kz_option_text, .out = &format, .value_name = "FORMAT",
          .help = "Format in which the findings are printed (default: table)"}};
     KZ_ASSERT(review.has_verdict);
-    if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
+    if (!kz_audit_read_options(self, options, 3, count, arguments, &exit_code)) return exit_code;
 
     struct kz_catalogue *catalogue = kz_audit_open_language(&language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
-    struct kz_listing listing = review.listing;
-    listing.catalogue = catalogue;
+    struct kz_area_listing area;
+    kz_area_listing_init(&area, &review.listing, &territories);
+    area.listing.catalogue = catalogue;
     kz_verdict_format_status(&review.verdict, catalogue, status);
-    kz_listing_write(&listing, format, kz_verdict_level_name(review.verdict.level), status, stdout);
+    kz_listing_write(&area.listing, format, kz_verdict_level_name(review.verdict.level), status,
+                     stdout);
+    kz_area_listing_finish(&area);
     kz_catalogue_close(catalogue);
     return kz_report_verdict(&review.verdict);
 }

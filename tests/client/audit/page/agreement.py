@@ -107,6 +107,9 @@ class Comparison(unittest.TestCase):
             words = ["findings", "-o", format_, *language]
             _, findings = self.assert_same(words, words + options)
         if review.code == 0:
+            for territory in summary["territories"][-2:]:
+                words = ["findings", "-o", "json", "--territory", territory["territory"]]
+                self.assert_same(words, words + options)
             self.assertIn(summary["root"], self.native("root", "--data", "ledger", "--at", summary["last"])[1])
             for command, option in ("journal", "--to"), ("table", "--at"):
                 words = [command, "--data", "ledger", *language]
