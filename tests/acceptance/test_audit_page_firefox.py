@@ -39,7 +39,8 @@ class AuditPage(unittest.TestCase):
         browser.press(say("audit_section.files"), "summary")
         self.assertEqual(self.verify("town.ledger", "other.cluster"), say("audit_verdict.failed"))
         browser.press(say("audit_section.files"), "summary")
-        self.assertEqual(self.verify("witnessed.cluster", "town.note", "linked.proof"), say("audit_verdict.verified"))
+        self.assertEqual(self.verify("witnessed.cluster", "town.note", "linked.proof"),
+                         say("audit_verdict.verified", date="29.10.2026"))
 
         browser.press(say("audit_findings.compare"), "summary")
         browser.read(say("category.out_of_turn"), "mark")
@@ -50,7 +51,7 @@ class AuditPage(unittest.TestCase):
         browser.read("newspaper.example", ".statement")
         browser.press(say("audit_section.tables"))
         browser.press(say("audit_tables.journal"))
-        expected = subprocess.run([os.environ["KEZEK_AUDIT"], "journal", "--data", "town.ledger", "--lang", "ru"],
+        expected = subprocess.run([os.environ["KEZEK_AUDIT"], "journal", "--data", "signed.ledger", "--lang", "ru"],
                                   cwd=self.directory, capture_output=True, check=True).stdout
         firefox.cluster.wait_for(
             lambda: any(file.read_bytes() == expected for file in browser.profile.rglob("kezek-journal.csv")),

@@ -63,11 +63,32 @@ def write_transfer(out: pathlib.Path, town: DeskTown) -> None:
     (out / "transfer.json").write_text(json.dumps([passed, favourite]))
 
 
-def write_files(out: pathlib.Path, town: DeskTown) -> None:
-    children = tell_story(town)
+def signable(town: DeskTown) -> Ledger:
+    """Returns the town's entries so far, as those of the cluster of SIGNERS."""
     ledger = Ledger()
     ledger.place, ledger.count, ledger.since = town.place, 0, 0
     ledger.lines = [membership(SIGNERS) | {"index": 1, "time": 0}, *town.lines[1:]]
+    return ledger
+
+
+def write_visits(out: pathlib.Path, town: DeskTown) -> None:
+    """Writes another history of the same cluster, with one favour before each of two audits."""
+    children = [town.apply(7) for _ in range(9)]
+    ledger = signable(town)
+    town.lines = ledger.lines
+    for name in "october", "december":
+        favourite = children.pop()
+        town.add(CLERK, "reclassify", favourite, category="out_of_turn", evidence=NO_PAPER)
+        town.call(favourite)
+        town.add(CHIEF, "enrol", favourite)
+        ledger.checkpoint(SIGNERS, version=5)
+        town.expect(0, "pack", "--data", ledger.build(ledger.lines), "--out", out / f"{name}.ledger")
+        town.time += 41 * DAY
+
+
+def write_files(out: pathlib.Path, town: DeskTown) -> None:
+    children = tell_story(town)
+    ledger = signable(town)
     older = ledger.checkpoint(SIGNERS, version=5) + 1
     ledger.add(ledger.child(1001, actor=PORTAL))
     signed = ledger.checkpoint(SIGNERS, version=5)
@@ -75,8 +96,9 @@ def write_files(out: pathlib.Path, town: DeskTown) -> None:
     ledger.add({"time": town.time, "type": "reclassify", "actor": CLERK, "application": children[9],
                 "category": "out_of_turn", "evidence": NO_PAPER})
     undo_on_saturday(town, children)
+    unsigned = [*ledger.lines, ledger.child(1002, actor=PORTAL) | {"time": town.time + 33 * DAY}]
     for name, lines in (("undone", town.lines), ("older", ledger.lines[:older]), ("forged", forged),
-                        ("town", ledger.lines)):
+                        ("unsigned", unsigned), ("signed", ledger.lines[:signed]), ("town", ledger.lines)):
         data = ledger.build(lines)
         town.expect(0, "pack", "--data", data, "--out", out / f"{name}.ledger")
 
@@ -102,7 +124,7 @@ def write_files(out: pathlib.Path, town: DeskTown) -> None:
 
 if __name__ == "__main__":
     audit.PROGRAM = sys.argv[1]
-    for write in write_files, write_transfer:
+    for write in write_files, write_transfer, write_visits:
         case = DeskTown()
         case.setUp()
         try:

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, beforeEach, describe, it } from "node:test";
@@ -17,12 +17,15 @@ const LONG = { skip: Boolean(process.env.KZ_SHORT) };
 const ADDRESS = pathToFileURL(KEZEK_AUDIT_PAGE).href;
 const wordsOf = (language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/audit_page/${language}.json`, import.meta.url)));
 const { audit_problem: problems, audit_refusal: refusals, audit_verdict: verdicts, audit_section: sections } = wordsOf("en");
+const { audit_files: fileWords } = wordsOf("en");
 
 let directory, children, browser, page;
 
 const bytesOf = (name) => readFileSync(join(directory, name));
 const file = (name, content = bytesOf(name)) => ({ name, mimeType: "application/octet-stream", buffer: Buffer.from(content) });
-const native = (...args) => execFileSync(KEZEK_AUDIT, [...args, "--data", "town.ledger"], { cwd: directory, stdio: "pipe" });
+/** The page's tables end at the last signed entry, as signed.ledger does. */
+const dataFor = (args) => (args.includes("--cluster-file") ? "town.ledger" : "signed.ledger");
+const native = (...args) => execFileSync(KEZEK_AUDIT, [...args, "--data", dataFor(args)], { cwd: directory, stdio: "pipe" });
 const plain = (text) => text.replace(/\s+/g, " ").trim();
 const press = (name) => page.getByRole("button", { name, exact: true }).first().click();
 const choose = (...files) => page.setInputFiles("[type=file]", files.map((one) => (typeof one === "string" ? file(one) : one)));
@@ -109,7 +112,7 @@ describe("the audit page", () => {
     await assertShows(".body", "4,000,000 entries");
     await drop("town.cluster");
     assert.equal(await verify(file("no-extension", bytesOf("town.ledger"))), "good");
-    await assertShows(".band", "The signed entries are intact", "2 places need an explanation", "2026-10-29 10:00", "anybody could have edited them", "pins no witnesses");
+    await assertShows(".band", "signed and intact up to 2026-10-29", "2 places need an explanation", "2026-10-29 10:00", "pins no witnesses");
     await assertShows("#favours", "Items in the list: 2.", "did not get this place: =1+1");
     // The entry was written at 09:00, before the town's clock was set back.
     await assertShows(".favour", "1. Clerk (actor 12)", `Gained № ${children[29]},`, `Passed № ${children[0]},`, "days so far: 1", "2026-10-27 09:00");
@@ -133,7 +136,52 @@ describe("the audit page", () => {
     await assertShows("#favours", "Nothing was found");
     await press(sections.entries);
     await page.click("#entries summary");
-    await assertShows("#entries li:last-child", "it could be forged");
+    // The privilege that follows the last checkpoint is not listed.
+    assert.doesNotMatch(await page.textContent("#entries"), new RegExp(`application ${children[9]}`));
+  });
+
+  it("says how old the signatures are, and rejects a month without any", async () => {
+    const signed = Date.parse("2026-10-29T10:00+04:00");
+    for (const [hours, age] of [[-1, "in the future"], [23, "less than a day ago"], [40 * 24, "40 days ago"]]) {
+      await page.evaluate((now) => (Date.now = () => now), signed + hours * 3_600_000);
+      await (hours < 0 ? verify("town.ledger", "town.cluster") : press("ENG"));
+      await assertShows(".good .band", age, verdicts.keep_copy);
+    }
+    assert.equal(await verify("unsigned.ledger"), "bad");
+  });
+
+  it("shows what is new since an earlier copy, and rejects a shortened or rewritten ledger", async () => {
+    const [october, december, cluster] = ["october.ledger", "december.ledger", "town.cluster"].map((name) => join(directory, name));
+    utimesSync(december, 1, 1);
+    await page.setInputFiles("[type=file]", [october, december, cluster]);
+    assert.equal(await verify(), "good");
+    await assertShows(".band", "december.ledger · Earlier copy: october.ledger", fileWords.saved_later);
+    await assertShows(".statement", "findings, 1 of 2; other entries, 1 of 2");
+    assert.equal(await page.locator(".favour").count(), 1);
+    await assertShows(".favour", "2026-12-07");
+    await press("All: 2");
+    assert.equal(await page.locator(".favour").count(), 2);
+
+    await press(sections.files);
+    await press(fileWords.swap);
+    assert.equal(await verify(), "bad");
+    assert.equal(await verify("town.ledger", "october.ledger"), "bad");
+    await assertShows(".band", verdicts.failed, "town.ledger · Earlier copy: october.ledger");
+  });
+
+  it("accepts an earlier copy afterwards, and names a file that was replaced", async () => {
+    await choose("forged.ledger");
+    await choose("town.ledger");
+    await assertShows(".summary", `forged.ledger ${refusals.replaced_ledger}`);
+    await page.getByLabel(fileWords.add_earlier).setInputFiles(file("cut.ledger", bytesOf("older.ledger").subarray(0, -40)));
+    await page.getByText(fileWords.swap).waitFor();
+    assert.deepEqual(await textsOf("button.button"), [], "an earlier copy needs the cluster file");
+    assert.equal(await verify("town.cluster"), "bad");
+    await assertShows(".band", problems.bad_earlier);
+    await press("Remove: Earlier copy");
+    await page.getByLabel(fileWords.add_earlier).setInputFiles(file("older.ledger"));
+    assert.equal(await verify(), "good");
+    await assertShows("#favours", "Nothing is new", "All: 2");
   });
 
   it("shows the order of the movers before and after a favour in a transfer", async () => {
@@ -157,7 +205,7 @@ describe("the audit page", () => {
   });
 
   it("names a chosen file that the verdict does not cover", LONG, async () => {
-    assert.equal(await verify("town.ledger", "forged.ledger", "town.cluster"), "good");
+    assert.equal(await verify("town.ledger", "older.ledger", "forged.ledger", "town.cluster"), "good");
     await assertShows(".band", "These files were not checked: forged.ledger.");
   });
 
@@ -253,7 +301,7 @@ describe("the audit page", () => {
     for (const files of [["forged.ledger", "town.cluster"], ["town.ledger", "other.cluster"], ["witnessed.cluster"]]) {
       assert.equal(await verify(...files), "bad");
       await assertShows(".statement", verdicts.failed, "NOT VERIFIED");
-      assert.equal(await page.locator(".sections, .card").count(), 0);
+      assert.equal(await page.locator(".sections, .card h2").count(), 0);
     }
     await assertAccessible();
     assert.equal(await verify("town.note"), "good");
@@ -277,8 +325,8 @@ describe("the audit page", () => {
     await page.evaluate(() => delete window.Worker);
     assert.equal(await verify("town.cluster"), "bad");
     await assertShows(".band", problems.old_browser);
-    await choose("town.jsonl", file("photo.ledger", "PK\x03\x04"), file("nothing", ""), "town.ledger", "older.ledger");
-    await assertShows(".summary", `town.jsonl ${refusals.export}`, `photo.ledger ${refusals.unknown}`, `nothing ${refusals.empty}`, `older.ledger ${refusals.duplicate}`);
+    await choose("town.jsonl", file("photo.ledger", "PK\x03\x04"), file("nothing", ""), "town.ledger", "forged.ledger", "older.ledger");
+    await assertShows(".summary:has-text('town.jsonl')", `town.jsonl ${refusals.export}`, `photo.ledger ${refusals.unknown}`, `nothing ${refusals.empty}`, `older.ledger ${refusals.duplicate}`);
     await choose(file("wide.cluster", Buffer.from(`\ufeff${bytesOf("town.cluster")}`, "utf16le")));
     await assertShows(".summary:has-text('wide.cluster')", "UTF-8");
     await assertAccessible();

@@ -122,6 +122,7 @@ export class Commands {
   private async runReview(): Promise<Review> {
     const args = ["review", "--data", "ledger", "--days", this.days];
     if (this.files.cluster) args.push("--cluster-file", "cluster");
+    if (this.files.earlier) args.push("--earlier", "earlier");
     if (this.files.note) args.push("--witnessed", "note");
     if (this.files.proof) args.push("--checkpoint", "proof");
     const { exitCode, stdout, stderr } = await this.run(args, (progress) => this.onReviewProgress?.(progress));

@@ -23,6 +23,9 @@ export interface Review {
   last: number;
   signed_up_to: number;
   signed_time: number;
+  /** The last signed entry of the earlier copy, or 0 without one. */
+  earlier_up_to: number;
+  earlier_time: number;
   first_time: number;
   last_time: number;
   has_witnesses: boolean;

@@ -60,6 +60,7 @@ export class Engine {
       throw new EngineError("old_browser", "WebCrypto is unavailable. Open this page from a file or over HTTPS.");
     }
     await checkLimits(this.files.ledger);
+    await checkLimits(this.files.earlier);
     try {
       const worker = new Worker((workerUrl ??= URL.createObjectURL(new Blob([WORKER_SOURCE], { type: "text/javascript" }))));
       worker.onerror = ({ message }) => void this.stop(new EngineError("crashed", message));
@@ -74,6 +75,7 @@ export class Engine {
     if (this.stopped) throw this.stopped;
     const worker = await (this.worker ??= this.startWorker());
     await checkLimits(extraFiles.ledger);
+    await checkLimits(extraFiles.earlier);
     const request = { args, files: this.files, extraFiles, invalid: new Set<string>() };
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const outcome = await this.runRound(worker, request, onProgress);

@@ -12,7 +12,7 @@ const MAGIC_AND_VERSION = fromText("KEZEKLGR\x01\0\0\0");
 const [NOTE_SIZE_OFFSET, COUNT_OFFSET, NOTE_OFFSET, NOTE_SIZE_MAX, CHECKSUM_SIZE] = [12, 16, 32, 16384, 32];
 
 /** Returns the number of entries, or 0 if the header is not intact. The module then says what is wrong with it. */
-async function countEntries(ledger: Blob): Promise<number> {
+export async function countEntries(ledger: Blob): Promise<number> {
   const header = await readBlob(ledger.slice(0, NOTE_OFFSET + NOTE_SIZE_MAX + CHECKSUM_SIZE));
   if (header.length < NOTE_OFFSET || !areEqual(header.subarray(0, NOTE_SIZE_OFFSET), MAGIC_AND_VERSION)) return 0;
   const view = new DataView(header.buffer);

@@ -3,7 +3,7 @@
 import type { Bytes } from "../../bytes";
 
 /** The files that a command can open, by the names that it opens them with. */
-export type Files = { ledger?: Blob; cluster?: Blob; note?: Blob; proof?: Blob };
+export type Files = { ledger?: Blob; earlier?: Blob; cluster?: Blob; note?: Blob; proof?: Blob };
 export type Outcome = { exitCode: number; stdout: Blob; stderr: string };
 /** The units are bytes, entries and signatures. */
 export type Progress = { phase: "reading" | "replaying" | "signatures"; done: number; total: number };

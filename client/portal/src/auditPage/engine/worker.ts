@@ -7,7 +7,7 @@ import { BatchWriter, identify } from "./signatureBatch";
 
 /** These commands print what `review` has left in its instance. Every other command gets a new instance. */
 const AFTER_REVIEW = ["statement", "findings"];
-/** Every file except the ledger is cut here, which is far more than the module reads of it. */
+/** Every file except a ledger is cut here, which is far more than the module reads of it. */
 const TEXT_SIZE_MAX = 4 << 20;
 const PROGRESS_PERIOD_MS = 100;
 
@@ -36,12 +36,14 @@ async function compile() {
   }
 }
 
-async function load({ ledger, ...texts }: Files) {
+async function load({ ledger, earlier, ...texts }: Files) {
   const files = new Map<string, LoadedFile>();
   for (const [name, blob] of Object.entries(texts)) {
     if (blob) files.set(name, await LoadedFile.load(blob.slice(0, TEXT_SIZE_MAX)));
   }
-  if (ledger) files.set("ledger", await LoadedFile.load(ledger, (done) => report("reading", done, ledger.size)));
+  for (const [name, blob] of Object.entries({ ledger, earlier })) {
+    if (blob) files.set(name, await LoadedFile.load(blob, (done) => report("reading", done, blob.size)));
+  }
   return files;
 }
 

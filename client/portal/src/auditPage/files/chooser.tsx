@@ -6,7 +6,7 @@ import { t } from "../../words/say";
 import { escapeControls } from "../format";
 import { words } from "../language";
 import { LIMITS } from "../parts/task";
-import { type Kind, KINDS } from "./selection";
+import { isOrderDoubtful, type Kind, KINDS } from "./selection";
 import type { FileState } from "./useFiles";
 
 /** CHILDREN appear between the chosen files and the missing ones. */
@@ -14,17 +14,13 @@ export function Chooser({ state, isPrimary, children }: { state: FileState; isPr
   const list = (isChosen: boolean) => (
     <ul class="rows files">{KINDS.map((kind) => Boolean(state.files[kind]) === isChosen && <FileRow key={kind} kind={kind} state={state} />)}</ul>
   );
-  function choose(input: HTMLInputElement) {
-    state.add([...(input.files ?? [])]);
-    input.value = ""; // Otherwise a corrected file with the same name would not count as a change.
-  }
   return (
     <div class="stack screen">
       <div class="drop">
         <p>{words.audit_files.drop}</p>
         <label class={isPrimary ? "button file filled" : "button file"}>
           {words.audit_files.choose}
-          <input type="file" multiple class="unseen" onChange={({ currentTarget }) => choose(currentTarget)} />
+          <FileInput onFiles={(files) => state.add(files)} />
         </label>
       </div>
       {state.refused.length > 0 && (
@@ -41,6 +37,31 @@ export function Chooser({ state, isPrimary, children }: { state: FileState; isPr
       {children}
       {list(false)}
     </div>
+  );
+}
+
+function FileInput({ onFiles }: { onFiles: (files: File[]) => void }) {
+  function choose(input: HTMLInputElement) {
+    onFiles([...(input.files ?? [])]);
+    input.value = ""; // Otherwise a corrected file with the same name would not count as a change.
+  }
+  return <input type="file" multiple class="unseen" onChange={({ currentTarget }) => choose(currentTarget)} />;
+}
+
+function EarlierActions({ state }: { state: FileState }) {
+  const text = words.audit_files;
+  return state.files.earlier ? (
+    <>
+      <div role="status">{isOrderDoubtful(state.files) && <p class="card questions">{text.saved_later}</p>}</div>
+      <button type="button" class="plain" onClick={() => state.swap()}>
+        {text.swap}
+      </button>
+    </>
+  ) : (
+    <label class="plain file">
+      {text.add_earlier}
+      <FileInput onFiles={(files) => state.add(files, true)} />
+    </label>
   );
 }
 
@@ -61,6 +82,7 @@ function FileRow({ kind, state }: { kind: Kind; state: FileState }) {
         )}
       </p>
       {(!file || kind === "cluster") && <p class="quiet">{t(text[`${kind}_hint`], LIMITS)}</p>}
+      {kind === "earlier" && state.files.ledger && <EarlierActions state={state} />}
     </li>
   );
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sorts the user's files by their first bytes. Whether a file is valid is left to the C code. */
 import type { Files } from "../engine/engine";
+import { countEntries } from "../engine/limits";
 import type { Words } from "../language";
 
 const HEAD_SIZE = 16_384;
@@ -15,7 +16,7 @@ export interface Selection {
   refused: { name: string; reason: Refusal }[];
 }
 
-export const KINDS: Kind[] = ["ledger", "cluster", "proof", "note"];
+export const KINDS: Kind[] = ["ledger", "cluster", "earlier", "proof", "note"];
 
 /** The first match counts. The nodes' checkpoint, which is a proof too, differs from a note by its line "state". */
 const PATTERNS: [RegExp, Kind | Refusal][] = [
@@ -42,13 +43,34 @@ async function recognise(file: File): Promise<Kind | Refusal> {
 
 const isKind = (name: string): name is Kind => KINDS.includes(name as Kind);
 
-/** Returns the selection in which each of ADDED replaces the EARLIER file of its kind. */
-export async function addFiles(earlier: ChosenFiles, added: File[]): Promise<Selection> {
+/** Of two copies, the ledger is the one with more entries, or else the one that was saved later. */
+async function orderCopies(a: File, b: File): Promise<ChosenFiles> {
+  // The verification reports a file that cannot be read.
+  const [countA, countB] = await Promise.all([a, b].map((file) => countEntries(file).catch(() => 0)));
+  const lead = countA - countB || a.lastModified - b.lastModified;
+  return lead >= 0 ? { ledger: a, earlier: b } : { ledger: b, earlier: a };
+}
+
+/** Returns true if the earlier copy was saved after the ledger, as a new copy that was shortened would be. */
+export const isOrderDoubtful = ({ ledger, earlier }: ChosenFiles): boolean =>
+  Boolean(ledger && earlier && earlier.lastModified > ledger.lastModified);
+
+/** Returns the selection in which each of ADDED replaces the CHOSEN file of its kind. With IS_EARLIER, a single ledger
+ * file becomes the earlier copy. */
+export async function addFiles(chosen: ChosenFiles, added: File[], isEarlier = false): Promise<Selection> {
   const { files, refused }: Selection = { files: {}, refused: [] };
   for (const file of added) {
-    const kind = await recognise(file);
+    const found = await recognise(file);
+    const kind = found === "ledger" && (isEarlier || files.ledger) ? "earlier" : found;
     if (isKind(kind) && !files[kind]) files[kind] = file;
     else refused.push({ name: file.name, reason: isKind(kind) ? "duplicate" : kind });
   }
-  return { files: { ...earlier, ...files }, refused };
+  if (files.ledger && files.earlier) Object.assign(files, await orderCopies(files.ledger, files.earlier));
+  for (const kind of KINDS) {
+    const old = files[kind] && chosen[kind];
+    if (old && !added.some(({ name, size }) => name === old.name && size === old.size)) {
+      refused.push({ name: old.name, reason: kind === "ledger" ? "replaced_ledger" : "replaced" });
+    }
+  }
+  return { files: { ...chosen, ...files }, refused };
 }

@@ -10,7 +10,8 @@ import type { ChosenFiles } from "./selection";
 import type { FileState } from "./useFiles";
 
 /** Returns the sentence that asks for the next file, or "" if there is no file yet or none is missing. */
-function requestFor({ ledger, cluster, proof, note }: ChosenFiles): string {
+function requestFor({ ledger, earlier, cluster, proof, note }: ChosenFiles): string {
+  if (earlier && !ledger) return words.audit_files.earlier_needs_ledger;
   if (note && !ledger) return words.audit_files.note_needs_ledger;
   if (ledger || proof) return cluster ? "" : words.audit_files.needs_cluster;
   return cluster ? words.audit_files.needs_ledger : "";
@@ -18,7 +19,7 @@ function requestFor({ ledger, cluster, proof, note }: ChosenFiles): string {
 
 export function Start({ state, onVerify }: { state: FileState; onVerify: () => void }) {
   const text = words.audit_page;
-  const { ledger, cluster, proof, note } = state.files;
+  const { ledger, earlier, cluster, proof, note } = state.files;
   const request = requestFor(state.files);
   const isComplete = Boolean(cluster) && !request;
   // On a small screen, the response to a new file would be out of sight.
@@ -35,7 +36,7 @@ export function Start({ state, onVerify }: { state: FileState; onVerify: () => v
     <Frame title={text.title} band={band}>
       <Chooser state={state} isPrimary={!isComplete}>
         <div role="status">{request && <p class="notice">{request}</p>}</div>
-        {(isComplete || (ledger && !proof && !note)) && (
+        {(isComplete || (ledger && !earlier && !proof && !note)) && (
           <Button filled={isComplete} disabled={state.isChanging} onClick={onVerify}>
             {isComplete ? text.verify : text.verify_without_cluster}
           </Button>

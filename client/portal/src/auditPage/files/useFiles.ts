@@ -2,13 +2,15 @@
 /** The state of the chosen files, which can also be dropped anywhere on the page. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
-import { addFiles, type ChosenFiles, type Kind, type Selection } from "./selection";
+import { addFiles, type Kind, type Selection } from "./selection";
 
 export interface FileState extends Selection {
   /** Whether a change is still being applied, so that `files` is out of date. */
   isChanging: boolean;
-  add(files: File[]): void;
+  add(files: File[], isEarlier?: boolean): void;
   remove(kind: Kind): void;
+  /** Exchanges the ledger and the earlier copy. */
+  swap(): void;
 }
 
 /** Calls ON_CHANGE as soon as the user adds or removes a file, before anything is read. */
@@ -18,15 +20,15 @@ export function useFiles(onChange: () => void): FileState {
   const latest = useRef(Promise.resolve(selection));
 
   /** Changes are applied in the user's order, however long each file takes to read. */
-  async function change(apply: (files: ChosenFiles) => Selection | Promise<Selection>) {
+  async function change(apply: (selection: Selection) => Selection | Promise<Selection>) {
     onChange();
     setChanging(true);
-    const changed = (latest.current = latest.current.then(({ files }) => apply(files)));
+    const changed = (latest.current = latest.current.then(apply));
     setSelection(await changed);
     setChanging(latest.current !== changed);
   }
-  function add(added: File[]) {
-    if (added.length > 0) change((files) => addFiles(files, added));
+  function add(added: File[], isEarlier?: boolean) {
+    if (added.length > 0) change(({ files }) => addFiles(files, added, isEarlier));
   }
   useLayoutEffect(() => {
     window.ondragover = (event) => event.preventDefault();
@@ -35,5 +37,8 @@ export function useFiles(onChange: () => void): FileState {
       add([...(event.dataTransfer?.files ?? [])]);
     };
   });
-  return { ...selection, isChanging, add, remove: (kind) => change((files) => ({ files: { ...files, [kind]: undefined }, refused: [] })) };
+  const remove = (kind: Kind) => change(({ files }) => ({ files: { ...files, [kind]: undefined }, refused: [] }));
+  const swap = () =>
+    change(({ files, refused }) => ({ files: { ...files, ledger: files.earlier, earlier: files.ledger }, refused }));
+  return { ...selection, isChanging, add, remove, swap };
 }

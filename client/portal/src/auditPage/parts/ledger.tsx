@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ledger that the views explore, and the controls that several of them use. */
 import { createContext } from "preact";
-import { useContext, useMemo } from "preact/hooks";
+import { useContext, useMemo, useState } from "preact/hooks";
 
 import { Select } from "../../parts/select";
 import { t } from "../../words/say";
 import type { Commands } from "../commands";
 import { numberedName } from "../format";
 import { language, words } from "../language";
+import { type Lists, newFindings } from "../news";
 import type { Findings, Review } from "../outputs";
 
 interface OpenLedger {
@@ -31,10 +32,24 @@ export function HistoryLink({ application, isLong }: { application: number; isLo
   );
 }
 
-/** Warns if the nodes' signatures in a verified copy do not cover the entry INDEX. */
-export function UnsignedWarning({ index }: { index: number }) {
-  const { review } = useLedger();
-  return review.level === "verified" && index > review.signed_up_to ? <small class="line back">{words.favour.unsigned}</small> : null;
+/** Returns the findings of LIST to show. With an earlier copy these are the new ones, and TOGGLE offers them all. */
+export function useNewFindings<List extends keyof Lists>(list: List) {
+  const { review, findings } = useLedger();
+  const [showsAll, setShowsAll] = useState(false);
+  const [fresh, all] = [newFindings(review, findings), findings].map((lists: Lists) => lists[list]);
+  const button = (isAll: boolean, label: string) => (
+    <button type="button" class="plain" aria-current={isAll === showsAll} onClick={() => setShowsAll(isAll)}>
+      {label}
+    </button>
+  );
+  const toggle = review.earlier_up_to > 0 && (
+    <p class="switch">
+      {button(false, t(words.audit_findings.only_new, { n: fresh.length }))}
+      {button(true, t(words.audit_findings.all, { n: all.length }))}
+    </p>
+  );
+  const nothing = all.length > fresh.length ? words.audit_findings.nothing_new : words.notice.nothing;
+  return { shown: showsAll ? all : fresh, toggle, nothing };
 }
 
 interface TerritorySelectProps {

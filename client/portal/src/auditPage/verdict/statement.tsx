@@ -3,13 +3,13 @@
 import { Button } from "../../parts/button";
 import { type Fact, Facts } from "../../parts/facts";
 import { begin, t } from "../../words/say";
-import { KINDS } from "../files/selection";
+import { isOrderDoubtful, KINDS } from "../files/selection";
 import { authorName, entryName, escapeControls, formatDate, isoTime, localTime, territoryName } from "../format";
 import { words } from "../language";
 import type { Child, Favour, Review } from "../outputs";
 import { version } from "../parts/frame";
 import { Output } from "../parts/task";
-import { headline, limitsOf, placesText, type VerdictProps } from "./verdict";
+import { countsText, headline, limitsOf, placesText, type VerdictProps } from "./verdict";
 
 const FAVOURS_MAX = 3;
 const NAMES_MAX = 2;
@@ -36,6 +36,7 @@ export function Statement({ result, files }: VerdictProps) {
         <h3>{headline(result).title}</h3>
         <Output text={ledger?.statement ?? proof!.text} />
         <p>{limitsOf({ result, files }).join(" ")}</p>
+        {isOrderDoubtful(files) && <p>{words.audit_files.saved_later}</p>}
         {ledger && proof && (
           <>
             <h3>{findings ? words.audit_verdict.proof_matches : words.audit_files.proof}</h3>
@@ -47,7 +48,7 @@ export function Statement({ result, files }: VerdictProps) {
             <h3>{placesText(findings)}</h3>
             {findings.favours.length > 0 && <FirstFavours review={ledger.review} favours={findings.favours} />}
             <p>
-              {t(words.audit_verdict.other_entries, { n: findings.entries.length })} {findings.places > 0 && text.questions} {words.audit_findings.limits}
+              {countsText(ledger.review, findings)} {findings.places > 0 && text.questions} {words.audit_findings.limits}
             </p>
           </>
         )}

@@ -2,12 +2,14 @@
 /** The verdict: whether the files are genuine, what was not checked, and separately how much needs an explanation. */
 import { t } from "../../words/say";
 import type { Result } from "../commands";
-import type { ChosenFiles, Selection } from "../files/selection";
-import { escapeControls, formatTime, localTime } from "../format";
+import { type ChosenFiles, isOrderDoubtful, KINDS, type Selection } from "../files/selection";
+import { escapeControls, formatDate, formatTime, localTime } from "../format";
 import { words } from "../language";
-import type { Findings } from "../outputs";
+import { newsText } from "../news";
+import type { Findings, Review } from "../outputs";
 import { Output } from "../parts/task";
 
+const DAY_MS = 86_400_000;
 const SKIES = { verified: "good", consistent: "turn", failed: "bad" } as const;
 
 export interface VerdictProps {
@@ -17,43 +19,65 @@ export interface VerdictProps {
 
 export function headline({ ledger, proof }: Result) {
   const text = words.audit_verdict;
-  if (ledger) return { sky: SKIES[ledger.review.level], title: text[ledger.review.level] };
+  if (ledger) {
+    const { review } = ledger;
+    const date = formatDate(localTime(review, 0, review.signed_time));
+    return { sky: SKIES[review.level], title: t(text[review.level], { date }) };
+  }
   return proof?.isValid ? { sky: SKIES.verified, title: text.proof_valid } : { sky: SKIES.failed, title: text.proof_invalid };
 }
 
 export const placesText = ({ places }: Findings): string => (places > 0 ? t(words.audit_verdict.places, { n: places }) : words.audit_verdict.no_places);
 
+export const countsText = (review: Review, findings: Findings): string =>
+  newsText(review, findings) || t(words.audit_verdict.other_entries, { n: findings.entries.length });
+
+/** Says how long ago the last entry was signed, because a copy that was cut short is genuine too. */
+function ageText(review: Review): string {
+  const text = words.audit_verdict;
+  const n = Math.floor((Date.now() - review.signed_time) / DAY_MS);
+  const time = formatTime(localTime(review, 0, review.signed_time));
+  if (n < 0) return t(text.signed_ahead, { time });
+  return t(text.signed_until, { time, ago: n === 0 ? text.within_day : t(text.days_ago, { n }) });
+}
+
 /** Returns what the verdict does not cover, beyond what the C code's own status says. */
 export function limitsOf({ result: { ledger, proof }, files }: VerdictProps): string[] {
   const text = words.audit_verdict;
   if (!ledger) return files.ledger ? [text.ledger_skipped] : proof?.isValid ? [text.proof_alone] : [];
-  const { review } = ledger;
-  if (review.level !== "verified") return [];
-  return [t(text.signed_until, { time: formatTime(localTime(review, 0, review.signed_time)) })];
+  return ledger.review.level === "verified" ? [ageText(ledger.review)] : [];
 }
 
-function adviceOn({ ledger, proof }: Result): string[] {
+function adviceOn({ result: { ledger, proof }, files }: VerdictProps): string[] {
   const text = words.audit_verdict;
   if (!ledger) return [];
   switch (ledger.review.level) {
     case "verified":
-      return ledger.review.has_witnesses ? [text.witnesses] : [];
+      return ledger.review.has_witnesses ? [text.witnesses, text.keep_copy] : [text.keep_copy];
     case "consistent":
       return [text.add_cluster];
     case "failed":
-      return proof ? [text.newer_proof, text.keep_files] : [text.keep_files];
+      return [...(proof ? [text.newer_proof] : []), ...(files.earlier ? [text.check_order] : []), text.keep_files];
   }
 }
 
 export function Verdict({ result, files, refused }: VerdictProps & Selection) {
   const { ledger, proof } = result;
   const findings = ledger?.findings;
+  const chosen = KINDS.map((kind) => files[kind]?.name);
+  // A new download often has the name of the file that it replaced.
+  const skipped = refused.filter(({ name, reason }) => !(reason.startsWith("replaced") && chosen.includes(name)));
+  const names = skipped.map(({ name }) => escapeControls(name)).join(", ");
   return (
     <>
-      <p class="quiet">{escapeControls((ledger ? files.ledger : files.proof)!.name)}</p>
-      {refused.length > 0 && <p class="card">{t(words.audit_verdict.not_checked, { names: refused.map(({ name }) => escapeControls(name)).join(", ") })}</p>}
+      <p class="quiet">
+        {escapeControls((ledger ? files.ledger : files.proof)!.name)}
+        {ledger && files.earlier && ` · ${words.audit_files.earlier}: ${escapeControls(files.earlier.name)}`}
+      </p>
+      {isOrderDoubtful(files) && <p class="card questions">{words.audit_files.saved_later}</p>}
+      {names && <p class="card">{t(words.audit_verdict.not_checked, { names })}</p>}
       <Output text={ledger?.status ?? proof!.text} />
-      <p class="quiet">{[...limitsOf({ result, files }), ...adviceOn(result)].join(" ")}</p>
+      <p class="quiet">{[...limitsOf({ result, files }), ...adviceOn({ result, files })].join(" ")}</p>
       {findings && proof && (
         <div class="card">
           <h2>{words.audit_verdict.proof_matches}</h2>
@@ -63,7 +87,7 @@ export function Verdict({ result, files, refused }: VerdictProps & Selection) {
       {findings && (
         <div class={findings.places > 0 ? "card questions" : "card"}>
           <h2>{placesText(findings)}</h2>
-          <p>{t(words.audit_verdict.other_entries, { n: findings.entries.length })}</p>
+          <p>{countsText(ledger.review, findings)}</p>
         </div>
       )}
     </>

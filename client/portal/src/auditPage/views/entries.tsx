@@ -6,15 +6,15 @@ import { count } from "../../words/say";
 import { authorName, entryName, escapeControls, formatTime, localTime, territoryName } from "../format";
 import { words } from "../language";
 import type { Entry, Favour } from "../outputs";
-import { HistoryLink, TerritorySelect, UnsignedWarning, useLedger } from "../parts/ledger";
+import { HistoryLink, TerritorySelect, useLedger, useNewFindings } from "../parts/ledger";
 import { Paged } from "../parts/paged";
 
 const ENTRIES_PER_PAGE = 20;
 
 export function Entries() {
-  const { findings } = useLedger();
+  const { shown, toggle, nothing } = useNewFindings("entries");
   const [territory, setTerritory] = useState(0);
-  const entries = findings.entries.filter((entry) => territory === 0 || entry.territory === territory);
+  const entries = shown.filter((entry) => territory === 0 || entry.territory === territory);
   const kinds = [...new Set(entries.map(({ kind }) => kind))];
   // The shared title omits days off, but programs read it in the output of kezek-audit.
   const titles = { ...words.notice, off_hours: words.audit_findings.off_hours };
@@ -24,13 +24,14 @@ export function Entries() {
       <div class="columns controls">
         <TerritorySelect id="entries-territory" hasAll value={territory} onChange={setTerritory} />
       </div>
-      <p>{entries.length > 0 ? words.notice.note : words.notice.nothing}</p>
+      <p>{entries.length > 0 ? words.notice.note : nothing}</p>
+      {toggle}
       {kinds.map((kind) => {
         const group = entries.filter((entry) => entry.kind === kind);
         return (
           <details key={kind}>
             <summary>{`${titles[kind]}: ${count(group.length)}`}</summary>
-            <EntryList key={territory} entries={group} size={ENTRIES_PER_PAGE} />
+            <EntryList key={`${territory} ${shown.length}`} entries={group} size={ENTRIES_PER_PAGE} />
           </details>
         );
       })}
@@ -54,7 +55,6 @@ export function EntryList({ entries, size, favour }: { entries: Entry[]; size: n
       <p class="quiet">{origin(entry)}</p>
       <p>{escapeControls(entry.text)}</p>
       {isByCode(entry) && <small class="line back">{words.favour.entry_with_code}</small>}
-      <UnsignedWarning index={entry.index} />
       {entry.application > 0 && (
         <small class="screen">
           <HistoryLink application={entry.application} isLong />

@@ -9,7 +9,7 @@ import { DAYS_MAX } from "../commands";
 import { authorName, entryName, formatDate, formatTime, kindergartenName, localTime, territoryName } from "../format";
 import { words } from "../language";
 import type { Child, Favour, PassedChild } from "../outputs";
-import { HistoryLink, TerritorySelect, UnsignedWarning, useLedger } from "../parts/ledger";
+import { HistoryLink, TerritorySelect, useLedger, useNewFindings } from "../parts/ledger";
 import { Paged } from "../parts/paged";
 import { Comparison } from "./comparison";
 import { EntryList } from "./entries";
@@ -20,7 +20,8 @@ const LINES_PER_PAGE = 6;
 export function Favours({ onDays }: { onDays: (days: number) => void }) {
   const { findings } = useLedger();
   const [territory, setTerritory] = useState(0);
-  const favours = findings.favours.filter((favour) => territory === 0 || favour.territory === territory);
+  const { shown, toggle, nothing } = useNewFindings("favours");
+  const favours = shown.filter((favour) => territory === 0 || favour.territory === territory);
   return (
     <>
       <h2>{words.favour.title}</h2>
@@ -29,8 +30,9 @@ export function Favours({ onDays }: { onDays: (days: number) => void }) {
         <TerritorySelect id="favours-territory" hasAll value={territory} onChange={setTerritory} />
         <Period days={findings.days} onDays={onDays} />
       </div>
-      <p>{favours.length > 0 ? `${t(words.favour.count, { n: favours.length })} ${words.audit_findings.ask}` : words.notice.nothing}</p>
-      <Paged key={territory} items={favours} size={FAVOURS_PER_PAGE}>
+      <p>{favours.length > 0 ? `${t(words.favour.count, { n: favours.length })} ${words.audit_findings.ask}` : nothing}</p>
+      {toggle}
+      <Paged key={`${territory} ${shown.length}`} items={favours} size={FAVOURS_PER_PAGE}>
         {(page) => page.map((favour) => <FavourCard key={favour.rank} favour={favour} />)}
       </Paged>
       <p class="quiet">{words.audit_findings.limits}</p>
@@ -90,7 +92,6 @@ function FavourCard({ favour }: { favour: Favour }) {
       {favour.undone_by && (
         <p>
           {`${words.favour.undone_by}: ${formatTime(localTime(review, favour.territory, favour.undone_by.time))}, ${entryName(favour.undone_by.index)}`}
-          <UnsignedWarning index={favour.undone_by.index} />
         </p>
       )}
       <details class="stack" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
@@ -111,7 +112,7 @@ function ChildList({ territory, items }: { territory: number; items: (Child | Pa
       <HistoryLink application={child.application} />, {formatDate(localTime(review, territory, child.time))},{" "}
       {"outcome" in child && child.kindergarten > 0 && `${words.favour.missed_place}: `}
       <bdi>{child.kindergarten ? kindergartenName(review, child.kindergarten) : words.favour["outcome" in child ? "missed_call" : "call"]}</bdi>
-      {"outcome" in child ? <span class="line back">{outcomeText(child)}</span> : <UnsignedWarning index={child.index} />}
+      {"outcome" in child && <span class="line back">{outcomeText(child)}</span>}
     </li>
   );
   return (

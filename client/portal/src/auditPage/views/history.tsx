@@ -9,7 +9,7 @@ import { readApplication } from "../applicationNumber";
 import { authorName, entryName, escapeControls, formatTime, localTime } from "../format";
 import { language, words } from "../language";
 import type { Move } from "../outputs";
-import { UnsignedWarning, useLedger } from "../parts/ledger";
+import { useLedger } from "../parts/ledger";
 import { Paged } from "../parts/paged";
 import { TaskStatus, useTask } from "../parts/task";
 
@@ -86,7 +86,6 @@ function MoveLine({ move: { index, time, territory, before, after, text, author,
           {author.new_code_index && <mark>{t(words.audit_history.new_code, { index: String(author.new_code_index) })}</mark>}
         </small>
       )}
-      <UnsignedWarning index={index} />
     </li>
   );
 }

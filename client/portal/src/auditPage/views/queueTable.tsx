@@ -6,14 +6,13 @@ import { begin, t } from "../../words/say";
 import { formatDate, formatTime, kindergartenName, localTime } from "../format";
 import { words } from "../language";
 import type { QueueRow, QueueState } from "../outputs";
-import { HistoryLink, UnsignedWarning, useLedger } from "../parts/ledger";
+import { HistoryLink, useLedger } from "../parts/ledger";
 
 export function AsOf({ territory, state: { index, time } }: { territory: number; state: QueueState }) {
   const { review } = useLedger();
   return (
     <p class="quiet">
       {t(words.audit_queue.as_of, { index: String(index), time: formatTime(localTime(review, territory, time)) })}
-      <UnsignedWarning index={index} />
     </p>
   );
 }
