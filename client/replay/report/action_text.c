@@ -227,7 +227,7 @@ static void add_categories(struct kz_phrase *line, const struct kz_action *actio
 {
     if (action->new_category >= KZ_CATEGORY_END) return;
     next_part(line);
-    if (action->old_category < KZ_CATEGORY_END) {
+    if (action->old_category < KZ_CATEGORY_END && action->old_category != action->new_category) {
         kz_phrase_add_value(line, KZ_VALUE_CATEGORY, action->old_category);
         kz_phrase_add(line, " → ");
     }
@@ -291,23 +291,37 @@ static void add_move(struct kz_phrase *line, const struct kz_action *action)
     if (action->change.move.knew_language) add_message(line, "knew_language_in_line");
 }
 
+static void add_wishes(struct kz_phrase *line, const union kz_value_change *change)
+{
+    kz_phrase_add_label(next_part(line), "wishes");
+    kz_phrase_add_wishes(line, change->wishes[0]);
+    if (memcmp(change->wishes[0], change->wishes[1], sizeof change->wishes[0]) == 0) {
+        add_message(line, "resent_in_line");
+        return;
+    }
+    kz_phrase_add(line, " → ");
+    kz_phrase_add_wishes(line, change->wishes[1]);
+}
+
+static void add_queues(struct kz_phrase *line, const struct kz_action *action)
+{
+    const union kz_value_change *change = &action->change;
+    kz_phrase_add_queue(next_part(line), change->old_queue.birth_year, change->old_queue.kind);
+    if (change->old_queue.birth_year == action->birth_year &&
+        change->old_queue.kind == action->kind)
+        return;
+    kz_phrase_add(line, " → ");
+    kz_phrase_add_queue(line, action->birth_year, action->kind);
+}
+
 /* Appends the values that the accepted ACTION replaced, and their replacements. */
 static void add_change(struct kz_phrase *line, const struct kz_action *action)
 {
     const union kz_value_change *change = &action->change;
     switch (action->type) {
     case KZ_POLICY: add_settings(line, change->policy); break;
-    case KZ_WISH:
-        kz_phrase_add_label(next_part(line), "wishes");
-        kz_phrase_add_wishes(line, change->wishes[0]);
-        kz_phrase_add(line, " → ");
-        kz_phrase_add_wishes(line, change->wishes[1]);
-        break;
-    case KZ_CORRECT:
-        kz_phrase_add_queue(next_part(line), change->old_queue.birth_year, change->old_queue.kind);
-        kz_phrase_add(line, " → ");
-        kz_phrase_add_queue(line, action->birth_year, action->kind);
-        break;
+    case KZ_WISH: add_wishes(line, change); break;
+    case KZ_CORRECT: add_queues(line, action); break;
     case KZ_KINDERGARTEN:
         if (change->kindergarten.is_new) add_message(line, "created_in_line");
         if (change->kindergarten.is_renamed) add_message(line, "renamed_in_line");

@@ -43,6 +43,20 @@ class Journal(DeskTown):
             with self.subTest(self.lines[index - 1]["type"]):
                 self.assertEqual((rows[index][BEFORE], rows[index][AFTER]), pair)
 
+    def test_a_finding_draws_no_arrow_between_equal_values(self):
+        self.policy(transfers=True)
+        passed, favourite = self.apply(), self.apply()
+        self.add(CLERK, "reclassify", self.apply(8, category="out_of_turn", actor=CLERK), category="out_of_turn",
+                 evidence="00" * 16)
+        for child in passed, favourite:
+            self.add(CHIEF, "attend", child, kindergarten=8, evidence=PAPER)
+            self.wish(PORTAL, child, 7)
+        self.wish(CLERK, passed, 7)
+        self.call()
+        self.add(0, "transfer", favourite, partner=0, second_partner=0)
+        self.assertIn('7 "Sun", the same list was sent again', self.output("findings"))
+        self.assertNotRegex(self.output("findings"), r"[,:] (.+) → \1")
+
     def test_entries_that_differ_in_any_field_get_different_rows(self):
         """The golden file has every entry type and field. The commands are refused, and change nothing."""
         pairs = []
