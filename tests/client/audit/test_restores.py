@@ -101,6 +101,18 @@ class Restores(unittest.TestCase):
             self.assertRegex(self.audit(*words, copy), rf"(?s)restored +after entry {self.end(copy)} .*\ncontinues ")
         self.assertRegex(self.audit(*words, "b3", code=7), rf"entries {self.end('b1') + 1} to .* lost in the restore")
 
+    def test_a_backup_with_a_long_unsigned_tail_fails_verification_and_is_restored_whole(self) -> None:
+        export = self.audit("export", "--data", "c")
+        last = json.loads(export.splitlines()[-1])
+        late = {"index": last["index"] + 1, "term": last["term"], "time": last["time"] + 2 * 86_400_000}
+        (self.place / "late.jsonl").write_text(export + json.dumps(late | {"type": "barrier"}) + "\n")
+        self.audit("import", "--from", "late.jsonl", "--data", "late")
+        said = self.audit("verify", "--data", "late", "--cluster-file", "after-b1.kezek", code=7)
+        self.assertIn("stopped signing", said)
+        self.run_program("kezek", "snapshot", "restore", "late", "--data", "whole", "--cluster", "1=127.0.0.1:1")
+        self.assertEqual(self.audit("root", "--data", "whole", "--at", late["index"]),
+                         self.audit("root", "--data", "late"))
+
     def test_a_proof_needs_a_majority_of_the_voters_of_its_time(self) -> None:
         self.assertIn("signed by 1 of 1 nodes", self.audit("check", "b1.proof", "--cluster-file", "b3.kezek"))
         proof = (self.place / "a.proof").read_text()
