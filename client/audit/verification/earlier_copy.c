@@ -36,6 +36,7 @@ enum kz_status kz_earlier_copy_read(struct kz_earlier_copy *copy, struct kz_erro
     struct kz_error reason = {.text = ""};
     if (copy->path == NULL) return KZ_OK;
     enum kz_status status = kz_audit_access(copy->path, KZ_LOG_READ_ONLY, &source, error);
+    if (status == KZ_NOT_FOUND) error->status = status = KZ_USAGE;
     if (status != KZ_OK) return status;
 
     status = read_signed_part(copy, source.log, &reason);

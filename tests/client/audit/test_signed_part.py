@@ -173,6 +173,7 @@ class EarlierCopy(SignedTown):
         edited = [line | {"evidence": "ee" * 16} if line["type"] == "reclassify" else line for line in self.lines]
         for lines, reason in (self.lines[:self.ends[0]], "no signatures"), (edited, "its own last checkpoint"):
             self.assertIn(reason, self.verify(7, self.lines, "--checkpoint", self.write(lines, "earlier")).error)
+        self.assertIn("holds no ledger", self.verify(2, self.lines, "--checkpoint", self.place).error)
         self.assertIn("needs --cluster-file",
                       self.expect(2, "verify", "--data", self.genuine, "--checkpoint", self.genuine).error)
 
