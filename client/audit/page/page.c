@@ -9,10 +9,11 @@ static const struct {
     const char *name;
     int (*run)(const struct kz_audit_command *self, int count, char **arguments);
 } commands[] = {
-    {"review", kz_page_review},     {"statement", kz_page_statement},
-    {"findings", kz_page_findings}, {"queue", kz_page_queue},
-    {"explain", kz_audit_explain},  {"journal", kz_audit_entry_listing},
-    {"table", kz_audit_table},      {"check", kz_audit_check},
+    {"review", kz_page_review},       {"statement", kz_page_statement},
+    {"findings", kz_page_findings},   {"queue", kz_page_queue},
+    {"explain", kz_audit_explain},    {"journal", kz_audit_entry_listing},
+    {"table", kz_audit_table},        {"check", kz_audit_check},
+    {"documents", kz_page_documents},
 };
 
 int kz_page_run(int count, char **arguments)

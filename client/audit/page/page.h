@@ -19,4 +19,7 @@ int kz_page_findings(const struct kz_audit_command *self, int count, char **argu
 /* `queue` prints the live applications of one queue at one or two moments. */
 int kz_page_queue(const struct kz_audit_command *self, int count, char **arguments);
 
+/* `documents` prints the accepted entries of one application that have a field for evidence. */
+int kz_page_documents(const struct kz_audit_command *self, int count, char **arguments);
+
 #endif

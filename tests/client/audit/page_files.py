@@ -6,6 +6,7 @@ rests the first two. The town's clock is later set back by an hour. story.json h
 """
 from __future__ import annotations
 
+import hashlib
 import json
 import pathlib
 import sys
@@ -19,6 +20,7 @@ TOWN = "<img src=x onerror=alert(1)>\u202eTown"
 KINDERGARTEN = "=1+1</script><i>\u2067Sun"
 NO_PAPER = "00" * 16
 SATURDAY = 1793422800000  # 2026-10-31, 09:00 at UTC+04:00
+SLIP = {"text": "Анықтама 17 · out of turn · 2026-10-26", "salt": bytes(range(32)).hex()}
 ORIGIN = "kezek.example"
 SIGNERS = [second.Signer(node, bytes([node]) * 32) for node in (1, 2, 3)]
 STRANGERS = [second.Signer(node, bytes([node + 10]) * 32) for node in (1, 2, 3)]
@@ -72,14 +74,23 @@ def signable(town: DeskTown) -> Ledger:
 
 
 def write_visits(out: pathlib.Path, town: DeskTown) -> None:
-    """Writes another history of the same cluster, with one favour before each of two audits."""
+    """Writes another history of the same cluster, with one favour before each of two audits. Only the first has
+    a slip. The territories 1 and 2 form a region."""
+    for territory in 2, 3:
+        town.add(CHIEF, "territory", territory=territory, name=f"Village {territory}", utc_offset_minutes=300)
+        town.apply(actor=CHIEF, territory=territory)
+    for territory, region in (1, {"kk": "Ақмола", "en": "Akmola"}), (2, "Ақмола"):
+        town.add(CHIEF, "details", territory=territory, kindergarten=0, content=json.dumps({"region": region}))
     children = [town.apply(7) for _ in range(9)]
     ledger = signable(town)
     town.lines = ledger.lines
-    for name in "october", "december":
+    (out / "slip.json").write_text(json.dumps(SLIP | {"application": children[-1]}))
+    mark = hashlib.sha256(bytes.fromhex(SLIP["salt"]) + SLIP["text"].encode()).hexdigest()[:32]
+    for name, evidence in ("october", mark), ("december", PAPER):
         favourite = children.pop()
-        town.add(CLERK, "reclassify", favourite, category="out_of_turn", evidence=NO_PAPER)
+        town.add(CLERK, "reclassify", favourite, category="out_of_turn", evidence=evidence)
         town.call(favourite)
+        town.add(PORTAL, "enrol", favourite, result="not_allowed")
         town.add(CHIEF, "enrol", favourite)
         ledger.checkpoint(SIGNERS, version=5)
         town.expect(0, "pack", "--data", ledger.build(ledger.lines), "--out", out / f"{name}.ledger")

@@ -11,7 +11,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 
 import { findBarriers, launchBrowser, openPhone, settle } from "./chromium.js";
 
-const { KEZEK_AUDIT, KEZEK_AUDIT_PAGE } = process.env;
+const { KEZEK_AUDIT, KEZEK_AUDIT_PAGE, KEZEK_PICTURES } = process.env;
 /** The default suite skips these tests. */
 const LONG = { skip: Boolean(process.env.KZ_SHORT) };
 const ADDRESS = pathToFileURL(KEZEK_AUDIT_PAGE).href;
@@ -112,10 +112,11 @@ describe("the audit page", () => {
     await assertShows(".body", "4,000,000 entries");
     await drop("town.cluster");
     assert.equal(await verify(file("no-extension", bytesOf("town.ledger"))), "good");
-    await assertShows(".band", "signed and intact up to 2026-10-29", "2 places need an explanation", "2026-10-29 10:00", "pins no witnesses");
+    await assertShows(".band", "signed and intact up to 2026-10-29", "2 places of 2 need an explanation", "2026-10-29 10:00", "pins no witnesses");
+    await assertShows(".timeline", "out of turn", "30 → 1", `Place for № ${children[29]}`);
     await assertShows("#favours", "Items in the list: 2.", "did not get this place: =1+1");
     // The entry was written at 09:00, before the town's clock was set back.
-    await assertShows(".favour", "1. Clerk (actor 12)", `Gained № ${children[29]},`, `Passed № ${children[0]},`, "days so far: 1", "2026-10-27 09:00");
+    await assertShows(".favour", ". Clerk (actor 12)", `Gained № ${children[29]},`, `Passed № ${children[0]},`, "days so far: 1", "2026-10-27 09:00");
 
     await page.click(".favour summary");
     await page.waitForSelector("table");
@@ -132,8 +133,10 @@ describe("the audit page", () => {
     await assertShows("dialog ul", "30 → 1 Author: clerk (actor 12)", "2026-10-27 09:00");
     await assertAccessible();
     await press("Close");
-    await page.selectOption("#favours-territory", "2");
-    await assertShows("#favours", "Nothing was found");
+    await page.selectOption("#area", "2");
+    await page.waitForSelector("#favours :text('Nothing was found')");
+    await page.selectOption("#area", "all");
+    await page.waitForSelector(".favour");
     await press(sections.entries);
     await page.click("#entries summary");
     // The privilege that follows the last checkpoint is not listed.
@@ -169,7 +172,7 @@ describe("the audit page", () => {
     await assertShows(".band", verdicts.failed, "town.ledger · Earlier copy: october.ledger");
   });
 
-  it("accepts an earlier copy afterwards, and names a file that was replaced", async () => {
+  it("accepts an earlier copy afterwards, and names a file that was replaced", LONG, async () => {
     await choose("forged.ledger");
     await choose("town.ledger");
     await assertShows(".summary", `forged.ledger ${refusals.replaced_ledger}`);
@@ -182,6 +185,64 @@ describe("the audit page", () => {
     await page.getByLabel(fileWords.add_earlier).setInputFiles(file("older.ledger"));
     assert.equal(await verify(), "good");
     await assertShows("#favours", "Nothing is new", "All: 2");
+  });
+
+  it("has the verdict and the first finding's time line on a laptop's first screen", LONG, async () => {
+    await page.setViewportSize({ width: 1366, height: 768 });
+    await verify("october.ledger", "december.ledger", "town.cluster");
+    for (const [language, name] of Object.entries({ kk: "ҚАЗ", ru: "РУС", en: "ENG" })) {
+      await press(name);
+      await page.waitForSelector(`[lang=${language}] .statement`, { state: "attached" });
+      const { y, height } = await page.locator(".timeline").boundingBox();
+      assert.ok(y + height <= 768, `in ${language}, the time line ends at ${y + height} px`);
+      if (KEZEK_PICTURES) await page.screenshot({ path: join(KEZEK_PICTURES, `audit-${language}.png`) });
+    }
+    assert.match(plain(await page.innerText(".favour h3")), /^Because of one entry, application № \d+ got a place ahead of № \d+\.$/);
+    assert.match(plain(await page.innerText(".timeline")), /^2026-12-07 .* out of turn.* 8 → 1 2026-12-08 .*: Sun$/);
+    await press("All: 2");
+    assert.equal(await page.getAttribute(".chart [role=img]", "aria-label"), "2026-10: 1; 2026-12: 1");
+    await page.setViewportSize({ width: 360, height: 640 });
+  });
+
+  it("limits the counts, the statement and the tables to a region or a territory", LONG, async () => {
+    await verify("december.ledger", "town.cluster");
+    await press(sections.tables);
+    for (const [label, count, towns] of [
+      ["Region: Akmola", "2 places of 2 need", ["Town", "Town,Village 2", "Town,Village 2"]],
+      ["Village 3 (№\u00a03)", verdicts.no_places, ["", "Village 3", "Village 3"]],
+    ]) {
+      await page.selectOption("#area", { label });
+      await assertShows(`.band .card:has-text('${label}')`, count);
+      await assertShows(".statement", `${label}. ${count}`);
+      for (const [i, expected] of towns.entries()) {
+        const [download] = await Promise.all([page.waitForEvent("download"), page.locator(".way").nth(i).click()]);
+        const rows = readFileSync(await download.path(), "utf8").replace(/.*/, "");
+        assert.equal([...new Set(rows.match(/Town|Village \d/g))].sort().join(), expected);
+      }
+    }
+    assert.equal(await page.locator(".favour, .chart, #entries li").count(), 0);
+  });
+
+  it("matches a slip only with its own entry", async () => {
+    const { application, text, salt } = JSON.parse(bytesOf("slip.json"));
+    async function check(place, line, key) {
+      await page.locator(place).getByLabel("Text below").fill(line);
+      await page.locator(place).getByLabel("Random key").fill(key);
+      assert.deepEqual(await textsOf(`${place} [role=alert]`), []);
+      await press("Check the slip");
+      return page.innerText(`${place} [role=alert]`);
+    }
+    await verify("october.ledger", "december.ledger", "town.cluster");
+    await page.click(".favour summary");
+    assert.match(await check(".favour", text, salt), /does not match/);
+    await press(sections.slip);
+    await page.fill("#slip-application", String(application));
+    await press("Show");
+    await assertShows("#slip li", "records no document");
+    assert.match(await check("#slip", ` ${text.replaceAll(" · ", "*")}`, salt.toUpperCase().replace(/.{8}/g, "$& ")), /slip matches/);
+    assert.match(await check("#slip", text.replace("17", "18"), salt), /does not match/);
+    assert.match(await check("#slip", text, salt.slice(1)), /64 characters/);
+    await assertAccessible();
   });
 
   it("shows the order of the movers before and after a favour in a transfer", async () => {
@@ -280,7 +341,7 @@ describe("the audit page", () => {
       await assertShows(`[lang=${language}] .statement`, statement, "town.ledger", wordsOf(language).audit_statement.signature);
     }
     const hash = createHash("sha256").update(bytesOf("town.cluster")).digest("hex");
-    await assertShows(".statement", hash, "1. Clerk (actor 12)", `Gained: № ${children[29]}. Passed: № ${children[0]}. It has no document.`);
+    await assertShows(".statement", hash, ". Clerk (actor 12)", `Gained: № ${children[29]}. Passed: № ${children[0]}. It has no document.`);
     assert.ok(await page.$eval(".statement", (box) => box.scrollWidth <= box.clientWidth), "the statement scrolls sideways");
     await page.emulateMedia({ media: "print" });
     const [printed, statement] = await textsOf("body, .statement");

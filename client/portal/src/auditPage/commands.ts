@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the commands of kezek-audit on one set of files, and parses what they print. */
+import { type Area, areasOf, WHOLE_LEDGER } from "./areas";
 import { Engine, type Outcome, type Progress } from "./engine/engine";
 import type { ChosenFiles } from "./files/selection";
 import { escapeControls } from "./format";
 import type { Language } from "./language";
-import type { Findings, Move, Problem, QueueKey, QueueState, Review } from "./outputs";
+import type { Entry, Findings, Move, Problem, QueueKey, QueueState, Review } from "./outputs";
 
 export const DAYS_DEFAULT = 30;
 export const DAYS_MAX = 3660;
@@ -27,6 +28,8 @@ export class CommandError extends Error {
 
 export interface LedgerResult {
   review: Review;
+  /** The area that the findings cover. */
+  area: Area;
   /** The sentences that summarize the verification. */
   status: string;
   statement: string;
@@ -46,6 +49,9 @@ function outputOf({ exitCode, stdout, stderr }: Outcome, allowedExitCode = 0): B
   if (exitCode !== 0 && exitCode !== allowedExitCode) throw new CommandError("crashed", stderr);
   return stdout;
 }
+
+const optionsFor = ({ id, territories }: Area): string[] =>
+  id === WHOLE_LEDGER ? [] : ["--territory", territories.map(({ territory }) => territory).join()];
 
 async function hashOf(file: File): Promise<string> {
   const bytes = await file.arrayBuffer().catch((error) => Promise.reject(new CommandError("unreadable", String(error))));
@@ -69,11 +75,11 @@ export class Commands {
     this.engine.close();
   }
 
-  /** Verifies the files. A further call only translates the result, and takes over the reports of progress. */
-  async verify(language: Language, onProgress: OnProgress): Promise<Result> {
+  /** Verifies the files. A further call only changes the language or area, and takes over the reports of progress. */
+  async verify(language: Language, areaId: string, onProgress: OnProgress): Promise<Result> {
     this.onReviewProgress = onProgress;
     const proof = this.files.proof && (await this.checkProof(language));
-    const ledger = this.files.ledger && proof?.isValid !== false ? await this.checkLedger(language) : undefined;
+    const ledger = this.files.ledger && proof?.isValid !== false ? await this.checkLedger(language, areaId) : undefined;
     const clusterHash = this.files.cluster && (await (this.clusterHash ??= hashOf(this.files.cluster)));
     return { clusterHash, proof, ledger };
   }
@@ -93,9 +99,15 @@ export class Commands {
     return lines.map((line) => JSON.parse(line)).reverse();
   }
 
-  /** Returns a CSV file of TERRITORY, or of all territories if that is 0. The findings always cover all. */
-  async table(table: Table, territory: number, language: Language, onProgress: OnProgress): Promise<Blob> {
-    const options = table === "findings" ? ["-o", "csv"] : ["--data", "ledger", ...(territory ? ["--territory", territory] : [])];
+  /** Returns the application's accepted entries that have a field for evidence. */
+  async documents(application: number, language: Language, onProgress: OnProgress): Promise<Entry[]> {
+    const args = ["documents", "--data", "ledger", "--application", application, "--lang", language];
+    return JSON.parse(await outputOf(await this.run(args, onProgress)).text());
+  }
+
+  /** Returns a CSV file. */
+  async table(table: Table, area: Area, language: Language, onProgress: OnProgress): Promise<Blob> {
+    const options = [...(table === "findings" ? ["-o", "csv"] : ["--data", "ledger"]), ...optionsFor(area)];
     return new Blob([outputOf(await this.run([table, ...options, "--lang", language], onProgress))], { type: "text/csv" });
   }
 
@@ -109,14 +121,15 @@ export class Commands {
     throw new CommandError(exitCode === EXIT_USAGE ? "bad_cluster_file" : "bad_proof", stderr);
   }
 
-  private async checkLedger(language: Language): Promise<LedgerResult> {
+  private async checkLedger(language: Language, areaId: string): Promise<LedgerResult> {
     const review = await (this.review ??= this.runReview());
     const isFailed = review.level === "failed";
     const read = async (...args: string[]) => outputOf(await this.run([...args, "--lang", language]), isFailed ? EXIT_NOT_VERIFIED : 0).text();
     const { cluster } = this.files;
     const statement = await read("statement", ...(cluster ? ["--cluster-name", `"${escapeControls(cluster.name)}"`] : []));
-    const { verification, ...findings } = JSON.parse(await read("findings", "-o", "json"));
-    return { review, status: verification.text, statement, findings: isFailed ? undefined : findings };
+    const area = areasOf(review).find(({ id }) => id === areaId)!;
+    const { verification, ...findings } = JSON.parse(await read("findings", "-o", "json", ...optionsFor(area)));
+    return { review, area, status: verification.text, statement, findings: isFailed ? undefined : findings };
   }
 
   private async runReview(): Promise<Review> {

@@ -2,9 +2,10 @@
 /** Formats the names, authors and times of a ledger. */
 import { t } from "../words/say";
 import { words } from "./language";
-import type { Author, QueueKey, Review } from "./outputs";
+import type { Author, Child, QueueKey, Review } from "./outputs";
 
 const MINUTE_MS = 60_000;
+const NAMES_MAX = 2;
 
 /** Writes control characters as escapes, as kezek-audit does, so that a name cannot reorder or hide the text around it. */
 export const escapeControls = (text: string): string =>
@@ -13,6 +14,12 @@ export const escapeControls = (text: string): string =>
 export const authorName = ({ role, actor }: Author): string => (actor > 0 ? t(words.favour.author, { role: words.role[role], actor: String(actor) }) : words.audit_page.no_author);
 
 export const entryName = (index: number): string => t(words.audit_page.entry, { index: String(index) });
+
+export const abridge = (names: string[]): string =>
+  names.slice(0, NAMES_MAX).join(", ") + (names.length > NAMES_MAX ? ` (+${names.length - NAMES_MAX})` : "");
+
+export const numbersOf = (children: Child[]): string =>
+  abridge([...new Set(children.map(({ application }) => `№\u00a0${application}`))]);
 
 export const queueName = ({ birth_year, kind }: Omit<QueueKey, "territory">): string =>
   t(words.audit_queue.name, { year: String(birth_year), kind: words.kind[kind] });

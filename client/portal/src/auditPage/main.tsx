@@ -3,6 +3,7 @@
 import { render } from "preact";
 import { useState } from "preact/hooks";
 
+import { WHOLE_LEDGER } from "./areas";
 import { DAYS_DEFAULT } from "./commands";
 import { Start } from "./files/start";
 import { useFiles } from "./files/useFiles";
@@ -13,9 +14,14 @@ import { Audit } from "./verdict/audit";
 function Page() {
   const [isStarted, setStarted] = useState(false);
   const [days, setDays] = useState(DAYS_DEFAULT);
-  const state = useFiles(() => setStarted(false));
+  const [areaId, setAreaId] = useState(WHOLE_LEDGER);
+  const state = useFiles(() => {
+    setStarted(false);
+    setAreaId(WHOLE_LEDGER);
+  });
   if (!isStarted) return <Start state={state} onVerify={() => setStarted(true)} />;
-  return <Audit key={days} state={state} days={days} onDays={setDays} onCancel={() => setStarted(false)} />;
+  const choices = { days, onDays: setDays, areaId, onArea: setAreaId };
+  return <Audit key={days} state={state} {...choices} onCancel={() => setStarted(false)} />;
 }
 
 function show(language: Language): void {

@@ -7,6 +7,10 @@ export type Problem = Exclude<keyof Words["audit_problem"], "title" | "details">
 export interface Territory {
   territory: number;
   name: string;
+  /** A text of docs/reference/details.md, if the details are valid. */
+  region?: unknown;
+  /** The number of places that were given. */
+  given: number;
   utc_offset_minutes: number;
   /** Oldest first. */
   earlier_offsets: { until: number; utc_offset_minutes: number }[];
@@ -43,6 +47,11 @@ export interface Author {
 export interface Entry {
   /** Only a finding about reassigned children has these: the `attend` of each child. */
   entries?: Entry[];
+  /** The permanent name, if the entry is a finding of its own. */
+  name?: string;
+  type: string;
+  /** In hexadecimal. It is absent if the entry has none. */
+  evidence?: string;
   index: number;
   time: number;
   author: Author;
@@ -65,7 +74,11 @@ export interface PassedChild extends Child {
 }
 
 export interface Favour {
-  rank: number;
+  name: string;
+  /** The entry with the highest score, and the child that gained. Both positions are 0 unless it moved that child. */
+  deciding: { index: number; application: number; position_before: number; position_after: number };
+  /** The entries that recently admitted or replaced an author's key. */
+  admissions: Entry[];
   signs: (keyof Words["sign"])[];
   territory: number;
   author: Author;

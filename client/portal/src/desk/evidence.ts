@@ -13,8 +13,10 @@ export interface Mark {
 
 export const NO_EVIDENCE = "0".repeat(32);
 
+export const evidenceOf = async (salt: Uint8Array, text: string): Promise<string> =>
+  toHex((await sha256(join(salt, fromText(text)))).slice(0, 16));
+
 export async function markOf(text: string): Promise<Mark> {
   const salt = crypto.getRandomValues(new Uint8Array(32));
-  const hash = await sha256(join(salt, fromText(text)));
-  return { text, salt: toHex(salt), evidence: toHex(hash.slice(0, 16)) };
+  return { text, salt: toHex(salt), evidence: await evidenceOf(salt, text) };
 }

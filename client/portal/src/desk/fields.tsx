@@ -95,5 +95,7 @@ export const Paper = ({ label, value, onInput, error }: PaperProps) => (
   <Field id="paper" label={label} hint={desk.paper_note} value={value} onInput={onInput} error={error} maxLength={120} />
 );
 
-/** The line whose salted hash enters the ledger, as it is printed: the paper, and WHAT it proves. */
-export const textOf = (paper: string, what: string, now: string) => `${paper.trim()} · ${what} · ${now.slice(0, 10)}`;
+/** The line whose salted hash enters the ledger, as it is printed: the paper, and WHAT it proves. It has only
+ * single ordinary spaces, because an auditor types it again from the slip. */
+export const textOf = (paper: string, what: string, now: string) =>
+  `${paper.trim()} · ${what} · ${now.slice(0, 10)}`.replace(/\s+/g, " ");

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ledger that the views explore, and the controls that several of them use. */
 import { createContext } from "preact";
-import { useContext, useMemo, useState } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 
-import { Select } from "../../parts/select";
 import { t } from "../../words/say";
+import type { Area } from "../areas";
 import type { Commands } from "../commands";
-import { numberedName } from "../format";
-import { language, words } from "../language";
+import { words } from "../language";
 import { type Lists, newFindings } from "../news";
 import type { Findings, Review } from "../outputs";
 
-interface OpenLedger {
+export interface OpenLedger {
   commands: Commands;
   review: Review;
+  area: Area;
   findings: Findings;
   showHistory(application: number): void;
 }
@@ -50,23 +50,4 @@ export function useNewFindings<List extends keyof Lists>(list: List) {
   );
   const nothing = all.length > fresh.length ? words.audit_findings.nothing_new : words.notice.nothing;
   return { shown: showsAll ? all : fresh, toggle, nothing };
-}
-
-interface TerritorySelectProps {
-  id: string;
-  /** Offers all territories as the value 0. */
-  hasAll?: boolean;
-  value: number;
-  onChange: (territory: number) => void;
-}
-
-/** Shows nothing if the ledger has only one territory. */
-export function TerritorySelect({ hasAll, ...props }: TerritorySelectProps) {
-  const { review } = useLedger();
-  const options = useMemo(() => {
-    const named = review.territories.map(({ territory, name }) => ({ value: territory, label: numberedName(name, territory) }));
-    return named.sort((a, b) => a.label.localeCompare(b.label, language));
-  }, [review]);
-  if (options.length < 2) return null;
-  return <Select {...props} label={words.table.territory} options={hasAll ? [{ value: 0, label: words.audit_page.all }, ...options] : options} />;
 }

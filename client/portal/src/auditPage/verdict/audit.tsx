@@ -17,14 +17,17 @@ interface AuditProps {
   state: FileState;
   days: number;
   onDays: (days: number) => void;
+  areaId: string;
+  onArea: (id: string) => void;
   onCancel: () => void;
 }
 
-export function Audit({ state, days, onDays, onCancel }: AuditProps) {
+export function Audit({ state, days, onCancel, ...choices }: AuditProps) {
+  const { areaId } = choices;
   const [commands] = useState(() => new Commands(state.files, days));
   useLayoutEffect(() => () => commands.close(), []);
-  const task = useTask((onProgress) => commands.verify(language, onProgress), [language]);
-  // The result stays while it is translated, so that the user keeps their place.
+  const task = useTask((onProgress) => commands.verify(language, areaId, onProgress), [language, areaId]);
+  // The result stays while its language or area changes, so that the user keeps their place.
   const shown = useRef<Result | undefined>(undefined);
   const result = (shown.current = task.value ?? shown.current);
   const chooser = <Chooser state={state} isPrimary={Boolean(task.error)} />;
@@ -48,7 +51,12 @@ export function Audit({ state, days, onDays, onCancel }: AuditProps) {
   return (
     <Frame {...headline(result)} band={<Verdict result={result} files={state.files} refused={state.refused} />}>
       {ledger?.findings ? (
-        <Sections commands={commands} review={ledger.review} findings={ledger.findings} statement={statement} files={chooser} onDays={onDays} />
+        <Sections
+          ledger={{ ...ledger, findings: ledger.findings, commands }}
+          statement={statement}
+          files={chooser}
+          {...choices}
+        />
       ) : (
         <>
           <details class="stack screen">

@@ -3,16 +3,16 @@
 import { Button } from "../../parts/button";
 import { type Fact, Facts } from "../../parts/facts";
 import { begin, t } from "../../words/say";
+import { authorsOf } from "../favour";
 import { isOrderDoubtful, KINDS } from "../files/selection";
-import { authorName, entryName, escapeControls, formatDate, isoTime, localTime, territoryName } from "../format";
+import { abridge, entryName, escapeControls, formatDate, isoTime, localTime, numbersOf, territoryName } from "../format";
 import { words } from "../language";
-import type { Child, Favour, Review } from "../outputs";
+import type { Entry, Favour, Review } from "../outputs";
 import { version } from "../parts/frame";
 import { Output } from "../parts/task";
 import { countsText, headline, limitsOf, placesText, type VerdictProps } from "./verdict";
 
 const FAVOURS_MAX = 3;
-const NAMES_MAX = 2;
 
 export function Statement({ result, files }: VerdictProps) {
   const text = words.audit_statement;
@@ -45,10 +45,13 @@ export function Statement({ result, files }: VerdictProps) {
         )}
         {findings && (
           <>
-            <h3>{placesText(findings)}</h3>
+            <h3>
+              <bdi>{ledger.area.name}</bdi>. {placesText(ledger.area, findings)}
+            </h3>
             {findings.favours.length > 0 && <FirstFavours review={ledger.review} favours={findings.favours} />}
             <p>
-              {countsText(ledger.review, findings)} {findings.places > 0 && text.questions} {words.audit_findings.limits}
+              {countsText(ledger.review, findings)} {findings.places > 0 && text.questions}{" "}
+              {words.audit_findings.limits}
             </p>
           </>
         )}
@@ -62,17 +65,17 @@ export function Statement({ result, files }: VerdictProps) {
   );
 }
 
-const abridge = (names: string[]): string => names.slice(0, NAMES_MAX).join(", ") + (names.length > NAMES_MAX ? ` (+${names.length - NAMES_MAX})` : "");
-
-const numbersOf = (children: Child[]): string => abridge(children.map(({ application }) => `№\u00a0${application}`));
+const namesOf = (entries: Entry[]): string => abridge(entries.map(({ index }) => entryName(index)));
 
 function FirstFavours({ review, favours }: { review: Review; favours: Favour[] }) {
   const text = words.favour;
-  const line = ({ rank, author, territory, entries, gained, passed, signs }: Favour) => (
+  const line = ({ name, territory, entries, gained, passed, signs, admissions }: Favour, i: number) => (
     <li>
-      {rank}. {begin(authorName(author))}, <bdi>{territoryName(review, territory)}</bdi>, {formatDate(localTime(review, territory, entries[0].time))},{" "}
-      {abridge(entries.map(({ index }) => entryName(index)))}. {text.gained}: {numbersOf(gained)}. {passed.length > 0 && `${text.passed}: ${numbersOf(passed)}.`}{" "}
+      <b>{name}.</b> {begin(abridge(authorsOf(favours[i])))}, <bdi>{territoryName(review, territory)}</bdi>,{" "}
+      {formatDate(localTime(review, territory, entries[0].time))},{" "}
+      {namesOf(entries)}. {text.gained}: {numbersOf(gained)}. {passed.length > 0 && `${text.passed}: ${numbersOf(passed)}.`}{" "}
       {signs.map((sign) => words.sign[sign]).join(" ")}
+      {admissions.length > 0 && ` ${words.audit_findings.admissions}: ${namesOf(admissions)}.`}
     </li>
   );
   return (

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The verdict: whether the files are genuine, what was not checked, and separately how much needs an explanation. */
 import { t } from "../../words/say";
+import { type Area, WHOLE_LEDGER } from "../areas";
 import type { Result } from "../commands";
 import { type ChosenFiles, isOrderDoubtful, KINDS, type Selection } from "../files/selection";
-import { escapeControls, formatDate, formatTime, localTime } from "../format";
+import { escapeControls, formatDate, localTime } from "../format";
 import { words } from "../language";
 import { newsText } from "../news";
 import type { Findings, Review } from "../outputs";
@@ -27,7 +28,11 @@ export function headline({ ledger, proof }: Result) {
   return proof?.isValid ? { sky: SKIES.verified, title: text.proof_valid } : { sky: SKIES.failed, title: text.proof_invalid };
 }
 
-export const placesText = ({ places }: Findings): string => (places > 0 ? t(words.audit_verdict.places, { n: places }) : words.audit_verdict.no_places);
+export function placesText({ territories }: Area, { places }: Findings): string {
+  const text = words.audit_verdict;
+  const given = territories.reduce((sum, territory) => sum + territory.given, 0);
+  return places > 0 ? t(text.places, { n: places, given }) : text.no_places;
+}
 
 export const countsText = (review: Review, findings: Findings): string =>
   newsText(review, findings) || t(words.audit_verdict.other_entries, { n: findings.entries.length });
@@ -36,9 +41,7 @@ export const countsText = (review: Review, findings: Findings): string =>
 function ageText(review: Review): string {
   const text = words.audit_verdict;
   const n = Math.floor((Date.now() - review.signed_time) / DAY_MS);
-  const time = formatTime(localTime(review, 0, review.signed_time));
-  if (n < 0) return t(text.signed_ahead, { time });
-  return t(text.signed_until, { time, ago: n === 0 ? text.within_day : t(text.days_ago, { n }) });
+  return n < 0 ? text.signed_ahead : t(text.signed_until, { ago: n === 0 ? text.within_day : t(text.days_ago, { n }) });
 }
 
 /** Returns what the verdict does not cover, beyond what the C code's own status says. */
@@ -69,27 +72,32 @@ export function Verdict({ result, files, refused }: VerdictProps & Selection) {
   const skipped = refused.filter(({ name, reason }) => !(reason.startsWith("replaced") && chosen.includes(name)));
   const names = skipped.map(({ name }) => escapeControls(name)).join(", ");
   return (
-    <>
-      <p class="quiet">
-        {escapeControls((ledger ? files.ledger : files.proof)!.name)}
-        {ledger && files.earlier && ` · ${words.audit_files.earlier}: ${escapeControls(files.earlier.name)}`}
-      </p>
-      {isOrderDoubtful(files) && <p class="card questions">{words.audit_files.saved_later}</p>}
-      {names && <p class="card">{t(words.audit_verdict.not_checked, { names })}</p>}
-      <Output text={ledger?.status ?? proof!.text} />
-      <p class="quiet">{[...limitsOf({ result, files }), ...adviceOn({ result, files })].join(" ")}</p>
-      {findings && proof && (
-        <div class="card">
-          <h2>{words.audit_verdict.proof_matches}</h2>
-          <Output text={proof.text} />
-        </div>
-      )}
+    <div class="beside">
+      <div class="status">
+        <p class="quiet">
+          {escapeControls((ledger ? files.ledger : files.proof)!.name)}
+          {ledger && files.earlier && ` · ${words.audit_files.earlier}: ${escapeControls(files.earlier.name)}`}
+        </p>
+        {isOrderDoubtful(files) && <p class="card questions">{words.audit_files.saved_later}</p>}
+        {names && <p class="card">{t(words.audit_verdict.not_checked, { names })}</p>}
+        <Output text={ledger?.status ?? proof!.text} />
+        <p>
+          <b>{limitsOf({ result, files }).join(" ")}</b> {adviceOn({ result, files }).join(" ")}
+        </p>
+        {findings && proof && (
+          <div class="card">
+            <h2>{words.audit_verdict.proof_matches}</h2>
+            <Output text={proof.text} />
+          </div>
+        )}
+      </div>
       {findings && (
         <div class={findings.places > 0 ? "card questions" : "card"}>
-          <h2>{placesText(findings)}</h2>
+          {ledger.area.id !== WHOLE_LEDGER && <p>{ledger.area.name}</p>}
+          <h2>{placesText(ledger.area, findings)}</h2>
           <p>{countsText(ledger.review, findings)}</p>
         </div>
       )}
-    </>
+    </div>
   );
 }

@@ -11,7 +11,7 @@ import type { Child, Favour, QueueRow, QueueState } from "../outputs";
 import { useLedger } from "../parts/ledger";
 import { Paged } from "../parts/paged";
 import { TaskStatus, useTask } from "../parts/task";
-import { AsOf, QueueTable, Row } from "./queueTable";
+import { AsOf, type Label, QueueTable, Row } from "./queueTable";
 
 const ROWS_PER_PAGE = 20;
 
@@ -22,17 +22,20 @@ function placesOf({ gained, passed }: Favour): Child[] {
 }
 
 /** Returns the label of each application that the favour involves. */
-function labelsOf({ entries, gained, passed }: Favour): Map<number, string> {
-  const labels = new Map<number, string>();
+function labelsOf({ entries, gained, passed }: Favour): Map<number, Label> {
+  const labels = new Map<number, Label>();
   const gainers = new Set(gained.map(({ application }) => application));
   const text = words.favour;
-  for (const { application } of entries) if (application > 0) labels.set(application, words.audit_findings.affected);
-  for (const application of gainers) labels.set(application, text.gained);
-  for (const { application } of passed) labels.set(application, gainers.has(application) ? `${text.gained} / ${text.passed}` : text.passed);
+  for (const { application } of entries) if (application > 0) labels.set(application, { text: words.audit_findings.affected });
+  for (const application of gainers) labels.set(application, { text: text.gained, look: "gained" });
+  for (const { application } of passed) {
+    const isBoth = gainers.has(application);
+    labels.set(application, isBoth ? { text: `${text.gained} / ${text.passed}` } : { text: text.passed, look: "passed" });
+  }
   return labels;
 }
 
-const involves = (rows: QueueRow[], labels: Map<number, string>): boolean => rows.some(({ application }) => labels.has(application));
+const involves = (rows: QueueRow[], labels: Map<number, Label>): boolean => rows.some(({ application }) => labels.has(application));
 
 const byApplication = ({ rows, attending }: QueueState): Map<number, QueueRow> => new Map([...rows, ...attending].map((row) => [row.application, row]));
 
@@ -51,7 +54,7 @@ export function Comparison({ favour }: { favour: Favour }) {
   const options = places.map(({ application, time }, value) => ({ value, label: `№ ${application}, ${formatDate(localTime(review, territory, time))}` }));
   return (
     <>
-      {places.length > 1 && <Select id={`place-${favour.rank}`} label={text.place} value={chosen} options={options} onChange={choose} />}
+      {places.length > 1 && <Select id={`place-${favour.name}`} label={text.place} value={chosen} options={options} onChange={choose} />}
       <p>{`${words.table.kind}: ${queueName(place)}`}</p>
       {isByWishes && <p class="quiet">{text.by_wishes}</p>}
       {task.value ? (

@@ -1,29 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entries to review, grouped by their kind. */
-import { useState } from "preact/hooks";
-
 import { count } from "../../words/say";
+import { isByCode } from "../favour";
 import { authorName, entryName, escapeControls, formatTime, localTime, territoryName } from "../format";
 import { words } from "../language";
 import type { Entry, Favour } from "../outputs";
-import { HistoryLink, TerritorySelect, useLedger, useNewFindings } from "../parts/ledger";
+import { HistoryLink, useLedger, useNewFindings } from "../parts/ledger";
 import { Paged } from "../parts/paged";
+import { SlipCheck } from "./slipCheck";
 
 const ENTRIES_PER_PAGE = 20;
 
 export function Entries() {
-  const { shown, toggle, nothing } = useNewFindings("entries");
-  const [territory, setTerritory] = useState(0);
-  const entries = shown.filter((entry) => territory === 0 || entry.territory === territory);
+  const { shown: entries, toggle, nothing } = useNewFindings("entries");
   const kinds = [...new Set(entries.map(({ kind }) => kind))];
   // The shared title omits days off, but programs read it in the output of kezek-audit.
   const titles = { ...words.notice, off_hours: words.audit_findings.off_hours };
   return (
     <>
       <h2>{words.audit_section.entries}</h2>
-      <div class="columns controls">
-        <TerritorySelect id="entries-territory" hasAll value={territory} onChange={setTerritory} />
-      </div>
       <p>{entries.length > 0 ? words.notice.note : nothing}</p>
       {toggle}
       {kinds.map((kind) => {
@@ -31,7 +26,7 @@ export function Entries() {
         return (
           <details key={kind}>
             <summary>{`${titles[kind]}: ${count(group.length)}`}</summary>
-            <EntryList key={`${territory} ${shown.length}`} entries={group} size={ENTRIES_PER_PAGE} />
+            <EntryList key={group.length} entries={group} size={ENTRIES_PER_PAGE} />
           </details>
         );
       })}
@@ -39,8 +34,16 @@ export function Entries() {
   );
 }
 
+interface EntryListProps {
+  entries: Entry[];
+  size: number;
+  favour?: Favour;
+  /** Opens the check of each entry's slip, even if the entry has no evidence. */
+  opensSlips?: boolean;
+}
+
 /** Lists the entries of FAVOUR, or without one, entries of any author and territory. */
-export function EntryList({ entries, size, favour }: { entries: Entry[]; size: number; favour?: Favour }) {
+export function EntryList({ entries, size, favour, opensSlips }: EntryListProps) {
   const { review } = useLedger();
   function origin({ time, index, author, territory }: Entry): string {
     const parts = [formatTime(localTime(review, territory, time)), entryName(index)];
@@ -48,17 +51,25 @@ export function EntryList({ entries, size, favour }: { entries: Entry[]; size: n
     if (!favour && territory > 0) parts.push(territoryName(review, territory));
     return parts.join(", ");
   }
-  // A head's key has one actor for each section.
-  const isByCode = ({ author }: Entry) => favour && author.actor !== favour.author.actor && author.role !== "kindergarten";
   const line = (entry: Entry) => (
-    <li>
-      <p class="quiet">{origin(entry)}</p>
+    <li key={entry.index}>
+      <p class="quiet">
+        {entry.name && <b>{entry.name}. </b>}
+        {origin(entry)}
+      </p>
       <p>{escapeControls(entry.text)}</p>
-      {isByCode(entry) && <small class="line back">{words.favour.entry_with_code}</small>}
+      {favour && isByCode(favour, entry) && <small class="line back">{words.favour.entry_with_code}</small>}
       {entry.application > 0 && (
         <small class="screen">
           <HistoryLink application={entry.application} isLong />
         </small>
+      )}
+      {opensSlips && <SlipCheck entry={entry} />}
+      {!opensSlips && entry.evidence && (
+        <details class="screen">
+          <summary>{words.audit_slip.title}</summary>
+          <SlipCheck entry={entry} />
+        </details>
       )}
       {entry.entries && (
         <details>

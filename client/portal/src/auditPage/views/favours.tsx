@@ -6,37 +6,43 @@ import { Button } from "../../parts/button";
 import { Field } from "../../parts/field";
 import { begin, t } from "../../words/say";
 import { DAYS_MAX } from "../commands";
-import { authorName, entryName, formatDate, formatTime, kindergartenName, localTime, territoryName } from "../format";
+import { authorsOf } from "../favour";
+import { entryName, formatDate, formatTime, kindergartenName, localTime, territoryName } from "../format";
 import { words } from "../language";
 import type { Child, Favour, PassedChild } from "../outputs";
-import { HistoryLink, TerritorySelect, useLedger, useNewFindings } from "../parts/ledger";
+import { HistoryLink, useLedger, useNewFindings } from "../parts/ledger";
 import { Paged } from "../parts/paged";
+import { Chart } from "./chart";
 import { Comparison } from "./comparison";
 import { EntryList } from "./entries";
+import { sentenceOf, Timeline } from "./timeline";
 
 const FAVOURS_PER_PAGE = 10;
 const LINES_PER_PAGE = 6;
 
 export function Favours({ onDays }: { onDays: (days: number) => void }) {
   const { findings } = useLedger();
-  const [territory, setTerritory] = useState(0);
   const { shown, toggle, nothing } = useNewFindings("favours");
-  const favours = shown.filter((favour) => territory === 0 || favour.territory === territory);
   return (
-    <>
-      <h2>{words.favour.title}</h2>
-      {findings.places > 0 && <p>{t(words.favour.note, { n: findings.days })}</p>}
-      <div class="columns controls screen">
-        <TerritorySelect id="favours-territory" hasAll value={territory} onChange={setTerritory} />
-        <Period days={findings.days} onDays={onDays} />
+    <div class="beside">
+      <h2 class="unseen">{words.favour.title}</h2>
+      <div class="overview">
+        {toggle}
+        {shown.length > 0 && <Chart key={shown.length} favours={shown} />}
+        {findings.places > 0 && <p class="quiet note">{t(words.favour.note, { n: findings.days })}</p>}
       </div>
-      <p>{favours.length > 0 ? `${t(words.favour.count, { n: favours.length })} ${words.audit_findings.ask}` : nothing}</p>
-      {toggle}
-      <Paged key={`${territory} ${shown.length}`} items={favours} size={FAVOURS_PER_PAGE}>
-        {(page) => page.map((favour) => <FavourCard key={favour.rank} favour={favour} />)}
-      </Paged>
-      <p class="quiet">{words.audit_findings.limits}</p>
-    </>
+      <div class="list">
+        {shown.length === 0 && <p>{nothing}</p>}
+        <Paged key={shown.length} items={shown} size={FAVOURS_PER_PAGE}>
+          {(page) => page.map((favour) => <FavourCard key={favour.name} favour={favour} />)}
+        </Paged>
+      </div>
+      <div class="stack quiet">
+        {shown.length > 0 && <p>{`${t(words.favour.count, { n: shown.length })} ${words.audit_findings.ask}`}</p>}
+        <Period days={findings.days} onDays={onDays} />
+        <p>{words.audit_findings.limits}</p>
+      </div>
+    </div>
   );
 }
 
@@ -63,9 +69,14 @@ function FavourCard({ favour }: { favour: Favour }) {
   const [isOpen, setOpen] = useState(false);
   return (
     <article class="favour stack">
-      <h3>
-        {favour.rank}. {begin(authorName(favour.author))}, <bdi>{territoryName(review, favour.territory)}</bdi>
-      </h3>
+      <header>
+        <h3>{sentenceOf(favour)}</h3>
+        <p class="quiet">
+          <b>{favour.name}.</b> {begin(authorsOf(favour).join(", "))},{" "}
+          <bdi>{territoryName(review, favour.territory)}</bdi>
+        </p>
+        <Timeline favour={favour} />
+      </header>
       <ul class="signs">
         {favour.signs.map((sign) => (
           <li>{words.sign[sign]}</li>
@@ -73,14 +84,14 @@ function FavourCard({ favour }: { favour: Favour }) {
       </ul>
       <div class="columns">
         <div>
-          <h4>{words.favour.gained}</h4>
+          <h4 class="gained">{words.favour.gained}</h4>
           <ChildList territory={favour.territory} items={favour.gained} />
         </div>
         {favour.passed.length === 0 ? (
           <p>{words.favour.nobody_passed}</p>
         ) : (
           <div>
-            <h4>{words.favour.passed}</h4>
+            <h4 class="passed">{words.favour.passed}</h4>
             <ChildList territory={favour.territory} items={favour.passed} />
           </div>
         )}
@@ -94,7 +105,14 @@ function FavourCard({ favour }: { favour: Favour }) {
           {`${words.favour.undone_by}: ${formatTime(localTime(review, favour.territory, favour.undone_by.time))}, ${entryName(favour.undone_by.index)}`}
         </p>
       )}
-      <details class="stack" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      {favour.admissions.length > 0 && (
+        <div>
+          <h4>{words.audit_findings.admissions}</h4>
+          <p class="quiet">{words.audit_findings.admissions_note}</p>
+          <EntryList entries={favour.admissions} size={LINES_PER_PAGE} favour={favour} />
+        </div>
+      )}
+      <details class="stack comparison" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>{words.audit_findings.compare}</summary>
         {isOpen && <Comparison favour={favour} />}
       </details>

@@ -2,13 +2,11 @@
 /** An application's history. A link opens it in a dialog, so that the list behind it keeps its place. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
-import { Button } from "../../parts/button";
-import { Field } from "../../parts/field";
 import { t } from "../../words/say";
-import { readApplication } from "../applicationNumber";
 import { authorName, entryName, escapeControls, formatTime, localTime } from "../format";
 import { language, words } from "../language";
 import type { Move } from "../outputs";
+import { ApplicationForm } from "../parts/applicationForm";
 import { useLedger } from "../parts/ledger";
 import { Paged } from "../parts/paged";
 import { TaskStatus, useTask } from "../parts/task";
@@ -18,20 +16,11 @@ const MOVES_PER_PAGE = 50;
 const titleOf = (application: number): string => t(words.audit_history.of, { application: String(application) });
 
 export function HistorySearch() {
-  const [typed, setTyped] = useState("");
-  const [request, setRequest] = useState<{ application?: number }>();
-  const application = request?.application;
-  function submit(event: Event) {
-    event.preventDefault();
-    setRequest({ application: readApplication(typed) });
-  }
+  const [application, setApplication] = useState<number>();
   return (
     <>
       <h2>{application ? titleOf(application) : words.audit_history.title}</h2>
-      <form class="asking" onSubmit={submit}>
-        <Field id="application" digits label={words.check.number} value={typed} onInput={setTyped} error={request && !application ? words.audit_history.invalid : undefined} />
-        <Button filled>{words.audit_page.show}</Button>
-      </form>
+      <ApplicationForm id="application" onChoice={setApplication} />
       {application && <History application={application} />}
     </>
   );

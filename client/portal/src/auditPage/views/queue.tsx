@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Any queue at the end of any day. */
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 
 import { Button } from "../../parts/button";
 import { Field } from "../../parts/field";
 import { Select } from "../../parts/select";
 import { t } from "../../words/say";
 import { readApplication } from "../applicationNumber";
-import { formatDate, localTime, queueName, territoryName } from "../format";
-import { words } from "../language";
+import { formatDate, localTime, numberedName, queueName, territoryName } from "../format";
+import { language, words } from "../language";
 import type { QueueKey, QueueRow } from "../outputs";
-import { HistoryLink, TerritorySelect, useLedger } from "../parts/ledger";
+import { HistoryLink, useLedger } from "../parts/ledger";
 import { Paged } from "../parts/paged";
 import { TaskStatus, useTask } from "../parts/task";
 import { AsOf, QueueTable, Row } from "./queueTable";
@@ -36,9 +36,16 @@ export function Queue() {
 
 /** Calls `onRequest` without a request if the submitted form is invalid. */
 function QueueForm({ onRequest }: { onRequest: (request?: Request) => void }) {
-  const { review } = useLedger();
+  const { review, area } = useLedger();
   const text = words.audit_queue;
-  const [{ territory, ordinal }, choose] = useState({ territory: review.queues[0]?.territory ?? 0, ordinal: 0 });
+  const towns = useMemo(() => {
+    const hasQueue = new Set(review.queues.map(({ territory }) => territory));
+    return area.territories
+      .filter(({ territory }) => hasQueue.has(territory))
+      .map(({ territory, name }) => ({ value: territory, label: numberedName(name, territory) }))
+      .sort((a, b) => a.label.localeCompare(b.label, language));
+  }, [area]);
+  const [{ territory, ordinal }, choose] = useState({ territory: towns[0]?.value ?? 0, ordinal: 0 });
   const queues = review.queues.filter((queue) => queue.territory === territory).sort((a, b) => b.kind.localeCompare(a.kind) || a.birth_year - b.birth_year);
   const [first, last] = [review.first_time, review.last_time].map((time) => localTime(review, territory, time).slice(0, 10));
   const [day, setDay] = useState(last);
@@ -55,7 +62,15 @@ function QueueForm({ onRequest }: { onRequest: (request?: Request) => void }) {
   return (
     <form class="screen" noValidate onSubmit={submit}>
       <div class="columns controls">
-        <TerritorySelect id="queue-territory" value={territory} onChange={(chosen) => choose({ territory: chosen, ordinal: 0 })} />
+        {towns.length > 1 && (
+          <Select
+            id="queue-territory"
+            label={words.table.territory}
+            options={towns}
+            value={territory}
+            onChange={(chosen) => choose({ territory: chosen, ordinal: 0 })}
+          />
+        )}
         <Select id="queue-name" label={words.table.kind} value={ordinal} options={options} onChange={(chosen) => choose({ territory, ordinal: chosen })} />
         <div class="field">
           <label for="day">{text.day}</label>
@@ -85,7 +100,7 @@ function QueueOnDay({ queue, day, application }: Request) {
   const [state] = task.value;
   const found = state.rows.findIndex((row) => row.application === application);
   const attending = state.attending.find((row) => row.application === application);
-  const line = (row: QueueRow) => <Row territory={territory} application={row.application} row={row} label={row.application === application ? text.found : undefined} />;
+  const line = (row: QueueRow) => <Row territory={territory} application={row.application} row={row} label={row.application === application ? { text: text.found } : undefined} />;
   return (
     <div class="stack" ref={box}>
       <h3>

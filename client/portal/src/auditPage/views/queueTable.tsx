@@ -29,6 +29,11 @@ export const QueueTable = ({ children }: { children: ComponentChildren }) => (
   </table>
 );
 
+export interface Label {
+  text: string;
+  look?: "gained" | "passed";
+}
+
 interface RowProps {
   territory: number;
   application: number;
@@ -37,7 +42,7 @@ interface RowProps {
   /** The same application at another time. The values that differ from it are marked. */
   other?: QueueRow;
   /** Highlights the row, and says why. */
-  label?: string;
+  label?: Label;
 }
 
 export function Row({ territory, application, row, other, label }: RowProps) {
@@ -45,7 +50,7 @@ export function Row({ territory, application, row, other, label }: RowProps) {
     <tr class={label && "highlighted"}>
       <td>{row?.position || "—"}</td>
       <td>
-        <HistoryLink application={application} /> {label && <b>{label}</b>}
+        <HistoryLink application={application} /> {label && <b class={label.look}>{label.text}</b>}
         {row ? <Values territory={territory} row={row} other={other ?? row} /> : <p>{words.audit_findings.absent}</p>}
       </td>
     </tr>

@@ -5,42 +5,39 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import { save } from "../../data/files";
 import { Way } from "../../parts/button";
 import { t } from "../../words/say";
+import { type Area, WHOLE_LEDGER } from "../areas";
 import type { Table } from "../commands";
 import { language, words } from "../language";
-import { TerritorySelect, useLedger } from "../parts/ledger";
+import { useLedger } from "../parts/ledger";
 import { TaskStatus, useTask } from "../parts/task";
 
 const EXCEL_ROW_COUNT_MAX = 1_048_576;
 
 export function Tables() {
-  const { review } = useLedger();
+  const { review, area } = useLedger();
   const text = words.audit_tables;
-  const [territory, setTerritory] = useState(0);
   return (
     <>
-      <h2>{text.title}</h2>
+      <h2>{`${text.title}. ${area.name}`}</h2>
       <p>{text.private}</p>
       {review.last >= EXCEL_ROW_COUNT_MAX && <p class="notice">{t(text.too_long, { rows: EXCEL_ROW_COUNT_MAX })}</p>}
-      <SaveButton table="findings" territory={0} />
-      <div class="columns controls">
-        <TerritorySelect id="tables-territory" hasAll value={territory} onChange={setTerritory} />
-      </div>
-      <SaveButton table="table" territory={territory} />
-      <SaveButton table="journal" territory={territory} />
+      <SaveButton table="findings" area={area} />
+      <SaveButton table="table" area={area} />
+      <SaveButton table="journal" area={area} />
     </>
   );
 }
 
 interface Request {
   table: Table;
-  territory: number;
+  area: Area;
 }
 
-function SaveButton({ table, territory }: Request) {
+function SaveButton({ table, area }: Request) {
   const [request, setRequest] = useState<Request>();
   return (
     <div>
-      <Way icon="save" detail={words.audit_tables[`${table}_hint`]} onClick={() => setRequest({ table, territory })}>
+      <Way icon="save" detail={words.audit_tables[`${table}_hint`]} onClick={() => setRequest({ table, area })}>
         {words.audit_tables[table]}
       </Way>
       {request && <Download request={request} />}
@@ -50,9 +47,9 @@ function SaveButton({ table, territory }: Request) {
 
 function Download({ request }: { request: Request }) {
   const { commands } = useLedger();
-  const { table, territory } = request;
-  const name = `kezek-${table}${territory ? `-${territory}` : ""}.csv`;
-  const task = useTask((onProgress) => commands.table(table, territory, language, onProgress), [request]);
+  const { table, area } = request;
+  const name = `kezek-${table}${area.id === WHOLE_LEDGER ? "" : `-${area.id}`}.csv`;
+  const task = useTask((onProgress) => commands.table(table, area, language, onProgress), [request]);
   useLayoutEffect(() => task.value && save(task.value, name), [task.value]);
   if (!task.value) return <TaskStatus task={task} />;
   return (
