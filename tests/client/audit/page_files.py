@@ -56,6 +56,7 @@ def write_transfer(out: pathlib.Path, town: DeskTown) -> None:
         children.append(town.apply())
         town.add(CHIEF, "attend", children[-1], kindergarten=8, evidence=PAPER)
     _, passed, favourite = children
+    town.time += 35 * DAY  # The recorded places are then no part of the finding.
     town.apply(8)
     for actor, child in (PORTAL, passed), (PORTAL, favourite), (CLERK, passed):
         town.wish(actor, child, 7)

@@ -248,7 +248,7 @@ describe("the audit page", () => {
   it("shows the order of the movers before and after a favour in a transfer", async () => {
     const [passed, favourite] = JSON.parse(bytesOf("transfer.json"));
     await verify("transfer.ledger");
-    await page.click(".favour:has-text('Clerk (actor 12)') summary");
+    await page.click(".favour:has-text('Clerk (actor 12)') .comparison summary");
     await page.waitForSelector("table");
     const rows = (await textsOf("tbody tr")).map((row) => row.replace(/ Category.*/, ""));
     const [loser, winner, rest] = [`№ ${passed} Passed Enrolled: Moon`, `№ ${favourite} Gained Enrolled: Moon`, "… 1 more application"];
