@@ -21,7 +21,6 @@ static struct {
     int64_t first_time;
     int64_t last_time;
     struct kz_count_map given; /* Maps a territory to the number of places that it gave. */
-    bool claims_open_place;    /* True if the current entry is a `claim` without a call. */
     uint64_t attend_count;     /* The findings about an `attend` that `given` includes. */
 } summary;
 
@@ -32,15 +31,26 @@ static uint32_t *given_in(uint32_t territory)
     return count;
 }
 
+/* Counts the place that APPLICATION got. A call is counted when it is used, or at the end. */
 static void count_place(const struct kz_machine *machine, uint64_t application)
 {
     struct kz_application_view view;
-    if (kz_machine_application(machine, application, &view)) ++*given_in(view.queue.territory);
+    if (kz_machine_application(machine, application, &view) && view.state != KZ_CALLED)
+        ++*given_in(view.queue.territory);
+}
+
+static uint32_t count_calls(const struct kz_machine *machine, uint32_t territory)
+{
+    struct kz_application_view view;
+    uint64_t number = 0;
+    uint32_t count = 0;
+    while ((number = kz_machine_next_application_in(machine, territory, number)) != 0)
+        count += kz_machine_application(machine, number, &view) && view.state == KZ_CALLED;
+    return count;
 }
 
 void kz_page_summary_prepare(const struct kz_machine *machine, const struct kz_entry *entry)
 {
-    struct kz_application_view view;
     struct kz_territory_fields before;
     struct kz_policy_fields policy;
     summary.replaced = (struct earlier_offset){0};
@@ -49,9 +59,6 @@ void kz_page_summary_prepare(const struct kz_machine *machine, const struct kz_e
         before.utc_offset_minutes != entry->territory.utc_offset_minutes)
         summary.replaced =
             (struct earlier_offset){before.territory, before.utc_offset_minutes, entry->time};
-    summary.claims_open_place = entry->type == KZ_CLAIM &&
-                                kz_machine_application(machine, entry->claim.application, &view) &&
-                                view.state != KZ_CALLED;
 }
 
 void kz_page_summary_take(const struct kz_replay_step *step, const struct kz_findings *findings)
@@ -66,7 +73,7 @@ void kz_page_summary_take(const struct kz_replay_step *step, const struct kz_fin
     if (entry->type == KZ_ATTEND && findings->counts[KZ_FINDING_ATTEND] > summary.attend_count)
         count_place(step->machine, entry->attend.application);
     summary.attend_count = findings->counts[KZ_FINDING_ATTEND];
-    if (summary.claims_open_place) count_place(step->machine, entry->claim.application);
+    if (entry->type == KZ_CLAIM) count_place(step->machine, entry->claim.application);
     if (entry->type == KZ_GRANT) count_place(step->machine, entry->grant.application);
     if (entry->type != KZ_TRANSFER) return;
     count_place(step->machine, entry->transfer.application);
@@ -122,7 +129,8 @@ static void print_territories(const struct kz_machine *machine)
         kz_json_print_text(territory.name.bytes, territory.name.size, stdout);
         print_offsets(territory.territory);
         print_region(machine, territory.territory);
-        (void)printf(",\"given\":%" PRIu32 "}", *given_in(territory.territory));
+        (void)printf(",\"given\":%" PRIu32 "}",
+                     *given_in(territory.territory) + count_calls(machine, territory.territory));
     }
 }
 
