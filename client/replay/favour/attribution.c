@@ -3,7 +3,10 @@
  * compares the facts of each application that the state machine lists as changed. */
 #include "client/replay/favour/attribution.h"
 
+#include "client/replay/favour/bursts.h"
+#include "client/replay/favour/copies.h"
 #include "client/replay/favour/deadlines.h"
+#include "statemachine/record/evidence.h"
 #include "statemachine/record/schema.h"
 
 /* ---- Before an entry ---- */
@@ -36,29 +39,27 @@ static bool is_exempt(struct kz_change_log *log, const struct kz_machine *machin
 
 static bool lacks_document(const struct kz_entry *entry)
 {
-    static const uint8_t none[KZ_ID_SIZE];
     const uint8_t *evidence = kz_entry_evidence(entry);
 
-    return evidence != NULL && memcmp(evidence, none, sizeof none) == 0;
+    return evidence != NULL && !kz_evidence_is_document(evidence);
 }
 
-/* Sets the author of ACT, which describes ENTRY. Returns false if it has none. */
-static bool find_author(struct kz_change_log *log, const struct kz_machine *machine,
-                        const struct kz_entry *entry, struct kz_act *act)
+/* Sets the author of ACT, which describes ENTRY. Returns false if it is a family's own entry. */
+static bool find_author(struct kz_change_log *log, const struct kz_entry *entry, struct kz_act *act)
 {
-    struct kz_actor_fields writer;
-    if (!kz_machine_actor(machine, entry->actor, &writer)) {
-        if (!kz_machine_role_may_write(KZ_PORTAL, entry->type)) return true;
-    } else if (writer.role != KZ_PORTAL) {
-        act->author = kz_section_table_author(&log->sections, machine, entry->actor);
-        act->role = writer.role;
+    act->tenure = kz_application_map_get(&log->tenures.by_number, entry->actor);
+    act->author = kz_tenures_get(&log->tenures, act->tenure)->author;
+    act->role = kz_tenures_get(&log->tenures, act->tenure)->role;
+    if (act->tenure == 0 ? !kz_machine_role_may_write(KZ_PORTAL, entry->type)
+                         : act->role != KZ_PORTAL)
         return true;
-    }
+
     const struct kz_fact_subject *subject =
         kz_change_log_find(log, &log->applications, act->application);
     if (subject == NULL || !kz_change_log_is_recent(log, subject->code)) return false;
     act->code = subject->code;
     act->author = subject->code->author;
+    act->tenure = subject->code->tenure;
     act->role = subject->code->role;
     return true;
 }
@@ -72,18 +73,12 @@ static uint32_t position_of(const struct kz_machine *machine, uint32_t applicati
 static void prepare_application(struct kz_change_log *log, const struct kz_machine *machine,
                                 uint32_t territory, struct kz_act *act)
 {
-    struct kz_application_view view;
     struct kz_fact_subject *subject =
         kz_change_log_subject(log, territory, KZ_SUBJECT_APPLICATION, act->application);
     subject->facts = kz_facts_of_application(machine, &log->wishes, act->application);
     act->position_before = position_of(machine, act->application);
     if (act->type == KZ_SECRET) subject->code = act;
     if (act->type == KZ_LEAVE) subject->leave = act;
-    if (act->type == KZ_EXTEND && kz_machine_application(machine, act->application, &view) &&
-        view.state == KZ_REFERRED) {
-        subject->extension = act;
-        subject->unextended_last_day = view.last_day;
-    }
 }
 
 static void prepare_settings(struct kz_change_log *log, const struct kz_machine *machine,
@@ -114,25 +109,34 @@ struct kz_act *kz_attribution_prepare(struct kz_change_log *log, const struct kz
                            .application = (uint32_t)kz_record_application(entry),
                            .type = (uint8_t)entry->type,
                            .lacks_document = lacks_document(entry)};
-    if (!find_author(log, machine, entry, &found) || is_exempt(log, machine, entry) ||
-        !kz_attribution_is_acceptable(machine, entry))
+    if (!find_author(log, entry, &found)) {
+        bool may_step_back =
+            found.application != 0 && entry->type != KZ_CLAIM && entry->type != KZ_READY;
+        if (found.role == KZ_PORTAL && may_step_back &&
+            kz_attribution_is_acceptable(machine, entry))
+            kz_bursts_take(log, machine, &found);
         return NULL;
+    }
+    found.is_backdated = entry->type == KZ_APPLICATION && entry->application.has_applied_at;
+    if (is_exempt(log, machine, entry)) {
+        if (!found.is_backdated || found.author == 0) return NULL;
+        found.is_import = true;
+    }
+    if (!kz_attribution_is_acceptable(machine, entry)) return NULL;
 
     struct kz_act *act = kz_table_at(&log->acts, kz_table_add(&log->acts));
     uint32_t territory = kz_machine_territory_of(machine, entry);
     *act = found;
     if (act->application != 0) prepare_application(log, machine, territory, act);
-    if (entry->type == KZ_APPLICATION) {
-        act->application = act->index;
-        act->is_backdated = entry->application.has_applied_at;
-    }
+    if (entry->type == KZ_APPLICATION) act->application = act->index;
+    kz_copies_take(log, machine, entry, act);
     if (entry->type == KZ_POLICY) prepare_settings(log, machine, territory);
     if (entry->type == KZ_CALENDAR && entry->calendar.working)
         prepare_working_day(log, machine, 0, (struct kz_added_day){act, entry->calendar.date});
     if (entry->type == KZ_LOCAL_CALENDAR && entry->local_calendar.working)
         prepare_working_day(log, machine, territory,
                             (struct kz_added_day){act, entry->local_calendar.date});
-    return act;
+    return act->is_import ? NULL : act;
 }
 
 /* ---- After an entry ---- */
@@ -206,6 +210,8 @@ static void record_morning(struct kz_change_log *log, struct kz_fact_subject *su
 {
     struct kz_change_origin origin = {subject->shortening, .is_indirect = true,
                                       .may_reverse = subject->facts.standing.state == KZ_RESTING};
+    if (!kz_change_log_is_recent(log, origin.act) && kz_change_log_is_recent(log, penalty))
+        origin.act = NULL;
     if (origin.act == NULL && penalty != NULL) {
         const struct kz_facts waiting = {.standing.state = KZ_WAITING};
         kz_change_log_set(log, subject, KZ_FACT_STANDING, &waiting, origin);
@@ -273,12 +279,7 @@ static void record_application(const struct recording *recording,
     }
     set_all(recording, subject, &after);
     record_correction(recording, subject, change);
-    if (!has_new_state) {
-        kz_deadlines_follow_extension(subject, recording->machine, type);
-        return;
-    }
-    subject->shortening = shortening;
-    subject->extension = NULL;
+    if (has_new_state) subject->shortening = shortening;
 }
 
 static void record_cycles(const struct recording *recording,
@@ -370,7 +371,13 @@ void kz_attribution_record(struct kz_change_log *log, const struct kz_machine *m
     kz_wish_table_take(&log->wishes, machine, entry);
     record_territory(&recording);
     record_sections(&recording);
-    if (entry->type == KZ_APPLICATION && act == NULL) return;
+    if (entry->type == KZ_ACTOR)
+        kz_tenures_take(&log->tenures, entry, (uint32_t)log->index,
+                        !kz_change_log_territory(log, 0)->has_applications);
+    if (entry->type == KZ_APPLICATION && act == NULL) {
+        kz_copies_take(log, machine, entry, NULL);
+        return;
+    }
     for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
         record_application(&recording, &change);
         record_exchange(&recording, &change);

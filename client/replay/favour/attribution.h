@@ -9,7 +9,7 @@
 bool kz_attribution_is_acceptable(const struct kz_machine *machine, const struct kz_entry *entry);
 
 /* Reads the facts that ENTRY is about to change. Returns its act, or NULL if it has no author or
- * will be refused. */
+ * will be refused. An import or a portal's step can still add an act to LOG. */
 struct kz_act *kz_attribution_prepare(struct kz_change_log *log, const struct kz_machine *machine,
                                       const struct kz_entry *entry);
 

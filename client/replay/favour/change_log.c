@@ -19,24 +19,35 @@ void kz_change_log_init(struct kz_change_log *log, uint32_t days)
     (void)kz_table_add(&log->territories);
 }
 
+static void finish_list(struct kz_subject_list *list)
+{
+    free(list->subjects.items);
+    kz_application_map_finish(&list->is_listed);
+}
+
 void kz_change_log_finish(struct kz_change_log *log)
 {
     for (uint32_t slot = 0; slot < log->territories.used; slot++) {
         struct kz_territory_changes *territory = kz_table_at(&log->territories, slot);
         kz_application_map_finish(&territory->queues);
-        free(territory->changed.items);
+        finish_list(&territory->changed);
         free(territory->added_days.items);
-        for (uint32_t i = 0; i < territory->rounds.count; i++) {
-            struct kz_round *round = &territory->rounds.items[i];
-            free(round->applications.items);
-            free(round->shortlist.applications.items);
-            kz_application_map_finish(&round->shortlist.kindergartens);
+        for (uint32_t i = 0; i < territory->by_queue.count; i++) {
+            struct kz_queue_changes *queue = &territory->by_queue.items[i];
+            finish_list(&queue->changed);
+            free(queue->steps.items);
+            free(queue->applications.items);
+            free(queue->shortlist.applications.items);
+            kz_application_map_finish(&queue->shortlist.kindergartens);
         }
-        free(territory->rounds.items);
+        free(territory->by_queue.items);
     }
     kz_wish_table_finish(&log->wishes);
     kz_section_table_finish(&log->sections);
     kz_section_moves_finish(&log->moves);
+    kz_tenures_finish(&log->tenures);
+    free(log->provenances.items);
+    kz_application_map_finish(&log->children);
     kz_table_finish(&log->acts);
     kz_table_finish(&log->changes);
     kz_table_finish(&log->subjects);
@@ -56,9 +67,17 @@ struct kz_territory_changes *kz_change_log_territory(struct kz_change_log *log, 
     struct kz_territory_changes *territory = kz_table_at(&log->territories, slot);
     kz_application_map_set(&log->territory_slots, number, slot + 1);
     territory->number = number;
-    territory->settings =
-        (struct kz_fact_subject){.territory = territory, .kind = KZ_SUBJECT_TERRITORY};
+    territory->settings = (struct kz_fact_subject){
+        .territory = territory, .ordinal = UINT32_MAX, .kind = KZ_SUBJECT_TERRITORY};
     return territory;
+}
+
+struct kz_queue_changes *kz_change_log_queue(struct kz_territory_changes *territory, uint32_t queue)
+{
+    for (uint32_t i = 0; i < territory->by_queue.count; i++)
+        if (territory->by_queue.items[i].queue == queue) return &territory->by_queue.items[i];
+    KZ_ARRAY_PUSH(territory->by_queue, (struct kz_queue_changes){.queue = queue});
+    return &territory->by_queue.items[territory->by_queue.count - 1];
 }
 
 struct kz_fact_subject *kz_change_log_find(const struct kz_change_log *log,
@@ -85,8 +104,8 @@ struct kz_fact_subject *kz_change_log_subject(struct kz_change_log *log, uint32_
     uint32_t slot = kz_table_add(&log->subjects);
     kz_application_map_set(map, number, slot + 1);
     subject = kz_table_at(&log->subjects, slot);
-    *subject =
-        (struct kz_fact_subject){.territory = owner, .number = number, .kind = (uint8_t)kind};
+    *subject = (struct kz_fact_subject){
+        .territory = owner, .number = number, .ordinal = slot + 1, .kind = (uint8_t)kind};
     return subject;
 }
 
@@ -96,6 +115,11 @@ static struct kz_fact_change *first_of(struct kz_fact_change *change, enum kz_fa
     while (change != NULL && change->fact != fact)
         change = change->older;
     return change;
+}
+
+struct kz_fact_change *kz_change_log_top(const struct kz_fact_subject *subject, enum kz_fact fact)
+{
+    return first_of(subject->newest, fact);
 }
 
 struct kz_fact_change *kz_change_log_last(const struct kz_change_log *log,
@@ -149,21 +173,42 @@ static bool reverse(const struct kz_change_log *log, struct kz_fact_subject *sub
     return cancels;
 }
 
-static void push(struct kz_change_log *log, struct kz_fact_subject *subject, enum kz_fact fact,
-                 struct kz_change_origin origin)
+static void end_old_changes(const struct kz_change_log *log, struct kz_fact_subject *subject,
+                            enum kz_fact fact)
 {
-    struct kz_fact_change *change = kz_table_at(&log->changes, kz_table_add(&log->changes));
-    *change = (struct kz_fact_change){.older = subject->newest,
-                                      .act = origin.act,
-                                      .before = subject->facts,
-                                      .fact = (uint8_t)fact,
-                                      .is_indirect = origin.is_indirect};
-    subject->newest = change;
-    kz_application_map_set(&log->earlier_values, value_key(subject, &subject->facts, fact), 1);
-    subject->has_moved |= fact == KZ_FACT_QUEUE;
-    if (origin.act->time > subject->changed_at) subject->changed_at = origin.act->time;
-    if (!subject->is_listed) KZ_ARRAY_PUSH(subject->territory->changed, subject);
-    subject->is_listed = true;
+    for (struct kz_fact_change *change = first_of(subject->newest, fact);
+         change != NULL && change->end_index == 0; change = first_of(change->older, fact)) {
+        if (kz_change_log_is_recent(log, change->act) || change->is_indirect) continue;
+        change->ended_at = log->now;
+        change->end_index = (uint32_t)log->index;
+        if (fact >= KZ_FACT_ACCESS && change->act->ended_period == NULL)
+            change->act->ended_period = change;
+    }
+}
+
+static void add_to_list(struct kz_fact_subject *subject)
+{
+    struct kz_subject_list *list = &subject->territory->changed;
+    if (subject->kind == KZ_SUBJECT_APPLICATION)
+        list = &kz_change_log_queue(subject->territory, subject->facts.queue)->changed;
+    if (kz_application_map_get(&list->is_listed, subject->ordinal) != 0) return;
+    kz_application_map_set(&list->is_listed, subject->ordinal, 1);
+    KZ_ARRAY_PUSH(list->subjects, subject);
+}
+
+/* Adds CHANGE to the list of SUBJECT at LINK. */
+static void add_change(struct kz_change_log *log, struct kz_fact_subject *subject,
+                       struct kz_fact_change **link, struct kz_fact_change change)
+{
+    change.older = *link;
+    *link = kz_table_at(&log->changes, kz_table_add(&log->changes));
+    **link = change;
+    kz_application_map_set(&log->earlier_values, value_key(subject, &change.before, change.fact),
+                           1);
+    subject->territory->has_changes = true;
+    subject->has_moved |= change.fact == KZ_FACT_QUEUE;
+    if (change.act->time > subject->changed_at) subject->changed_at = change.act->time;
+    add_to_list(subject);
 }
 
 void kz_change_log_set(struct kz_change_log *log, struct kz_fact_subject *subject,
@@ -178,59 +223,30 @@ void kz_change_log_set(struct kz_change_log *log, struct kz_fact_subject *subjec
     while (restored != NULL && !kz_facts_equal(&restored->before, after, fact))
         restored = first_of(restored->older, fact);
     bool cancels = restored != NULL && reverse(log, subject, restored, origin);
+    if (origin.may_reverse) end_old_changes(log, subject, fact);
 
     if (origin.act == NULL)
         pop(subject, fact, NULL);
     else if (cancels)
         pop(subject, fact, restored);
     else
-        push(log, subject, fact, origin);
+        add_change(log, subject, &subject->newest,
+                   (struct kz_fact_change){.act = origin.act,
+                                           .before = subject->facts,
+                                           .fact = (uint8_t)fact,
+                                           .is_indirect = origin.is_indirect});
     if (origin.act != NULL && !origin.is_indirect) subject->territory->revision++;
     kz_facts_copy(&subject->facts, after, fact);
+    if (subject->newest != NULL) add_to_list(subject);
 }
 
-/* Returns true if CHANGE is undone. The changes must be passed newest first. STOPPED is the set of
- * facts whose stacks cannot be unwound any further. */
-static bool unwinds(const struct kz_change_log *log, const struct kz_fact_change *change,
-                    uint32_t author, uint32_t *stopped)
+void kz_change_log_insert(struct kz_change_log *log, struct kz_fact_subject *subject,
+                          enum kz_fact fact, const struct kz_portal_step *step)
 {
-    bool is_spent = change->standing_gains != NULL && *change->standing_gains > 0;
-    if (change->act->author != author || !kz_change_log_is_recent(log, change->act) || is_spent ||
-        change->fact >= KZ_FACT_ACCESS)
-        *stopped |= 1U << change->fact;
-    return (*stopped & 1U << change->fact) == 0;
-}
-
-bool kz_change_log_undo(const struct kz_change_log *log, const struct kz_fact_subject *subject,
-                        uint32_t author, struct kz_facts *out_facts,
-                        struct kz_change_list *out_list)
-{
-    uint32_t stopped = 0;
-    bool differs = false;
-    *out_facts = subject->facts;
-    for (struct kz_fact_change *change = subject->newest; change != NULL; change = change->older)
-        if (unwinds(log, change, author, &stopped))
-            kz_facts_copy(out_facts, &change->before, change->fact);
-
-    stopped = 0;
-    for (struct kz_fact_change *change = subject->newest; change != NULL; change = change->older) {
-        if (!unwinds(log, change, author, &stopped) ||
-            kz_facts_equal(out_facts, &subject->facts, change->fact))
-            continue;
-        differs = true;
-        if (out_list != NULL) KZ_ARRAY_PUSH(out_list->changes, change);
-    }
-    return differs;
-}
-
-void kz_change_log_prune(const struct kz_change_log *log, struct kz_territory_changes *territory)
-{
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < territory->changed.count; i++) {
-        struct kz_fact_subject *subject = territory->changed.items[i];
-        subject->is_listed =
-            subject->newest != NULL && log->now - subject->changed_at <= log->period_ms;
-        if (subject->is_listed) territory->changed.items[kept++] = subject;
-    }
-    territory->changed.count = kept;
+    struct kz_fact_change **link = &subject->newest;
+    while (*link != NULL)
+        link = &(*link)->older;
+    add_change(
+        log, subject, link,
+        (struct kz_fact_change){.act = step->act, .before = step->before, .fact = (uint8_t)fact});
 }

@@ -1,28 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The changes that staff made to facts, kept so that one author's changes can be undone.
+/* The changes that staff made to facts, kept so that they can be undone.
  *
  * Invariants:
  * 1. Records never move, and live as long as the log.
  * 2. A subject's `facts` are the present ones, for as long as it has a change.
- * 3. Every subject with a recent change is in its territory's list `changed`.
+ * 3. Every subject with a change that can still decide a place is in a list `changed`: an
+ *    application in that of each queue that it has been in, and any other in its territory's.
  */
 #ifndef KZ_FAVOUR_CHANGE_LOG_H
 #define KZ_FAVOUR_CHANGE_LOG_H
 
 #include "client/replay/explain/section_moves.h"
 #include "client/replay/favour/facts.h"
+#include "client/replay/favour/tenures.h"
 #include "statemachine/containers/record_table.h"
 
 #define KZ_FAVOUR_DAY_MS INT64_C(86400000)
+
+enum kz_copied_fact { KZ_COPIED_DATE, KZ_COPIED_PRIVILEGE, KZ_COPIED_END };
 
 /* An accepted entry that has an author. */
 struct kz_act {
     int64_t time;
     int64_t reversed_at; /* The time at which a fact first got its earlier value back, or 0. */
     const struct kz_act *code; /* For a portal's entry, the `secret` that gave the author access. */
+    /* For each fact that it copied from another application, the first entry that gave it. */
+    const struct kz_act *sources[KZ_COPIED_END];
+    /* The latest of the first entries of all facts that it gave. It may be NULL or itself. */
+    const struct kz_act *original;
+    const struct kz_fact_change *ended_period; /* Its first change of a period or penalty to end. */
     uint32_t index;
     uint32_t reversal_index; /* The entry at `reversed_at`. */
-    uint32_t author;         /* See kz_section_table_author(). */
+    uint32_t author;         /* See struct kz_tenure. */
+    uint32_t tenure;
     uint32_t application;
     uint32_t position_before; /* That of the application, or 0 if it did not wait. */
     uint32_t position_after;
@@ -30,6 +40,7 @@ struct kz_act {
     uint8_t type;
     bool lacks_document;
     bool is_backdated; /* True for an `application` with `applied_at`. */
+    bool is_import;    /* True if it makes no change, and is kept only as a source. */
     bool is_reversed_by_author;
     bool has_cancelled;          /* True for a correction that ended a call or a referral (R57). */
     bool is_standing_correction; /* True while its application has not regained the old facts. */
@@ -37,12 +48,22 @@ struct kz_act {
     bool is_first_assignment;
 };
 
+/* Returns the entry whose author answers for ACT. */
+static inline const struct kz_act *kz_act_original(const struct kz_act *act)
+{
+    return act->original != NULL ? act->original : act;
+}
+
 struct kz_fact_change {
     struct kz_fact_change *older; /* The subject's previous change, of any fact. */
     struct kz_act *act;
-    /* Points to the number of standing gains for which this change passed its child, or is NULL.
-     * The change is spent while that number is positive. */
-    const uint32_t *standing_gains;
+    /* The difference in which this change passed its child, or NULL. The change is spent while a
+     * gain of that difference stands. */
+    const struct kz_difference *spent_by;
+    /* The first entry that replaced the fact's value when this change was old, or 0. */
+    int64_t ended_at;
+    uint32_t end_index;
+    uint32_t named_at; /* The index of the last difference that named it. */
     struct kz_facts before;
     uint8_t fact;
     bool has_passed;
@@ -61,16 +82,13 @@ struct kz_fact_subject {
     struct kz_fact_change *newest;
     int64_t changed_at; /* The time of the newest act that ever changed it. */
     uint32_t number;
+    uint32_t ordinal; /* It is positive, and unique within the territory. */
     uint8_t kind;
-    bool is_listed;
     bool has_moved; /* True if the application ever changed its queue. */
     struct kz_facts facts;
     /* The other members belong to an application, and are NULL or 0 where they do not apply. */
-    const struct kz_act *code; /* Its last `secret`. */
-    struct kz_act *shortening; /* The entry that shortened its present call or referral. */
-    struct kz_act *extension;  /* The `extend` of its present referral. */
-    int32_t unextended_last_day;
-    int32_t extended_last_day;
+    const struct kz_act *code;  /* Its last `secret`. */
+    struct kz_act *shortening;  /* The entry that shortened its present call or referral. */
     struct kz_act *correction;  /* The last entry with `has_cancelled`. */
     uint32_t corrected_queue;   /* The queue that it left by that entry. */
     uint8_t corrected_category; /* Its `held_category` at that entry. */
@@ -94,9 +112,31 @@ struct kz_shortlist {
     KZ_ARRAY(uint32_t) applications;
 };
 
-/* The grants of one queue that its last comparison has computed in advance. */
-struct kz_round {
+/* The entries that first gave a child the date and the privilege of one application, or NULL. */
+struct kz_provenance {
+    uint32_t application;
+    uint32_t older; /* The ordinal of the previous record with the same hash of a pseudonym. */
+    const struct kz_act *firsts[KZ_COPIED_END];
+};
+
+/* A portal's entry by which a family may have stepped back (bursts.h). */
+struct kz_portal_step {
+    struct kz_act *act;
+    struct kz_facts before;
+    uint32_t serial; /* Its position among all such entries of the queue. */
+};
+
+struct kz_subject_list {
+    KZ_ARRAY(struct kz_fact_subject *) subjects;
+    struct kz_application_map is_listed; /* By a subject's `ordinal`. */
+};
+
+struct kz_queue_changes {
     uint32_t queue;
+    struct kz_subject_list changed;
+    KZ_ARRAY(struct kz_portal_step) steps;
+    uint32_t step_serial;
+    /* The other members describe the grants that the last comparison has computed in advance. */
     uint32_t compared_at;
     uint32_t revision; /* That of the territory at the comparison. */
     uint64_t bulletin;
@@ -107,13 +147,14 @@ struct kz_round {
 struct kz_territory_changes {
     uint32_t number;   /* 0 stands for what all territories share. */
     uint32_t revision; /* It grows whenever an author's own entry changes a fact. */
+    bool has_changes;  /* True from its first change or step of a portal. */
     bool has_applications;
     bool has_ended_import;
     struct kz_fact_subject settings;
     struct kz_application_map queues;
-    KZ_ARRAY(struct kz_fact_subject *) changed;
+    struct kz_subject_list changed;
     KZ_ARRAY(struct kz_added_day) added_days;
-    KZ_ARRAY(struct kz_round) rounds;
+    KZ_ARRAY(struct kz_queue_changes) by_queue;
 };
 
 struct kz_change_log {
@@ -123,6 +164,9 @@ struct kz_change_log {
     struct kz_wish_table wishes;
     struct kz_section_table sections;
     struct kz_section_moves moves;
+    struct kz_tenures tenures;
+    KZ_ARRAY(struct kz_provenance) provenances;
+    struct kz_application_map children; /* By the hash of a pseudonym, its last provenance. */
     struct kz_table acts;
     struct kz_table changes;
     struct kz_table subjects;
@@ -150,6 +194,10 @@ struct kz_territory_changes *kz_change_log_territory(struct kz_change_log *log, 
 struct kz_fact_subject *kz_change_log_subject(struct kz_change_log *log, uint32_t territory,
                                               enum kz_subject_kind kind, uint32_t number);
 
+/* The result is valid until this function creates another record of TERRITORY. */
+struct kz_queue_changes *kz_change_log_queue(struct kz_territory_changes *territory,
+                                             uint32_t queue);
+
 /* Returns the subject that MAP, one of the log's maps, has for NUMBER, or NULL. */
 struct kz_fact_subject *kz_change_log_find(const struct kz_change_log *log,
                                            const struct kz_application_map *map, uint32_t number);
@@ -157,6 +205,9 @@ struct kz_fact_subject *kz_change_log_find(const struct kz_change_log *log,
 /* Returns the top of the stack of FACT if it is recent, and otherwise NULL. SUBJECT may be NULL. */
 struct kz_fact_change *kz_change_log_last(const struct kz_change_log *log,
                                           const struct kz_fact_subject *subject, enum kz_fact fact);
+
+/* Returns the top of the stack of FACT whatever its age, or NULL. */
+struct kz_fact_change *kz_change_log_top(const struct kz_fact_subject *subject, enum kz_fact fact);
 
 /* The origin of a new value. */
 struct kz_change_origin {
@@ -171,17 +222,8 @@ void kz_change_log_set(struct kz_change_log *log, struct kz_fact_subject *subjec
                        enum kz_fact fact, const struct kz_facts *after,
                        struct kz_change_origin origin);
 
-struct kz_change_list {
-    KZ_ARRAY(struct kz_fact_change *) changes;
-};
-
-/* Stores in OUT_FACTS what SUBJECT would be without the changes of AUTHOR. Returns false if it
- * would be the same. Appends the undone changes to OUT_LIST, unless that is NULL. */
-bool kz_change_log_undo(const struct kz_change_log *log, const struct kz_fact_subject *subject,
-                        uint32_t author, struct kz_facts *out_facts,
-                        struct kz_change_list *out_list);
-
-/* Removes the subjects without a recent change from the list of TERRITORY. */
-void kz_change_log_prune(const struct kz_change_log *log, struct kz_territory_changes *territory);
+/* Adds a past change of FACT by STEP below all present changes of SUBJECT. */
+void kz_change_log_insert(struct kz_change_log *log, struct kz_fact_subject *subject,
+                          enum kz_fact fact, const struct kz_portal_step *step);
 
 #endif

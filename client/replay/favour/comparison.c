@@ -1,98 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds who gained, who was passed, and which of an author's changes are responsible. */
+/* Finds who gained, who was passed, and which changes are responsible. */
 #include "client/replay/favour/comparison.h"
 
-/* ---- Collecting the authors ---- */
-
-static bool concerns(const struct kz_fact_subject *subject, const struct kz_facts *facts,
-                     uint32_t queue)
-{
-    if (subject->kind == KZ_SUBJECT_APPLICATION) return facts->queue == queue;
-    return subject->kind != KZ_SUBJECT_QUEUE || subject->number == queue;
-}
-
-static bool may_compete(const struct kz_facts *facts, uint32_t kindergarten)
-{
-    return facts->standing.state == KZ_CALLED || facts->standing.kindergarten == kindergarten ||
-           facts->twin != 0 || kz_facts_wish_rank(facts, kindergarten) < KZ_WISHES_MAX;
-}
-
-/* Returns false if SUBJECT has no part in OFFER, whichever of its changes are undone. */
-static bool may_affect(const struct kz_fact_subject *subject, const struct kz_place_offer *offer)
-{
-    if (subject->kind != KZ_SUBJECT_APPLICATION || subject->number == offer->application ||
-        subject->number == offer->holder || may_compete(&subject->facts, offer->kindergarten))
-        return true;
-    for (const struct kz_fact_change *change = subject->newest; change != NULL;
-         change = change->older)
-        if (may_compete(&change->before, offer->kindergarten)) return true;
-    return false;
-}
-
-static bool is_collected(const struct kz_undone_list *list, const struct kz_fact_subject *subject,
-                         uint32_t author)
-{
-    for (uint32_t i = list->subjects.count; i-- > 0 && list->subjects.items[i].subject == subject;)
-        if (list->subjects.items[i].author == author) return true;
-    return false;
-}
-
-static void collect_subject(struct kz_undone_list *list, const struct kz_change_log *log,
-                            struct kz_fact_subject *subject, uint32_t queue,
-                            const struct kz_place_offer *offer)
-{
-    uint32_t seen_facts = 0;
-    bool is_here = concerns(subject, &subject->facts, queue);
-    if (!is_here && !subject->has_moved) return;
-    if (offer != NULL && !may_affect(subject, offer)) return;
-
-    for (const struct kz_fact_change *change = subject->newest; change != NULL;
-         change = change->older) {
-        /* Only the author of the top of a stack has anything to undo. */
-        if ((seen_facts & 1U << change->fact) != 0) continue;
-        seen_facts |= 1U << change->fact;
-        if (is_collected(list, subject, change->act->author)) continue;
-        struct kz_undone undone = {.subject = subject, .author = change->act->author};
-        if (kz_change_log_undo(log, subject, undone.author, &undone.facts, NULL) &&
-            (is_here || concerns(subject, &undone.facts, queue)))
-            KZ_ARRAY_PUSH(list->subjects, undone);
-    }
-}
-
-static int by_author(const void *left, const void *right)
-{
-    const struct kz_undone *a = left;
-    const struct kz_undone *b = right;
-    if (a->author != b->author) return kz_array_order(a->author, b->author);
-    if (a->subject->kind != b->subject->kind)
-        return kz_array_order(a->subject->kind, b->subject->kind);
-    return kz_array_order(a->subject->number, b->subject->number);
-}
-
-bool kz_comparison_collect(struct kz_undone_list *list, struct kz_change_log *log,
-                           struct kz_queue_id queue, const struct kz_place_offer *offer)
-{
-    struct kz_territory_changes *territory = kz_change_log_territory(log, queue.territory);
-    /* Any family may count as wishing for a kindergarten that would be closed. */
-    if (offer != NULL &&
-        kz_change_log_last(log, kz_change_log_find(log, &log->kindergartens, offer->kindergarten),
-                           KZ_FACT_OPEN) != NULL)
-        offer = NULL;
-    list->subjects.count = 0;
-    kz_change_log_prune(log, territory);
-    for (uint32_t i = 0; i < territory->changed.count; i++)
-        collect_subject(list, log, territory->changed.items[i], kz_facts_queue(queue), offer);
-    KZ_ARRAY_SORT(list->subjects, by_author);
-    return list->subjects.count > 0;
-}
-
-/* ---- Comparing for one author ---- */
+#include "client/replay/favour/bursts.h"
+#include "client/replay/favour/contenders.h"
+#include "client/replay/favour/undoing.h"
 
 struct comparison {
     struct kz_distribution *distribution;
     struct kz_outcomes *outcomes;
     struct kz_undone *undone;
     uint32_t undone_count;
+    enum kz_scope scope;
+    bool has_new_gain; /* False if earlier comparisons have explained all gains. */
     struct kz_contenders gained;
     struct kz_contenders passed;
     struct kz_difference *difference;
@@ -154,6 +74,53 @@ static bool counts(const struct comparison *comparison)
     return false;
 }
 
+/* Returns true if CHILD, which is better off in WORLD, has a recent undone change that no
+ * difference of this entry names. The wishes of a child that gained are usually a colleague's
+ * routine work. */
+static bool has_unnamed_change(const struct comparison *comparison,
+                               const struct kz_contender *child, enum kz_world world)
+{
+    const struct kz_change_log *log = comparison->distribution->log;
+    struct kz_change_list list = {0};
+    bool is_found = false;
+    if (child->undone == NULL || comparison->scope != KZ_SCOPE_RECENT) return false;
+
+    (void)kz_undoing_apply(log, child->undone, &list);
+    for (uint32_t i = 0; i < list.changes.count; i++)
+        is_found |= list.changes.items[i]->named_at != log->index &&
+                    (world != KZ_WORLD_REAL || list.changes.items[i]->fact != KZ_FACT_WISHES);
+    free(list.changes.items);
+    return is_found;
+}
+
+/* Removes the children that earlier comparisons have explained from GROUP, which is better off in
+ * WORLD. Returns false, and keeps them, if none would be left. */
+static bool remove_explained(const struct comparison *comparison, struct kz_contenders *group,
+                             enum kz_world world)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < group->list.count; i++) {
+        struct kz_contender *child = group->list.items[i];
+        if (!child->is_reported[world] || has_unnamed_change(comparison, child, world))
+            group->list.items[kept++] = child;
+        else if (child->undone != NULL)
+            child->undone->is_named = true;
+    }
+    if (kept > 0) group->list.count = kept;
+    return kept > 0;
+}
+
+/* Reduces a comparison of all authors to what it adds. Returns false if that is nothing. */
+static bool reduce(struct comparison *comparison)
+{
+    bool is_new = remove_explained(comparison, &comparison->gained, KZ_WORLD_REAL);
+    comparison->has_new_gain = is_new;
+    (void)remove_explained(comparison, &comparison->passed, KZ_WORLD_UNDONE);
+    for (uint32_t i = 0; i < comparison->passed.list.count; i++)
+        is_new |= has_unnamed_change(comparison, comparison->passed.list.items[i], KZ_WORLD_UNDONE);
+    return is_new;
+}
+
 /* Returns true if somebody gets something else when UNDONE alone keeps its real facts. */
 static bool matters(struct kz_distribution *distribution, struct kz_undone *undone)
 {
@@ -175,18 +142,24 @@ enum naming { AS_CAUSE, AS_PASSED, AS_SPENT };
 
 static void name(const struct comparison *comparison, struct kz_undone *undone, enum naming naming)
 {
-    struct kz_facts facts;
+    const struct kz_change_log *log = comparison->distribution->log;
+    struct kz_difference *difference = comparison->difference;
     struct kz_change_list list = {0};
     if (undone == NULL) return;
 
     undone->is_named = true;
-    (void)kz_change_log_undo(comparison->distribution->log, undone->subject, undone->author, &facts,
-                             &list);
+    (void)kz_undoing_apply(log, undone, &list);
     for (uint32_t i = 0; i < list.changes.count; i++) {
         struct kz_fact_change *change = list.changes.items[i];
-        KZ_ARRAY_PUSH(comparison->difference->acts, change->act);
-        change->has_passed |= naming != AS_CAUSE;
-        if (naming == AS_SPENT) change->standing_gains = &comparison->difference->standing_gains;
+        KZ_ARRAY_PUSH(difference->acts, change->act);
+        if (!kz_change_log_is_recent(log, change->act))
+            KZ_ARRAY_PUSH(difference->old_changes, change);
+        if (comparison->scope == KZ_SCOPE_ALL) continue;
+        change->named_at = difference->index;
+        change->has_passed |= naming != AS_CAUSE && !difference->needs_ending;
+        if (naming == AS_SPENT &&
+            (change->spent_by == NULL || change->spent_by->index != difference->index))
+            change->spent_by = difference;
     }
     free(list.changes.items);
 }
@@ -214,15 +187,44 @@ static bool gets_something(const struct kz_contender *child)
     return child->awards[KZ_WORLD_REAL].is_given || child->awards[KZ_WORLD_UNDONE].is_given;
 }
 
+static const struct kz_act *last_act(const struct kz_undone *undone)
+{
+    const struct kz_act *last = undone->subject->newest->act;
+    for (const struct kz_fact_change *change = undone->subject->newest; change != NULL;
+         change = change->older)
+        if (change->act->index > last->index) last = change->act;
+    return last;
+}
+
+/* Returns true if the last change of CHILD is one of a series that also passed another child. */
+static bool is_in_series(const struct comparison *comparison, const struct kz_contender *child)
+{
+    const struct kz_act *own = last_act(child->undone);
+    for (uint32_t i = 0; i < comparison->passed.list.count; i++) {
+        const struct kz_undone *passed = comparison->passed.list.items[i]->undone;
+        const struct kz_act *other = passed == NULL ? NULL : last_act(passed);
+        if (other != NULL && other->author == own->author && other->type == own->type &&
+            llabs(other->time - own->time) <= KZ_FAVOUR_DAY_MS)
+            return true;
+    }
+    return false;
+}
+
 /* Adds the children for which the places did not suffice, but which would also have come first. */
 static void add_others_ahead(const struct comparison *comparison)
 {
     const struct kz_distribution *distribution = comparison->distribution;
     for (uint32_t i = 0; i < distribution->undone.list.count; i++) {
         const struct kz_contender *child = distribution->undone.list.items[i];
+        bool is_one_of_series = comparison->difference->is_joint && is_in_series(comparison, child);
         for (uint32_t j = 0; j < comparison->gained.list.count && !gets_something(child); j++) {
             const struct kz_contender *winner = comparison->gained.list.items[j];
-            if (!kz_distribution_precedes(distribution, child, winner)) continue;
+            const struct kz_contender unaided =
+                kz_contender_with(winner, kz_distribution_facts(winner));
+            if (!kz_distribution_precedes(distribution, child, winner) &&
+                !(is_one_of_series && winner->undone != NULL &&
+                  kz_distribution_precedes(distribution, child, &unaided)))
+                continue;
             add_passed(comparison, child, winner->awards[KZ_WORLD_REAL].kindergarten, AS_PASSED);
             break;
         }
@@ -281,13 +283,18 @@ static void compare(struct comparison *comparison)
     if (!counts(comparison)) return;
     remove_subset(&comparison->gained, &comparison->passed);
     remove_subset(&comparison->passed, &comparison->gained);
+    bool is_joint = comparison->scope == KZ_SCOPE_RECENT || comparison->scope == KZ_SCOPE_ALL;
+    if (is_joint && !reduce(comparison)) return;
 
     comparison->difference = kz_outcomes_add(
         comparison->outcomes, (uint32_t)kz_machine_applied(distribution->machine) + 1,
         distribution->offer.queue, distribution->log->now);
     comparison->difference->is_exchange = distribution->offer.kind == KZ_OFFER_EXCHANGE;
+    comparison->difference->is_joint = is_joint;
+    comparison->difference->needs_ending = comparison->scope >= KZ_SCOPE_OLD_ENTRY;
     for (uint32_t i = 0; i < comparison->gained.list.count; i++) {
-        const struct kz_contender *child = comparison->gained.list.items[i];
+        struct kz_contender *child = comparison->gained.list.items[i];
+        child->is_reported[KZ_WORLD_REAL] = true;
         struct kz_effect *effect =
             kz_outcomes_add_effect(comparison->outcomes, comparison->difference, KZ_GAIN_EXPECTED,
                                    child->number, child->awards[KZ_WORLD_REAL].kindergarten);
@@ -295,16 +302,32 @@ static void compare(struct comparison *comparison)
         name(comparison, child->undone, AS_CAUSE);
     }
     for (uint32_t i = 0; i < comparison->passed.list.count; i++) {
-        const struct kz_contender *child = comparison->passed.list.items[i];
+        struct kz_contender *child = comparison->passed.list.items[i];
+        child->is_reported[KZ_WORLD_UNDONE] = true;
         add_passed(comparison, child, child->awards[KZ_WORLD_UNDONE].kindergarten, AS_SPENT);
     }
-    add_others_ahead(comparison);
+    if (!is_joint || comparison->has_new_gain) add_others_ahead(comparison);
     name_other_causes(comparison);
 }
 
-void kz_comparison_run(struct kz_distribution *distribution, struct kz_undone_list *list,
+static void compare_each_owner(struct comparison *comparison, const struct kz_undone_list *list)
+{
+    struct kz_undone *subjects = list->subjects.items;
+    for (uint32_t first = 0, end = 0; first < list->subjects.count; first = end) {
+        bool may_differ = false;
+        for (; end < list->subjects.count && subjects[end].owner == subjects[first].owner; end++)
+            may_differ =
+                may_differ || kz_distribution_may_change(comparison->distribution, &subjects[end]);
+        comparison->undone = &subjects[first];
+        comparison->undone_count = end - first;
+        if (may_differ) compare(comparison);
+    }
+}
+
+void kz_comparison_run(struct kz_distribution *distribution, struct kz_change_log *log,
                        struct kz_outcomes *outcomes)
 {
+    struct kz_undone_list list = {0};
     struct comparison comparison = {.distribution = distribution, .outcomes = outcomes};
     struct kz_place_offer *offer = &distribution->offer;
     kz_distribution_run(distribution, KZ_WORLD_REAL);
@@ -313,16 +336,14 @@ void kz_comparison_run(struct kz_distribution *distribution, struct kz_undone_li
                                   ->awards[KZ_WORLD_REAL]
                                   .kindergarten;
 
-    for (uint32_t end = 0; end < list->subjects.count;) {
-        uint32_t first = end;
-        comparison.undone = &list->subjects.items[first];
-        for (; end < list->subjects.count &&
-               list->subjects.items[end].author == comparison.undone->author;
-             end++)
-            list->subjects.items[end].is_named = false;
-        comparison.undone_count = end - first;
-        compare(&comparison);
+    struct kz_territory_changes *territory = kz_change_log_territory(log, offer->queue.territory);
+    kz_bursts_examine(log, distribution);
+    for (; comparison.scope < KZ_SCOPE_END; comparison.scope++) {
+        kz_undoing_collect(&list, territory, distribution, comparison.scope);
+        compare_each_owner(&comparison, &list);
+        kz_distribution_undo(distribution, NULL, 0);
     }
+    free(list.subjects.items);
     free(comparison.gained.list.items);
     free(comparison.passed.list.items);
 }

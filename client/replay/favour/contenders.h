@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The applications that contend for an offer. This header is private to the distribution. */
+/* The applications that contend for an offer. */
 #ifndef KZ_FAVOUR_CONTENDERS_H
 #define KZ_FAVOUR_CONTENDERS_H
 
@@ -29,6 +29,16 @@ static inline bool kz_contender_is_undone(const struct kz_contender *contender)
 static inline uint32_t kz_contenders_set_of(const struct kz_facts *facts)
 {
     return facts->is_owed ? KZ_OWED : facts->category;
+}
+
+/* Returns a copy of WINNER that has these FACTS at its real turn. */
+static inline struct kz_contender kz_contender_with(const struct kz_contender *winner,
+                                                    const struct kz_facts *facts)
+{
+    struct kz_contender copy = *winner;
+    copy.real = *facts;
+    copy.awards[KZ_WORLD_REAL].set = kz_contenders_set_of(facts);
+    return copy;
 }
 
 static inline bool kz_contender_is_in_queue(const struct kz_distribution *distribution,

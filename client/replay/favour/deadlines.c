@@ -28,22 +28,24 @@ struct kz_act *kz_deadlines_shortening(struct kz_change_log *log, const struct k
     struct kz_territory_changes *territory =
         kz_change_log_territory(log, change->after.queue.territory);
     const struct kz_facts *now = &territory->settings.facts;
+    struct kz_act *setting = NULL;
 
     if (change->after.state == KZ_CALLED) {
-        const struct kz_fact_change *last =
-            kz_change_log_last(log, &territory->settings, KZ_FACT_ACCESS);
+        const struct kz_fact_change *last = kz_change_log_top(&territory->settings, KZ_FACT_ACCESS);
         bool counts_all_days = now->access.unit == KZ_CALENDAR_DAYS;
         if (last != NULL && (now->access.days < last->before.access.days ||
                              (counts_all_days && last->before.access.unit == KZ_WORKING)))
-            return last->act;
-        if (counts_all_days) return NULL;
+            setting = last->act;
+        if (counts_all_days) return setting;
     } else {
         const struct kz_fact_change *last =
-            kz_change_log_last(log, &territory->settings, KZ_FACT_REFERRAL_DAYS);
-        if (last != NULL && now->referral_days < last->before.referral_days) return last->act;
+            kz_change_log_top(&territory->settings, KZ_FACT_REFERRAL_DAYS);
+        if (last != NULL && now->referral_days < last->before.referral_days) setting = last->act;
     }
+    if (kz_change_log_is_recent(log, setting)) return setting;
     struct kz_act *local = added_day(log, machine, territory, change);
     struct kz_act *common = added_day(log, machine, kz_change_log_territory(log, 0), change);
+    if (local == NULL && common == NULL) return setting;
     return local == NULL || (common != NULL && common->index > local->index) ? common : local;
 }
 
@@ -54,32 +56,14 @@ struct kz_act *kz_deadlines_penalty(struct kz_change_log *log,
         &kz_change_log_territory(log, change->after.queue.territory)->settings;
 
     if (change->before.state == KZ_REFERRED && change->after.state == KZ_PAUSED) {
-        const struct kz_fact_change *last =
-            kz_change_log_last(log, settings, KZ_FACT_STOP_LIST_DAYS);
+        const struct kz_fact_change *last = kz_change_log_top(settings, KZ_FACT_STOP_LIST_DAYS);
         if (last != NULL && last->before.stop_list_days == 0) return last->act;
     }
     if (change->before.state == KZ_CALLED && change->after.state == KZ_RESTING) {
-        const struct kz_fact_change *last = kz_change_log_last(log, settings, KZ_FACT_UNUSED_LIMIT);
+        const struct kz_fact_change *last = kz_change_log_top(settings, KZ_FACT_UNUSED_LIMIT);
         if (last != NULL &&
             (last->before.unused_limit == 0 || change->after.unused < last->before.unused_limit))
             return last->act;
     }
     return NULL;
-}
-
-void kz_deadlines_follow_extension(struct kz_fact_subject *subject,
-                                   const struct kz_machine *machine, enum kz_entry_type type)
-{
-    struct kz_application_view view;
-    uint32_t territory = subject->territory->number;
-    uint32_t lost_days = 0;
-
-    if (subject->extension == NULL || !kz_machine_application(machine, subject->number, &view))
-        return;
-    for (int32_t date = view.last_day; type == KZ_MORNING && date > subject->extended_last_day;
-         date--)
-        lost_days += kz_machine_is_working_day(machine, territory, date);
-    while (lost_days > 0 && subject->unextended_last_day < view.last_day)
-        lost_days -= kz_machine_is_working_day(machine, territory, ++subject->unextended_last_day);
-    subject->extended_last_day = view.last_day;
 }

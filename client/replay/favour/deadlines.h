@@ -6,18 +6,13 @@
 
 #include "client/replay/favour/change_log.h"
 
-/* Returns the recent entry that shortened the call or referral that CHANGE begins, or NULL. */
+/* Returns the entry that shortened the call or referral that CHANGE begins, or NULL. */
 struct kz_act *kz_deadlines_shortening(struct kz_change_log *log, const struct kz_machine *machine,
                                        const struct kz_machine_change *change);
 
-/* Returns the recent entry without which the application would wait after CHANGE, instead of being
+/* Returns the entry without which the application would wait after CHANGE, instead of being
  * paused or resting, or NULL. CHANGE must belong to a `morning`. */
 struct kz_act *kz_deadlines_penalty(struct kz_change_log *log,
                                     const struct kz_machine_change *change);
-
-/* Takes an entry of TYPE that changed SUBJECT but not its state. If an outage moved its extended
- * last day (R55), the last day that the extension replaced moves by as many working days. */
-void kz_deadlines_follow_extension(struct kz_fact_subject *subject,
-                                   const struct kz_machine *machine, enum kz_entry_type type);
 
 #endif

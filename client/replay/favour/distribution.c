@@ -180,6 +180,9 @@ static bool grant_next(struct allotment *run)
     for (uint32_t step = 0; step < KZ_WAITING_SETS; step++) {
         uint32_t set = set_at(&run->settings, run->cycle, step);
         struct kz_contender *next = first_of(run, set);
+        int64_t date = next == NULL ? INT64_MAX : next->real.applied_at;
+        if (run->world == KZ_WORLD_REAL && date > run->distribution->reach[set])
+            run->distribution->reach[set] = date;
         if (next == NULL) continue;
         grant(run, next, set);
         if (step == 3) run->cycle = run->cycle < f ? f : 0;
@@ -287,6 +290,18 @@ void kz_distribution_run(struct kz_distribution *distribution, enum kz_world wor
     free(run.owed.list.items);
 }
 
+bool kz_distribution_may_change(const struct kz_distribution *distribution,
+                                const struct kz_undone *undone)
+{
+    const struct kz_facts *facts = &undone->facts;
+    if (undone->subject->kind != KZ_SUBJECT_APPLICATION || facts->standing.state != KZ_WAITING ||
+        kz_application_map_get(&distribution->contender_ordinals, undone->subject->number) != 0)
+        return true;
+    return facts->applied_at <= distribution->reach[kz_contenders_set_of(facts)] &&
+           (!distribution->settings.by_wishes ||
+            kz_contenders_wish_for_offer(distribution, facts->wishes));
+}
+
 bool kz_distribution_precedes(const struct kz_distribution *distribution,
                               const struct kz_contender *contender,
                               const struct kz_contender *winner)
@@ -295,7 +310,8 @@ bool kz_distribution_precedes(const struct kz_distribution *distribution,
     const struct kz_award *award = &winner->awards[KZ_WORLD_REAL];
     enum kz_offer_kind kind = distribution->offer.kind;
     if (!kz_contender_is_waiting(distribution, contender) || kind == KZ_OFFER_EXCHANGE)
-        return facts->mover_order < winner->real.mover_order &&
+        return (kind == KZ_OFFER_SINGLE || kind == KZ_OFFER_EXCHANGE) &&
+               facts->mover_order < winner->real.mover_order &&
                would_move(distribution, contender,
                           kind == KZ_OFFER_EXCHANGE ? winner->real.attends : 0,
                           award->kindergarten);

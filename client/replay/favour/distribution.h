@@ -26,11 +26,21 @@ struct kz_place_offer {
     uint32_t holder_destination;
 };
 
-/* A subject as it would be without one author's changes. */
+/* The changes that are undone together, in the order of their comparisons. */
+enum kz_scope {
+    KZ_SCOPE_AUTHOR,    /* The recent changes of one author. */
+    KZ_SCOPE_RECENT,    /* Those of all authors. */
+    KZ_SCOPE_OLD_ENTRY, /* The changes of one entry that is not recent. */
+    KZ_SCOPE_ALL,
+    KZ_SCOPE_END,
+};
+
+/* A subject as it would be without some changes. */
 struct kz_undone {
     struct kz_fact_subject *subject;
     struct kz_facts facts;
-    uint32_t author;
+    enum kz_scope scope;
+    uint32_t owner;   /* The author or the entry's index, if the scope has one, and otherwise 0. */
     bool is_left_out; /* True to use the real facts after all. */
     bool is_named;
 };
@@ -51,6 +61,7 @@ struct kz_contender {
     struct kz_facts real;
     struct kz_undone *undone;
     struct kz_award awards[KZ_WORLD_END];
+    bool is_reported[KZ_WORLD_END]; /* True once a difference has it as better off there. */
 };
 
 struct kz_contenders {
@@ -81,6 +92,7 @@ struct kz_distribution {
     /* The other members are private. */
     struct kz_calling calling;
     struct kz_facts settings;
+    int64_t reach[KZ_WAITING_SETS]; /* The latest date with which a child had a real turn. */
     KZ_ARRAY(struct kz_offered_places) places;
     struct kz_application_map place_ordinals;
     struct kz_table contenders;
@@ -120,6 +132,10 @@ struct kz_contender *kz_distribution_contender(struct kz_distribution *distribut
 
 /* Returns the facts of CONTENDER that a run would use now. */
 const struct kz_facts *kz_distribution_facts(const struct kz_contender *contender);
+
+/* Returns false if the real distribution would certainly stay the same with only UNDONE undone. */
+bool kz_distribution_may_change(const struct kz_distribution *distribution,
+                                const struct kz_undone *undone);
 
 /* Returns true if CONTENDER, as undone, would have been selected at the real turn of WINNER. */
 bool kz_distribution_precedes(const struct kz_distribution *distribution,

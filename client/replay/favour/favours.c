@@ -17,6 +17,7 @@ struct kz_favours {
     /* What kz_favours_prepare() found out about the current entry. */
     struct kz_act *act;
     uint32_t compared_at;
+    uint32_t earlier_acts;
 };
 
 struct kz_favours *kz_favours_create(const struct kz_favour_options *options)
@@ -35,7 +36,6 @@ void kz_favours_destroy(struct kz_favours *favours)
     if (favours == NULL) return;
     kz_grouping_finish(&favours->list);
     kz_removals_finish(&favours->removals);
-    kz_offers_finish(&favours->offers);
     kz_outcomes_finish(&favours->outcomes);
     kz_change_log_finish(&favours->log);
     free(favours);
@@ -47,6 +47,7 @@ void kz_favours_prepare(struct kz_favours *favours, const struct kz_machine *mac
     favours->log.index = kz_machine_applied(machine) + 1;
     favours->log.now = entry->time;
     if (kz_type_is_cluster(entry->type)) return;
+    favours->earlier_acts = favours->log.acts.used;
     favours->act = kz_attribution_prepare(&favours->log, machine, entry);
     favours->compared_at = kz_offers_examine(&favours->offers, machine, entry, favours->act);
 }
@@ -62,13 +63,14 @@ bool kz_favours_take(struct kz_favours *favours, const struct kz_machine *machin
         kz_outcomes_take(&favours->outcomes, machine, entry->type, favours->compared_at);
         kz_removals_take(&favours->removals, machine, entry, favours->act);
     }
-    return favours->act != NULL;
+    return favours->log.acts.used > favours->earlier_acts || entry->type == KZ_ACTOR;
 }
 
 const struct kz_favour_list *kz_favours_conclude(struct kz_favours *favours)
 {
     KZ_ASSERT(favours->list.favours.count == 0);
     kz_removals_conclude(&favours->removals);
+    kz_outcomes_conclude(&favours->outcomes);
     kz_grouping_build(&favours->log, &favours->outcomes, &favours->options, &favours->list);
     return &favours->list;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds favours: places that would have gone to another child without the recent entries of one
- * member of staff. docs/reference/favours.md specifies the computation.
+/* Finds favours: places that would have gone to another child without certain entries of
+ * staff or of a portal. docs/reference/favours.md specifies the computation.
  *
  * Call kz_favours_prepare() before the state machine applies each entry of a ledger, and
  * kz_favours_take() afterwards. The module performs no I/O, and aborts if memory runs out. */
@@ -30,6 +30,7 @@ enum kz_favour_sign {
     KZ_SIGN_REPLACED_CODE,
     KZ_SIGN_UNUSUAL,
     KZ_SIGN_TRADED,
+    KZ_SIGN_REPLACED_KEY,
     KZ_SIGN_END,
 };
 
@@ -51,10 +52,9 @@ struct kz_favour_child {
 
 struct kz_favour {
     uint32_t territory;
-    uint32_t named_after; /* An entry after which no other favour of the territory is named. */
-    uint32_t author;
-    uint8_t role;   /* KZ_ROLE_NONE if the ledger had no actors yet. */
-    uint32_t signs; /* One bit for each enum kz_favour_sign. */
+    uint32_t named_after;  /* An entry after which no other favour of the territory is named. */
+    uint32_t author_entry; /* Its first entry by the author of the deciding one. */
+    uint32_t signs;        /* One bit for each enum kz_favour_sign. */
     uint32_t score;
     uint32_t leap; /* The positions by which the entry with these signs moved a child ahead. */
     /* That entry, a child that gained by it, and the child's positions before and after it. They
@@ -68,14 +68,15 @@ struct kz_favour {
     /* With KZ_SIGN_UNDONE, the entry that undid that entry. Otherwise both are 0. */
     uint32_t reversal_index;
     int64_t reversal_time;
-    KZ_ARRAY(uint32_t) entries; /* The indexes of the author's entries, in ascending order. */
+    KZ_ARRAY(uint32_t) entries;    /* The indexes of its entries, in ascending order. */
+    KZ_ARRAY(uint32_t) admissions; /* The same for the `actor` entries behind their keys. */
     KZ_ARRAY(struct kz_favour_child) gained;
     KZ_ARRAY(struct kz_favour_child) passed;
 };
 
 struct kz_favour_list {
     KZ_ARRAY(struct kz_favour) favours; /* The highest score comes first. */
-    uint32_t place_count; /* A place that is in the favours of two authors counts once. */
+    uint32_t place_count;               /* A place that is in two favours counts once. */
 };
 
 struct kz_favours;

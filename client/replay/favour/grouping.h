@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Joins the differences that name a common entry into favours. */
+/* Joins the differences that name a common entry or gain into favours. */
 #ifndef KZ_FAVOUR_GROUPING_H
 #define KZ_FAVOUR_GROUPING_H
 

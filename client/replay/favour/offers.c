@@ -3,6 +3,7 @@
 #include "client/replay/favour/offers.h"
 
 #include "client/replay/favour/attribution.h"
+#include "client/replay/favour/undoing.h"
 
 #define MEMBERS_MAX 3
 
@@ -31,6 +32,19 @@ static uint32_t count_places(const struct examination *examination, uint32_t kin
     return 0;
 }
 
+/* Returns false if the queue of the entry's child has nothing to undo. */
+static bool has_changes(const struct examination *examination)
+{
+    struct kz_change_log *log = examination->offers->log;
+    struct kz_queue_id id = examination->child.queue;
+    struct kz_territory_changes *territory = kz_change_log_territory(log, id.territory);
+    struct kz_queue_changes *queue = kz_change_log_queue(territory, kz_facts_queue(id));
+    kz_undoing_prune(log, &territory->changed);
+    kz_undoing_prune(log, &queue->changed);
+    return territory->changed.subjects.count + queue->changed.subjects.count + queue->steps.count >
+           0;
+}
+
 /* ---- Grants ---- */
 
 static uint32_t count_turns(const struct examination *examination)
@@ -50,15 +64,7 @@ static uint32_t count_turns(const struct examination *examination)
     return queue.open_places;
 }
 
-static struct kz_round *round_of(struct kz_territory_changes *territory, uint32_t queue)
-{
-    for (uint32_t i = 0; i < territory->rounds.count; i++)
-        if (territory->rounds.items[i].queue == queue) return &territory->rounds.items[i];
-    KZ_ARRAY_PUSH(territory->rounds, (struct kz_round){.queue = queue});
-    return &territory->rounds.items[territory->rounds.count - 1];
-}
-
-static void compare_round(const struct examination *examination, struct kz_round *round)
+static void compare_round(const struct examination *examination, struct kz_queue_changes *round)
 {
     struct kz_distribution distribution;
     struct kz_places_view places;
@@ -74,7 +80,7 @@ static void compare_round(const struct examination *examination, struct kz_round
         if (is_offered(&places, offer.queue, round->bulletin))
             kz_distribution_add_places(&distribution, places.kindergarten, places.free_places);
     kz_distribution_load_shortlist(&distribution, &round->shortlist);
-    kz_comparison_run(&distribution, &offers->undone, offers->outcomes);
+    kz_comparison_run(&distribution, offers->log, offers->outcomes);
     kz_distribution_save_shortlist(&distribution, &round->shortlist);
 
     const struct kz_contenders *real = &distribution.awarded[KZ_WORLD_REAL];
@@ -88,7 +94,8 @@ static uint32_t examine_grant(const struct examination *examination,
                               struct kz_territory_changes *territory)
 {
     const struct kz_grant_fields *grant = &examination->entry->grant;
-    struct kz_round *round = round_of(territory, kz_facts_queue(examination->child.queue));
+    struct kz_queue_changes *round =
+        kz_change_log_queue(territory, kz_facts_queue(examination->child.queue));
     uint32_t left = round->applications.count;
     if (left > 0 && round->applications.items[left - 1] == grant->application &&
         round->bulletin == grant->bulletin && round->revision == territory->revision) {
@@ -99,9 +106,7 @@ static uint32_t examine_grant(const struct examination *examination,
     round->bulletin = grant->bulletin;
     round->revision = territory->revision;
     round->compared_at = (uint32_t)kz_machine_applied(examination->machine) + 1;
-    if (kz_comparison_collect(&examination->offers->undone, examination->offers->log,
-                              examination->child.queue, NULL))
-        compare_round(examination, round);
+    if (has_changes(examination)) compare_round(examination, round);
     return round->compared_at;
 }
 
@@ -113,10 +118,10 @@ static void compare_kindergarten(const struct examination *examination,
 {
     struct kz_distribution distribution;
     struct kz_offers *offers = examination->offers;
-    if (!kz_comparison_collect(&offers->undone, offers->log, offer->queue, offer)) return;
+    if (!has_changes(examination)) return;
     kz_distribution_init(&distribution, offers->log, examination->machine, offer);
     kz_distribution_add_places(&distribution, offer->kindergarten, offer->turns);
-    kz_comparison_run(&distribution, &offers->undone, offers->outcomes);
+    kz_comparison_run(&distribution, offers->log, offers->outcomes);
     kz_distribution_finish(&distribution);
 }
 
@@ -206,38 +211,32 @@ static void examine_outside_order(struct examination *examination, const struct 
         !kz_machine_application(examination->machine, subject->number, &examination->child))
         return;
 
-    if (entry->type == KZ_ATTEND && act != NULL && subject->facts.is_live)
+    if (entry->type == KZ_ATTEND && subject->facts.is_live)
         compare_with_next(examination, act, subject->number, entry->attend.kindergarten,
                           KZ_GAIN_RECORDED);
-    if (entry->type == KZ_IDENTIFY && act != NULL &&
+    if (entry->type == KZ_IDENTIFY &&
         memcmp(entry->identify.child, child->child, KZ_ID_SIZE) != 0) {
         if (child->attends != 0)
             compare_with_next(examination, act, subject->number, child->attends, KZ_GAIN_FINAL);
         else if (child->state == KZ_CALLED || child->state == KZ_REFERRED)
             compare_with_next(examination, act, subject->number, child->kindergarten, KZ_GAIN_HELD);
     }
-    if (entry->type == KZ_LEAVE && act != NULL && subject->successor != 0 &&
+    if (entry->type == KZ_LEAVE && subject->successor != 0 &&
         log->now - subject->exchanged_at <= log->period_ms)
         compare_with_next(examination, act, subject->successor, subject->exchanged_place,
                           KZ_GAIN_FINAL);
     struct kz_lapse_view lapse;
-    if (entry->type == KZ_RENEW && act != NULL &&
+    if (entry->type == KZ_RENEW &&
         kz_machine_lapse(examination->machine, subject->number, &lapse) &&
         lapse.outcome == KZ_RENEWAL_REFERRED)
         compare_with_next(examination, act, subject->number, lapse.kindergarten, KZ_GAIN_HELD);
-    if (entry->type == KZ_ENROL && kz_change_log_is_recent(log, subject->extension) &&
-        kz_facts_date(examination->machine, child->queue.territory, log->now) >
-            subject->unextended_last_day &&
-        kz_attribution_is_acceptable(examination->machine, entry))
-        compare_with_next(examination, subject->extension, subject->number, child->kindergarten,
-                          KZ_GAIN_FINAL);
 }
 
 uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *machine,
                            const struct kz_entry *entry, const struct kz_act *act)
 {
     enum kz_entry_type type = entry->type;
-    if ((act != NULL && type != KZ_APPLICATION && act->application != 0) || type == KZ_ENROL)
+    if (act != NULL && type != KZ_APPLICATION && act->application != 0)
         examine_outside_order(&(struct examination){offers, machine, .entry = entry}, act);
     if (type != KZ_GRANT && type != KZ_CLAIM && type != KZ_TRANSFER) return 0;
 
@@ -245,7 +244,7 @@ uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *ma
     uint64_t number = kz_record_application(entry);
     struct kz_territory_changes *territory =
         kz_change_log_territory(offers->log, kz_machine_application_territory(machine, number));
-    if (territory->revision == 0 && territory->changed.count == 0) return 0;
+    if (!territory->has_changes) return 0;
     if (!kz_attribution_is_acceptable(machine, entry) ||
         !kz_machine_application(machine, number, &examination.child))
         return 0;
@@ -264,14 +263,9 @@ void kz_offers_take(struct kz_offers *offers, const struct kz_machine *machine)
     for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
         if (change.after.state != KZ_WAITING) continue;
         struct kz_queue_id queue = change.after.queue;
-        struct kz_round *round =
-            round_of(kz_change_log_territory(offers->log, queue.territory), kz_facts_queue(queue));
+        struct kz_queue_changes *round = kz_change_log_queue(
+            kz_change_log_territory(offers->log, queue.territory), kz_facts_queue(queue));
         if (round->shortlist.kindergartens.count > 0)
             KZ_ARRAY_PUSH(round->shortlist.applications, (uint32_t)change.application);
     }
-}
-
-void kz_offers_finish(struct kz_offers *offers)
-{
-    free(offers->undone.subjects.items);
 }

@@ -5,11 +5,9 @@
 
 #include "client/replay/favour/comparison.h"
 
-/* All members but the first two start as zeros. */
 struct kz_offers {
     struct kz_change_log *log;
     struct kz_outcomes *outcomes;
-    struct kz_undone_list undone;
 };
 
 /* Examines ENTRY, which MACHINE will apply next. ACT is its act, or NULL. Returns the index of the
@@ -20,6 +18,5 @@ uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *ma
 /* Updates the shortlists after MACHINE has accepted an entry. A new application has no wishes, and
  * needs no call of this function. */
 void kz_offers_take(struct kz_offers *offers, const struct kz_machine *machine);
-void kz_offers_finish(struct kz_offers *offers);
 
 #endif

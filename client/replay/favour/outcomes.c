@@ -17,6 +17,7 @@ void kz_outcomes_finish(struct kz_outcomes *outcomes)
 {
     for (uint32_t slot = 0; slot < outcomes->differences.used; slot++) {
         struct kz_difference *difference = kz_table_at(&outcomes->differences, slot);
+        free(difference->old_changes.items);
         free(difference->acts.items);
         free(difference->effects.items);
     }
@@ -54,7 +55,12 @@ struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes,
                   .outcome = stage == KZ_LOSS_FINAL ? KZ_PASSED_PLACED : KZ_PASSED_WAITING},
         .stage = stage,
         .ended_at = difference->time,
+        .place = slot + 1,
     };
+    for (const struct kz_effect *other = effect->older;
+         stage < KZ_LOSS_OPEN && other != NULL && other->difference->index == difference->index;
+         other = other->older)
+        if (other->stage < KZ_LOSS_OPEN) effect->place = other->place;
     kz_application_map_set(&outcomes->newest, application, slot + 1);
     KZ_ARRAY_PUSH(difference->effects, effect);
     difference->standing_gains +=
@@ -89,6 +95,8 @@ static void follow_gain(struct kz_effect *effect, const struct kz_machine *machi
                        : change->after.state == KZ_ENROLLED;
     effect->stage = is_used ? KZ_GAIN_FINAL : KZ_GAIN_GIVEN_UP;
     if (type == KZ_MORNING && change->before.state == KZ_REFERRED) effect->stage = KZ_GAIN_LAPSED;
+    effect->ended_at = kz_machine_time(machine);
+    effect->difference->has_final_gain |= is_used;
     effect->difference->standing_gains -= !is_used;
 }
 
@@ -135,5 +143,34 @@ void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *mac
                 follow_gain(effect, machine, type, &change);
             if (effect->stage == KZ_LOSS_OPEN) follow_loss(effect, now, &change);
         }
+    }
+}
+
+static bool has_ended_soon(const struct kz_difference *difference,
+                           const struct kz_fact_change *change)
+{
+    if (change == NULL || change->end_index <= difference->index) return false;
+    for (uint32_t i = 0; i < difference->effects.count; i++) {
+        const struct kz_effect *effect = difference->effects.items[i];
+        if (effect->stage == KZ_GAIN_HELD ||
+            (effect->stage < KZ_LOSS_OPEN &&
+             change->ended_at - effect->ended_at <= KZ_FAVOUR_SOON_MS))
+            return true;
+    }
+    return false;
+}
+
+void kz_outcomes_conclude(struct kz_outcomes *outcomes)
+{
+    for (uint32_t slot = 0; slot < outcomes->differences.used; slot++) {
+        struct kz_difference *difference = kz_table_at(&outcomes->differences, slot);
+        for (uint32_t i = 0; i < difference->old_changes.count; i++) {
+            const struct kz_fact_change *change = difference->old_changes.items[i];
+            if (change->is_indirect) change = change->act->ended_period;
+            if (has_ended_soon(difference, change) &&
+                (difference->ending == NULL || change->end_index < difference->ending->end_index))
+                difference->ending = change;
+        }
+        if (difference->needs_ending && difference->ending == NULL) difference->acts.count = 0;
     }
 }

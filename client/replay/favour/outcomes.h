@@ -6,6 +6,8 @@
 #include "client/replay/favour/change_log.h"
 #include "client/replay/favour/favours.h"
 
+#define KZ_FAVOUR_SOON_MS (7 * KZ_FAVOUR_DAY_MS)
+
 enum kz_effect_stage {
     KZ_GAIN_EXPECTED, /* The entry that gives the place has not been seen. */
     KZ_GAIN_HELD,
@@ -23,7 +25,8 @@ struct kz_effect {
     struct kz_effect *older; /* The previous effect on the same application. */
     struct kz_favour_child child;
     enum kz_effect_stage stage;
-    int64_t ended_at;  /* The time at which a passed child got a place or left. */
+    int64_t ended_at;  /* When a gain was last held, or a passed child got a place or left. */
+    uint32_t place;    /* A positive number that the gains of one child at one entry share. */
     uint32_t leap;     /* The positions by which the author moved a child that gained. */
     bool is_mover;     /* True if a passed child wanted to leave a kindergarten. */
     bool was_referred; /* True if the author ended a passed child's referral. */
@@ -42,7 +45,12 @@ struct kz_difference {
     struct kz_queue_id queue;
     uint32_t index; /* The entry before which the comparison was made. */
     uint32_t standing_gains;
+    bool has_final_gain;
     bool is_exchange;
+    bool is_joint;     /* True if the changes of all authors were undone together. */
+    bool needs_ending; /* True if it counts only once one of `old_changes` has ended soon. */
+    const struct kz_fact_change *ending; /* The first that did, after kz_outcomes_conclude(). */
+    KZ_ARRAY(const struct kz_fact_change *) old_changes;
     int64_t time;
     KZ_ARRAY(const struct kz_act *) acts;
     KZ_ARRAY(struct kz_effect *) effects;
@@ -70,5 +78,8 @@ struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes,
  * place, COMPARED_AT is the index of the comparison that it belongs to. */
 void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine,
                       enum kz_entry_type type, uint32_t compared_at);
+
+/* Finds the ending of each difference that needs one, and drops the acts of those without. */
+void kz_outcomes_conclude(struct kz_outcomes *outcomes);
 
 #endif

@@ -4,7 +4,6 @@
 #include "client/replay/favour/ranking.h"
 
 #define SHORTLY_MS      (3 * KZ_FAVOUR_DAY_MS)
-#define REVERSAL_MS     (7 * KZ_FAVOUR_DAY_MS)
 #define FREQUENT_MIN    5
 #define FREQUENT_FACTOR 3
 #define FAR_POSITIONS   20
@@ -14,6 +13,7 @@ static const uint32_t weights[KZ_SIGN_END] = {
     [KZ_SIGN_UNDONE] = 6,         [KZ_SIGN_SEVERAL] = 5,  [KZ_SIGN_NO_DOCUMENT] = 2,
     [KZ_SIGN_SHORTLY_BEFORE] = 2, [KZ_SIGN_FREQUENT] = 1, [KZ_SIGN_FAR_AHEAD] = 3,
     [KZ_SIGN_REPLACED_CODE] = 2,  [KZ_SIGN_UNUSUAL] = 2,  [KZ_SIGN_TRADED] = 6,
+    [KZ_SIGN_REPLACED_KEY] = 2,
 };
 
 /* The entries of one author, or of all authors with one role. */
@@ -62,7 +62,7 @@ struct kz_ranking *kz_ranking_create(const struct kz_change_log *log,
     count_named(&ranking->named, outcomes);
     for (uint32_t slot = 0; slot < log->acts.used; slot++) {
         const struct kz_act *act = kz_table_at(&log->acts, slot);
-        if (act->author == 0) continue;
+        if (act->author == 0 || act->is_import) continue;
         if (kz_application_map_get(&ranking->ordinals, act->author) == 0) {
             KZ_ARRAY_PUSH(ranking->authors, (struct workload){0});
             kz_application_map_set(&ranking->ordinals, act->author, ranking->authors.count);
@@ -122,12 +122,12 @@ static bool is_one_of_several(const struct impact *impact, const struct kz_act *
 {
     bool removes_places = act->type == KZ_RETRACT || act->type == KZ_KINDERGARTEN;
     if (!effect_of(impact, act)->is_direct && !removes_places) return false;
-    if (impact->set_aside > impact->gained) return true;
+    if (impact->set_aside > impact->gained && !impact->difference->is_joint) return true;
     for (uint32_t i = 0; i < impact->difference->acts.count; i++) {
         const struct kz_act *other = impact->difference->acts.items[i];
         const struct kz_effect *effect = effect_of(impact, other);
         if (other->application != act->application && other->type == act->type &&
-            effect->is_direct && !effect->was_referred &&
+            other->author == act->author && effect->is_direct && !effect->was_referred &&
             llabs(other->time - act->time) <= KZ_FAVOUR_DAY_MS)
             return true;
     }
@@ -145,14 +145,22 @@ static bool uses_replaced_code(const struct impact *impact, const struct kz_act 
     return act->code != NULL && effect_of(impact, act)->is_direct;
 }
 
+static bool uses_replaced_key(const struct kz_change_log *log, const struct kz_act *act)
+{
+    const struct kz_tenure *tenure = kz_tenures_get(&log->tenures, act->tenure);
+    return tenure->is_borrowed ||
+           (tenure->is_replacement && act->time - tenure->began_at <= log->period_ms);
+}
+
 static bool has_sign(const struct kz_ranking *ranking, const struct impact *impact,
                      const struct kz_act *act, enum kz_favour_sign sign)
 {
     const struct kz_difference *difference = impact->difference;
     const struct kz_effect *effect = effect_of(impact, act);
-    int64_t reversal_ms = act->is_reversed_by_author ? ranking->log->period_ms : REVERSAL_MS;
+    int64_t reversal_ms = act->is_reversed_by_author ? ranking->log->period_ms : KZ_FAVOUR_SOON_MS;
     switch (sign) {
     case KZ_SIGN_UNDONE:
+        if (difference->ending != NULL) return true;
         /* Restoring the facts does not restore the referral, so it can come at any time. */
         if (act->has_cancelled) return act->reversed_at != 0 && !act->is_standing_correction;
         return act->reversed_at >= difference->time &&
@@ -161,7 +169,7 @@ static bool has_sign(const struct kz_ranking *ranking, const struct impact *impa
     case KZ_SIGN_NO_DOCUMENT: return act->lacks_document;
     /* A returned place is always given again on the next morning, so that timing means nothing. */
     case KZ_SIGN_SHORTLY_BEFORE:
-        return !effect->was_referred && act->type != KZ_EXTEND && act->index < difference->index &&
+        return !effect->was_referred && act->index < difference->index &&
                difference->time - act->time <= SHORTLY_MS;
     case KZ_SIGN_FREQUENT: return is_frequent(ranking, act);
     case KZ_SIGN_FAR_AHEAD: return leap_of(impact, act) >= FAR_POSITIONS;
@@ -172,6 +180,7 @@ static bool has_sign(const struct kz_ranking *ranking, const struct impact *impa
     case KZ_SIGN_TRADED:
         return (act->type == KZ_ATTEND && difference->is_exchange) ||
                (act->type == KZ_LEAVE && act->index == difference->index);
+    case KZ_SIGN_REPLACED_KEY: return uses_replaced_key(ranking->log, kz_act_original(act));
     case KZ_SIGN_END: break;
     }
     return false;
@@ -194,11 +203,16 @@ static void set_deciding(struct kz_favour *favour, const struct impact *impact,
     favour->leap = leap_of(impact, act);
     favour->reversal_index = is_undone ? act->reversal_index : 0;
     favour->reversal_time = is_undone ? act->reversed_at : 0;
+    if (impact->difference->ending == NULL) return;
+    favour->reversal_index = impact->difference->ending->end_index;
+    favour->reversal_time = impact->difference->ending->ended_at;
 }
 
-void kz_ranking_assess(const struct kz_ranking *ranking, const struct kz_difference *difference,
-                       uint64_t from, struct kz_favour *favour)
+const struct kz_act *kz_ranking_assess(const struct kz_ranking *ranking,
+                                       const struct kz_difference *difference, uint64_t from,
+                                       struct kz_favour *favour)
 {
+    const struct kz_act *deciding = NULL;
     struct impact impact = {.difference = difference};
     for (uint32_t i = 0; i < difference->effects.count; i++) {
         const struct kz_effect *effect = difference->effects.items[i];
@@ -211,6 +225,7 @@ void kz_ranking_assess(const struct kz_ranking *ranking, const struct kz_differe
         const struct kz_act *act = difference->acts.items[i];
         uint32_t signs = 0;
         uint32_t score = 0;
+        if (difference->ending != NULL && difference->ending->act != act) continue;
         for (enum kz_favour_sign sign = 0; sign < KZ_SIGN_END; sign++) {
             if (!has_sign(ranking, &impact, act, sign)) continue;
             signs |= 1U << sign;
@@ -220,8 +235,10 @@ void kz_ranking_assess(const struct kz_ranking *ranking, const struct kz_differe
         favour->signs = signs;
         favour->score = score;
         set_deciding(favour, &impact, act, from);
+        deciding = act;
     }
     kz_application_map_finish(&impact.ordinals);
+    return deciding;
 }
 
 static uint32_t longest_wait(const struct kz_favour *favour)

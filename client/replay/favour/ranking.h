@@ -13,9 +13,10 @@ struct kz_ranking *kz_ranking_create(const struct kz_change_log *log,
 void kz_ranking_destroy(struct kz_ranking *ranking);
 
 /* Gives FAVOUR the signs and the score of an entry of DIFFERENCE, if one scores higher than it.
- * DIFFERENCE must have a gain that is listed from the entry FROM. */
-void kz_ranking_assess(const struct kz_ranking *ranking, const struct kz_difference *difference,
-                       uint64_t from, struct kz_favour *favour);
+ * Returns that entry, or NULL. DIFFERENCE must have a gain that is listed from the entry FROM. */
+const struct kz_act *kz_ranking_assess(const struct kz_ranking *ranking,
+                                       const struct kz_difference *difference, uint64_t from,
+                                       struct kz_favour *favour);
 
 /* Puts the highest score first. */
 void kz_ranking_sort(struct kz_favour_list *list);

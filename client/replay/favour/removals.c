@@ -148,6 +148,7 @@ void kz_removals_conclude(struct kz_removals *removals)
         const struct kz_removal *removal = &removals->list.items[i];
         const struct kz_act *act = removal->difference->acts.items[0];
         struct kz_given_turn *kept = find_kept(removals, removal);
+        removal->difference->acts.count = 0; /* It counts only if it gets a gain of its own. */
         if (kept == NULL) continue;
 
         struct kz_difference *other =
@@ -160,6 +161,7 @@ void kz_removals_conclude(struct kz_removals *removals)
         struct kz_effect *gain =
             kz_outcomes_add_effect(removals->outcomes, removal->difference, KZ_GAIN_FINAL,
                                    kept->application, removal->kindergarten);
+        KZ_ARRAY_PUSH(removal->difference->acts, act);
         gain->child.index = kept->index;
         gain->child.time = kept->time;
         kept->gained_in = i + 1;

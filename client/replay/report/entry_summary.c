@@ -3,6 +3,7 @@
  * remaining details in the state machine. */
 #include "client/replay/report/entry_summary.h"
 
+#include "statemachine/record/evidence.h"
 #include "statemachine/record/key_fingerprint.h"
 #include "statemachine/record/schema.h"
 
@@ -31,11 +32,10 @@ bool kz_action_follows_new_code(const struct kz_action *action, const struct kz_
 /* The category general is no privilege, so it needs no supporting document. */
 static uint8_t evidence_status(const struct kz_entry *entry, uint8_t new_category)
 {
-    static const uint8_t none[KZ_ID_SIZE];
     const uint8_t *evidence = kz_entry_evidence(entry);
 
     if (evidence == NULL || new_category == KZ_GENERAL) return KZ_EVIDENCE_NOT_NEEDED;
-    return memcmp(evidence, none, KZ_ID_SIZE) == 0 ? KZ_EVIDENCE_MISSING : KZ_EVIDENCE_SHOWN;
+    return kz_evidence_is_document(evidence) ? KZ_EVIDENCE_SHOWN : KZ_EVIDENCE_MISSING;
 }
 
 static void read_fields(struct kz_action *action, const struct kz_entry *entry)

@@ -35,6 +35,7 @@ endif()
 kz_program(kz_leader honest_year/leader.c LINKS kz_statemachine kz_json)
 add_test(NAME test_audit_honest_year
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_honest_year.py $<TARGET_FILE:kezek-audit> $<TARGET_FILE:kz_leader>)
+kz_shorten(test_audit_honest_year)
 
 add_subdirectory(page)
 

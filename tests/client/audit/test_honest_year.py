@@ -6,6 +6,7 @@
 
 import collections
 import json
+import os
 import sys
 import unittest
 
@@ -15,6 +16,7 @@ from honest_year import times, town
 
 LEADER = None
 SEED = 1
+MONTHS = (8, 9) if "KZ_SHORT" in os.environ else range(1, 13)
 # The honest staff of this town write the same entries with the same effect many times a year.
 LIKE_HONEST_WORK = {"forged_privilege", "stolen_code", "unreported_place"}
 CLOCK_TYPES = {"publish", "morning", "grant", "transfer"}
@@ -34,9 +36,31 @@ class HonestYear(audit.Case):
         cls.honest = [entry for index, entry in cls.entries.items()
                       if index not in planted and entry["result"] == "ok" and entry.get("actor")]
 
+    def findings(self, *options):
+        return json.loads(self.expect(0, "findings", "--data", self.data, "-o", "json", *options).out)
+
+    def test_names_are_permanent_and_each_new_favour_has_a_new_entry(self):
+        self.import_text(0, self.year.ledger)
+        month_ends = {times.date_of(entry["time"]).month: index for index, entry in self.entries.items()}
+        earlier, earlier_end = {}, 0
+        for end in (month_ends[month] for month in MONTHS):
+            found = self.findings("--to", end)
+            names = [one["name"] for one in found["favours"] + found["entries"]]
+            self.assertEqual(len(set(names)), len(names))
+            gains = {favour["name"]: {(child["application"], child["index"]) for child in favour["gained"]}
+                     for favour in found["favours"]}
+            standing = set().union(*gains.values())
+            for name, old in earlier.items():
+                self.assertLessEqual(old & standing, gains.get(name, set()), name)
+            for favour in (favour for favour in found["favours"] if favour["name"] not in earlier):
+                parts = [*favour["entries"], *favour["gained"], favour.get("undone_by", {"index": 0})]
+                self.assertGreater(max(part["index"] for part in parts), earlier_end)
+            earlier, earlier_end = gains, end
+
     def test_findings_list_all_abuses_and_rank_the_distinguishable_ones_first(self):
         self.import_text(0, self.year.ledger)
-        favours = json.loads(self.expect(0, "findings", "--data", self.data, "-o", "json").out)["favours"]
+        favours = self.findings()["favours"]
+        self.assertLessEqual(len(favours), 180)
         for abuse in self.year.abuses:
             with self.subTest(abuse["name"]):
                 ranks = [favour["rank"] for favour in favours if favour["author"]["actor"] == abuse["author"]

@@ -87,6 +87,7 @@ const char *kz_listing_sign_name(enum kz_favour_sign sign)
         [KZ_SIGN_REPLACED_CODE] = "replaced_code",
         [KZ_SIGN_UNUSUAL] = "unusual",
         [KZ_SIGN_TRADED] = "traded",
+        [KZ_SIGN_REPLACED_KEY] = "replaced_key",
     };
     return names[sign];
 }

@@ -47,10 +47,14 @@ static void begin_row(struct finding_rows *rows, const char *part)
     kz_csv_message(csv, "favour", part);
 }
 
-static void end_row(struct finding_rows *rows)
+/* ACTION is NULL if the row is not about an entry with a known author. */
+static void end_row(struct finding_rows *rows, const struct kz_action *action)
 {
+    char author[KZ_LISTING_TEXT_SIZE] = "";
+    if (action != NULL) kz_listing_format_author(rows->listing, action, author);
     kz_csv_empty_cell(&rows->csv); /* The column "warning" only keeps its position. */
     kz_csv_text(&rows->csv, rows->name, strlen(rows->name));
+    kz_csv_text(&rows->csv, author, strlen(author));
     kz_csv_end_row(&rows->csv);
 }
 
@@ -72,16 +76,26 @@ static void write_action(struct finding_rows *rows, const char *part,
     write_kindergarten(rows, action->kindergarten);
     kz_csv_empty_cell(csv);
     kz_csv_text(csv, text, strlen(text));
-    end_row(rows);
+    end_row(rows, action);
 }
 
-static void write_entry(struct finding_rows *rows, const struct kz_action *action)
+/* Returns true if ACTION came through a portal after a `secret` that the favour also names. */
+static bool uses_new_code(const struct finding_rows *rows, const struct kz_action *action)
+{
+    for (uint32_t i = 0;
+         action->author == KZ_PORTAL && rows->favour->entries.items[i] < action->index; i++) {
+        const struct kz_action *earlier =
+            kz_listing_action(rows->listing, rows->favour->entries.items[i]);
+        if (earlier->type == KZ_SECRET && earlier->application == action->application) return true;
+    }
+    return false;
+}
+
+static void write_entry(struct finding_rows *rows, const char *part, const struct kz_action *action)
 {
     char text[KZ_ACTION_EFFECT_SIZE];
-    /* A head's key has one actor for each section. */
-    bool is_own = action->actor == rows->first->actor || action->author == KZ_ROLE_KINDERGARTEN;
     kz_action_text_effect(rows->csv.catalogue, rows->listing->machine, action, text, sizeof text);
-    write_action(rows, is_own ? "entry" : "entry_with_code", action, text);
+    write_action(rows, part, action, text);
 }
 
 static void write_sitting(struct finding_rows *rows, const struct kz_sitting *sitting)
@@ -90,7 +104,7 @@ static void write_sitting(struct finding_rows *rows, const struct kz_sitting *si
     kz_listing_format_sitting(rows->listing, sitting, text);
     write_action(rows, "summary", rows->first, text);
     for (uint32_t i = 0; i < sitting->moves.count; i++)
-        write_entry(rows, &sitting->moves.items[i]);
+        write_entry(rows, "entry", &sitting->moves.items[i]);
 }
 
 static void write_child(struct finding_rows *rows, const struct kz_favour_child *child,
@@ -110,7 +124,7 @@ static void write_child(struct finding_rows *rows, const struct kz_favour_child 
         kz_csv_empty_cell(csv);
     }
     kz_csv_text(csv, text, strlen(text));
-    end_row(rows);
+    end_row(rows, NULL);
 }
 
 static void write_reversal(struct finding_rows *rows)
@@ -120,7 +134,7 @@ static void write_reversal(struct finding_rows *rows)
     kz_csv_time(&rows->csv, rows->favour->reversal_time, rows->first->utc_offset_minutes);
     for (int i = 0; i < 4; i++) /* From "application" to "description". */
         kz_csv_empty_cell(&rows->csv);
-    end_row(rows);
+    end_row(rows, NULL);
 }
 
 static void write_favour(struct finding_rows *rows, const struct kz_favour *favour)
@@ -128,14 +142,19 @@ static void write_favour(struct finding_rows *rows, const struct kz_favour *favo
     rows->rank++;
     rows->favour = favour;
     kz_listing_format_name(rows->listing, favour, rows->name);
-    rows->first = kz_listing_action(rows->listing, favour->entries.items[0]);
-    for (uint32_t i = 0; i < favour->entries.count; i++)
-        write_entry(rows, kz_listing_action(rows->listing, favour->entries.items[i]));
+    rows->first = kz_listing_action(rows->listing, favour->author_entry);
+    for (uint32_t i = 0; i < favour->entries.count; i++) {
+        const struct kz_action *action = kz_listing_action(rows->listing, favour->entries.items[i]);
+        write_entry(rows, uses_new_code(rows, action) ? "entry_with_code" : "entry", action);
+    }
     for (uint32_t i = 0; i < favour->gained.count; i++)
         write_child(rows, &favour->gained.items[i], false);
     for (uint32_t i = 0; i < favour->passed.count; i++)
         write_child(rows, &favour->passed.items[i], true);
     if (favour->reversal_index != 0) write_reversal(rows);
+    for (uint32_t i = 0; i < favour->admissions.count; i++)
+        write_entry(rows, "admission",
+                    kz_listing_action(rows->listing, favour->admissions.items[i]));
 }
 
 void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)
@@ -143,7 +162,7 @@ void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)
     static const char *const columns[] = {
         "rank",   "kind",        "score",   "signs", "territory_number", "territory",
         "author", "part",        "index",   "time",  "application",      "kindergarten",
-        "days",   "description", "warning", "name"};
+        "days",   "description", "warning", "name",  "entry_author"};
     struct finding_rows rows = {.listing = listing, .kind = "favour"};
     kz_csv_begin(&rows.csv, out, listing->catalogue);
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
@@ -162,7 +181,7 @@ void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)
             if (kind == KZ_FINDING_REASSIGNED)
                 write_sitting(&rows, &listing->findings.sittings.items[i]);
             else
-                write_entry(&rows, rows.first);
+                write_entry(&rows, "entry", rows.first);
         }
     }
 }

@@ -94,6 +94,15 @@ static void write_children(const struct kz_favour_child *children, uint32_t coun
     }
 }
 
+static void write_entries(const struct kz_listing *listing, const uint32_t *indexes, uint32_t count,
+                          FILE *out)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        if (i > 0) (void)fputc(',', out);
+        write_entry(listing, KZ_FINDING_END, kz_listing_action(listing, indexes[i]), out);
+    }
+}
+
 static void write_favour(const struct kz_listing *listing, uint32_t rank,
                          const struct kz_favour *favour, FILE *out)
 {
@@ -107,20 +116,13 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
         separator = ",";
     }
     (void)fprintf(out, "],\"territory\":%" PRIu32, favour->territory);
-    /* Of a head's several actors, all formats name that of the first entry. */
-    bool is_head = favour->role == KZ_ROLE_KINDERGARTEN;
-    write_author(is_head ? kz_listing_action(listing, favour->entries.items[0])->actor
-                         : favour->author,
-                 favour->role, out);
+    const struct kz_action *own = kz_listing_action(listing, favour->author_entry);
+    write_author(own->actor, own->author, out);
     if (favour->reversal_index != 0)
         (void)fprintf(out, ",\"undone_by\":{\"index\":%" PRIu32 ",\"time\":%" PRId64 "}",
                       favour->reversal_index, favour->reversal_time);
     (void)fputs(",\"entries\":[", out);
-    for (uint32_t i = 0; i < favour->entries.count; i++) {
-        if (i > 0) (void)fputc(',', out);
-        write_entry(listing, KZ_FINDING_END, kz_listing_action(listing, favour->entries.items[i]),
-                    out);
-    }
+    write_entries(listing, favour->entries.items, favour->entries.count, out);
     (void)fputs("],\"gained\":[", out);
     write_children(favour->gained.items, favour->gained.count, false, out);
     (void)fputs("],\"passed\":[", out);
@@ -132,6 +134,7 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
                   "},\"admissions\":[",
                   name, favour->deciding.index, favour->deciding.application,
                   favour->deciding.position_before, favour->deciding.position_after);
+    write_entries(listing, favour->admissions.items, favour->admissions.count, out);
     (void)fputs("]}", out);
 }
 

@@ -103,7 +103,7 @@ static void write_reversal(const struct kz_listing *listing, const struct kz_fav
     char hour[KZ_HOUR_TEXT_SIZE];
     int32_t minutes = 0;
     int32_t utc_offset_minutes =
-        kz_listing_action(listing, favour->entries.items[0])->utc_offset_minutes;
+        kz_listing_action(listing, favour->author_entry)->utc_offset_minutes;
     kz_date_format(kz_date_at(favour->reversal_time, utc_offset_minutes, &minutes), date);
     kz_hour_format(minutes, hour);
     (void)fprintf(out, "%10" PRIu32 "  %s %s  ", favour->reversal_index, date, hour);
@@ -119,7 +119,7 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
     struct kz_territory_fields territory = {.name.bytes = ""};
     struct kz_policy_fields policy;
     (void)kz_machine_territory(listing->machine, favour->territory, &territory, &policy);
-    kz_listing_format_author(listing, kz_listing_action(listing, favour->entries.items[0]), text);
+    kz_listing_format_author(listing, kz_listing_action(listing, favour->author_entry), text);
     kz_listing_format_name(listing, favour, name);
     (void)fprintf(out, "\n%" PRIu32 ". [%s] ", rank, name);
     write_name(territory.name, out);
@@ -140,6 +140,9 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
         (void)fprintf(out, "; %s\n", text);
     }
     if (favour->reversal_index != 0) write_reversal(listing, favour, out);
+    if (favour->admissions.count > 0) write_note(listing, "admission", out);
+    for (uint32_t i = 0; i < favour->admissions.count; i++)
+        write_entry(listing, kz_listing_action(listing, favour->admissions.items[i]), out);
 }
 
 static void write_favours(const struct kz_listing *listing, FILE *out)

@@ -59,6 +59,11 @@ class Ledger:
         current = {name: getattr(self.state.territories[territory], name) for name in FIELDS["policy"][3:]}
         return self.write(actor, "policy", territory=territory, evening="18:00", morning="07:00", **current | settings)
 
+    def admit_key(self, number, key):
+        """Makes an actor a clerk with this key. Each actor's first key is its own number."""
+        return self.write(CHIEF, "actor", number=number, role="clerk", territory=0, kindergarten=0,
+                          key_hash=f"{key:064x}")
+
     def join(self, *wishes, actor=PORTAL, **fields):
         number = self.write(actor, "application", child=f"{len(self.entries):032x}", **fields)
         if wishes:

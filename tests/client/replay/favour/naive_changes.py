@@ -2,12 +2,13 @@
 """A naive model of "Changes" in docs/reference/favours.md. It compares all facts before and after every entry."""
 
 from collections import defaultdict
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from model.entries import CLOCK_DRIVEN
 from model.localtime import DAY_MS, local_date, parse_date
 from model.state import LIVE
 
+PERIODS = ("called", "referred", "stop_list_days", "unused_limit")
 PORTAL_TYPES = ("application", "withdraw", "claim", "decline", "ready", "rest", "wish", "postpone")
 
 
@@ -26,10 +27,13 @@ class Change:
     act: Act
     earlier: object
     has_passed: bool = False
-    spent_by: list = field(default_factory=list)
+    spent_by: object = None
+    is_indirect: bool = False
+    named_at: int = 0
+    ending: dict = None  # the first entry that replaced the value when the change was old
 
     def is_spent(self):
-        return any(comparison.stands() for comparison in self.spent_by)
+        return self.spent_by is not None and self.spent_by.stands()
 
 
 def facts_of(state):
@@ -58,6 +62,9 @@ class Changes:
         self.facts = {}
         self.stacks = defaultdict(list)
         self.secrets = {}
+        self.keys = {}  # by key, the author: the index of the entry that first admitted it
+        self.authors = {}  # by actor
+        self.ended_periods = {}  # by act, the first entry that ended one of its changes of PERIODS
         self.imported = set()
         self.working_days = []  # (territory or None, date, act) for each day off that became a working day
         self.shortened = {}  # by application, the act that shortened its present call or referral
@@ -69,6 +76,12 @@ class Changes:
         """Returns the last change of a fact, if it is recent."""
         stack = self.stacks[subject, name]
         return stack[-1] if stack and self.is_recent(stack[-1].act) else None
+
+    def top(self, subject, name):
+        return next(reversed(self.stacks[subject, name]), None)
+
+    def newest(self, subject):
+        return max((c for name in self.facts[subject] for c in self.stacks[subject, name]), key=lambda c: c.act.index)
 
     def territory_of(self, subject):
         match subject:
@@ -87,6 +100,8 @@ class Changes:
         if type_ == "grant" or (type_ == "application" and "applied_at" not in entry):
             self.imported.add(territory)
         act = None if self.is_exempt(type_, application, territory) else self.act_of(entry)
+        if type_ == "actor":
+            self.authors[entry["number"]] = self.keys.setdefault(entry["key_hash"], entry["index"])
         if type_ == "secret":
             self.secrets[application.number] = act
         if act and entry.get("working"):
@@ -110,7 +125,7 @@ class Changes:
     def act_of(self, entry):
         actor = self.state.actors.get(entry.get("actor"))
         if actor.role != "portal" if actor else entry["type"] not in PORTAL_TYPES:
-            return Act(entry["index"], self.time, entry["actor"] if actor else 0)
+            return Act(entry["index"], self.time, self.authors[entry["actor"]] if actor else 0)
         secret = self.secrets.get(entry.get("application"))
         return Act(entry["index"], self.time, secret.author, secret.index) if self.is_recent(secret) else None
 
@@ -136,11 +151,20 @@ class Changes:
                         self.stacks[subject, name].clear()
                 if name == "state" and value[0] in ("called", "referred"):
                     self.shortened[subject] = self.shortening_act(self.state.applications[subject])
-                self.record(self.stacks[subject, name], cause, earlier, value)
+                if act or entry["type"] in ("ready", "wish") or (entry["type"], earlier) == ("morning", ("resting", 0)):
+                    self.end_old(self.stacks[subject, name], name, entry)
+                self.record(self.stacks[subject, name], cause, earlier, value, is_indirect=not act)
                 territories.add(self.territory_of(subject))
         return territories
 
-    def record(self, stack, act, earlier, value):
+    def end_old(self, stack, name, entry):
+        for change in stack:
+            if not (self.is_recent(change.act) or change.is_indirect or change.ending):
+                change.ending = entry
+                if name in PERIODS:
+                    self.ended_periods.setdefault(change.act, entry)
+
+    def record(self, stack, act, earlier, value, is_indirect):
         if act is None:
             stack.clear()
             return
@@ -150,7 +174,7 @@ class Changes:
             if change.earlier == value:
                 del stack[depth:]
                 return
-        stack.append(Change(act, earlier))
+        stack.append(Change(act, earlier, is_indirect=is_indirect))
 
     def twin_act(self, called, twin):
         first = self.facts[called]["twin"]
@@ -166,40 +190,54 @@ class Changes:
     def shortening_act(self, application):
         territory = ("territory", application.territory)
         days, unit = self.facts[territory][application.state]
-        change = self.last(territory, application.state)
-        if change and (days < change.earlier[0] or (change.earlier[1], unit) == ("working", "calendar")):
-            return change.act
+        change = self.top(territory, application.state)
+        is_shorter = change and (days < change.earlier[0] or (change.earlier[1], unit) == ("working", "calendar"))
+        setting = change.act if is_shorter else None
+        if self.is_recent(setting):
+            return setting
         today = local_date(self.time, self.state.territories[application.territory].utc_offset_minutes)
         last_day = (application.referral or application.grant.bulletin).last_day
         acts = [act for number, date, act in self.working_days
                 if number in (None, application.territory) and today <= date <= last_day and self.is_recent(act)
                 and self.state.calendar_of(application.territory).is_working_day(date)]
-        return acts[-1] if acts and unit == "working" else None
+        return acts[-1] if acts and unit == "working" else setting
 
     def lapse_act(self, application, earlier):
         """Returns the act to which the end of a call or referral belongs, and the state without that act."""
-        if act := self.shortened[application.number]:
-            return act, earlier
+        act, penalty = self.shortened[application.number], self.penalty_act(application, earlier)
+        if penalty and (not act or self.is_recent(penalty) > self.is_recent(act)):
+            return penalty, ("waiting", 0)
+        return act, earlier
+
+    def penalty_act(self, application, earlier):
         territory = ("territory", application.territory)
-        pause, limit = self.last(territory, "stop_list_days"), self.last(territory, "unused_limit")
+        pause, limit = self.top(territory, "stop_list_days"), self.top(territory, "unused_limit")
         if application.state == "paused" and pause and pause.earlier == 0:
-            return pause.act, ("waiting", 0)
+            return pause.act
         if (earlier[0], application.state) == ("called", "resting") and limit:
             if limit.earlier == 0 or application.unused_grants < limit.earlier:
-                return limit.act, ("waiting", 0)
-        return None, earlier
+                return limit.act
+        return None
 
-    def undo(self, territory):
-        """Returns {author: {subject: {name: the unwound changes, newest first}}}."""
+    def owner(self, change, name, scope):
+        """Returns what the changes that a scope undoes together have in common, or None if it keeps this one."""
+        if self.is_recent(change.act):
+            return {"author": change.act.author, "recent": 0, "all": 0}.get(scope)
+        return None if name == "open" else {"old": change.act.index, "all": 0}.get(scope)
+
+    def undo(self, territory, scope):
+        """Returns {owner: {subject: {name: the unwound changes, newest first}}}."""
         undone = defaultdict(lambda: defaultdict(dict))
         for (subject, name), stack in self.stacks.items():
+            if not stack or (owner := self.owner(stack[-1], name, scope)) is None:
+                continue
             unwound = []
             for change in reversed(stack):
-                if not self.is_recent(change.act) or change.act.author != stack[-1].act.author or change.is_spent():
+                if self.owner(change, name, scope) != owner or change.is_spent():
                     break
                 unwound.append(change)
-            if name in ("called", "referred", "stop_list_days", "unused_limit"):
+            if name in PERIODS:
                 continue
             if unwound and unwound[-1].earlier != self.facts[subject][name] and self.territory_of(subject) == territory:
-                undone[stack[-1].act.author][subject][name] = unwound
+                undone[owner][subject][name] = unwound
         return undone

@@ -23,6 +23,19 @@ class Offer:
     leaver_destination: int = 0
 
 
+def is_ahead(a, winner, real):
+    """Returns true if the undone application `a` would come before `winner` at its turn in `real`."""
+    offer, place = real.offer, real.got[winner.number]
+    if a.state != "waiting" or offer.kind == "exchange":
+        return False
+    if real.by_wishes and a.wishes:
+        accepts = place in a.wishes if place != CALL else any(map(offer.places.get, a.wishes))
+    else:
+        accepts = offer.kind == "bulletin"
+    cycle = real.cycles.get(winner.number)
+    return accepts and (cycle is None or next_to_call([a, winner], cycle, *real.ratio)[0] is a)
+
+
 class World:
     """A copy of one queue in which some changes are undone. `distribute` uses it up."""
 
@@ -37,6 +50,7 @@ class World:
         self.ratio, self.by_wishes = settings["ratio"], settings["by_wishes"]
         self.cycle = values(("queue", offer.queue)).get("cycle", 0) % sum(self.ratio)
         self.got = {}
+        self.gained, self.passed = set(), set()  # in the comparisons with this world so far
         self.cycles = {}  # by application, the cycle position at its turn
         self.all = {number: SimpleNamespace(number=number, **values(number)) for number in self.real}
         openings = sorted((subject[1], facts["open"][-1].act.index) for subject, facts in undone.items()
@@ -84,6 +98,10 @@ class World:
         if offer.kind == "exchange":
             return [a for a in movers if a.attends == self.real[offer.child].attends]
         return movers if offer.kind == "single" else []
+
+    def ahead_of(self, winners, real):
+        return ({a.number for a in self.members for winner in winners if is_ahead(a, winner, real)}
+                | {a.number for a in self.after_queue() for winner in winners if a.wish_index < winner.wish_index})
 
     def distribute(self):
         """Returns {application: kindergarten or CALL}, in the order of the turns."""

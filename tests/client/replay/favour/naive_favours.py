@@ -2,21 +2,21 @@
 """A naive model of the comparisons and findings in docs/reference/favours.md. It does not rank the findings."""
 
 import copy
-import datetime
+import math
 from dataclasses import dataclass, field
 
 from model.entries import FIELDS, MEMBERS
-from model.localtime import DAY_MS, local_date
+from model.localtime import DAY_MS
 from model.matching import due_transfer
 from model.model import Model
-from model.order import next_to_call
 from model.wishes import choice, open_places
+from naive_bursts import Bursts
 from naive_changes import Act, Changes
+from naive_copies import Copies
 from naive_distribution import CALL, Offer, World
 from naive_removals import Removals
 
 CATEGORIES = ("out_of_turn", "first_priority", "general")
-DAY = datetime.timedelta(days=1)
 
 
 @dataclass
@@ -24,9 +24,10 @@ class Gain:
     index: int
     kindergarten: int
     stands: bool = True
+    held_until: float = 0
 
 
-@dataclass
+@dataclass(eq=False)
 class Comparison:
     territory: int
     index: int
@@ -34,6 +35,17 @@ class Comparison:
     gains: dict  # by application; None until the place is really given
     passed: dict  # by application, what it still wants: "place", "transfer" or None
     cases: set = field(default_factory=set)  # what the comparison exercises, for the test's coverage
+    old_changes: list = None  # if it is a list, one of them must end soon
+    passed_at: dict = field(default_factory=dict)  # by application, if that is not `index`
+
+    def known_at(self, entries, ended_periods):
+        """Returns the index from which the comparison counts, or None."""
+        if self.old_changes is None:
+            return self.index
+        held_until = max(gain.held_until if gain else entries[self.index - 1]["time"] for gain in self.gains.values())
+        endings = [ended_periods.get(c.act) if c.is_indirect else c.ending for c in self.old_changes]
+        return min((ending["index"] for ending in endings if ending and ending["index"] > self.index
+                    and ending["time"] <= held_until + 7 * DAY_MS), default=None)
 
     def stands(self):
         return any(gain and gain.stands for gain in self.gains.values())
@@ -47,25 +59,14 @@ def is_better(outcome, other, wishes):
     return other not in wishes or outcome in wishes[: wishes.index(other)]
 
 
-def is_ahead(a, number, real):
-    """Returns true if the undone application `a` would come before the child `number` at its turn in `real`."""
-    offer, winner, place = real.offer, real.all[number], real.got[number]
-    if a.state != "waiting" or offer.kind == "exchange":
-        return False
-    if real.by_wishes and a.wishes:
-        accepts = place in a.wishes if place != CALL else any(map(offer.places.get, a.wishes))
-    else:
-        accepts = offer.kind == "bulletin"
-    cycle = real.cycles.get(number)
-    return accepts and (cycle is None or next_to_call([a, winner], cycle, *real.ratio)[0] is a)
-
-
 class Audit:
     def __init__(self, entries, days):
         self.model = Model()
         self.state = self.model.state
         self.changes = Changes(self.state, days)
         self.removals = Removals(self.changes)
+        self.bursts = Bursts(self.changes)
+        self.copies = Copies(self.changes)
         self.entries = entries
         self.comparisons = []
         self.rounds = {}  # by queue: the grants that are still expected, and their comparisons
@@ -73,7 +74,6 @@ class Audit:
         self.lapsed = {}  # by application, the gains that ended when its last referral lapsed
         self.recorded = {}  # by application, the gain of its `attend`
         self.history = []  # (entry, the facts after it)
-        self.extensions = {}  # by referral: the act, and the last day that it replaced
         self.exchanges = {}  # by application: the completion, the member that took its place, and that place
         for entry in entries:
             if entry["type"] in FIELDS and entry["result"] == "ok":
@@ -82,21 +82,23 @@ class Audit:
                 self.model.apply(entry)
         for kept, removed in self.removals.pairs():
             gains = {kept.number: Gain(kept.index, kept.kindergarten)}
-            acts = {act for _, act in removed}
-            self.comparisons += [Comparison(kept.queue[0], act.index, acts, gains, {lost.number: "place"}, {"removal"})
-                                 for lost, act in removed]
+            passed = {lost.number: "place" for lost, _ in removed}
+            passed_at = {lost.number: act.index for lost, act in reversed(removed)}
+            self.comparisons.append(Comparison(kept.queue[0], removed[0][1].index, {act for _, act in removed}, gains,
+                                               passed, {"removal"}, passed_at=passed_at))
 
     def apply(self, entry):
-        act = self.changes.before(entry)
+        act = self.copies.take(entry, self.changes.before(entry))
+        if not act:
+            self.bursts.take(entry)
         if application := self.state.applications.get(entry.get("application")):
             for offer in self.offers_of(entry, application):
                 self.give(entry, offer)
             self.check_outside_order(entry, act, application)
-        last_days = {a.number: a.referral.last_day for a in self.state.applications.values() if a.referral}
+        referred = [a for a in self.state.applications.values() if a.referral]
         self.model.apply(entry)
         if entry["type"] == "morning":
-            for number, last_day in last_days.items():
-                self.follow_deadline(self.state.applications[number], last_day)
+            self.lapsed |= {a.number: list(self.held.get(a.number, [])) for a in referred if not a.referral}
         if application and application.referral:
             gains = self.lapsed.pop(application.number, [])
             if entry["type"] == "renew":
@@ -109,23 +111,14 @@ class Audit:
         for number, gains in list(self.held.items()):
             self.follow(self.state.applications[number], gains)
 
-    def follow_deadline(self, a, last_day):
-        """Takes a referral that had this last day before a `morning`."""
-        if not a.referral:
-            self.lapsed[a.number] = list(self.held.get(a.number, []))
-        elif a.referral.number in self.extensions:
-            act, replaced = self.extensions[a.referral.number]
-            dates = [replaced + (n + 1) * DAY for n in range((a.referral.last_day - replaced).days)]
-            working = list(filter(self.state.calendar_of(a.territory).is_working_day, dates))
-            self.extensions[a.referral.number] = act, [replaced, *working][sum(date > last_day for date in working)]
-
     def follow(self, a, gains):
         for gain in gains:
-            gain.stands = True
+            gain.stands, gain.held_until = True, math.inf
             if a.referral or a.transfer:
                 gain.kindergarten = a.referral.place[0] if a.referral else a.transfer.destinations[a.number]
             elif not a.grant:
                 gain.stands = a.state == "enrolled" and (self.state.rules < 5 or a.attends == gain.kindergarten)
+                gain.held_until = self.changes.time
                 self.held.pop(a.number, None)
 
     def offers_of(self, entry, a):
@@ -156,8 +149,11 @@ class Audit:
         if expected[:1] != [(entry.get("bulletin"), offer.child)]:
             real = World(self.changes, offer, {})
             expected = [(entry.get("bulletin"), number) for number in real.distribute()]
-            compared = [self.compare(entry, real, undone) for undone in self.changes.undo(offer.queue[0]).values()]
-            comparisons = list(filter(None, compared))
+            self.bursts.examine(real)
+            comparisons = []
+            for scope in ("author", "recent", "old", "all"):
+                for _, undone in sorted(self.changes.undo(offer.queue[0], scope).items()):
+                    comparisons += filter(None, [self.compare(entry, real, undone, scope)])
             self.comparisons += comparisons
         if entry["type"] == "grant":
             self.rounds[offer.queue] = expected[1:], comparisons
@@ -166,7 +162,7 @@ class Audit:
                 comparison.gains[offer.child] = gain = Gain(entry["index"], CALL, stands=False)
                 self.held.setdefault(offer.child, []).append(gain)
 
-    def compare(self, entry, real, undone):
+    def compare(self, entry, real, undone, scope):
         offer = real.offer
         world = World(self.changes, offer, undone)
         undone = {s: c for s, c in undone.items()
@@ -177,29 +173,61 @@ class Audit:
         if not any(passed - {n} or world.all[n].queue != offer.queue for n in gained):
             return None
         gained, passed = gained - passed if passed < gained else gained, passed - gained if gained < passed else passed
+        explained, old_gained = set(), set()
+        if scope in ("recent", "all"):
+            unnamed = {(s, name) for s in undone for name, changes in undone[s].items()
+                       if scope == "recent" and any(change.named_at != entry["index"] for change in changes)}
+            old_gained = (gained & real.gained) - {s for s, name in unnamed if name != "wishes"}
+            old_passed = (passed & real.passed) - {s for s, _ in unnamed}
+            if gained == old_gained and not any(s in passed for s, _ in unnamed):
+                return None
+            explained = old_gained | old_passed
+            gained, passed = gained - old_gained or gained, passed - old_passed or passed
+        real.gained |= gained
+        real.passed |= passed
 
         def matters(subject):
             return World(self.changes, offer, {s: c for s, c in undone.items() if s != subject}).distribute() != would
 
-        ahead = {a.number for a in world.members for n in gained if is_ahead(a, n, real)}
-        ahead |= {a.number for a in world.after_queue() for n in gained if a.wish_index < real.all[n].wish_index}
-        ahead = (ahead & set(undone)) - set(got | would)
+        ahead = world.ahead_of([real.all[n] for n in gained], real)
+        if scope in ("recent", "all"):
+            ahead |= {n for n in world.ahead_of([world.all[n] for n in gained & set(undone)], real) & set(undone)
+                      if any(self.is_series(n, other) for other in passed & set(undone))}
+        ahead = (ahead & set(undone)) - set(got | would) if gained - old_gained else set()
         others = [s for s in undone if s in got | would or "twin" in undone[s] or s not in world.all]
-        named = [s for s in undone if s in gained | passed | ahead or (s in others and matters(s))]
+        named = [s for s in undone if s in gained | passed | ahead or (s in set(others) - explained and matters(s))]
         named = named or [s for s in undone if s in others or matters(s)]
         wants = {n: None if n in got else "transfer" if world.all[n].attends else "place" for n in passed | ahead}
         comparison = Comparison(offer.queue[0], entry["index"], set(), dict.fromkeys(gained), wants,
-                                {offer.kind, "ahead" if ahead else "next"})
+                                {offer.kind, "ahead" if ahead else "next", scope},
+                                [] if scope in ("old", "all") else None)
         for subject in named:
             for name, changes in undone[subject].items():
                 for change in changes:
-                    comparison.acts.add(change.act)
-                    type_ = self.entries[change.act.index - 1]["type"]
-                    comparison.cases.add("secret" if change.act.secret else f"{name} by {type_}")
-                    change.has_passed |= subject in wants
-                    if subject in passed:
-                        change.spent_by.append(comparison)
+                    self.name(comparison, change, name)
+                    if scope == "all":
+                        continue
+                    change.named_at = entry["index"]
+                    change.has_passed |= subject in wants and scope != "old"
+                    if subject in passed and not (change.spent_by and change.spent_by.index == entry["index"]):
+                        change.spent_by = comparison
         return comparison
+
+    def is_series(self, *numbers):
+        a, b = (self.changes.newest(number).act for number in numbers)
+        return (a.author == b.author and abs(a.time - b.time) <= DAY_MS
+                and self.entries[a.index - 1]["type"] == self.entries[b.index - 1]["type"])
+
+    def name(self, comparison, change, fact):
+        act = change.act
+        comparison.acts.add(act)
+        comparison.cases.add("secret" if act.secret else f"{fact} by {self.entries[act.index - 1]['type']}")
+        if act in self.bursts.attributed:
+            comparison.cases.add("burst")
+        if self.copies.named_with(act):
+            comparison.cases.add("copy")
+        if not self.changes.is_recent(act):
+            comparison.old_changes.append(change)
 
     def check_outside_order(self, entry, act, a):
         match entry["type"]:
@@ -217,13 +245,6 @@ class Audit:
                     self.held.setdefault(a.number, []).append(self.gain_outside_order(entry, act, a, referral.place[0]))
             case "reinstate" if a.number in self.recorded:
                 self.recorded[a.number].stands = False
-            case "extend" if a.referral:
-                self.extensions[a.referral.number] = act, a.referral.last_day
-            case "enrol" if a.referral and a.referral.number in self.extensions:
-                extension, last_day = self.extensions[a.referral.number]
-                today = local_date(entry["time"], self.state.territories[a.territory].utc_offset_minutes)
-                if self.changes.is_recent(extension) and today > last_day:
-                    self.gain_outside_order(entry, extension, a, a.referral.place[0])
             case "enrol" if a.transfer and len(a.transfer.confirmed) + 1 == len(a.transfer.destinations) > 1:
                 takers = {k: self.state.applications[n] for n, k in a.transfer.destinations.items()}
                 for b in takers.values():
@@ -278,22 +299,34 @@ class Audit:
         return all(CATEGORIES.index(a["category"]) > CATEGORIES.index(b["category"])
                    for a in later for b in cancelled[act.index])
 
+    def groups(self):
+        known = {c: c.known_at(self.entries, self.changes.ended_periods) for c in self.comparisons if c.acts}
+        self.comparisons = sorted(filter(known.get, known), key=known.get)
+        groups, first_use = [], {}
+        for new in self.comparisons:
+            groups.append([new])
+            keys = [*new.acts, *((number, new.index) for number in new.gains)]
+            firsts = {new} | {first_use.setdefault((new.territory, key), new) for key in keys}
+            oldest, *others = [group for group in groups if firsts.intersection(group)]
+            for group in others:
+                if known[group[0]] == known[new]:
+                    groups.remove(group)
+                    oldest += group
+        return [sorted(group, key=self.comparisons.index) for group in groups]
+
     def findings(self):
-        """Returns (territory, author, entries, gained, passed) for each finding, with everything sorted."""
-        groups = []
-        for new in filter(Comparison.stands, self.comparisons):
-            if self.is_plain_correction(new):
-                new.cases = {"plain correction"}
-                continue
-            linked = [g for g in groups if any(c.territory == new.territory and c.acts & new.acts for c in g)]
-            groups = [g for g in groups if g not in linked] + [[c for g in linked for c in g] + [new]]
-        return sorted(self.finding(group) for group in groups)
+        """Returns (territory, entries, gained, passed) for each finding, with everything sorted."""
+        groups = self.groups()
+        plain = list(filter(self.is_plain_correction, self.comparisons))
+        for comparison in plain:
+            comparison.cases = {"plain correction"}
+        groups = [[c for c in group if c.stands() and c not in plain] for group in groups]
+        return sorted(self.finding(group) for group in groups if group)
 
     def finding(self, group):
         acts = {act for c in group for act in c.acts}
-        [author] = {act.author for act in acts}
-        entries = {index for act in acts for index in (act.index, act.secret) if index}
+        entries = {index for act in acts for index in (act.index, act.secret, *self.copies.named_with(act)) if index}
         gained = {(n, g.index, g.kindergarten) for c in group for n, g in c.gains.items() if g and g.stands}
-        passed = {n: (n, c.index, *self.wait(n, c.index, wants))
-                  for c in sorted(group, key=lambda c: -c.index) for n, wants in c.passed.items()}
-        return group[0].territory, author, sorted(entries), sorted(gained), sorted(passed.values())
+        passed = {n: (c.passed_at.get(n, c.index), wants) for c in reversed(group) for n, wants in c.passed.items()}
+        waits = [(n, index, *self.wait(n, index, wants)) for n, (index, wants) in passed.items()]
+        return group[0].territory, sorted(entries), sorted(gained), sorted(waits)

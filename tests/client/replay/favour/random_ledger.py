@@ -6,6 +6,7 @@ import random
 from ledger_builder import ADMINISTRATOR, CHIEF, CLERK, OTHER_CLERK, PORTAL, Ledger
 from model.amends import wish_fields
 from model.localtime import DAY_MS, MINUTE_MS
+from model.order import by_date
 from model.state import LIVE
 
 CATEGORIES = ("general", "general", "first_priority", "first_priority", "out_of_turn")
@@ -72,7 +73,27 @@ class RandomLedger(Ledger):
                 self.time += choice((0, MINUTE_MS))
                 self.act()
                 self.run_clock()
+            choice((self.set_aside, self.enter_again, self.change_key, self.act, self.act))()
+            self.run_clock()
             self.pass_nights()
+
+    def set_aside(self):
+        """The portal changes the first families of a queue at once."""
+        for a in by_date(self.state.waiting((1, 2021, "ordinary")))[:self.random.choice((2, 3))]:
+            type_ = self.random.choice(("rest", "rest", "wish", "withdraw"))
+            self.time += self.random.choice((0, 0, MINUTE_MS))
+            self.attempt(PORTAL if self.state.actors else 0, type_, a.number, **self.fields(type_, PORTAL, 1))
+
+    def enter_again(self):
+        a = self.random.choice(list(self.state.applications.values()))
+        actor = self.random.choice(STAFF) if self.state.actors else 0
+        self.attempt(actor, "withdraw", a.number)
+        self.attempt(actor, "application", territory=self.random.choice(list(self.state.territories)), child=a.child,
+                     applied_at=a.applied_at, category=a.category)
+
+    def change_key(self):
+        if self.state.actors:
+            self.admit_key(self.random.choice((CLERK, OTHER_CLERK)), self.random.choice((CLERK, OTHER_CLERK, 99)))
 
     def run_clock(self):
         """Appends the clock's entries, and occasionally another entry between two of them."""

@@ -125,13 +125,6 @@ class FavouriteIsAdvanced(Abuse):
         self.offer()
         self.assert_favour(12, [entry], [self.first])
 
-    def test_place_kept_beyond_its_last_day(self):
-        self.offer()
-        entry = self.town.write(CLERK, "extend", self.first, last_day=self.town.date(20))
-        self.town.pass_nights(10)
-        self.town.enrol(self.first)
-        self.assert_favour(CLERK, [entry], [self.second], gained=[self.first])
-
     def test_exchange_with_a_child_that_then_leaves(self):
         self.town.wish(PORTAL, self.first, 13)
         self.town.wish(PORTAL, self.pupils[12], 13)
@@ -191,8 +184,7 @@ class OthersAreHeldBack(Abuse):
         one = self.town.write(CLERK, "rest", self.first)
         other = self.town.write(OTHER_CLERK, "rest", self.second)
         self.admit(self.third)
-        self.assertCountEqual(self.favours(), [(CLERK, [one], [self.third], [self.first]),
-                                               (OTHER_CLERK, [other], [self.third], [self.second])])
+        self.assert_favour(CLERK, [one, other], [self.first, self.second], gained=[self.third])
         self.assertEqual(self.findings(self.town.entries)["places"], 1)
 
     def test_rested_until_the_second_place_reaches_the_favourite(self):
@@ -247,6 +239,7 @@ class OthersAreHeldBack(Abuse):
     def test_mover_put_last_by_repeating_its_wishes(self):
         for child in (*self.ahead, self.favourite):
             self.town.write(PORTAL, "withdraw", child)
+            self.town.pass_nights()
         for pupil in self.pupils.values():
             self.town.wish(PORTAL, pupil, 11)
         entry = self.town.wish(CLERK, self.pupils[12], 11)

@@ -16,12 +16,13 @@ from naive_favours import Audit
 from random_ledger import LedgerWithMistakes, RandomLedger
 
 SEEDS = range(int(os.environ.get("KZ_SEEDS", 20 if "KZ_SHORT" in os.environ else 200)))
-REGRESSION_SEEDS = [590]  # A comparison and a removal find the same gain.
+RARE_SEEDS = [21, 40]  # Ledgers with the cases that the first twenty lack.
 ENTRIES = 300
 
 # The ways of giving a place, and the changes of facts, that must lead to findings in these ledgers.
 CASES = {
-    "bulletin", "open", "claim", "single", "exchange", "attend", "enrol", "ahead", "secret", "removal",
+    "bulletin", "open", "claim", "single", "exchange", "attend", "ahead", "secret", "removal",
+    "recent", "old", "all", "burst", "copy",
     "applied_at by application", "applied_at by redate", "by_wishes by policy", "category by application",
     "category by reclassify", "child by identify", "live by reinstate", "live by withdraw", "open by kindergarten",
     "queue by correct", "ratio by policy", "state by decline", "state by local_calendar",
@@ -31,7 +32,7 @@ CASES = {
 
 def comparable(favour):
     """Returns a favour of the JSON output in the form of the model's findings."""
-    return (favour["territory"], favour["author"]["actor"], sorted(entry["index"] for entry in favour["entries"]),
+    return (favour["territory"], sorted(entry["index"] for entry in favour["entries"]),
             sorted((one["application"], one["index"], one["kindergarten"] or 0) for one in favour["gained"]),
             sorted((one["application"], one["index"], one["days"], one["outcome"]) for one in favour["passed"]))
 
@@ -46,11 +47,12 @@ class RandomLedgers(Case):
         found = self.findings(entries, "--days", days)
         self.assertEqual(sorted(map(comparable, found["favours"])), expected)
         self.assertEqual(found["places"], len({gain for *_, gained, _ in expected for gain in gained}))
+        self.assertEqual(len({favour["name"] for favour in found["favours"]}), len(expected))
         return {case for comparison in model.comparisons if comparison.stands() for case in comparison.cases}
 
     def test_ledgers_with_many_changes_have_the_favours_of_the_model(self):
         cases = set()
-        for seed in (*SEEDS, *REGRESSION_SEEDS):
+        for seed in (*SEEDS, *RARE_SEEDS):
             with self.subTest(seed=seed):
                 ledger = RandomLedger(seed, ENTRIES)
                 cases |= self.compare(ledger.entries, ledger.days)

@@ -46,8 +46,8 @@ class Signs(Scenario):
 
     def test_each_format_names_the_entry_that_undid_a_change(self):
         self.privilege(self.favourite)
-        self.town.write(OTHER_CLERK, "rest", self.first)
         self.admit(self.favourite)
+        self.town.write(OTHER_CLERK, "rest", self.first)
         self.admit(self.second)
         index = self.town.write(PORTAL, "ready", self.first)
         time_ms = self.town.entries[index - 1]["time"]
@@ -59,7 +59,7 @@ class Signs(Scenario):
         self.assertIn(f" {index}  {local}  The change was undone\n", self.expect(0, "findings", "--data", data).out)
         rows = csv.reader(io.StringIO(self.expect(0, "findings", "--data", data, "-o", "csv").out))
         self.assertIn([f"clerk (actor {OTHER_CLERK})", "The change was undone", str(index), local, *5 * [""]],
-                      [row[6:-1] for row in rows])
+                      [row[6:15] for row in rows])
 
     def test_passed_child_is_not_described_as_called(self):
         self.town.wish(PORTAL, self.first)
@@ -149,7 +149,7 @@ class Formats(Scenario):
         names = [f"F{self.entry}", f"N{self.entry}-2"]
         found = self.findings(self.town.entries)
         self.assertEqual([one["name"] for one in (*found["favours"], found["entries"][0])], names)
-        self.assertEqual([row[-1] for row in csv.reader(io.StringIO(self.output("-o", "csv")))][-2:], names)
+        self.assertEqual([row[15] for row in csv.reader(io.StringIO(self.output("-o", "csv")))][-2:], names)
         self.assertRegex(self.output("--lang", "kk"), rf"(?s)\n1\. \[{names[0]}\] .* \[{names[1]}\]\n")
 
     def test_json_has_the_deciding_entry_and_the_evidence(self):

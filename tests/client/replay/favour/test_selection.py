@@ -40,7 +40,9 @@ class NoFavour(Scenario):
 
     def test_families_that_step_back_by_themselves(self):
         self.town.write(PORTAL, "rest", self.first)
+        self.town.advance_to("17:35")
         self.town.write(PORTAL, "withdraw", self.second)
+        self.town.advance_to("17:45")
         self.town.wish(PORTAL, self.third, 13)
         self.admit(self.favourite)
         self.assert_none()
@@ -57,6 +59,14 @@ class NoFavour(Scenario):
         self.town.join(11)
         self.admit(self.favourite)
         self.assert_none()
+
+    def test_extension_is_only_an_entry_to_review(self):
+        self.offer()
+        self.town.write(CLERK, "extend", self.first, last_day=self.town.date(20))
+        self.town.pass_nights(10)
+        self.town.enrol(self.first)
+        self.assert_none()
+        self.assertIn("extended", [entry["kind"] for entry in self.findings(self.town.entries)["entries"]])
 
     def test_refused_entry(self):
         self.assertEqual(self.town.attempt(CLERK, "redate", self.first, applied_at=1)["result"], "not_allowed")
