@@ -2,27 +2,7 @@
 /* Selects the same findings as --territory of `kezek-audit findings`. */
 #include "client/audit/page/area_listing.h"
 
-static int by_gain(const void *left, const void *right)
-{
-    return memcmp(left, right, sizeof(uint64_t));
-}
-
-static uint32_t count_places(const struct kz_favour_list *list)
-{
-    KZ_ARRAY(uint64_t) gains = {0};
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < list->favours.count; i++) {
-        for (uint32_t j = 0; j < list->favours.items[i].gained.count; j++) {
-            const struct kz_favour_child *child = &list->favours.items[i].gained.items[j];
-            KZ_ARRAY_PUSH(gains, (uint64_t)child->index << 32 | child->application);
-        }
-    }
-    KZ_ARRAY_SORT(gains, by_gain);
-    for (uint32_t i = 0; i < gains.count; i++)
-        count += i == 0 || gains.items[i] != gains.items[i - 1];
-    free(gains.items);
-    return count;
-}
+#include "client/replay/favour/grouping.h"
 
 static void select_entries(struct kz_findings *selected, const struct kz_findings *whole,
                            const struct kz_territory_filter *territories)
@@ -53,7 +33,7 @@ void kz_area_listing_init(struct kz_area_listing *area, const struct kz_listing 
         if (kz_territory_filter_selects(territories, favour->territory))
             KZ_ARRAY_PUSH(area->list.favours, *favour);
     }
-    area->list.place_count = count_places(&area->list);
+    area->list.place_count = kz_grouping_count_places(&area->list);
     area->listing.list = &area->list;
 }
 

@@ -211,7 +211,7 @@ static void merge_gains(struct kz_favour *favour)
     favour->gained.count = count;
 }
 
-static uint32_t count_places(const struct kz_favour_list *list)
+uint32_t kz_grouping_count_places(const struct kz_favour_list *list)
 {
     struct kz_favour all = {0};
     for (uint32_t i = 0; i < list->favours.count; i++)
@@ -277,7 +277,7 @@ void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes
         add_favour(&builder, &items[first], end - first);
     }
     kz_ranking_sort(out_list);
-    out_list->place_count = count_places(out_list);
+    out_list->place_count = kz_grouping_count_places(out_list);
 
     kz_ranking_destroy(builder.ranking);
     kz_application_map_finish(&builder.entries);

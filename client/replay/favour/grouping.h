@@ -10,4 +10,7 @@ void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes
                        const struct kz_favour_options *options, struct kz_favour_list *out_list);
 void kz_grouping_finish(struct kz_favour_list *list);
 
+/* Returns the number of gains in LIST. One that is in two favours counts once. */
+uint32_t kz_grouping_count_places(const struct kz_favour_list *list);
+
 #endif

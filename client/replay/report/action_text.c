@@ -320,6 +320,10 @@ static void add_change(struct kz_phrase *line, const struct kz_action *action)
     const union kz_value_change *change = &action->change;
     switch (action->type) {
     case KZ_POLICY: add_settings(line, change->policy); break;
+    case KZ_ACTOR:
+        add_value(line, "number", KZ_VALUE_NUMBER, change->actor.number);
+        add_pair(line, "role", KZ_VALUE_ROLE, change->actor.role, change->actor.role);
+        break;
     case KZ_WISH: add_wishes(line, change); break;
     case KZ_CORRECT: add_queues(line, action); break;
     case KZ_KINDERGARTEN:

@@ -134,6 +134,10 @@ bool kz_replaced_values_take(struct kz_replaced_values *replaced, const struct k
     case KZ_KINDERGARTEN:
         if (!take_kindergarten(replaced, &entry->kindergarten, out_change)) return false;
         break;
+    case KZ_ACTOR:
+        out_change->actor.number = entry->actor_entry.number;
+        out_change->actor.role = entry->actor_entry.role;
+        break;
     case KZ_WISH:
         memcpy(out_change->wishes[1], entry->wish.kindergartens, sizeof out_change->wishes[1]);
         return exchange(&replaced->wishes, (uint32_t)entry->wish.application, out_change->wishes[1],

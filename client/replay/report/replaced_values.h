@@ -33,6 +33,10 @@ union kz_value_change {
     struct kz_queue_id old_queue; /* For `correct`. */
     int64_t old_applied_at;       /* For `redate`. */
     struct {
+        uint32_t number;
+        uint8_t role;
+    } actor;
+    struct {
         bool is_new;
         bool is_renamed;
         bool is_open[2];

@@ -13,9 +13,8 @@ export interface Area {
   territories: Territory[];
 }
 
-function regionName({ region }: Territory, preferred: Language): string | undefined {
-  const names: Partial<Record<Language, unknown>> = Object(region);
-  return [region, names[preferred], names.kk, names.ru, names.en].find((name) => typeof name === "string");
+function regionName({ region = {} }: Territory, preferred: Language): string | undefined {
+  return region[preferred] ?? region.kk ?? region.ru ?? region.en;
 }
 
 /** Names are compared in Kazakh, as in the portal's overview. */

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The JSON that the commands of client/audit/page print. Times are milliseconds since 1970 UTC. */
-import type { Words } from "./language";
+import type { Language, Words } from "./language";
 
 export type Problem = Exclude<keyof Words["audit_problem"], "title" | "details">;
 
 export interface Territory {
   territory: number;
   name: string;
-  /** A text of docs/reference/details.md, if the details are valid. */
-  region?: unknown;
+  region?: Partial<Record<Language, string>>;
   /** The number of places that were given. */
   given: number;
   utc_offset_minutes: number;

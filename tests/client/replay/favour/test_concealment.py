@@ -200,7 +200,7 @@ class Keys(Town):
         self.import_any(self.town.entries, self.data)
         for format_ in "table", "csv":
             self.assertRegex(self.expect(0, "findings", "--data", self.data, "-o", format_).out,
-                             rf"author's key\W+{swap}\b.*administrator")
+                             rf"author's key\W+{swap}\b.*administrator.*actor: {CLERK}, role: clerk")
 
     def test_new_number_of_a_key_corrects_its_own_mistake(self):
         self.town.admit_key(50, CLERK)
