@@ -51,7 +51,7 @@ static bool find_author(struct kz_change_log *log, const struct kz_entry *entry,
     act->author = kz_tenures_get(&log->tenures, act->tenure)->author;
     act->role = kz_tenures_get(&log->tenures, act->tenure)->role;
     if (act->tenure == 0 ? !kz_machine_role_may_write(KZ_PORTAL, entry->type)
-                         : act->role != KZ_PORTAL)
+                         : !kz_tenures_serves_families(&log->tenures, act->tenure))
         return true;
 
     const struct kz_fact_subject *subject =

@@ -10,6 +10,13 @@ const struct kz_tenure *kz_tenures_get(const struct kz_tenures *tenures, uint32_
     return ordinal == 0 ? &none : &tenures->list.items[ordinal - 1];
 }
 
+bool kz_tenures_serves_families(const struct kz_tenures *tenures, uint32_t ordinal)
+{
+    const struct kz_tenure *tenure = kz_tenures_get(tenures, ordinal);
+    return tenure->role == KZ_PORTAL &&
+           (tenure->is_initial || !kz_tenures_get(tenures, tenure->author)->was_staff);
+}
+
 /* Returns the author that has KEY_HASH. A new key gets the ordinal of the next tenure. */
 static uint32_t author_of(struct kz_tenures *tenures, const uint8_t key_hash[static KZ_HASH_SIZE])
 {
@@ -54,6 +61,8 @@ void kz_tenures_take(struct kz_tenures *tenures, const struct kz_entry *entry, u
         next.is_replacement = !mark_borrowed(tenures->list.items, &next);
     }
     KZ_ARRAY_PUSH(tenures->list, next);
+    tenures->list.items[next.author - 1].was_staff |=
+        next.role == KZ_ADMINISTRATOR || next.role == KZ_CLERK || next.role == KZ_ROLE_KINDERGARTEN;
     kz_application_map_set(&tenures->by_number, actor->number, tenures->list.count);
 }
 

@@ -16,6 +16,7 @@ struct kz_tenure {
     uint32_t author;      /* The ordinal of its key's first tenure. */
     uint32_t older;       /* The ordinal of its number's previous tenure, or 0. */
     uint8_t role;
+    bool was_staff;      /* In a key's first tenure: true once that key has had a role of staff. */
     bool is_initial;     /* True if it came before all applications, under a new number. */
     bool is_replacement; /* True if the number had belonged to other keys only. */
     bool is_borrowed;    /* True if the number has since returned to an earlier key. */
@@ -35,5 +36,9 @@ void kz_tenures_finish(struct kz_tenures *tenures);
 
 /* Returns the tenure with this ORDINAL. For 0, it is an initial one of author 0. */
 const struct kz_tenure *kz_tenures_get(const struct kz_tenures *tenures, uint32_t ordinal);
+
+/* Returns true if the tenure with this ORDINAL writes on behalf of families. A key of staff that is
+ * made a portal after the setup does not, and remains the author of its entries. */
+bool kz_tenures_serves_families(const struct kz_tenures *tenures, uint32_t ordinal);
 
 #endif

@@ -111,6 +111,26 @@ static void write_reversal(const struct kz_listing *listing, const struct kz_fav
     (void)fputc('\n', out);
 }
 
+/* Names the author of FAVOUR, and then the other members of staff who wrote its entries. */
+static void write_authors(const struct kz_listing *listing, const struct kz_favour *favour,
+                          FILE *out)
+{
+    char text[KZ_LISTING_TEXT_SIZE];
+    struct kz_application_map named = {0};
+    for (uint32_t i = 0; i <= favour->entries.count; i++) {
+        const struct kz_action *action = kz_listing_action(
+            listing, i == 0 ? favour->author_entry : favour->entries.items[i - 1]);
+        if (i > 0 && (action->actor == 0 || action->author == KZ_PORTAL ||
+                      kz_application_map_get(&named, action->actor) != 0))
+            continue;
+        if (action->actor != 0) kz_application_map_set(&named, action->actor, 1);
+        kz_listing_format_author(listing, action, text);
+        (void)fprintf(out, ", %s", text);
+    }
+    (void)fputc('.', out);
+    kz_application_map_finish(&named);
+}
+
 static void write_favour(const struct kz_listing *listing, uint32_t rank,
                          const struct kz_favour *favour, FILE *out)
 {
@@ -119,11 +139,10 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
     struct kz_territory_fields territory = {.name.bytes = ""};
     struct kz_policy_fields policy;
     (void)kz_machine_territory(listing->machine, favour->territory, &territory, &policy);
-    kz_listing_format_author(listing, kz_listing_action(listing, favour->author_entry), text);
     kz_listing_format_name(listing, favour, name);
     (void)fprintf(out, "\n%" PRIu32 ". [%s] ", rank, name);
     write_name(territory.name, out);
-    (void)fprintf(out, ", %s.", text);
+    write_authors(listing, favour, out);
     kz_listing_format_signs(listing, favour, text);
     (void)fprintf(out, "%s%s\n", favour->signs == 0 ? "" : " ", text);
 

@@ -63,6 +63,8 @@ class Changes:
         self.stacks = defaultdict(list)
         self.secrets = {}
         self.keys = {}  # by key, the author: the index of the entry that first admitted it
+        self.staff = set()  # the authors that have had a role of staff
+        self.initial = {}  # by actor, its key and role from before the first application
         self.authors = {}  # by actor
         self.ended_periods = {}  # by act, the first entry that ended one of its changes of PERIODS
         self.imported = set()
@@ -101,7 +103,7 @@ class Changes:
             self.imported.add(territory)
         act = None if self.is_exempt(type_, application, territory) else self.act_of(entry)
         if type_ == "actor":
-            self.authors[entry["number"]] = self.keys.setdefault(entry["key_hash"], entry["index"])
+            self.admit(entry)
         if type_ == "secret":
             self.secrets[application.number] = act
         if act and entry.get("working"):
@@ -109,6 +111,16 @@ class Changes:
             if not self.state.calendar_of(territory).is_working_day(date):
                 self.working_days.append((territory, date, act))
         return act
+
+    def admit(self, entry):
+        number, author = entry["number"], self.keys.setdefault(entry["key_hash"], entry["index"])
+        if number not in self.authors and not self.state.applications:
+            self.initial[number] = author, entry["role"]
+        if self.initial.get(number) != (author, entry["role"]):
+            self.initial.pop(number, None)
+        if entry["role"] in ("administrator", "clerk", "kindergarten"):
+            self.staff.add(author)
+        self.authors[number] = author
 
     def is_exempt(self, type_, application, territory):
         match type_:
@@ -124,7 +136,8 @@ class Changes:
 
     def act_of(self, entry):
         actor = self.state.actors.get(entry.get("actor"))
-        if actor.role != "portal" if actor else entry["type"] not in PORTAL_TYPES:
+        was_staff = actor and entry["actor"] not in self.initial and self.authors[entry["actor"]] in self.staff
+        if was_staff or actor.role != "portal" if actor else entry["type"] not in PORTAL_TYPES:
             return Act(entry["index"], self.time, self.authors[entry["actor"]] if actor else 0)
         secret = self.secrets.get(entry.get("application"))
         return Act(entry["index"], self.time, secret.author, secret.index) if self.is_recent(secret) else None

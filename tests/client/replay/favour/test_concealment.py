@@ -52,6 +52,13 @@ class SeveralAuthors(Town):
         self.admit(self.favourite)
         self.assert_names(*entries)
 
+    def test_heading_names_each_author_once(self):
+        self.privilege()
+        self.to_all_ahead(OTHER_CLERK, "rest")
+        self.admit(self.favourite)
+        self.import_any(self.town.entries, self.data)
+        self.assertIn("clerk (actor 4), clerk (actor 3). ", self.expect(0, "findings", "--data", self.data).out)
+
     def test_clerk_and_head(self):
         for child in self.ahead:
             self.town.wish(PORTAL, child)
@@ -200,7 +207,17 @@ class Keys(Town):
         self.import_any(self.town.entries, self.data)
         for format_ in "table", "csv":
             self.assertRegex(self.expect(0, "findings", "--data", self.data, "-o", format_).out,
-                             rf"author's key\W+{swap}\b.*administrator.*actor: {CLERK}, role: clerk")
+                             rf"author's key\W+{swap}\b(?=.*administrator).*actor: {CLERK}, role: clerk")
+
+    def test_key_of_a_clerk_remains_an_author_as_a_portal(self):
+        admission = self.town.write(CHIEF, "actor", number=50, role="portal", territory=0, kindergarten=0,
+                                    key_hash=f"{CLERK:064x}")
+        entries = []
+        for child in self.ahead:
+            entries.append(self.town.wish(50, child, 12))
+            self.town.pass_nights()
+        self.admit(self.favourite)
+        self.assertEqual([one["index"] for one in self.assert_names(*entries)["admissions"]], [admission])
 
     def test_new_number_of_a_key_corrects_its_own_mistake(self):
         self.town.admit_key(50, CLERK)
