@@ -61,24 +61,23 @@ enum kz_status kz_earlier_copy_check(const struct kz_earlier_copy *copy, struct 
     if (kept > 0 && kept < last)
         return kz_error_set(error, KZ_CORRUPT,
                             "the ledger was restored from a backup, and entries %" PRIu64
-                            " to %" PRIu64 " of the earlier copy (%s) were lost in the restore. "
+                            " to %" PRIu64 " of the earlier copy were lost in the restore. "
                             "Keep both copies as evidence, and show them to the department",
-                            kept + 1, last, copy->path);
+                            kept + 1, last);
     if (kept == 0 && memcmp(copy->cluster, voters.cluster, KZ_ID_SIZE) != 0)
         return kz_error_set(error, KZ_CORRUPT,
-                            "the earlier copy (%s) belongs to a cluster that this ledger does not "
+                            "the earlier copy belongs to a cluster that this ledger does not "
                             "name. Check that you chose the right files. If you did, the ledger "
-                            "was replaced: keep both copies as evidence",
-                            copy->path);
+                            "was replaced: keep both copies as evidence");
     if (signed_up_to < last)
         return kz_error_set(error, KZ_CORRUPT,
                             "the ledger is signed only up to entry %" PRIu64
-                            ", but the earlier copy (%s) up to %" PRIu64 ". Unless the two are "
+                            ", but the earlier copy up to %" PRIu64 ". Unless the two are "
                             "swapped, entries were removed: keep both copies as evidence",
-                            signed_up_to, copy->path, last);
+                            signed_up_to, last);
     return kz_error_set(error, KZ_CORRUPT,
-                        "the first %" PRIu64 " entries differ from those of the earlier copy (%s). "
+                        "the first %" PRIu64 " entries differ from those of the earlier copy. "
                         "If that copy passes verification too, the history was rewritten and "
                         "signed again. Keep both copies as evidence",
-                        last, copy->path);
+                        last);
 }

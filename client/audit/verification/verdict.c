@@ -97,6 +97,7 @@ void kz_verdict_format_status(const struct kz_verdict *verdict,
             append(&line, is_verified ? "tail_left_out" : "unsigned_end", verdict->signed_up_to);
         if (verdict->continued.last > 0)
             append_dated(&line, "continues", verdict->continued.last, verdict->continued.time);
+        if (is_verified && verdict->continued.last == verdict->end) append(&line, "nothing_new", 0);
         if (is_verified && !verdict->has_witnesses) append(&line, "no_witnesses", 0);
         if (verdict->staff_unsigned_count > 0)
             append(&line, "staff_unsigned", verdict->staff_unsigned_count);

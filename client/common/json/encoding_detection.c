@@ -26,7 +26,9 @@ const char *kz_text_encoding_fault(const char *text, size_t size)
     if (begins(text, size, "PK\x03\x04", 4) || begins(text, size, "\xd0\xcf\x11\xe0", 4))
         return "it is a workbook or an archive, not a text file";
     /* An editor would destroy a binary file, so the advice to save it again must not be given. */
-    if (begins(text, size, "KEZEKLGR", 8)) return "it is a ledger file, not a text file";
+    size_t bom_size = kz_text_encoding_bom_size(text, size);
+    if (begins(text + bom_size, size - bom_size, "KEZEKLGR", 8))
+        return "it is a ledger file, not a text file";
     if (!kz_utf8_is_text(text, size))
         return "it is saved in an encoding like windows-1251; save it again as UTF-8";
     return NULL;

@@ -108,8 +108,9 @@ class Files(Witnessed, WithFile):
         self.assert_refused(encode(self.records).replace(b"\0", b" "), 7, "is damaged")
 
     def test_nobody_is_advised_to_save_a_ledger_file_as_text(self):
-        file = self.write(encode(self.records))
-        self.assertIn("it is a ledger file", self.expect(2, "check", file, "--cluster-file", self.cluster_file).error)
+        for mark in b"", b"\xef\xbb\xbf":
+            words = "check", self.write(mark + encode(self.records)), "--cluster-file", self.cluster_file
+            self.assertIn("it is a ledger file", self.expect(2, *words).error)
 
     def test_a_forgery_with_correct_checksums_is_rejected(self):
         for result in 7, 200:

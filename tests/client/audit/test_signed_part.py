@@ -151,7 +151,8 @@ class EarlierCopy(SignedTown):
             said = self.verify(0, self.lines, "--checkpoint", earlier, "--lang", "en").out
             self.assertIn(f"continues the earlier copy, which is signed up to 2026-10-27 09:00 (entry {end})", said)
             self.assertIn(f"its entries 1 to {end}, up to", said)
-        self.verify(0, self.lines, "--checkpoint", self.genuine)
+            self.assertNotIn("get a newer one", said)
+        self.assertIn("get a newer one", self.verify(0, self.lines, "--checkpoint", self.genuine, "--lang", "en").out)
 
     def test_a_history_that_the_nodes_signed_again_fails(self):
         earlier = self.write(self.lines[:self.ends[1] + 1], "earlier")

@@ -159,7 +159,7 @@ describe("the audit page", () => {
     await page.setInputFiles("[type=file]", [october, december, cluster]);
     assert.equal(await verify(), "good");
     await assertShows(".band", "december.ledger · Earlier copy: october.ledger", fileWords.saved_later);
-    await assertShows(".statement", "findings, 1 of 2; other entries, 1 of 2");
+    await assertShows(".statement", "1 of 2 findings, and 1 of 2 other entries");
     assert.equal(await page.locator(".favour").count(), 1);
     await assertShows(".favour", "2026-12-07");
     await press("All: 2");
