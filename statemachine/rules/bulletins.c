@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The life cycle of a bulletin, which is a batch of one queue's free places that were published on
- * the same evening (R22, R23, R25a). Its stages are:
+ * the same evening (R22, R23, R25a, R58). Its stages are:
  *
  *   KZ_PUBLISHED  The places are visible but cannot be taken until the next morning.
  *   KZ_PRIORITY   The places are reserved for the applications whose turn has come. This lasts
- *                 until the last day has passed, or nobody holds or is due an offer.
+ *                 until the last day has passed. It ends earlier if nobody holds or is due an
+ *                 offer, unless the bulletin is held.
  *   KZ_ENDED      The remaining places are open to anybody.
  *
  * A bulletin that ends is removed from its queue and from its place records immediately. Its own
@@ -163,13 +164,28 @@ void kz_bulletin_end(struct kz_machine *machine, uint32_t slot)
     *ended = slot;
 }
 
+/* Returns true if the places of the queue's bulletins must wait for their announced hour, because
+ * one of its families has to claim a place (R58). Otherwise, whoever ends a bulletin's last grant
+ * would choose the moment at which its places open. */
+static bool holds_places(const struct kz_machine *machine, const struct kz_queue *queue)
+{
+    if (machine->rules < KZ_RULES_WITH_HOLDING) return false;
+    if (kz_queue_waits_to_claim(machine, queue)) return true;
+    for (uint32_t rank = 0; rank < queue->bulletins.count; rank++) {
+        uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank);
+        if (kz_bulletin_at(machine, slot)->grants.count > 0) return true;
+    }
+    return false;
+}
+
 /* Checks each bulletin (published batch of places) of a queue that has changed (R25a):
  * 1. If no waiting application could be offered one of its places, the offers that are still to be
  *    made (`calls_due`) are cancelled.
  * 2. If it is in the stage KZ_PRIORITY, but has neither outstanding offers (`grants`) nor offers
- *    still to be made, it ends. Its places are no longer reserved for anybody. */
+ *    still to be made, it ends unless it is held. */
 static void settle_queue(struct kz_machine *machine, struct kz_queue *queue)
 {
+    bool holds = holds_places(machine, queue);
     uint64_t calls_due = 0;
     for (uint32_t rank = queue->bulletins.count; rank > 0; rank--) {
         uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank - 1);
@@ -177,7 +193,7 @@ static void settle_queue(struct kz_machine *machine, struct kz_queue *queue)
         if (bulletin->calls_due > 0 && !kz_turns_are_possible(machine, queue, bulletin))
             kz_bulletin_set_calls_due(machine, slot, 0);
         if (bulletin->stage == KZ_PRIORITY && bulletin->grants.count == 0 &&
-            bulletin->calls_due == 0)
+            bulletin->calls_due == 0 && !(holds && bulletin->free > 0))
             kz_bulletin_end(machine, slot);
         if (bulletin->stage == KZ_PRIORITY)
             KZ_CHECK_RULE(bulletin->grants.count + (uint64_t)bulletin->calls_due <= bulletin->free);

@@ -145,6 +145,31 @@ static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
     return first;
 }
 
+/* Returns true if first_of() would find an application when places go by wishes. It stops at the
+ * first kindergarten that has a candidate, whereas first_of() has to compare all of them. */
+static bool has_candidate(const struct kz_turns *turns, unsigned set)
+{
+    const struct kz_machine *machine = turns->machine;
+    const struct kz_offer *offers = machine->scratch->offers.items;
+    uint32_t wishing = turns->queue->wishing[set].count;
+    uint32_t without_wishes = turns->queue->waiting[set].count - wishing;
+
+    if (turns->bulletin != KZ_NO_SLOT && without_wishes > turns->called[set]) return true;
+    for (uint32_t i = 0; wishing > 0 && i < machine->scratch->offers.count; i++) {
+        const struct kz_ranked *wanted = &kz_place_at(machine, offers[i].place)->wanted[set];
+        if (offers[i].free > 0 && wanted->count > offers[i].called[set]) return true;
+    }
+    return false;
+}
+
+/* Returns true if a grant to an application of SET moves the cycle of categories (R7, R59). */
+static bool uses_turn(const struct kz_turns *turns, unsigned set)
+{
+    if (set != KZ_FIRST_PRIORITY && set != KZ_GENERAL) return false;
+    if (!turns->by_wishes || turns->machine->rules < KZ_RULES_WITH_HOLDING) return true;
+    return has_candidate(turns, set == KZ_GENERAL ? KZ_FIRST_PRIORITY : KZ_GENERAL);
+}
+
 /* Returns the next application to be offered a place (R7), or kz_no_key if there is none. OUT_SET
  * receives the waiting set that contains the application. The categories `first_priority` and
  * `general` take turns in a repeating cycle, and OUT_CYCLE receives the step of that cycle after
@@ -167,9 +192,8 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
          * if the other category has no candidate, and the cycle then skips ahead to its first
          * turn. */
         if (i == KZ_WAITING_SETS - 1) c = c < f ? f : 0;
-        bool takes_turns = sets[i] == KZ_FIRST_PRIORITY || sets[i] == KZ_GENERAL;
         *out_set = sets[i];
-        *out_cycle = takes_turns ? (c + 1) % (f + g) : c;
+        *out_cycle = uses_turn(turns, sets[i]) ? (c + 1) % (f + g) : turns->cycle;
         return first;
     }
     return kz_no_key;
@@ -285,10 +309,7 @@ bool kz_turns_are_possible(const struct kz_machine *machine, const struct kz_que
                            const struct kz_bulletin *bulletin)
 {
     if (kz_waiting_count(queue) == 0) return false;
-    if (!kz_queue_is_by_wishes(machine, queue)) return true;
-    for (int set = 0; set < KZ_WAITING_SETS; set++) {
-        if (queue->waiting[set].count > queue->wishing[set].count) return true;
-    }
+    if (kz_queue_waits_to_claim(machine, queue)) return true;
     for (uint32_t rank = 0; rank < bulletin->shares.count; rank++) {
         const struct kz_share *share =
             kz_share_at(machine, kz_slot_at(machine, &bulletin->shares, rank));

@@ -246,6 +246,9 @@ unsigned kz_queue_set(const struct kz_application *application);
 
 bool kz_queue_is_by_wishes(const struct kz_machine *machine, const struct kz_queue *queue);
 
+/* Returns true if a waiting application can get a place only by claiming one (R58). */
+bool kz_queue_waits_to_claim(const struct kz_machine *machine, const struct kz_queue *queue);
+
 /* Returns true if a `grant` entry is due in QUEUE to assign an open place, which is a place that
  * anybody may claim (R25b). This requires two conditions:
  * - The territory's policy assigns places by the families' wishes.

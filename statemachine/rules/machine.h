@@ -63,11 +63,12 @@ void kz_machine_prefetch(const struct kz_machine *machine, const struct kz_entry
 uint64_t kz_machine_applied(const struct kz_machine *machine);
 int64_t kz_machine_time(const struct kz_machine *machine);
 
-/* The versions of the rules that introduced `wish` entries, attendance with transfers, and R55 to
- * R57. */
+/* The versions of the rules that introduced `wish` entries, attendance with transfers, R55 to R57,
+ * and R58 with R59. */
 #define KZ_RULES_WITH_WISHES     4
 #define KZ_RULES_WITH_ATTENDANCE 5
 #define KZ_RULES_WITH_RENEWAL    6
+#define KZ_RULES_WITH_HOLDING    7
 
 /* Returns the version of the rules that applies to the next entry. It is 1 until a `version` entry
  * raises it. */

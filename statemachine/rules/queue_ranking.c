@@ -19,6 +19,15 @@ bool kz_queue_is_by_wishes(const struct kz_machine *machine, const struct kz_que
     return kz_territory_at(machine, queue->territory)->policy.by_wishes == KZ_SETTING_ON;
 }
 
+bool kz_queue_waits_to_claim(const struct kz_machine *machine, const struct kz_queue *queue)
+{
+    bool by_wishes = kz_queue_is_by_wishes(machine, queue);
+    for (int set = 0; set < KZ_WAITING_SETS; set++) {
+        if (queue->waiting[set].count > (by_wishes ? queue->wishing[set].count : 0)) return true;
+    }
+    return false;
+}
+
 bool kz_queue_has_sought_places(const struct kz_machine *machine, const struct kz_queue *queue)
 {
     return queue->sought.count > 0 && kz_queue_is_by_wishes(machine, queue);

@@ -105,13 +105,14 @@ static void end_bulletins(struct kz_machine *machine, const struct kz_queue *que
 /* Starts offering the places of the queue's bulletins (batches of places) that were published
  * before the time MORNING (R23 d). The places are reserved until LAST_DAY for the applications
  * whose turn comes. One offer is planned for each free place, oldest bulletin first, until there
- * are as many offers as waiting applications. */
+ * are as many offers as waiting applications. A bulletin for which nobody can be called ends at
+ * once, and is never held (R58). */
 static void open_bulletins(struct kz_machine *machine, const struct kz_queue *queue,
                            int64_t morning, int32_t last_day)
 {
     uint64_t callable = kz_waiting_count(queue); /* The most offers that can still be planned. */
-    for (uint32_t rank = 0; rank < queue->bulletins.count; rank++) {
-        uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank);
+    for (uint32_t left = queue->bulletins.count; left > 0; left--) {
+        uint32_t slot = kz_slot_at(machine, &queue->bulletins, queue->bulletins.count - left);
         struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
         if (bulletin->stage == KZ_PUBLISHED && bulletin->published_at < morning) {
             uint64_t calls = kz_min_u64(bulletin->free, callable);
@@ -119,6 +120,8 @@ static void open_bulletins(struct kz_machine *machine, const struct kz_queue *qu
             bulletin->stage = KZ_PRIORITY;
             bulletin->last_day = last_day;
             callable -= calls;
+            if (calls == 0 || !kz_turns_are_possible(machine, queue, bulletin))
+                kz_bulletin_end(machine, slot);
         }
     }
 }

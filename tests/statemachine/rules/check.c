@@ -147,7 +147,9 @@ static const char *check_bulletin(const struct kz_machine *machine, uint32_t slo
     if (free != bulletin->free) return "a bulletin's free places are not its shares'";
     if (waited_for > free) return "more grants and calls due than free places";
     if (bulletin->stage == KZ_PUBLISHED && waited_for > 0) return "calls before the morning";
-    if (bulletin->stage == KZ_PRIORITY && waited_for == 0) return "nobody is waited for (R25a)";
+    bool can_be_held = machine->rules >= KZ_RULES_WITH_HOLDING && free > 0;
+    if (bulletin->stage == KZ_PRIORITY && waited_for == 0 && !can_be_held)
+        return "nobody is waited for (R25a)";
     if (bulletin->stage == KZ_ENDED) return "an ended bulletin stays";
     return NULL;
 }
