@@ -7,12 +7,12 @@ from . import transfers
 from .entries import Entry
 from .family import refer
 from .localtime import Date, instant, last_day_of_pause, local_date, local_minute_of_day, parse_date
-from .order import next_to_call
+from .order import is_contested, next_to_call
 from .outage import protect_deadlines
 from .places import count_unused, end_over, give_back, wait_or_rest
 from .postponement import end_postponements
 from .state import Application, Bulletin, Grant, Lapse, Queue, State, Territory
-from .wishes import choice, first_callable, open_places, twins, who_choose
+from .wishes import choice, first_callable, has_callable, open_places, twins, who_choose
 
 
 def publish(state: State, entry: Entry) -> str:
@@ -116,7 +116,7 @@ def end_bulletins(state: State, number: int, date: Date) -> None:
 
 
 def open_bulletins(state: State, number: int, date: Date) -> None:
-    """R23 (d)."""
+    """R23 (d), and the exception of R58."""
     territory = state.territories[number]
     opening = instant(date, territory.morning, territory.utc_offset_minutes)
     given: dict[Queue, int] = {}
@@ -133,10 +133,13 @@ def open_bulletins(state: State, number: int, date: Date) -> None:
         bulletin.stage = "priority"
         calendar = state.calendar_of(number)
         bulletin.last_day = calendar.last_day_of_access(date, territory.access_days, territory.access_unit)
+        if state.rules >= 7 and (bulletin.calls_due == 0 or not has_callable(state, bulletin)):
+            bulletin.calls_due = 0
+            end_over(state, bulletin)
 
 
 def grant(state: State, entry: Entry) -> str:
-    """R25."""
+    """R25, R59."""
     application = state.applications[entry["application"]]
     queue = application.queue()
     due = [bulletin for bulletin in state.bulletins_of(queue, "priority") if bulletin.calls_due > 0]
@@ -153,7 +156,8 @@ def grant(state: State, entry: Entry) -> str:
     if called is not application:
         return "not_next"
     others = [] if application.owed else [other for other in twins(state, application) if other.state == "waiting"]
-    state.cycle[queue] = cycle
+    if state.rules < 7 or not territory.by_wishes or is_contested(candidates):
+        state.cycle[queue] = cycle
     take_or_call(state, entry, due)
     owe_twins(others)
     return "ok"

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from .model import Model
 from .order import positions_by_arithmetic, positions_by_walk
+from .places import must_be_held
 from .state import LIVE
 
 
@@ -27,7 +28,7 @@ def assert_order(model: Model) -> None:
 
 
 def assert_places(model: Model) -> None:
-    """R20, R25a: a bulletin in priority has calls due or grants, and no more of both than free places."""
+    """R20, R25a, R58: a bulletin in priority is held or has calls due or grants, but no more than free places."""
     state = model.state
     for counts in (state.reported, state.open, *(bulletin.places for bulletin in state.bulletins)):
         assert all(count >= 0 for count in counts.values()), f"index {model.index}"
@@ -35,7 +36,8 @@ def assert_places(model: Model) -> None:
         expected = len(state.grants(bulletin)) + bulletin.calls_due
         what = f"index {model.index}, {bulletin}"
         if bulletin.stage == "priority":
-            assert 0 < expected <= bulletin.free(), what
+            assert expected > 0 or must_be_held(state, bulletin), what
+            assert expected <= bulletin.free(), what
             assert bulletin.calls_due == 0 or state.waiting(bulletin.queue), what
         else:
             assert expected == 0, what

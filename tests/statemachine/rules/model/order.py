@@ -27,6 +27,11 @@ def next_to_call(waiting: list[Application], cycle: int, first: int, general: in
             cycle = 0
 
 
+def is_contested(considered: list[Application]) -> bool:
+    """Returns true if a grant for which R7 considers these applications is contested (R59)."""
+    return {"owed" if a.owed else a.category for a in considered} == {"first_priority", "general"}
+
+
 def grown(cycle: int, first: int, general: int) -> int:
     """R7: a cycle position that reaches f+g becomes 0."""
     cycle += 1

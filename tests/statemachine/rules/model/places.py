@@ -109,6 +109,20 @@ def end_over(state: State, bulletin: Bulletin) -> None:
     bulletin.stage = "over"
 
 
+def has_to_claim(state: State, application: Application) -> bool:
+    """Returns true if the application can get a place only by claiming it (R58)."""
+    if application.state == "waiting":
+        return not (state.territories[application.territory].by_wishes and application.wishes)
+    return application.state == "called"
+
+
+def must_be_held(state: State, bulletin: Bulletin) -> bool:
+    """Returns true if R58 keeps the bulletin in priority even without grants and calls due."""
+    if state.rules < 7 or bulletin.free() == 0:
+        return False
+    return any(has_to_claim(state, application) for application in reversed(state.in_date_order(bulletin.queue)))
+
+
 def settle(state: State) -> None:
     """R25a, and R25 by wishes: after each entry that changed something."""
     in_priority = [bulletin for bulletin in state.bulletins if bulletin.stage == "priority"]
@@ -116,5 +130,5 @@ def settle(state: State) -> None:
         if bulletin.calls_due > 0 and not has_callable(state, bulletin):
             bulletin.calls_due = 0
     for bulletin in in_priority:
-        if bulletin.calls_due == 0 and not state.has_grants(bulletin):
+        if bulletin.calls_due == 0 and not state.has_grants(bulletin) and not must_be_held(state, bulletin):
             end_over(state, bulletin)
