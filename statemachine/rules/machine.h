@@ -476,6 +476,10 @@ bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
 bool kz_machine_next_changed_totals(const struct kz_machine *machine, uint32_t *cursor,
                                     struct kz_place_totals *out_totals);
 
+/* Returns true if the last applied entry, which must be a `grant`, changed the cycle position of
+ * its queue. Under R59, this means that the grant was contested. */
+bool kz_machine_grant_moved_cycle(const struct kz_machine *machine);
+
 /* Returns false if the last applied entry cannot have changed a territory's settings, or anything
  * that kz_machine_next_bulletin() and kz_machine_next_places() return. */
 bool kz_machine_may_have_changed_places(const struct kz_machine *machine);

@@ -433,6 +433,16 @@ bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
     return true;
 }
 
+/* The cycle position is the only state of a queue that the digest covers. */
+bool kz_machine_grant_moved_cycle(const struct kz_machine *machine)
+{
+    const struct kz_touched *touched = machine->touched.items;
+
+    for (uint32_t i = 0; i < machine->touched.count; i++)
+        if (touched[i].object == KZ_OBJECT_QUEUE) return true;
+    return false;
+}
+
 bool kz_machine_may_have_changed_places(const struct kz_machine *machine)
 {
     const struct kz_touched *touched = machine->touched.items;

@@ -174,6 +174,23 @@ static void grant(struct allotment *run, struct kz_contender *contender, uint32_
     give(run, contender, with_twin != 0 ? with_twin : first, set);
 }
 
+/* Returns true if a grant that R7 selected at STEP moves the cycle (R59). The search for a rival
+ * can read the whole queue, so it is omitted when no turn follows. */
+static bool uses_turn(struct allotment *run, uint32_t step)
+{
+    struct kz_distribution *distribution = run->distribution;
+    if (step < 2 || run->turns_left == 1) return false;
+    if (!run->settings.by_wishes || kz_machine_rules(distribution->machine) < KZ_RULES_WITH_HOLDING)
+        return true;
+    if (step == 3) return false;
+
+    uint32_t rivals = set_at(&run->settings, run->cycle, 3);
+    if (first_of(run, rivals) != NULL) return true;
+    /* A rival of any date would have made this grant contested. */
+    if (run->world == KZ_WORLD_REAL) distribution->reach[rivals] = INT64_MAX;
+    return false;
+}
+
 static bool grant_next(struct allotment *run)
 {
     uint32_t f = run->settings.ratio.first_priority;
@@ -184,9 +201,11 @@ static bool grant_next(struct allotment *run)
         if (run->world == KZ_WORLD_REAL && date > run->distribution->reach[set])
             run->distribution->reach[set] = date;
         if (next == NULL) continue;
+        bool moves_cycle = uses_turn(run, step);
         grant(run, next, set);
+        if (!moves_cycle) return true;
         if (step == 3) run->cycle = run->cycle < f ? f : 0;
-        if (step >= 2) run->cycle = (run->cycle + 1) % (f + run->settings.ratio.general);
+        run->cycle = (run->cycle + 1) % (f + run->settings.ratio.general);
         return true;
     }
     return false;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Distributes the places of one offer by R7, R25 and R32, with some facts replaced, and without
- * changing the state machine. All distributions of an offer share what was read of the queue, and
- * read only as far as they need. */
+/* Distributes the places of one offer by R7, R25, R32 and R59, with some facts replaced, and
+ * without changing the state machine. All distributions of an offer share what was read of the
+ * queue, and read only as far as they need. */
 #ifndef KZ_FAVOUR_DISTRIBUTION_H
 #define KZ_FAVOUR_DISTRIBUTION_H
 
@@ -92,7 +92,7 @@ struct kz_distribution {
     /* The other members are private. */
     struct kz_calling calling;
     struct kz_facts settings;
-    int64_t reach[KZ_WAITING_SETS]; /* The latest date with which a child had a real turn. */
+    int64_t reach[KZ_WAITING_SETS]; /* The latest date that could affect a real turn. */
     KZ_ARRAY(struct kz_offered_places) places;
     struct kz_application_map place_ordinals;
     struct kz_table contenders;

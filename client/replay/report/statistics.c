@@ -83,12 +83,25 @@ static void count_change(struct kz_statistics *statistics, const struct kz_machi
     }
 }
 
-/* Counts an offer of a place to a family.
- *
- * The categories first_priority and general share the offers in a configured ratio (rule R6). To
- * check that ratio, the function separately counts the offers that it decided. These are the offers
- * for which both categories had waiting applications, and no other application took precedence.
- */
+/* Returns true if the ratio between the categories first_priority and general (R6) decided the
+ * latest grant. That requires a candidate of each, and no application that takes precedence. CALLED
+ * is the application before the grant, and CALLING is its queue afterwards. */
+static bool is_decided_by_ratio(const struct kz_machine *machine,
+                                const struct kz_machine_standing *called,
+                                const struct kz_calling *calling)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+
+    if (called->owed || called->category == KZ_OUT_OF_TURN) return false;
+    if (kz_machine_rules(machine) >= KZ_RULES_WITH_HOLDING &&
+        kz_machine_territory(machine, called->queue.territory, &territory, &policy) &&
+        policy.by_wishes == KZ_SETTING_ON)
+        return kz_machine_grant_moved_cycle(machine);
+    return calling->waiting[called->category == KZ_GENERAL ? KZ_FIRST_PRIORITY : KZ_GENERAL] > 0;
+}
+
+/* Counts an offer of a place to a family, and separately those that the ratio decided. */
 static void count_call(struct kz_period *period, const struct kz_machine *machine)
 {
     uint32_t cursor = 0;
@@ -98,12 +111,9 @@ static void count_call(struct kz_period *period, const struct kz_machine *machin
 
     uint8_t category = change.before.category;
     period->called[category]++;
-    if (change.before.owed || category == KZ_OUT_OF_TURN) return;
-    if (!kz_machine_calling(machine, change.before.queue, &calling)) return;
-    /* The application that received the offer no longer counts as waiting. Add it back, to get the
-     * counts from just before the offer. */
-    calling.waiting[category]++;
-    if (calling.waiting[KZ_FIRST_PRIORITY] == 0 || calling.waiting[KZ_GENERAL] == 0) return;
+    if (!kz_machine_calling(machine, change.before.queue, &calling) ||
+        !is_decided_by_ratio(machine, &change.before, &calling))
+        return;
 
     period->ratio_offers++;
     period->ratio_first_priority += category == KZ_FIRST_PRIORITY;

@@ -47,8 +47,8 @@ struct kz_period {
     uint64_t waits[KZ_CATEGORY_END][KZ_WAIT_BUCKETS];
 
     /* The number of offers of a place that were decided by the configured ratio between the
-     * categories first_priority and general. The ratio decides only if both categories have waiting
-     * applications, and no other application takes precedence. */
+     * categories first_priority and general. The ratio decides only if both categories have a
+     * candidate, and no other application takes precedence. */
     uint64_t ratio_offers;
     /* Of the offers that the ratio between categories decided, the number that went to the category
      * first_priority. */

@@ -206,6 +206,33 @@ class Trials(audit.Case):
         tried = self.tried(1, protect_deadlines=True)
         self.assertEqual((tried["with"], tried["was"]["by_turn"]), (tried["was"], 2))
 
+    def test_a_place_is_held_only_from_the_entry_that_really_began_version_7(self):
+        history = stories.Told()
+        history.write("version", rules=6)
+        history.morning("2026-11-16")
+        called, _, early, late = (history.apply_for() for _ in range(4))
+        for day in range(31):
+            date = str(datetime.date(2026, 11, 17) + datetime.timedelta(day))
+            bulletin = history.evening(str(datetime.date(2026, 11, 16) + datetime.timedelta(day)))
+            history.morning(date)
+            if day in (1, 8):
+                history.grant(bulletin, called)
+                history.at(date, "12:00")
+                history.expect("ok", "rest", application=called)
+                history.expect("ok", "ready", application=called)
+            if day in (1, 11):
+                history.claim("ok", early if day == 1 else late)
+                history.expect("ok", "enrol", application=early if day == 1 else late)
+            if day == 7:
+                history.write("version", rules=7)
+            if day == 8:
+                history.claim("no_access", late)
+            if day in (0, 7):
+                history.vacancy(1)
+        self.import_text(0, audit.lines_of(*history.entries), self.data)
+        tried = self.tried(1)
+        self.assertEqual((tried["with"], tried["was"]["half_days"], tried["was"]["most_days"]), (tried["was"], 1, 4))
+
     def test_any_history_can_be_tried(self):
         for seed, transfers in itertools.product(seeds(5), (False, True)):
             with self.subTest(seed=seed, transfers=transfers):

@@ -49,6 +49,7 @@ class World:
         settings = values(("territory", offer.queue[0]))
         self.ratio, self.by_wishes = settings["ratio"], settings["by_wishes"]
         self.cycle = values(("queue", offer.queue)).get("cycle", 0) % sum(self.ratio)
+        self.counts_only_contests = self.by_wishes and changes.state.rules >= 7
         self.got = {}
         self.gained, self.passed = set(), set()  # in the comparisons with this world so far
         self.cycles = {}  # by application, the cycle position at its turn
@@ -129,6 +130,8 @@ class World:
             if not waiting:
                 break
             a, cycle = next_to_call(waiting, self.cycle, *self.ratio)
+            if self.counts_only_contests and {b.category for b in waiting} != {"first_priority", "general"}:
+                cycle = self.cycle
             self.cycles[a.number], self.cycle = self.cycle, cycle
             self.give(a, self.choice(a))
             for twin in self.twins(a):

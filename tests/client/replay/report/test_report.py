@@ -19,6 +19,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(TESTS / "client/audit"), str(TESTS / "statemachine/rules")]
 
 import audit  # noqa: E402
+from model.amends import wish_fields  # noqa: E402
 from model.histories import generate  # noqa: E402
 from model.localtime import instant, local_date  # noqa: E402
 from model.model import Model  # noqa: E402
@@ -231,6 +232,22 @@ class Reports(audit.Case):
         words = words_of(self.report())
         self.assertIn("Calls while both groups waited: 205.", words)  # not the five before them
         self.assertEqual(after(words, "By the ratio that was set", 2), ["40%", "60%"])
+        self.assertEqual(after(words, "In fact", 2), ["40%", "60%"])
+
+    def test_by_wishes_the_ratio_is_checked_over_the_contested_grants(self):
+        story = Told()
+        story.write("version", rules=7)
+        story.policy(by_wishes=True)
+        numbers = [story.apply_for(category) for category in ["first_priority"] * 3 + ["general"] * 9]
+        for number in numbers:
+            story.expect("ok", "wish", application=number, **wish_fields([2 if number == numbers[2] else 1]))
+        story.vacancy(11)
+        bulletin = story.evening("2026-11-16")
+        story.morning("2026-11-17")
+        story.grant(bulletin, numbers[0], *numbers[3:6], numbers[1], *numbers[6:])
+        self.import_text(0, audit.lines_of(*story.entries))
+        words = words_of(self.report())
+        self.assertIn("Calls while both groups waited: 5.", words)
         self.assertEqual(after(words, "In fact", 2), ["40%", "60%"])
 
     def test_the_period_begins_with_the_first_entry_that_has_a_time(self):
