@@ -5,8 +5,8 @@
     property.py KZ_REPLAY [--seeds N] [--from S] [--entries E] [--transfers | --renewals] [--reach-all]
 
 Every second seed has actors. After each entry kz_replay looks at its invariants, works its digest out from nothing,
-and prints the result, the clock entries that are due, all positions, the attendance and the deadlines; the model's must
-be equal. docs/reference/rules.md decides who is wrong.
+and prints the result, the clock entries that are due, all positions, the attendance, the deadlines and the
+bulletins; the model's must be equal. docs/reference/rules.md decides who is wrong.
 """
 
 from __future__ import annotations
@@ -20,19 +20,20 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent))
 
-from model import deadlines  # noqa: E402
+from model import bulletins, deadlines  # noqa: E402
 from model.coverage import TransferCoverage  # noqa: E402
 from model.due import due_entries, first_of_each_queue  # noqa: E402
 from model.histories import generate  # noqa: E402
+from model.holding_events import HoldingCoverage  # noqa: E402
 from model.model import Model  # noqa: E402
-from model.renewal_events import RenewalCoverage  # noqa: E402
 
 
 def replay(program: str, entries: list[dict]) -> tuple[list[str], str]:
     """Each entry's result with the positions after it, by the state machine; and what it complained about."""
     lines = [json.dumps({k: v for k, v in entry.items() if k != "result"}) for entry in entries]
     done = subprocess.run(
-        [program, "--positions-each", "--attendance", "--deadlines", "--due-each", "--check", "--try-due"],
+        [program, "--positions-each", "--attendance", "--deadlines", "--bulletins", "--due-each",
+         "--check", "--try-due"],
         input="\n".join(lines) + "\n",
         capture_output=True,
         text=True,
@@ -53,7 +54,7 @@ def comparable(model: Model, block: str) -> str:
     return "\n".join([result, " ".join(["due", *first_of_each_queue(model, due.split()[1:])]), *rest])
 
 
-def run(options: argparse.Namespace, seed: int, coverage: TransferCoverage | RenewalCoverage) -> str | None:
+def run(options: argparse.Namespace, seed: int, coverage: TransferCoverage | HoldingCoverage) -> str | None:
     """Replays one history. Returns the first difference, or None."""
     entries = list(generate(seed, options.entries, seed % 2 == 1, options.transfers, options.renewals))
     blocks, complaint = replay(options.program, entries)
@@ -61,7 +62,7 @@ def run(options: argparse.Namespace, seed: int, coverage: TransferCoverage | Ren
     for number, entry in enumerate(entries):
         result = coverage.apply(model, entry) if options.reach_all else model.apply(entry)
         expected = "\n".join([result, " ".join(["due", *due_entries(model)]), *model.positions(), *model.attendance(),
-                              *deadlines.csv_lines(model.state)])
+                              *deadlines.csv_lines(model.state), *bulletins.csv_lines(model.state)])
         found = comparable(model, blocks[number]) if number < len(blocks) else complaint
         if expected != found:
             shown = json.dumps(entry, ensure_ascii=False)
@@ -77,11 +78,11 @@ def main() -> int:
     parser.add_argument("--from", type=int, default=1, dest="first")
     parser.add_argument("--entries", type=int, default=400)
     parser.add_argument("--transfers", action="store_true", help="histories that reach version 5 of the rules")
-    parser.add_argument("--renewals", action="store_true", help="histories that reach version 6 of the rules")
+    parser.add_argument("--renewals", action="store_true", help="histories that reach versions 6 and 7 of the rules")
     parser.add_argument("--reach-all", action="store_true", help="fail if a result or event of that version is not reached")
     options = parser.parse_args()
 
-    coverage = RenewalCoverage() if options.renewals else TransferCoverage()
+    coverage = HoldingCoverage() if options.renewals else TransferCoverage()
     for seed in range(options.first, options.first + options.seeds):
         difference = run(options, seed, coverage)
         if difference is not None:

@@ -2,11 +2,12 @@
 /* Reads a ledger as JSON lines on standard input, applies each, prints each result.
  *
  *   kz_replay [--positions-at I]… [--positions-each] [--digest-each] [--due-each] [--check]
- *             [--attendance] [--deadlines] [--try-due] [--compare]
+ *             [--attendance] [--deadlines] [--bulletins] [--try-due] [--compare]
  *
  * --positions-…  after that entry (each entry) the positions as CSV, then an empty line
  * --attendance   with the positions, before the empty line, the attendance as CSV
  * --deadlines    likewise, the last day, referral and lapse of each live application
+ * --bulletins    likewise, the bulletins that have not ended
  * --digest-each  the digest beside each result
  * --due-each     after each result one line: `due`, and what kz_machine_due names at that time
  * --try-due      after every fourth entry opens the machine once more from an image of it, applies
@@ -39,6 +40,7 @@ struct options {
     bool positions_each;
     bool attendance;
     bool deadlines;
+    bool bulletins;
     bool digest_each;
     bool due_each;
     bool try_due;
@@ -56,6 +58,8 @@ static bool parse_options(int count, char **arguments, struct options *options)
             options->attendance = true;
         else if (strcmp(name, "--deadlines") == 0)
             options->deadlines = true;
+        else if (strcmp(name, "--bulletins") == 0)
+            options->bulletins = true;
         else if (strcmp(name, "--digest-each") == 0)
             options->digest_each = true;
         else if (strcmp(name, "--due-each") == 0)
@@ -175,6 +179,33 @@ static void print_deadlines(const struct kz_machine *machine)
             print_deadline(machine, &view);
 }
 
+static void print_bulletin(const struct kz_bulletin_view *view)
+{
+    char last_day[KZ_DATE_TEXT_SIZE] = "";
+    const char *stage = "published";
+
+    if (view->in_priority) {
+        kz_date_format(view->last_day, last_day);
+        stage = view->grants + view->calls_due > 0 ? "calling" : "held";
+    }
+    printf("%" PRIu64 ",%s,%s,%" PRIu32 ",%" PRIu32 "\n", view->index, stage, last_day,
+           view->free_places, view->calls_due);
+}
+
+static void print_bulletins(const struct kz_machine *machine)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    struct kz_bulletin_view view;
+
+    puts("bulletin,stage,priority_until,free,calls_due");
+    for (uint32_t i = 1; kz_machine_territory_at(machine, i, &territory, &policy); i++) {
+        uint64_t cursor = 0;
+        while (kz_machine_next_bulletin(machine, territory.territory, &cursor, &view))
+            print_bulletin(&view);
+    }
+}
+
 static void print_due(const struct kz_machine *machine, int64_t time)
 {
     static struct kz_entry due[DUE_MAX];
@@ -289,6 +320,7 @@ static int replay_line(struct kz_machine *machine, const struct options *options
         print_positions(machine);
         if (options->attendance) print_attendance(machine);
         if (options->deadlines) print_deadlines(machine);
+        if (options->bulletins) print_bulletins(machine);
         puts("");
     }
     const char *wrong =

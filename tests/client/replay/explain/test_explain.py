@@ -107,11 +107,13 @@ class Explanations(audit.Case):
                 self.data = self.place / str(seed)
                 self.compare(list(generate(seed, 400, actors=seed % 2 == 1, transfers=True)))
 
-    def test_random_ledgers_with_renewals_are_explained_as_by_the_model(self) -> None:
+    def test_random_ledgers_of_versions_6_and_7_are_explained_as_by_the_model(self) -> None:
         for seed in SEEDS[::2]:
             with self.subTest(seed=seed):
                 self.data = self.place / str(seed)
-                self.compare(list(generate(seed, 400, actors=seed % 4 == 1, renewals=True)))
+                entries = list(generate(seed, 400, actors=seed % 4 == 1, renewals=True))
+                self.assertIn(7, [entry.get("rules") for entry in entries])
+                self.compare(entries)
 
     def test_the_worked_example_of_the_rules(self):
         story = worked_example()

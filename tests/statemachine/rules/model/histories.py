@@ -15,14 +15,14 @@ from collections.abc import Iterator
 from .coverage import Coverage
 from .entries import Entry
 from .history import History
+from .holding_history import HoldingHistory
 from .invariants import assert_invariants
-from .renewal_history import RenewalHistory
 from .transfer_history import TransferHistory
 
 
 def history_of(seed: int, actors: bool, transfers: bool, renewals: bool) -> History:
     """Returns the generator of one history. See `generate`."""
-    return (RenewalHistory if renewals else TransferHistory if transfers else History)(seed, actors)
+    return (HoldingHistory if renewals else TransferHistory if transfers else History)(seed, actors)
 
 
 def generate(seed: int, entries: int, actors: bool = False, transfers: bool = False,
@@ -31,7 +31,7 @@ def generate(seed: int, entries: int, actors: bool = False, transfers: bool = Fa
 
     With `actors` there are `actor` entries from the start and every entry carries who asked. A history is not a part
     of a longer one of the same seed: ask for as many entries as are wanted. With `transfers` it reaches version 5 of
-    the rules, and with `renewals` version 6; without either, it stays at version 4 or below.
+    the rules, and with `renewals` versions 6 and 7; without either, it stays at version 4 or below.
     """
     history = history_of(seed, actors, transfers, renewals)
     for _ in range(entries):
@@ -54,7 +54,7 @@ def main() -> int:
     parser.add_argument("--entries", type=int, default=500, help="entries a history")
     parser.add_argument("--actors", action="store_true", help="with actors of every role (R30)")
     parser.add_argument("--transfers", action="store_true", help="reach version 5 of the rules (R42 to R54)")
-    parser.add_argument("--renewals", action="store_true", help="reach version 6 of the rules (R55 to R57)")
+    parser.add_argument("--renewals", action="store_true", help="reach versions 6 and 7 of the rules (R55 to R59)")
     parser.add_argument("--assert", action="store_true", dest="check", help="check the model after every entry")
     parser.add_argument("--coverage", action="store_true", help="print what --seeds histories reach in the model")
     parser.add_argument("--seeds", type=int, default=40, help="how many histories --coverage looks at")
