@@ -18,6 +18,8 @@ A line is a command, with the result that it is to have (`ok` when none is writt
                                   `destination A 2`, `confirmed A true` and `last_day A 2026-11-30`
     deadline A 2026-11-30         the last day of A's call, referral or pause; likewise the other columns of
                                   model/deadlines.py, such as `unused A 1`, `owed A true` and `renewal A referred`
+    stage P held                  a bulletin's stage (published, calling or held), or nothing if it has ended; likewise
+                                  `priority_until P 2026-11-25`, `free P 1` and `calls_due P 0`
     nights 2                      the evening of territory 1 and its next morning, that many times
 
 What is written less is queue 1 2021 ordinary: `application general` is `application 1 2021 ordinary general`, `vacancy 2
@@ -36,7 +38,7 @@ import re
 import subprocess
 import sys
 
-from model import attendance, deadlines
+from model import attendance, bulletins, deadlines
 from model.story import POLICY
 
 ZONE_MINUTES = 300
@@ -84,7 +86,7 @@ FIELDS = {
 }
 TOWN = ("territory 1", "kindergarten 1 1", "kindergarten 2 1")
 CITY = (*TOWN, "kindergarten 3 1", "kindergarten 4 1", "version 5", "policy 1 by_wishes=true transfers=true")
-HEADERS = (attendance.HEADER, deadlines.HEADER)
+HEADERS = (attendance.HEADER, deadlines.HEADER, bulletins.HEADER)
 COLUMNS = {name: header for header in HEADERS for name in header.split(",") if name not in FIELDS}
 """The columns that a line can assert, each with the header of its table."""
 WORDS = {"true": True, "false": False, "working": True, "off": False}
@@ -222,7 +224,7 @@ class Story:
     def run(self, program: str) -> str | None:
         """Plays it. Returns the first difference, or None."""
         lines = "".join(json.dumps(entry) + "\n" for entry in self.entries)
-        arguments = [program, "--positions-each", "--attendance", "--deadlines", "--check", "--try-due"]
+        arguments = [program, "--positions-each", "--attendance", "--deadlines", "--bulletins", "--check", "--try-due"]
         done = subprocess.run(arguments, input=lines, capture_output=True, text=True, check=False)
         blocks = [block.split("\n") for block in done.stdout.split("\n\n")[:-1]]
         for number, entry, claim, words in self.claims:
@@ -240,7 +242,7 @@ class Story:
         if claim in COLUMNS:
             header = COLUMNS[claim]
             lines = itertools.takewhile(lambda line: line not in HEADERS, block[block.index(header) + 1 :])
-            values = {names.get(row["application"]): row[claim] for row in csv.DictReader([header, *lines])}
+            values = {names.get(row[header.split(",")[0]]): row[claim] for row in csv.DictReader([header, *lines])}
             return " ".join(words[1:]), values.get(words[0], "")
         if claim == "result":
             return words[0], block[0]
