@@ -15,28 +15,28 @@ EXAMPLES = pathlib.Path(__file__).resolve().parents[2] / "statemachine/rules" / 
 class Examples(audit.Case):
     def each(self):
         for ledger in sorted(EXAMPLES.rglob("ledger-*.jsonl")):
-            number = re.fullmatch(r"ledger-(\d+)\.jsonl", ledger.name)[1]
             with self.subTest(ledger=ledger.name):
-                data = self.place / number
+                data = self.place / f"{ledger.parent.name}-{ledger.stem}"
                 self.expect(0, "import", "--from", ledger, "--data", data)
-                yield number, data
+                yield ledger, data
 
     def test_positions_and_attendance_are_equal_at_every_index_given(self):
         compared = 0
-        for number, data in self.each():
-            for expected in sorted([*EXAMPLES.rglob(f"positions-{number}*.csv"), *EXAMPLES.rglob(f"attendance-{number}*.csv")]):
+        for ledger, data in self.each():
+            patterns = [ledger.stem.replace("ledger", table) + "*.csv" for table in ("positions", "attendance")]
+            for expected in sorted(file for pattern in patterns for file in ledger.parent.glob(pattern)):
                 command = expected.name.split("-")[0]
                 at = re.fullmatch(r"\w+-\d+-at-(\d+)\.csv", expected.name)
                 arguments = ["--at", at[1]] if at else []
                 found = self.expect(0, command, "--data", data, *arguments).out
                 self.assertEqual(found.encode(), expected.read_bytes(), expected.name)
                 compared += 1
-        self.assertEqual(compared, 56)
+        self.assertEqual(compared, 62)
 
     def test_an_export_imported_exports_the_same_bytes(self):
-        for number, data in self.each():
+        for ledger, data in self.each():
             text = self.export(data)
-            again = self.place / f"{number}-again"
+            again = self.place / f"{data.name}-again"
             self.import_text(0, text, again)
             self.assertEqual(self.export(again), text)
             for at in (1, 2, 50, 100, len(text.splitlines())):
@@ -45,13 +45,13 @@ class Examples(audit.Case):
                 self.assertEqual(digests[0], digests[1])
 
     def test_an_export_has_the_fields_and_results_of_the_example(self) -> None:
-        for number, data in self.each():
-            given = next(EXAMPLES.rglob(f"ledger-{number}.jsonl")).read_text().splitlines()
+        for ledger, data in self.each():
+            given = ledger.read_text().splitlines()
             for line, exported in zip(map(json.loads, given), map(json.loads, self.export(data).splitlines()), strict=True):
                 self.assertEqual({key: exported.get(key, 0) for key in line}, line)
 
-    def test_every_view_accepts_the_examples_of_version_6(self) -> None:
-        for ledger in sorted(EXAMPLES.glob("version-6/ledger-*.jsonl")):
+    def test_every_view_accepts_the_examples_of_versions_6_and_7(self) -> None:
+        for ledger in sorted(EXAMPLES.glob("version-[67]/ledger-*.jsonl")):
             data = self.place / ledger.stem
             self.expect(0, "import", "--from", ledger, "--data", data)
             for words in ["journal"], ["table"], ["overview", "--area", "country"]:

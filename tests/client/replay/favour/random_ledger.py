@@ -181,3 +181,17 @@ class LedgerWithMistakes(RandomLedger):
         actor = self.random.choice(STAFF) if self.state.actors else 0
         fields = {} if type_ == "renew" else self.fields(type_, actor, 1) | {"cancel": True}
         self.attempt(actor, type_, self.random.choice(numbers), **fields)
+
+
+class LedgerOfVersion7(RandomLedger):
+    """A ledger that moves to version 7 of the rules early, and in which several places often come at once."""
+
+    def pass_nights(self, count=1):
+        if self.state.rules < 7 and self.random.random() < 0.5:
+            self.write(0, "version", rules=7)
+        for _ in range(3):
+            number = self.write(CHIEF, "application", child=self.random.randbytes(16).hex(),
+                                category=self.random.choice(CATEGORIES[:3]))
+            self.wish(PORTAL, number, self.random.choice((11, 12, 13)))
+        self.attempt(ADMINISTRATOR, "vacancy", kindergarten=self.random.choice((11, 12, 13)), places=2)
+        super().pass_nights(count)

@@ -262,6 +262,25 @@ class SettingsAreChanged(Abuse):
         self.town.policy(CHIEF, first_priority=1, general=3)
         self.assert_favour(CHIEF, [entry], [self.first])
 
+    def rest_privileged_children(self, count):
+        """Under version 7, a clerk rests all of `first_priority`, so that no grant is contested (R59)."""
+        children = [self.town.join(11, actor=CLERK, category="first_priority") for _ in range(count)]
+        self.town.pass_nights(31)
+        self.town.write(0, "version", rules=7)
+        return [self.town.write(CLERK, "rest", child) for child in children], children
+
+    def test_rests_pass_all_privileged_children_while_the_cycle_stays_at_their_turn(self):
+        entries, children = self.rest_privileged_children(2)
+        self.admit(self.first, self.second)
+        self.assert_favour(CLERK, entries, children, [self.second])
+
+    def test_a_rest_passes_a_privileged_child_although_the_cycle_never_reaches_its_turn(self):
+        served = self.town.join(11, actor=CLERK, category="first_priority")
+        entries, children = self.rest_privileged_children(1)
+        self.admit(served)
+        self.admit(*self.ahead, self.favourite)
+        self.assert_favour(CLERK, entries, children)
+
     def test_ratio_changed_and_restored_to_restart_the_cycle(self):
         self.use_the_turn_of_first_priority()
         self.admit(self.first)

@@ -13,7 +13,7 @@ import audit
 from ledger_builder import Case
 from model.histories import generate
 from naive_favours import Audit
-from random_ledger import LedgerWithMistakes, RandomLedger
+from random_ledger import LedgerOfVersion7, LedgerWithMistakes, RandomLedger
 
 SEEDS = range(int(os.environ.get("KZ_SEEDS", 20 if "KZ_SHORT" in os.environ else 200)))
 RARE_SEEDS = [21, 40]  # Ledgers with the cases that the first twenty lack.
@@ -65,6 +65,12 @@ class RandomLedgers(Case):
                 ledger = LedgerWithMistakes(seed, ENTRIES)
                 cases |= self.compare(ledger.entries, ledger.days)
         self.assertLessEqual({"renew", "state by correct", "plain correction"}, cases)
+
+    def test_ledgers_of_version_7_have_the_favours_of_the_model(self):
+        for seed in SEEDS[::4]:
+            with self.subTest(seed=seed):
+                ledger = LedgerOfVersion7(seed, ENTRIES)
+                self.compare(ledger.entries, ledger.days)
 
     def test_histories_with_older_rules_and_wrong_entries_have_the_favours_of_the_model(self):
         for seed in SEEDS[4::9]:
