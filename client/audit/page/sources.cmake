@@ -25,8 +25,9 @@ add_sources(client/replay/history application_history change_index head_rights r
     sections state_at_entry time_search wish_and_place_rows)
 add_sources(client/replay/proof checkpoint_verifier ledger_voters proof_reader proof_text signed_checkpoint
     witness_verdict witnessed_checkpoint)
-add_sources(client/replay/report action_text attendance_findings child_index count_map csv csv_guard entry_summary
-    finding_check findings phrase replaced_values section_findings transfer_counts journal/* listing/* passing/*)
+add_sources(client/replay/report action_text attendance_findings child_index count_map csv csv_guard early_openings
+    entry_summary finding_check findings phrase replaced_values section_findings transfer_counts
+    journal/* listing/* passing/*)
 add_sources(client/audit author_scan change_index_builder errors open_ledger options overtaking_explanation read_ahead
     replay result_finder state_at_time territory_filter time_to_index page/* page/platform/* verification/*)
 add_sources(client/audit/commands application_table check_proof entry_listing explain)

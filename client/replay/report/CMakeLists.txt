@@ -7,8 +7,8 @@ file(CONFIGURE OUTPUT include/client/replay/report/style.h
     CONTENT "static const unsigned char style[] = {${bytes}};\n" @ONLY)
 
 kz_library(kz_report
-    action_text.c attendance_findings.c child_index.c count_map.c csv.c csv_guard.c entry_summary.c finding_check.c
-    findings.c phrase.c place_flow.c replaced_values.c section_findings.c statistics.c transfer_counts.c
+    action_text.c attendance_findings.c child_index.c count_map.c csv.c csv_guard.c early_openings.c entry_summary.c
+    finding_check.c findings.c phrase.c place_flow.c replaced_values.c section_findings.c statistics.c transfer_counts.c
     document/charts.c document/findings_section.c document/html_report.c document/html_writer.c
     document/place_flow_section.c document/sections.c document/statistics_csv.c document/transfers_section.c
     document/verdict_section.c document/witness_summary.c

@@ -382,6 +382,17 @@ static void add_same_child(struct kz_phrase *line, const struct kz_action *actio
     if (action->is_over) add_message(line, "over_in_line");
 }
 
+static void add_opening(struct kz_phrase *line, const struct kz_action *action)
+{
+    const struct kz_opening *opening = &action->change.opening;
+    if ((action->type != KZ_CLAIM && action->type != KZ_GRANT) || opening->index == 0) return;
+    kz_phrase_add_label(next_part(line), "given_up_by");
+    add_application(line, opening->given_up_by);
+    add_value(line, "opening_entry", KZ_VALUE_NUMBER, (int64_t)opening->index);
+    kz_phrase_add_label(next_part(line), "seconds_later");
+    kz_phrase_add_value(line, KZ_VALUE_NUMBER, (action->time - opening->time) / 1000);
+}
+
 static void add_action(struct kz_phrase *line, const struct kz_action *action)
 {
     char name[PHRASE_SIZE];
@@ -401,6 +412,8 @@ static void add_action(struct kz_phrase *line, const struct kz_action *action)
                                                          : "referral_cancelled_in_line");
     add_evidence(line, action);
     add_same_child(line, action);
+    add_opening(line, action);
+    if (action->is_declined_call) add_message(line, "call_given_up_in_line");
     if (action->result != KZ_RESULT_OK)
         kz_phrase_add_message(next_part(line), "result", action->result_key);
 }

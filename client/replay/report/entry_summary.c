@@ -125,6 +125,7 @@ static bool add_application(struct kz_actions *actions, const struct kz_machine 
     action->states[0] = before.state;
     action->states[1] = view.state;
     action->is_owed = view.owed;
+    action->was_owed = before.owed;
     action->was_in_transfer = before.destination != 0;
     if (action->type == KZ_LEAVE) action->kindergarten = before.attends;
     if (action->kindergarten == 0) action->kindergarten = before.destination;

@@ -60,6 +60,7 @@ struct kz_action {
     /* The states of the application before and after the entry, and whether it is then owed. */
     uint8_t states[2];
     bool is_owed;
+    bool was_owed;
     bool has_cancelled; /* True for a correction that ended a call or a referral (R57). */
     /* The queue of the entry's places, or that of its application after the entry. */
     uint8_t kind;
@@ -83,6 +84,7 @@ struct kz_action {
     uint64_t same_child;
     uint32_t same_child_territory;
     bool is_over;
+    bool is_declined_call; /* True only in a finding that counts a call as a decline. */
 };
 
 /* Returns true if ACTION came through a portal at most 30 days after the accepted entry EARLIER had

@@ -5,6 +5,8 @@
 #include <assert.h>
 #include <string.h>
 
+#define QUEUES_PER_ID ((KZ_BIRTH_YEAR_MAX - KZ_BIRTH_YEAR_MIN + 1) * KZ_KIND_END)
+
 static_assert(KZ_FINDING_END <= 32, "`kinds` has one bit for each kind of finding");
 
 bool kz_check_mark_as(struct kz_finding_check *check, enum kz_finding_kind kind,
@@ -56,4 +58,15 @@ uint32_t kz_check_replace(struct kz_finding_check *check, struct kz_count_map *m
     uint32_t before = *value;
     *value = number;
     return before;
+}
+
+uint32_t kz_check_queue_key(struct kz_finding_check *check, uint32_t id, struct kz_queue_id queue)
+{
+    uint32_t ordinal = kz_check_read(check, &check->findings->ordinals, id);
+    if (ordinal == 0) {
+        ordinal = ++check->findings->ordinal_count;
+        (void)kz_check_replace(check, &check->findings->ordinals, id, ordinal);
+    }
+    uint32_t year = (uint32_t)(queue.birth_year - KZ_BIRTH_YEAR_MIN);
+    return ordinal * QUEUES_PER_ID + year * KZ_KIND_END + queue.kind;
 }

@@ -33,4 +33,7 @@ uint32_t kz_check_read(struct kz_finding_check *check, struct kz_count_map *map,
 uint32_t kz_check_replace(struct kz_finding_check *check, struct kz_count_map *map, uint32_t key,
                           uint32_t number);
 
+/* Returns a map key for QUEUE's part of the kindergarten, territory or `publish` entry ID. */
+uint32_t kz_check_queue_key(struct kz_finding_check *check, uint32_t id, struct kz_queue_id queue);
+
 #endif

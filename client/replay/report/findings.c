@@ -3,7 +3,9 @@
  * transfers are in attendance_findings.c, and those about sections in section_findings.c. */
 #include "client/replay/report/findings.h"
 
+#include "client/replay/history/declines.h"
 #include "client/replay/report/attendance_findings.h"
+#include "client/replay/report/early_openings.h"
 #include "client/replay/report/section_findings.h"
 #include "statemachine/record/date.h"
 
@@ -13,17 +15,13 @@
 
 #define DAY_S 86400
 /* The start and the end of working hours, in minutes since midnight. */
-#define OPENS        (8 * 60)
-#define CLOSES       (20 * 60)
-#define DECLINES_MIN 3
-#define DAY_MINUTES  1440
-#define IDLE_DAYS    180
+#define OPENS       (8 * 60)
+#define CLOSES      (20 * 60)
+#define DAY_MINUTES 1440
+#define IDLE_DAYS   180
 /* A UTC offset in minutes is stored in a count map with this value added. That makes every stored
  * offset positive, which is necessary because the map uses 0 to mean "absent". */
 #define OFFSET_SHIFT 1000
-/* The number of possible queues per kindergarten: an ordinary and a special-needs queue for each
- * birth year from 2000 to 2199. */
-#define QUEUES_PER_KINDERGARTEN 400
 
 /* The numbers are a part of permanent names, so a new kind takes the next unused one. */
 static const struct {
@@ -59,6 +57,7 @@ static const struct {
     [KZ_FINDING_REFUSED] = {"refused", 27},
     [KZ_FINDING_CLOCK_REFUSED] = {"clock_refused", 28},
     [KZ_FINDING_CLOCK_CHANGED] = {"clock_changed", 29},
+    [KZ_FINDING_OPENED_EARLY] = {"opened_early", 30},
 };
 
 const char *kz_finding_name(enum kz_finding_kind kind)
@@ -123,13 +122,8 @@ static void check_places(struct kz_finding_check *check)
     struct kz_findings *findings = check->findings;
     const struct kz_places_fields *places = &check->entry->places;
     uint32_t now = (uint32_t)(check->action->time / 1000);
-    uint32_t ordinal = kz_check_read(check, &findings->kindergartens, places->kindergarten);
-    if (ordinal == 0) {
-        ordinal = ++findings->kindergarten_count;
-        (void)kz_check_replace(check, &findings->kindergartens, places->kindergarten, ordinal);
-    }
-    uint32_t queue = (uint32_t)(places->birth_year - KZ_BIRTH_YEAR_MIN) * 2 + places->kind;
-    uint32_t key = ordinal * QUEUES_PER_KINDERGARTEN + queue;
+    const struct kz_queue_id queue = {check->action->territory, places->birth_year, places->kind};
+    uint32_t key = kz_check_queue_key(check, places->kindergarten, queue);
     if (check->action->type == KZ_VACANCY) {
         (void)kz_check_replace(check, &findings->reported, key, now);
     } else {
@@ -160,11 +154,12 @@ static void check_utc_offset(struct kz_finding_check *check)
 
 static void check_decline(struct kz_finding_check *check)
 {
-    if (check->action->was_in_transfer) return;
     struct kz_count_map *declined = &check->findings->declined;
     uint32_t count = kz_check_read(check, declined, (uint32_t)check->action->application) + 1;
     (void)kz_check_replace(check, declined, (uint32_t)check->action->application, count);
-    if (count >= DECLINES_MIN) kz_check_mark(check, KZ_FINDING_DECLINED);
+    struct kz_action action = *check->action;
+    action.is_declined_call = action.states[0] == KZ_CALLED;
+    if (count >= KZ_DECLINES_MIN) kz_check_mark_as(check, KZ_FINDING_DECLINED, &action);
 }
 
 /* Records the entries that an actor writes on its first day after a long silence. A forgotten key
@@ -235,13 +230,14 @@ static void remember_date(struct kz_finding_check *check, struct kz_count_map *d
 static void check_accepted(struct kz_finding_check *check)
 {
     kz_attendance_findings_check(check);
+    kz_early_openings_check(check);
+    if (kz_is_decline(check->action->type, check->action->states[0])) check_decline(check);
     if (check->action->has_cancelled) kz_check_mark(check, KZ_FINDING_CANCELLED);
     switch (check->action->type) {
     case KZ_TERRITORY: check_utc_offset(check); break;
     case KZ_APPLICATION: check_application(check); break;
     case KZ_RECLASSIFY: check_category(check); break;
     case KZ_REINSTATE: kz_check_mark(check, KZ_FINDING_RESTORED); break;
-    case KZ_DECLINE: check_decline(check); break;
     case KZ_VACANCY:
     case KZ_RETRACT: check_places(check); break;
     case KZ_TWIN: kz_check_mark(check, KZ_FINDING_TWINS); break;
@@ -327,8 +323,15 @@ void kz_findings_finish(struct kz_findings *findings)
     kz_actions_finish(&findings->actions);
     kz_count_map_finish(&findings->import_ended);
     kz_count_map_finish(&findings->offsets);
-    kz_count_map_finish(&findings->kindergartens);
+    kz_count_map_finish(&findings->ordinals);
     kz_count_map_finish(&findings->reported);
+    kz_count_map_finish(&findings->open_counts);
+    kz_count_map_finish(&findings->latest_openings);
+    kz_count_map_finish(&findings->given_up);
+    kz_count_map_finish(&findings->last_days);
+    kz_count_map_finish(&findings->cycles);
+    kz_count_map_finish(&findings->calls);
+    free(findings->openings.items);
     kz_count_map_finish(&findings->declined);
     kz_count_map_finish(&findings->cancelled);
     kz_count_map_finish(&findings->exchanged);

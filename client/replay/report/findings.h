@@ -36,8 +36,9 @@ enum kz_finding_kind {
     KZ_FINDING_OUTAGE_DAY_OFF,
     /* Free places that a kindergarten withdrew within 24 hours of reporting them. */
     KZ_FINDING_TAKEN_BACK,
-    /* A family declined a place that it had been assigned, for the third time or more. */
+    /* A family declined a referral or gave up a call, for the third time or more. */
     KZ_FINDING_DECLINED,
+    KZ_FINDING_OPENED_EARLY, /* See early_openings.h. */
     KZ_FINDING_ATTEND,
     /* One actor moved children between the sections of one kindergarten, in one sitting. */
     KZ_FINDING_REASSIGNED,
@@ -87,6 +88,14 @@ struct kz_sitting {
     KZ_ARRAY(struct kz_action) moves; /* Their `attend` entries, if actions are kept. */
 };
 
+/* The places of one kindergarten that one entry opened early. */
+struct kz_early_places {
+    struct kz_opening opening;
+    int32_t last_day;  /* The last day of their bulletin, as of its calls. */
+    uint32_t count;    /* How many of them are still open. */
+    uint32_t previous; /* The value that they replaced in `latest_openings`. */
+};
+
 /* The collected findings, and the state that is needed to detect them. A zeroed struct is the
  * initial state. */
 struct kz_findings {
@@ -109,14 +118,17 @@ struct kz_findings {
     /* Maps a territory to its UTC offset in minutes. A constant is added to make each stored value
      * positive, because the map uses 0 to mean "absent". */
     struct kz_count_map offsets;
-    /* Numbers the kindergartens 1, 2, 3 and so on: maps a kindergarten's id to its number. Unlike
-     * the ids, these numbers are small enough to be a part of the keys of the next map. */
-    struct kz_count_map kindergartens;
-    /* The time, in seconds, at which a kindergarten last reported free places for a queue. The key
-     * combines the kindergarten's number from `kindergartens` with the queue's birth year and kind
-     * (ordinary or special-needs). */
-    struct kz_count_map reported;
-    /* Maps an application to the number of assigned places that the family has declined. */
+    struct kz_count_map ordinals; /* Numbers the ids of kz_check_queue_key() from 1. */
+    /* The keys of the next six maps come from kz_check_queue_key(). */
+    struct kz_count_map reported;        /* When a kindergarten last reported places, in seconds. */
+    struct kz_count_map open_counts;     /* A kindergarten's number of open places. */
+    struct kz_count_map latest_openings; /* A kindergarten's latest item of `openings`, from 1. */
+    struct kz_count_map given_up;        /* The last application that gave up a bulletin's call. */
+    struct kz_count_map last_days;       /* A bulletin's last day. */
+    struct kz_count_map cycles;          /* A queue's cycle position before the next grant (R7). */
+    struct kz_count_map calls;           /* Maps a called application to its bulletin's key. */
+    KZ_ARRAY(struct kz_early_places) openings;
+    /* Maps an application to the number of its declines (kz_is_decline()). */
     struct kz_count_map declined;
     /* Maps an application to the number of transfers that the family declined or let lapse. */
     struct kz_count_map cancelled;
@@ -132,7 +144,7 @@ struct kz_findings {
     struct kz_count_map mornings;
     struct kz_count_map evenings;
     struct kz_child_index children;
-    uint32_t kindergarten_count;
+    uint32_t ordinal_count;
 };
 
 /* Checks whether an auditor should review ENTRY, which is the last entry that MACHINE applied and

@@ -26,6 +26,14 @@ struct kz_policy_values kz_policy_values_of(const struct kz_policy_fields *polic
 const struct kz_field *kz_policy_values_field(unsigned i);
 bool kz_policy_values_change_ratio(const struct kz_policy_values pair[static 2]);
 
+/* An entry that opened places early by ending the last call of their bulletin. */
+struct kz_opening {
+    int64_t time;
+    uint64_t index;
+    uint32_t application;
+    uint32_t given_up_by; /* It differs from `application` if that one used its own call. */
+};
+
 /* What an accepted entry changed. Each pair has the values before and after the entry. */
 union kz_value_change {
     struct kz_policy_values policy[2];
@@ -42,6 +50,7 @@ union kz_value_change {
         bool is_open[2];
     } kindergarten;
     /* Only kz_findings_take() sets the remaining members. */
+    struct kz_opening opening;            /* For a `claim` or `grant` that is a finding. */
     struct kz_details_section section[2]; /* For `details`. */
     struct {
         uint64_t leave; /* The index of the `leave`, or 0 if the `attend` is no reassignment. */

@@ -56,6 +56,14 @@ static void write_entry(const struct kz_listing *listing, enum kz_finding_kind k
     char text[KZ_ACTION_EFFECT_SIZE];
     kz_action_text_effect(listing->catalogue, listing->machine, action, text, sizeof text);
     begin_entry(kind, action, out);
+    const struct kz_opening *opening = &action->change.opening;
+    if (kind == KZ_FINDING_OPENED_EARLY)
+        (void)fprintf(out,
+                      ",\"kindergarten\":%" PRIu32 ",\"given_up_by\":%" PRIu32
+                      ",\"opened_by\":{\"index\":%" PRIu64 ",\"time\":%" PRId64
+                      ",\"application\":%" PRIu32 "}",
+                      action->kindergarten, opening->given_up_by, opening->index, opening->time,
+                      opening->application);
     write_last_text(text, out);
 }
 

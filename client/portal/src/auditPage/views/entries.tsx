@@ -14,8 +14,9 @@ const ENTRIES_PER_PAGE = 20;
 export function Entries() {
   const { shown: entries, toggle, nothing } = useNewFindings("entries");
   const kinds = [...new Set(entries.map(({ kind }) => kind))];
-  // The shared title omits days off, but programs read it in the output of kezek-audit.
-  const titles = { ...words.notice, off_hours: words.audit_findings.off_hours };
+  // The shared titles omit days off and calls, but programs read them in the output of kezek-audit.
+  const { off_hours, declined } = words.audit_findings;
+  const titles = { ...words.notice, off_hours, declined };
   return (
     <>
       <h2>{words.audit_section.entries}</h2>
