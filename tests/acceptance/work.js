@@ -19,8 +19,14 @@ test("each list names its families, leads to the desk, and survives the loss of 
   const [referred, stranded] = [await apply(2022), await apply(2023), await apply(2020), await apply(2021)];
   await town.write("kindergarten", "set", 1, "--name", "=Балапан <b>");
   await town.write("vacancy", 1, 2022, "ordinary", 1);
+  await town.write("vacancy", 1, 2024, "ordinary", 3);
   await town.pass_night("2026-11-23T18:00:30+05:00", "2026-11-24T07:00:30+05:00");
   await town.write("claim", referred, 1);
+  const declining = await apply(2024);
+  for (let i = 0; i < 3; i++) {
+    await town.write("claim", declining, 1);
+    await town.write("decline", declining);
+  }
   await town.write("wish", stranded, 2);
   await town.write("kindergarten", "set", 2, "--open", "false");
   await town.set_clock("2026-11-30T10:00:00+05:00");
@@ -33,6 +39,7 @@ test("each list names its families, leads to the desk, and survives the loss of 
     assert.match(await page.innerText("#deadline a"), new RegExp(`${referred}\\s+2022 · =Балапан <b> · last day 1\\sDecember`));
     assert.match(await page.innerText("#unreached a"), new RegExp(`${referred}\\s+No address`));
     assert.match(await page.innerText("#closed a"), new RegExp(`${stranded}\\s+The whole list is closed`));
+    assert.match(await page.innerText("#declining a"), new RegExp(`${declining}\\s+2024 · .*3, .*24\\sNovember`));
     assert.match(await page.innerText("#school dl"), /^Born in 2020\s+1$/);
 
     const [download] = await Promise.all([page.waitForEvent("download"), press(page.locator("#deadline"), work.save)]);

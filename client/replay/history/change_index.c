@@ -3,6 +3,7 @@
  * seals (the commit records in the file) and builds the list of each queue's rows in memory. */
 #include "client/replay/history/change_index.h"
 
+#include "client/replay/history/declines.h"
 #include "log/files/directory.h"
 #include "log/files/file_io.h"
 #include "statemachine/base/assert.h"
@@ -145,6 +146,21 @@ static struct seal read_seal(const struct kz_change_index *changes, uint32_t row
     return seal;
 }
 
+/* Returns the list of the declines of 256 consecutive numbers. No queue has its birth year. */
+static struct kz_queue_id declines_near(uint64_t application)
+{
+    return (struct kz_queue_id){(uint32_t)(application / 256) + 1, 0, KZ_ORDINARY};
+}
+
+static void list_row(struct kz_change_index *changes, uint32_t row)
+{
+    const struct kz_step *step = &changes->rows[row];
+    kz_change_rows_add(&changes->lists,
+                       (struct kz_queue_id){step->territory, step->birth_year, step->kind}, row);
+    if (step->kind < KZ_KIND_END && kz_is_decline(step->type, step->state_before))
+        kz_change_rows_add(&changes->lists, declines_near(step->application), row);
+}
+
 /* The row at ROW is a commit record (seal), which holds a checksum of the rows since the previous
  * commit record. Returns false if that checksum is wrong. If it is right, adds each of those rows
  * to the in-memory list of its queue and returns true. */
@@ -155,11 +171,8 @@ static bool take_sealed(struct kz_change_index *changes, uint32_t row)
     size_t size = (row - changes->count) * ROW_SIZE;
     if (seal.zero[0] != 0 || seal.zero[2] != 0 || seal.index == 0) return false;
     if (seal.checksum != kz_hash64(first, size, changes->checksum)) return false;
-    for (uint32_t i = changes->count; i < row; i++) {
-        const struct kz_step *step = &changes->rows[i];
-        kz_change_rows_add(&changes->lists,
-                           (struct kz_queue_id){step->territory, step->birth_year, step->kind}, i);
-    }
+    for (uint32_t i = changes->count; i < row; i++)
+        list_row(changes, i);
     changes->checksum = seal.checksum;
     changes->count = row + 1;
     return true;
@@ -366,11 +379,8 @@ enum kz_status kz_change_index_add(struct kz_change_index *changes, const struct
     if (status != KZ_OK) return status;
     for (uint32_t i = 0; i < count; i++) {
         KZ_ASSERT(steps[i].index > changes->end);
-        kz_change_rows_add(
-            &changes->lists,
-            (struct kz_queue_id){steps[i].territory, steps[i].birth_year, steps[i].kind},
-            changes->count);
-        changes->rows[changes->count++] = steps[i];
+        changes->rows[changes->count] = steps[i];
+        list_row(changes, changes->count++);
     }
     return KZ_OK;
 }
@@ -407,6 +417,20 @@ struct kz_queue_history kz_change_index_history(const struct kz_change_index *ch
 
     if (list == NULL) return (struct kz_queue_history){.count = 0};
     return (struct kz_queue_history){changes->rows, list->rows, list->count};
+}
+
+uint32_t kz_change_index_declines(const struct kz_change_index *changes, uint64_t application,
+                                  const struct kz_step **out_latest)
+{
+    struct kz_queue_history history = kz_change_index_history(changes, declines_near(application));
+    uint32_t count = 0;
+
+    for (uint32_t i = 0; i < history.count; i++) {
+        if (kz_queue_history_at(history, i)->application != application) continue;
+        *out_latest = kz_queue_history_at(history, i);
+        count++;
+    }
+    return count;
 }
 
 const struct kz_step *kz_change_index_step(const struct kz_change_index *changes, uint64_t index,

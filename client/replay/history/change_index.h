@@ -121,6 +121,11 @@ enum kz_status kz_change_index_save_end(struct kz_change_index *changes,
 struct kz_queue_history kz_change_index_history(const struct kz_change_index *changes,
                                                 struct kz_queue_id queue);
 
+/* Returns the number of APPLICATION's declines (declines.h), in all its queues. OUT_LATEST receives
+ * the step of the latest one, if there is any. It reads only the declines of nearby numbers. */
+uint32_t kz_change_index_declines(const struct kz_change_index *changes, uint64_t application,
+                                  const struct kz_step **out_latest);
+
 /* Returns the first step of APPLICATION in the entry INDEX, or NULL if there is none. The cost is
  * O(log rows), and linear in the number of that entry's steps. */
 const struct kz_step *kz_change_index_step(const struct kz_change_index *changes, uint64_t index,

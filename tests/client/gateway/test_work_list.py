@@ -3,10 +3,13 @@
 """The clerks' work list, with a real node, gateway and notifier."""
 import json
 import os
+import subprocess
 import unittest
 
+import portal
 from test_contacts import TownCase
 
+BULLETINS = "/api/v1/bulletins?territory=1"
 WORK = "/api/v1/territories/1/work"
 IRREGULAR = "/api/v1/territories/1/work/irregular"
 UNREACHED = "/api/v1/territories/1/contacts/unreached"
@@ -152,6 +155,56 @@ class WorkList(TownCase):
             statuses = [self.staff(device, path)[0] for device in (self.administrator, self.head, stranger)]
             self.assertEqual([*statuses, self.town.get(path)[0]], [200, 403, 403, 401])
             self.assertEqual(self.staff(self.clerk, f"{path}?after=-1")[0], 400)
+
+
+class Declines(TownCase):
+    def test_the_third_decline_is_listed_for_thirty_days_also_after_a_start_from_an_image(self) -> None:
+        town = self.town
+
+        def read(today: str) -> dict:
+            town.set_clock(f"{today}T10:00:00+05:00")
+            town.wait_for(lambda: town.get("/api/v1/territories/1")[1]["now"].startswith(today))
+            return self.staff(self.clerk, WORK)[1]
+
+        family, enrolled, withdrawn = self.join(), self.join(), self.join()
+        for one in [family] * 2 + [enrolled, withdrawn] * 3:
+            self.refer(one)
+            town.write("decline", one.number)
+        self.refer(enrolled)
+        town.write("enrol", enrolled.number)
+        town.write("withdraw", withdrawn.number)
+        town.write("rest", family.number)
+        town.write("ready", family.number)
+        self.assertEqual(read("2026-11-25")["declining"], [])
+
+        # The count follows the application into another queue, and does not hide its other reason.
+        town.write("correct", family.number, "--birth-year", 2023, "--kind", "ordinary")
+        town.write("wish", family.number, 2)
+        town.write("kindergarten", "set", 2, "--open", "false")
+        town.write("vacancy", 1, 2023, "ordinary", 1)
+        town.set_clock("2026-11-25T18:00:30+05:00")
+        town.wait_for(lambda: any(one["birth_year"] == 2023 for one in town.get(BULLETINS)[1]["lists"]))
+        town.set_clock("2026-11-26T07:00:30+05:00")
+        town.wait_for(lambda: town.get(f"/api/v1/applications/{family.number}")[1]["state"] == "called")
+        last = town.write("rest", family.number)["index"]
+        rows = [{"application": family.number, "birth_year": 2023, "count": 3, "date": "2026-11-26"}]
+        page = read("2026-11-26")
+        self.assertEqual((page["declining"], [row["reason"] for row in page["applications"]]), (rows, ["closed_list"]))
+        self.assertEqual(self.staff(self.appoint("clerk", 2), "/api/v1/territories/2/work")[1]["declining"], [])
+
+        town.stop("gateway")
+        mirror = town.directory / "copy"
+        with subprocess.Popen([portal.AUDIT, "follow", "--data", mirror, "--endpoints", town.nodes.endpoints,
+                               "--key", town.directory / "gateway/kezek/key", "--image-every", str(last)],
+                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as follower:
+            try:
+                self.appoint("clerk")
+                town.wait_for(lambda: list(mirror.glob("state/image-*")))
+            finally:
+                follower.terminate()
+        town.start_gateway()
+        self.assertEqual(read("2026-12-26")["declining"], rows)
+        self.assertEqual(read("2026-12-27")["declining"], [])
 
 
 if __name__ == "__main__":

@@ -3,7 +3,10 @@
  * attention. The notifier adds the families that it cannot reach. */
 #include "client/gateway/views/staff/work_list.h"
 
+#include "client/replay/history/change_index.h"
+#include "client/replay/history/declines.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/record/date.h"
 
 /* A page makes at most STEPS searches. Each finds at most STEP_FOUND applications among
  * STEP_EXAMINED of the territory. */
@@ -13,6 +16,8 @@
 #define YEARS         (KZ_BIRTH_YEAR_MAX - KZ_BIRTH_YEAR_MIN + 1)
 /* The search for the next working day ends after this many days off. */
 #define DAYS_OFF_MAX 366
+/* An application is listed for this many days after its latest decline. */
+#define DECLINE_DAYS 30
 
 /* ---- Paging ---- */
 
@@ -72,6 +77,9 @@ json_t *kz_work_row(const struct kz_application_view *application, const char *r
 
 struct work_selection {
     const struct kz_machine *machine;
+    const struct kz_change_index *changes;
+    json_t *declining;
+    int32_t today;
     int32_t due_by;
     uint32_t live[YEARS]; /* The number of live applications of each birth year. */
 };
@@ -105,13 +113,31 @@ static const char *reason_of(const struct work_selection *selection,
     return has_only_closed_wishes(selection->machine, application) ? "closed_list" : NULL;
 }
 
+static void add_if_declining(const struct work_selection *selection,
+                             const struct kz_application_view *application)
+{
+    const struct kz_step *latest = NULL;
+    int32_t minutes = 0;
+    uint32_t count = kz_change_index_declines(selection->changes, application->number, &latest);
+
+    if (count < KZ_DECLINES_MIN) return;
+    int32_t date = kz_date_at(latest->time, latest->utc_offset_minutes, &minutes);
+    if (selection->today > date + DECLINE_DAYS) return;
+    json_t *row = json_pack("{sI si sI so}", "application", (json_int_t)application->number,
+                            "birth_year", (int)application->queue.birth_year, "count",
+                            (json_int_t)count, "date", kz_json_date(date));
+    (void)json_array_append_new(selection->declining, row);
+}
+
 static json_t *describe(void *context, const struct kz_application_view *application)
 {
     struct work_selection *selection = context;
     const char *reason = reason_of(selection, application);
 
-    if (application->state != KZ_ENROLLED)
+    if (application->state != KZ_ENROLLED) {
         selection->live[application->queue.birth_year - KZ_BIRTH_YEAR_MIN]++;
+        add_if_declining(selection, application);
+    }
     return reason == NULL ? NULL : kz_work_row(application, reason);
 }
 
@@ -121,7 +147,11 @@ json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
     struct kz_local local;
 
     if (!kz_local_read(view, territory, &local)) return NULL;
-    struct work_selection selection = {.machine = view->machine, .due_by = local.date + 1};
+    struct work_selection selection = {.machine = view->machine,
+                                       .changes = view->changes,
+                                       .declining = json_array(),
+                                       .today = local.date,
+                                       .due_by = local.date + 1};
     while (selection.due_by < local.date + DAYS_OFF_MAX &&
            !kz_machine_is_working_day(view->machine, territory, selection.due_by))
         selection.due_by++;
@@ -136,6 +166,7 @@ json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
     }
     (void)json_object_set_new(list, "due_by", kz_json_date(selection.due_by));
     (void)json_object_set_new(list, "live", years);
+    (void)json_object_set_new(list, "declining", selection.declining);
     return list;
 }
 

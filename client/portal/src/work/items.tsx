@@ -13,7 +13,7 @@ import { begin, t } from "../words/say";
 import { itemsOf, type NameOf, type WorkItem, type WorkPage } from "./pages";
 import { Rows, Section, type SectionProps } from "./section";
 
-const FIRST_ROWS = 10;
+export const FIRST_ROWS = 10;
 
 interface ItemsProps extends Omit<SectionProps, "count" | "problem"> {
   read: Read<WorkPage[]>;

@@ -17,11 +17,11 @@ import { useRead } from "../../staff/read";
 import { type Scope, staffPage, TerritoryGate } from "../../staff/territoryGate";
 import { dayMonth } from "../../words/dates";
 import { count, t } from "../../words/say";
-import { Items } from "../../work/items";
+import { FIRST_ROWS, Items } from "../../work/items";
 import { type Lapsed, Lapses } from "../../work/lapses";
 import { type LedgerPage, type NameOf, readAll } from "../../work/pages";
 import { Renewals } from "../../work/renewals";
-import { Section } from "../../work/section";
+import { Rows, Section } from "../../work/section";
 
 export const title = words.title;
 
@@ -82,6 +82,7 @@ function WorkList(scope: Scope): JSX.Element {
           <Items id="irregular" title={words.irregular} how={words.irregular_how} read={irregular} about={["territory_closed", "birth_year_closed", "before_opening"]} actions={IRREGULAR_ACTIONS} {...common}>
             <p>{t(words.irregular_keep, { correct: desk.correct })}</p>
           </Items>
+          <Declining pages={work.value} now={now} again={again} />
           <SchoolAge pages={work.value} scope={scope} again={again} />
         </div>
       </div>
@@ -89,6 +90,17 @@ function WorkList(scope: Scope): JSX.Element {
         {words.refresh}
       </Way>
     </>
+  );
+}
+
+function Declining({ pages, now, again }: { pages: LedgerPage[]; now: string; again: () => void }): JSX.Element {
+  const rows = pages.flatMap(({ declining = [] }) => declining).sort((a, b) => b.count - a.count);
+  const detailOf = (row: (typeof rows)[number]): string =>
+    `${row.birth_year} · ${t(words.declines, { n: row.count, date: dayMonth(row.date, now) })}`;
+  return (
+    <Section id="declining" title={words.declining} how={words.declining_how} count={rows.length} again={again}>
+      <Rows rows={rows} first={FIRST_ROWS} detailOf={detailOf} />
+    </Section>
   );
 }
 
