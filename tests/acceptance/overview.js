@@ -55,7 +55,7 @@ function tablesOf({ date, waiting, categories, queues, districts, kindergartens,
     empty: kindergartens.flatMap((row) =>
       row.queues
         .filter(({ supply }) => emptyOf(supply) > 0)
-        .map(({ birth_year: year, supply, free_since: since }) => [row.name, row.district, year, supply.open, supply.unreported, waitingIn(year), since])),
+        .map(({ birth_year: year, supply, free_since: since }) => [row.name, row.district, year, supply.open, supply.unreported, waitingIn(year), supply.open > 0 ? since : null])),
     silent: kindergartens.map((row) => [row.name, row.district, row.last_report ?? "Never", weeksSince(row.last_report)]),
     lapsed: months.map((row) => [`${row.month}-01`, ...referralsOf(row.referrals)]),
     "lapsed-kindergartens": kindergartens.filter((row) => row.referrals.made > 0).map((row) => [row.name, ...referralsOf(row.referrals)]),

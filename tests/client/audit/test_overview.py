@@ -91,6 +91,20 @@ class Overview(audit.Case):
         self.assertEqual(rows, [(1, 2021, 1, 1, None), (1, 2022, 0, 0, "2026-11-18"),
                                 (2, 2021, 0, 1, None), (2, 2022, 1, 1, None)])
 
+    def test_a_held_place_is_free_but_not_open(self) -> None:
+        story = Told()
+        story.expect("ok", "version", rules=7)
+        called, _ = story.apply_for(), story.apply_for()
+        story.vacancy(1)
+        bulletin = story.evening("2026-11-15")
+        story.morning("2026-11-16")
+        story.grant(bulletin, called)
+        story.expect("ok", "rest", application=called)
+        self.import_text(0, audit.lines_of(*story.entries))
+
+        supply = self.overview()["supply"]
+        self.assertEqual([supply[key] for key in ("free", "open", "called")], [1, 0, 0])
+
     def test_calling_children_does_not_change_the_shortage(self) -> None:
         story = Told()
         children = [story.apply_for() for _ in range(93)]

@@ -107,6 +107,18 @@ test("unreported room stands empty, and is listed first where children wait for 
   assert.equal(askArea("empty", countryOf({ supply })).lead, answer.lead);
 });
 
+test("a held place does not stand empty, and does not date a kindergarten's unreported room", () => {
+  const answerFor = (more: Partial<Supply>) => {
+    const supply = supplyOf({ free: 1, ...more });
+    const queues = [{ ...YOUNGER, supply, free_since: "2026-12-01" }];
+    return ask("empty", townOf(waitingOf(9), { supply, kindergartens: [kindergartenOf("A", { supply, queues })] }));
+  };
+  assert.deepEqual([answerFor({}).lead, answerFor({}).table], [unused.none_empty, undefined]);
+  assert.equal(answerFor({ unreported: 2 }).table!.rows[0][6], null);
+  assert.ok(answerFor({ open: 1 }).table!.rows[0][6]);
+  assert.ok(answerFor({ open: 1 }).note!.includes(unused.since_note));
+});
+
 test("no place is said to stand empty only if the room of every kindergarten is known", () => {
   assert.equal(ask("empty", townOf(waitingOf(9))).lead, unused.none_empty);
   assert.equal(ask("empty", townOf(waitingOf(9), { room_unknown: 1 })).lead, unused.none_known);

@@ -31,11 +31,12 @@ export function emptyAnswer({ queues, supply: whole, room_unknown: unknown }: To
   };
 }
 
-/** Returns a row for each queue of KINDERGARTEN or of its sections, and one for its groups without a birth year. */
+/** Returns a row for each queue of KINDERGARTEN or of its sections, and one for its groups without a birth year.
+ * Only a row with open places has a date, so that the days of a held place (R58) do not seem to be unreported room. */
 function emptyRows(figures: Figures, kindergarten: Kindergarten, queue?: QueueName) {
   const rows = inQueue(offersOf(figures, kindergarten), queue).map((one) => {
     const waiting = inQueue(figures.queues, one)[0]?.waiting.count ?? 0;
-    return { ...one.supply, kindergarten, title: one.name, name: queueName(one), cell: queueCell(one), waiting, since: one.free_since };
+    return { ...one.supply, kindergarten, title: one.name, name: queueName(one), cell: queueCell(one), waiting, since: one.supply.open > 0 ? one.free_since : null };
   });
   const unreported = kindergarten.supply.unreported - sum(rows.map((row) => row.unreported));
   const mixed = { open: 0, unreported, kindergarten, title: kindergartenName(kindergarten), name: say.mixed, cell: say.mixed, waiting: figures.waiting.count, since: null };
@@ -49,6 +50,7 @@ function emptyPlaces(figures: Figures, queue?: QueueName): Answer {
   if (rows.length === 0) return emptyAnswer(figures, queue);
   return {
     ...emptyAnswer(figures, queue),
+    note: `${say.empty_note} ${say.since_note}`,
     chart: { type: "stacked", series: EMPTY_COLUMNS, bars: rows.map((row) => ({ label: `${row.title} · ${row.name}`, values: emptyCells(row) })) },
     table: {
       columns: [tableWords.kindergarten, column.district, tableWords.birth_year, ...EMPTY_COLUMNS, column.waiting, column.free_since],
