@@ -8,9 +8,10 @@ import { inspect, press, wordsOf } from "./department.js";
 import { appoint, ask, goTo, onPhone, QUEUE, reloadUntil, settle, town, WORDS } from "./story.js";
 
 const [VILLAGE, NAMESAKE] = [990000100, 990000101];
-const { button, closure, first_day, opening } = WORDS.en;
+const { button, closure, first_day, opening, task_status } = WORDS.en;
 const { kindergartens } = wordsOf("kindergartens");
 const { move } = wordsOf("reorganising");
+const { settings } = wordsOf("settings");
 const IINS = [1, 2, 3, 4].map((serial) => makeIin(2022, serial)).filter(Boolean);
 const NAMES = ["Мысалкөл", "Мысалкөл", "Үлгітау", ...Array.from({ length: 18 }, (_, i) => `Сынақ ${i}`)];
 const detailsOf = (kato) => ({
@@ -63,6 +64,14 @@ async function doFirstDay(page) {
   await save(page);
   await page.getByRole("button", { name: kindergartens.add }).waitFor();
 
+  await goTo(page, "/en/staff");
+  await page.locator("#way-status", { hasText: task_status.todo }).waitFor();
+  await page.getByRole("link", { name: first_day.way }).click();
+  await press(page, settings.keep_claims);
+  await sees(page, settings.claims_kept);
+  await goTo(page, "/en/staff");
+  await page.locator("#way-status", { hasText: task_status.done }).waitFor();
+
   assert.equal(await isWarned(page, "Үлгітау ауылы"), true);
   assert.equal(await isWarned(page, "Үлітауы ауылы"), false, "a similar name is not another town");
   await page.getByRole("button", { name: "Bring in: 1" }).click();
@@ -82,7 +91,7 @@ async function openWithStaleTab(page) {
   await save(stale);
   await sees(stale, kindergartens.department_saved);
   const details = await stored(VILLAGE);
-  assert.deepEqual(details, { ...detailsOf(VILLAGE), department: details.department, phone: details.phone, former_names: ["Примерное", "Образцовое"] });
+  assert.deepEqual(details, { ...detailsOf(VILLAGE), department: details.department, phone: details.phone, claims_confirmed: true, former_names: ["Примерное", "Образцовое"] });
 }
 
 async function applyThere(family) {

@@ -46,6 +46,7 @@ enum type {
     KATO,
     TERRITORY_TYPE,
     FORMER_NAMES,
+    BOOLEAN,
 };
 
 static const char *const requirements[] = {
@@ -80,6 +81,7 @@ static const char *const requirements[] = {
     [TERRITORY_TYPE] = "must be city, settlement, village or station",
     [FORMER_NAMES] = ("must be an array of at most 8 strings, each of 1 to 300 characters without "
                       "control characters, < or >"),
+    [BOOLEAN] = "must be true or false, without quotation marks",
 };
 
 struct details_key {
@@ -106,6 +108,7 @@ static const struct details_key territory_keys[] = {
     {"closed", CLOSURE, false},
     {"grounds", GROUNDS, false},
     {"objections", OBJECTIONS, false},
+    {"claims_confirmed", BOOLEAN, false},
     {NULL, TEXT, false},
 };
 
@@ -450,6 +453,7 @@ static bool has_type(const json_t *value, enum type type)
     case KATO: return is_between(value, KATO_MIN, KATO_MAX);
     case TERRITORY_TYPE: return kz_details_territory_type(value) != KZ_TERRITORY_UNTYPED;
     case FORMER_NAMES: return are_former_names(value);
+    case BOOLEAN: return json_is_boolean(value);
     }
     return false;
 }

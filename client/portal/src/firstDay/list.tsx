@@ -13,12 +13,15 @@ const PAGES: Record<Task, string> = {
   department: "kindergartens",
   kindergartens: "kindergartens",
   holidays: "calendar",
+  way: "settings",
   settings: "settings",
   register: "register",
   clerks: "allow",
   heads: "allow",
   open: "open",
 };
+
+const FRAGMENTS: Partial<Record<Task, string>> = { department: "#department", way: "#way" };
 
 const STATUS_CLASSES: Partial<Record<Status["state"], string>> = { done: "forward", todo: "task-todo", unknown: "error" };
 
@@ -36,7 +39,7 @@ export function TaskList({ territory = 0, name, tasks, facts, isFirstDay, proble
           <ol class="rows tasks note">
             {shown.map(({ task, state, text }) => (
               <li key={task}>
-                <a href={staffPage(PAGES[task], territory) + (task === "department" ? "#department" : "")} aria-describedby={`${task}-status`}>
+                <a href={staffPage(PAGES[task], territory) + (FRAGMENTS[task] ?? "")} aria-describedby={`${task}-status`}>
                   {words[task]}
                 </a>
                 <span id={`${task}-status`} class={`small ${STATUS_CLASSES[state] ?? ""}`}>

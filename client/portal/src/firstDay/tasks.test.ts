@@ -31,13 +31,23 @@ test("holidays are not done in an empty calendar, even in a season without any",
 });
 
 test("the register and the heads wait for the kindergartens", () => {
-  assert.match(statesOf(EMPTY), /^todo todo todo \w+ blocked optional blocked$/);
+  assert.match(statesOf(EMPTY), /^todo todo todo todo \w+ blocked optional blocked$/);
   assert.equal(isFirstDay(EMPTY), true);
 });
 
 test("the first day ends without a register and without clerks", () => {
-  assert.match(statesOf(READY), /^done done done \w+ optional optional done$/);
+  assert.match(statesOf(READY), /^done done done optional \w+ optional optional done$/);
   assert.equal(isFirstDay(READY), false);
+});
+
+test("a new town chooses how places are given, with either answer, and an established one need not", () => {
+  const stateOf = (facts: Facts, contacts: object, by_wishes = false) =>
+    statusOf("way", { ...facts, territory: { contacts, settings: { ...settings, by_wishes } } }).state;
+  assert.equal(stateOf(EMPTY, {}), "todo");
+  assert.equal(stateOf(EMPTY, {}, true), "done");
+  assert.equal(stateOf(EMPTY, { claims_confirmed: true }), "done");
+  assert.equal(stateOf(READY, { closed: { unopened: true } }), "todo");
+  assert.equal(stateOf(READY, {}), "optional");
 });
 
 test("a head who never registers needs attention, but does not keep a working town in its first day", () => {

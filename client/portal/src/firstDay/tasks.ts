@@ -10,7 +10,7 @@ import { hasDefaults } from "../settings/protection";
 import { t } from "../words/say";
 
 /** The heads come last, because they report places as soon as they are approved. */
-export const TASKS = ["department", "kindergartens", "holidays", "settings", "register", "clerks", "heads"] as const;
+export const TASKS = ["department", "kindergartens", "holidays", "way", "settings", "register", "clerks", "heads"] as const;
 /** An unopened territory has one more task, after the others. */
 export type Task = (typeof TASKS)[number] | "open";
 
@@ -47,6 +47,13 @@ function headsStatus(rows: Staffed[]): Status {
   return n === rows.length ? status("done") : status("todo", t(words.some, { n, all: rows.length }));
 }
 
+/** An open territory in which a head can report places already gives them in some way, so it need not answer. */
+function wayStatus({ settings, contacts }: NonNullable<Facts["territory"]>, rows: Staffed[]): Status {
+  if (settings.by_wishes || contacts.claims_confirmed) return status("done");
+  const isEstablished = !contacts.closed?.unopened && rows.some(({ devices }) => devices > 0);
+  return status(isEstablished ? "optional" : "todo");
+}
+
 /** Returns the status of TASK. It is `unknown` if a fact that it depends on is missing. */
 export function statusOf(task: Task, { territory, calendar, kindergartens, waitingCount, clerkCount }: Facts): Status {
   const unknown = status("unknown");
@@ -57,9 +64,12 @@ export function statusOf(task: Task, { territory, calendar, kindergartens, waiti
       return kindergartens ? required(kindergartens.length > 0) : unknown;
     case "holidays":
       return calendar ? required(hasHolidays(calendar)) : unknown;
+    case "way":
+      return territory && kindergartens ? wayStatus(territory, kindergartens) : unknown;
     case "settings":
       if (!territory) return unknown;
-      return hasDefaults(territory.settings) ? status("optional", words.defaults) : status("done", words.changed);
+      if (hasDefaults({ ...territory.settings, by_wishes: false })) return status("optional", words.defaults);
+      return status("done", words.changed);
     case "register":
       if (territory?.settings.register_closed) return status("done", words.closed);
       if (!territory || !kindergartens || waitingCount === undefined) return unknown;

@@ -33,6 +33,8 @@ export const Changes = ({ before, after }: Versions): JSX.Element => (
   <>
     {differingKeys(before, after).map((key) => key === "closed" ? (
       <p key={key} class="small">{after.closed ? words.now_not_open : words.now_open}</p>
+    ) : key === "claims_confirmed" ? (
+      <p key={key} class="small">{words.way_answered}</p>
     ) : (
       <p key={key} class="small">
         <span class="quiet">{labelOf(key)}: </span>

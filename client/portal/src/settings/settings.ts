@@ -40,14 +40,16 @@ export const PROTECTION: Setting = {
   isUnsimulated: true,
 };
 
+export const WAY: Setting = {
+  names: ["by_wishes"],
+  title: setting.way,
+  value: ({ by_wishes }) => (by_wishes ? setting.by_wishes : setting.by_hand),
+  means: ({ by_wishes }) => (by_wishes ? setting.by_wishes_how : setting.by_hand_how),
+};
+
 export const SETTINGS: Setting[] = [
   PROTECTION,
-  {
-    names: ["by_wishes"],
-    title: setting.way,
-    value: ({ by_wishes }) => (by_wishes ? setting.by_wishes : setting.by_hand),
-    means: ({ by_wishes }) => (by_wishes ? setting.by_wishes_how : setting.by_hand_how),
-  },
+  WAY,
   {
     names: ["transfers"],
     title: setting.transfers,

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For administrators: a town's settings, what each means for families, and what another one would change. */
+import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { button, problem as problems } from "words";
 import { settings as words } from "words/settings";
 
 import type { Settings } from "../../data/answers";
 import { useRules } from "../../data/config";
+import { useFragment } from "../../data/fragment";
 import { Button } from "../../parts/button";
 import { Edit, type EditProps } from "../../settings/edit";
+import { KeepClaims } from "../../settings/keepClaims";
 import { getsProtection } from "../../settings/protection";
-import { changesOf, fromTo, type Name, PROTECTION, read, SETTINGS, type Setting, type Typed, wrongIn } from "../../settings/settings";
+import { changesOf, fromTo, type Name, PROTECTION, read, SETTINGS, type Setting, type Typed, WAY, wrongIn } from "../../settings/settings";
 import { Trial } from "../../settings/trial";
 import { WithoutWishes } from "../../settings/withoutWishes";
 import { policyOf } from "../../staff/policy";
@@ -44,6 +47,7 @@ function Rules({ session, actor, territory: town, refresh, rules }: Scope & { ru
   const changes = Object.keys(wrong).length === 0 ? changesOf(now, wanted) : [];
   const place = last && changes.includes(last) ? last : changes[0];
   const offered = SETTINGS.filter(({ since = 0 }) => rules >= since);
+  const keepsClaims = !now.by_wishes && !wanted.by_wishes;
   const changesQueue = changes.some(({ isUnsimulated }) => !isUnsimulated);
 
   useEffect(() => {
@@ -84,7 +88,9 @@ function Rules({ session, actor, territory: town, refresh, rules }: Scope & { ru
       <ul class="rows">
         {offered.map((one) => (
           <li key={one.title}>
-            <Row key={one.value(now)} of={one} rules={rules} now={now} typed={typed} wrong={wrong} onType={(more) => type(one, more)} />
+            <Row key={one.value(now)} of={one} rules={rules} now={now} typed={typed} wrong={wrong} onType={(more) => type(one, more)}>
+              {one === WAY && keepsClaims && <KeepClaims {...{ session, actor, refresh }} territory={town} />}
+            </Row>
             {one === place && (
               <div class="opened">
                 <div class="notice">
@@ -130,18 +136,26 @@ interface RowProps extends Omit<EditProps, "onType"> {
   /** The version that holds. */
   rules: number;
   onType: (typed: Typed) => void;
+  /** They are shown below the fields. */
+  children: ComponentChildren;
 }
 
 /** The nodes take these from version 4 of the rules on. */
 const NEWER: Name[] = ["by_wishes", "halted"];
 
 /** One setting, and the fields to change it. Closing them leaves it as it is. */
-function Row({ of, rules, now, typed, wrong, onType }: RowProps) {
+function Row({ of, rules, now, typed, wrong, onType, children }: RowProps) {
   const [isOpen, setOpen] = useState(false);
   const isFinal = now.register_closed && of.names.includes("register_closed");
   const isNewer = rules > 0 && rules < 4 && of.names.some((name) => NEWER.includes(name));
   const own = Object.fromEntries(Object.entries(typed).filter(([name]) => of.names.includes(name as Name)));
   const act = isOpen ? button.cancel : words.change;
+  const entry = useRef<HTMLDivElement>(null);
+  useFragment(() => {
+    if (of !== WAY || now.by_wishes || location.hash !== "#way") return;
+    setOpen(true);
+    entry.current?.scrollIntoView();
+  });
 
   function toggle() {
     setOpen(!isOpen);
@@ -149,7 +163,7 @@ function Row({ of, rules, now, typed, wrong, onType }: RowProps) {
   }
   return (
     <>
-      <div class="entry">
+      <div class="entry" ref={entry}>
         <div>
           {of.title}
           <p class="bold">{of.value(now)}</p>
@@ -169,6 +183,7 @@ function Row({ of, rules, now, typed, wrong, onType }: RowProps) {
           ) : (
             <Edit of={of} now={now} typed={typed} wrong={wrong} onType={(name, text) => onType({ ...own, [name]: text })} />
           )}
+          {children}
         </div>
       )}
     </>
