@@ -6,10 +6,12 @@
 
 #include "client/cli/attendance_refusals.h"
 #include "client/common/protocol/messages.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 #include "statemachine/record/record.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define END_DATE_DAYS_MAX 1100 /* R51 */
@@ -18,12 +20,8 @@
  * (ordinary or special needs). */
 struct offer {
     bool reported;
-    /* The ID of the bulletin (evening announcement) that published the free places, or 0 if they
-     * have not been published yet. */
-    uint64_t bulletin;
-    bool in_priority;
-    /* The last day on which the free places are reserved for the families at the front of the
-     * queue. */
+    bool is_in_bulletin;
+    /* The earliest last day of their bulletins in priority, or 0 if there is no such bulletin. */
     int32_t last_day;
 };
 
@@ -35,28 +33,48 @@ static const struct kezek_answer *ask(struct kezek_connection *connection,
     return kezek_ask(connection, &question);
 }
 
+/* Returns the earliest last day of those of the COUNT BULLETINS of CHILD's queue that are in
+ * priority, or 0 if none is. */
+static int32_t earliest_last_day(struct kezek_connection *connection,
+                                 const struct kezek_application *child, const uint64_t *bulletins,
+                                 uint32_t count)
+{
+    const struct kezek_answer *answer = ask(connection, KEZEK_ASK_BULLETINS, child->territory);
+    int32_t earliest = 0;
+
+    for (uint32_t i = 0; i < answer->count; i++) {
+        const struct kezek_bulletin *item = &answer->bulletins[i];
+        if (!item->in_priority || item->birth_year != child->birth_year) continue;
+        if (strcmp(item->kind, child->kind) != 0) continue;
+        for (uint32_t j = 0; j < count; j++)
+            if (bulletins[j] == item->index && (earliest == 0 || item->last_day < earliest))
+                earliest = item->last_day;
+    }
+    return earliest;
+}
+
 static bool find_offer(struct kezek_connection *connection, const struct kezek_application *child,
                        uint32_t kindergarten, struct offer *out_offer)
 {
     struct offer offer = {.reported = false};
+    uint64_t *bulletins = NULL;
+    uint32_t count = 0;
+    uint32_t capacity = 0;
     const struct kezek_answer *answer = ask(connection, KEZEK_ASK_PLACES, child->territory);
     for (uint32_t i = 0; i < answer->count; i++) {
         const struct kezek_places *item = &answer->places[i];
         if (item->kindergarten != kindergarten || item->birth_year != child->birth_year) continue;
         if (strcmp(item->kind, child->kind) != 0) continue;
-        if (item->bulletin != 0) offer.bulletin = item->bulletin;
         offer.reported |= strcmp(item->state, "reported") == 0;
+        if (item->bulletin == 0) continue;
+        bulletins = kz_alloc_reserve(bulletins, count, &capacity, sizeof *bulletins);
+        bulletins[count++] = item->bulletin;
     }
-    answer = ask(connection, KEZEK_ASK_BULLETINS, child->territory);
-    for (uint32_t i = 0; i < answer->count; i++) {
-        const struct kezek_bulletin *item = &answer->bulletins[i];
-        if (item->index != offer.bulletin || item->birth_year != child->birth_year) continue;
-        if (strcmp(item->kind, child->kind) != 0) continue;
-        offer.in_priority = item->in_priority;
-        offer.last_day = item->last_day;
-    }
+    offer.is_in_bulletin = count > 0;
+    offer.last_day = earliest_last_day(connection, child, bulletins, count);
+    free(bulletins);
     *out_offer = offer;
-    return offer.bulletin != 0 || offer.reported;
+    return offer.is_in_bulletin || offer.reported;
 }
 
 /* Writes a message to OUT that says when families can claim the kindergarten's free places. */
@@ -65,17 +83,17 @@ static void write_offer(const struct offer *offer, const struct kezek_territory 
 {
     char morning[KZ_HOUR_TEXT_SIZE];
     char evening[KZ_HOUR_TEXT_SIZE];
-    char last_day[KZ_DATE_TEXT_SIZE];
+    char opening[KZ_DATE_TEXT_SIZE];
 
     kz_hour_format(territory->morning, morning);
     kz_hour_format(territory->evening, evening);
-    if (offer->in_priority) {
-        kz_date_format(offer->last_day, last_day);
+    if (offer->last_day != 0) {
+        kz_date_format(offer->last_day + 1, opening);
         (void)snprintf(out, REFUSAL_TEXT_SIZE,
-                       "the places are reserved for the called families until %s; any that remain "
-                       "open to everybody at %s on the next day",
-                       last_day, morning);
-    } else if (offer->bulletin != 0) {
+                       "the place is not open to everybody yet; if it stays free, it can be "
+                       "claimed from %s on %s",
+                       morning, opening);
+    } else if (offer->is_in_bulletin) {
         (void)snprintf(out, REFUSAL_TEXT_SIZE,
                        "the places have been published, and can be claimed from %s", morning);
     } else if (territory->halted) {

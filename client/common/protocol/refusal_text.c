@@ -85,7 +85,7 @@ const char *kz_result_text(uint8_t result)
                                  "or attends a kindergarten there and can ask for a transfer"),
         [KZ_RESULT_WRONG_TERRITORY] = "the kindergarten belongs to another territory",
         [KZ_RESULT_CLOSED] = "the kindergarten is closed",
-        [KZ_RESULT_NO_ACCESS] = "the places are reserved for applications that are called first",
+        [KZ_RESULT_NO_ACCESS] = "the places are not open to everybody yet",
         [KZ_RESULT_NO_PLACE] = "there are not that many free places",
     };
     const char *text = result < KZ_RESULT_END ? texts[result] : NULL;

@@ -462,9 +462,11 @@ class Refusals(Case):
     def test_places_that_are_only_reported_come_later(self):
         self.assertIn("published at 18:00, and can be claimed from 07:00", self.claim("no_place", fake.places(7, True, 0, 2, kind=0)))
 
-    def test_places_of_those_who_were_called_have_a_last_day(self):
-        told = self.claim("no_access", fake.places(7, False, 8, 2, kind=0), bulletins=(fake.bulletin(8, True, 20803),))
-        self.assertIn("for the called families until 2026-12-16; any that remain open to everybody at 07:00", told)
+    def test_the_earliest_opening_in_that_kindergarten_is_named(self):
+        last_days = {5: 20801, 6: 20804, 8: 20803, 9: 20805, 10: 0}
+        told = self.claim("no_access", *(fake.places(7, False, index, 2, kind=0) for index in (6, 8, 9, 10)),
+                          bulletins=tuple(fake.bulletin(index, day > 0, day) for index, day in last_days.items()))
+        self.assertIn("if it stays free, it can be claimed from 07:00 on 2026-12-17", told)
 
     def test_another_kindergartens_places_do_not_count(self):
         for other in (fake.places(9, True, 0, 2, kind=0), fake.places(7, True, 0, 2, kind=1)):
