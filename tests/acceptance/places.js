@@ -15,7 +15,7 @@ const lookUncalled = ({ application, code }) =>
   onPhone(async (page) => {
     await goTo(page, `/kk/n/${application}#c=${code}`);
     await goTo(page, "/kk/places/1");
-    await page.locator(".next h2", { hasText: places.for_called }).waitFor();
+    await page.locator(".next h2", { hasText: places.none_open }).waitFor();
     await page.locator(".next-hour", { hasText: "07:00" }).waitFor();
   });
 

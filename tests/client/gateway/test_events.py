@@ -14,6 +14,7 @@ import portal
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "statemachine/rules"))
 
 from model.stories import Smooth  # noqa: E402
+from model.story import Told  # noqa: E402
 
 QUEUE = {"territory": 1, "birth_year": 2022, "kind": "ordinary"}
 
@@ -60,6 +61,32 @@ class Events(unittest.TestCase):
     def join(self, town: portal.Town, number: int) -> int:
         body = QUEUE | {"iin": portal.iin(number), "secret_hash": portal.Code().hash}
         return town.post("/api/v1/applications", body)[1]["application"]
+
+    def test_events_and_refusals_follow_the_opening_of_held_places(self):
+        story, code = Told(), portal.Code()
+        story.expect("ok", "version", rules=7)
+        first, *others, waiting = (story.apply_for(secret_hash=code.hash) for _ in range(4))
+        for day, kindergartens, called in (15, [1], [first]), (16, [1, 2], others):
+            for kindergarten in kindergartens:
+                story.vacancy(1, kindergarten)
+            bulletin = story.evening(f"2026-11-{day}")
+            story.morning(f"2026-11-{day + 1}")
+            story.grant(bulletin, *called)
+        story.expect("ok", "rest", application=first)
+
+        with portal.Town("2026-11-17T10:00:00+05:00", entries=story.entries) as town:
+            stream = Stream(town, "?territory=1")
+            self.addCleanup(stream.close)
+            for command, day in ((("policy", "set", 1, "--morning", "08:30"), 19),
+                                 (("calendar", "set", "2026-11-18", "--working", "false"), 20)):
+                index = town.write(*command)["index"]
+                while (event := stream.next())[0] != "list" or event[2]["index"] < index:
+                    pass
+                held = event[2]["lists"][0]
+                self.assertEqual((held["called"], held["open_to_all_at"]), (0, f"2026-11-{day}T08:30:00+05:00"))
+                problem = town.post(f"/api/v1/applications/{waiting}/claim", {"kindergartens": [2, 1]}, code)[1]
+                self.assertEqual((problem["type"], problem["date"]), ("no_access", f"2026-11-{day}"))
+                self.assertRegex(problem["title"], rf"\b{day}\s.*08:30")
 
     def test_an_entry_that_cannot_be_read_for_a_listener_is_logged_and_counted(self):
         with portal.Town("2026-11-24T10:00:00+05:00") as town:

@@ -138,7 +138,7 @@ test("a clerk is offered the places that the child may take, and no refusal has 
   const [list] = answers.bulletins.lists;
   const other = { ...list, bulletin: list.bulletin - 100, places: [{ kindergarten: 1, free: 9 }, { kindergarten: 3, free: 2 }] };
   answers.bulletins = { ...answers.bulletins, lists: [{ ...list, places: [{ kindergarten: 1, free: 1 }] }, other] };
-  const refusal = { type: "no_access", title: "Орын кезегі келгендерге. Баршаға ашылады: , .", status: 409 };
+  const refusal = { type: "no_access", title: "Ашылуы: 27 қараша, 07:00.", status: 409 };
   answers[`applications/${NUMBER}/claim`] = { status: 409, body: refusal };
   await work("/kk/staff/desk", answers, async (page) => {
     await openAct(page, "claim");
@@ -148,6 +148,9 @@ test("a clerk is offered the places that the child may take, and no refusal has 
     await page.click("#seen");
     await write(page);
     assert.equal(await page.innerText("form .error"), "Көктал. Бұл балабақшада қазір осы балаға орын жоқ. Басқасын таңдаңыз.");
+    Object.assign(refusal, { date: "2026-11-27", hour: "07:00" });
+    await write(page);
+    await page.locator("form .error", { hasText: refusal.title }).waitFor();
   });
 });
 

@@ -193,7 +193,8 @@ test("a called family is offered the places that it may take, and no others", as
   const act = async (page) => {
     const sections = page.locator("section:has(.places)");
     await sections.getByRole("button", { name: "Таңдау" }).first().waitFor();
-    assert.match((await sections.locator("h2").allInnerTexts()).join(), /^Сізге\s1 орын бар,Баршаға ашық\s1 орын бар,Кезегі келген басқа балаларға\s9 орын бар$/);
+    assert.match((await sections.locator("h2").allInnerTexts()).join(), /^Сізге\s1 орын бар,Баршаға ашық\s1 орын бар,9\sорын әлі баршаға ашылған жоқ$/);
+    assert.match(await sections.last().innerText(), /ашылады:\s27\sқараша,\s07:00/);
     const offered = await sections.evaluateAll((all) => all.map((section) => section.querySelectorAll("button").length));
     assert.deepEqual(offered, [1, 1, 0]);
     await page.show(`/kk/n/${NUMBER}`);

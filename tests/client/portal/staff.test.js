@@ -295,7 +295,7 @@ test("a kindergarten's page that was open overnight tells what became of the pla
     const now = "2026-11-25T07:30:00+05:00";
     answers["kindergartens/3"] = { ...own, index: 211950, now, next_evening, places: [{ ...reported, state: "priority", last_day: "2026-11-27" }] };
     await page.clock.runFor("02:00");
-    await page.getByText("кезегі келгендерге").waitFor();
+    await page.getByText(/ашылуы:\s28\sқараша,\s07:00/).waitFor();
     assert.equal(await page.getByText(/хабарлан/i).count(), 0);
 
     answers["kindergartens/3"] = BUSY; // The page must not pass off its old lists as current.

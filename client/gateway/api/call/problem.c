@@ -54,7 +54,8 @@ static const char *detail_of(const char *code)
 static void write_title(const struct kz_call *call, const char *code, const char *date,
                         const char *hour, char *out, size_t capacity)
 {
-    static const char *const answers[] = {"not_yet", "no_access", "no_place", "duplicate"};
+    static const char *const answers[] = {"not_yet", "no_access", "no_access_until", "no_place",
+                                          "duplicate"};
     const struct kz_placeholder fillings[] = {{"date", date}, {"hour", hour}};
     const char *group = "problem";
 

@@ -70,8 +70,11 @@ void kz_availability_add_time(const struct kz_view *view, uint64_t application,
     while (kz_machine_next_places_at(view->machine, kindergarten, &cursor, &places)) {
         bool is_match = places.bulletin != 0 && places.birth_year == applied.queue.birth_year &&
                         places.kind == applied.queue.kind;
-        if (is_match && find_bulletin(view->machine, applied.queue, places.bulletin, &bulletin) &&
-            bulletin.in_priority)
-            problem->at = kz_local_time(&local, bulletin.last_day + 1, local.policy.morning);
+        if (!is_match || !find_bulletin(view->machine, applied.queue, places.bulletin, &bulletin) ||
+            !bulletin.in_priority)
+            continue;
+        int64_t opening = kz_local_time(&local, bulletin.last_day + 1, local.policy.morning);
+        if (problem->at == 0 || opening < problem->at) problem->at = opening;
+        problem->title_key = "no_access_until";
     }
 }

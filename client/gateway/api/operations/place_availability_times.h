@@ -20,7 +20,8 @@ bool kz_availability_is_opening_due(const struct kz_view *view, uint32_t territo
 
 /* Adds to the error PROBLEM the time from which APPLICATION can claim a place at KINDERGARTEN. A
  * time is added only for the error codes `not_yet` and `no_access`, which mean that the family
- * claimed the place too early. */
+ * claimed the place too early. After calls for several kindergartens, PROBLEM has the earliest
+ * time. A `no_access` for an open place that is about to be granted (R25b) has no time. */
 void kz_availability_add_time(const struct kz_view *view, uint64_t application,
                               uint32_t kindergarten, struct kz_problem *problem);
 

@@ -13,7 +13,7 @@
 /* The stages of a free kindergarten place, in order of time:
  * 1. PLACE_REPORTED: the kindergarten has reported it.
  * 2. PLACE_PUBLISHED: it is in a published list.
- * 3. PLACE_PRIORITY: it is reserved for the families whose turn it is.
+ * 3. PLACE_PRIORITY: it is reserved for the families whose turn it is, or held (R58).
  * 4. PLACE_OPEN: any family may claim it.
  *
  * The enum lists them in reverse, which is the order in which they are displayed.

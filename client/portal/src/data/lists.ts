@@ -6,3 +6,7 @@ export function mayTake({ state, bulletin }: List, application: Application): bo
   if (state === "open") return ["waiting", "called", "resting"].includes(application.state);
   return state === "priority" && bulletin === application.bulletin;
 }
+
+/** Returns the earliest announced time at which one of LISTS opens to everybody. */
+export const nextOpening = (lists: List[]): string | undefined =>
+  lists.flatMap((list) => list.open_to_all_at ?? []).sort()[0];

@@ -10,9 +10,11 @@ import { useTowns } from "../data/territories";
 import { Button } from "../parts/button";
 import { Pending } from "../parts/failed";
 import { territoriesOf } from "../staff/scope";
+import { nearTime } from "../words/dates";
+import { t } from "../words/say";
 import { type Act, actsOf, GROUPS, hintsOf, likelyAct } from "./acts";
 import type { FormProps } from "./form";
-import { freePlacesFor } from "./related";
+import { freePlacesFor, openingFor } from "./related";
 
 interface ActListProps extends Pick<FormProps, "application" | "session" | "actor" | "settings" | "hasNotifier"> {
   /** The page already has its primary button, which prints a slip. */
@@ -37,6 +39,7 @@ export function ActList({ application, session, actor, settings, hasNotifier, ha
     hasOtherTowns: towns.few?.some(({ territory }) => isOther(territory)) ?? true,
     administersOthers: territoriesOf(session.actors, "administrator")?.some(isOther) ?? true,
   };
+  const opening = bulletins.value && openingFor(application, bulletins.value);
   const likely = likelyAct(application, office);
   const others = actsOf(application, office).filter((act) => act !== likely);
   const groups = (Object.keys(GROUPS) as (keyof typeof GROUPS)[]).map((name) => ({ name, acts: GROUPS[name].filter((act) => others.includes(act)) }));
@@ -59,6 +62,7 @@ export function ActList({ application, session, actor, settings, hasNotifier, ha
           </div>
         ))}
       </div>
+      {opening && <p class="quiet note">{t(desk.next_opening, { when: nearTime(opening, bulletins.value!.now) })}</p>}
       {hintsOf(application, office).map((hint) => (
         <p key={hint} class="quiet note">{hint}</p>
       ))}

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Says what an application's state allows, and reads its twins. */
-import type { Application, Bulletins, Category, Settings } from "../data/answers";
+import type { Application, Bulletins, Category, List, Settings } from "../data/answers";
 import { ask } from "../data/ask";
-import { mayTake } from "../data/lists";
+import { mayTake, nextOpening } from "../data/lists";
 import { useRead } from "../staff/read";
 import type { Session } from "../staff/session";
 
@@ -31,9 +31,16 @@ export const wishesOf = ({ family }: Application): number[] => family?.wishes ??
 export const reachesUnusedLimit = ({ family }: Application, settings?: Settings): boolean =>
   Boolean(family?.by_grant && settings?.unused_limit && family.unused + 1 >= settings.unused_limit);
 
+const listsOf = ({ birth_year: year, kind }: Application, lists: List[]): List[] =>
+  lists.filter((list) => list.birth_year === year && list.kind === kind);
+
+/** Returns when the next places open that a waiting or resting APPLICATION may not claim yet. */
+export const openingFor = (application: Application, { lists }: Bulletins): string | undefined =>
+  takesWishes(application) ? nextOpening(listsOf(application, lists)) : undefined;
+
 /** Returns the number of places that APPLICATION may claim now, by kindergarten. */
 export function freePlacesFor(application: Application, { lists }: Bulletins): Map<number, number> {
-  const own = lists.filter((list) => list.birth_year === application.birth_year && list.kind === application.kind && mayTake(list, application));
+  const own = listsOf(application, lists).filter((list) => mayTake(list, application));
   const places = new Map<number, number>();
   for (const { kindergarten, free } of own.flatMap((list) => list.places)) if (free > 0) places.set(kindergarten, (places.get(kindergarten) ?? 0) + free);
   return places;

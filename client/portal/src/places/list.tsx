@@ -9,7 +9,7 @@ import { About } from "../parts/about";
 import { Button } from "../parts/button";
 import { Star } from "../parts/star";
 import { describeTeaching } from "../parts/teaching";
-import { daysBetween } from "../words/dates";
+import { daysBetween, nearTime } from "../words/dates";
 import { byName } from "../words/names";
 import { address, t } from "../words/say";
 import { nameGroups } from "./groups";
@@ -51,11 +51,13 @@ export function PlaceList(props: ListProps) {
     .map(({ kindergarten, free }): Row => ({ kindergarten, name: `№ ${kindergarten}`, open: true, ...byNumber.get(kindergarten), free }))
     .sort((a, b) => (rank(a) === rank(b) ? byName(wholeNameOf(a), wholeNameOf(b)) : rank(a) - rank(b)));
   const wholes = byParent(rows);
+  const opening = list.open_to_all_at;
   if (wholes.length === 0) return null;
   return (
     <section>
       <h2>{headingOf(list, now, application)}</h2>
-      <ul class="rows places">
+      {opening && <p class="quiet">{t(places.for_all, { when: nearTime(opening, now) })}</p>}
+      <ul class={opening ? "rows places note" : "rows places"}>
         {wholes.map((parts, i) => {
           const [row] = parts;
           const isAlone = parts.length === 1;
@@ -113,9 +115,7 @@ function Act({ row, list, application, stars, onStar, onChoose }: ListProps & { 
 }
 
 function headingOf(list: List, now: string, application?: Application): string {
-  if (list.state === "priority" && application?.state === "called") {
-    return t(mayTake(list, application) ? places.yours : places.others, { n: list.free });
-  }
+  if (list.state === "priority" && application && mayTake(list, application)) return t(places.yours, { n: list.free });
   if (list.state !== "published") return t(list.state === "open" ? places.open : places.priority, { n: list.free });
   const isToday = list.choose_at !== null && daysBetween(now, list.choose_at) === 0;
   return t(isToday ? places.today : places.tomorrow, { n: list.free });

@@ -4,6 +4,7 @@ import { button, places, position } from "words";
 import { wishes } from "words/families";
 
 import type { Application, Bulletins, List, Territory } from "../data/answers";
+import { nextOpening } from "../data/lists";
 import { Button } from "../parts/button";
 import { Countdown } from "../parts/countdown";
 import { NextHour } from "../parts/frame";
@@ -29,7 +30,7 @@ export function Now({ answer, lists, application, town, again }: NowProps) {
   );
   const has = (state: List["state"]) => lists.find((list) => list.state === state);
   const published = has("published");
-  const priority = has("priority");
+  const opening = nextOpening(lists);
 
   if (application?.state === "called") {
     return (
@@ -76,12 +77,8 @@ export function Now({ answer, lists, application, town, again }: NowProps) {
   }
   return (
     <section class="card next">
-      <h2>{priority ? places.for_called : places.none}</h2>
-      {priority?.open_to_all_at ? (
-        <NextHour>{t(places.for_all, { when: nearTime(priority.open_to_all_at, now) })}</NextHour>
-      ) : (
-        next
-      )}
+      <h2>{opening ? places.none_open : places.none}</h2>
+      {opening ? <NextHour>{t(places.next_opening, { when: nearTime(opening, now) })}</NextHour> : next}
     </section>
   );
 }

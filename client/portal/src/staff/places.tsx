@@ -6,6 +6,7 @@ import { kindergarten } from "words/staff";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
+import { addDays, dayMonth, hour } from "../words/dates";
 import { t } from "../words/say";
 import type { OwnKindergarten, OwnPlaces } from "./answers";
 import type { SectionProps } from "./coming";
@@ -81,10 +82,15 @@ export function Places({ own, town, writing, onChange }: PlacesProps) {
   );
 }
 
+function stateOf({ state, last_day: lastDay, part: { own } }: InPart<OwnPlaces>): string {
+  const when = lastDay ? `${dayMonth(addDays(lastDay, 1), own.now)},\u00a0${hour(own.next_morning)}` : "";
+  return t(kindergarten[`state_${state}`], { when });
+}
+
 /** "open to all", or with more than one state "reported 2, open to all 1". */
 function statesOf({ places }: Group): string {
-  if (places.length === 1) return kindergarten[`state_${places[0].state}`];
-  return places.map(({ state, free }) => `${kindergarten[`state_${state}`]}\u00a0${free}`).join(", ");
+  if (places.length === 1) return stateOf(places[0]);
+  return places.map((place) => `${stateOf(place)}\u00a0${place.free}`).join(", ");
 }
 
 const CHIPS = 5;

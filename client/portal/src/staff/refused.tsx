@@ -19,7 +19,8 @@ const OWN: Record<string, string> = {
 export function refusalOf({ type, title, more }: Problem, town?: string, better: Record<string, string> = {}): string {
   if (better[type]) return better[type];
   if (type === "unsure") return title;
-  const sentence = more.reason === "has_place" ? staff.has_place : (OWN[type] ?? title);
+  const own = more.date ? undefined : OWN[type]; // Only the title says when a place opens.
+  const sentence = more.reason === "has_place" ? staff.has_place : (own ?? title);
   return town ? `${town}. ${sentence}` : sentence;
 }
 

@@ -39,7 +39,6 @@ struct claim {
      * is NULL until the first attempt fails. Of several codes, the most hopeful one is kept: for
      * example, "not open yet" is preferred to "no free place". */
     const char *refusal;
-    uint32_t refused_by; /* The kindergarten to which `refusal` applies. */
     uint8_t requests[KZ_WISHES_MAX][KZ_ID_SIZE];
     struct kezek_command command;
 };
@@ -142,7 +141,8 @@ static void fail(struct claim *claim, const char *code)
     struct kz_problem problem = {.code = code};
 
     kz_budget_spend(call, KZ_LIMIT_CLAIMS);
-    kz_availability_add_time(&view, claim->application, claim->refused_by, &problem);
+    for (unsigned i = 0; i < claim->count; i++)
+        kz_availability_add_time(&view, claim->application, claim->wishes[i], &problem);
     kz_reply_problem(finish(claim), &problem);
 }
 
@@ -174,7 +174,6 @@ static void refuse_wish(struct claim *claim, const char *code)
     if (claim->refusal == NULL || !can_try_next(code) ||
         refusal_rank(code) > refusal_rank(claim->refusal)) {
         claim->refusal = code;
-        claim->refused_by = claim->wishes[claim->wish_index];
     }
     if (is_last) {
         fail(claim, claim->refusal);
