@@ -386,9 +386,18 @@ static void add_opening(struct kz_phrase *line, const struct kz_action *action)
 {
     const struct kz_opening *opening = &action->change.opening;
     if ((action->type != KZ_CLAIM && action->type != KZ_GRANT) || opening->index == 0) return;
+
+    char author[PHRASE_SIZE];
+    const struct kz_action opener = {.author = opening->author, .actor = opening->actor};
+    kz_action_text_author(line->catalogue, &opener, author, sizeof author);
+    kz_phrase_add_label(next_part(line), "first_passed");
+    add_application(line, opening->passed);
     kz_phrase_add_label(next_part(line), "given_up_by");
     add_application(line, opening->given_up_by);
     add_value(line, "opening_entry", KZ_VALUE_NUMBER, (int64_t)opening->index);
+    kz_phrase_add(line, " (");
+    kz_phrase_add(line, author);
+    kz_phrase_add(line, ")");
     kz_phrase_add_label(next_part(line), "seconds_later");
     kz_phrase_add_value(line, KZ_VALUE_NUMBER, (action->time - opening->time) / 1000);
 }

@@ -40,10 +40,9 @@ static uint32_t rank_of(const struct kz_machine *machine, const struct kz_callin
     return low;
 }
 
-/* Returns true if a waiting child that had to claim (R58) was ahead of the entry's application.
- * Its twin and GIVER, which gave up the call, do not count. The search stops at the first such
- * child, so it passes only children whose wishes are granted for them. */
-static bool is_from_further_back(struct kz_finding_check *check, uint32_t giver)
+/* Returns the first waiting child that had to claim (R58) and was ahead of the entry's application,
+ * or 0. That application's twin does not count, and neither does GIVER, which gave up the call. */
+static uint32_t first_passed(struct kz_finding_check *check, uint32_t giver)
 {
     const struct kz_machine *machine = check->machine;
     const struct kz_application_view taker = view_of(machine, check->action->application);
@@ -53,7 +52,7 @@ static bool is_from_further_back(struct kz_finding_check *check, uint32_t giver)
     bool exists = kz_machine_calling(machine, taker.queue, &now) &&
                   kz_machine_territory(machine, taker.queue.territory, &territory, &policy);
     KZ_ASSERT(exists);
-    if (taker.number == giver || check->action->states[0] == KZ_CALLED) return false;
+    if (taker.number == giver || check->action->states[0] == KZ_CALLED) return 0;
 
     unsigned own = check->action->was_owed ? KZ_OWED : taker.category;
     uint32_t key = kz_check_queue_key(check, taker.queue.territory, taker.queue);
@@ -63,6 +62,7 @@ static bool is_from_further_back(struct kz_finding_check *check, uint32_t giver)
         before.cycle = kz_check_read(check, &check->findings->cycles, key) %
                        (now.first_priority + now.general);
     uint32_t position = kz_calling_position(&before, own, rank_of(machine, &now, own, &taker));
+    uint32_t passed = 0;
     for (unsigned set = 0; set < KZ_WAITING_SETS; set++) {
         for (uint32_t rank = 0;
              rank < now.waiting[set] && kz_calling_position(&before, set, rank) < position;
@@ -70,10 +70,12 @@ static bool is_from_further_back(struct kz_finding_check *check, uint32_t giver)
             struct kz_application_view other =
                 waiting_at(machine, taker.queue, kz_calling_position(&now, set, rank));
             if (other.number == giver || other.number == taker.twin) continue;
-            if (policy.by_wishes != KZ_SETTING_ON || other.wishes[0] == 0) return true;
+            if (policy.by_wishes == KZ_SETTING_ON && other.wishes[0] != 0) continue;
+            passed = (uint32_t)other.number;
+            position = kz_calling_position(&before, set, rank);
         }
     }
-    return false;
+    return passed;
 }
 
 /* Reduces the recent openings of the places with KEY to the OPEN_COUNT places that remain. */
@@ -91,8 +93,9 @@ static void check_taking(struct kz_finding_check *check, uint32_t key, uint32_t 
         if (places->count > open_count) {
             places->count = open_count;
             action.change.opening = places->opening;
-            if ((action.type == KZ_CLAIM || action.type == KZ_GRANT) &&
-                is_from_further_back(check, places->opening.given_up_by))
+            if (action.type == KZ_CLAIM || action.type == KZ_GRANT)
+                action.change.opening.passed = first_passed(check, places->opening.given_up_by);
+            if (action.change.opening.passed != 0)
                 kz_check_mark_as(check, KZ_FINDING_OPENED_EARLY, &action);
         }
         open_count -= places->count;
@@ -106,7 +109,8 @@ static struct kz_early_places end_call(struct kz_finding_check *check)
     struct kz_findings *findings = check->findings;
     const struct kz_action *action = check->action;
     uint32_t number = (uint32_t)action->application;
-    struct kz_early_places places = {.opening = {action->time, action->index, number, 0}};
+    struct kz_early_places places = {.opening = {action->time, action->index, number,
+                                                 .actor = action->actor, .author = action->author}};
     if (action->states[0] != KZ_CALLED || action->states[1] == KZ_CALLED) return places;
 
     uint32_t bulletin = kz_check_replace(check, &findings->calls, number, 0);

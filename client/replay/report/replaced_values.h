@@ -32,6 +32,9 @@ struct kz_opening {
     uint64_t index;
     uint32_t application;
     uint32_t given_up_by; /* It differs from `application` if that one used its own call. */
+    uint32_t actor;
+    uint8_t author;
+    uint32_t passed; /* The first child that the taker of a place passed. */
 };
 
 /* What an accepted entry changed. Each pair has the values before and after the entry. */

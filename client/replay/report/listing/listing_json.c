@@ -59,11 +59,11 @@ static void write_entry(const struct kz_listing *listing, enum kz_finding_kind k
     const struct kz_opening *opening = &action->change.opening;
     if (kind == KZ_FINDING_OPENED_EARLY)
         (void)fprintf(out,
-                      ",\"kindergarten\":%" PRIu32 ",\"given_up_by\":%" PRIu32
-                      ",\"opened_by\":{\"index\":%" PRIu64 ",\"time\":%" PRId64
-                      ",\"application\":%" PRIu32 "}",
-                      action->kindergarten, opening->given_up_by, opening->index, opening->time,
-                      opening->application);
+                      ",\"kindergarten\":%" PRIu32 ",\"first_passed\":%" PRIu32
+                      ",\"given_up_by\":%" PRIu32 ",\"opened_by\":{\"index\":%" PRIu64
+                      ",\"time\":%" PRId64 ",\"application\":%" PRIu32 "}",
+                      action->kindergarten, opening->passed, opening->given_up_by, opening->index,
+                      opening->time, opening->application);
     write_last_text(text, out);
 }
 

@@ -64,7 +64,9 @@ class GivenUpCalls(Case):
         claim = town.claim(town.third)
         [entry] = self.listed(town, "opened_early", "--from", claim)
         self.assertEqual((entry["name"], entry["kindergarten"], entry["opened_by"]), (f"N{claim}-30", 11, opened_by))
-        self.assertRegex(entry["text"], f"№ {town.third}, Балапан, .*№ {town.first}, .* {opened_by['index']}, .* 1800$")
+        self.assertEqual(entry["first_passed"], town.second)
+        self.assertRegex(entry["text"], f"№ {town.third}, Балапан, .*№ {town.second}, .*№ {town.first}, "
+                                        rf".* {opened_by['index']} \(portal {PORTAL}\), .* 1800$")
 
     def test_every_way_to_give_up_a_call_counts(self) -> None:
         for type_, fields in (("postpone", {"until": "2026-12-01"}), ("withdraw", {}), ("claim", {"kindergarten": 12}),
