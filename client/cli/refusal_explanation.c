@@ -79,8 +79,10 @@ static bool find_offer(struct kezek_connection *connection, const struct kezek_a
 
 /* Writes a message to OUT that says when families can claim the kindergarten's free places. */
 static void write_offer(const struct offer *offer, const struct kezek_territory *territory,
-                        char out[static REFUSAL_TEXT_SIZE])
+                        int64_t now, char out[static REFUSAL_TEXT_SIZE])
 {
+    int32_t minutes = 0;
+    int32_t today = kz_date_at(now, territory->utc_offset_minutes, &minutes);
     char morning[KZ_HOUR_TEXT_SIZE];
     char evening[KZ_HOUR_TEXT_SIZE];
     char opening[KZ_DATE_TEXT_SIZE];
@@ -88,7 +90,7 @@ static void write_offer(const struct offer *offer, const struct kezek_territory 
     kz_hour_format(territory->morning, morning);
     kz_hour_format(territory->evening, evening);
     if (offer->last_day != 0) {
-        kz_date_format(offer->last_day + 1, opening);
+        kz_date_format(offer->last_day < today ? today : offer->last_day + 1, opening);
         (void)snprintf(out, REFUSAL_TEXT_SIZE,
                        "the place is not open to everybody yet; if it stays free, it can be "
                        "claimed from %s on %s",
@@ -392,7 +394,7 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
     }
     answer = ask(connection, KEZEK_ASK_TERRITORY, child.territory);
     if (answer->code != KEZEK_OK) return false;
-    write_offer(&offer, answer->territory, out);
+    write_offer(&offer, answer->territory, answer->time, out);
     return true;
 }
 

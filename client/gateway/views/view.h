@@ -55,6 +55,10 @@ bool kz_local_read(const struct kz_view *view, uint32_t territory, struct kz_loc
 /* Converts a local DATE and MINUTES after midnight to milliseconds since 1970 UTC. */
 int64_t kz_local_time(const struct kz_local *local, int32_t date, int32_t minutes);
 
+/* Returns when the places of a bulletin with LAST_DAY open to everybody. After an outage that day
+ * may be long past, and they then wait for today's `morning`. */
+int64_t kz_local_opening(const struct kz_local *local, int32_t last_day);
+
 json_t *kz_json_instant(const struct kz_local *local, int64_t time);
 json_t *kz_json_date(int32_t date); /* Returns DATE as a JSON string, or JSON null if DATE is 0. */
 

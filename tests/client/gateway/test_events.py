@@ -88,6 +88,10 @@ class Events(unittest.TestCase):
                 self.assertEqual((problem["type"], problem["date"]), ("no_access", f"2026-11-{day}"))
                 self.assertRegex(problem["title"], rf"\b{day}\s.*08:30")
 
+        with portal.Town("2026-11-25T03:00:00+05:00", entries=story.entries) as town:  # After an outage.
+            problem = town.post(f"/api/v1/applications/{waiting}/claim", {"kindergartens": [1]}, code)[1]
+            self.assertEqual((problem["type"], problem["date"]), ("no_access", "2026-11-25"))
+
     def test_an_entry_that_cannot_be_read_for_a_listener_is_logged_and_counted(self):
         with portal.Town("2026-11-24T10:00:00+05:00") as town:
             town.catch_up()

@@ -238,7 +238,7 @@ function city() {
   }));
   const [list] = answers.bulletins.lists;
   answers["territories/1/kindergartens"] = { ...answers["territories/1/kindergartens"], kindergartens };
-  answers.bulletins.lists = [{ ...list, state: "open", free: COUNT, places: kindergartens.map(({ kindergarten }) => ({ kindergarten, free: 1 })) }];
+  answers.bulletins.lists = [{ ...list, state: "open", open_to_all_at: null, free: COUNT, places: kindergartens.map(({ kindergarten }) => ({ kindergarten, free: 1 })) }];
   return answers;
 }
 

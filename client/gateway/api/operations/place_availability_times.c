@@ -73,7 +73,7 @@ void kz_availability_add_time(const struct kz_view *view, uint64_t application,
         if (!is_match || !find_bulletin(view->machine, applied.queue, places.bulletin, &bulletin) ||
             !bulletin.in_priority)
             continue;
-        int64_t opening = kz_local_time(&local, bulletin.last_day + 1, local.policy.morning);
+        int64_t opening = kz_local_opening(&local, bulletin.last_day);
         if (problem->at == 0 || opening < problem->at) problem->at = opening;
         problem->title_key = "no_access_until";
     }

@@ -32,6 +32,12 @@ int64_t kz_local_time(const struct kz_local *local, int32_t date, int32_t minute
     return date * DAY_MS + (minutes - local->territory.utc_offset_minutes) * (int64_t)MINUTE_MS;
 }
 
+int64_t kz_local_opening(const struct kz_local *local, int32_t last_day)
+{
+    int32_t date = last_day < local->date ? local->date : last_day + 1;
+    return kz_local_time(local, date, local->policy.morning);
+}
+
 /* Returns the next instant at which the local clock shows TIME_OF_DAY. TIME_OF_DAY is in minutes
  * after midnight, and the result is in milliseconds since 1970 UTC. */
 static int64_t next_time(const struct kz_local *local, int32_t time_of_day)

@@ -120,10 +120,7 @@ static json_t *describe_list(const struct kz_local *local, const struct place *p
     bool is_priority = place->state == PLACE_PRIORITY;
     json_t *open_at = json_null();
 
-    if (is_priority) {
-        open_at = kz_json_instant(
-            local, kz_local_time(local, bulletin->last_day + 1, local->policy.morning));
-    }
+    if (is_priority) open_at = kz_json_instant(local, kz_local_opening(local, bulletin->last_day));
     return json_pack(
         "{so si ss ss so so so sI sI}", "bulletin",
         place->view.bulletin == 0 ? json_null() : json_integer((json_int_t)place->view.bulletin),

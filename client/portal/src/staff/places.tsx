@@ -83,7 +83,9 @@ export function Places({ own, town, writing, onChange }: PlacesProps) {
 }
 
 function stateOf({ state, last_day: lastDay, part: { own } }: InPart<OwnPlaces>): string {
-  const when = lastDay ? `${dayMonth(addDays(lastDay, 1), own.now)},\u00a0${hour(own.next_morning)}` : "";
+  const today = own.now.slice(0, 10);
+  const opening = lastDay && (lastDay < today ? today : addDays(lastDay, 1));
+  const when = opening ? `${dayMonth(opening, own.now)},\u00a0${hour(own.next_morning)}` : "";
   return t(kindergarten[`state_${state}`], { when });
 }
 
