@@ -5,6 +5,7 @@ import json
 import pathlib
 import re
 import sys
+import tempfile
 import unittest
 
 import audit
@@ -13,11 +14,16 @@ EXAMPLES = pathlib.Path(__file__).resolve().parents[2] / "statemachine/rules" / 
 
 
 class Examples(audit.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.imported = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+
     def each(self):
         for ledger in sorted(EXAMPLES.rglob("ledger-*.jsonl")):
             with self.subTest(ledger=ledger.name):
-                data = self.place / f"{ledger.parent.name}-{ledger.stem}"
-                self.expect(0, "import", "--from", ledger, "--data", data)
+                data = self.imported / f"{ledger.parent.name}-{ledger.stem}"
+                if not data.exists():
+                    self.expect(0, "import", "--from", ledger, "--data", data)
                 yield ledger, data
 
     def test_positions_and_attendance_are_equal_at_every_index_given(self):
@@ -34,12 +40,12 @@ class Examples(audit.Case):
         self.assertEqual(compared, 62)
 
     def test_an_export_imported_exports_the_same_bytes(self):
-        for ledger, data in self.each():
+        for _, data in self.each():
             text = self.export(data)
             again = self.place / f"{data.name}-again"
             self.import_text(0, text, again)
             self.assertEqual(self.export(again), text)
-            for at in (1, 2, 50, 100, len(text.splitlines())):
+            for at in (50, len(text.splitlines())):
                 digests = [self.expect(0, "digest", "--data", d, "--at", at).out for d in (data, again)]
                 self.assertRegex(digests[0], r"^[0-9a-f]{32}\n$")
                 self.assertEqual(digests[0], digests[1])

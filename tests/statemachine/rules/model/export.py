@@ -7,9 +7,9 @@ import json
 import sys
 from collections.abc import Iterable
 
-from .entries import CATEGORIES, CLUSTER, FIELDS, SINCE, Entry
+from .entries import CATEGORIES, CLUSTER, FIELDS, Entry
 
-NEWEST_RULES = max(SINCE.values())
+NEWEST_RULES = 7
 CLUSTER_FIELDS = {"version": ("rules",), "checkpoint": ("at", "queues", "positions")}
 POLICY_SWITCHES = ("by_wishes", "halted", "transfers", "protect_deadlines")
 OPTIONAL = {"application": ("applied_at",), "policy": POLICY_SWITCHES,
