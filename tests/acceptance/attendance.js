@@ -25,7 +25,7 @@ async function enter(role, path) {
   const page = await openPhone();
   await goTo(page, "/en/staff");
   await page.getByRole("button", { name: staff[`as_${role}`] }).click();
-  await page.locator(`.ways a[href*="staff/${path}"]`).click();
+  await page.locator(`.ways a[href*="staff/${path}"]`).last().click();
   return page;
 }
 
