@@ -15,6 +15,13 @@
 #define CHUNK_LEVEL 7
 #define CHUNK_COUNT (1U << CHUNK_LEVEL)
 
+/* Returns how many of a list's COUNT positions are in the chunk that begins at the offset FIRST. */
+static uint32_t count_in_chunk(uint64_t count, uint64_t first)
+{
+    if (first >= count) return 0;
+    return count - first < CHUNK_COUNT ? (uint32_t)(count - first) : CHUNK_COUNT;
+}
+
 static void hash_applications(const uint64_t *applications, uint32_t count,
                               uint8_t (*out_hashes)[KZ_LEAF_HASH_SIZE])
 {
@@ -37,7 +44,7 @@ static void hash_list(const uint64_t *applications, uint64_t count,
     struct kz_tree tree = {0};
     for (uint64_t first = 0; first < count; first += CHUNK_COUNT) {
         uint8_t hashes[CHUNK_COUNT][KZ_LEAF_HASH_SIZE];
-        uint32_t taken = count - first < CHUNK_COUNT ? (uint32_t)(count - first) : CHUNK_COUNT;
+        uint32_t taken = count_in_chunk(count, first);
         hash_applications(applications + first, taken, hashes);
         kz_tree_add_all(&tree, hashes, taken);
     }
@@ -61,16 +68,6 @@ static void hash_queue(const struct kz_positions_queue *queue,
     kz_hash_leaf(out_leaf, KZ_POSITIONS_LEAF_SIZE, out_hash);
 }
 
-void kz_positions_hash(const struct kz_positions_queue *queue,
-                       uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
-{
-    uint8_t leaf[KZ_POSITIONS_LEAF_SIZE];
-    uint8_t root[KZ_LEAF_HASH_SIZE];
-
-    hash_list(queue->applications, queue->count, root);
-    hash_queue(queue, root, leaf, out_hash);
-}
-
 void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
                        uint8_t out_root[static KZ_LEAF_HASH_SIZE])
 {
@@ -78,10 +75,49 @@ void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
 
     for (uint32_t i = 0; i < count; i++) {
         uint8_t hash[KZ_LEAF_HASH_SIZE];
-        kz_positions_hash(&queues[i], hash);
+        uint8_t leaf[KZ_POSITIONS_LEAF_SIZE];
+        hash_list(queues[i].applications, queues[i].count, hash);
+        hash_queue(&queues[i], hash, leaf, hash);
         kz_tree_add(&tree, hash);
     }
     kz_tree_root(&tree, out_root);
+}
+
+/* ---- Successive versions of a queue ---- */
+
+uint64_t kz_positions_cache_update(struct kz_positions_cache *cache,
+                                   const struct kz_positions_queue *queue)
+{
+    size_t chunks = (size_t)(queue->count + CHUNK_COUNT - 1) / CHUNK_COUNT;
+    struct kz_tree tree = {0};
+    uint8_t leaf[KZ_POSITIONS_LEAF_SIZE];
+    uint64_t hashed_count = 0;
+
+    cache->chunk_roots = kz_alloc_resize(cache->chunk_roots, chunks * KZ_LEAF_HASH_SIZE);
+    cache->applications =
+        kz_alloc_resize(cache->applications, (size_t)queue->count * sizeof *cache->applications);
+    for (size_t i = 0, first = 0; i < chunks; i++, first += CHUNK_COUNT) {
+        const uint64_t *chunk = queue->applications + first;
+        uint32_t count = count_in_chunk(queue->count, first);
+        if (count != count_in_chunk(cache->count, first) ||
+            memcmp(cache->applications + first, chunk, count * sizeof *chunk) != 0) {
+            memcpy(cache->applications + first, chunk, count * sizeof *chunk);
+            hash_list(chunk, count, cache->chunk_roots[i]);
+            hashed_count += count;
+        }
+        kz_tree_add(&tree, cache->chunk_roots[i]);
+    }
+    cache->count = queue->count;
+    kz_tree_root(&tree, cache->hash);
+    hash_queue(queue, cache->hash, leaf, cache->hash);
+    return hashed_count;
+}
+
+void kz_positions_cache_finish(struct kz_positions_cache *cache)
+{
+    free(cache->applications);
+    free(cache->chunk_roots);
+    *cache = (struct kz_positions_cache){0};
 }
 
 /* ---- Building proofs ---- */

@@ -39,17 +39,28 @@ struct kz_positions_queue {
     const uint64_t *applications;
 };
 
-/* Computes the hash of QUEUE's leaf in the Merkle tree of all queues. The leaf includes the Merkle
- * root of the queue's applications. Costs two hashes per application. */
-void kz_positions_hash(const struct kz_positions_queue *queue,
-                       uint8_t out_hash[static KZ_LEAF_HASH_SIZE]);
-
 /* Computes the Merkle root of the positions in COUNT QUEUES. They must be sorted by territory,
  * birth year and kind (KZ_CORRECTIONAL before KZ_ORDINARY), and queues without waiting applications
  * must be left out. If COUNT is 0, the root is the SHA-256 of the empty string. Costs two hashes
  * per application. */
 void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
                        uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
+
+/* One version of a queue with its hashes, from which the next version is hashed at less cost. A
+ * zero-initialized struct is an empty cache. */
+struct kz_positions_cache {
+    uint8_t hash[KZ_LEAF_HASH_SIZE]; /* The hash of the queue's leaf in the tree of all queues. */
+    uint64_t count;
+    uint64_t *applications;
+    uint8_t (*chunk_roots)[KZ_LEAF_HASH_SIZE];
+};
+
+/* Stores QUEUE in CACHE. Only the chunks of 128 positions that differ from the previous version are
+ * hashed. Returns the number of positions in them. */
+uint64_t kz_positions_cache_update(struct kz_positions_cache *cache,
+                                   const struct kz_positions_queue *queue);
+/* Frees the memory of CACHE, and leaves it empty. */
+void kz_positions_cache_finish(struct kz_positions_cache *cache);
 
 struct kz_position_proof {
     uint64_t application;

@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_waiting
-    waiting_list_copy.c
+    position_hasher.c waiting_list_copy.c
     LINKS kz_statemachine kz_merkle)

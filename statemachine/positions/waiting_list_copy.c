@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Copying of the waiting applications, and the comparison of two copies. */
+/* Copying of the waiting applications. */
 #include "statemachine/positions/waiting_list_copy.h"
 
 #include "statemachine/base/assert.h"
-
-#include <string.h>
 
 static uint32_t count_waiting(const struct kz_queue_view *view)
 {
@@ -47,24 +45,4 @@ void kz_waiting_release(struct kz_waiting_copy *copy, const struct kz_allocator 
     allocator->release(allocator->context, copy->applications,
                        copy->applications_count * sizeof *copy->applications);
     *copy = (struct kz_waiting_copy){0};
-}
-
-/* Returns a number that identifies QUEUE, and sorts as the queues of a copy do. */
-static uint64_t order_of(const struct kz_positions_queue *queue)
-{
-    return (uint64_t)queue->territory << 32 |
-           (2U * queue->birth_year + (queue->kind == KZ_ORDINARY));
-}
-
-bool kz_waiting_find_equal(const struct kz_waiting_copy *copy,
-                           const struct kz_positions_queue *queue, uint32_t *cursor)
-{
-    while (*cursor < copy->count && order_of(&copy->queues[*cursor]) < order_of(queue))
-        ++*cursor;
-    if (*cursor == copy->count) return false;
-
-    const struct kz_positions_queue *found = &copy->queues[*cursor];
-    return order_of(found) == order_of(queue) && found->count == queue->count &&
-           memcmp(found->applications, queue->applications,
-                  queue->count * sizeof *queue->applications) == 0;
 }

@@ -24,10 +24,4 @@ void kz_waiting_capture(const struct kz_machine *machine, const struct kz_alloca
                         struct kz_waiting_copy *out_copy);
 void kz_waiting_release(struct kz_waiting_copy *copy, const struct kz_allocator *allocator);
 
-/* Returns true if COPY has QUEUE with the same applications in the same order. CURSOR must start at
- * 0, and is then that queue's index in COPY. Successive calls must pass queues in ascending order,
- * as another copy has them, and together take O(n) time. */
-bool kz_waiting_find_equal(const struct kz_waiting_copy *copy,
-                           const struct kz_positions_queue *queue, uint32_t *cursor);
-
 #endif

@@ -272,6 +272,11 @@ uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot);
 uint32_t kz_queue_read_order(const struct kz_machine *machine, uint32_t slot, uint32_t first,
                              uint64_t *out_numbers, uint32_t capacity);
 
+/* ---- queue_revisions.c: changes of a queue's order ---- */
+
+/* Announces a change to the order of the queue at SLOT (invariant 8 in state.h). */
+void kz_queue_will_reorder(struct kz_machine *machine, uint32_t slot);
+
 /* ---- free_place_counts.c: the counts of free places ---- */
 
 /* Frees a kindergarten place that was reserved for an application, so that it is published again

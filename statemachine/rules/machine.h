@@ -272,6 +272,22 @@ bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t ordinal,
 /* Returns the number of queues, including the empty ones. */
 uint32_t kz_machine_queue_count(const struct kz_machine *machine);
 
+/* Lists the slots of all queues, in the order of kz_machine_queue_at(). Slots count from 0 in order
+ * of creation, so a queue keeps its slot when others are added. */
+void kz_machine_queue_slots(const struct kz_machine *machine, uint32_t *out_slots);
+
+struct kz_queue_summary {
+    struct kz_queue_id id;
+    uint32_t waiting;
+    /* It changes whenever the order does. Revisions of different machines cannot be compared. */
+    uint32_t revision;
+};
+
+struct kz_queue_summary kz_machine_queue_summary(const struct kz_machine *machine, uint32_t slot);
+
+/* Writes the IDs of all waiting applications of the queue at SLOT, in order of position. */
+void kz_machine_read_queue(const struct kz_machine *machine, uint32_t slot, uint64_t *out_numbers);
+
 #define KZ_QUEUE_GROUP 32
 
 /* Looks up a group of queues, from ORDINAL on, and returns their count. OUT_NUMBERS receives the

@@ -147,6 +147,7 @@ static void destroy_cache(struct kz_machine *machine)
         release(machine, members[i].applications.items, members[i].applications.size);
     }
     release(machine, cache->members.items, cache->members.size);
+    release(machine, cache->revisions.items, cache->revisions.size);
     release(machine, cache, sizeof *cache);
 }
 

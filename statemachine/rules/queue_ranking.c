@@ -198,14 +198,16 @@ uint32_t kz_queue_read_order(const struct kz_machine *machine, uint32_t slot, ui
     for (int set = 0; set < KZ_WAITING_SETS; set++)
         kz_ranked_begin(&cursors[set], &queue->waiting[set], ranks[set]);
     uint64_t end = kz_min_u64(kz_waiting_count(queue), (uint64_t)offset + capacity);
+    uint64_t priority_offset = ahead + offset_of_first_priority(&turns, i);
     uint32_t count = 0;
     for (; offset < end; offset++) {
         unsigned set = KZ_GENERAL;
         if (offset < ahead)
             set = offset < owed ? KZ_OWED : KZ_OUT_OF_TURN;
-        else if (i < turns.F && offset_of_first_priority(&turns, i) == offset - ahead)
+        else if (i < turns.F && offset == priority_offset)
             set = KZ_FIRST_PRIORITY;
-        i += set == KZ_FIRST_PRIORITY;
+        if (set == KZ_FIRST_PRIORITY)
+            priority_offset = ahead + offset_of_first_priority(&turns, ++i);
         struct kz_rank_key key;
         bool is_found = kz_ranked_next(machine->ranks, &cursors[set], &key);
         KZ_ASSERT(is_found);

@@ -191,6 +191,7 @@ void kz_execute_grant(struct kz_machine *machine, const struct kz_rule_context *
 
     if (turn->cycle != queue->cycle)
         kz_digest_touch(machine, KZ_OBJECT_QUEUE, application->queue, &queue->marks);
+    kz_queue_will_reorder(machine, application->queue);
     queue->cycle = turn->cycle;
     if (turn->bulletin != KZ_NO_SLOT)
         kz_bulletin_set_calls_due(machine, turn->bulletin,

@@ -40,6 +40,8 @@
  * 6. Only an `enrolled` application attends a kindergarten, and only one that attends can be in a
  *    transfer. For each territory and kind, at most one application of a child attends.
  * 7. An application has a struct kz_lapse if and only if KZ_FLAG_HAS_LAPSE is set.
+ * 8. A queue's order depends only on its `waiting` sets, its `cycle` and its territory's ratio.
+ *    Code that changes one of them calls kz_queue_will_reorder() first.
  */
 #ifndef KZ_RULES_STATE_H
 #define KZ_RULES_STATE_H
@@ -364,6 +366,7 @@ struct kz_query_cache {
      * (schedule.c). Every change of a territory's record empties this interval. */
     int64_t quiet_from;
     int64_t quiet_until;
+    struct kz_vector revisions; /* The u32 revision of each queue's slot (queue_revisions.c). */
 };
 
 struct kz_machine {

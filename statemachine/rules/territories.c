@@ -96,7 +96,11 @@ enum kz_result kz_validate_policy(const struct kz_machine *machine, struct kz_ru
 void kz_execute_policy(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     struct kz_territory *territory = kz_territory_at(machine, context->territory);
+    uint32_t slot;
 
+    for (uint32_t i = 0; (slot = kz_queue_in_order(machine, territory->number, i)) != KZ_NO_SLOT;
+         i++)
+        kz_queue_will_reorder(machine, slot);
     kz_digest_touch(machine, KZ_OBJECT_TERRITORY, context->territory, &territory->marks);
     territory->policy = merge_policy(&territory->policy, &context->entry->policy);
     update_queues(machine, territory);

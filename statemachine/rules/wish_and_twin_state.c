@@ -18,6 +18,7 @@ void kz_preferences_update_sets(struct kz_machine *machine, uint32_t slot, bool 
     struct kz_rank_key key = kz_queue_key(application, slot);
     unsigned set = kz_queue_set(application);
 
+    kz_queue_will_reorder(machine, application->queue);
     kz_set_change(machine, &queue->waiting[set], key, insert);
     if (preferences->count > 0) kz_set_change(machine, &queue->wishing[set], key, insert);
     for (uint32_t i = 0; i < preferences->count; i++) {

@@ -2,10 +2,6 @@
 /* Verification of a ledger's signed checkpoints during a replay. A checkpoint may contain a hash of
  * the queue positions of all waiting applications. This module verifies that hash, and leaves all
  * other checks to client/replay/proof/checkpoint_verifier.h.
- *
- * Hashing all waiting applications takes longer than applying a day's entries. The positions for
- * several checkpoints are therefore hashed at the same time, each on its own thread, while the
- * replay continues.
  */
 #ifndef KZ_AUDIT_VERIFICATION_CHECKPOINT_CHECKS_H
 #define KZ_AUDIT_VERIFICATION_CHECKPOINT_CHECKS_H
@@ -31,11 +27,6 @@ kz_checkpoint_checks_verifier(const struct kz_checkpoint_checks *checks);
  * kz_checkpoint_verifier_take(). */
 enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
                                          const struct kz_replay_step *step, struct kz_error *error);
-
-/* Waits until the background threads have hashed the queue positions, and compares each hash with
- * its checkpoint. Returns the index of the first checkpoint that differs, and describes it in
- * ERROR. Returns 0 if there is none. */
-uint64_t kz_checkpoint_checks_find_bad(struct kz_checkpoint_checks *checks, struct kz_error *error);
 
 /* Checks, after a replay of the whole ledger, that the nodes in CLUSTER_FILE signed the ledger.
  * Errors: KZ_CORRUPT if they did not; the message says what to do. */

@@ -153,7 +153,7 @@ static bool take_if_earlier(struct kz_verdict *verdict, enum kz_flaw flaw, uint6
     return true;
 }
 
-/* Replays the ledger, and then waits for the background checks of queue positions and signatures.
+/* Replays the ledger, and then waits for the background checks of signatures.
  * Those lag behind the replay, so they may identify an earlier bad entry than the replay did. */
 static enum kz_status replay_all(struct verification_run *run, struct kz_error *error)
 {
@@ -173,9 +173,7 @@ static enum kz_status replay_all(struct verification_run *run, struct kz_error *
         classify(run, KZ_FLAW_ENTRY, kz_replay_run(&replay, &run->machine, error));
     if (status == KZ_CORRUPT) verdict->flaw_index = done + 1;
 
-    uint64_t index = kz_checkpoint_checks_find_bad(run->checks, &background);
-    if (take_if_earlier(verdict, KZ_FLAW_CHECKPOINT, index)) *error = background;
-    index = kz_signatures_find_bad(run->signatures, &background);
+    uint64_t index = kz_signatures_find_bad(run->signatures, &background);
     if (take_if_earlier(verdict, KZ_FLAW_SIGNATURE, index)) *error = background;
     return verdict->flaw == KZ_FLAW_NONE ? status : KZ_CORRUPT;
 }

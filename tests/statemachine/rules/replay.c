@@ -19,6 +19,7 @@
 #include "statemachine/rules/machine.h"
 #include "tests/statemachine/rules/check.h"
 #include "tests/statemachine/rules/check_conservation.h"
+#include "tests/statemachine/rules/check_positions.h"
 #include "tests/statemachine/rules/check_territories.h"
 #include "tests/statemachine/rules/clone.h"
 
@@ -297,6 +298,7 @@ static int replay_line(struct kz_machine *machine, const struct options *options
                        size_t size)
 {
     static struct kz_line line;
+    static struct kz_positions_history positions;
     static struct kz_territory_hashes territories;
     struct kz_error error;
     struct kz_outcome outcome;
@@ -326,6 +328,7 @@ static int replay_line(struct kz_machine *machine, const struct options *options
     const char *wrong =
         options->check ? kz_check_conservation(supply, machine, &line.entry, outcome.result) : NULL;
     if (wrong == NULL && options->check) wrong = kz_check(machine);
+    if (wrong == NULL && options->check) wrong = kz_check_positions(&positions, machine);
     if (wrong == NULL && options->check)
         wrong = kz_check_territories(&territories, machine, &line.entry);
     if (judged != KZ_RESULT_NONE && judged != outcome.result) wrong = "it was judged otherwise";

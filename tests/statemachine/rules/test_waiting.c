@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "statemachine/positions/position_hasher.h"
 #include "statemachine/positions/waiting_list_copy.h"
 #include "tests/statemachine/rules/town.h"
 
@@ -89,29 +90,64 @@ static void queues_of_several_groups_are_copied(void **state)
     town_destroy(&town);
 }
 
-static void a_queue_is_equal_only_with_the_same_id_and_the_same_order(void **state)
+/* Compares HASHER's root with the plain one. Returns the number of positions that it hashed. */
+static uint64_t check_root(struct kz_position_hasher *hasher, const struct town *town)
 {
-    static const uint64_t numbers[] = {5, 6, 7};
-    static const uint64_t swapped[] = {5, 7, 6};
-    struct kz_positions_queue earlier[] = {
-        {1, 2020, KZ_CORRECTIONAL, 3, numbers}, {1, 2020, KZ_ORDINARY, 3, numbers},
-        {1, 2021, KZ_ORDINARY, 3, numbers},     {2, 2019, KZ_ORDINARY, 3, numbers},
-        {4, 2019, KZ_ORDINARY, 3, numbers},
-    };
-    const struct kz_positions_queue later[] = {
-        {1, 2020, KZ_ORDINARY, 3, numbers}, {1, 2021, KZ_ORDINARY, 3, swapped},
-        {2, 2019, KZ_ORDINARY, 2, numbers}, {3, 2019, KZ_ORDINARY, 3, numbers},
-        {4, 2019, KZ_ORDINARY, 3, numbers}, {5, 2019, KZ_ORDINARY, 3, numbers},
-    };
-    const int expected[] = {1, -1, -1, -1, 4, -1};
-    const struct kz_waiting_copy copy = {.queues = earlier, .count = 5};
-    uint32_t cursor = 0;
+    struct kz_waiting_copy copy;
+    uint8_t expected[KZ_LEAF_HASH_SIZE] = {0};
+    uint8_t root[KZ_LEAF_HASH_SIZE];
+    uint64_t before = hasher->hashed_count;
+
+    kz_waiting_capture(town->machine, &kz_allocator_system, &copy);
+    if (copy.count > 0) kz_positions_root(copy.queues, copy.count, expected);
+    assert_int_equal(kz_position_hasher_root(hasher, town->machine, root), copy.count);
+    assert_memory_equal(root, expected, sizeof root);
+    kz_waiting_release(&copy, &kz_allocator_system);
+    return hasher->hashed_count - before;
+}
+
+static void only_changed_chunks_are_hashed_again(void **state)
+{
+    struct town town = town_create();
+    struct kz_position_hasher hasher = {0};
     (void)state;
 
-    for (int i = 0; i < 6; i++) {
-        bool is_found = kz_waiting_find_equal(&copy, &later[i], &cursor);
-        assert_int_equal(is_found ? (int)cursor : -1, expected[i]);
+    for (int i = 0; i < APPLICATIONS; i++)
+        (void)town_application(&town, KZ_GENERAL);
+    assert_int_equal(check_root(&hasher, &town), APPLICATIONS);
+    assert_int_equal(check_root(&hasher, &town), 0);
+    (void)town_application(&town, KZ_GENERAL);
+    assert_int_equal(check_root(&hasher, &town), (APPLICATIONS + 1) % 128);
+    kz_position_hasher_finish(&hasher);
+    town_destroy(&town);
+}
+
+/* check_positions.c covers all entry types, but its queues are shorter than a chunk. */
+static void the_hasher_gives_the_plain_root_while_a_queue_grows_and_shrinks(void **state)
+{
+    struct town town = town_create();
+    struct kz_position_hasher hasher = {0};
+    uint64_t numbers[1000];
+    uint64_t seed = TOWN_SEED;
+    uint32_t count = 0;
+    (void)state;
+
+    for (uint32_t step = 0; step < 800 || count > 0; step++) {
+        seed = seed * UINT64_C(6364136223846793005) + 1;
+        uint32_t random = (uint32_t)(seed >> 32);
+        if (count == 0 || (step < 800 && random % 4 > 0)) {
+            numbers[count++] = town_application(&town, random % 7 ? KZ_GENERAL : KZ_FIRST_PRIORITY);
+        } else {
+            uint32_t chosen = random % 5 == 0 ? count - 1 : (random >> 8) % count;
+            struct kz_entry entry = town_entry(KZ_WITHDRAW);
+            entry.claim.application = numbers[chosen];
+            assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
+            numbers[chosen] = numbers[--count];
+        }
+        if (random % 3 == 0 || count == 0) (void)check_root(&hasher, &town);
     }
+    kz_position_hasher_finish(&hasher);
+    town_destroy(&town);
 }
 
 int main(void)
@@ -119,7 +155,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_waiting_application_is_copied_at_its_position),
         cmocka_unit_test(queues_of_several_groups_are_copied),
-        cmocka_unit_test(a_queue_is_equal_only_with_the_same_id_and_the_same_order),
+        cmocka_unit_test(only_changed_chunks_are_hashed_again),
+        cmocka_unit_test(the_hasher_gives_the_plain_root_while_a_queue_grows_and_shrinks),
     };
     return cmocka_run_group_tests_name("waiting", tests, NULL, NULL);
 }
