@@ -14,7 +14,7 @@ static const struct kz_audit_command commands[] = {
     {"verify",
      "--data DIR [--cluster-file FILE] [--witnessed FILE] [--checkpoint FILE] [--by role|actor] "
      "[--lang kk|ru|en]",
-     "Verify every checksum, hash, signature and result, and count the entries of each author.",
+     "Verify the checksums, hashes, signatures and results, and count each author's entries.",
      kz_audit_verify, KZ_AUDIT_VERIFIES},
     {"proof", "--data DIR (--application N [--at WHEN] | --index N) [--witnessed FILE]",
      "Create a proof of a position or an entry, which anybody with the cluster file can verify.",

@@ -4,7 +4,6 @@
 #include "client/audit/replay.h"
 
 #include "client/audit/audit.h"
-#include "client/audit/read_ahead.h"
 #include "statemachine/base/arena.h"
 
 #include <inttypes.h>
@@ -92,6 +91,7 @@ static enum kz_status apply_chunk(const struct kz_replay *replay,
 {
     struct kz_entry entries[AHEAD];
     enum kz_status status = KZ_OK;
+    if (replay->before_chunk != NULL) replay->before_chunk(replay->context, chunk);
     for (uint32_t from = 0; from < chunk->batch->count && status == KZ_OK;) {
         uint32_t count = decode_ahead(chunk->batch, from, machine, entries);
         if (count == 0) return kz_read_ahead_decode(chunk->batch, from, &entries[0], error);

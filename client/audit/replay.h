@@ -4,6 +4,7 @@
 #ifndef KZ_AUDIT_REPLAY_H
 #define KZ_AUDIT_REPLAY_H
 
+#include "client/audit/read_ahead.h"
 #include "client/audit/time_to_index.h"
 #include "log/log.h"
 #include "statemachine/rules/machine.h"
@@ -36,6 +37,8 @@ struct kz_replay {
     bool hash;
     const char *verb;              /* The verb for the progress line, such as "verified". */
     kz_replay_preview before_step; /* Optional. */
+    /* An optional callback that receives each chunk before any of its entries is applied. */
+    void (*before_chunk)(void *context, const struct kz_read_ahead_chunk *chunk);
     /* An optional callback that is called after each entry. */
     enum kz_status (*on_step)(void *context, const struct kz_replay_step *step,
                               struct kz_error *error);

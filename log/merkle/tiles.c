@@ -3,7 +3,6 @@
  * and the leaves after the last full tile are hashed as they arrive. */
 #include "log/merkle/tiles.h"
 
-#include "log/merkle/tree.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
@@ -60,7 +59,7 @@ void kz_tiles_add_full(struct kz_tiles *tiles, const uint8_t root[static KZ_LEAF
     kz_cached_tree_add(&tiles->full, root);
 }
 
-void kz_tiles_root(const struct kz_tiles *tiles, uint8_t out_root[static KZ_LEAF_HASH_SIZE])
+struct kz_tree kz_tiles_tree(const struct kz_tiles *tiles)
 {
     struct kz_tree whole = tiles->last;
     uint64_t full = tiles->full.size;
@@ -71,6 +70,12 @@ void kz_tiles_root(const struct kz_tiles *tiles, uint8_t out_root[static KZ_LEAF
             memcpy(whole.nodes[TILE_LEVEL + level],
                    kz_cached_tree_at(&tiles->full, level, (full >> level) - 1), KZ_LEAF_HASH_SIZE);
     }
+    return whole;
+}
+
+void kz_tiles_root(const struct kz_tiles *tiles, uint8_t out_root[static KZ_LEAF_HASH_SIZE])
+{
+    const struct kz_tree whole = kz_tiles_tree(tiles);
     kz_tree_root(&whole, out_root);
 }
 

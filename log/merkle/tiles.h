@@ -17,6 +17,7 @@
 
 #include "log/merkle/proof.h"
 #include "log/merkle/tile_path.h"
+#include "log/merkle/tree.h"
 
 #define KZ_TILE_LEVELS 8
 
@@ -43,6 +44,9 @@ uint64_t kz_tiles_size(const struct kz_tiles *tiles); /* Returns the number of l
 
 /* Computes the root of the whole tree, which must not be empty. No leaves are read. */
 void kz_tiles_root(const struct kz_tiles *tiles, uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
+
+/* Returns a tree with the same leaves, which can grow without changing TILES. O(log size). */
+struct kz_tree kz_tiles_tree(const struct kz_tiles *tiles);
 
 /* Returns a source of subtree roots for the functions in proof.h. It is valid as long as TILES is,
  * and serves proofs for any tree size up to the current one. */

@@ -14,6 +14,7 @@
 struct verify_request {
     const char *data;
     bool by_actor;
+    bool checks_all_signatures;
     struct kz_verification_inputs inputs;
     struct kz_statement_style style;
 };
@@ -23,8 +24,12 @@ static int verify(struct kz_log *log, const struct verify_request *request,
 {
     struct kz_error error = {.text = ""};
     struct kz_verdict verdict;
-    const struct kz_verification verification = {
-        .data = request->data, .log = log, .inputs = &request->inputs, .authors = authors};
+    const struct kz_verification verification = {.data = request->data,
+                                                 .log = log,
+                                                 .inputs = &request->inputs,
+                                                 .checks_all_signatures =
+                                                     request->checks_all_signatures,
+                                                 .authors = authors};
     if (kz_verification_run(&verification, &verdict, NULL, &error) != KZ_OK) {
         kz_statement_print_failure(&request->style, "unreadable_copy", &error);
         return kz_report_error(&error);
@@ -87,6 +92,9 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
          .help = "Proof, checkpoint or copy of the ledger that somebody saved earlier. "
                  "Verification fails unless the ledger continues it"},
         kz_audit_option_witnessed(&request.inputs.note.path),
+        {"--all-signatures", kz_option_switch, .out = &request.checks_all_signatures,
+         .help = "Also verify the nodes' signatures that a later checkpoint covers. This takes "
+                 "several times as long"},
         {"--by", kz_option_text, .out = &by, .value_name = "role|actor",
          .help = "Count the entries for each role, or for each actor (default: role)"},
         kz_audit_option_lang(&language)};

@@ -41,7 +41,7 @@ struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted
     return NULL;
 }
 
-const struct kz_checkpoint_verifier *
+struct kz_checkpoint_verifier *
 kz_checkpoint_checks_verifier(const struct kz_checkpoint_checks *checks)
 {
     return checks->verifier;

@@ -18,7 +18,7 @@ struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted
 void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *checks); /* Accepts NULL. */
 
 /* Returns the underlying verifier, which knows which checkpoints have been verified so far. */
-const struct kz_checkpoint_verifier *
+struct kz_checkpoint_verifier *
 kz_checkpoint_checks_verifier(const struct kz_checkpoint_checks *checks);
 
 /* Processes STEP, the entry that a replay has just applied, and verifies it if it is a checkpoint.

@@ -19,7 +19,7 @@ struct verification_run {
     const struct kz_verification *request;
     kz_replay_visit on_step; /* The caller's callback, or NULL if a second replay serves it. */
     struct kz_checkpoint_checks *checks;
-    const struct kz_checkpoint_verifier *verifier; /* It is owned by `checks`. */
+    struct kz_checkpoint_verifier *verifier; /* It is owned by `checks`. */
     struct kz_signatures *signatures;
     struct kz_saved_proof saved;
     struct kz_signed_part signed_part;
@@ -143,6 +143,22 @@ static void preview_step(void *context, const struct kz_machine *machine,
         run->request->before_step(run->request->context, machine, entry);
 }
 
+static void copy_root(const void *context, uint32_t offset, uint8_t out_root[static KZ_HASH_SIZE])
+{
+    const struct kz_read_ahead_chunk *chunk = context;
+    memcpy(out_root, chunk->roots[offset], KZ_HASH_SIZE);
+}
+
+/* A failure is left to the replay, which may find an earlier bad entry. */
+static void preview_chunk(void *context, const struct kz_read_ahead_chunk *chunk)
+{
+    const struct verification_run *run = context;
+    const struct kz_verifier_batch batch = {chunk->batch, copy_root, chunk};
+    uint64_t bad_index = 0;
+    if (!run->request->checks_all_signatures)
+        (void)kz_checkpoint_verifier_preview(run->verifier, &batch, &bad_index, NULL);
+}
+
 /* Makes FLAW in entry INDEX the ledger's flaw, unless INDEX is 0 or an earlier entry is bad.
  * Returns true if it did. */
 static bool take_if_earlier(struct kz_verdict *verdict, enum kz_flaw flaw, uint64_t index)
@@ -165,6 +181,7 @@ static enum kz_status replay_all(struct verification_run *run, struct kz_error *
                                      .hash = true,
                                      .verb = "verified",
                                      .before_step = preview_step,
+                                     .before_chunk = preview_chunk,
                                      .on_step = check_step,
                                      .context = run,
                                      .done = &done};

@@ -9,9 +9,9 @@
  * 3. Every stored result (accepted, or the reason for refusal) equals the one that the rules give.
  * 4. Every signature matches its entry's content, and was made with the key that the entry's author
  *    had at that time.
- * 5. Every checkpoint is signed by a majority of the voters and matches the ledger (see
- *    client/replay/proof/checkpoint_verifier.h). If a saved proof is given, the ledger matches it
- *    too.
+ * 5. Every checkpoint matches the ledger, and a majority of the voters signed it or a later one
+ *    (see client/replay/proof/checkpoint_verifier.h). If a saved proof is given, the ledger matches
+ *    it too.
  * 6. The node's identity file, if the directory has one, is intact.
  * 7. If the cluster file pins witnesses, enough of them cosigned a prefix of the ledger.
  * 8. With a cluster file, the ledger continues the earlier copy, if one is given, and its unsigned
@@ -29,6 +29,7 @@ struct kz_verification {
     const char *data; /* The path of the copy. */
     struct kz_log *log;
     const struct kz_verification_inputs *inputs;
+    bool checks_all_signatures; /* True to include those that a later checkpoint covers. */
     struct kz_authors *authors; /* Optional. It counts the entries up to the verdict's `end`. */
     /* The last entry that the caller needs, or 0 for all. It is limited to the verdict's `end`. The
      * whole ledger is verified in any case, so an earlier entry or a cluster file costs a second

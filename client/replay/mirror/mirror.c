@@ -278,7 +278,9 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
         kz_replica_take(&mirror->replica, batch, results,
                         (const uint8_t(*)[KZ_LEAF_HASH_SIZE])leaves, &taken, &error);
     if (status == KZ_MISMATCH) {
-        stop_at_divergence(mirror, batch, taken, results[taken], &error);
+        uint64_t forged = mirror->replica.forged_index;
+        uint32_t bad = forged > 0 ? (uint32_t)(forged - batch->first_index) : taken;
+        stop_at_divergence(mirror, batch, bad, results[bad], &error);
     } else if (status != KZ_OK) {
         stop(mirror, &error);
     }

@@ -7,7 +7,8 @@
  * Invariants:
  * 1. The state reflects the entries from 1 to kz_mirror_applied(), without a gap.
  * 2. The mirror stops at the first divergence. It continues to answer queries as of the last entry
- *    on which it agreed with the nodes.
+ *    on which it agreed with the nodes. It applies nothing of a batch whose last checkpoint is
+ *    forged.
  * 3. The mirror never mixes two ledgers. If the nodes do not have its last entry, it keeps its
  *    data, accepts no new entries, and retries until the nodes have that entry.
  *

@@ -181,6 +181,22 @@ static void prefetch(const struct kz_replica *replica, const struct kz_entry *en
     kz_change_rows_prefetch(&replica->changes->lists, queues, queue_count);
 }
 
+/* The ledger's tree before a batch, and the leaves that the batch will add. */
+struct pending_leaves {
+    const struct kz_tiles *tiles;
+    const uint8_t (*leaves)[KZ_LEAF_HASH_SIZE];
+};
+
+static void compute_root(const void *context, uint32_t offset,
+                         uint8_t out_root[static KZ_HASH_SIZE])
+{
+    const struct pending_leaves *pending = context;
+    struct kz_tree tree = kz_tiles_tree(pending->tiles);
+    for (uint32_t i = 0; i <= offset; i++)
+        kz_tree_add(&tree, pending->leaves[i]);
+    kz_tree_root(&tree, out_root);
+}
+
 enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch *batch,
                                const uint8_t *results, const uint8_t (*leaves)[KZ_LEAF_HASH_SIZE],
                                uint32_t *out_taken, struct kz_error *error)
@@ -188,7 +204,12 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
     struct kz_entry entries[PREFETCH_COUNT];
     enum kz_status decoded = KZ_OK;
     enum kz_status status = KZ_OK;
+    const struct pending_leaves pending = {replica->tiles, leaves};
+    const struct kz_verifier_batch ahead = {batch, compute_root, &pending};
     *out_taken = 0;
+    if (kz_checkpoint_verifier_preview(replica->verifier, &ahead, &replica->forged_index, error) !=
+        KZ_OK)
+        return error->status = KZ_MISMATCH;
     while (*out_taken < batch->count && decoded == KZ_OK) {
         uint32_t from = *out_taken;
         uint32_t count = 0;

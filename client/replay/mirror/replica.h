@@ -22,6 +22,7 @@ struct kz_replica {
     struct kz_change_index *changes;
     struct kz_tiles *tiles; /* The Merkle tree over the applied entries. */
     struct kz_checkpoint_verifier *verifier;
+    uint64_t forged_index; /* The checkpoint for which a whole batch was refused, or 0. */
     /* True if the replica copies the list of waiting applications to `waiting` whenever a
      * checkpoint is going to sign their positions. It is false while the mirror catches up. Such
      * checkpoints occur daily, so the copies for years of history would take longer than applying
@@ -49,7 +50,8 @@ void kz_replica_finish(struct kz_replica *replica);
 
 /* Applies BATCH, which must hold the next entries. Each entry's result is compared with the node's
  * result in RESULTS. LEAVES holds the entries' Merkle leaf hashes. Processing stops at the first
- * entry that fails. OUT_TAKEN always receives the number of entries that passed.
+ * entry that fails. OUT_TAKEN always receives the number of entries that passed. If the last
+ * checkpoint in BATCH has a wrong signature or root, nothing is applied, and `forged_index` is set.
  *
  * Errors:
  * - KZ_MISMATCH if an entry has a different result, is a checkpoint that fails verification, is

@@ -35,6 +35,14 @@ struct barrier_info {
     struct members members;
 };
 
+/* What a preview has established about the entries ahead. */
+struct preview {
+    uint64_t index; /* The batch's last checkpoint, whose signatures and root are valid, or 0. */
+    struct kz_checkpoint_fields checkpoint;
+    uint64_t positions_index;  /* The last checkpoint that signs positions. */
+    uint64_t membership_index; /* No `membership` entry follows this index in any batch so far. */
+};
+
 struct kz_checkpoint_verifier {
     const struct kz_trusted_cluster *cluster_file;
     struct kz_digests *digests;
@@ -55,6 +63,7 @@ struct kz_checkpoint_verifier {
     struct kz_verified_checkpoint trusted;
     /* The last trusted checkpoint that also signs the queue positions. */
     struct kz_verified_checkpoint with_positions;
+    struct preview preview;
 };
 
 struct kz_checkpoint_verifier *
@@ -147,13 +156,30 @@ static struct kz_signers count_signers(const struct members *members,
     return signers;
 }
 
+/* Returns true if the preview makes it unnecessary to verify SIGNATURE of the checkpoint at INDEX.
+ */
+static bool is_covered(const struct kz_checkpoint_verifier *verifier, uint64_t index,
+                       const struct kz_node_signature *signature)
+{
+    const struct preview *preview = &verifier->preview;
+    const struct kz_checkpoint_fields *later = &preview->checkpoint;
+    if (index == preview->index) return true;
+    if (index > later->at || index == preview->positions_index ||
+        verifier->last.checkpoint.at < preview->membership_index)
+        return false;
+    for (unsigned i = 0; i < later->count; i++) {
+        if (memcmp(later->signatures[i].key, signature->key, KZ_PUBLIC_KEY_SIZE) == 0) return true;
+    }
+    return false;
+}
+
 static enum kz_status check_signatures(const struct kz_checkpoint_verifier *verifier,
                                        uint64_t index,
                                        const struct kz_checkpoint_fields *checkpoint,
                                        struct kz_signers *out_signers, struct kz_error *error)
 {
     char text[KZ_CHECKPOINT_TEXT_SIZE];
-    size_t size = kz_checkpoint_text(verifier->cluster, checkpoint, text, sizeof text);
+    size_t size = 0;
 
     for (unsigned i = 0; i < checkpoint->count; i++) {
         const struct kz_node_signature *signature = &checkpoint->signatures[i];
@@ -163,6 +189,8 @@ static enum kz_status check_signatures(const struct kz_checkpoint_verifier *veri
                                 "entry %" PRIu64 " is bad: it is signed for node %" PRIu64
                                 " with a key that the ledger does not list for a voter",
                                 index, signature->node);
+        if (is_covered(verifier, index, signature)) continue;
+        if (size == 0) size = kz_checkpoint_text(verifier->cluster, checkpoint, text, sizeof text);
         kz_key_spki(signature->key, spki);
         if (!kz_signature_verify(spki, sizeof spki, text, size, signature->signature))
             return kz_error_set(error, KZ_CORRUPT,
@@ -411,6 +439,96 @@ enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifi
     return KZ_OK;
 }
 
+/* ---- The preview of a batch ---- */
+
+static bool has_type(const struct kz_batch *batch, uint32_t offset, enum kz_entry_type type)
+{
+    uint32_t size = 0;
+    const uint8_t *record = kz_batch_record(batch, offset, &size);
+    return size >= KZ_RECORD_HEADER_SIZE && kz_record_type(record) == type;
+}
+
+/* Decodes the next `membership` or `checkpoint` entry from OFFSET on, and moves OFFSET to it.
+ * Returns false if there is none, or if this program cannot read it. */
+static bool find_next(const struct kz_batch *batch, uint32_t *offset, struct kz_entry *out_entry)
+{
+    for (; *offset < batch->count; (*offset)++) {
+        bool is_membership = has_type(batch, *offset, KZ_MEMBERSHIP);
+        if (!is_membership && !has_type(batch, *offset, KZ_CHECKPOINT)) continue;
+        uint32_t size = 0;
+        const uint8_t *record = kz_batch_record(batch, *offset, &size);
+        return kz_record_decode(record, size, out_entry) == KZ_OK &&
+               (is_membership || out_entry->checkpoint.version <= kz_rules_known());
+    }
+    return false;
+}
+
+/* Returns true if CHECKPOINT, the entry at INDEX of BATCH, has the root of an earlier barrier. */
+static bool has_true_root(const struct kz_checkpoint_verifier *verifier,
+                          const struct kz_verifier_batch *batch, uint64_t index,
+                          const struct kz_checkpoint_fields *checkpoint)
+{
+    uint8_t root[KZ_HASH_SIZE];
+    if (checkpoint->at < batch->entries->first_index) {
+        const struct barrier_info *barrier = find_barrier(verifier, checkpoint->at);
+        return barrier != NULL && memcmp(barrier->root, checkpoint->root, KZ_HASH_SIZE) == 0;
+    }
+    uint32_t offset = (uint32_t)(checkpoint->at - batch->entries->first_index);
+    if (checkpoint->at >= index || !has_type(batch->entries, offset, KZ_BARRIER)) return false;
+    batch->root_at(batch->context, offset, root);
+    return memcmp(root, checkpoint->root, KZ_HASH_SIZE) == 0;
+}
+
+/* Checks conditions 1 and 2 for the checkpoints of BATCH from the index FROM on. Returns the index
+ * of the first one that fails, or 0. */
+static uint64_t find_forged(const struct kz_checkpoint_verifier *verifier,
+                            const struct kz_verifier_batch *batch, uint64_t from,
+                            struct kz_error *error)
+{
+    struct kz_checkpoint_verifier ahead = *verifier;
+    struct kz_entry entry;
+    struct kz_signers signers;
+    for (uint32_t i = 0; find_next(batch->entries, &i, &entry); i++) {
+        uint64_t index = batch->entries->first_index + i;
+        if (entry.type == KZ_MEMBERSHIP) record_members(&ahead, &entry.membership);
+        if (entry.type == KZ_MEMBERSHIP || index < from) continue;
+        if (check_signatures(&ahead, index, &entry.checkpoint, &signers, error) != KZ_OK)
+            return index;
+        if (!has_true_root(&ahead, batch, index, &entry.checkpoint)) {
+            (void)report_root_mismatch(&ahead, index, entry.checkpoint.at, error);
+            return index;
+        }
+        ahead.last.entry = index;
+        ahead.last.checkpoint = entry.checkpoint;
+    }
+    return 0;
+}
+
+enum kz_status kz_checkpoint_verifier_preview(struct kz_checkpoint_verifier *verifier,
+                                              const struct kz_verifier_batch *batch,
+                                              uint64_t *out_bad_index, struct kz_error *error)
+{
+    struct preview preview = {.membership_index = verifier->preview.membership_index};
+    struct kz_entry entry;
+    KZ_ASSERT(batch->entries->first_index == kz_digests_recorded_index(verifier->digests) + 1);
+    for (uint32_t i = 0; find_next(batch->entries, &i, &entry); i++) {
+        uint64_t index = batch->entries->first_index + i;
+        if (entry.type == KZ_MEMBERSHIP) {
+            preview.membership_index = index;
+            continue;
+        }
+        preview.index = index;
+        preview.checkpoint = entry.checkpoint;
+        if (entry.checkpoint.queues > 0) preview.positions_index = index;
+    }
+    if (preview.index > 0 && find_forged(verifier, batch, preview.index, error) > 0) {
+        *out_bad_index = find_forged(verifier, batch, 0, error);
+        return KZ_CORRUPT;
+    }
+    verifier->preview = preview;
+    return KZ_OK;
+}
+
 /* ---- Saving in a state image ---- */
 
 #define TAG_VERIFIER 0x33415845U /* The ASCII characters "EXA3". */
@@ -466,5 +584,7 @@ bool kz_checkpoint_verifier_restore(struct kz_checkpoint_verifier *verifier,
     verifier->last = saved->last;
     verifier->trusted = saved->trusted;
     verifier->with_positions = saved->with_positions;
-    return kz_digests_open(verifier->digests, TAG_VERIFIER, reader);
+    if (!kz_digests_open(verifier->digests, TAG_VERIFIER, reader)) return false;
+    verifier->preview.membership_index = kz_digests_recorded_index(verifier->digests);
+    return true;
 }

@@ -12,6 +12,11 @@
  * condition 2 does not, somebody changed, added or removed an entry after the nodes signed. That
  * entry lies after the previous checkpoint's barrier.
  *
+ * Most of a ledger's signatures are in checkpoints. The caller may therefore preview each batch of
+ * entries, which checks conditions 1 and 2 for the batch's last checkpoint in advance. A signature
+ * in the entries that this checkpoint covers is then skipped if the same key signed both. A forger
+ * gains nothing: whoever can make the later signature can also make the earlier one.
+ *
  * The hash of the positions is slow to compute, so the caller checks it on another thread. Older
  * ledgers have unsigned `digest` entries instead of checkpoints. Only condition 3 applies to
  * those.
@@ -20,6 +25,7 @@
 #define KZ_PROOF_CHECKPOINT_VERIFIER_H
 
 #include "client/replay/proof/signed_checkpoint.h"
+#include "log/batch.h"
 #include "statemachine/image/image.h"
 #include "statemachine/rules/machine.h"
 
@@ -35,6 +41,15 @@ struct kz_verifier_entry {
      * `barrier` entry, which marks the part of the ledger that a later checkpoint signs. It is not
      * needed for other entries. */
     const uint8_t *root;
+};
+
+/* The entries that are about to be applied. */
+struct kz_verifier_batch {
+    const struct kz_batch *entries;
+    /* Writes the Merkle root of the ledger up to and including the barrier at OFFSET in `entries`.
+     */
+    void (*root_at)(const void *context, uint32_t offset, uint8_t out_root[static KZ_HASH_SIZE]);
+    const void *context;
 };
 
 /* A checkpoint that has been verified, and its signers. */
@@ -68,8 +83,19 @@ kz_checkpoint_verifier_create(const struct kz_trusted_cluster *cluster_file);
 /* Frees VERIFIER, which may be NULL. */
 void kz_checkpoint_verifier_destroy(struct kz_checkpoint_verifier *verifier);
 
+/* Verifies the signatures and the root of the last checkpoint in BATCH, so that
+ * kz_checkpoint_verifier_take() can skip the signatures that it covers. Nothing is skipped until a
+ * checkpoint has signed the newest membership, nor in the batch's last checkpoint with positions,
+ * which a mirror puts into proofs. The preview ends at a record that this program cannot read.
+ *
+ * Errors: KZ_CORRUPT. OUT_BAD_INDEX and ERROR then name the batch's first checkpoint with a wrong
+ * signature or root. If the caller applies the batch anyway, no signature in it is skipped. */
+enum kz_status kz_checkpoint_verifier_preview(struct kz_checkpoint_verifier *verifier,
+                                              const struct kz_verifier_batch *batch,
+                                              uint64_t *out_bad_index, struct kz_error *error);
+
 /* Passes the next applied ENTRY to the verifier, which verifies it if it is a `checkpoint` or
- * `digest` entry. A checkpoint takes 0.1 ms for each signature.
+ * `digest` entry. A checkpoint takes 0.1 ms for each signature that is not skipped.
  * Errors: KZ_CORRUPT if verification fails (ERROR names the bad entry, or a range that contains
  * it), KZ_NEWER if the entry requires newer rules than this program supports, and KZ_NO_MEMORY. */
 enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifier,

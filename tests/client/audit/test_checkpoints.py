@@ -125,6 +125,12 @@ class Ledger(audit.Case):
         self.add(second.signed_by(cluster, line | changes, signers or self.signers[:2]))
         return at
 
+    def spoil(self):
+        """Makes the last signature of the checkpoint that ends the ledger invalid. Returns the message about it."""
+        *others, last = self.lines[-1]["signatures"]
+        self.lines[-1] = self.lines[-1] | {"signatures": [*others, last | {"signature": others[0]["signature"]}]}
+        return f"entry {len(self.lines)} is bad: the signature of node {last['node']} does not match"
+
     def verify(self, code, lines, *arguments):
         data = self.build(lines)
         return self.expect(code, "verify", "--data", data, "--cluster-file", self.cluster_file, *arguments)
@@ -247,6 +253,58 @@ class Checkpoints(Ledger):
         self.verify(0, self.lines)
         self.checkpoint(signers=self.signers[2:5])
         self.assert_unknown()
+
+    # ---- Signatures that a later checkpoint covers ----
+
+    def test_a_covered_signature_is_verified_only_on_request(self):
+        says = self.spoil()
+        self.checkpoint()
+        self.verify(0, self.lines)
+        self.assert_bad(says, self.lines, "--all-signatures")
+
+    def test_a_forged_checkpoint_covers_nothing(self):
+        self.checkpoint()
+        genuine, self.lines, self.since = self.lines[-2:], self.lines[:-2], self.second
+        says = self.spoil()
+        self.assert_bad(says, self.lines + genuine)  # Its root differs.
+        self.checkpoint()
+        self.spoil()
+        self.assert_bad(says, self.lines)
+
+    def test_a_signature_is_covered_only_by_the_same_key(self):
+        says = self.spoil()
+        self.checkpoint(signers=[self.signers[0], self.signers[2]])
+        self.assert_bad(says, self.lines)
+
+    def test_a_checkpoint_after_the_signed_barrier_is_not_covered(self):
+        late = self.lines.pop()
+        self.checkpoint()
+        last = self.lines.pop()
+        self.add(late)
+        says = self.spoil()
+        self.assert_bad(says, self.lines + [last])
+
+    def test_the_checkpoint_of_a_new_membership_is_always_verified(self):
+        self.replace([1, 2])
+        says = self.spoil()
+        self.checkpoint()
+        self.assert_bad(says, self.lines)
+
+    def test_the_last_checkpoint_with_positions_is_always_verified(self):
+        says = self.spoil()
+        self.checkpoint(queues=0, positions="00" * 32)
+        self.assert_bad(says, self.lines)
+
+    def test_a_covered_checkpoint_is_still_compared_with_the_replay(self):
+        lines = self.lines[:]
+        for says, changes in (("disagrees on the state", {"state": "ab" * 16}),
+                              ("disagrees on the positions", {"positions": "ab" * 32}),
+                              ("changed, added or removed", {"root": "ab" * 32}),
+                              ("1 of 3 voters", {"signatures": lines[-1]["signatures"][:1]})):
+            with self.subTest(says):
+                self.lines, self.since = [*lines[:-1], lines[-1] | changes], self.second
+                self.checkpoint()
+                self.assert_bad(says, self.lines)
 
     # ---- Changed ledgers: an import mends all checksums ----
 

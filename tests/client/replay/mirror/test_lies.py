@@ -14,9 +14,11 @@ from following import KEZEK_AUDIT, Case, Follower
 TESTS = pathlib.Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(TESTS / "client/cli"), str(TESTS / "log"), str(TESTS / "client/audit"), str(TESTS / "client/replay/proof")]
 
+import audit  # noqa: E402
 import fake_node  # noqa: E402
 import read_ledger  # noqa: E402
 import second  # noqa: E402
+import test_checkpoints  # noqa: E402
 from audit import MEMBERSHIP, TERRITORY, application, lines_of  # noqa: E402
 
 PUBLISH = {"index": 6, "time": TERRITORY["time"] + 13 * 3600000, "type": "publish", "territory": 1, "date": "2026-10-24", "result": "ok"}
@@ -139,5 +141,39 @@ class Lies(Case):
         self.follow(node, 0, "--to", "7")
 
 
+class Batches(test_checkpoints.Ledger):
+    """The node sends all the entries that the mirror lacks as one batch."""
+
+    def follow(self, code: int, lines: list[dict], *words: str) -> Follower:
+        os.environ["XDG_CONFIG_HOME"] = str(self.place / f"config-{self.count}")
+        follower = Follower(self.place, self.enterContext(Node(self.build(lines))).address)
+        self.addCleanup(follower.kill)
+        self.assertEqual(follower.start("--to", str(len(lines)), *words).wait(), code, follower.log())
+        return follower
+
+    def assert_refused(self, index: int, says: str) -> None:
+        self.follow(0, self.lines[:5])
+        follower = self.follow(7, self.lines, "--image-every", "1")
+        self.assertIn(says, (follower.data / f"difference-{index}.txt").read_text())
+        self.assertEqual(len(self.export(follower.data).splitlines()), 5)
+        self.assertLessEqual({image.name for image in follower.data.glob("state/*")}, {"image-5"})
+
+    def test_nothing_remains_of_a_batch_with_a_forged_signature(self):
+        self.assert_refused(len(self.lines), self.spoil())
+
+    def test_nothing_remains_of_a_batch_with_a_changed_entry(self):
+        self.lines[6] = self.lines[6] | {"category": "out_of_turn"}
+        self.assert_refused(self.first + 1, f"an entry from 1 to {self.first} is bad")
+
+    def test_a_covered_signature_is_skipped_when_received_and_at_a_start(self):
+        self.spoil()
+        self.checkpoint()
+        for image in self.follow(0, self.lines).data.glob("state/*"):
+            image.unlink()
+        self.checkpoint()
+        self.follow(0, self.lines)
+
+
 if __name__ == "__main__":
+    audit.PROGRAM = KEZEK_AUDIT
     unittest.main()
