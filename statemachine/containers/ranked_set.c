@@ -185,8 +185,3 @@ uint32_t kz_ranked_read(const struct kz_ranked_pool *pool, const struct kz_ranke
     }
     return copied;
 }
-
-void kz_ranked_prefetch(const struct kz_ranked_pool *pool, const struct kz_ranked *set)
-{
-    if (set->count > 0 && set->height == 0) __builtin_prefetch(kz_btree_node_leaf(pool, set->root));
-}

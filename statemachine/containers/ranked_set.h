@@ -65,9 +65,6 @@ struct kz_rank_key kz_ranked_at(const struct kz_ranked_pool *pool, const struct 
 uint32_t kz_ranked_read(const struct kz_ranked_pool *pool, const struct kz_ranked *set,
                         uint32_t rank, struct kz_rank_key *out, uint32_t capacity);
 
-/* Prefetches the first keys of SET, if it is small enough to be one leaf. */
-void kz_ranked_prefetch(const struct kz_ranked_pool *pool, const struct kz_ranked *set);
-
 #define KZ_RANKED_CURSOR_BATCH 64
 
 /* A buffered iterator over a set, which must not change meanwhile. */

@@ -13,8 +13,8 @@ struct kz_waiting_copy {
      * none. */
     struct kz_positions_queue *queues;
     uint32_t count;
-    uint32_t queues_size; /* The allocated length of QUEUES, as a number of queues. */
-    uint64_t *applications;
+    uint32_t queues_size;   /* The allocated length of QUEUES, as a number of queues. */
+    uint64_t *applications; /* The lists of the queues, which may be in any order. */
     uint64_t applications_count;
 };
 
@@ -23,5 +23,32 @@ struct kz_waiting_copy {
 void kz_waiting_capture(const struct kz_machine *machine, const struct kz_allocator *allocator,
                         struct kz_waiting_copy *out_copy);
 void kz_waiting_release(struct kz_waiting_copy *copy, const struct kz_allocator *allocator);
+
+/* Makes a copy in slices, between which the machine may apply entries. A queue that is about to
+ * change is copied first, so the result shows the state at the beginning. A zero-initialized struct
+ * is idle. While a copy is in progress, the struct must not move, and the machine must exist. */
+struct kz_waiting_copier {
+    struct kz_machine *machine; /* It is NULL while the copier is idle. */
+    struct kz_waiting_copy copy;
+    struct kz_positions_queue *by_slot; /* A queue's `applications` is NULL until it is copied. */
+    uint32_t *slots;                    /* The queues in the order of the result. */
+    uint32_t next;                      /* The element of SLOTS at which the next slice begins. */
+    uint64_t copied_count;              /* The number of positions that have been copied. */
+};
+
+/* The positions in a slice that takes an event loop less than a millisecond. */
+#define KZ_WAITING_SLICE 16384
+
+/* Begins a copy of MACHINE with kz_allocator_system, and cancels the one in progress, if any. */
+void kz_waiting_begin(struct kz_waiting_copier *copier, struct kz_machine *machine);
+
+/* Copies whole queues until they have POSITION_COUNT positions. After the last queue, it stores the
+ * result in OUT_COPY and becomes idle. Returns true if more slices are needed. An idle copier does
+ * nothing. */
+bool kz_waiting_continue(struct kz_waiting_copier *copier, uint64_t position_count,
+                         struct kz_waiting_copy *out_copy);
+
+/* Discards the copy in progress, if any. */
+void kz_waiting_cancel(struct kz_waiting_copier *copier);
 
 #endif

@@ -288,14 +288,11 @@ struct kz_queue_summary kz_machine_queue_summary(const struct kz_machine *machin
 /* Writes the IDs of all waiting applications of the queue at SLOT, in order of position. */
 void kz_machine_read_queue(const struct kz_machine *machine, uint32_t slot, uint64_t *out_numbers);
 
-#define KZ_QUEUE_GROUP 32
-
-/* Looks up a group of queues, from ORDINAL on, and returns their count. OUT_NUMBERS receives the
- * IDs of all their waiting applications, queue by queue and in order of position. For many small
- * queues this is faster than kz_machine_queue_order(), because their cache misses overlap. */
-uint32_t kz_machine_read_queues(const struct kz_machine *machine, uint32_t ordinal,
-                                struct kz_queue_view out_views[static KZ_QUEUE_GROUP],
-                                uint64_t *out_numbers);
+/* Makes MACHINE call OBSERVER just before the order of the queue at SLOT changes. The call comes in
+ * the middle of an entry, so OBSERVER may use only the two functions above. A machine has at most
+ * one observer, and NULL removes it. */
+void kz_machine_observe_queues(struct kz_machine *machine,
+                               void (*observer)(void *context, uint32_t slot), void *context);
 
 /* Stores the next queue of TERRITORY in OUT_VIEW, in the same order, or returns false at the end.
  * CURSOR must start at 0, and is valid until the next entry is applied. Takes O(log n) time. */

@@ -142,6 +142,7 @@ static void destroy_cache(struct kz_machine *machine)
     struct kz_query_cache *cache = machine->cache;
     const struct kz_territory_members *members = cache->members.items;
 
+    KZ_ASSERT(cache->observer == NULL);
     for (uint32_t i = 0; i < cache->members.count; i++) {
         release(machine, members[i].kindergartens.items, members[i].kindergartens.size);
         release(machine, members[i].applications.items, members[i].applications.size);

@@ -157,25 +157,6 @@ uint32_t kz_machine_queue_count(const struct kz_machine *machine)
     return machine->queue_order.count;
 }
 
-uint32_t kz_machine_read_queues(const struct kz_machine *machine, uint32_t ordinal,
-                                struct kz_queue_view out_views[static KZ_QUEUE_GROUP],
-                                uint64_t *out_numbers)
-{
-    struct kz_rank_key keys[KZ_QUEUE_GROUP];
-
-    KZ_ASSERT(ordinal > 0);
-    uint32_t count =
-        kz_ranked_read(machine->ranks, &machine->queue_order, ordinal - 1, keys, KZ_QUEUE_GROUP);
-    for (uint32_t i = 0; i < count; i++)
-        out_views[i] = view_of_queue(machine, keys[i].slot);
-    for (uint32_t i = 0; i < count; i++)
-        for (int set = 0; set < KZ_WAITING_SETS; set++)
-            kz_ranked_prefetch(machine->ranks, &kz_queue_at(machine, keys[i].slot)->waiting[set]);
-    for (uint32_t i = 0; i < count; i++)
-        out_numbers += kz_queue_read_order(machine, keys[i].slot, 1, out_numbers, UINT32_MAX);
-    return count;
-}
-
 bool kz_machine_next_queue(const struct kz_machine *machine, uint32_t territory, uint32_t *cursor,
                            struct kz_queue_view *out_view)
 {

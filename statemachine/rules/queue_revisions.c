@@ -7,9 +7,18 @@ void kz_queue_will_reorder(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_query_cache *cache = machine->cache;
 
+    if (cache->observer != NULL) cache->observer(cache->observer_context, slot);
     while (cache->revisions.count <= slot)
         *(uint32_t *)kz_vector_push(&machine->allocator, &cache->revisions, sizeof(uint32_t)) = 0;
     ((uint32_t *)cache->revisions.items)[slot]++;
+}
+
+void kz_machine_observe_queues(struct kz_machine *machine,
+                               void (*observer)(void *context, uint32_t slot), void *context)
+{
+    KZ_ASSERT(observer == NULL || machine->cache->observer == NULL);
+    machine->cache->observer = observer;
+    machine->cache->observer_context = context;
 }
 
 void kz_machine_queue_slots(const struct kz_machine *machine, uint32_t *out_slots)

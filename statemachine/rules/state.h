@@ -367,6 +367,8 @@ struct kz_query_cache {
     int64_t quiet_from;
     int64_t quiet_until;
     struct kz_vector revisions; /* The u32 revision of each queue's slot (queue_revisions.c). */
+    void (*observer)(void *context, uint32_t slot); /* See kz_machine_observe_queues(). */
+    void *observer_context;
 };
 
 struct kz_machine {

@@ -203,10 +203,7 @@ static void on_checkpoint_state(void *context, struct kz_history_state *state,
     } else if (error->status != KZ_OK) {
         log_event(mirror, KZ_LEVEL_WARNING, error->text);
     } else if (kz_machine_applied(state->machine) == verified->checkpoint.at) {
-        struct kz_waiting_copy waiting;
-        kz_waiting_capture(state->machine, &kz_allocator_system, &waiting);
-        kz_prover_take(&mirror->prover, verified, &waiting);
-        kz_waiting_release(&waiting, &kz_allocator_system);
+        kz_prover_take_state(&mirror->prover, verified, state);
     }
 }
 
@@ -220,7 +217,7 @@ static void prove_positions(struct kz_mirror *mirror)
     const struct kz_verified_checkpoint *verified =
         kz_checkpoint_verifier_last_with_positions(replica->verifier);
     if (!mirror->receiver.is_current || verified->entry <= mirror->prover.entry ||
-        mirror->prover.is_busy || mirror->rebuild_count > 0)
+        mirror->prover.is_busy || mirror->rebuild_count > 0 || replica->copier.machine != NULL)
         return;
     if (verified->checkpoint.at == replica->waiting_at) {
         kz_prover_take(&mirror->prover, verified, &replica->waiting);
@@ -230,6 +227,15 @@ static void prove_positions(struct kz_mirror *mirror)
         kz_past_state_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log,
                             verified->checkpoint.at, on_checkpoint_state, mirror);
     }
+}
+
+static void copy_positions(uv_idle_t *idle)
+{
+    struct kz_mirror *mirror = idle->data;
+    struct kz_replica *replica = &mirror->replica;
+    if (kz_waiting_continue(&replica->copier, KZ_WAITING_SLICE, &replica->waiting)) return;
+    (void)uv_idle_stop(idle);
+    if (!mirror->is_closing) prove_positions(mirror);
 }
 
 static void on_current(void *data)
@@ -244,6 +250,8 @@ static void on_agreed_state(void *context, struct kz_history_state *state,
     struct kz_mirror *mirror = context;
     mirror->rebuild_count--;
     if (error->status == KZ_OK) {
+        kz_waiting_cancel(&mirror->replica.copier);
+        mirror->replica.waiting_at = 0;
         struct kz_history_state past = mirror->replica.state;
         mirror->replica.state = *state;
         *state = past;
@@ -287,6 +295,8 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
     if (taken < batch->count) batch = cut(batch, taken);
     if (status == KZ_OK) save_image_if_due(mirror, batch);
     kz_mirror_writer_put(&mirror->writer, batch, results);
+    if (mirror->replica.copier.machine != NULL && !mirror->is_closing)
+        (void)uv_idle_start(&mirror->idle, copy_positions);
     prove_positions(mirror);
     if (status != KZ_OK) {
         roll_back(mirror);
@@ -392,7 +402,7 @@ static void proceed_closing(struct kz_mirror *mirror)
         return;
     kz_image_saver_finish(&mirror->saver);
     uv_handle_t *handles[] = {(uv_handle_t *)&mirror->timer, (uv_handle_t *)&mirror->writer.timer,
-                              (uv_handle_t *)&mirror->receiver.timer,
+                              (uv_handle_t *)&mirror->receiver.timer, (uv_handle_t *)&mirror->idle,
                               (uv_handle_t *)&mirror->saver.child_signal};
     for (size_t i = 0; i < sizeof handles / sizeof handles[0]; i++) {
         handles[i]->data = mirror;
@@ -513,7 +523,8 @@ static enum kz_status note_last(struct kz_mirror *mirror, struct kz_error *error
 static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
 {
     (void)uv_timer_init(loop, &mirror->timer);
-    mirror->timer.data = mirror;
+    (void)uv_idle_init(loop, &mirror->idle);
+    mirror->timer.data = mirror->idle.data = mirror;
     (void)uv_timer_start(&mirror->timer, on_timer, TICK_MS, TICK_MS);
     struct kz_error warning = {.status = KZ_OK};
     kz_replica_init(&mirror->replica, mirror->options.data, mirror->directory.log,

@@ -23,6 +23,10 @@ static void compute_expected(struct kz_prover *prover)
 static void build_positions(uv_work_t *work)
 {
     struct kz_prover *prover = work->data;
+    if (prover->state.machine != NULL) {
+        kz_waiting_capture(prover->state.machine, &kz_allocator_system, &prover->waiting);
+        kz_history_state_close(&prover->state);
+    }
     prover->error = (struct kz_error){.status = KZ_OK};
     (void)kz_proved_positions_create(prover->cluster, &prover->checkpoint, &prover->waiting,
                                      &kz_allocator_system, &prover->new_positions, &prover->error);
@@ -57,6 +61,15 @@ void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoin
     prover->work.data = prover;
     int queued = uv_queue_work(prover->loop, &prover->work, build_positions, on_made);
     KZ_ASSERT(queued == 0);
+}
+
+void kz_prover_take_state(struct kz_prover *prover, const struct kz_verified_checkpoint *to_check,
+                          struct kz_history_state *state)
+{
+    if (prover->is_busy) return;
+    prover->state = *state;
+    *state = (struct kz_history_state){0};
+    kz_prover_take(prover, to_check, &(struct kz_waiting_copy){0});
 }
 
 void kz_prover_finish(struct kz_prover *prover)

@@ -5,6 +5,7 @@
 #ifndef KZ_MIRROR_POSITION_PROVER_H
 #define KZ_MIRROR_POSITION_PROVER_H
 
+#include "client/replay/history/state_at_entry.h"
 #include "client/replay/proof/checkpoint_verifier.h"
 #include "client/replay/proof/entry_and_position_proofs.h"
 
@@ -23,6 +24,7 @@ struct kz_prover {
     uint64_t checking_index;
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_checkpoint_fields checkpoint;
+    struct kz_history_state state; /* If it has a machine, `waiting` is still to be copied. */
     struct kz_waiting_copy waiting;
     struct kz_proved_positions *new_positions;
     /* The checkpoint as it would be with the mirror's own queue positions. It is set only if the
@@ -41,6 +43,10 @@ struct kz_prover {
  * does nothing and the caller keeps WAITING. */
 void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoint *to_check,
                     struct kz_waiting_copy *waiting);
+
+/* Does the same with a whole STATE, whose positions are then also copied on the thread pool. */
+void kz_prover_take_state(struct kz_prover *prover, const struct kz_verified_checkpoint *to_check,
+                          struct kz_history_state *state);
 
 /* Frees the prover's memory. No verification may be in progress. */
 void kz_prover_finish(struct kz_prover *prover);

@@ -49,6 +49,7 @@ void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log
 void kz_replica_finish(struct kz_replica *replica)
 {
     kz_waiting_release(&replica->waiting, &kz_allocator_system);
+    kz_waiting_cancel(&replica->copier);
     kz_checkpoint_verifier_destroy(replica->verifier);
     kz_tiles_destroy(replica->tiles);
     kz_steps_finish(&replica->steps);
@@ -104,7 +105,8 @@ static void copy_waiting(struct kz_replica *replica, uint64_t index)
     if (!replica->copies_waiting) return;
     if (!kz_checkpoint_verifier_wants_positions(replica->verifier, replica->state.machine)) return;
     kz_waiting_release(&replica->waiting, &kz_allocator_system);
-    kz_waiting_capture(replica->state.machine, &kz_allocator_system, &replica->waiting);
+    kz_waiting_begin(&replica->copier, replica->state.machine);
+    (void)kz_waiting_continue(&replica->copier, KZ_WAITING_SLICE, &replica->waiting);
     replica->waiting_at = index;
 }
 

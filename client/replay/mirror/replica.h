@@ -35,6 +35,8 @@ struct kz_replica {
      * checkpoint will sign. When that checkpoint arrives, the position prover takes over the copy
      * and compares the two. */
     struct kz_waiting_copy waiting;
+    /* It makes `waiting`. The replica copies the first slice, and its owner copies the others. */
+    struct kz_waiting_copier copier;
     /* Called for each applied entry. May be NULL. */
     void (*on_entry)(void *data, const struct kz_mirror_entry *entry);
     void *data;

@@ -171,9 +171,12 @@ enum kz_status kz_prove_position(const struct kz_proved_positions *positions, ui
         return kz_error_set(error, KZ_NOT_FOUND,
                             "application %" PRIu64 " was not waiting after entry %" PRIu64,
                             application, positions->checkpoint.at);
-    for (; offset >= positions->state.queues[number].count; number++)
-        offset -= positions->state.queues[number].count;
-    kz_position_tree_prove(positions->kept, number, offset + 1, &proof);
+    const uint64_t *found = positions->state.applications + offset;
+    const struct kz_positions_queue *queue = positions->state.queues;
+    for (; found < queue->applications || found >= queue->applications + queue->count; queue++)
+        number++;
+    kz_position_tree_prove(positions->kept, number, (uint64_t)(found - queue->applications) + 1,
+                           &proof);
     (void)kz_proof_text_of_position(positions->cluster, &positions->checkpoint, &proof, out_text);
     return KZ_OK;
 }

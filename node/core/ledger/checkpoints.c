@@ -46,6 +46,7 @@
 void kz_checkpoints_cancel_request(struct kz_core *core)
 {
     kz_waiting_release(&core->checkpoints.request.waiting, &kz_allocator_system);
+    kz_waiting_cancel(&core->checkpoints.copier);
     core->checkpoints.request.at = 0;
 }
 
@@ -73,14 +74,26 @@ static void begin_checkpoint(struct kz_core *core)
     checkpoints->barrier_index = core->applied;
     checkpoints->barrier_ms = core->now_ms;
     checkpoints->uncovered_since_ms = 0;
-    /* An earlier barrier in this step may already have requested Merkle roots. Only the newest
-     * barrier gets a checkpoint, so cancel that request. */
+    /* Only the newest barrier gets a checkpoint, so the work for an earlier one is cancelled. */
     kz_checkpoints_cancel_request(core);
     if (!kz_member_votes(kz_core_members(core), core->options.id)) return;
 
-    checkpoints->request.at = core->applied;
+    checkpoints->copied_index = core->applied;
     if (kz_digests_has_positions(core->comparison.digests, kz_machine_waiting(core->machine)))
-        kz_waiting_capture(core->machine, &kz_allocator_system, &checkpoints->request.waiting);
+        kz_waiting_begin(&checkpoints->copier, core->machine);
+    else
+        checkpoints->request.at = core->applied;
+}
+
+void kz_checkpoints_run(struct kz_core *core)
+{
+    struct kz_checkpoints *checkpoints = &core->checkpoints;
+    if (checkpoints->copier.machine == NULL) return;
+
+    if (kz_waiting_continue(&checkpoints->copier, KZ_WAITING_SLICE, &checkpoints->request.waiting))
+        core->has_more = true;
+    else
+        checkpoints->request.at = checkpoints->copied_index;
 }
 
 void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry)

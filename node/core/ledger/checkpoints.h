@@ -22,6 +22,8 @@ struct kz_checkpoints {
     /* This step's request to the I/O shell to compute the Merkle roots for a checkpoint.
      * `request.at` is 0 if the step makes no such request. */
     struct kz_hash_request request;
+    struct kz_waiting_copier copier; /* It copies the positions for a later step's request. */
+    uint64_t copied_index;           /* The index of the barrier whose positions it copies. */
     /* The Merkle roots that the I/O shell computed most recently. `hashes.at` is the index of the
      * last entry that they cover, or 0 if none were computed yet. */
     struct kz_hashes hashes;
@@ -37,9 +39,10 @@ struct kz_checkpoints {
     struct kz_checkpoint_fields signed_fields;
 };
 
-/* Withdraws this step's request to the I/O shell to compute Merkle roots, and frees the request's
- * memory. */
+/* Withdraws the request for Merkle roots that this step makes or prepares, and frees its memory. */
 void kz_checkpoints_cancel_request(struct kz_core *core);
+/* Copies a slice of a barrier's positions, and requests the Merkle roots after the last slice. */
+void kz_checkpoints_run(struct kz_core *core);
 /* Updates the checkpoint state after ENTRY was applied. If ENTRY is a barrier, this starts a new
  * checkpoint and requests the hashes for it. */
 void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry);

@@ -119,6 +119,7 @@ void kz_core_destroy(struct kz_core *core)
     kz_driver_destroy(core->driver);
     kz_storage_finish(core);
     kz_digests_destroy(core->comparison.digests);
+    kz_waiting_cancel(&core->checkpoints.copier);
     kz_machine_destroy(core->machine);
     kz_links_finish(&core->links);
     free(core->scheduled.entries);
@@ -226,6 +227,7 @@ static void run_parts(struct kz_core *core)
         warn_if_leaderless(core);
         kz_agreement_evaluate(core);
         if (!core->halted) kz_committed_run(core);
+        kz_checkpoints_run(core);
         kz_timestamps_check(core);
         kz_storage_check(core);
     }
@@ -274,6 +276,8 @@ static uint64_t next_wake_time(const struct kz_core *core)
     if (core->applied < kz_driver_committed(core->driver) || core->comparison.needs_evaluation)
         return core->now_ms;
     uint64_t deadline_ms = kz_driver_deadline(core->driver);
+    uint64_t batch_ms = core->scheduled.not_before_ms;
+    if (batch_ms > core->now_ms && batch_ms < deadline_ms) deadline_ms = batch_ms;
     return deadline_ms < beat_ms ? deadline_ms : beat_ms;
 }
 

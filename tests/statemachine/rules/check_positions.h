@@ -9,9 +9,13 @@
 /* A zero-initialized struct is ready for use. */
 struct kz_positions_history {
     struct kz_position_hasher hasher;
+    struct kz_waiting_copier copier;
+    uint8_t begun_root[KZ_LEAF_HASH_SIZE]; /* The root at the beginning of the copy in progress. */
 };
 
 /* Call this after every entry. Returns NULL, or a description of what is wrong. */
 const char *kz_check_positions(struct kz_positions_history *history, struct kz_machine *machine);
+/* Call this before the machine is destroyed. */
+void kz_positions_history_finish(struct kz_positions_history *history);
 
 #endif

@@ -49,6 +49,8 @@ struct options {
     bool compare;
 };
 
+static struct kz_positions_history positions;
+
 static bool parse_options(int count, char **arguments, struct options *options)
 {
     for (int i = 1; i < count; i++) {
@@ -298,7 +300,6 @@ static int replay_line(struct kz_machine *machine, const struct options *options
                        size_t size)
 {
     static struct kz_line line;
-    static struct kz_positions_history positions;
     static struct kz_territory_hashes territories;
     struct kz_error error;
     struct kz_outcome outcome;
@@ -359,6 +360,7 @@ int main(int count, char **arguments)
     while (status == 0 && (size = getline(&text, &capacity, stdin)) > 0)
         status = replay_line(machine, &options, text, (size_t)size);
     free(text);
+    kz_positions_history_finish(&positions);
     kz_machine_destroy(machine);
     return status;
 }

@@ -67,7 +67,7 @@ static void every_waiting_application_is_copied_at_its_position(void **state)
     town_destroy(&town);
 }
 
-static void queues_of_several_groups_are_copied(void **state)
+static void the_smallest_slice_copies_one_queue(void **state)
 {
     struct town town = town_create();
     struct kz_waiting_copy copy;
@@ -83,8 +83,12 @@ static void queues_of_several_groups_are_copied(void **state)
                                                            .child = {1, i}};
         assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
     }
-    kz_waiting_capture(town.machine, &kz_allocator_system, &copy);
-    assert_true(copy.count == 42 && copy.count > KZ_QUEUE_GROUP);
+    struct kz_waiting_copier copier = {0};
+    kz_waiting_begin(&copier, town.machine);
+    for (int i = 0; i < 42; i++)
+        assert_true(kz_waiting_continue(&copier, 1, &copy));
+    assert_false(kz_waiting_continue(&copier, 1, &copy));
+    assert_int_equal(copy.count, 42);
     check_copy(&town, &copy);
     kz_waiting_release(&copy, &kz_allocator_system);
     town_destroy(&town);
@@ -154,7 +158,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_waiting_application_is_copied_at_its_position),
-        cmocka_unit_test(queues_of_several_groups_are_copied),
+        cmocka_unit_test(the_smallest_slice_copies_one_queue),
         cmocka_unit_test(only_changed_chunks_are_hashed_again),
         cmocka_unit_test(the_hasher_gives_the_plain_root_while_a_queue_grows_and_shrinks),
     };

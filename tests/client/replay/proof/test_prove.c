@@ -18,7 +18,7 @@ static void *copy(const void *from, size_t size)
     return memcpy(kz_allocator_system.allocate(NULL, size), from, size);
 }
 
-/* The numbers are even, and in no order. */
+/* The numbers are even, and in no order. The lists are stored in reverse order of their queues. */
 static int set_up(void **state)
 {
     const uint8_t cluster[KZ_ID_SIZE] = {7};
@@ -33,7 +33,8 @@ static int set_up(void **state)
     waiting.applications = copy(numbers, waiting.applications_count * sizeof numbers[0]);
     uint64_t *next = waiting.applications;
     for (uint16_t i = 0; i < COUNT_OF(sizes); next += sizes[i++])
-        queues[i] = (struct kz_positions_queue){1, 2000 + i, KZ_ORDINARY, sizes[i], next};
+        queues[COUNT_OF(sizes) - 1 - i] =
+            (struct kz_positions_queue){1, 2030 - i, KZ_ORDINARY, sizes[i], next};
     waiting.queues = copy(queues, sizeof queues);
 
     checkpoint = (struct kz_checkpoint_fields){.at = 3 * NUMBERS, .queues = waiting.count};
@@ -72,7 +73,7 @@ static void every_position_is_proved(void **state)
     for (uint32_t i = 0; i < COUNT_OF(sizes); next += sizes[i++]) {
         for (uint32_t position = 1; position <= sizes[i]; position++) {
             if (sizes[i] < 1000 || position % 128 <= 1 || position == sizes[i])
-                check(next[position - 1], i, position);
+                check(next[position - 1], COUNT_OF(sizes) - 1 - i, position);
         }
     }
 }
