@@ -161,8 +161,7 @@ static enum kz_status recover(struct kz_log *log, const char *directory, struct 
 /* Reads and checks the ledger's summary row (the head) and its index of Raft terms. It then
  * recovers the WAL and, for a writer, opens the file that records how far the ledger was
  * written. */
-static enum kz_status load(struct kz_log *log, const char *directory, enum kz_log_mode mode,
-                           struct kz_error *error)
+static enum kz_status load(struct kz_log *log, const char *directory, struct kz_error *error)
 {
     struct kz_transaction transaction;
     enum kz_status status = kz_transaction_begin_read(log->store, error, &transaction);
@@ -173,7 +172,7 @@ static enum kz_status load(struct kz_log *log, const char *directory, enum kz_lo
     if (status == KZ_OK) status = kz_tables_read_term_index(&transaction, &log->term_index);
     if (status == KZ_OK) status = kz_tables_check(&transaction, &log->head, &log->term_index);
     kz_wal_cache_reset(&log->wal_cache, &log->head);
-    if (status == KZ_OK && mode != KZ_LOG_READ_LMDB_ONLY) status = recover(log, directory, error);
+    if (status == KZ_OK) status = recover(log, directory, error);
     if (status == KZ_OK && !log->read_only)
         status = kz_high_water_mark_open(&log->mark_file, directory, error);
     kz_transaction_abort(&transaction);
@@ -258,13 +257,13 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
     if (status != KZ_OK) return status;
 
     struct kz_log *log = kz_alloc_zeroed(sizeof *log);
-    log->read_only = mode == KZ_LOG_READ_ONLY || mode == KZ_LOG_READ_LMDB_ONLY;
+    log->read_only = mode == KZ_LOG_READ_ONLY;
     log->mark_file.descriptor = -1;
     log->wal.file.descriptor = -1;
     log->watch = kz_file_watch_create(directory);
     kz_wal_cache_init(&log->wal_cache);
     status = kz_store_open(path, log->read_only, map_size, &log->store, error);
-    if (status == KZ_OK) status = load(log, directory, mode, error);
+    if (status == KZ_OK) status = load(log, directory, error);
     if (status == KZ_OK && !log->read_only) status = watch_own_files(log, error);
     if (status == KZ_OK && !log->read_only) status = try_to_write(log, error);
     if (status != KZ_OK) {

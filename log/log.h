@@ -32,8 +32,6 @@ enum kz_log_mode {
     KZ_LOG_CREATE,    /* Opens DIR/ledger, and creates it if it does not exist. */
     KZ_LOG_EXISTING,  /* Fails with KZ_NOT_FOUND if DIR/ledger does not exist. */
     KZ_LOG_READ_ONLY, /* Opens an existing DIR/ledger, and never writes to it. */
-    /* Like KZ_LOG_READ_ONLY, but omits the WAL, which a running node may overwrite at any time. */
-    KZ_LOG_READ_LMDB_ONLY,
 };
 
 /* Opens DIRECTORY/ledger. MAP_SIZE is the maximum size of the ledger, in bytes of address space. If

@@ -94,7 +94,8 @@ static json_t *channel_results(const struct kz_channel_metrics *channels)
 }
 
 void kz_notifier_metrics_write(const struct kz_dispatcher *dispatcher,
-                               const struct kz_subscription_store *store, const char *problem,
+                               const struct kz_subscription_store *store,
+                               uint64_t image_age_seconds, const char *problem,
                                char out[KZ_IPC_RESPONSE_SIZE])
 {
     const struct kz_dispatcher_metrics metrics = kz_dispatcher_metrics(dispatcher);
@@ -112,6 +113,9 @@ void kz_notifier_metrics_write(const struct kz_dispatcher *dispatcher,
                 "Damaged copies of the store that have not been removed, plus the damaged records "
                 "and pages that were read since the start.",
                 kz_subscription_store_damage(store));
+    write_gauge(file, "kezek_notifier_image_age_seconds",
+                "Age of the newest state image, or the time since the start if there is none.",
+                image_age_seconds);
     write_attempts(file, metrics.channels);
     write_channel_gauges(file, metrics.channels);
     (void)fclose(file);

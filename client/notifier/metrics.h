@@ -14,7 +14,8 @@
  *   "channels"  for each channel's name, {"accepted": COUNT, "refusal": TEXT or null}
  */
 void kz_notifier_metrics_write(const struct kz_dispatcher *dispatcher,
-                               const struct kz_subscription_store *store, const char *problem,
+                               const struct kz_subscription_store *store,
+                               uint64_t image_age_seconds, const char *problem,
                                char out[KZ_IPC_RESPONSE_SIZE]);
 
 #endif

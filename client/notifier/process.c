@@ -130,7 +130,9 @@ static void on_request(void *context, const char *line, char out[KZ_IPC_RESPONSE
     struct process *process = context;
 
     if (strcmp(line, KZ_NOTIFIER_METRICS_REQUEST) == 0) {
-        kz_notifier_metrics_write(process->dispatcher, process->store, find_problem(process), out);
+        kz_notifier_metrics_write(process->dispatcher, process->store,
+                                  kz_mirror_image_age_seconds(process->mirror),
+                                  find_problem(process), out);
     } else {
         kz_request_handle(&process->requests, line, out);
     }

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <time.h>
 #include <unistd.h>
 
 #define PREFIX         "image-"
@@ -30,7 +31,10 @@ static void path_of(const char *directory, const char *name, char out_path[stati
 
 static void path_of_image(const char *directory, uint64_t index, char out_path[static KZ_PATH_SIZE])
 {
-    (void)snprintf(out_path, KZ_PATH_SIZE, "%s/state/" PREFIX "%" PRIu64, directory, index);
+    if (index == KZ_IMAGE_NEW)
+        path_of(directory, "new", out_path);
+    else
+        (void)snprintf(out_path, KZ_PATH_SIZE, "%s/state/" PREFIX "%" PRIu64, directory, index);
 }
 
 /* Returns the entry index in an image's file name, or 0 if NAME is not the name of an image. */
@@ -45,33 +49,38 @@ static uint64_t index_of(const char *name)
     return *end == '\0' ? index : 0;
 }
 
-static int compare_newest_first(const void *a, const void *b)
+/* Inserts INDEX into the COUNT INDEXES, which are in descending order. */
+static void insert(uint64_t *indexes, unsigned count, uint64_t index)
 {
-    uint64_t x = *(const uint64_t *)a;
-    uint64_t y = *(const uint64_t *)b;
-    return x < y ? 1 : x > y ? -1 : 0;
+    for (; count > 0 && indexes[count - 1] < index; count--)
+        indexes[count] = indexes[count - 1];
+    indexes[count] = index;
 }
 
+/* opendir() and qsort() may allocate memory, which the process that saves an image must not do. */
 unsigned kz_image_files_list(const char *directory, uint64_t out_indexes[static KZ_IMAGE_FILES_MAX],
                              struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
+    struct dirent64
+        entries[8]; /* The last one is spare, because records are shorter than this type. */
+    ssize_t size;
     unsigned count = 0;
 
     path_of(directory, "", path);
-    DIR *state = opendir(path);
-    if (state == NULL && errno != ENOENT) (void)kz_file_fail("list", path, error);
-    if (state == NULL) return 0;
-    while (count < KZ_IMAGE_FILES_MAX) {
-        errno = 0;
-        const struct dirent *entry = readdir(state);
-        if (entry == NULL && errno != 0) (void)kz_file_fail("list", path, error);
-        if (entry == NULL) break;
-        uint64_t index = index_of(entry->d_name);
-        if (index != 0) out_indexes[count++] = index;
+    int state = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (state < 0 && errno != ENOENT) (void)kz_file_fail("list", path, error);
+    if (state < 0) return 0;
+    while ((size = getdents64(state, entries, sizeof entries - sizeof entries[0])) > 0) {
+        for (ssize_t offset = 0; offset < size && count < KZ_IMAGE_FILES_MAX;) {
+            const struct dirent64 *entry = (const void *)((const char *)entries + offset);
+            uint64_t index = index_of(entry->d_name);
+            if (index != 0) insert(out_indexes, count++, index);
+            offset += entry->d_reclen;
+        }
     }
-    (void)closedir(state);
-    qsort(out_indexes, count, sizeof out_indexes[0], compare_newest_first);
+    if (size < 0) (void)kz_file_fail("list", path, error);
+    (void)close(state);
     return count;
 }
 
@@ -110,6 +119,16 @@ enum kz_status kz_image_files_read(const char *directory, uint64_t index, struct
     return status;
 }
 
+int64_t kz_image_files_age_seconds(const char *directory, uint64_t index)
+{
+    char path[KZ_PATH_SIZE];
+    struct stat file;
+    time_t now = time(NULL);
+
+    path_of_image(directory, index, path);
+    return stat(path, &file) == 0 && file.st_mtime < now ? now - file.st_mtime : 0;
+}
+
 /* ---- Saving ---- */
 
 bool kz_image_files_have_space(const char *directory, uint64_t size, uint64_t reserve)
@@ -127,7 +146,7 @@ enum kz_status kz_image_files_create(const char *directory, int *out_file, struc
     path_of(directory, "", path);
     if (mkdir(path, DIRECTORY_MODE) != 0 && errno != EEXIST)
         return kz_file_fail("create", path, error);
-    path_of(directory, "new", path);
+    path_of_image(directory, KZ_IMAGE_NEW, path);
     int file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
     if (file < 0) return kz_file_fail("create", path, error);
     *out_file = file;
@@ -142,7 +161,7 @@ enum kz_status kz_image_files_commit(const char *directory, uint64_t index, uint
     char to[KZ_PATH_SIZE];
 
     path_of(directory, "", state);
-    path_of(directory, "new", from);
+    path_of_image(directory, KZ_IMAGE_NEW, from);
     path_of_image(directory, index, to);
     struct stat file;
     if (stat(from, &file) != 0) return kz_file_fail("find", from, error);
@@ -153,47 +172,20 @@ enum kz_status kz_image_files_commit(const char *directory, uint64_t index, uint
     return KZ_OK;
 }
 
-void kz_image_files_remove(const char *directory, uint64_t index)
+void kz_image_files_remove(const char *directory, uint64_t index, atomic_uint *step_count)
 {
     char path[KZ_PATH_SIZE];
+    struct stat state;
 
     path_of_image(directory, index, path);
-    (void)unlink(path);
-}
-
-void kz_image_files_remove_new(const char *directory)
-{
-    char path[KZ_PATH_SIZE];
-
-    path_of(directory, "new", path);
-    (void)unlink(path);
-}
-
-static void remove_gradually(const char *path)
-{
-    struct stat state;
-    int file = open(path, O_WRONLY | O_CLOEXEC);
+    int file = step_count == NULL ? -1 : open(path, O_WRONLY | O_CLOEXEC);
     (void)unlink(path);
     if (file < 0) return;
     /* A file that still has a name, as in a backup made of hard links, must stay intact. */
     off_t size = fstat(file, &state) == 0 && state.st_nlink == 0 ? state.st_size : 0;
-    while (size > FREE_SIZE && ftruncate(file, size - FREE_SIZE) == 0 && fsync(file) == 0)
+    while (size > FREE_SIZE && ftruncate(file, size - FREE_SIZE) == 0 && fsync(file) == 0) {
         size -= FREE_SIZE;
+        (*step_count)++;
+    }
     (void)close(file);
-}
-
-void kz_image_files_remove_gradually(const char *directory, uint64_t index)
-{
-    char path[KZ_PATH_SIZE];
-
-    path_of_image(directory, index, path);
-    remove_gradually(path);
-}
-
-void kz_image_files_remove_new_gradually(const char *directory)
-{
-    char path[KZ_PATH_SIZE];
-
-    path_of(directory, "new", path);
-    remove_gradually(path);
 }

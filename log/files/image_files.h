@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The files that hold state images (statemachine/image) next to a ledger. This module manages the
- * files and does not interpret their content.
+ * files and does not interpret their content. Only reading an image allocates memory.
  *
  *   DIR/state/image-N   the state after entry N, complete and durable
  *   DIR/state/new       an image that is being written
@@ -11,12 +11,15 @@
 #include "statemachine/base/arena.h"
 #include "statemachine/base/status.h"
 
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 /* The most images that are listed. Kezek itself never keeps this many in one directory. */
 #define KZ_IMAGE_FILES_MAX 64
+/* The index that stands for DIR/state/new. */
+#define KZ_IMAGE_NEW 0
 
 /* Lists the ledger indexes of the existing state images, newest first, and returns how many there
  * are. If the directory cannot be read, this sets ERROR (which may be NULL) and returns the images
@@ -40,6 +43,9 @@ struct kz_image_file {
 enum kz_status kz_image_files_read(const char *directory, uint64_t index, struct kz_arena *arena,
                                    struct kz_image_file *out_file, struct kz_error *error);
 
+/* Returns the time since the image of entry INDEX was saved, or 0 if that is unknown. */
+int64_t kz_image_files_age_seconds(const char *directory, uint64_t index);
+
 /* Returns true if the disk has free space for twice SIZE bytes, plus RESERVE bytes. */
 bool kz_image_files_have_space(const char *directory, uint64_t size, uint64_t reserve);
 
@@ -51,13 +57,9 @@ enum kz_status kz_image_files_create(const char *directory, int *out_file, struc
 enum kz_status kz_image_files_commit(const char *directory, uint64_t index, uint64_t *out_bytes,
                                      struct kz_error *error);
 
-/* These remove the image of entry INDEX and DIR/state/new, respectively. Errors are ignored. */
-void kz_image_files_remove(const char *directory, uint64_t index);
-void kz_image_files_remove_new(const char *directory);
-
-/* These do the same, but free the file's blocks in small, synced steps. A file system that frees a
- * gigabyte at once can delay the syncs of all other files by hundreds of milliseconds. */
-void kz_image_files_remove_gradually(const char *directory, uint64_t index);
-void kz_image_files_remove_new_gradually(const char *directory);
+/* Removes the image of entry INDEX, or KZ_IMAGE_NEW, and ignores errors. Unless STEP_COUNT is NULL,
+ * the file's blocks are freed in small, synced steps, which are counted there. A file system that
+ * frees a gigabyte at once can delay the syncs of all other files by hundreds of milliseconds. */
+void kz_image_files_remove(const char *directory, uint64_t index, atomic_uint *step_count);
 
 #endif

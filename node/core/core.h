@@ -329,16 +329,10 @@ enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_c
                               struct kz_error *error);
 void kz_core_destroy(struct kz_core *core);
 
-/* Applies the next BATCH of committed entries to a core that runs no steps, in order to save its
- * state. As in a node's start, the entries must produce the stored RESULTS and the ledger's state
- * hashes. Errors: KZ_CORRUPT, KZ_MALFORMED, KZ_NEWER. The core may then only be destroyed. */
-enum kz_status kz_core_replay(struct kz_core *core, const struct kz_batch *batch,
-                              const uint8_t *results, struct kz_error *error);
-
-/* Saves the state as a state image (see state_image.h). ENTRY is the last applied entry, as read
- * from the ledger. The callback WRITE receives the image's bytes in order. If it fails, this
- * function returns its status. The cost is proportional to the size of the state. */
-enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *entry, void *context,
+/* Saves the state as a state image (see state_image.h), without allocating memory. The callback
+ * WRITE receives the image's bytes in order. If it fails, this function returns its status. The
+ * cost is proportional to the size of the state. */
+enum kz_status kz_core_save(const struct kz_core *core, void *context,
                             enum kz_status (*write)(void *context, const void *bytes, size_t size));
 
 /* Runs one step with COUNT events at the monotonic time NOW_MS. COUNT is 0 if only time has passed.

@@ -31,6 +31,7 @@
 #include "node/core/repair/repair.h"
 #include "node/core/repair/scrub.h"
 #include "node/core/step/invariants.h"
+#include "statemachine/base/xxh3_hash.h"
 
 enum kz_phase {
     KZ_REPLAYING,     /* The node is replaying its ledger at startup. */
@@ -122,6 +123,7 @@ struct kz_core {
     struct kz_machine *machine;
     uint64_t applied;
     uint64_t applied_term;
+    struct kz_hash128 applied_record; /* The hash that ties a state image to that entry. */
     uint64_t used_bytes;
     struct kz_storage storage;
     struct kz_disk_timing disk_timing; /* The latest report of the I/O shell. */

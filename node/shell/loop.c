@@ -15,7 +15,6 @@
 #include "node/shell/disk/ledger_reader_threads.h"
 #include "node/shell/disk/ledger_writer.h"
 #include "node/shell/disk/vote_writer.h"
-#include "node/shell/image_schedule.h"
 #include "node/shell/signature_pool.h"
 #include "node/shell/sockets/sockets.h"
 #include "node/shell/state_images.h"
@@ -44,7 +43,7 @@ struct node {
     struct kz_vote_writer vote_writer;
     struct kz_ledger_reader loader;
     struct kz_signature_pool signature_pool;
-    struct kz_image_schedule images;
+    struct kz_images images;
     /* The node's metrics. write_page() fills in those that other components maintain. */
     struct kz_node_metrics metrics;
     struct kz_arena *arena; /* The memory of the core's state machine. */
@@ -168,7 +167,8 @@ static void run_periodic_tasks(struct node *node, uint64_t now_ms)
     kz_core_health(node->core, &health);
     kz_systemd_notify(&node->systemd, &health, metrics.applied_index >= metrics.replay_target);
     kz_ledger_writer_maintain(&node->writer);
-    if (node->phase == PHASE_RUNNING) kz_image_schedule_run(&node->images, &metrics);
+    if (node->phase == PHASE_RUNNING)
+        kz_images_run(&node->images, node->core, node->writer.result_index);
     node->clock_due_ms = now_ms + KZ_DISK_PROBE_MS;
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_CLOCK,
                                                   .synchronized = kz_system_is_synchronized()});
@@ -275,6 +275,7 @@ static unsigned write_page(void *context, const char *path, FILE *out)
     metrics->sockets.refused += node->admin.refused;
     metrics->load_failures = node->loader.failures;
     metrics->image_failures = node->images.failure_count;
+    metrics->image_age_seconds = kz_image_saver_age_seconds(&node->images.saver);
     metrics->writer_cpu_seconds = kz_worker_cpu_seconds(&node->writer.worker);
     metrics->loader_cpu_seconds = kz_worker_cpu_seconds(&node->loader.worker);
     metrics->checker_cpu_seconds = kz_signature_pool_cpu_seconds(&node->signature_pool);
@@ -314,17 +315,9 @@ static void open_image(struct node *node, struct kz_core_options *core)
     struct kz_images_opened *image = &node->metrics.image;
 
     kz_images_open(options->data, node->directory->log, core, node->arena, image);
-    if (image->index != 0)
-        kz_logger_write(KZ_LEVEL_INFO, "image_opened index=%llu bytes=%llu ms=%.0f",
-                        (unsigned long long)image->index, (unsigned long long)image->bytes,
-                        image->seconds * 1000);
-    node->images = (struct kz_image_schedule){
-        .directory = options->data,
-        .interval = options->image_every > 1 ? options->image_every : 0,
-        .state_bytes_max = core->state_bytes_max,
-        .attempted_index = image->index,
-    };
-    kz_image_schedule_start(&node->images, core->ledger.applied);
+    kz_images_init(&node->images, options->data,
+                   options->image_every > 1 ? options->image_every : 0, image->index,
+                   core->ledger.applied);
 }
 
 static enum kz_status create_core(struct node *node)
@@ -449,16 +442,6 @@ static void close_handle(uv_handle_t *handle, void *context)
     if (!uv_is_closing(handle)) uv_close(handle, NULL);
 }
 
-static void save_image(const struct node *node)
-{
-    struct kz_log *log = node->directory->log;
-    struct kz_error error;
-
-    if (kz_images_save(node->options->data, log, node->core, &node->metrics.image, KZ_IMAGE_AT_STOP,
-                       &error) != KZ_OK)
-        kz_images_log_failure(kz_log_applied_index(log), error.text);
-}
-
 /* Releases everything that start() created, even if it failed halfway. */
 static void finish(struct node *node)
 {
@@ -473,10 +456,10 @@ static void finish(struct node *node)
     uv_run(&node->loop, UV_RUN_DEFAULT);
     int busy = uv_loop_close(&node->loop);
     KZ_ASSERT(busy == 0);
-    kz_image_schedule_finish(&node->images);
     /* The state image (the saved state machine, for a fast restart) is written last. By now the
      * node has handed over any leadership and closed all connections, so this delays no client. */
-    if (node->status == KZ_OK && node->options->image_every != 0) save_image(node);
+    bool saves_image = node->status == KZ_OK && node->options->image_every != 0;
+    kz_images_finish(&node->images, saves_image ? node->core : NULL, node->writer.result_index);
     if (node->core != NULL) kz_core_destroy(node->core);
     kz_arena_destroy(node->arena);
     kz_sockets_destroy(node->sockets);

@@ -6,7 +6,6 @@
 #include "log/files/standard_streams.h"
 #include "node/shell/admin/systemd.h"
 #include "node/shell/disk/lost_files.h"
-#include "node/shell/image_builder.h"
 #include "node/shell/loop.h"
 #include "statemachine/base/hex.h"
 
@@ -104,8 +103,6 @@ int main(int argc, char **argv)
     kz_streams_ensure_open();
     kz_crypto_heap_install();
     ignore_signals();
-    if (kz_image_builder_is_invoked(argc, argv))
-        return kz_image_builder_run(argv) ? EXIT_OK : EXIT_FAILED;
     enum kz_status status = kz_node_options_read(argc, argv, &options, &error);
     if (status != KZ_OK) {
         code = refuse(&error, status == KZ_IO ? EXIT_FAILED : EXIT_USAGE);

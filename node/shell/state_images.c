@@ -3,14 +3,11 @@
 #include "node/shell/state_images.h"
 
 #include "client/common/process/logger.h"
-#include "log/files/directory.h"
 #include "log/files/image_files.h"
 #include "node/core/limits.h"
 #include "node/shell/disk/failure_marker.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-#include <unistd.h>
 #include <uv.h>
 
 /* Lists the indexes of the images in DIRECTORY, and returns their number. A failure is logged. */
@@ -80,136 +77,84 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
                             : "the node replays the ledger instead");
     }
     out_opened->seconds = (double)(uv_hrtime() - begin_ns) / 1e9;
-    if (options->image != NULL) out_opened->index = kz_core_image_index(options->image);
+    if (options->image == NULL) return;
+    out_opened->index = kz_core_image_index(options->image);
+    kz_logger_write(KZ_LEVEL_INFO, "image_opened index=%" PRIu64 " bytes=%" PRIu64 " ms=%.0f",
+                    out_opened->index, out_opened->bytes, out_opened->seconds * 1000);
 }
 
 /* ---- Saving ---- */
 
-/* The time limit for saving at a stop. systemd kills a node that takes too long to stop
- * (TimeoutStopSec). The node closes its ledger only after it has saved the image, so a kill would
- * leave the ledger unclosed. The previous version of Kezek cannot open an unclosed ledger, so a
- * downgrade would then fail. */
-#define SAVE_NS ((uint64_t)60 * 1000000000)
-/* After this many bytes, the file is synced and the time limit is checked. A running node's own
- * syncs can wait behind these bytes, so there are fewer of them. */
-#define STOP_SYNC_SIZE    ((size_t)64 << 20)
-#define RUNNING_SYNC_SIZE ((size_t)1 << 20)
-
-struct image_output {
-    FILE *file;
-    size_t sync_size;
-    size_t unsynced;
-    uint64_t end_ns;
-    struct kz_error *error;
-};
-
-static enum kz_status sync_output(struct image_output *output)
+static void on_outcome(void *context, const struct kz_image_outcome *outcome)
 {
-    output->unsynced = 0;
-    if (fflush(output->file) != 0 || fdatasync(fileno(output->file)) != 0)
-        return kz_file_fail("write", "state/new", output->error);
-    if (uv_hrtime() < output->end_ns) return KZ_OK;
-    return kz_error_set(output->error, KZ_IO, "writing the state image takes more than a minute");
-}
+    struct kz_images *images = context;
 
-static enum kz_status write_bytes(void *context, const void *bytes, size_t size)
-{
-    struct image_output *output = context;
-    enum kz_status status = KZ_OK;
-
-    for (size_t done = 0, chunk_size; done < size && status == KZ_OK; done += chunk_size) {
-        chunk_size = size - done < output->sync_size ? size - done : output->sync_size;
-        if (fwrite((const uint8_t *)bytes + done, 1, chunk_size, output->file) != chunk_size)
-            return kz_file_fail("write", "state/new", output->error);
-        output->unsynced += chunk_size;
-        if (output->unsynced >= output->sync_size) status = sync_output(output);
+    if (outcome->error.status == KZ_OK) {
+        kz_logger_write(KZ_LEVEL_INFO,
+                        "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64
+                        " pause_ms=%" PRIu64,
+                        outcome->index, outcome->size, outcome->duration_ms, outcome->pause_ms);
+        return;
     }
-    return status;
-}
-
-/* Writes DIR/state/new. */
-static enum kz_status write_new(const char *directory, const struct kz_core *core,
-                                const struct kz_batch *entry, enum kz_image_occasion occasion,
-                                struct kz_error *error)
-{
-    int file;
-    enum kz_status status = kz_image_files_create(directory, &file, error);
-
-    if (status != KZ_OK) return status;
-    struct image_output output = {
-        .file = fdopen(file, "w"),
-        .sync_size = occasion == KZ_IMAGE_AT_STOP ? STOP_SYNC_SIZE : RUNNING_SYNC_SIZE,
-        .end_ns = occasion == KZ_IMAGE_AT_STOP ? uv_hrtime() + SAVE_NS : UINT64_MAX,
-        .error = error,
-    };
-    if (output.file == NULL) {
-        status = kz_file_fail("write", "state/new", error);
-        (void)close(file);
-        return status;
-    }
-    status = kz_core_save(core, entry, &output, write_bytes);
-    if (status == KZ_OK) status = sync_output(&output);
-    if (fclose(output.file) != 0 && status == KZ_OK)
-        return kz_file_fail("close", "state/new", error);
-    return status;
-}
-
-static enum kz_status save(const char *directory, struct kz_log *log, const struct kz_core *core,
-                           const struct kz_core_metrics *metrics, enum kz_image_occasion occasion,
-                           uint64_t *out_bytes, struct kz_error *error)
-{
-    uint64_t index = metrics->applied_index;
-    struct kz_batch *entry;
-
-    if (!kz_image_files_have_space(directory, metrics->machine.bytes, KZ_DISK_RESERVE_SIZE))
-        return kz_error_set(error, KZ_NO_SPACE,
-                            "the free disk space is less than twice the state's %" PRIu64 " bytes",
-                            metrics->machine.bytes);
-    enum kz_status status = kz_log_read(log, index, 1, KZ_RECORD_SIZE_MAX, &entry, error);
-    if (status != KZ_OK) return status;
-    status = write_new(directory, core, entry, occasion, error);
-    kz_batch_release(entry);
-    return status == KZ_OK ? kz_image_files_commit(directory, index, out_bytes, error) : status;
-}
-
-enum kz_status kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core,
-                              const struct kz_images_opened *opened,
-                              enum kz_image_occasion occasion, struct kz_error *error)
-{
-    uint64_t begin_ns = uv_hrtime();
-    uint64_t index = kz_log_applied_index(log);
-    uint64_t indexes[KZ_IMAGE_FILES_MAX];
-    uint64_t bytes = 0;
-    struct kz_core_metrics metrics;
-
-    kz_core_metrics(core, &metrics);
-    if (index == opened->index || index != metrics.applied_index || index < metrics.replay_target)
-        return KZ_OK;
-    enum kz_status status = save(directory, log, core, &metrics, occasion, &bytes, error);
-    if (status != KZ_OK) {
-        kz_image_files_remove_new(directory);
-        /* A running node reports the failure in its own metrics. */
-        if (status != KZ_NO_SPACE && occasion == KZ_IMAGE_AT_STOP)
-            kz_failure_marker_create(directory);
-        return status;
-    }
-    unsigned count = list_images(directory, indexes);
-    for (unsigned i = 0; i < count; i++) {
-        if (indexes[i] == index) continue;
-        if (occasion == KZ_IMAGE_AT_STOP)
-            kz_image_files_remove(directory, indexes[i]);
-        else
-            kz_image_files_remove_gradually(directory, indexes[i]);
-    }
-    kz_logger_write(KZ_LEVEL_INFO, "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
-                    index, bytes, (uv_hrtime() - begin_ns) / 1000000);
-    return KZ_OK;
-}
-
-void kz_images_log_failure(uint64_t index, const char *reason)
-{
+    images->failure_count++;
     kz_logger_write(KZ_LEVEL_WARNING,
                     "image_failed index=%" PRIu64
                     " reason=\"%s\" hint=\"the next start replays more of the ledger\"",
-                    index, reason);
+                    outcome->index, outcome->error.text);
+    /* A running node reports the failure in its own metrics. */
+    if (outcome->is_final && outcome->error.status == KZ_IO)
+        kz_failure_marker_create(images->saver.options.directory);
+}
+
+void kz_images_init(struct kz_images *images, const char *directory, uint64_t interval,
+                    uint64_t opened_index, uint64_t stored_index)
+{
+    const struct kz_image_saver_options options = {.directory = directory,
+                                                   .interval = interval,
+                                                   .opened_index = opened_index,
+                                                   .stored_index = stored_index,
+                                                   .on_outcome = on_outcome,
+                                                   .context = images};
+
+    images->failure_count = 0;
+    kz_image_saver_init(&images->saver, &options);
+}
+
+static enum kz_status save_core(const void *core, void *context,
+                                enum kz_status (*write)(void *context, const void *bytes,
+                                                        size_t size))
+{
+    return kz_core_save(core, context, write);
+}
+
+/* Describes the state of CORE for the saver. Returns false while the ledger is being replayed. */
+static bool describe(const struct kz_core *core, struct kz_image_request *out_request)
+{
+    struct kz_core_metrics metrics;
+
+    kz_core_metrics(core, &metrics);
+    if (metrics.applied_index < metrics.replay_target) return false;
+    *out_request = (struct kz_image_request){.index = metrics.applied_index,
+                                             .size = metrics.machine.bytes,
+                                             .reserve_size = KZ_DISK_RESERVE_SIZE,
+                                             .save = save_core,
+                                             .state = core};
+    return true;
+}
+
+void kz_images_run(struct kz_images *images, const struct kz_core *core, uint64_t stored_index)
+{
+    struct kz_image_request request;
+
+    kz_image_saver_poll(&images->saver, stored_index);
+    if (describe(core, &request) && kz_image_saver_is_due(&images->saver, request.index, true))
+        kz_image_saver_begin(&images->saver, &request);
+}
+
+void kz_images_finish(struct kz_images *images, const struct kz_core *core, uint64_t stored_index)
+{
+    struct kz_image_request request;
+    bool can_save = core != NULL && describe(core, &request) && request.index == stored_index;
+
+    kz_image_saver_finish(&images->saver, can_save ? &request : NULL);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state image in a node's data directory. It is a saved copy of the state machine, which spares
- * the node a replay of the whole ledger. The node opens it at startup and saves it at shutdown.
- * In between, the image builder replaces it (image_builder.h).
+ * the node a replay of the whole ledger. The node opens it at startup, and replaces it while it
+ * runs and when it stops (log/files/image_saver.h).
  *
  *   DIR/state/image-N   The durable state after entry N. Only the newest image is kept.
  *   DIR/state/new       An image that is being written, or one that a crash has left incomplete.
@@ -9,6 +9,7 @@
 #ifndef KZ_SHELL_STATE_IMAGES_H
 #define KZ_SHELL_STATE_IMAGES_H
 
+#include "log/files/image_saver.h"
 #include "log/log.h"
 #include "node/core/ledger/state_image.h"
 #include "statemachine/base/arena.h"
@@ -26,24 +27,21 @@ struct kz_images_opened {
 void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_options *options,
                     struct kz_arena *arena, struct kz_images_opened *out_opened);
 
-enum kz_image_occasion {
-    KZ_IMAGE_AT_STOP,       /* The image is written as fast as possible, within a time limit. */
-    KZ_IMAGE_WHILE_RUNNING, /* The image shares the disk with the ledger's writes. */
+struct kz_images {
+    struct kz_image_saver saver;
+    uint64_t failure_count;
 };
 
-/* Saves the state machine of CORE, which runs no further steps, and removes the other images.
- * Errors: KZ_NO_SPACE, KZ_IO, and those of kz_log_read(). The previous image is then kept.
- *
- * Nothing is saved in these cases:
- * - No entry was applied since the image that the node started from, which OPENED describes.
- * - The node stopped before it had replayed the ledger LOG.
- * - LOG does not yet store the result of every applied entry.
- */
-enum kz_status kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core,
-                              const struct kz_images_opened *opened,
-                              enum kz_image_occasion occasion, struct kz_error *error);
+/* Prepares to save an image every INTERVAL entries and daily, or only at the stop if it is 0. */
+void kz_images_init(struct kz_images *images, const char *directory, uint64_t interval,
+                    uint64_t opened_index, uint64_t stored_index);
 
-/* Logs that the image of entry INDEX was not saved. INDEX is 0 if it is not known. */
-void kz_images_log_failure(uint64_t index, const char *reason);
+/* Supervises the running save, and begins one if it is due. The ledger durably has the results up
+ * to STORED_INDEX. Call this between two steps of CORE. It does not access the disk. */
+void kz_images_run(struct kz_images *images, const struct kz_core *core, uint64_t stored_index);
+
+/* Cancels the running save. Then saves CORE, unless it is NULL, or its last applied entry is not
+ * STORED_INDEX, as during the replay. IMAGES may be all zeros if CORE is NULL. */
+void kz_images_finish(struct kz_images *images, const struct kz_core *core, uint64_t stored_index);
 
 #endif

@@ -4,13 +4,15 @@
 
 Each round fills a new cluster with applications as fast as it accepts them, and kills its leader with SIGKILL. Then 64
 clients send single applications, and the leader is killed again. For both loads, the round records the longest pause
-between two acknowledgements, and the peak memory of the leader and its children, without mapped files. The output is
-one line of JSON for each start, and then a table of medians and ranges.
+between two acknowledgements, the leader's peak memory without mapped files, the additional memory of the process that
+saves its image, and the longest pause for forking that process. The output is one line of JSON for each start, and then
+a table of medians and ranges.
 """
 from __future__ import annotations
 
 import argparse
 import contextlib
+import ctypes
 import json
 import pathlib
 import re
@@ -25,7 +27,8 @@ from typing import Any
 import nodes
 
 LOAD_SECONDS = "2"
-SAMPLE_SECONDS = 0.5
+SAMPLE_SECONDS = 0.2
+PR_SET_THP_DISABLE = 41
 FILLING = ("--connections", "8", "--outstanding", "1024")
 SINGLE_REQUESTS = ("--connections", "64", "--outstanding", "1")
 SINGLE_REQUEST_SECONDS = 30
@@ -33,23 +36,29 @@ SATURATED, CRASH = "restart, crash at full load", "restart, after a crash"
 CLEAN, REPLAY = "restart, with an image", "restart, without"
 CRASH_ROWS = (("start after a crash, s", "seconds", 1), ("entries replayed, millions", "replayed", 1e6),
               ("longest pause, ms", "longest_pause_ms", 1), ("thousand entries/s", "load_per_second", 1e3),
-              ("peak memory, GB", "peak_bytes", 1e9))
+              ("peak memory, GB", "peak_bytes", 1e9), ("additional memory for saving, MB", "saver_bytes", 1e6),
+              ("longest fork, ms", "fork_ms", 1))
 ROWS = (*((f"{load}: {title}", name, field, unit) for load, name in (("64 clients", CRASH), ("Full load", SATURATED))
           for title, field, unit in CRASH_ROWS),
+        ("State image, MB", CLEAN, "image_bytes", 1e6),
         ("Start after a clean stop, s", CLEAN, "seconds", 1),
         ("Start without an image, s", REPLAY, "seconds", 1))
 
 Result = dict[str, Any]
 
 
-def memory_bytes(process: int) -> int:
-    """Returns the anonymous resident memory of PROCESS and its children."""
+def read_sizes(process: int | str, file: str) -> dict[str, int]:
+    text = pathlib.Path(f"/proc/{process}/{file}").read_text()
+    return {name: 1024 * int(size) for name, size in re.findall(r"(\w+):\s+(\d+) kB", text)}
+
+
+def saver_bytes(process: int) -> int:
+    """Returns the anonymous memory that the children of PROCESS do not share with it."""
     total = 0
-    for path in pathlib.Path("/proc").glob("[0-9]*"):
-        with contextlib.suppress(OSError):
-            status = (path / "status").read_text()
-            if f"Pid:\t{process}\n" in status:  # This also matches the line PPid.
-                total += sum(1024 * int(size) for size in re.findall(r"RssAnon:\s+(\d+)", status))
+    for child in pathlib.Path(f"/proc/{process}/task/{process}/children").read_text().split():
+        with contextlib.suppress(OSError):  # The child has exited.
+            sizes = read_sizes(child, "smaps_rollup")
+            total += 2 * sizes["Pss_Anon"] - sizes["Anonymous"]  # Pss counts half of each shared page.
     return total
 
 
@@ -58,18 +67,24 @@ def run_load(bench: nodes.Bench, options: tuple[str, ...], entries: int = 0, sec
     end = time.monotonic() + seconds
     node = bench.nodes.leader()
     loads: list[Result] = []
-    peak = 0
+    peak = saver_peak = 0
+    log_size = len(node.log())
     while not loads or time.monotonic() < end or node.metrics()["kezek_applied_index"] < entries:
         process = bench.begin("append", *options, "--warmup-ms", "0", "--seconds", LOAD_SECONDS)
         while process.poll() is None:
-            peak = max(peak, memory_bytes(node.process.pid))
+            saver = saver_bytes(node.process.pid)
+            saver_peak = max(saver_peak, saver)
+            peak = max(peak, read_sizes(node.process.pid, "status")["RssAnon"] + saver)
             with contextlib.suppress(subprocess.TimeoutExpired):
                 process.wait(SAMPLE_SECONDS)
         loads.append(nodes.finish(process))
         if loads[-1]["exit"] != 0:
             raise RuntimeError(f"the load failed: {loads[-1]}")
     pauses = [round(load["longest_gap_ms"], 1) for load in loads]
-    return {"longest_pause_ms": max(pauses), "pauses_ms": pauses, "peak_bytes": peak,
+    saves = re.findall(r"image_saved .*bytes=(\d+) ms=(\d+) pause_ms=(\d+)", node.log()[log_size:])
+    forks = [{"image_bytes": int(size), "save_ms": int(total), "fork_ms": int(pause)} for size, total, pause in saves]
+    return {"longest_pause_ms": max(pauses), "pauses_ms": pauses, "peak_bytes": peak, "saver_bytes": saver_peak,
+            "forks": forks, "fork_ms": max((fork["fork_ms"] for fork in forks), default=0),
             "load_per_second": round(statistics.mean(load["entries_per_second"] for load in loads))}
 
 
@@ -132,7 +147,11 @@ def main() -> int:
                         help="Number of nodes in the cluster that is measured (default: %(default)s).")
     parser.add_argument("--rounds", type=int, default=3, metavar="N",
                         help="Number of times that each measurement is repeated (default: %(default)s).")
+    parser.add_argument("--no-huge-pages", action="store_true",
+                        help="Run the programs without transparent huge pages, which makes a fork slower.")
     options = parser.parse_args()
+    if options.no_huge_pages and ctypes.CDLL(None).prctl(PR_SET_THP_DISABLE, *map(ctypes.c_ulong, (1, 0, 0, 0))) != 0:
+        sys.exit("this kernel cannot disable huge pages for a process; omit --no-huge-pages")
     for name, value in ("--rounds", options.rounds), ("--entries", options.entries):
         if value < 1:
             parser.error(f"{name} must be at least 1, not {value}")

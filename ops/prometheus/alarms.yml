@@ -218,7 +218,7 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "A disk failure stopped the node, or affected its state image"}
       - alert: KezekImageNotSaved
-        expr: kezek_image_failures_total > 0
+        expr: increase(kezek_image_failures_total[2h]) > 0
         labels: {severity: warning}
         annotations: {summary: "A node could not save its state image, so a start after a crash takes longer"}
       - alert: KezekSlowDisk

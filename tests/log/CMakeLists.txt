@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(name checkpoint digests held_pages invariants log node_files proof readers tiles tree)
+foreach(name checkpoint digests held_pages image_saver invariants log node_files proof readers tiles tree)
     kz_test(test_log_${name} test_${name}.c fixture.c LINKS kz_log Threads::Threads)
 endforeach()
+target_link_options(test_log_image_saver PRIVATE -Wl,--wrap=fork,--wrap=kill,--wrap=clock_gettime)
 foreach(name damage repair)
     kz_test(test_log_${name} test_${name}.c fixture.c written.c LINKS kz_log)
 endforeach()

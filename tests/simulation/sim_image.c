@@ -32,21 +32,15 @@ void kz_sim_image_save(struct kz_sim_node *node)
 {
     struct kz_sim_disk *disk = &node->disk;
     struct kz_core_metrics figures;
-    struct kz_batch *entry;
-    struct kz_error error;
 
     kz_core_metrics(node->core, &figures);
     if (disk->full || disk->unreadable || figures.applied_index == 0) return;
     if (figures.applied_index < figures.replay_target || figures.applied_index != disk->applied)
         return;
-    const struct kz_load_request order = {
-        .first = disk->applied, .count_max = 1, .size_max = KZ_RECORD_SIZE_MAX};
-    if (kz_sim_disk_read(disk, &order, &entry, NULL, &error) != KZ_OK) return;
     kz_sim_image_clear(disk);
     disk->image.index = disk->applied;
-    enum kz_status status = kz_core_save(node->core, entry, &disk->image, append);
+    enum kz_status status = kz_core_save(node->core, &disk->image, append);
     KZ_ASSERT(status == KZ_OK);
-    kz_batch_release(entry);
 }
 
 void kz_sim_image_release(struct kz_sim_node *node)

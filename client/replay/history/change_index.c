@@ -84,6 +84,8 @@ static enum kz_status remap(struct kz_change_index *changes, uint64_t wanted,
         (void)munmap(rows, size);
         return status;
     }
+    /* A forked process would hold the file's lock through this mapping. */
+    (void)madvise(rows, size, MADV_DONTFORK);
     if (changes->rows != NULL) {
         memcpy(&rows[mapped], &changes->rows[mapped], (changes->count - mapped) * ROW_SIZE);
         (void)munmap(changes->rows, changes->capacity * ROW_SIZE);

@@ -5,6 +5,7 @@
  *    them. Receiving pauses while too many entries are waiting to be stored. */
 #include "client/replay/mirror/mirror_internal.h"
 
+#include "client/replay/mirror/images.h"
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>
@@ -44,9 +45,16 @@ void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *
     log_event(mirror, KZ_LEVEL_WARNING, warning.text);
 }
 
-static void on_saver_error(void *data, const struct kz_error *error)
+static void on_image_outcome(void *context, const struct kz_image_outcome *outcome)
 {
-    kz_mirror_note_disk_error(data, error);
+    struct kz_mirror *mirror = context;
+    struct kz_error error;
+
+    if (outcome->error.status == KZ_OK) return;
+    (void)kz_error_set(&error, outcome->error.status, "cannot save a state image in %s: %s",
+                       mirror->options.data, outcome->error.text);
+    mirror->disk_error_quiet_until_ms = 0; /* Another warning must not suppress this rare one. */
+    kz_mirror_note_disk_error(mirror, &error);
 }
 
 /* ---- Receiving entries ---- */
@@ -160,35 +168,6 @@ static void pause_receiving(struct kz_mirror *mirror)
     kz_receiver_stop(&mirror->receiver);
 }
 
-/* Saves a state image if one is due. BATCH must end with the last applied entry. The queue change
- * index is first committed up to that entry, because a restart ignores any image that is ahead of
- * the index. */
-static void save_image_if_due(struct kz_mirror *mirror, const struct kz_batch *batch)
-{
-    struct kz_error error;
-    if (batch->count == 0 || !kz_image_saver_is_due(&mirror->saver, kz_batch_end(batch) - 1))
-        return;
-    /* The image's file is created on the loop, which must not wait for a stalled disk. */
-    if (mirror->writer.busy_s > 1 || mirror->writer.error.status != KZ_OK) return;
-    if (kz_change_index_seal(&mirror->directory.changes, batch, &error) != KZ_OK) {
-        mirror->saver.last = kz_batch_end(batch) - 1; /* Retry when the next one is due. */
-        kz_mirror_note_disk_error(mirror, &error);
-        return;
-    }
-    struct kz_history_image image = kz_replica_image(&mirror->replica, batch);
-    kz_image_saver_save(&mirror->saver, &image);
-}
-
-/* Saves an image that became due while the saver or the disk was busy. */
-static void on_saver_free(void *data)
-{
-    struct kz_mirror *mirror = data;
-    const struct kz_batch *last = mirror->receiver.last;
-    if (last != NULL && !mirror->is_closing && mirror->stopped.status == KZ_OK &&
-        kz_batch_end(last) - 1 == kz_mirror_applied(mirror))
-        save_image_if_due(mirror, last);
-}
-
 static void proceed_closing(struct kz_mirror *mirror);
 
 static void on_checkpoint_state(void *context, struct kz_history_state *state,
@@ -293,7 +272,7 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
         stop(mirror, &error);
     }
     if (taken < batch->count) batch = cut(batch, taken);
-    if (status == KZ_OK) save_image_if_due(mirror, batch);
+    if (status == KZ_OK) kz_mirror_images_run(mirror, batch);
     kz_mirror_writer_put(&mirror->writer, batch, results);
     if (mirror->replica.copier.machine != NULL && !mirror->is_closing)
         (void)uv_idle_start(&mirror->idle, copy_positions);
@@ -332,8 +311,7 @@ static void on_stored(void *data)
     }
     if (kz_mirror_writer_has_failed(writer)) stop_after_failed_write(mirror);
     if (writer->error.status != KZ_OK) return;
-    kz_image_saver_note_stored(&mirror->saver, writer->stored);
-    on_saver_free(mirror);
+    kz_mirror_images_run(mirror, mirror->receiver.last);
     roll_back(mirror);
     prove_positions(mirror);
     if (mirror->is_paused && mirror->stopped.status == KZ_OK &&
@@ -362,8 +340,7 @@ static void on_chunk(void *data, const struct kz_mirror_chunk *chunk)
         (void)kz_mirror_reader_stop(&mirror->reader);
         stop(mirror, &error);
     } else {
-        save_image_if_due(mirror, chunk->batch);
-        kz_image_saver_note_stored(&mirror->saver, mirror->writer.stored);
+        kz_mirror_images_run(mirror, chunk->batch);
     }
     kz_index_waits_complete(&mirror->waits, kz_mirror_applied(mirror));
 }
@@ -380,6 +357,8 @@ static void on_handle_closed(uv_handle_t *handle)
 {
     struct kz_mirror *mirror = handle->data;
     if (--mirror->handles > 0) return;
+    kz_mirror_images_finish(mirror);
+    kz_batch_release(mirror->receiver.last);
     kz_mirror_writer_finish(&mirror->writer);
     kz_prover_finish(&mirror->prover);
     kz_replica_finish(&mirror->replica);
@@ -400,26 +379,13 @@ static void proceed_closing(struct kz_mirror *mirror)
     if (is_reading || is_receiving || is_writing || mirror->prover.is_busy ||
         mirror->rebuild_count > 0 || mirror->handles > 0)
         return;
-    kz_image_saver_finish(&mirror->saver);
     uv_handle_t *handles[] = {(uv_handle_t *)&mirror->timer, (uv_handle_t *)&mirror->writer.timer,
-                              (uv_handle_t *)&mirror->receiver.timer, (uv_handle_t *)&mirror->idle,
-                              (uv_handle_t *)&mirror->saver.child_signal};
+                              (uv_handle_t *)&mirror->receiver.timer, (uv_handle_t *)&mirror->idle};
     for (size_t i = 0; i < sizeof handles / sizeof handles[0]; i++) {
         handles[i]->data = mirror;
         uv_close(handles[i], on_handle_closed);
         mirror->handles++;
     }
-}
-
-/* Commits (seals) the queue change index up to the last applied entry, so that the next start does
- * not have to rebuild its newest rows. */
-static void seal(struct kz_mirror *mirror)
-{
-    /* A failure is ignored: the next start rebuilds the uncommitted rows of the index. */
-    struct kz_error error;
-    const struct kz_batch *last = mirror->receiver.last;
-    if (last != NULL && kz_batch_end(last) - 1 == kz_mirror_applied(mirror))
-        (void)kz_change_index_seal(&mirror->directory.changes, last, &error);
 }
 
 static void on_ended(void *data)
@@ -470,9 +436,9 @@ static void on_timer(uv_timer_t *timer)
 {
     struct kz_mirror *mirror = timer->data;
     if (mirror->is_closing) {
-        seal(mirror);
         proceed_closing(mirror);
     } else {
+        kz_mirror_images_run(mirror, mirror->receiver.last);
         kz_mirror_writer_tick(&mirror->writer);
         kz_receiver_tick(&mirror->receiver);
         if (mirror->stopped.status == KZ_OK)
@@ -546,10 +512,7 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
     mirror->reader =
         (struct kz_mirror_reader){.on_chunk = on_chunk, .on_idle = on_ended, .data = mirror};
     uint64_t applied = kz_mirror_applied(mirror);
-    mirror->saver = (struct kz_image_saver){
-        .on_child_exit = on_saver_free, .on_error = on_saver_error, .context = mirror};
-    kz_image_saver_start(&mirror->saver, loop, mirror->options.data, mirror->options.image_every,
-                         applied);
+    kz_mirror_images_init(mirror, on_image_outcome);
     kz_mirror_reader_start(&mirror->reader, loop, mirror->directory.log, applied + 1,
                            kz_log_last_index(mirror->directory.log));
 }

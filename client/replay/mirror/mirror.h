@@ -51,8 +51,9 @@ struct kz_mirror_options {
     const char *endpoints;
     const char *key_file;
     bool is_portal; /* True if the key needs the role `portal`, because it also submits commands. */
-    /* The number of entries between two state images, or 0 for the default of 500,000. The images
-     * speed up point-in-time queries and the next start. */
+    /* The number of entries between the state images for point-in-time queries, or 0 for the
+     * default of 500,000. For its next start, the mirror also saves one daily and when it closes.
+     */
     uint64_t image_every;
     /* Called with CONTEXT for each entry from a node, in order, after it is applied. It is not
      * called for the entries that were already stored in the directory. After a restart, the last
@@ -77,8 +78,8 @@ enum kz_status kz_mirror_open(struct uv_loop_s *loop, const struct kz_mirror_opt
                               struct kz_mirror **out_mirror, struct kz_error *error);
 
 /* Stores the remaining entries and closes MIRROR, which must not be used afterwards. CLOSED, which
- * may be NULL, is called when that is complete. The mirror's own callbacks may call this
- * function. */
+ * may be NULL, is called when that is complete. The mirror's own callbacks may call this function.
+ * The last step saves a state image, which blocks the loop for at most a minute. */
 void kz_mirror_close(struct kz_mirror *mirror, void (*closed)(void *data), void *data);
 
 /* Returns the state after the last applied entry. The pointer is valid until control returns to the
@@ -108,6 +109,9 @@ const char *kz_mirror_problem(const struct kz_mirror *mirror);
  * owner calls this when it fails to read the ledger that kz_mirror_log() returns. */
 void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *error);
 uint64_t kz_mirror_disk_error_count(const struct kz_mirror *mirror);
+
+/* Returns the age of the newest state image, or the time since the opening if there is none. */
+uint64_t kz_mirror_image_age_seconds(const struct kz_mirror *mirror);
 
 /* Returns KZ_OK while the mirror is running. Otherwise, it returns the reason why the mirror
  * stopped, with a message in OUT_TEXT unless that is NULL:

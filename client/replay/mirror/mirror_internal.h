@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The internal state of a mirror. mirror.c maintains it, and queries.c reads it. */
+/* The internal state of a mirror. mirror.c and images.c maintain it, and queries.c reads it. */
 #ifndef KZ_MIRROR_MIRROR_INTERNAL_H
 #define KZ_MIRROR_MIRROR_INTERNAL_H
 
 #include "client/replay/mirror/data_directory.h"
 #include "client/replay/mirror/health.h"
-#include "client/replay/mirror/image_saver.h"
 #include "client/replay/mirror/index_waits.h"
 #include "client/replay/mirror/ledger_reader.h"
 #include "client/replay/mirror/ledger_writer.h"
@@ -13,6 +12,7 @@
 #include "client/replay/mirror/position_prover.h"
 #include "client/replay/mirror/receiver.h"
 #include "client/replay/mirror/replica.h"
+#include "log/files/image_saver.h"
 
 struct kz_mirror {
     struct kz_mirror_options options;
@@ -26,7 +26,8 @@ struct kz_mirror {
     struct kz_mirror_writer writer;
     struct kz_prover prover;
     struct kz_image_saver saver;
-    uint32_t rebuild_count; /* The number of earlier states that are being rebuilt. */
+    uint32_t image_row_count; /* The rows of the queue change index that the last image needs. */
+    uint32_t rebuild_count;   /* The number of earlier states that are being rebuilt. */
     /* True while receiving is paused, because too many entries are unstored. */
     bool is_paused;
     struct kz_mirror_health health;

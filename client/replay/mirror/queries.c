@@ -12,6 +12,11 @@ uint64_t kz_mirror_applied(const struct kz_mirror *mirror)
     return kz_machine_applied(mirror->replica.state.machine);
 }
 
+uint64_t kz_mirror_image_age_seconds(const struct kz_mirror *mirror)
+{
+    return kz_image_saver_age_seconds(&mirror->saver);
+}
+
 uint64_t kz_mirror_disk_error_count(const struct kz_mirror *mirror)
 {
     return mirror->disk_error_count;

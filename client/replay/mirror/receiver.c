@@ -315,8 +315,6 @@ bool kz_receiver_finish(struct kz_receiver *receiver)
     if (!receiver->is_finished) {
         receiver->is_finished = true;
         kz_receiver_stop(receiver);
-        kz_batch_release(receiver->last);
-        receiver->last = NULL;
     }
     return receiver->closing > 0;
 }

@@ -83,7 +83,7 @@ bool kz_receiver_is_confirmed(const struct kz_receiver *receiver);
 void kz_receiver_stop(struct kz_receiver *receiver);
 
 /* Stops RECEIVER permanently. Returns true if a connection is still closing, in which case
- * `on_closed` is called later. */
+ * `on_closed` is called later. The caller must release `last`. */
 bool kz_receiver_finish(struct kz_receiver *receiver);
 
 #endif

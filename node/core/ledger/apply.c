@@ -53,6 +53,7 @@ bool kz_apply_entry(struct kz_core *core, uint64_t index, uint64_t term,
     }
     core->applied = index;
     core->applied_term = term;
+    core->applied_record = kz_hash128(entry->record, entry->record_size);
     if (entry->type == KZ_ACTOR) core->actors_index = index;
     if (entry->type == KZ_MEMBERSHIP) kz_members_on_applied(core, index, &entry->membership);
     return kz_agreement_applied(core, index, entry, out_outcome->result);

@@ -73,15 +73,6 @@ static void replay_batch(struct kz_core *core, const struct kz_batch *batch, con
     }
 }
 
-enum kz_status kz_core_replay(struct kz_core *core, const struct kz_batch *batch,
-                              const uint8_t *results, struct kz_error *error)
-{
-    KZ_ASSERT(core->phase == KZ_REPLAYING && core->replay.next == 0 && !core->halted);
-    KZ_ASSERT(batch->first_index == core->applied + 1);
-    replay_batch(core, batch, results);
-    return core->halted ? kz_error_set(error, core->halt.status, "%s", core->halt.text) : KZ_OK;
-}
-
 static void finish_replay(struct kz_core *core)
 {
     struct kz_startup_replay *replay = &core->replay;

@@ -162,22 +162,23 @@ void kz_core_image_take(struct kz_core *core, struct kz_core_image *image)
     core->image_size = image->size;
     core->applied = header->index;
     core->applied_term = header->term;
+    core->applied_record = header->entry;
     core->members_index = header->members_index;
     core->id_max = header->id_max;
     kz_members_copy(&core->members, &image->members);
     free(image);
 }
 
-enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *entry, void *context,
+enum kz_status kz_core_save(const struct kz_core *core, void *context,
                             enum kz_status (*write)(void *context, const void *bytes, size_t size))
 {
     struct kz_image_writer writer;
 
-    KZ_ASSERT(entry->first_index == core->applied && entry->count == 1);
+    KZ_ASSERT(core->applied > 0);
     struct image_header header = {
         .index = core->applied,
         .term = core->applied_term,
-        .entry = hash_of(entry),
+        .entry = core->applied_record,
         .id_max = core->id_max,
         .members_index = core->members_index,
         .members_size = core->members.record_size,

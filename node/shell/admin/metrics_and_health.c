@@ -313,6 +313,9 @@ static void write_metrics(const struct kz_node_metrics *metrics, FILE *out)
     write_image(&metrics->image, out);
     counter(out, "kezek_image_failures_total", "State images that the running node could not save.",
             metrics->image_failures);
+    gauge(out, "kezek_image_age_seconds",
+          "Age of the newest state image, or the time since the start if there is none.",
+          metrics->image_age_seconds);
     write_process(metrics, out);
 }
 

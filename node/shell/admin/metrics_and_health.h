@@ -17,6 +17,7 @@ struct kz_node_metrics {
     struct kz_histogram steps;     /* The durations of the calls to kz_core_step(). */
     struct kz_images_opened image; /* The state image that the node started from. */
     uint64_t image_failures;
+    uint64_t image_age_seconds;
     uint64_t load_failures;
     double writer_cpu_seconds;
     double loader_cpu_seconds;

@@ -27,6 +27,7 @@ struct write {
     struct kz_error error;
     uint64_t append_ns; /* The duration of the write, excluding any wait for free space. */
     uint64_t syncs;
+    uint64_t result_index;
     uint64_t used_bytes;
     bool has_space;
     struct kz_readers readers;
@@ -80,6 +81,7 @@ static void on_written(void *context, struct kz_job *job)
         kz_histogram_add(&metrics->append, write->append_ns);
         kz_disk_metrics_note_sync(metrics, "ledger", write->append_ns);
         metrics->entries += write->entries;
+        writer->result_index = write->result_index;
     } else {
         metrics->failures++;
     }
@@ -202,6 +204,7 @@ static void write_group(void *context, struct kz_job *job)
     /* After a failure, nothing more is written, because it would leave a gap in the ledger. */
     if (writer->broken == KZ_OK) writer->broken = append(writer, &group, write);
     write->status = writer->broken;
+    write->result_index = kz_log_applied_index(writer->log);
     write->syncs = kz_log_sync_count(writer->log);
     write->used_bytes = kz_log_used_bytes(writer->log);
     write->has_space = kz_log_has_reserve(writer->log);
@@ -348,6 +351,7 @@ void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, st
                             struct kz_inbox *inbox, struct kz_disk_metrics *metrics)
 {
     *writer = (struct kz_ledger_writer){.log = log, .inbox = inbox, .metrics = metrics};
+    writer->result_index = kz_log_applied_index(log);
     metrics->used_bytes = kz_log_used_bytes(log);
     kz_worker_start(&writer->worker, loop, "kezekd-write", writer);
 }

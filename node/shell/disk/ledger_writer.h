@@ -31,7 +31,8 @@ struct kz_ledger_writer {
      * disk is full. */
     bool is_maintaining;
     struct kz_operation_timer timer;
-    uint32_t probe_ms; /* The duration of the last probe. */
+    uint32_t probe_ms;     /* The duration of the last probe. */
+    uint64_t result_index; /* The last entry whose result is durable. */
 
     /* Only the disk thread accesses the following fields. */
     enum kz_status broken; /* The status of the first write that failed permanently, or KZ_OK. */

@@ -140,8 +140,8 @@ static void init_parser(struct kz_option_parser *parser, struct kz_node_options 
          .value_name = "MIB", .help = "Minimum speed of that check, in MiB per second"},
         {"--image-every", kz_option_number, &options->image_every, .max = UINT32_MAX,
          .default_value = "500000", .value_name = "N",
-         .help = "Save a state image every N entries and when the node stops. With 1, save it only "
-                 "at the stop, and with 0, never"},
+         .help = "Save a state image every N entries, daily and when the node stops. With 1, "
+                 "save it only at the stop, and with 0, never"},
         {"--state-memory", kz_option_number, &options->state_memory, .min = 1, .max = 100,
          .default_value = "50", .value_name = "PERCENT",
          .help =

@@ -5,8 +5,6 @@ endforeach()
 kz_test(test_shell_writer test_writer.c ../../log/failing.c LINKS kz_shell)
 kz_test(test_shell_loader test_loader.c ../../log/fixture.c LINKS kz_shell)
 
-kz_test(test_shell_image_schedule test_image_schedule.c LINKS kz_shell kz_core)
-
 # The shell around a core that does what a client's frame tells it.
 kz_program(kezekd_fake ../../../node/shell/main.c fake_core.c LINKS kz_shell)
 add_test(NAME shell_ports COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_ports.py)
@@ -33,8 +31,8 @@ if(TARGET kezekd)
     set_tests_properties(shell_disk_failures shell_probe shell_start_real shell_admin_real shell_accepting shell_images shell_nodes shell_memory PROPERTIES
         ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_FAILING_CALLS=${PROJECT_BINARY_DIR}/bin/libkezek-failing-calls.so;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
     add_test(NAME shell_lost_files COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_lost_files.py)
-    add_test(NAME shell_image_builder COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_image_builder.py)
-    set_tests_properties(shell_lost_files shell_image_builder PROPERTIES SKIP_RETURN_CODE 77
+    add_test(NAME shell_image_saver COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_image_saver.py)
+    set_tests_properties(shell_lost_files shell_image_saver PROPERTIES SKIP_RETURN_CODE 77
         ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KEZEK=$<TARGET_FILE:kezek>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
     set_tests_properties(shell_nodes PROPERTIES COST 20)
     set_tests_properties(shell_memory PROPERTIES LABELS release) # 2,000 TLS handshakes and 200,000 queries

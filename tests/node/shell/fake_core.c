@@ -244,22 +244,11 @@ static void on_event(struct kz_core *core, struct kz_update *update, const struc
     }
 }
 
-enum kz_status kz_core_replay(struct kz_core *core, const struct kz_batch *batch,
-                              const uint8_t *results, struct kz_error *error)
-{
-    (void)core;
-    (void)batch;
-    (void)results;
-    (void)error;
-    return KZ_OK;
-}
-
 /* It has no state to save. */
-enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *entry, void *context,
+enum kz_status kz_core_save(const struct kz_core *core, void *context,
                             enum kz_status (*write)(void *context, const void *bytes, size_t size))
 {
     (void)core;
-    (void)entry;
     return write(context, "", 1);
 }
 

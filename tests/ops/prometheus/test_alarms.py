@@ -49,7 +49,7 @@ ALARMS = {
     "KezekDiffers": ("kezek_digest_differs", "0x30", "1x30"),
     "KezekDiskErrors": ("kezek_append_failures_total", "3x30", "0x10 1x19"),
     "KezekDiskFailedEarlier": ("kezek_disk_failed_before_start", "0x30", "0x10 1x19"),
-    "KezekImageNotSaved": ("kezek_image_failures_total", "0x30", "1x30"),
+    "KezekImageNotSaved": ("kezek_image_failures_total", "3x30", "0x10 1x19"),
     "KezekSlowDisk": ("kezek_slow_syncs_total", "5x30", "5+3x30"),
     "KezekLedgerHeld": ("kezek_ledger_held_bytes", "4096x5 0x24", "4096x30"),
     "KezekAskersRefused": ("kezek_askers_refused_total", "900+1x30", "0+50x30"),

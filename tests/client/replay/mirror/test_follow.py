@@ -3,8 +3,10 @@
 """`kezek-audit follow` beside three real nodes."""
 import json
 import os
+import pathlib
 import pty
 import re
+import shutil
 import subprocess
 import unittest
 
@@ -54,6 +56,28 @@ class Follow(City):
         self.assertEqual(self.run_program(KEZEK_AUDIT, *words, str(self.follower.data)), told)
         self.check_copy(last)
 
+    def test_it_saves_an_image_when_it_stops_and_after_a_day(self) -> None:
+        state, last = self.follower.data / "state", self.last_index()
+        self.assertEqual(self.follower.start("--to", str(last)).wait(), 0)
+        os.utime(state / f"image-{last}", (0, 0))
+        self.apply(1)
+        self.follower.start()
+        cluster.wait_for(lambda: set(state.glob("image-*")) - {state / f"image-{last}"}, what="the daily image")
+
+    def test_a_hung_saver_holds_no_file_of_the_index_and_does_not_block_the_stop(self) -> None:
+        self.apply(4200)  # A smaller index is not mapped.
+        self.assertEqual(self.follower.start("--to", str(self.last_index())).wait(), 0)
+        self.follower.journal.unlink()
+        self.follower.start("--image-every", "100").wait_for("entries are stored and verified")
+        os.mkfifo(self.follower.data / "state/new")
+        self.apply(100)
+        parent = pathlib.Path("/proc/{0}/task/{0}".format(self.follower.process.pid))
+        saver = int(cluster.wait_for((parent / "children").read_text, what="the saver"))
+        self.assertIn("/trail", (parent / "maps").read_text())
+        self.assertNotIn("/trail", pathlib.Path(f"/proc/{saver}/maps").read_text())
+        self.assertEqual(self.follower.end(), 0)
+        self.assertFalse((self.follower.data / "state/new").exists())
+
     def test_an_image_that_cannot_be_saved_is_logged(self):
         self.assertEqual(self.follower.start("--to", str(self.last_index())).wait(), 0)
         (self.follower.data / "state/new").mkdir(parents=True)
@@ -64,6 +88,7 @@ class Follow(City):
     def test_an_image_that_cannot_be_read_is_logged(self):
         last = str(self.last_index())
         self.assertEqual(self.follower.start("--to", last).wait(), 0)
+        shutil.rmtree(self.follower.data / "state")
         (self.follower.data / "state/image-1").mkdir(parents=True)
         (self.follower.data / "state/image-1/file").touch()  # an empty directory has size 0 on some file systems
         self.assertEqual(self.follower.start("--to", last).wait(), 0)

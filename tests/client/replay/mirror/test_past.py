@@ -47,7 +47,7 @@ class Past(City):
         self.follower.wait_for("entries are stored and verified")
         later, answers_later = self.ask_all()
         self.follower.end()
-        self.assertEqual(self.follower.start("--to", str(later)).wait(), 0, self.follower.log())
+        self.assertEqual(self.follower.start("--to", str(later), "--image-every", "100").wait(), 0, self.follower.log())
         for index, told in ((then, answers), (later, answers_later)):
             for question, answer in told.items():
                 code = 4 if question[0] == "position" else 0

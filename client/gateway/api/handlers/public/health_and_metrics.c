@@ -245,6 +245,9 @@ void kz_get_metrics(struct kz_call *call)
         out, "kezek_gateway_disk_errors_total", "counter",
         "Failed reads, writes and syncs in the data directory that did not stop the gateway.",
         kz_mirror_disk_error_count(gateway->mirror));
+    write_metric(out, "kezek_gateway_image_age_seconds", "gauge",
+                 "Age of the newest state image, or the time since the start if there is none.",
+                 kz_mirror_image_age_seconds(gateway->mirror));
     write_readiness(out, gateway);
     write_local_services(out, gateway);
     if (gateway->population != NULL)

@@ -6,8 +6,10 @@ from __future__ import annotations
 import contextlib
 import os
 import pathlib
+import re
 import signal
 import subprocess
+import time
 import unittest
 from collections.abc import Callable
 
@@ -23,7 +25,7 @@ def status_of(process: int | str) -> str:
     return ""
 
 
-class ImageBuilder(unittest.TestCase):
+class ImageSaver(unittest.TestCase):
     def start(self, count: int = 1) -> None:
         self.nodes = cluster.Cluster(count, "--image-every", "10")
         self.addCleanup(self.nodes.__exit__, None)
@@ -43,27 +45,22 @@ class ImageBuilder(unittest.TestCase):
             return condition()
         cluster.wait_for(attempt)
 
-    def builders(self) -> list[int]:
+    def savers(self) -> list[int]:
         parent = f"PPid:\t{self.node.process.pid}\n"
         return [int(name) for name in os.listdir("/proc") if name.isdigit() and parent in status_of(name)]
 
-    def hang_builder(self) -> int:
-        """Returns a builder that hangs in open(), as on a stalled disk, and leaves an incomplete image."""
+    def hang_saver(self) -> int:
+        """Returns a saver that hangs in open(), as on a stalled disk, and leaves an incomplete image."""
         self.start()
-        # A builder exits at once if LMDB has no results yet. A clean stop stores them.
-        self.node.stop()
-        self.node.journal.unlink()
-        self.node.start().wait_ready()
-        for image in self.state.iterdir():
-            image.unlink()
-        os.mkfifo(self.state / "image-1")
-        (self.state / "new").touch()
-        self.write_until(lambda: not (self.state / "new").exists())
-        builder, = self.builders()
+        os.mkfifo(self.state / "new")
+        self.write_until(self.savers)
+        saver, = self.savers()
+        cluster.wait_for(lambda: re.search(r"(?s)kezek-image.*\(sleeping\)", status_of(saver)))
+        (self.state / "new").unlink()
         (self.state / "new").write_bytes(b"half of an image")
-        return builder
+        return saver
 
-    def test_a_crashed_leader_starts_from_an_image_that_was_built_on_another(self) -> None:
+    def test_a_crashed_leader_starts_from_an_image_that_it_saved_while_running(self) -> None:
         self.start(3)
         self.write_until(lambda: all(node.log().count("image_saved") >= 2 for node in self.nodes))
         self.node.kill()
@@ -73,28 +70,41 @@ class ImageBuilder(unittest.TestCase):
         for node in self.nodes:
             self.assertNotRegex(node.log(), "image_refused|image_failed|digest_differs")
 
-    def test_a_crash_ends_the_builder_and_its_file_is_replaced(self) -> None:
-        builder = self.hang_builder()
+    def test_an_image_keeps_its_age_over_a_restart_and_is_replaced_after_a_day(self) -> None:
+        self.start()
+
+        def restart(interval: str) -> None:
+            self.node.stop()
+            os.utime(next(self.state.iterdir()), (0, time.time() - 90_000))
+            self.node.extra = ["--image-every", interval]
+            self.node.start().wait_ready()
+
+        restart("1")
+        self.assertGreater(self.node.metrics()["kezek_image_age_seconds"], 86_400)
+        restart("500000")
+        cluster.wait_for(lambda: self.node.metrics()["kezek_image_age_seconds"] < 86_400)
+
+    def test_a_crash_ends_the_saver_and_its_file_is_replaced(self) -> None:
+        saver = self.hang_saver()
         self.node.kill()
-        cluster.wait_for(lambda: not status_of(builder))
-        (self.state / "image-1").unlink()
+        cluster.wait_for(lambda: not status_of(saver))
         self.node.start().wait_ready()
         self.write_until(lambda: "image_saved" in self.node.log())
         self.assertNotRegex(self.node.log(), "image_refused|image_failed")
 
-    def test_a_hung_builder_blocks_neither_writes_nor_the_stop(self) -> None:
-        builder = self.hang_builder()
+    def test_a_hung_saver_blocks_neither_writes_nor_the_stop(self) -> None:
+        saver = self.hang_saver()
+        self.assertEqual(sorted(os.listdir(f"/proc/{saver}/fd")), ["0", "1", "2"])
         self.write()
         self.assertEqual(self.node.stop(), 0)
-        self.assertEqual(status_of(builder), "")
+        self.assertEqual(status_of(saver), "")
         image, = self.state.iterdir()
         self.assertIn(f"image_saved index={image.name.removeprefix('image-')} ", self.node.log())
 
-    def test_a_builder_that_is_killed_for_lack_of_memory_is_reported_and_retried(self) -> None:
-        builder = self.hang_builder()
-        self.assertEqual(pathlib.Path(f"/proc/{builder}/oom_score_adj").read_text(), "1000\n")
-        os.kill(builder, signal.SIGKILL)
-        (self.state / "image-1").unlink()
+    def test_a_saver_that_is_killed_for_lack_of_memory_is_reported_and_retried(self) -> None:
+        saver = self.hang_saver()
+        self.assertEqual(pathlib.Path(f"/proc/{saver}/oom_score_adj").read_text(), "1000\n")
+        os.kill(saver, signal.SIGKILL)
         self.write_until(lambda: "image_saved" in self.node.log())
         self.assertRegex(self.node.log(), "image_failed .*signal 9")
         self.assertEqual(self.node.metrics()["kezek_image_failures_total"], 1)
