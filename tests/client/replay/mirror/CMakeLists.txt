@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
+kz_test(test_mirror_replica test_replica.c LINKS kz_mirror)
+
 if(TARGET kezekd)
     foreach(name follow lies past story)
         add_test(NAME follower_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
