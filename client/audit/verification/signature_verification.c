@@ -4,6 +4,7 @@
 #include "client/audit/verification/signature_verification.h"
 
 #include "client/common/crypto/signature.h"
+#include "statemachine/base/xxh3_hash.h"
 
 #include <inttypes.h>
 #include <pthread.h>
@@ -21,6 +22,7 @@
  * starting at `offset`. */
 struct signature {
     uint64_t index;
+    uint64_t key_hash;
     uint32_t offset;
     uint16_t text_size;
     uint8_t key_size;
@@ -94,11 +96,22 @@ static void check_all(struct kz_signatures *signatures)
     }
 }
 
+static int compare_keys(const void *left, const void *right)
+{
+    const struct signature *a = left;
+    const struct signature *b = right;
+    return (a->key_hash > b->key_hash) - (a->key_hash < b->key_hash);
+}
+
 uint64_t kz_signatures_find_bad(struct kz_signatures *signatures, struct kz_error *error)
 {
+    /* kz_signature_verify() prepares a key only once for consecutive signatures. */
+    qsort(signatures->list, signatures->count, sizeof signatures->list[0], compare_keys);
     check_all(signatures);
-    for (uint32_t i = 0; i < signatures->count && signatures->bad_index == 0; i++) {
-        if (!signatures->list[i].is_valid) signatures->bad_index = signatures->list[i].index;
+    for (uint32_t i = 0; i < signatures->count; i++) {
+        const struct signature *checked = &signatures->list[i];
+        bool is_first = signatures->bad_index == 0 || checked->index < signatures->bad_index;
+        if (!checked->is_valid && is_first) signatures->bad_index = checked->index;
     }
     signatures->count = 0;
     signatures->size = 0;
@@ -121,8 +134,11 @@ enum kz_status kz_signatures_add(struct kz_signatures *signatures, uint64_t inde
                               cluster, signature->signed_at, text);
     uint8_t *key = text + text_size;
 
-    *pending = (struct signature){index, signatures->size, (uint16_t)text_size, signature->key_size,
-                                  false};
+    *pending = (struct signature){.index = index,
+                                  .key_hash = kz_hash128(signature->key, signature->key_size).low,
+                                  .offset = signatures->size,
+                                  .text_size = (uint16_t)text_size,
+                                  .key_size = signature->key_size};
     memcpy(key, signature->key, signature->key_size);
     memcpy(key + signature->key_size, signature->bytes, KZ_SIGNATURE_SIZE);
     signatures->size += (uint32_t)(text_size + signature->key_size + KZ_SIGNATURE_SIZE);

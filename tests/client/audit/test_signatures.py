@@ -98,6 +98,15 @@ class Signatures(audit.Case):
         self.assertIn("entry 10 is bad: it is not signed with the key that its actor had", self.verify(7).error)
 
     @unittest.skipIf("KZ_SHORT" in os.environ, "the long suite runs it: it verifies 8,000 signatures")
+    def test_the_first_bad_one_is_named_whichever_key_made_it(self):
+        lines = self.lines[:]
+        for actors in ((1, 2), (2, 1)):
+            self.lines = lines[:]
+            for actor in actors:
+                self.add("withdraw", self.administrator if actor == 1 else self.clerk, actor, application=5)
+                self.lines[-1]["application"] = 6
+            self.assertIn("entry 8 is bad: its signature does not match", self.verify(7).error)
+
     def test_the_first_of_thousands_is_named(self):
         good = self.lines[4]
         for number in range(4200):
