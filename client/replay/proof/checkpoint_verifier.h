@@ -17,9 +17,8 @@
  * in the entries that this checkpoint covers is then skipped if the same key signed both. A forger
  * gains nothing: whoever can make the later signature can also make the earlier one.
  *
- * The hash of the positions is slow to compute, so the caller checks it on another thread. Older
- * ledgers have unsigned `digest` entries instead of checkpoints. Only condition 3 applies to
- * those.
+ * The caller checks the hash of the positions. Older ledgers have unsigned `digest` entries instead
+ * of checkpoints. Only condition 3 applies to those.
  */
 #ifndef KZ_PROOF_CHECKPOINT_VERIFIER_H
 #define KZ_PROOF_CHECKPOINT_VERIFIER_H
