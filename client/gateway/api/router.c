@@ -49,11 +49,10 @@ struct kz_request_priority kz_router_classify(void *context, const struct kz_exc
     const struct kz_gateway *gateway = context;
     const struct kz_http_request *request = kz_exchange_request(exchange);
     const char *network = kz_exchange_network(exchange);
-    const struct kz_route_match match = kz_routes_match(request);
-    uint64_t number = match.numbers[0];
+    const struct kz_route *route = kz_routes_find(request);
+    uint64_t number = route == NULL ? 0 : kz_routes_read(route, request).numbers[0];
     bool is_family = kz_auth_has_family_code(gateway, request, number);
-    enum kz_request_class declared =
-        match.route == NULL ? KZ_CLASS_READ : match.route->request_class;
+    enum kz_request_class declared = route == NULL ? KZ_CLASS_READ : route->request_class;
 
     if (is_family)
         (void)count_family(gateway, KZ_LIMIT_VISITS_OF_FAMILY, number, KZ_LIMIT_FAMILIES_OF_NETWORK,
@@ -65,7 +64,7 @@ struct kz_request_priority kz_router_classify(void *context, const struct kz_exc
     uint32_t family_count = kz_rate_limit_used(gateway->limits, KZ_LIMIT_FAMILIES_OF_NETWORK,
                                                network, strlen(network), uv_now(gateway->loop));
     return (struct kz_request_priority){keeps_class ? declared : KZ_CLASS_WRITE,
-                                        (uint8_t)(family_count > 0 ? family_count : 1)};
+                                        (uint8_t)(family_count > 0 ? family_count : 1), route};
 }
 
 /* ---- The phases ---- */
@@ -251,7 +250,8 @@ static void set_route(struct kz_call *call, const struct kz_route_match *match)
 /* A part of a batch passes all phases, and gets no right from its batch. */
 static void dispatch_part(struct kz_call *part)
 {
-    const struct kz_route_match match = kz_routes_match(part->request);
+    const struct kz_route_match match =
+        kz_routes_read(kz_routes_find(part->request), part->request);
 
     if (match.route == NULL || match.route->body.entry_type == 0) {
         kz_reply_error(part, "invalid", "path: must be an endpoint that takes a signed record");
@@ -329,7 +329,8 @@ static void set_language(struct kz_call *call)
 void kz_router_dispatch(void *gateway, struct kz_exchange *exchange)
 {
     struct kz_call *call = kz_call_create(gateway, exchange);
-    const struct kz_route_match match = kz_routes_match(call->request);
+    const struct kz_route_match match =
+        kz_routes_read(kz_exchange_turn_of(exchange).route, call->request);
     enum kz_http_method method = call->request->method;
 
     set_language(call);

@@ -329,21 +329,31 @@ static bool matches(const char *pattern, const char *path, struct kz_route_match
     return *path == '\0';
 }
 
-struct kz_route_match kz_routes_match(const struct kz_http_request *request)
+const struct kz_route *kz_routes_find(const struct kz_http_request *request)
 {
     enum kz_http_method method = request->method == KZ_HTTP_HEAD ? KZ_HTTP_GET : request->method;
-    struct kz_route_match none = {.route = NULL};
+    struct kz_route_match unused;
 
-    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
-        if (routes[i].method != method) continue;
-        struct kz_route_match match = {.route = &routes[i]};
-        if (matches(routes[i].path, request->path, &match)) return match;
+    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++)
+        if (routes[i].method == method && matches(routes[i].path, request->path, &unused))
+            return &routes[i];
+    return NULL;
+}
+
+struct kz_route_match kz_routes_read(const struct kz_route *route,
+                                     const struct kz_http_request *request)
+{
+    struct kz_route_match match = {.route = route};
+
+    if (route != NULL) {
+        (void)matches(route->path, request->path, &match);
+        return match;
     }
     for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
         struct kz_route_match unused;
         if (!matches(routes[i].path, request->path, &unused)) continue;
-        none.allows_get = none.allows_get || routes[i].method == KZ_HTTP_GET;
-        none.allows_post = none.allows_post || routes[i].method == KZ_HTTP_POST;
+        match.allows_get = match.allows_get || routes[i].method == KZ_HTTP_GET;
+        match.allows_post = match.allows_post || routes[i].method == KZ_HTTP_POST;
     }
-    return none;
+    return match;
 }

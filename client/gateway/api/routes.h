@@ -14,7 +14,11 @@ struct kz_route_match {
     const char *texts[KZ_CALL_PARAMETERS_MAX];
 };
 
-/* Returns the first route that matches REQUEST. HEAD matches the routes of GET. */
-struct kz_route_match kz_routes_match(const struct kz_http_request *request);
+/* Returns the first route that matches REQUEST, or NULL. HEAD matches the routes of GET. */
+const struct kz_route *kz_routes_find(const struct kz_http_request *request);
+
+/* Reads the parameters of REQUEST, for which kz_routes_find() has returned ROUTE. */
+struct kz_route_match kz_routes_read(const struct kz_route *route,
+                                     const struct kz_http_request *request);
 
 #endif

@@ -172,5 +172,6 @@ struct kz_exchange_turn kz_exchange_turn_of(const struct kz_exchange *exchange)
         .request_class = exchange->priority.request_class,
         .waited_ms = uv_now(exchange->server->options.loop) - exchange->queued_ms,
         .was_requeued = exchange->was_requeued,
+        .route = exchange->priority.route,
     };
 }

@@ -32,7 +32,8 @@ enum kz_request_class { KZ_CLASS_READ, KZ_CLASS_WRITE, KZ_CLASS_CLAIM, KZ_CLASS_
 
 struct kz_request_priority {
     enum kz_request_class request_class;
-    uint8_t weight; /* The number of clients that the request's network counts as, at least 1. */
+    uint8_t weight;    /* The number of clients that the request's network counts as, at least 1. */
+    const void *route; /* The route that has this class. The server only passes it on. */
 };
 
 struct kz_http_options {
@@ -101,6 +102,7 @@ struct kz_exchange_turn {
     enum kz_request_class request_class;
     uint64_t waited_ms;
     bool was_requeued;
+    const void *route; /* The one that `classify` returned. */
 };
 
 struct kz_exchange_turn kz_exchange_turn_of(const struct kz_exchange *exchange);

@@ -110,8 +110,10 @@ void server_receive(const char *text)
     instance.unanswered_count++;
     exchange->condition = settings[SETTING_SERVER] % SERVER_END;
     if (status == 200 && exchange->condition != SERVER_EVICTING) {
-        exchange->turn.request_class =
-            instance.options.classify(instance.options.context, exchange).request_class;
+        struct kz_request_priority priority =
+            instance.options.classify(instance.options.context, exchange);
+        exchange->turn.request_class = priority.request_class;
+        exchange->turn.route = priority.route;
         enqueue(exchange);
     } else {
         exchange->state = EXCHANGE_HANDLED;
