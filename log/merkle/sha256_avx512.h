@@ -13,10 +13,10 @@
  * and the padding. The ledger record of an `application` entry is within this limit. */
 #define KZ_SHA256_AVX512_SIZE_MAX 118
 
-/* Hashes PREFIX followed by the bytes of each of INPUTS. The output for an input longer than
- * KZ_SHA256_AVX512_SIZE_MAX is meaningless. Returns false if the processor does not support
- * AVX-512. */
-bool kz_sha256_avx512_hash(uint8_t prefix, const struct kz_hash_input inputs[static KZ_HASH_GROUP],
-                           uint8_t out_hashes[static KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE]);
+/* Hashes PREFIX followed by the bytes of each of COUNT INPUTS, from 1 to KZ_HASH_GROUP. The output
+ * for an input longer than KZ_SHA256_AVX512_SIZE_MAX is meaningless. Returns false if the processor
+ * does not support AVX-512. */
+bool kz_sha256_avx512_hash(uint8_t prefix, const struct kz_hash_input *inputs, uint32_t count,
+                           uint8_t (*out_hashes)[KZ_LEAF_HASH_SIZE]);
 
 #endif
