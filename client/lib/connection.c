@@ -13,8 +13,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#define IDLE_MS 50
-
 uint64_t kezek_now_ms(void)
 {
     struct timespec now;
@@ -87,11 +85,14 @@ static void drop_connection(struct kezek_connection *connection, const char *rea
  * error. */
 static bool receive(struct kezek_connection *connection)
 {
-    ssize_t got = recv(connection->socket, connection->input, READ_SIZE, MSG_DONTWAIT);
+    uint64_t now_ms = kezek_now_ms();
+    size_t size = kz_connection_read_size(now_ms - connection->received_ms);
+    ssize_t got = recv(connection->socket, connection->input, size, MSG_DONTWAIT);
 
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return false;
     if (got > 0) {
-        kezek_client_on_bytes(connection->client, kezek_now_ms(), connection->input, (size_t)got);
+        kezek_client_on_bytes(connection->client, now_ms, connection->input, (size_t)got);
+        connection->received_ms = kezek_now_ms();
     } else {
         drop_connection(connection, got == 0 ? "the node closed the connection" : strerror(errno));
     }

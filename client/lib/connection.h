@@ -6,8 +6,22 @@
 #include "client/lib/client.h"
 #include "client/lib/dial.h"
 
-#define READ_SIZE (256 * 1024)
-#define TURN_MS   1000 /* The longest wait of one round of I/O. */
+#define READ_SIZE_MIN (16 * 1024)
+#define READ_SIZE_MAX (256 * 1024)
+#define IDLE_MS                                                                                    \
+    50               /* After this time without a call, responses may have piled up in the socket. \
+                      */
+#define TURN_MS 1000 /* The longest wait of one round of I/O. */
+
+/* Returns the size of a read that begins PAUSE_MS after the previous one was handled. The program
+ * handles all entries of a read at once, so small reads keep its event loop responsive. A program
+ * that is busy with other work reads seldom, and needs larger reads to keep up. */
+static inline size_t kz_connection_read_size(uint64_t pause_ms)
+{
+    if (pause_ms >= IDLE_MS) return READ_SIZE_MAX;
+    size_t size = (size_t)pause_ms * READ_SIZE_MAX / IDLE_MS;
+    return size > READ_SIZE_MIN ? size : READ_SIZE_MIN;
+}
 
 /* The state of a blocking call. */
 struct kz_blocking_call {
@@ -32,7 +46,8 @@ struct kezek_connection {
      * nodes. */
     kz_local_query_handler local_handler;
     void *local_handler_data;
-    uint8_t input[READ_SIZE];
+    uint64_t received_ms; /* The time at which the last read had been handled. */
+    uint8_t input[READ_SIZE_MAX];
 };
 
 #endif

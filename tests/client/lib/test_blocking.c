@@ -7,6 +7,7 @@
  */
 #include "client/common/protocol/membership_messages.h"
 #include "client/common/protocol/result_fields.h"
+#include "client/lib/connection.h"
 #include "tests/client/lib/far_end.h"
 #include "tests/statemachine/base/testing.h"
 
@@ -222,6 +223,14 @@ static void a_callback_cannot_replace_the_result_of_a_change(void **state)
     assert_int_equal(completed_count, 1);
 }
 
+static void reads_are_small_unless_the_program_reads_seldom(void **state)
+{
+    (void)state;
+    assert_int_equal(kz_connection_read_size(0), 16 * 1024);
+    assert_int_equal(kz_connection_read_size(IDLE_MS / 2), 128 * 1024);
+    assert_int_equal(kz_connection_read_size(UINT64_MAX), sizeof connection->input);
+}
+
 #define CONNECTED(name) cmocka_unit_test_setup_teardown(name, begin, finish)
 
 int main(void)
@@ -232,6 +241,7 @@ int main(void)
         CONNECTED(a_callback_cannot_replace_an_answer),
         CONNECTED(a_callback_cannot_replace_an_outcome_or_its_record),
         CONNECTED(a_callback_cannot_replace_the_result_of_a_change),
+        cmocka_unit_test(reads_are_small_unless_the_program_reads_seldom),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
