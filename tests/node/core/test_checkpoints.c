@@ -3,6 +3,7 @@
  * happens to leaders and processes. A node whose memory lies about a hash stops. The simulator
  * itself asserts that no node signs two texts of one entry. */
 #include "node/core/limits.h"
+#include "node/core/state.h"
 #include "tests/node/core/serving.h"
 #include "tests/simulation/notary.h"
 
@@ -114,6 +115,38 @@ static void each_morning_has_one_with_all_positions(void **state)
     }
     check_all();
     assert_true(check_ledger(1, &count) >= 4);
+}
+
+static void positions_that_take_several_slices_are_signed(void **state)
+{
+    (void)state;
+    uint64_t count;
+    struct kz_answer answer;
+    begin(&(struct kz_sim_options){.seed = 5, .nodes = 1});
+    for (uint32_t number = 2; number < 60; number++) {
+        struct kz_entry entry = kz_sim_territory(++requests);
+        entry.territory.territory = number;
+        uint64_t tag = kz_sim_submit(&client, &entry);
+        for (uint16_t i = 0; i < 40; i++) {
+            requests++;
+            entry = kz_sim_application(requests, requests);
+            entry.application.territory = number;
+            entry.application.birth_year = 2001 + i / 2;
+            entry.application.kind = i % 2;
+            tag = kz_sim_submit(&client, &entry);
+        }
+        assert_true(kz_sim_await(&client, tag, LIMIT_MS, &answer));
+    }
+    const struct kz_core *core = sim.nodes[1].core;
+    assert_int_equal(kz_machine_queue_count(core->machine), 58 * 40);
+    uint64_t last = core->applied;
+    while (core->checkpoints.barrier_index <= last)
+        kz_sim_run(&sim, 1);
+    kz_sim_run(&sim, 3); /* The slices do not wait for heartbeats. */
+    assert_null(core->checkpoints.copier.machine);
+    await_checkpoint(1, last);
+    kz_sim_run(&sim, 1000);
+    assert_true(check_ledger(1, &count) >= 1);
 }
 
 static void many_entries_have_one(void **state)
@@ -280,6 +313,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(each_morning_has_one_with_all_positions, end),
+        cmocka_unit_test_teardown(positions_that_take_several_slices_are_signed, end),
         cmocka_unit_test_setup_teardown(many_entries_have_one, begin_three, end),
         cmocka_unit_test_teardown(a_clients_entry_has_one_within_seconds, end),
         cmocka_unit_test_setup_teardown(new_members_have_one_within_seconds, begin_three, end),
