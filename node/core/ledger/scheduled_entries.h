@@ -15,9 +15,10 @@ struct kz_scheduled_entries {
     bool may_be_due;
     /* The wall-clock time at which the next `publish` or `morning` entry may become due. */
     int64_t next_due;
-    /* The earliest time at which scheduled entries are proposed again, after the rules refused
-     * every entry of the previous batch although nothing had changed. */
-    uint64_t not_before_ms;
+    uint64_t not_before_ms; /* The earliest time at which the next batch is computed. */
+    uint64_t begun_ms;      /* The time at which the last batch was computed. */
+    /* The end of the pacing in the present series of batches. It is 0 once nothing is due. */
+    uint64_t paced_until_ms;
     /* True if the rules accepted an entry of the batch in flight, or if entries that were still in
      * flight before the batch can explain its refusal. Otherwise the same batch would be due again.
      */
@@ -26,8 +27,8 @@ struct kz_scheduled_entries {
 
 /* Writes the scheduled entries that are due at TIME to `core->scheduled.entries`, and returns their
  * number. It returns 0 without checking while the previous batch of scheduled entries is not yet
- * applied, and for one second after the rules refused that whole batch in the very state for which
- * it was computed. */
+ * applied, during the pause that may follow it, and for one second after the rules refused that
+ * whole batch in the very state for which it was computed. */
 uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time);
 /* Returns true if the scheduler has no work left: every entry that it appended has been applied,
  * and nothing since its last check may have made another entry due. */
