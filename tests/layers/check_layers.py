@@ -86,7 +86,7 @@ TOPS = [*PRODUCT, "ops"]
 # or a file, with its header unless it says .c. Headers that stand beside the floors belong to all of them.
 FLOORS = {
     "statemachine/rules": ["supported_version", "machine_lifecycle", "application_slot_map", "object_lookup", "digest",
-                           "calendar", "deduplication", "prefetch", "queue_ranking", "free_place_counts",
+                           "calendar", "deduplication", "prefetch", "queue_ranking", "queue_revisions", "free_place_counts",
                            "mover_graph", "wish_and_twin_state", "calling_order", "application_states", "transfers",
                            "bulletins", "applications", "wish_and_twin_entries", "claims_and_referrals", "lapses",
                            "attendance", "details", "actors", "entry_authorization", "last_days", "territories",
