@@ -30,6 +30,12 @@ int munmap(void *address, size_t size)
     return 0;
 }
 
+int madvise(void *address, size_t size, int advice)
+{
+    (void)address, (void)size, (void)advice;
+    return 0;
+}
+
 int flock(int file, int operation)
 {
     (void)file, (void)operation;
