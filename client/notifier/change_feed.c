@@ -251,7 +251,7 @@ void kz_change_feed_start(struct kz_change_feed *feed)
                                  .changes = kz_mirror_changes(feed->mirror)};
     struct kz_subscription *subscription = NULL;
     struct kz_situation situation;
-    struct kz_queue_view queue;
+    const struct kz_step *oldest = NULL; /* The first step of any subscribed application. */
     struct kz_error error;
 
     feed->has_started = true;
@@ -264,12 +264,13 @@ void kz_change_feed_start(struct kz_change_feed *feed)
             (void)kz_subscription_store_put_unsynced(feed->store, subscription, &error);
         }
         kz_dispatcher_check(feed->dispatcher, subscription);
+        if (oldest != NULL && oldest->application <= subscription->application) continue;
+        const struct kz_step *first = kz_change_index_find(view.changes, subscription->application);
+        if (first != NULL) oldest = first;
     }
-    for (uint32_t ordinal = 1; kz_machine_queue_at(machine, ordinal, &queue); ordinal++) {
-        const struct kz_queue_history history = history_of(feed, queue.id);
-        for (uint32_t i = 0; i < history.count; i++)
-            add_step(feed, kz_queue_history_at(history, i));
-    }
+    for (const struct kz_step *step = oldest; step != NULL;
+         step = kz_change_index_next(view.changes, step))
+        add_step(feed, step);
     collect(feed, 0, START_SEARCH);
 }
 

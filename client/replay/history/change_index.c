@@ -461,3 +461,11 @@ const struct kz_step *kz_change_index_find(const struct kz_change_index *changes
     /* An application's id is the index of the entry that created it. */
     return kz_change_index_step(changes, application, application);
 }
+
+const struct kz_step *kz_change_index_next(const struct kz_change_index *changes,
+                                           const struct kz_step *step)
+{
+    while (++step < &changes->rows[changes->count])
+        if (!is_seal(step) && step->kind < KZ_KIND_END) return step;
+    return NULL;
+}

@@ -136,4 +136,8 @@ const struct kz_step *kz_change_index_step(const struct kz_change_index *changes
 const struct kz_step *kz_change_index_find(const struct kz_change_index *changes,
                                            uint64_t application);
 
+/* Returns the step that follows STEP in the ledger, in any queue, or NULL if there is none. */
+const struct kz_step *kz_change_index_next(const struct kz_change_index *changes,
+                                           const struct kz_step *step);
+
 #endif

@@ -3,32 +3,30 @@
 #include "client/replay/history/rows_by_queue.h"
 
 #include "statemachine/base/assert.h"
-#include "statemachine/base/xxh3_hash.h"
 #include "statemachine/containers/hash_index.h"
 
 #include <stdlib.h>
 
-static bool is_same(struct kz_queue_id a, struct kz_queue_id b)
+static uint64_t key_of(struct kz_queue_id queue)
 {
-    return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
+    return queue.territory | (uint64_t)queue.birth_year << 32 | (uint64_t)queue.kind << 48;
 }
 
-/* Returns the slot at which the search for QUEUE begins. */
-static uint32_t home_slot(const struct kz_change_rows *lists, struct kz_queue_id queue)
+/* Returns the slot at which the search for KEY begins. A start calls this for every row, so it uses
+ * Fibonacci hashing, which is cheaper than a checksum. */
+static uint32_t home_slot(const struct kz_change_rows *lists, uint64_t key)
 {
-    uint64_t key =
-        (uint64_t)queue.territory << 32 | (uint32_t)queue.birth_year << 8 | (uint32_t)queue.kind;
-    return (uint32_t)kz_checksum(&key, sizeof key) & (lists->capacity - 1);
+    return (uint32_t)((key * UINT64_C(0x9e3779b97f4a7c15) >> 32) * lists->capacity >> 32);
 }
 
 /* Returns the slot of QUEUE, or the free slot in which it would be inserted. */
-static struct kz_change_row_list *find_slot(const struct kz_change_rows *lists,
-                                            struct kz_queue_id queue)
+static inline struct kz_change_row_list *find_slot(const struct kz_change_rows *lists,
+                                                   struct kz_queue_id queue)
 {
-    uint32_t mask = lists->capacity - 1;
-    uint32_t slot = home_slot(lists, queue);
-    while (lists->items[slot].queue.territory != 0 && !is_same(lists->items[slot].queue, queue))
-        slot = (slot + 1) & mask;
+    uint64_t key = key_of(queue);
+    uint32_t slot = home_slot(lists, key);
+    while (key_of(lists->items[slot].queue) != key && lists->items[slot].queue.territory != 0)
+        slot = (slot + 1) & (lists->capacity - 1);
     return &lists->items[slot];
 }
 
@@ -70,7 +68,7 @@ void kz_change_rows_prefetch(const struct kz_change_rows *lists, const struct kz
     if (lists->capacity == 0) return;
     /* The second pass reads the slots that the first one has requested. */
     for (uint32_t i = 0; i < count; i++)
-        kz_prefetch(&lists->items[home_slot(lists, queues[i])]);
+        kz_prefetch(&lists->items[home_slot(lists, key_of(queues[i]))]);
     for (uint32_t i = 0; i < count; i++) {
         const struct kz_change_row_list *list = find_slot(lists, queues[i]);
         if (list->rows != NULL) kz_prefetch(list->rows + list->count);

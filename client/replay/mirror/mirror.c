@@ -186,10 +186,12 @@ static void on_checkpoint_state(void *context, struct kz_history_state *state,
     }
 }
 
+static void copy_positions(uv_idle_t *idle);
+
 /* Starts to check that the queue positions in the newest checkpoint that signs positions equal the
  * mirror's own. This needs the waiting applications as of that checkpoint. Normally the replica has
  * kept a copy of them. It makes no copies while it is catching up, and in that case the earlier
- * state is first rebuilt from the ledger. */
+ * state may have to be rebuilt from the ledger. */
 static void prove_positions(struct kz_mirror *mirror)
 {
     struct kz_replica *replica = &mirror->replica;
@@ -201,7 +203,15 @@ static void prove_positions(struct kz_mirror *mirror)
     if (verified->checkpoint.at == replica->waiting_at) {
         kz_prover_take(&mirror->prover, verified, &replica->waiting);
         replica->waiting_at = 0;
-    } else if (verified->checkpoint.at <= mirror->writer.stored) {
+        return;
+    }
+    /* A rebuild and a divergence report both read the stored entries. */
+    if (verified->entry > mirror->writer.stored || mirror->is_closing) return;
+    if (verified->checkpoint.at + 1 == kz_mirror_applied(mirror)) {
+        /* Only the checkpoint itself has followed, which changes no position. */
+        kz_replica_copy_waiting(replica, verified->checkpoint.at);
+        (void)uv_idle_start(&mirror->idle, copy_positions);
+    } else {
         mirror->rebuild_count++;
         kz_past_state_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log,
                             verified->checkpoint.at, on_checkpoint_state, mirror);

@@ -100,10 +100,8 @@ static enum kz_status apply(struct kz_replica *replica, uint64_t index,
                         kz_enum_name(&kz_result_names, outcome.result));
 }
 
-static void copy_waiting(struct kz_replica *replica, uint64_t index)
+void kz_replica_copy_waiting(struct kz_replica *replica, uint64_t index)
 {
-    if (!replica->copies_waiting) return;
-    if (!kz_checkpoint_verifier_wants_positions(replica->verifier, replica->state.machine)) return;
     kz_waiting_release(&replica->waiting, &kz_allocator_system);
     kz_waiting_begin(&replica->copier, replica->state.machine);
     (void)kz_waiting_continue(&replica->copier, KZ_WAITING_SLICE, &replica->waiting);
@@ -129,7 +127,9 @@ static enum kz_status verify(struct kz_replica *replica, const struct kz_mirror_
     enum kz_status status = kz_checkpoint_verifier_take(replica->verifier, &examined, error);
     if (status == KZ_CORRUPT)
         status = error->status = KZ_MISMATCH; /* The node is at fault, not the mirror's disk. */
-    if (status == KZ_OK && entry->type == KZ_BARRIER) copy_waiting(replica, applied->index);
+    if (status == KZ_OK && entry->type == KZ_BARRIER && replica->copies_waiting &&
+        kz_checkpoint_verifier_wants_positions(replica->verifier, replica->state.machine))
+        kz_replica_copy_waiting(replica, applied->index);
     return status;
 }
 

@@ -67,6 +67,9 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
                                const uint8_t *results, const uint8_t (*leaves)[KZ_LEAF_HASH_SIZE],
                                uint32_t *out_taken, struct kz_error *error);
 
+/* Begins to copy the current positions to `waiting`. They must equal those after entry INDEX. */
+void kz_replica_copy_waiting(struct kz_replica *replica, uint64_t index);
+
 /* Builds the mirror's side of a divergence report. SENT is the entry at INDEX as the node sent it,
  * which failed verification. Returns the same entry with the result, and any checkpoint or digest
  * hashes, that the replica computed. The returned record is stored in BUFFER. */

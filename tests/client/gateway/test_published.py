@@ -68,6 +68,20 @@ class Published(unittest.TestCase):
         answer = self.town.get(f"/api/v1/applications/{joined['application']}/proof")[1]
         return answer if "date" in answer else None
 
+    def test_a_restart_after_a_checkpoint_proves_positions_from_its_last_image_alone(self) -> None:
+        with portal.Town("2026-11-24T10:00:00+05:00", 1, 1) as self.town:
+            town, state = self.town, self.town.directory / "copy/state"
+            child = {"territory": 1, "birth_year": 2022, "kind": "ordinary", "iin": portal.iin(1), "secret_hash": "00" * 32}
+            proof = f"/api/v1/applications/{town.post('/api/v1/applications', child)[1]['application']}/proof"
+            town.wait_for(lambda: town.get(proof)[0] == 200)
+            town.stop("gateway")
+            for image in state.iterdir():
+                os.utime(image, (0, image.stat().st_mtime - 7200))
+            os.mkfifo(state / "image-1")  # Rebuilding an earlier state would hang here.
+            town.start_gateway()
+            town.wait_for(lambda: town.get(proof)[0] == 200)
+            self.assertGreater(town.figure("image_age_seconds"), 7000)
+
     def test_others_believe_it(self) -> None:
         with portal.Town("2026-11-24T10:00:00+05:00", 3, 1, "--open-entries") as self.town:
             self.load_children()

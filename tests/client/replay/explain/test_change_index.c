@@ -18,6 +18,8 @@ static void add_and_save(uint32_t index, uint64_t term)
         const struct kz_step step = {.index = index, .application = i, .territory = 1};
         assert_int_equal(kz_change_index_add(&changes, &step, 1, NULL), KZ_OK);
     }
+    const struct kz_step other_row = {.index = index, .territory = 1, .kind = KZ_KIND_END};
+    assert_int_equal(kz_change_index_add(&changes, &other_row, 1, NULL), KZ_OK);
     assert_int_equal(kz_change_index_seal(&changes, batch, NULL), KZ_OK);
     kz_batch_release(batch);
     kz_change_index_save_begin(&changes, &save);
@@ -32,6 +34,9 @@ static void assert_complete(void)
     assert_int_equal(history.count, ENTRIES * STEPS_PER_ENTRY);
     for (uint32_t index = 1; index <= ENTRIES; index++)
         assert_non_null(kz_change_index_step(&changes, index, STEPS_PER_ENTRY));
+    for (uint32_t i = 1; i <= history.count; i++)
+        assert_ptr_equal(kz_change_index_next(&changes, kz_queue_history_at(history, i - 1)),
+                         i < history.count ? kz_queue_history_at(history, i) : NULL);
 }
 
 /* Returns the number of leading rows that are a read-only mapping, which the kernel can evict. */
