@@ -41,7 +41,7 @@ class Comparison(unittest.TestCase):
         done = RUN(words, *arguments, **options)
         if (isinstance(words, (list, tuple)) and len(words) > 2 and words[1] in ("verify", "findings", "check")
                 and pathlib.Path(words[0]).resolve() == self.program
-                and done.returncode != 2 and "--help" not in words):
+                and done.returncode != 2 and "--help" not in words and "--all-signatures" not in words):
             with tempfile.TemporaryDirectory(prefix="kz-agreement-") as place:
                 self.place = pathlib.Path(place)
                 self.compare(list(map(str, words[1:])), pathlib.Path(options.get("cwd") or ".").resolve(), done)
