@@ -47,6 +47,15 @@ class Node(fake_node.FakeNode):
             super()._watch(connection, tag, max(self.entries) + 1)
 
 
+class GrowingNode(Node):
+    """Lets the mirror catch up with the first entry, and sends the others afterwards."""
+
+    def _watch(self, connection, tag, first):
+        connection.send(fake_node.ENTRIES, tag, struct.pack("<QII", 1, 1, 0) + self.entries[1])
+        connection.send(fake_node.ENTRIES, tag, struct.pack("<QII", 2, 0, 0))
+        fake_node.FakeNode._watch(self, connection, tag, 2)
+
+
 class Lies(Case):
     def setUp(self):
         self.place = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="kz-lies-")))
@@ -129,6 +138,27 @@ class Lies(Case):
         kept = (follower.data / "difference-8.txt").read_text()
         self.assertRegex(kept, f'sent: .*"positions":"{positions[5, 4]}"')
         self.assertRegex(kept, f'here: .*"positions":"{positions[4, 5]}"')
+
+    def test_wrong_positions_that_take_several_slices_and_change_meanwhile(self):
+        cluster, signer, time = "c1" * 16, second.Signer(1, bytes(32)), TERRITORY["time"]
+        voter = {"id": 1, "peer": "", "client": "", "role": "voter", "key": signer.key.hex()}
+        entries = [MEMBERSHIP | {"cluster": cluster, "members": [voter]}, {"type": "version", "rules": 3}]
+        leaves = []
+        for territory in range(1, 1101):
+            last = len(entries) + 2
+            entries += [TERRITORY | {"territory": territory}, application(last, last) | {"territory": territory}]
+            leaves.append(second.queue_leaf((territory, 2021, "ordinary", [last])))
+        entries += [{"type": "barrier"}, application(last + 2, last + 2) | {"territory": territory}]
+        entries = [entry | {"index": index, "time": time} for index, entry in enumerate(entries, 1)]
+        plain = self.build(*entries[:-1])
+        state, root = (self.run_program(KEZEK_AUDIT, word, "--data", str(plain)).strip() for word in ("digest", "root"))
+        wrong = {"index": last + 3, "time": time, "type": "checkpoint", "at": last + 1, "version": 3, "state": state,
+                 "root": root, "results": hashlib.sha256(bytes(last + 1)).hexdigest(), "queues": len(leaves),
+                 "positions": "ab" * 32}
+        node = GrowingNode(self.build(*entries, second.signed_by(cluster, wrong, [signer]), code=7))
+        follower = self.follow(self.enterContext(node), 7)
+        kept = (follower.data / f"difference-{last + 3}.txt").read_text()
+        self.assertRegex(kept, f'here: .*"positions":"{second.root(leaves).hex()}"')
 
     def test_rules_that_are_not_known_yet(self):
         version = {"index": 7, "time": PUBLISH["time"], "type": "version", "rules": 1}
