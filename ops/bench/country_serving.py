@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import math
 import pathlib
 import random
 import selectors
@@ -19,12 +18,9 @@ from collections.abc import Iterator
 import country_ledger
 from country_site import BIRTH_YEAR, Site, cpu_seconds, portal, run
 from country_store import Store
-
-Rows = Iterator[tuple[str, str]]
+from table import Rows
 
 EVENING, MORNING = "2026-09-01T18:00:00+05:00", "2026-09-02T07:00:00+05:00"
-OPERATOR = 3
-"""A free actor number, for moving the leadership."""
 QUIET_WRITE_COUNT = 21
 QUIET_PAUSE_S = (0.1, 0.2)
 """The pause is random, so that the writes fall on all phases of the leader's heartbeat."""
@@ -47,7 +43,6 @@ def quiet_write(store: Store, scale: float) -> Rows:
     medians = []
     with store.site(store.country(scale), 3) as site:
         site.start_nodes()
-        site.add_actor(OPERATOR, "operator")
         site.start_gateway()
         for node in site.nodes:
             if not node.is_leader():
@@ -78,19 +73,6 @@ def restarted_before(site: Site, instant: str) -> Iterator[float]:
     yield hour
     if site.metric("due") or site.metric("term") != term:
         raise RuntimeError(f"the entries of {instant} took more than {AFTER_HOUR_S} s, or caused an election")
-
-
-def morning(store: Store, scale: float) -> Rows:
-    with store.site(store.without_actors(scale), 3) as site:
-        site.start_nodes(EVENING)
-        site.wait_for_checkpoint()
-        with restarted_before(site, MORNING) as hour:
-            entries = site.metric("applied_index") - site.metric("applications")
-            report = site.bench("probe", "--rate", 2 * MORNING_WRITES_PER_S, "--warmup-ms", 500,
-                                "--seconds", math.ceil(hour - time.monotonic()) + AFTER_HOUR_S)
-            entries = site.metric("applied_index") - site.metric("applications") - entries
-    yield "Entries of the morning", f"{entries:,}"
-    yield "Longest wait of an application during the morning, at the nodes", f"{report['writes']['max_ms']:.0f} ms"
 
 
 def morning_gateway(store: Store, scale: float) -> Rows:
@@ -186,7 +168,7 @@ def view_pages(store: Store, ledger: pathlib.Path, territories: list[int]) -> li
 def first_view(store: Store, scale: float) -> Rows:
     village = country_ledger.plan(scale)[-1].number
     in_country, in_city = view_pages(store, store.country(scale), [village, 1])
-    [alone] = view_pages(store, store.town(scale, village), [village])
+    [alone] = view_pages(store, store.territory(scale, village), [village])
     page = max(in_country, key=lambda name: in_country[name] - alone[name])
     yield "First view of the page that the country enlarges most", f"{in_country[page] / 1000:,.0f} kB ({page})"
     yield "The same page where its village is the only territory", f"{alone[page] / 1000:,.0f} kB"

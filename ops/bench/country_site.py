@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Nodes and a gateway that run on a temporary copy of a ledger, for the benchmark in country.py."""
+"""Nodes, a gateway and a notifier that run on a temporary copy of a generated ledger."""
 from __future__ import annotations
 
 import datetime
@@ -13,19 +13,21 @@ import shutil
 import subprocess
 import sys
 import time
-from typing import Any
 
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "tests" / folder)
                 for folder in ("cluster", "client/gateway")]
 
 import cluster as cluster  # noqa: E402
-import device as device  # noqa: E402, F401
+import device as device  # noqa: E402
+import nginx as nginx  # noqa: E402, F401
 import portal as portal  # noqa: E402
 
 TIMEOUT_S = 1800.0
 """Ends a wait that hangs. Replaying the largest ledgers takes minutes on a busy machine."""
 NOON = "2026-09-01T12:05:00+05:00"
-"""A moment just after the generated ledger's last entry."""
+"""A moment after the last entry of a ledger without days of work."""
+STAFF = 10
+"""A free actor number."""
 BIRTH_YEAR = 2022
 """The year of the identity numbers from portal.iin()."""
 
@@ -65,6 +67,7 @@ class Site:
         self.port: int = cluster.free_ports(1)[0]
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.children = itertools.count(1)
+        self.clock: list[str] = []
 
     def __enter__(self) -> Site:
         shutil.copytree(self.keys, self.directory, dirs_exist_ok=True)  # Clients store the nodes' keys beside theirs.
@@ -72,8 +75,7 @@ class Site:
         for node in self.nodes:
             node.cluster_id = cluster_id
             shutil.copytree(self.ledger, node.directory)
-            # A baseline may know only this earlier name of `bootstrap`.
-            run(self.program("kezek-audit"), "found", "--data", node.directory, "--cluster-id", cluster_id,
+            run(self.program("kezek-audit"), "bootstrap", "--data", node.directory, "--cluster-id", cluster_id,
                 "--cluster", node.roster)
         os.sync()  # Otherwise the nodes' syncs would wait for the copies to be written.
         return self
@@ -93,7 +95,7 @@ class Site:
 
     # ---- Nodes ----
 
-    def start_nodes(self, instant: str = NOON, rate: int = 1, delay_s: float = 0) -> float:
+    def start_nodes(self, instant: str = NOON, delay_s: float = 0) -> float:
         """Starts or restarts the nodes with a clock that shows `instant` after `delay_s`.
 
         Returns that moment on the scale of time.monotonic().
@@ -101,9 +103,17 @@ class Site:
         self.stop_nodes()
         anchor = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=delay_s)
         moment = time.monotonic() + delay_s
-        self.nodes.start("--demo-clock", f"{instant},{rate},{anchor.isoformat(timespec='milliseconds')}")
+        self.clock = ["--demo-clock", f"{instant},1,{anchor.isoformat(timespec='milliseconds')}"]
+        self.nodes.start(*self.clock)
         self.nodes.wait_ready(TIMEOUT_S)
         return moment
+
+    def resume_nodes(self, days_later: int = 0) -> None:
+        """Starts the nodes at the time of the ledger's last entry or later, and waits for their first checkpoint."""
+        status = json.loads(run(self.program("kezek"), "snapshot", "status", self.ledger, "-o", "json"))
+        last_time = datetime.datetime.fromtimestamp(status["time"] / 1000, datetime.timezone.utc)
+        self.start_nodes((last_time + datetime.timedelta(days=days_later)).isoformat(timespec="milliseconds"))
+        self.wait_for_checkpoint()
 
     def stop_nodes(self) -> None:
         if any(codes := self.nodes.stop()):
@@ -118,29 +128,19 @@ class Site:
         cluster.wait_for(lambda: not self.metric("due") and
                          self.metric("digest_at_index") + 1 >= self.metric("last_index"), TIMEOUT_S, "a checkpoint")
 
-    def wait_for_time(self, instant: datetime.datetime) -> None:
-        """Waits for an entry of that time or later."""
-        cluster.wait_for(lambda: self.metric("ledger_time_seconds") >= instant.timestamp(), TIMEOUT_S, str(instant))
-
-    def save_ledger(self, path: pathlib.Path) -> None:
-        """Saves a stopped node's ledger, from which another Site can start."""
-        run(self.program("kezek"), "snapshot", "save", path, "--data", self.nodes[1].directory)
-
     def kezek(self, role: str, *words: object) -> None:
         """Runs `kezek` with the key of that role."""
         run(self.program("kezek"), *words, "--endpoints", self.nodes.endpoints,
             environment={"XDG_CONFIG_HOME": str(self.directory / role)})
 
-    def add_actor(self, number: int, role: str) -> None:
-        self.kezek("administrator", "actor", "set", number, "--role", role, "--territory", 0,
-                   "--key-hash", hash_key(self.build, self.directory / role))
+    def add_staff(self) -> device.Device:
+        """Registers an administrator's browser."""
+        staff = device.Device(STAFF)
+        self.kezek("administrator", "actor", "set", STAFF, "--role", "administrator", "--territory", 0,
+                   "--key-hash", staff.key_hash)
+        return staff
 
-    def bench(self, benchmark: str, *options: object) -> dict[str, Any]:
-        """Runs kezek-bench and returns its report. It signs nothing, so the ledger must have no actors."""
-        output = run(self.program("kezek-bench"), benchmark, "--endpoints", self.nodes.endpoints, *options)
-        return dict(json.loads(output.splitlines()[-1]))
-
-    # ---- The gateway ----
+    # ---- The gateway and the notifier ----
 
     @property
     def gateway(self) -> subprocess.Popen[bytes]:
@@ -163,20 +163,38 @@ class Site:
         self.wait_for_gateway(last_index)
         return time.monotonic() - begun
 
-    def stop_gateway(self) -> None:
-        gateway = self.processes.pop("gateway")
-        gateway.terminate()
-        if gateway.wait() != 0:
-            raise RuntimeError(f"the gateway exited with {gateway.returncode}")
+    def start_notifier(self, *options: object) -> float:
+        """Returns the seconds until the notifier was ready."""
+        log = self.directory / "notifier.log"
+        log.unlink(missing_ok=True)
+        begun = time.monotonic()
+        self.spawn("notifier", "messages", "--messages", self.directory / "messages.socket",
+                   "--addresses", self.directory / "addresses", "--endpoints", self.nodes.endpoints,
+                   "--key", self.directory / "auditor/kezek/key", "--data", self.directory / "notifier",
+                   "--portal", "https://kezek.example.kz", *options)
+        cluster.wait_for(lambda: self.check_running("notifier") and " ready" in log.read_text(), TIMEOUT_S,
+                         "the notifier")
+        return time.monotonic() - begun
+
+    def check_running(self, name: str) -> bool:
+        """Returns True, or raises RuntimeError with the end of the process's log."""
+        if self.processes[name].poll() is not None:
+            raise RuntimeError(f"the {name} exited:\n{(self.directory / f'{name}.log').read_text()[-2000:]}")
+        return True
+
+    def stop(self, name: str) -> None:
+        process = self.processes.pop(name)
+        process.terminate()
+        if process.wait() != 0:
+            raise RuntimeError(f"the {name} exited with {process.returncode}")
 
     def restart_gateway(self, *options: object) -> None:
-        self.stop_gateway()
+        self.stop("gateway")
         self.start_gateway(*options)
 
     def wait_for_gateway(self, index: int) -> None:
         def is_ready() -> bool:
-            if self.gateway.poll() is not None:
-                raise RuntimeError(f"the gateway exited:\n{(self.directory / 'gateway.log').read_text()[-2000:]}")
+            self.check_running("gateway")
             try:
                 return self.get("/readyz")[0] == 200 and self.gateway_metric("applied_index") >= index
             except OSError:

@@ -16,21 +16,20 @@ import time
 from collections.abc import Iterator
 
 import country_ledger
-from country_serving import EVENING, MORNING, Rows
+from country_serving import EVENING, MORNING
 from country_site import BIRTH_YEAR, Site, cluster, device, portal
 from country_store import Store
+from table import Rows
 
 OPENAPI = pathlib.Path(__file__).resolve().parents[2] / "client/gateway/openapi.json"
-STAFF = 3
-"""A free actor number."""
 SLOWEST_SHOWN = 5
 RETRY_PAUSES_S = (0, 2, 10)
 """A gateway may refuse a costly read that closely follows other work."""
 QUERIES = {
     "/api/v1/territories": ["lang=kk", "lang=ru", "lang=en"],
     "/api/v1/territories/search": ["text=aksai", "text=a&limit=100", "text=karabulak+raion+aktobe+oblast+abai", ""],
-    "/api/v1/territories/{t}/joining": [f"birth_year={BIRTH_YEAR}&kind=ordinary&category=general&date=2026-01-01"],
-    "/api/v1/territories/{t}/demand": [f"birth_year={BIRTH_YEAR}"],
+    "/api/v1/territories/{t}/joining": ["birth_year={year}&kind=ordinary&category=general&date=2026-01-01"],
+    "/api/v1/territories/{t}/demand": ["birth_year={year}"],
     "/api/v1/territories/{t}/applications": ["", "ended=true"],
     "/api/v1/queues/{t}/{year}/{kind}": ["limit=1000", "as=csv", "as=csv&lang=kk"],
     "/api/v1/bulletins": ["territory=1"],
@@ -49,14 +48,14 @@ Request = tuple[str, object]
 """A path with its query, and the body of a POST or None."""
 
 
-def list_requests(application: int) -> Iterator[Request]:
-    values = {"t": 1, "k": 1, "n": application, "year": BIRTH_YEAR, "kind": "ordinary", "lang": "kk", "key": "1" * 32,
+def list_requests(application: int, year: int = BIRTH_YEAR) -> Iterator[Request]:
+    values = {"t": 1, "k": 1, "n": application, "year": year, "kind": "ordinary", "lang": "kk", "key": "1" * 32,
               "old": 1, "new": application}
     for path, operations in json.loads(OPENAPI.read_text())["paths"].items():
         if "get" in operations and not any(part in path for part in OTHER_SERVICES):
             for query in QUERIES.get(path, [""]):
                 tile = "000" if "entries" in path else "0/000"
-                yield f"{path.format(tile=tile, **values)}?{query}".rstrip("?"), None
+                yield f"{path}?{query}".format(tile=tile, **values).rstrip("?"), None
     yield "/api/v1/applications/find", {"secret_hash": portal.Code(country_ledger.code_of(application)).hash}
     yield "/api/v1/applications/search", {"iin": portal.iin(1)}
     yield "/api/v1/kindergartens/1/search", {"iin": portal.iin(1)}
@@ -111,13 +110,11 @@ def measure_requests(site: Site, staff: device.Device) -> dict[str, float]:
 
 
 def longest_steps(store: Store, scale: float) -> Rows:
-    staff = device.Device(STAFF)
     with store.site(store.country(scale)) as site:
         for instant in (EVENING, MORNING):
             site.start_nodes(instant)
             site.wait_for_checkpoint()
-        site.kezek("administrator", "actor", "set", STAFF, "--role", "administrator", "--territory", 0,
-                   "--key-hash", staff.key_hash)
+        staff = site.add_staff()
         options = ("--pages", store.build / "portal", "--open-entries")
         site.start_gateway(*options)
         site.restart_gateway(*options)

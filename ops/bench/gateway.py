@@ -7,7 +7,6 @@ measurements:
   reads       queries for the positions of a town's children over HTTP, from one gateway
   rush        the morning at which places become open to all: families claim, while others read their positions
   proofs      the size of a position's proof in a large ledger, and the time to create and to verify one
-  audit       `kezek-audit follow` and `verify` of that ledger
   import      importing and correcting a register in Chromium, with one node; it runs only if --only names it
 
 `cpu_seconds` is the CPU time of the measured program alone, so it is also valid on a busy machine.
@@ -222,16 +221,6 @@ def measure_proofs(town, known: pathlib.Path, first: int, last: int, seconds: in
         check_ms=statistics.mean(checked) * 1000, **made)
 
 
-def measure_audit(town, known: pathlib.Path, last: int) -> None:
-    copy = town.directory / "followed"
-    follow = ["follow", "--data", copy, "--cluster-file", known, "--endpoints", town.nodes.endpoints,
-              "--key", town.directory / "gateway/kezek/key", "--to", last]
-    town.stop("gateway")
-    for name, words in (("follow", follow), ("verify", ["verify", "--data", copy, "--cluster-file", known])):
-        seconds, used, _ = run(portal.AUDIT, *words)
-        say(name, entries=last, a_second=last / seconds, a_cpu_second=last / used, cpu_seconds=used)
-
-
 def measure_ledger(options: argparse.Namespace) -> None:
     town = portal.Town("2026-11-24T10:00:00+05:00", 3)
     run(options.build / "bin/kezek-bench", "position", "--endpoints", town.nodes.endpoints, "--territories", 1,
@@ -241,11 +230,7 @@ def measure_ledger(options: argparse.Namespace) -> None:
     with town:
         known = town.directory / "town.kezek"
         known.write_text(town.kezek("cluster", "describe"))
-        last = options.ledger
-        if options.wants("proofs"):
-            measure_proofs(town, known, 10, last, options.seconds)
-        if options.wants("audit"):
-            measure_audit(town, known, last)
+        measure_proofs(town, known, 10, options.ledger, options.seconds)
 
 
 def main() -> int:
@@ -258,7 +243,7 @@ def main() -> int:
     parser.add_argument("--families", type=int, default=20_000, metavar="N",
                         help="Number of families that claim a place in `rush` (default: %(default)s).")
     parser.add_argument("--ledger", type=int, default=1_000_000, metavar="N",
-                        help="Number of applications in the ledger for `proofs` and `audit` (default: %(default)s).")
+                        help="Number of applications in the ledger for `proofs` (default: %(default)s).")
     parser.add_argument("--register", type=int, default=30_000, metavar="N",
                         help="Number of children in `import`, from 100 to 50000 (default: %(default)s).")
     parser.add_argument("--round-trip", type=int, default=0, metavar="MS",
@@ -267,7 +252,7 @@ def main() -> int:
                         help="Number of runs of each build in `import` (default: %(default)s).")
     parser.add_argument("--baseline", type=nodes.existing_build, metavar="DIR",
                         help="Another build directory, which `import` measures in turn.")
-    parser.add_argument("--only", default="listeners,reads,rush,proofs,audit", metavar="NAME,…",
+    parser.add_argument("--only", default="listeners,reads,rush,proofs", metavar="NAME,…",
                         help="Measurements to run, from the list above (default: all but `import`).")
     options = parser.parse_args()
     if not 100 <= options.register <= 50_000 or options.rounds < 1 or options.round_trip < 0:
@@ -281,7 +266,7 @@ def main() -> int:
     options.wants = options.only.split(",").__contains__
     if any(map(options.wants, ("reads", "listeners", "rush"))):
         measure_town(options)
-    if any(map(options.wants, ("proofs", "audit"))):
+    if options.wants("proofs"):
         measure_ledger(options)
     if options.wants("import"):
         for figures in gateway_import.measure(options):

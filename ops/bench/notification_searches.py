@@ -8,36 +8,31 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
+import json
 import pathlib
 import sqlite3
 import struct
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 
-import cluster
 import country_ledger
-import device
-import portal
+from country_site import Site, cluster, device, portal, run
+from country_steps import fetch
+from country_store import Store
 from kezek_setup.backup import notifier_store
-from notifying_town import NotifyingTown
 
-KINDERGARTENS, CHILDREN_PER_PLACE, LISTS_PER_SUBSCRIPTION = 420, 4, 5
+CHILDREN_PER_PLACE, LISTS_PER_SUBSCRIPTION, IDLE_DAYS = 4, 5, 7
 MAIL_CHANNEL = 2
 PASSED_OVER_CONDITION = 0x80
 NOON_MS = country_ledger.instant(country_ledger.LAST_DAY, 12)
-REACTION_SECONDS, SCHEDULE_SECONDS = 3, 600
+REACTION_SECONDS = 3
 IDLE_SECONDS, IDLE_SHARE = 0.25, 0.02
 """An idle notifier still reviews its unsent messages every second. The figures include that work."""
-CLERK = 10
 
 
-def ledger(children: int, out_wishes: list[country_ledger.Fields]) -> Iterator[country_ledger.Fields]:
-    kindergartens = range(1, KINDERGARTENS + 1)
-    city = country_ledger.Territory(1, children, children // CHILDREN_PER_PLACE, kindergartens)
-    for entry in country_ledger.Country(seed=1, territories=[city], days=7, keys=None).entries():
-        if entry["type"] == "wish":
-            out_wishes.append(entry)
-        yield entry
+def list_wishes(site: Site) -> list[country_ledger.Fields]:
+    lines = run(site.program("kezek-audit"), "export", "--data", site.ledger).splitlines()
+    return [entry for entry in map(json.loads, lines) if entry["type"] == "wish"]
 
 
 def subscribe(path: pathlib.Path, wishes: list[country_ledger.Fields], index: int) -> None:
@@ -88,42 +83,40 @@ def cost_ms(process: int, action: Callable[[], object]) -> float:
     return round((wait_until_idle(process) - before) * 1000, 1)
 
 
-def preview_closure(town: NotifyingTown, clerk: device.Device) -> None:
+def preview_closure(site: Site, staff: device.Device) -> None:
     path = "/api/v1/kindergartens/1/closure"
-    status, _, text = town.ask("GET", path, None, clerk.authorize("GET", path))
-    if status != 200:
-        raise RuntimeError(f"the preview of the closure failed: {text!r}")
+    if (status := fetch(site.connect(), (path, None), staff.authorize("GET", path))) != 200:
+        raise RuntimeError(f"the preview of the closure got the status {status}")
 
 
-def advance(town: NotifyingTown, instant: str) -> None:
+def advance(site: Site, instant: str) -> None:
     """Sets the clock, waits for the scheduled entries, and leaves the notifier time to connect again."""
-    town.set_clock(f"{instant}:01+05:00")
-    cluster.wait_for(lambda: not town.nodes.leader().metrics()["kezek_due"], SCHEDULE_SECONDS, "the scheduled entries")
+    site.start_nodes(f"{instant}:01+05:00")
+    site.wait_for_checkpoint()
     time.sleep(REACTION_SECONDS)
 
 
-def measure(children: int) -> dict[str, object]:
-    wishes: list[country_ledger.Fields] = []
-    town = NotifyingTown("2026-09-01T12:01:00+05:00", ledger(children, wishes))
-    wishes = wishes[::LISTS_PER_SUBSCRIPTION]
-    with town:
-        clerk = device.Device(CLERK)
-        town.kezek("actor", "set", CLERK, "--role", "clerk", "--territory", 1, "--key-hash", clerk.key_hash)
+def measure(store: Store, children: int) -> dict[str, object]:
+    with store.site(store.generated("--town", children, children // CHILDREN_PER_PLACE, "--days", IDLE_DAYS)) as site:
+        wishes = list_wishes(site)[::LISTS_PER_SUBSCRIPTION]
+        site.start_nodes()
+        staff = site.add_staff()
+        site.start_gateway()
         mail = ("--mail-server", f"smtp://127.0.0.1:{cluster.free_ports(1)[0]}", "--mail-from", "kezek@example.kz")
-        town.start_notifier(*mail)
-        town.stop("messages")
-        store = town.directory / "addresses" / notifier_store.NAME
-        subscribe(store, wishes, town.figure("applied_index"))
-        town.start_notifier(*mail)
-        gateway, notifier = town.processes["gateway"].pid, town.processes["messages"].pid
-        preview = cost_ms(gateway, lambda: preview_closure(town, clerk))
-        closing = cost_ms(notifier, lambda: town.kezek("kindergarten", "set", 1, "--territory", 1, "--name", "№1",
-                                                       "--open", "false"))
-        advance(town, "2026-09-01T18:00")
-        morning = cost_ms(notifier, lambda: advance(town, "2026-09-02T07:00"))
-        evening = cost_ms(notifier, lambda: advance(town, "2026-09-02T18:00"))
-        town.stop("messages")
-        found = count_passed_over(store)
+        site.start_notifier(*mail)
+        site.stop("notifier")
+        addresses = site.directory / "addresses" / notifier_store.NAME
+        subscribe(addresses, wishes, site.metric("applied_index"))
+        site.start_notifier(*mail)
+        notifier = site.processes["notifier"].pid
+        preview = cost_ms(site.gateway.pid, lambda: preview_closure(site, staff))
+        closing = cost_ms(notifier, lambda: site.kezek("administrator", "kindergarten", "set", 1, "--territory", 1,
+                                                       "--name", "№1", "--open", "false"))
+        advance(site, "2026-09-01T18:00")
+        morning = cost_ms(notifier, lambda: advance(site, "2026-09-02T07:00"))
+        evening = cost_ms(notifier, lambda: advance(site, "2026-09-02T18:00"))
+        site.stop("notifier")
+        found = count_passed_over(addresses)
     return {"name": "notification searches", "children": children, "subscriptions": len(wishes),
             "closure_preview_cpu_ms": preview, "closure_cpu_ms": closing, "morning_cpu_ms": morning,
             "passed_over_cpu_ms": evening, "passed_over_families": found}

@@ -28,6 +28,7 @@ import debian_mail_servers as debian  # noqa: E402
 import nodes  # noqa: E402
 import notification_searches  # noqa: E402
 import portal  # noqa: E402
+from country_store import Store, add_ledgers_option  # noqa: E402
 from mail_server import MailServer  # noqa: E402
 from model import stories  # noqa: E402
 from notifying_town import NotifyingTown  # noqa: E402
@@ -86,6 +87,7 @@ def measure(town: NotifyingTown, postfix: debian.DebianMailServer, count: int) -
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     nodes.add_build_option(parser)
+    add_ledgers_option(parser)
     parser.add_argument("--notifications", type=int, default=24_297, metavar="N",
                         help="Number of families that are called and notified (default: %(default)s).")
     parser.add_argument("--searches", type=int, metavar="CHILDREN",
@@ -100,7 +102,7 @@ def main() -> int:
     portal.KEZEK, portal.AUDIT, portal.GATEWAY, cluster.PROGRAM = (
         str(options.build / "bin" / name) for name in ("kezek", "kezek-audit", "kezek-gateway", "kezekd"))
     if options.searches is not None:
-        print(json.dumps(notification_searches.measure(options.searches)))
+        print(json.dumps(notification_searches.measure(Store(options.build, options.ledgers), options.searches)))
         return 0
     debian.enter(debian.Postfix)
     entries = city(count)

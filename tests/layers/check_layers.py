@@ -74,6 +74,7 @@ ALLOWED = {
                      "client/common/process", "client/lib", "client/lib/trust", "client/replay", "client/cli", "client/audit"],
     "ops/demo": ["statemachine", "client/common/json", "ops/demo"],
     "ops/bench": ["statemachine", "log", "client/common/process", "ops/bench"],
+    "ops/bench/generator": ["statemachine", "log", "log/backup", "client/common/crypto", "client/common/json", "ops/bench"],
 }
 
 # A folder that lies inside a lower layer, but is above it. Only folders that name it may include it.
@@ -109,7 +110,7 @@ LIBRARIES = {
     "lmdb.h": ["log/store"],
     "sqlite3.h": ["client/notifier/store/database.c"],
     "raft.h": ["node/core/raft"],
-    "openssl/": ["log/merkle", "client/common/crypto"],
+    "openssl/": ["log/merkle", "client/common/crypto", "ops/bench/generator/staff.c"],
     "jansson.h": ["client/audit/page/platform/json_value.h",
                   "client/common/json", "client/lib/trust", "client/common/i18n", "client/cli",
                   "client/audit/commands/overview.c", "client/replay/report/overview", "client/gateway", "client/notifier",

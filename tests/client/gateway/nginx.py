@@ -59,5 +59,5 @@ def start(town: portal.Town, changes: tuple[tuple[str, str], ...] = ()) -> tuple
     checked = subprocess.run([*command, "-t"], capture_output=True, text=True)
     assert checked.returncode == 0, checked.stderr
     town.processes["nginx"] = subprocess.Popen(command, stderr=subprocess.DEVNULL)
-    town.wait_for(lambda: not portal.cluster.is_free(port))
+    portal.cluster.wait_for(lambda: not portal.cluster.is_free(port))
     return plain, port
