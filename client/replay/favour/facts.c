@@ -150,15 +150,12 @@ int32_t kz_facts_date(const struct kz_machine *machine, uint32_t territory, int6
     return kz_date_at(time, fields.utc_offset_minutes, &minutes);
 }
 
-uint32_t kz_facts_position(const struct kz_machine *machine, uint32_t territory,
-                           uint32_t application, const struct kz_facts *facts)
+uint32_t kz_facts_rank(const struct kz_machine *machine, struct kz_queue_id id, unsigned set,
+                       int64_t applied_at, uint64_t application)
 {
     struct kz_calling calling;
     struct kz_application_view other = {0};
-    const struct kz_queue_id id = {territory, (uint16_t)(facts->queue / 2),
-                                   (uint8_t)(facts->queue % 2)};
-    uint32_t set = facts->is_owed ? KZ_OWED : facts->category;
-    if (!kz_machine_calling(machine, id, &calling)) return 1;
+    if (!kz_machine_calling(machine, id, &calling)) return 0;
 
     uint32_t low = 0;
     for (uint32_t high = calling.waiting[set]; low < high;) {
@@ -167,11 +164,23 @@ uint32_t kz_facts_position(const struct kz_machine *machine, uint32_t territory,
         (void)kz_machine_queue_order(machine, id, kz_calling_position(&calling, set, middle),
                                      &number, 1);
         (void)kz_machine_application(machine, number, &other);
-        if (other.applied_at < facts->applied_at ||
-            (other.applied_at == facts->applied_at && number < application))
+        if (other.applied_at < applied_at ||
+            (other.applied_at == applied_at && number < application))
             low = middle + 1;
         else
             high = middle;
     }
-    return kz_calling_position(&calling, set, low);
+    return low;
+}
+
+uint32_t kz_facts_position(const struct kz_machine *machine, uint32_t territory,
+                           uint32_t application, const struct kz_facts *facts)
+{
+    struct kz_calling calling;
+    const struct kz_queue_id id = {territory, (uint16_t)(facts->queue / 2),
+                                   (uint8_t)(facts->queue % 2)};
+    uint32_t set = facts->is_owed ? KZ_OWED : facts->category;
+    if (!kz_machine_calling(machine, id, &calling)) return 1;
+    return kz_calling_position(&calling, set,
+                               kz_facts_rank(machine, id, set, facts->applied_at, application));
 }

@@ -106,6 +106,10 @@ struct kz_facts kz_facts_of_application(const struct kz_machine *machine,
                                         const struct kz_wish_table *wishes, uint32_t number);
 struct kz_facts kz_facts_of_territory(const struct kz_machine *machine, uint32_t number);
 
+/* Returns the rank that APPLICATION would have with that date in one SET of the queue ID (R5). */
+uint32_t kz_facts_rank(const struct kz_machine *machine, struct kz_queue_id id, unsigned set,
+                       int64_t applied_at, uint64_t application);
+
 /* Returns the position that APPLICATION would have with these FACTS. */
 uint32_t kz_facts_position(const struct kz_machine *machine, uint32_t territory,
                            uint32_t application, const struct kz_facts *facts);

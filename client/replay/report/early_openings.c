@@ -4,6 +4,8 @@
  * falls, the places that were open anyway count as taken first. */
 #include "client/replay/report/early_openings.h"
 
+#include "client/replay/favour/facts.h"
+
 #define WINDOW_MS (30 * INT64_C(60000))
 
 static struct kz_application_view view_of(const struct kz_machine *machine, uint64_t number)
@@ -20,24 +22,6 @@ static struct kz_application_view waiting_at(const struct kz_machine *machine,
     uint64_t number = 0;
     (void)kz_machine_queue_order(machine, queue, position, &number, 1);
     return view_of(machine, number);
-}
-
-/* Returns the rank that TAKER would have if it waited in SET (R5). */
-static uint32_t rank_of(const struct kz_machine *machine, const struct kz_calling *calling,
-                        unsigned set, const struct kz_application_view *taker)
-{
-    uint32_t low = 0;
-    for (uint32_t high = calling->waiting[set]; low < high;) {
-        uint32_t middle = low + (high - low) / 2;
-        struct kz_application_view other =
-            waiting_at(machine, taker->queue, kz_calling_position(calling, set, middle));
-        if (other.applied_at < taker->applied_at ||
-            (other.applied_at == taker->applied_at && other.number < taker->number))
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
 }
 
 /* Returns the first waiting child that had to claim (R58) and was ahead of the entry's application,
@@ -61,7 +45,8 @@ static uint32_t first_passed(struct kz_finding_check *check, uint32_t giver)
     if (check->action->type == KZ_GRANT)
         before.cycle = kz_check_read(check, &check->findings->cycles, key) %
                        (now.first_priority + now.general);
-    uint32_t position = kz_calling_position(&before, own, rank_of(machine, &now, own, &taker));
+    uint32_t position = kz_calling_position(
+        &before, own, kz_facts_rank(machine, taker.queue, own, taker.applied_at, taker.number));
     uint32_t passed = 0;
     for (unsigned set = 0; set < KZ_WAITING_SETS; set++) {
         for (uint32_t rank = 0;
