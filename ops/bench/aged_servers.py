@@ -14,6 +14,8 @@ from country_store import Store
 from table import Rows
 
 RESTARTS = 3
+NEW_NODE = 4
+"""The generated ledgers have used the lower IDs."""
 
 
 def memory(pid: int) -> str:
@@ -62,10 +64,11 @@ def recovery(store: Store, ledger: pathlib.Path) -> Rows:
         site.resume_nodes()
         yield "A restore, until the node has signed a checkpoint", f"{time.monotonic() - begun:.2f} s"
 
-        last_index, joiner = site.metric("applied_index"), site.nodes.joiner(2)
+        last_index, joiner = site.metric("applied_index"), site.nodes.joiner(NEW_NODE)
         joiner.cluster_id = node.cluster_id
         joiner.start(*site.clock).wait_live()
         begun = time.monotonic()
-        site.kezek("operator", "member", "add", f"2={joiner.host}:{joiner.peer}", "--client", joiner.endpoint)
+        site.kezek("operator", "member", "add", f"{NEW_NODE}={joiner.host}:{joiner.peer}",
+                   "--client", joiner.endpoint)
         cluster.wait_for(lambda: joiner.metrics()["kezek_applied_index"] >= last_index, TIMEOUT_S, "the new node")
         yield "A new node, until it has applied all entries", f"{time.monotonic() - begun:.2f} s"
