@@ -32,11 +32,15 @@ uint64_t kz_machine_next_application_in(const struct kz_machine *machine, uint32
 }
 
 static bool is_wanted(const struct kz_machine *machine, const struct kz_application_search *search,
-                      const struct kz_application *application)
+                      uint32_t slot)
 {
+    const struct kz_application *application = kz_application_at(machine, slot);
     struct kz_queue_id queue = kz_queue_at(machine, application->queue)->id;
 
     KZ_ASSERT(queue.territory == search->territory);
+    if (search->skips_settled && kz_attends(application) &&
+        kz_preferences_of(machine, slot)->count == 0)
+        return false;
     return queue.birth_year >= search->born_from && queue.birth_year <= search->born_to &&
            kz_is_live_or_attends(application) != search->wants_ended;
 }
@@ -54,10 +58,8 @@ uint32_t kz_machine_search_applications(const struct kz_machine *machine,
 
     KZ_ASSERT(capacity > 0 && search->examined_max > 0);
     for (; examined < end && count < capacity; examined++) {
-        const struct kz_application *application =
-            kz_application_at(machine, slots.items[examined]);
-        last = application->number;
-        if (is_wanted(machine, search, application)) out_numbers[count++] = last;
+        last = kz_application_at(machine, slots.items[examined])->number;
+        if (is_wanted(machine, search, slots.items[examined])) out_numbers[count++] = last;
     }
     *out_next = examined < slots.count ? last : 0;
     KZ_ASSERT(*out_next == 0 || *out_next > search->after);

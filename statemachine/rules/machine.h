@@ -236,6 +236,7 @@ struct kz_application_search {
     uint16_t born_to;
     /* False for the live and the attending applications, and true for all others. */
     bool wants_ended;
+    bool skips_settled;    /* True to omit the children who attend and have no wishes. */
     uint64_t after;        /* The search begins after this ID. */
     uint32_t examined_max; /* It stops after this many applications of the territory. */
 };

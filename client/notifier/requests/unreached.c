@@ -36,7 +36,7 @@ static json_t *describe(void *context, const struct kz_application_view *applica
     request->number = application->number;
     request->application = *application;
     (void)kz_machine_secret(request->view.machine, application->number, request->code_hash);
-    const char *reason = kz_application_has_ended(application) ? NULL : reason_of(request);
+    const char *reason = reason_of(request);
     return reason == NULL ? NULL : kz_work_row(application, reason);
 }
 

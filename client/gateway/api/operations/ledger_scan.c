@@ -53,6 +53,7 @@ static void scan_batch(struct kz_ledger_scan *scan, const struct kz_batch *batch
         const uint8_t *record = kz_batch_record(batch, i, &size);
 
         scan->last_scanned++;
+        if (kz_type_is_cluster(kz_record_type(record))) continue;
         kz_actor_activity_note_author(scan->gateway->devices, kz_record_actor(record),
                                       kz_record_time(record));
         if (results[i] != KZ_RESULT_OK || kz_record_decode(record, size, &entry) != KZ_OK) continue;

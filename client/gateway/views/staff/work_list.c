@@ -28,6 +28,7 @@ static uint64_t collect(const struct kz_machine *machine, const struct kz_work_p
     struct kz_application_search search = {.territory = page->territory,
                                            .born_from = KZ_BIRTH_YEAR_MIN,
                                            .born_to = KZ_BIRTH_YEAR_MAX,
+                                           .skips_settled = true,
                                            .after = page->bounds.cursor,
                                            .examined_max = STEP_EXAMINED};
 
