@@ -91,7 +91,8 @@ void kz_waiting_capture(const struct kz_machine *machine, const struct kz_alloca
                         struct kz_waiting_copy *out_copy)
 {
     struct kz_waiting_copier copier = prepare(machine, allocator);
-    (void)copy_slice(&copier, machine, UINT64_MAX, out_copy);
+    bool has_more = copy_slice(&copier, machine, UINT64_MAX, out_copy);
+    KZ_ASSERT(!has_more);
 }
 
 void kz_waiting_release(struct kz_waiting_copy *copy, const struct kz_allocator *allocator)
