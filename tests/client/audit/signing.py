@@ -10,7 +10,6 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, utils
 
 CLUSTER = "c1" * 16
-ALGORITHMS = ("Ed25519", "P-256")
 
 
 def load(path):
