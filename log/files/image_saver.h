@@ -17,8 +17,8 @@ struct kz_image_outcome {
     uint64_t index;
     uint64_t size;
     uint64_t duration_ms; /* The time until a poll found that the save had ended. */
-    uint64_t pause_ms; /* The time for which the fork blocked the caller. */
-    bool is_final;     /* True for the save of kz_image_saver_finish(). */
+    uint64_t pause_ms;    /* The time for which the fork blocked the caller. */
+    bool is_final;        /* True for the save of kz_image_saver_finish(). */
     struct kz_error error;
 };
 

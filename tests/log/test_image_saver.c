@@ -102,10 +102,12 @@ static void assert_images(const uint64_t *expected)
 {
     uint64_t indexes[KZ_IMAGE_FILES_MAX];
     unsigned count = kz_image_files_list(directory, indexes, NULL);
+    unsigned expected_count = 0;
 
-    for (unsigned i = 0; i < count; i++)
-        assert_int_equal(indexes[i], expected[i]);
-    assert_int_equal(expected[count], 0);
+    while (expected[expected_count] != 0)
+        expected_count++;
+    assert_int_equal(count, expected_count);
+    assert_memory_equal(indexes, expected, count * sizeof indexes[0]);
 }
 
 static void an_image_is_due_after_the_interval_or_a_day_with_new_entries(void **state)

@@ -35,13 +35,15 @@ static void report_entry(void *data, const struct kz_mirror_entry *entry)
 
 void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *error)
 {
+    const char *remedy = ". Then stop this program, move its mirror away, and start it again";
     struct kz_error warning;
     uint64_t now_ms = uv_now(mirror->timer.loop);
     mirror->disk_error_count++;
     if (now_ms < mirror->disk_error_quiet_until_ms) return;
     mirror->disk_error_quiet_until_ms = now_ms + WARNING_PERIOD_MS;
     (void)kz_error_set(&warning, error->status,
-                       "%s. The nodes have all entries, but check this disk", error->text);
+                       "%s. The nodes have all entries, but check this disk%s", error->text,
+                       error->status == KZ_CORRUPT ? remedy : "");
     log_event(mirror, KZ_LEVEL_WARNING, warning.text);
 }
 

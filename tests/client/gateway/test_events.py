@@ -102,7 +102,17 @@ class Events(unittest.TestCase):
                     os.pwrite(file.fileno(), b"?", match.start())
             self.addCleanup(Stream(town, "?from=1").close)
             town.wait_for(lambda: town.figure("disk_errors_total") > 0)
-            self.assertRegex((town.directory / "gateway.log").read_text(), r"entry \d+ is damaged.*check this disk")
+            self.assertRegex((town.directory / "gateway.log").read_text(), r"entry \d+ is damaged.*check this disk.*move its mirror")
+
+    def test_damage_in_a_tile_is_logged(self) -> None:
+        with portal.Town("2026-11-24T10:00:00+05:00", 1, 3, "--open-entries") as town:
+            path = f"/tile/entries/000.p/{self.join(town, 1)}"
+            town.wait_for(lambda: town.get(path)[0] == 200)
+            with (town.directory / "copy/ledger/data.mdb").open("r+b", buffering=0) as file:
+                for match in re.finditer("Екібастұз".encode(), file.read()):
+                    os.pwrite(file.fileno(), b"?", match.start())
+            self.assertEqual(town.get(path)[0], 503)
+            self.assertIn(f"cannot read {path}", (town.directory / "gateway.log").read_text())
 
     def test_entries_have_no_gap_when_the_gateway_is_killed(self):
         with portal.Town("2026-11-24T10:00:00+05:00") as town:

@@ -35,6 +35,10 @@ static void reply_tile(struct kz_call *call, enum kz_status status, const void *
     if (status == KZ_NOT_FOUND) {
         kz_reply_error(call, "not_found", "the ledger has no such tile yet");
     } else if (status != KZ_OK) {
+        struct kz_error error;
+        (void)kz_error_set(&error, status, "cannot read %s: %s", call->request->path,
+                           kz_status_text(status));
+        kz_mirror_note_disk_error(call->gateway->mirror, &error);
         kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
     } else {
         kz_reply_bytes(call, 200, "application/octet-stream", bytes, size);
