@@ -210,21 +210,26 @@ static bool is_in_series(const struct comparison *comparison, const struct kz_co
     return false;
 }
 
+/* Returns true if CHILD would have come before WINNER. */
+static bool is_ahead(const struct comparison *comparison, const struct kz_contender *child,
+                     const struct kz_contender *winner)
+{
+    if (kz_distribution_precedes(comparison->distribution, child, winner)) return true;
+    if (!comparison->difference->is_joint || winner->undone == NULL) return false;
+    const struct kz_contender unaided = kz_contender_with(winner, kz_distribution_facts(winner));
+    return kz_distribution_precedes(comparison->distribution, child, &unaided) &&
+           is_in_series(comparison, child);
+}
+
 /* Adds the children for which the places did not suffice, but which would also have come first. */
 static void add_others_ahead(const struct comparison *comparison)
 {
     const struct kz_distribution *distribution = comparison->distribution;
     for (uint32_t i = 0; i < distribution->undone.list.count; i++) {
         const struct kz_contender *child = distribution->undone.list.items[i];
-        bool is_one_of_series = comparison->difference->is_joint && is_in_series(comparison, child);
         for (uint32_t j = 0; j < comparison->gained.list.count && !gets_something(child); j++) {
             const struct kz_contender *winner = comparison->gained.list.items[j];
-            const struct kz_contender unaided =
-                kz_contender_with(winner, kz_distribution_facts(winner));
-            if (!kz_distribution_precedes(distribution, child, winner) &&
-                !(is_one_of_series && winner->undone != NULL &&
-                  kz_distribution_precedes(distribution, child, &unaided)))
-                continue;
+            if (!is_ahead(comparison, child, winner)) continue;
             add_passed(comparison, child, winner->awards[KZ_WORLD_REAL].kindergarten, AS_PASSED);
             break;
         }

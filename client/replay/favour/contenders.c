@@ -74,9 +74,12 @@ void kz_distribution_finish(struct kz_distribution *distribution)
 {
     for (int world = 0; world < KZ_WORLD_END; world++)
         free(distribution->awarded[world].list.items);
-    for (int set = 0; set < KZ_WAITING_SETS; set++)
+    for (int set = 0; set < KZ_WAITING_SETS; set++) {
         for (int kind = 0; kind < KZ_READING_END; kind++)
             free(distribution->readings[kind].waiting[set].list.items);
+        free(distribution->undone_waiting[set].list.items);
+    }
+    free(distribution->undone_referred.list.items);
     free(distribution->places.items);
     free(distribution->undone.list.items);
     free(distribution->undone_settings.items);
@@ -143,6 +146,21 @@ void kz_distribution_save_shortlist(const struct kz_distribution *distribution,
             KZ_ARRAY_PUSH(shortlist->applications, reading->waiting[set].list.items[i]->number);
 }
 
+static void divide_undone(struct kz_distribution *distribution)
+{
+    distribution->undone_referred.list.count = 0;
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        distribution->undone_waiting[set].list.count = 0;
+    for (uint32_t i = 0; i < distribution->undone.list.count; i++) {
+        struct kz_contender *contender = distribution->undone.list.items[i];
+        uint32_t set = kz_contenders_set_of(&contender->undone->facts);
+        if (kz_contender_has_lost(contender, KZ_REFERRED))
+            KZ_ARRAY_PUSH(distribution->undone_referred.list, contender);
+        else if (kz_contender_is_waiting(distribution, contender))
+            KZ_ARRAY_PUSH(distribution->undone_waiting[set].list, contender);
+    }
+}
+
 void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone,
                           uint32_t count)
 {
@@ -160,4 +178,5 @@ void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone
         KZ_ARRAY_PUSH(distribution->undone.list, contender);
     }
     KZ_ARRAY_SORT(distribution->undone.list, kz_contenders_by_date);
+    divide_undone(distribution);
 }

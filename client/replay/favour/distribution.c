@@ -116,11 +116,10 @@ static struct kz_contender *first_of(struct allotment *run, uint32_t set)
         first = kz_contenders_waiting_at(distribution, reading, set, run->real_ranks[reading][set]);
         if (first == NULL || (!kz_contender_is_undone(first) && can_be_selected(run, first))) break;
     }
-    for (; run->undone_ranks[set] < distribution->undone.list.count; run->undone_ranks[set]++) {
-        struct kz_contender *next = distribution->undone.list.items[run->undone_ranks[set]];
-        if (!kz_contender_is_undone(next) || kz_contenders_set_of(&next->undone->facts) != set ||
-            !can_be_selected(run, next))
-            continue;
+    const struct kz_contenders *undone = &distribution->undone_waiting[set];
+    for (; run->undone_ranks[set] < undone->list.count; run->undone_ranks[set]++) {
+        struct kz_contender *next = undone->list.items[run->undone_ranks[set]];
+        if (!kz_contender_is_undone(next) || !can_be_selected(run, next)) continue;
         first = earlier(first, next);
         break;
     }
@@ -214,7 +213,7 @@ static bool grant_next(struct allotment *run)
 /* Gives their places back to the children whose referrals the author ended. */
 static void restore_referrals(struct allotment *run)
 {
-    const struct kz_contenders *undone = &run->distribution->undone;
+    const struct kz_contenders *undone = &run->distribution->undone_referred;
     for (uint32_t i = 0; i < undone->list.count && run->turns_left > 0; i++) {
         struct kz_contender *contender = undone->list.items[i];
         const struct kz_facts *facts = kz_distribution_facts(contender);

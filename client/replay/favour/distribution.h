@@ -101,6 +101,10 @@ struct kz_distribution {
     /* The undone applications in order of date, and the other undone subjects. */
     struct kz_contenders undone;
     KZ_ARRAY(const struct kz_undone *) undone_settings;
+    /* The parts of `undone` that a run reads: those that would wait in each set, and those that
+     * would hold a referral. One comparison can need a run for each of its turns. */
+    struct kz_contenders undone_waiting[KZ_WAITING_SETS];
+    struct kz_contenders undone_referred;
 };
 
 void kz_distribution_init(struct kz_distribution *distribution, const struct kz_change_log *log,
