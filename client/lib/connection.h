@@ -8,9 +8,8 @@
 
 #define READ_SIZE_MIN (16 * 1024)
 #define READ_SIZE_MAX (256 * 1024)
-#define IDLE_MS                                                                                    \
-    50               /* After this time without a call, responses may have piled up in the socket. \
-                      */
+/* After this time without a call, responses may have piled up in the socket. */
+#define IDLE_MS 50
 #define TURN_MS 1000 /* The longest wait of one round of I/O. */
 
 /* Returns the size of a read that begins PAUSE_MS after the previous one was handled. The program

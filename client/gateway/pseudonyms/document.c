@@ -74,6 +74,6 @@ bool kz_document_fold(const char *text, char out[static KZ_DOCUMENT_SIZE])
     *next = '\0';
     /* An identity number that is typed as a document would give its child a second pseudonym. */
     const char *number = out + strlen(KZ_DOCUMENT_PREFIX);
-    if (strncmp(number, "KZ", 2) == 0) number += 2;
+    if (number[0] == 'K' && number[1] == 'Z') number += 2;
     return count >= CHARACTERS_MIN && !kz_iin_is_valid(number);
 }

@@ -120,7 +120,7 @@ static void describe_leaderless(struct kz_core *core, struct kz_health *out)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     unsigned voters = kz_member_voters(members);
-    uint64_t silent[KZ_MEMBERS_MAX];
+    uint64_t silent[KZ_MEMBERS_MAX] = {0};
     uint64_t stalled[KZ_MEMBERS_MAX];
     unsigned count = 0;
     unsigned stalled_count = 0;
