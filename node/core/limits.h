@@ -73,9 +73,9 @@
 /* A gateway's response waits until its mirror has applied all earlier entries, and nothing else
  * makes the leader wait for mirrors. For the first PACED_MS of a series of batches, the leader
  * therefore halves BATCH_MIN, and pauses after each batch for as long as the nodes worked on it.
- * It keeps at least a quarter of its speed, so pacing delays a series by at most three seconds. A
+ * It keeps at least a quarter of its speed, so pacing delays a series by at most five seconds. A
  * gateway allows for that when it holds claims until the morning's calls (place_claims.c). */
-#define KZ_SCHEDULED_PACED_MS     4000
+#define KZ_SCHEDULED_PACED_MS     6500
 #define KZ_SCHEDULED_PAUSE_MS_MAX 20
 
 /* The maximum number of entries in a ledger. libraft's index wraps at 2^32, and the limit leaves a

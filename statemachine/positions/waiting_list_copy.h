@@ -36,8 +36,11 @@ struct kz_waiting_copier {
     uint64_t copied_count;              /* The number of positions that have been copied. */
 };
 
-/* The positions in a slice that takes an event loop less than a millisecond. */
-#define KZ_WAITING_SLICE 16384
+/* The positions in a slice that takes an event loop less than a millisecond, and the time from one
+ * slice to the next. All processes of a machine copy at once, and would otherwise fill its cores.
+ */
+#define KZ_WAITING_SLICE    16384
+#define KZ_WAITING_SLICE_MS 3
 
 /* Begins a copy of MACHINE with kz_allocator_system, and cancels the one in progress, if any. */
 void kz_waiting_begin(struct kz_waiting_copier *copier, struct kz_machine *machine);

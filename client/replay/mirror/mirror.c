@@ -188,7 +188,13 @@ static void on_checkpoint_state(void *context, struct kz_history_state *state,
     }
 }
 
-static void copy_positions(uv_idle_t *idle);
+static void copy_positions(uv_timer_t *timer);
+
+static void start_copying(struct kz_mirror *mirror)
+{
+    if (!uv_is_active((uv_handle_t *)&mirror->copy_timer))
+        (void)uv_timer_start(&mirror->copy_timer, copy_positions, 0, KZ_WAITING_SLICE_MS);
+}
 
 /* Starts to check that the queue positions in the newest checkpoint that signs positions equal the
  * mirror's own. This needs the waiting applications as of that checkpoint. Normally the replica has
@@ -212,7 +218,7 @@ static void prove_positions(struct kz_mirror *mirror)
     if (verified->checkpoint.at + 1 == kz_mirror_applied(mirror)) {
         /* Only the checkpoint itself has followed, which changes no position. */
         kz_replica_copy_waiting(replica, verified->checkpoint.at);
-        (void)uv_idle_start(&mirror->idle, copy_positions);
+        start_copying(mirror);
     } else {
         mirror->rebuild_count++;
         kz_past_state_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log,
@@ -220,12 +226,12 @@ static void prove_positions(struct kz_mirror *mirror)
     }
 }
 
-static void copy_positions(uv_idle_t *idle)
+static void copy_positions(uv_timer_t *timer)
 {
-    struct kz_mirror *mirror = idle->data;
+    struct kz_mirror *mirror = timer->data;
     struct kz_replica *replica = &mirror->replica;
     if (kz_waiting_continue(&replica->copier, KZ_WAITING_SLICE, &replica->waiting)) return;
-    (void)uv_idle_stop(idle);
+    (void)uv_timer_stop(timer);
     if (!mirror->is_closing) prove_positions(mirror);
 }
 
@@ -286,8 +292,7 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
     if (taken < batch->count) batch = cut(batch, taken);
     if (status == KZ_OK) kz_mirror_images_run(mirror, batch);
     kz_mirror_writer_put(&mirror->writer, batch, results);
-    if (mirror->replica.copier.machine != NULL && !mirror->is_closing)
-        (void)uv_idle_start(&mirror->idle, copy_positions);
+    if (mirror->replica.copier.machine != NULL && !mirror->is_closing) start_copying(mirror);
     prove_positions(mirror);
     if (status != KZ_OK) {
         roll_back(mirror);
@@ -392,7 +397,8 @@ static void proceed_closing(struct kz_mirror *mirror)
         mirror->rebuild_count > 0 || mirror->handles > 0)
         return;
     uv_handle_t *handles[] = {(uv_handle_t *)&mirror->timer, (uv_handle_t *)&mirror->writer.timer,
-                              (uv_handle_t *)&mirror->receiver.timer, (uv_handle_t *)&mirror->idle};
+                              (uv_handle_t *)&mirror->receiver.timer,
+                              (uv_handle_t *)&mirror->copy_timer};
     for (size_t i = 0; i < sizeof handles / sizeof handles[0]; i++) {
         handles[i]->data = mirror;
         uv_close(handles[i], on_handle_closed);
@@ -504,8 +510,8 @@ static enum kz_status note_last(struct kz_mirror *mirror, struct kz_error *error
 static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
 {
     (void)uv_timer_init(loop, &mirror->timer);
-    (void)uv_idle_init(loop, &mirror->idle);
-    mirror->timer.data = mirror->idle.data = mirror;
+    (void)uv_timer_init(loop, &mirror->copy_timer);
+    mirror->timer.data = mirror->copy_timer.data = mirror;
     (void)uv_timer_start(&mirror->timer, on_timer, TICK_MS, TICK_MS);
     struct kz_error warning = {.status = KZ_OK};
     kz_replica_init(&mirror->replica, mirror->options.data, mirror->directory.log,

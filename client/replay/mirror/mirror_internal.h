@@ -18,7 +18,7 @@ struct kz_mirror {
     struct kz_mirror_options options;
     char *texts[4]; /* The copies of the strings that `options` points to. */
     uv_timer_t timer;
-    uv_idle_t idle; /* It runs while the replica's copy of the positions is incomplete. */
+    uv_timer_t copy_timer; /* It runs while the replica's copy of the positions is incomplete. */
     struct kz_mirror_directory directory;
     struct kz_replica replica;
     struct kz_mirror_reader reader;

@@ -88,10 +88,10 @@ static void begin_checkpoint(struct kz_core *core)
 void kz_checkpoints_run(struct kz_core *core)
 {
     struct kz_checkpoints *checkpoints = &core->checkpoints;
-    if (checkpoints->copier.machine == NULL) return;
+    if (checkpoints->copier.machine == NULL || core->now_ms < checkpoints->slice_ms) return;
 
     if (kz_waiting_continue(&checkpoints->copier, KZ_WAITING_SLICE, &checkpoints->request.waiting))
-        core->has_more = true;
+        checkpoints->slice_ms = core->now_ms + KZ_WAITING_SLICE_MS;
     else
         checkpoints->request.at = checkpoints->copied_index;
 }

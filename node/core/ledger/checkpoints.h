@@ -24,6 +24,7 @@ struct kz_checkpoints {
     struct kz_hash_request request;
     struct kz_waiting_copier copier; /* It copies the positions for a later step's request. */
     uint64_t copied_index;           /* The index of the barrier whose positions it copies. */
+    uint64_t slice_ms;               /* The time at which its next slice is due. */
     /* The Merkle roots that the I/O shell computed most recently. `hashes.at` is the index of the
      * last entry that they cover, or 0 if none were computed yet. */
     struct kz_hashes hashes;

@@ -278,6 +278,8 @@ static uint64_t next_wake_time(const struct kz_core *core)
     uint64_t deadline_ms = kz_driver_deadline(core->driver);
     uint64_t batch_ms = core->scheduled.not_before_ms;
     if (batch_ms > core->now_ms && batch_ms < deadline_ms) deadline_ms = batch_ms;
+    uint64_t slice_ms = core->checkpoints.slice_ms;
+    if (slice_ms > core->now_ms && slice_ms < deadline_ms) deadline_ms = slice_ms;
     return deadline_ms < beat_ms ? deadline_ms : beat_ms;
 }
 

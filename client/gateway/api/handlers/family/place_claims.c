@@ -25,9 +25,9 @@
 #define POLL_MS  10
 #define EARLY_MS 1000
 /* The longest delay of a request that waits for the morning's kindergarten places to open. After
- * this time, the request is submitted even if they have not opened. It includes three seconds for
+ * this time, the request is submitted even if they have not opened. It includes five seconds for
  * the leader's pacing (KZ_SCHEDULED_PACED_MS). */
-#define WAIT_MS 8000
+#define WAIT_MS 10000
 
 struct claim {
     struct kz_delayed_claim delayed; /* It is first, so that a pointer to it is one to the claim. */
