@@ -39,7 +39,9 @@ static int verify(struct kz_log *log, const struct verify_request *request,
                                            .verdict = &verdict,
                                            .cluster_file = request->inputs.cluster_file,
                                            .authors = authors,
-                                           .by_actor = request->by_actor};
+                                           .by_actor = request->by_actor,
+                                           .has_checked_all_signatures =
+                                               request->checks_all_signatures};
     return kz_statement_print(&statement);
 }
 

@@ -172,6 +172,8 @@ static enum kz_status print_lines(const struct kz_statement *statement, struct k
     if (is_ledger_bad(statement)) kz_statement_print_line(style, "next", "keep_copy", NULL);
     if (style->is_localized && verdict->level != KZ_VERDICT_FAILED)
         kz_statement_print_line(style, "note", "two_signatures", NULL);
+    if (statement->has_checked_all_signatures && verdict->level != KZ_VERDICT_FAILED)
+        kz_statement_print_line(style, "note", "all_signatures", NULL);
     return status;
 }
 

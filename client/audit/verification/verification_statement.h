@@ -18,6 +18,7 @@ struct kz_statement {
     const char *cluster_file;
     const struct kz_authors *authors;
     bool by_actor; /* True to count the entries of each actor instead of each role. */
+    bool has_checked_all_signatures;
 };
 
 /* Prints the statement on standard output, and the reason for a failure on standard error.

@@ -5,6 +5,7 @@
 #include "log/files/image_files.h"
 #include "log/tlog_tiles.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define TAG_HEADER 0x32434c50U /* The block tag "PLC2" in ASCII. */
@@ -148,7 +149,13 @@ bool kz_history_image_open(const char *directory, struct kz_log *log, uint64_t a
             *out_image = image;
             return true;
         }
-        if (error.status == KZ_IO && warning != NULL) *warning = error;
+        if (error.status != KZ_IO)
+            (void)kz_error_set(&error, KZ_CORRUPT,
+                               "the state image of entry %" PRIu64
+                               " in %s is damaged, or is from another version or copy; its entries "
+                               "are replayed instead",
+                               indexes[i], directory);
+        if (warning != NULL && warning->status != KZ_IO) *warning = error;
         kz_checkpoint_verifier_destroy(image.verifier);
         kz_tiles_destroy(image.tiles);
         kz_arena_reset(arena);

@@ -49,8 +49,8 @@ enum kz_status kz_history_image_save(const void *image, void *context,
  * is no such image.
  *
  * If an image or DIRECTORY cannot be read, it is skipped and WARNING, which may be NULL, receives
- * the reason. The cost is linear in the size of the state, about 0.05 s for a million
- * applications.
+ * the reason. An unusable image gives KZ_CORRUPT there, unless WARNING already has KZ_IO. The cost
+ * is linear in the size of the state, about 0.05 s for a million applications.
  */
 bool kz_history_image_open(const char *directory, struct kz_log *log, uint64_t at,
                            struct kz_arena *arena, struct kz_history_image *out_image,

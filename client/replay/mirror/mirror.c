@@ -516,7 +516,10 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
     struct kz_error warning = {.status = KZ_OK};
     kz_replica_init(&mirror->replica, mirror->options.data, mirror->directory.log,
                     &mirror->directory.changes, &warning);
-    if (warning.status != KZ_OK) kz_mirror_note_disk_error(mirror, &warning);
+    if (warning.status == KZ_CORRUPT)
+        log_event(mirror, KZ_LEVEL_WARNING, warning.text);
+    else if (warning.status != KZ_OK)
+        kz_mirror_note_disk_error(mirror, &warning);
     mirror->replica.data = mirror;
     kz_mirror_writer_start(&mirror->writer, loop, mirror->options.data, mirror->directory.log,
                            &mirror->directory.changes, on_stored, mirror);

@@ -256,6 +256,10 @@ class Checkpoints(Ledger):
 
     # ---- Signatures that a later checkpoint covers ----
 
+    def test_the_statement_says_whether_all_signatures_were_verified(self):
+        self.assertNotIn("in every checkpoint", self.verify(0, self.lines).out)
+        self.assertIn("in every checkpoint", self.verify(0, self.lines, "--all-signatures").out)
+
     def test_a_covered_signature_is_verified_only_on_request(self):
         says = self.spoil()
         self.checkpoint()

@@ -85,6 +85,14 @@ class Follow(City):
         self.follower.start("--image-every", "1000").wait_for(r"state/new: .*check this disk")
         self.assertEqual(self.follower.end(), 0)
 
+    def test_a_damaged_image_is_logged_and_replaced(self):
+        last = str(self.last_index())
+        self.assertEqual(self.follower.start("--to", last).wait(), 0)
+        os.truncate(self.follower.data / f"state/image-{last}", 100)
+        for _ in range(2):
+            self.assertEqual(self.follower.start("--to", last).wait(), 0)
+            self.assertEqual(self.follower.log().count(f"the state image of entry {last} in"), 1)
+
     def test_an_image_that_cannot_be_read_is_logged(self):
         last = str(self.last_index())
         self.assertEqual(self.follower.start("--to", last).wait(), 0)
