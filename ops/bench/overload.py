@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures how a gateway serves families while other visitors overload it, and prints one JSON object per line.
 
-The city of overview.py runs on one local node. Its gateway has the default limits and a cap on its memory, and lists
+A city runs on one local node. Its gateway has the default limits and a cap on its memory, and lists
 this machine as a trusted proxy. All families share one address. They arrive at a steady rate, open their pages and
 claim a place (overload_families.py). Meanwhile each load comes from an address of its own (overload_loads.py).
 
@@ -18,6 +18,7 @@ import contextlib
 import math
 import multiprocessing
 import pathlib
+import re
 import resource
 import sys
 import time
@@ -28,9 +29,9 @@ sys.path[:0] = [str(ROOT / "tests" / folder) for folder in ("client/gateway", "c
 import cluster  # noqa: E402
 import gateway  # noqa: E402
 import nodes  # noqa: E402
+import overload_city  # noqa: E402
 import overload_families  # noqa: E402
 import overload_loads  # noqa: E402
-import overview  # noqa: E402
 import portal  # noqa: E402
 import raw_http  # noqa: E402
 
@@ -41,11 +42,11 @@ class City(portal.Town):
     """A city with an open place for each of its `families`. Another family, `flooder`, takes part in the loads."""
 
     def __init__(self, options: argparse.Namespace) -> None:
-        story = overview.make_city(options.children - options.families, village_count=1)
+        story = overload_city.make_city(options.children - options.families)
         codes = [portal.Code() for _ in range(options.families + 1)]
         families: list[raw_http.Family] = [(story.apply_for(secret_hash=code.hash), code) for code in codes]
-        for kindergarten in range(1, overview.KINDERGARTENS + 1):
-            story.vacancy(math.ceil(options.families / overview.KINDERGARTENS), kindergarten)
+        for kindergarten in range(1, overload_city.KINDERGARTENS + 1):
+            story.vacancy(math.ceil(options.families / overload_city.KINDERGARTENS), kindergarten)
         story.evening("2027-12-25")
         story.morning("2027-12-26")
         story.morning("2028-01-10")  # The places are now open to all.
@@ -69,6 +70,10 @@ class City(portal.Town):
         self.wait_for(socket.exists)
 
 
+def memory_kib(pid: int, name: str) -> int:
+    return int(re.findall(rf"{name}:\s+(\d+) kB", pathlib.Path(f"/proc/{pid}/status").read_text())[0])
+
+
 def percentiles(seconds: list[float]) -> dict[str, float]:
     ordered = sorted(seconds)
     shares = {"p50_ms": 0.5, "p99_ms": 0.99, "max_ms": 1.0} if ordered else {}
@@ -86,7 +91,7 @@ def print_families(results: overload_families.Results) -> None:
 def measure(city: City, loads: list[overload_loads.Load], seconds: int) -> bool:
     """Returns whether the gateway survived."""
     process = city.processes["gateway"]
-    before = {"idle_rss_mib": overview.memory_kib(city, "VmRSS") // 1024}
+    before = {"idle_rss_mib": memory_kib(process.pid, "VmRSS") // 1024}
     first_index = city.figure("applied_index")
     first_cpu_seconds = cpu_seconds = gateway.cpu_seconds(process)
     peaks: collections.Counter[str] = collections.Counter()
@@ -97,7 +102,7 @@ def measure(city: City, loads: list[overload_loads.Load], seconds: int) -> bool:
         while not families.done() and process.poll() is None:
             with contextlib.suppress(IndexError):  # A process that is exiting has no memory figures.
                 for name, field in MEMORY_FIGURES.items():
-                    peaks[name] = max(peaks[name], overview.memory_kib(city, field) // 1024)
+                    peaks[name] = max(peaks[name], memory_kib(process.pid, field) // 1024)
             cpu_seconds, last_alive = gateway.cpu_seconds(process), time.monotonic()
             generator.run(0.1)
         generator.stop()

@@ -23,7 +23,7 @@ COMMAND = re.compile(r"^  ([a-z][a-z-]*(?: [a-z]+)?)  ", re.MULTILINE)
 ITEM = re.compile(r"^  ([-A-Z{'].*?)(?:  +(.*))?$((?:\n {5,}\S.*)*)", re.MULTILINE)
 OPTION = re.compile(r"(?<![\w-])--?[a-z][a-z-]*")
 PLACEHOLDER = re.compile(r"\b[A-Z]{2,}\b")
-HELP_HANDLER = re.compile(r'^[^#\n]*(= --help\b|--help\S* ?[)|]|"--help"|import argparse)', re.MULTILINE)
+HELP_HANDLER = re.compile(r'^[^#\n]*(= --help\b|--help\S* ?[)|]|"--help"|import argparse|make_parser)', re.MULTILINE)
 GENERIC_PLACEHOLDERS = {"ARGUMENT", "BENCHMARK", "COMMAND", "OPTION", "OPTIONS", "VALUE"}
 
 
