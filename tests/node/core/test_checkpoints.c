@@ -142,7 +142,10 @@ static void positions_that_take_several_slices_are_signed(void **state)
     uint64_t last = core->applied;
     while (core->checkpoints.barrier_index <= last)
         kz_sim_run(&sim, 1);
-    kz_sim_run(&sim, 3); /* The slices do not wait for heartbeats. */
+    kz_sim_run(&sim, KZ_WAITING_SLICE_MS);
+    assert_non_null(core->checkpoints.copier.machine);
+    kz_sim_run(&sim,
+               UINT64_C(2) * KZ_WAITING_SLICE_MS); /* The slices do not wait for heartbeats. */
     assert_null(core->checkpoints.copier.machine);
     await_checkpoint(1, last);
     kz_sim_run(&sim, 1000);
