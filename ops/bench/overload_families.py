@@ -16,7 +16,7 @@ import time
 import typing
 import zlib
 
-import overload_city
+import overload_city as city
 import raw_http
 from raw_http import APPLICATIONS
 
@@ -165,7 +165,7 @@ class Phone:
         places = [CONFIG, TERRITORY, "/api/v1/bulletins?territory=1", KINDERGARTENS, DEMAND]
         await self.open_page("/en/places/1", places, [own], "territory=1")
         await asyncio.sleep(READING_S)
-        await self.write("claims", f"{own}/claim", {"kindergartens": [turn % overload_city.KINDERGARTENS + 1]}, self.receipt)
+        await self.write("claims", f"{own}/claim", {"kindergartens": [turn % city.KINDERGARTENS + 1]}, self.receipt)
         await self.open_page(page, public, private, events)
         if turn % APPLYING_EVERY == 0:
             await self.write("applications", APPLICATIONS, raw_http.application_form(FIRST_CHILD + turn), {})

@@ -4,6 +4,7 @@ import pathlib
 import re
 import shutil
 import subprocess
+import typing
 
 import portal
 
@@ -13,7 +14,15 @@ CONFIGURATION = ROOT / "ops/nginx/kezek.conf"
 GUIDE = ROOT / "docs/operating/install.md"
 
 
-def certificate(town: portal.Town) -> pathlib.Path:
+class Served(typing.Protocol):
+    """A test's town, or a benchmark's site."""
+
+    directory: pathlib.Path
+    port: int
+    processes: dict[str, subprocess.Popen[bytes]]
+
+
+def certificate(town: Served) -> pathlib.Path:
     return town.directory / "nginx/certificate.pem"
 
 
@@ -39,7 +48,7 @@ def configure(directory: pathlib.Path) -> pathlib.Path:
     return main
 
 
-def start(town: portal.Town, changes: tuple[tuple[str, str], ...] = ()) -> tuple[int, int]:
+def start(town: Served, changes: tuple[tuple[str, str], ...] = ()) -> tuple[int, int]:
     """Starts nginx until the town ends, after making CHANGES to the site's text. Returns its HTTP and HTTPS ports."""
     directory = town.directory / "nginx"
     directory.mkdir()
