@@ -2,69 +2,12 @@
 /* The checkpoint verifier. A checkpoint refers to an earlier `barrier` entry, so the verifier
  * records the Merkle root and the cluster members at recent barriers, and compares each checkpoint
  * with them. The numbered sections correspond to the three conditions in checkpoint_verifier.h. */
-#include "client/replay/proof/checkpoint_verifier.h"
-
-#include "log/state_digest_tracker.h"
+#include "client/replay/proof/checkpoint_verifier_internal.h"
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-
-/* The number of recent `barrier` entries for which the Merkle root and the members are kept. A
- * checkpoint normally signs the ledger as of the newest barrier. It can use an older one if the
- * leader changed before the checkpoint was written. */
-#define BARRIERS_KEPT 4
-
-struct signing_member {
-    uint64_t id;
-    uint8_t key[KZ_PUBLIC_KEY_SIZE];
-    bool votes;
-};
-
-struct members {
-    uint64_t count;
-    struct signing_member items[KZ_MEMBERS_MAX];
-};
-
-/* The Merkle root and the cluster members as of one `barrier` entry. A later checkpoint signs the
- * ledger up to that entry, so these are kept in order to verify it. */
-struct barrier_info {
-    uint64_t at; /* The barrier's index, or 0 if this slot is unused. */
-    uint8_t root[KZ_HASH_SIZE];
-    struct members members;
-};
-
-/* What a preview has established about the entries ahead. */
-struct preview {
-    uint64_t index; /* The batch's last checkpoint, whose signatures and root are valid, or 0. */
-    struct kz_checkpoint_fields checkpoint;
-    uint64_t positions_index;  /* The last checkpoint that signs positions. */
-    uint64_t membership_index; /* No `membership` entry follows this index in any batch so far. */
-};
-
-struct kz_checkpoint_verifier {
-    const struct kz_trusted_cluster *cluster_file;
-    struct kz_digests *digests;
-    struct barrier_info barriers[BARRIERS_KEPT];
-    unsigned next_barrier;
-    uint8_t cluster[KZ_ID_SIZE]; /* The current cluster id. */
-    struct members members;      /* The current cluster members. */
-    /* The cluster members as of the last trusted checkpoint. That checkpoint authenticates their
-     * keys, so they are trusted to sign the next one. */
-    struct members learned;
-    /* The hashes that the last `digest` or `checkpoint` entry should have contained, according to
-     * the local replay. */
-    struct kz_checkpoint_fields expected;
-    /* The last checkpoint that is correctly signed with the node keys that the ledger lists. */
-    struct kz_verified_checkpoint last;
-    /* The last valid checkpoint whose signers can be traced back to the cluster file. Without a
-     * cluster file, it is the same as `last`. */
-    struct kz_verified_checkpoint trusted;
-    /* The last trusted checkpoint that also signs the queue positions. */
-    struct kz_verified_checkpoint with_positions;
-    struct preview preview;
-};
 
 struct kz_checkpoint_verifier *
 kz_checkpoint_verifier_create(const struct kz_trusted_cluster *cluster_file)
@@ -120,18 +63,18 @@ kz_checkpoint_verifier_last_with_positions(const struct kz_checkpoint_verifier *
 
 /* ---- 1. The signatures ---- */
 
-static bool is_same(const struct signing_member *member, uint64_t id,
+static bool is_same(const struct kz_signing_member *member, uint64_t id,
                     const uint8_t key[static KZ_PUBLIC_KEY_SIZE])
 {
     return member->id == id && memcmp(member->key, key, KZ_PUBLIC_KEY_SIZE) == 0;
 }
 
 /* Returns true if MEMBERS includes a voter with both this ID and this KEY. */
-static bool has_voter(const struct members *members, uint64_t id,
+static bool has_voter(const struct kz_signing_members *members, uint64_t id,
                       const uint8_t key[static KZ_PUBLIC_KEY_SIZE])
 {
     for (unsigned i = 0; i < members->count; i++) {
-        const struct signing_member *member = &members->items[i];
+        const struct kz_signing_member *member = &members->items[i];
         if (member->votes && is_same(member, id, key)) return true;
     }
     return false;
@@ -139,12 +82,12 @@ static bool has_voter(const struct members *members, uint64_t id,
 
 /* Counts the voters among MEMBERS that signed CHECKPOINT. Its signatures must already be
  * verified. */
-static struct kz_signers count_signers(const struct members *members,
+static struct kz_signers count_signers(const struct kz_signing_members *members,
                                        const struct kz_checkpoint_fields *checkpoint)
 {
     struct kz_signers signers = {0};
     for (unsigned i = 0; i < members->count; i++) {
-        const struct signing_member *member = &members->items[i];
+        const struct kz_signing_member *member = &members->items[i];
         const struct kz_node_signature *signature = checkpoint->signatures;
         const struct kz_node_signature *end = signature + checkpoint->count;
         if (!member->votes) continue;
@@ -161,7 +104,7 @@ static struct kz_signers count_signers(const struct members *members,
 static bool is_covered(const struct kz_checkpoint_verifier *verifier, uint64_t index,
                        const struct kz_node_signature *signature)
 {
-    const struct preview *preview = &verifier->preview;
+    const struct kz_batch_preview *preview = &verifier->preview;
     const struct kz_checkpoint_fields *later = &preview->checkpoint;
     if (index == preview->index) return true;
     if (index > later->at || index == preview->positions_index ||
@@ -173,10 +116,10 @@ static bool is_covered(const struct kz_checkpoint_verifier *verifier, uint64_t i
     return false;
 }
 
-static enum kz_status check_signatures(const struct kz_checkpoint_verifier *verifier,
-                                       uint64_t index,
-                                       const struct kz_checkpoint_fields *checkpoint,
-                                       struct kz_signers *out_signers, struct kz_error *error)
+enum kz_status kz_verifier_check_signatures(const struct kz_checkpoint_verifier *verifier,
+                                            uint64_t index,
+                                            const struct kz_checkpoint_fields *checkpoint,
+                                            struct kz_signers *out_signers, struct kz_error *error)
 {
     char text[KZ_CHECKPOINT_TEXT_SIZE];
     size_t size = 0;
@@ -208,8 +151,8 @@ static enum kz_status check_signatures(const struct kz_checkpoint_verifier *veri
 
 /* ---- 2. The Merkle root ---- */
 
-static enum kz_status report_root_mismatch(const struct kz_checkpoint_verifier *verifier,
-                                           uint64_t index, uint64_t at, struct kz_error *error)
+enum kz_status kz_verifier_report_root_mismatch(const struct kz_checkpoint_verifier *verifier,
+                                                uint64_t index, uint64_t at, struct kz_error *error)
 {
     const struct kz_verified_checkpoint *last = &verifier->last;
     uint64_t from = last->entry == 0 ? 1 : last->checkpoint.at + 1;
@@ -227,10 +170,10 @@ static enum kz_status report_root_mismatch(const struct kz_checkpoint_verifier *
                         from, at < index ? at : index, index);
 }
 
-static const struct barrier_info *find_barrier(const struct kz_checkpoint_verifier *verifier,
-                                               uint64_t at)
+const struct kz_barrier_info *
+kz_verifier_find_barrier(const struct kz_checkpoint_verifier *verifier, uint64_t at)
 {
-    for (unsigned i = 0; i < BARRIERS_KEPT; i++) {
+    for (unsigned i = 0; i < KZ_BARRIERS_KEPT; i++) {
         if (verifier->barriers[i].at == at) return &verifier->barriers[i];
     }
     return NULL;
@@ -241,7 +184,7 @@ static const struct barrier_info *find_barrier(const struct kz_checkpoint_verifi
 static void record_expected(struct kz_checkpoint_verifier *verifier,
                             const struct kz_digest_value *computed)
 {
-    const struct barrier_info *barrier = find_barrier(verifier, computed->at);
+    const struct kz_barrier_info *barrier = kz_verifier_find_barrier(verifier, computed->at);
     struct kz_checkpoint_fields *expected = &verifier->expected;
     expected->at = computed->at;
     expected->version = computed->version;
@@ -288,13 +231,14 @@ static enum kz_status check_claim(struct kz_checkpoint_verifier *verifier, uint6
  *    (docs/internals/node.md, "The chain of signers").
  * 2. NOW has at least two voters. If one were enough, either voter of a two-node cluster could
  *    forge the removal of the other, and then sign checkpoints alone. */
-static bool is_successor(const struct members *before, const struct members *now)
+static bool is_successor(const struct kz_signing_members *before,
+                         const struct kz_signing_members *now)
 {
     unsigned voters = 0;
     unsigned changes = 0;
     unsigned voters_now = 0;
     for (unsigned i = 0; i < before->count; i++) {
-        const struct signing_member *member = &before->items[i];
+        const struct kz_signing_member *member = &before->items[i];
         bool votes = has_voter(now, member->id, member->key);
         voters += votes;
         changes += votes != member->votes;
@@ -345,7 +289,7 @@ static bool is_trusted_by_history(const struct kz_checkpoint_verifier *verifier,
  * covers the entry that added it yet. Nor do the members of an earlier cluster, whose machines may
  * be compromised. */
 static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index,
-                         const struct barrier_info *barrier,
+                         const struct kz_barrier_info *barrier,
                          const struct kz_checkpoint_fields *checkpoint, struct kz_signers signers)
 {
     struct kz_verified_checkpoint *last = &verifier->last;
@@ -369,13 +313,14 @@ static enum kz_status check_checkpoint(struct kz_checkpoint_verifier *verifier, 
 {
     struct kz_signers signers;
     struct kz_checkpoint_fields *expected = &verifier->expected;
-    const struct barrier_info *barrier = find_barrier(verifier, checkpoint->at);
+    const struct kz_barrier_info *barrier = kz_verifier_find_barrier(verifier, checkpoint->at);
 
-    enum kz_status status = check_signatures(verifier, index, checkpoint, &signers, error);
+    enum kz_status status =
+        kz_verifier_check_signatures(verifier, index, checkpoint, &signers, error);
     if (status != KZ_OK) return status;
     status = check_claim(verifier, index, claimed, error);
     if (barrier == NULL || memcmp(barrier->root, checkpoint->root, KZ_HASH_SIZE) != 0)
-        return report_root_mismatch(verifier, index, checkpoint->at, error);
+        return kz_verifier_report_root_mismatch(verifier, index, checkpoint->at, error);
     if (status != KZ_OK) return status;
     expected->queues = checkpoint->queues;
     memcpy(expected->positions, checkpoint->positions, KZ_HASH_SIZE);
@@ -385,8 +330,8 @@ static enum kz_status check_checkpoint(struct kz_checkpoint_verifier *verifier, 
 
 /* Records the cluster members that a `membership` entry lists. If the entry has no cluster id, the
  * previous id stays in effect. */
-static void record_members(struct kz_checkpoint_verifier *verifier,
-                           const struct kz_membership_fields *members)
+void kz_verifier_record_members(struct kz_checkpoint_verifier *verifier,
+                                const struct kz_membership_fields *members)
 {
     static const uint8_t none[KZ_ID_SIZE];
     if (memcmp(members->cluster, none, KZ_ID_SIZE) != 0)
@@ -395,7 +340,7 @@ static void record_members(struct kz_checkpoint_verifier *verifier,
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
         verifier->members.items[i] =
-            (struct signing_member){.id = member->id, .votes = member->role == KZ_VOTER};
+            (struct kz_signing_member){.id = member->id, .votes = member->role == KZ_VOTER};
         memcpy(verifier->members.items[i].key, member->key, KZ_PUBLIC_KEY_SIZE);
     }
 }
@@ -405,13 +350,13 @@ static void record_barrier(struct kz_checkpoint_verifier *verifier,
 {
     uint8_t state[KZ_ID_SIZE];
     uint32_t rules = kz_machine_rules(entry->machine);
-    struct barrier_info *barrier = &verifier->barriers[verifier->next_barrier];
+    struct kz_barrier_info *barrier = &verifier->barriers[verifier->next_barrier];
 
     kz_machine_digest(entry->machine, state);
     kz_digests_record_point(verifier->digests, rules, state);
     if (rules < KZ_RULES_WITH_CHECKPOINTS) return;
     KZ_ASSERT(entry->root != NULL);
-    verifier->next_barrier = (verifier->next_barrier + 1) % BARRIERS_KEPT;
+    verifier->next_barrier = (verifier->next_barrier + 1) % KZ_BARRIERS_KEPT;
     barrier->at = entry->index;
     memcpy(barrier->root, entry->root, KZ_HASH_SIZE);
     barrier->members = verifier->members;
@@ -432,159 +377,10 @@ enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifi
         status = check_claim(verifier, entry->index, &claimed, error);
     if (status != KZ_OK) return status;
 
-    if (entry->entry->type == KZ_MEMBERSHIP) record_members(verifier, &entry->entry->membership);
+    if (entry->entry->type == KZ_MEMBERSHIP)
+        kz_verifier_record_members(verifier, &entry->entry->membership);
     kz_digests_record(verifier->digests, entry->index, entry->entry->type, entry->result);
     if (kz_digests_is_point(verifier->digests, kz_machine_rules(entry->machine)))
         record_barrier(verifier, entry);
     return KZ_OK;
-}
-
-/* ---- The preview of a batch ---- */
-
-static bool has_type(const struct kz_batch *batch, uint32_t offset, enum kz_entry_type type)
-{
-    uint32_t size = 0;
-    const uint8_t *record = kz_batch_record(batch, offset, &size);
-    return size >= KZ_RECORD_HEADER_SIZE && kz_record_type(record) == type;
-}
-
-/* Decodes the next `membership` or `checkpoint` entry from OFFSET on, and moves OFFSET to it.
- * Returns false if there is none, or if this program cannot read it. */
-static bool find_next(const struct kz_batch *batch, uint32_t *offset, struct kz_entry *out_entry)
-{
-    for (; *offset < batch->count; (*offset)++) {
-        bool is_membership = has_type(batch, *offset, KZ_MEMBERSHIP);
-        if (!is_membership && !has_type(batch, *offset, KZ_CHECKPOINT)) continue;
-        uint32_t size = 0;
-        const uint8_t *record = kz_batch_record(batch, *offset, &size);
-        return kz_record_decode(record, size, out_entry) == KZ_OK &&
-               (is_membership || out_entry->checkpoint.version <= kz_rules_known());
-    }
-    return false;
-}
-
-/* Returns true if CHECKPOINT, the entry at INDEX of BATCH, has the root of an earlier barrier. */
-static bool has_true_root(const struct kz_checkpoint_verifier *verifier,
-                          const struct kz_verifier_batch *batch, uint64_t index,
-                          const struct kz_checkpoint_fields *checkpoint)
-{
-    uint8_t root[KZ_HASH_SIZE];
-    if (checkpoint->at < batch->entries->first_index) {
-        const struct barrier_info *barrier = find_barrier(verifier, checkpoint->at);
-        return barrier != NULL && memcmp(barrier->root, checkpoint->root, KZ_HASH_SIZE) == 0;
-    }
-    uint32_t offset = (uint32_t)(checkpoint->at - batch->entries->first_index);
-    if (checkpoint->at >= index || !has_type(batch->entries, offset, KZ_BARRIER)) return false;
-    batch->root_at(batch->context, offset, root);
-    return memcmp(root, checkpoint->root, KZ_HASH_SIZE) == 0;
-}
-
-/* Checks conditions 1 and 2 for the checkpoints of BATCH from the index FROM on. Returns the index
- * of the first one that fails, or 0. */
-static uint64_t find_forged(const struct kz_checkpoint_verifier *verifier,
-                            const struct kz_verifier_batch *batch, uint64_t from,
-                            struct kz_error *error)
-{
-    struct kz_checkpoint_verifier ahead = *verifier;
-    struct kz_entry entry;
-    struct kz_signers signers;
-    for (uint32_t i = 0; find_next(batch->entries, &i, &entry); i++) {
-        uint64_t index = batch->entries->first_index + i;
-        if (entry.type == KZ_MEMBERSHIP) record_members(&ahead, &entry.membership);
-        if (entry.type == KZ_MEMBERSHIP || index < from) continue;
-        if (check_signatures(&ahead, index, &entry.checkpoint, &signers, error) != KZ_OK)
-            return index;
-        if (!has_true_root(&ahead, batch, index, &entry.checkpoint)) {
-            (void)report_root_mismatch(&ahead, index, entry.checkpoint.at, error);
-            return index;
-        }
-        ahead.last.entry = index;
-        ahead.last.checkpoint = entry.checkpoint;
-    }
-    return 0;
-}
-
-enum kz_status kz_checkpoint_verifier_preview(struct kz_checkpoint_verifier *verifier,
-                                              const struct kz_verifier_batch *batch,
-                                              uint64_t *out_bad_index, struct kz_error *error)
-{
-    struct preview preview = {.membership_index = verifier->preview.membership_index};
-    struct kz_entry entry;
-    KZ_ASSERT(batch->entries->first_index == kz_digests_recorded_index(verifier->digests) + 1);
-    for (uint32_t i = 0; find_next(batch->entries, &i, &entry); i++) {
-        uint64_t index = batch->entries->first_index + i;
-        if (entry.type == KZ_MEMBERSHIP) {
-            preview.membership_index = index;
-            continue;
-        }
-        preview.index = index;
-        preview.checkpoint = entry.checkpoint;
-        if (entry.checkpoint.queues > 0) preview.positions_index = index;
-    }
-    if (preview.index > 0 && find_forged(verifier, batch, preview.index, error) > 0) {
-        *out_bad_index = find_forged(verifier, batch, 0, error);
-        return KZ_CORRUPT;
-    }
-    verifier->preview = preview;
-    return KZ_OK;
-}
-
-/* ---- Saving in a state image ---- */
-
-#define TAG_VERIFIER 0x33415845U /* The ASCII characters "EXA3". */
-
-/* The verifier's state as it is stored in a state image. The struct is written without encoding,
- * because only the program version that wrote an image reads it. */
-struct saved {
-    /* The ledger indexes of the recent `barrier` entries, up to which a later checkpoint may sign
-     * the ledger. */
-    uint64_t barriers[BARRIERS_KEPT];
-    uint8_t roots[BARRIERS_KEPT][KZ_HASH_SIZE];
-    uint64_t next_barrier;
-    struct members members;
-    uint8_t cluster[KZ_ID_SIZE];
-    struct kz_verified_checkpoint last;
-    struct kz_verified_checkpoint trusted;
-    struct kz_verified_checkpoint with_positions;
-};
-
-void kz_checkpoint_verifier_save(const struct kz_checkpoint_verifier *verifier,
-                                 struct kz_image_writer *writer)
-{
-    struct saved saved;
-    memset(&saved, 0, sizeof saved);
-    for (unsigned i = 0; i < BARRIERS_KEPT; i++) {
-        saved.barriers[i] = verifier->barriers[i].at;
-        memcpy(saved.roots[i], verifier->barriers[i].root, KZ_HASH_SIZE);
-    }
-    saved.next_barrier = verifier->next_barrier;
-    saved.members = verifier->members;
-    memcpy(saved.cluster, verifier->cluster, KZ_ID_SIZE);
-    saved.last = verifier->last;
-    saved.trusted = verifier->trusted;
-    saved.with_positions = verifier->with_positions;
-    kz_image_write(writer, TAG_VERIFIER, &saved, sizeof saved);
-    kz_digests_save(verifier->digests, TAG_VERIFIER, writer);
-}
-
-bool kz_checkpoint_verifier_restore(struct kz_checkpoint_verifier *verifier,
-                                    struct kz_image_reader *reader)
-{
-    const struct saved *saved = kz_image_read(reader, TAG_VERIFIER, sizeof *saved);
-    if (saved == NULL || saved->members.count > KZ_MEMBERS_MAX ||
-        saved->next_barrier >= BARRIERS_KEPT)
-        return false;
-    for (unsigned i = 0; i < BARRIERS_KEPT; i++) {
-        verifier->barriers[i] = (struct barrier_info){.at = saved->barriers[i]};
-        memcpy(verifier->barriers[i].root, saved->roots[i], KZ_HASH_SIZE);
-    }
-    verifier->next_barrier = (unsigned)saved->next_barrier;
-    verifier->members = saved->members;
-    memcpy(verifier->cluster, saved->cluster, KZ_ID_SIZE);
-    verifier->last = saved->last;
-    verifier->trusted = saved->trusted;
-    verifier->with_positions = saved->with_positions;
-    if (!kz_digests_open(verifier->digests, TAG_VERIFIER, reader)) return false;
-    verifier->preview.membership_index = kz_digests_recorded_index(verifier->digests);
-    return true;
 }
