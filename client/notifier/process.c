@@ -266,7 +266,7 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
         .store = process->store,
         .directory = process->directory,
         .changes = kz_mirror_changes(process->mirror),
-        .log = kz_mirror_log(process->mirror),
+        .mirror = process->mirror,
         .portal = process->options->portal,
         .current_state = current_state,
         .context = process,
@@ -281,7 +281,7 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
     process->requests = (struct kz_request_handler){
         .database = kz_subscription_store_database(process->store),
         .changes = kz_mirror_changes(process->mirror),
-        .log = kz_mirror_log(process->mirror),
+        .mirror = process->mirror,
         .store = process->store,
         .dispatcher = process->dispatcher,
         .push = process->push,
@@ -294,7 +294,7 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
         process->requests.has_channel[channel] = dispatcher_options.senders[channel].send != NULL;
     process->retention = (struct kz_retention){.database = process->requests.database,
                                                .changes = kz_mirror_changes(process->mirror),
-                                               .log = kz_mirror_log(process->mirror),
+                                               .mirror = process->mirror,
                                                .current_state = current_state,
                                                .context = process};
     kz_retention_open(&process->retention, &process->loop);

@@ -15,8 +15,7 @@ struct kz_subscription_check {
 };
 
 /* Fills OUT_CHECK, also on failure, and adds the cause of the due notification to SITUATION.
- * Returns KZ_NOT_FOUND if the staff's decisions are not known yet, or another error if STORE cannot
- * be read. Nothing may be sent in either case. */
+ * Returns an error if STORE or the mirror cannot be read, and nothing may be sent then. */
 enum kz_status kz_subscription_check(struct kz_subscription_store *store,
                                      struct kz_subscription *subscription,
                                      struct kz_situation *situation,

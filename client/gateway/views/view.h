@@ -17,7 +17,7 @@
 struct kz_catalogue;
 struct kz_change_index;
 struct kz_details_directory;
-struct kz_log;
+struct kz_mirror;
 struct kz_wishless_counts;
 
 /* The inputs from which a response body is built. */
@@ -26,9 +26,9 @@ struct kz_view {
     int64_t now; /* The cluster's current time, in milliseconds since 1970 UTC. */
     const char *language;
     struct kz_details_directory *directory; /* Only the views of public details use it. */
-    /* The mirror's change index and ledger, which show how an application ended. */
+    /* The change index and the mirror's entries show how an application ended. */
     const struct kz_change_index *changes;
-    struct kz_log *log;
+    const struct kz_mirror *mirror;
 };
 
 #define KZ_INSTANT_SIZE 40

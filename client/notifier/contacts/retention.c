@@ -41,7 +41,7 @@ static void on_tick(uv_timer_t *timer)
     int64_t now = 0;
     const struct kz_machine *machine = retention->current_state(retention->context, &now);
     const struct kz_view view = {
-        .machine = machine, .now = now, .changes = retention->changes, .log = retention->log};
+        .machine = machine, .now = now, .changes = retention->changes, .mirror = retention->mirror};
 
     /* An I/O error may have undone a deletion that was not synced yet. */
     if (kz_database_io_errors(database) != retention->io_errors) retention->sweep_at = 0;

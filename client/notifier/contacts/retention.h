@@ -13,14 +13,13 @@
 #include <uv.h>
 
 struct kz_change_index;
-struct kz_log;
+struct kz_mirror;
 
 /* The owner sets the first five fields and zeroes the others. */
 struct kz_retention {
     struct kz_database *database;
-    /* The mirror's change index and ledger. */
     const struct kz_change_index *changes;
-    struct kz_log *log;
+    const struct kz_mirror *mirror;
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
      * while the mirror is behind the cluster. */
     const struct kz_machine *(*current_state)(void *context, int64_t *out_now);

@@ -26,9 +26,8 @@ struct kz_dispatcher_options {
     uv_loop_t *loop;
     struct kz_subscription_store *store;
     struct kz_details_directory *directory; /* The kindergartens' addresses. */
-    /* The mirror's change index and ledger. */
     const struct kz_change_index *changes;
-    struct kz_log *log;
+    const struct kz_mirror *mirror;
     struct kz_sender senders[KZ_CHANNEL_END];
     const char *portal; /* The portal's public URL, without a trailing slash. */
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL

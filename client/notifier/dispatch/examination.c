@@ -12,7 +12,7 @@ bool kz_dispatch_read_situation(const struct kz_dispatcher *dispatcher,
     const struct kz_view view = {.machine = machine,
                                  .now = now,
                                  .changes = dispatcher->options.changes,
-                                 .log = dispatcher->options.log};
+                                 .mirror = dispatcher->options.mirror};
 
     return kz_situation_read(&view, application, out_situation);
 }
@@ -88,7 +88,7 @@ struct kz_subscription *kz_dispatch_job_examine(struct kz_dispatch_job *job,
     enum kz_status status = kz_subscription_check(dispatcher->options.store, subscription,
                                                   out_situation, &check, &error);
 
-    if (status != KZ_OK && status != KZ_NOT_FOUND) warn_unreadable(dispatcher, &error);
+    if (status != KZ_OK) warn_unreadable(dispatcher, &error);
     if (check.has_changed) kz_dispatch_store(dispatcher, subscription);
     job->daytime = check.daytime;
     if (check.must_erase) {

@@ -13,11 +13,6 @@
 _Static_assert(ROW_SIZE_MAX < (KZ_IPC_RESPONSE_SIZE - 100) / KZ_DECISIONS_MAX,
                "all decisions about an application must fit a response");
 
-static json_t *failure(const struct kz_error *error)
-{
-    return error->status == KZ_NOT_FOUND ? kz_request_behind() : kz_request_failure(error);
-}
-
 static json_t *describe(const struct kz_local *local, const struct kz_decision *decision)
 {
     int32_t minutes = 0;
@@ -36,7 +31,7 @@ json_t *kz_request_list_decisions(const struct kz_notifier_request *request)
 
     if (kz_decisions_read(request->handler->database, &request->view, request->number, &stored,
                           &error) != KZ_OK)
-        return failure(&error);
+        return kz_request_failure(&error);
     json_t *rows = json_array();
     for (size_t i = 0; i < stored.count && stored.items[i].index != 0; i++)
         (void)json_array_append_new(rows, describe(&request->local, &stored.items[i]));
@@ -109,7 +104,7 @@ json_t *kz_request_add_decision(const struct kz_notifier_request *request)
     if (invalid != NULL) return kz_request_problem("invalid", invalid);
     if (kz_decision_resolve(&decision, &request->view, &error) != KZ_OK ||
         kz_decisions_read(database, &request->view, request->number, &stored, &error) != KZ_OK)
-        return failure(&error);
+        return kz_request_failure(&error);
     const struct kz_decision *earlier = find_earlier(&stored, &decision);
     json_t *refusal = refuse_late(request->view.machine, &decision, earlier);
     if (refusal != NULL) return refusal;
@@ -119,6 +114,6 @@ json_t *kz_request_add_decision(const struct kz_notifier_request *request)
                                    KZ_DECISION_WAIT_MS);
     /* A retry is written too, because the first attempt may have failed to sync. */
     if (earlier != NULL) decision.id = earlier->id;
-    if (kz_decision_write(database, &decision, &error) != KZ_OK) return failure(&error);
+    if (kz_decision_write(database, &decision, &error) != KZ_OK) return kz_request_failure(&error);
     return kz_request_list_decisions(request);
 }

@@ -187,7 +187,7 @@ static json_t *handle(const struct kz_request_handler *handler, const char *line
         .handler = handler,
         .line = line,
         .json = json,
-        .view = {.changes = handler->changes, .log = handler->log},
+        .view = {.changes = handler->changes, .mirror = handler->mirror},
         .number = (uint64_t)json_integer_value(json_object_get(json, "application")),
     };
 

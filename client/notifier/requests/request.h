@@ -15,7 +15,7 @@ struct kz_rate_limit;
 struct kz_request_handler {
     struct kz_database *database;
     const struct kz_change_index *changes;
-    struct kz_log *log; /* The mirror's ledger. */
+    const struct kz_mirror *mirror;
     struct kz_subscription_store *store;
     struct kz_dispatcher *dispatcher;
     const struct kz_push *push; /* The Web Push channel, or NULL if it is disabled. */

@@ -3,7 +3,7 @@
 #include "client/notifier/store/decisions.h"
 
 #include "client/replay/history/change_index.h"
-#include "log/log.h"
+#include "client/replay/mirror/mirror.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <inttypes.h>
@@ -34,7 +34,7 @@ enum kz_status kz_decision_resolve(struct kz_decision *decision, const struct kz
                             &index, &result) ||
         result != KZ_RESULT_OK)
         return KZ_OK;
-    enum kz_status status = kz_log_read(view->log, index, 1, SIZE_MAX, &batch, error);
+    enum kz_status status = kz_mirror_read_entry(view->mirror, index, &batch, error);
     if (status != KZ_OK) return status;
     const uint8_t *record = kz_batch_record(batch, 0, &size);
     if (kz_record_decode(record, size, &entry) != KZ_OK) {

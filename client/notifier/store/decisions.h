@@ -7,8 +7,7 @@
  * attach a reason to the wrong entry. The ledger remembers a request id for 400 days (R29), and
  * that is the retention period KZ_REASON_DAYS.
  *
- * The functions fail as those of database.h and kz_log_read() do. KZ_NOT_FOUND means that the
- * mirror has not written an entry to its disk yet, so the caller should try again. */
+ * The functions fail as those of database.h and kz_mirror_read_entry() do. */
 #ifndef KZ_NOTIFIER_STORE_DECISIONS_H
 #define KZ_NOTIFIER_STORE_DECISIONS_H
 

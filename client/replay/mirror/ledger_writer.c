@@ -194,6 +194,18 @@ void kz_mirror_writer_put(struct kz_mirror_writer *writer, struct kz_batch *batc
     if (writer->error.status == KZ_OK) begin_soon(writer);
 }
 
+struct kz_batch *kz_mirror_writer_read(const struct kz_mirror_writer *writer, uint64_t index)
+{
+    const struct kz_mirror_write_group *groups[] = {&writer->writing, &writer->waiting};
+    for (size_t i = 0; i < 2 && index > writer->stored; i++) {
+        for (uint32_t j = 0; j < groups[i]->count; j++) {
+            const struct kz_batch *batch = groups[i]->batches[j];
+            if (index < kz_batch_end(batch)) return kz_batch_slice(batch, index, index + 1);
+        }
+    }
+    return NULL;
+}
+
 size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *writer)
 {
     return writer->waiting.bytes + writer->writing.bytes;

@@ -32,9 +32,9 @@ struct kz_mirror_writer {
     uv_timer_t timer;
     uv_work_t work;
     struct kz_mirror_write_group waiting;
-    /* The group being written. The pool thread owns it while `is_busy` is set. */
+    /* The group being written. It does not change while `is_busy` is set. */
     struct kz_mirror_write_group writing;
-    struct kz_change_index_save save; /* The pool thread owns this too. */
+    struct kz_change_index_save save; /* The pool thread owns this meanwhile. */
     /* The pool thread replaces this with a read transaction on its commit, which the loop then
      * exchanges for the one that it has used so far. */
     struct MDB_txn *spare_read;
@@ -75,6 +75,9 @@ bool kz_mirror_writer_has_failed(const struct kz_mirror_writer *writer);
  * RESULTS, which holds the outcome of applying each entry. */
 void kz_mirror_writer_put(struct kz_mirror_writer *writer, struct kz_batch *batch,
                           const uint8_t *results);
+
+/* Returns a new batch with the entry INDEX if that waits to be stored, and NULL otherwise. */
+struct kz_batch *kz_mirror_writer_read(const struct kz_mirror_writer *writer, uint64_t index);
 
 /* Returns the number of bytes that are not stored yet. */
 size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *writer);

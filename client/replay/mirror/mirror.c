@@ -423,15 +423,12 @@ static void refuse_positions(struct kz_mirror *mirror, const struct kz_error *er
     uint64_t index = mirror->prover.checking_index;
     struct kz_divergence_report difference = {
         .index = index, .text = error->text, .node = mirror->receiver.node};
-    if (index >= mirror->receiver.last->first_index) {
-        batch = kz_batch_retain(mirror->receiver.last);
-    } else if (kz_log_read(mirror->directory.log, index, 1, SIZE_MAX, &batch, &failure) != KZ_OK) {
-        stop(mirror, error); /* No report is saved: the checkpoint cannot be read from disk yet. */
+    if (kz_mirror_read_entry(mirror, index, &batch, &failure) != KZ_OK) {
+        stop(mirror, error); /* No report can be saved without the checkpoint. */
         return;
     }
-    uint32_t offset = (uint32_t)(index - batch->first_index);
-    difference.sent.term = difference.own.term = kz_batch_term(batch, offset);
-    difference.sent.record = kz_batch_record(batch, offset, &difference.sent.size);
+    difference.sent.term = difference.own.term = kz_batch_term(batch, 0);
+    difference.sent.record = kz_batch_record(batch, 0, &difference.sent.size);
     if (kz_record_decode(difference.sent.record, difference.sent.size, &entry) == KZ_OK) {
         entry.checkpoint = mirror->prover.own;
         difference.own.size = (uint32_t)kz_record_encode(&entry, buffer, sizeof buffer);

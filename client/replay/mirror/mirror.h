@@ -181,6 +181,12 @@ struct kz_tiles *kz_mirror_tiles(const struct kz_mirror *mirror);
  * entries that are not stored yet. */
 struct kz_log *kz_mirror_log(const struct kz_mirror *mirror);
 
+/* Reads the applied entry INDEX into a new batch, whether or not it is stored yet. During
+ * `on_entry`, it does not find the entries of the batch that is being applied.
+ * Errors: those of kz_log_read(). */
+enum kz_status kz_mirror_read_entry(const struct kz_mirror *mirror, uint64_t index,
+                                    struct kz_batch **out_batch, struct kz_error *error);
+
 /* Returns the index of the last entry that the mirror has stored on disk. */
 uint64_t kz_mirror_stored(const struct kz_mirror *mirror);
 

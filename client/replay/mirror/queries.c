@@ -107,6 +107,14 @@ struct kz_log *kz_mirror_log(const struct kz_mirror *mirror)
     return mirror->directory.log;
 }
 
+enum kz_status kz_mirror_read_entry(const struct kz_mirror *mirror, uint64_t index,
+                                    struct kz_batch **out_batch, struct kz_error *error)
+{
+    *out_batch = kz_mirror_writer_read(&mirror->writer, index);
+    if (*out_batch != NULL) return KZ_OK;
+    return kz_log_read(mirror->directory.log, index, 1, SIZE_MAX, out_batch, error);
+}
+
 uint64_t kz_mirror_stored(const struct kz_mirror *mirror)
 {
     return mirror->writer.stored;

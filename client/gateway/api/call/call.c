@@ -100,7 +100,7 @@ struct kz_view kz_call_view(const struct kz_call *call)
         .language = kz_languages[call->language],
         .directory = gateway->directory,
         .changes = kz_mirror_changes(gateway->mirror),
-        .log = kz_mirror_log(gateway->mirror),
+        .mirror = gateway->mirror,
     };
 }
 

@@ -9,8 +9,8 @@
  * that entry to OUT_TIME. This is the last index that the latest signed checkpoint covers. For a
  * waiting application, only checkpoints that include the queue positions count.
  *
- * Returns 0 if there is no such checkpoint, if the application was created after it, or if the time
- * cannot be read.
+ * Returns 0 if there is no such checkpoint, if the application was created after it, if the entry
+ * is not stored yet, or if its time cannot be read.
  */
 uint64_t kz_entry_last_proved(struct kz_gateway *gateway, const struct kz_application_view *view,
                               int64_t *out_time);

@@ -5,7 +5,7 @@
 #include "client/common/json/details_content.h"
 #include "client/gateway/views/applications/last_step.h"
 #include "client/gateway/views/territories/admission.h"
-#include "log/log.h"
+#include "client/replay/mirror/mirror.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"
 
@@ -53,7 +53,7 @@ static json_t *read_details(const struct kz_view *view, uint32_t territory, uint
 
     if (kz_machine_details(view->machine, territory, 0, &text) == index)
         return kz_details_parse(text, problem);
-    if (kz_log_read(view->log, index, 1, SIZE_MAX, &batch, &error) != KZ_OK) return NULL;
+    if (kz_mirror_read_entry(view->mirror, index, &batch, &error) != KZ_OK) return NULL;
     const uint8_t *record = kz_batch_record(batch, 0, &size);
     if (kz_record_decode(record, size, &entry) == KZ_OK && entry.type == KZ_DETAILS)
         content = kz_details_parse(entry.details.content, problem);
