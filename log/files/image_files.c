@@ -62,8 +62,8 @@ unsigned kz_image_files_list(const char *directory, uint64_t out_indexes[static 
                              struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
-    struct dirent64
-        entries[8]; /* The last one is spare, because records are shorter than this type. */
+    /* The last element is spare, because records are shorter than this type. */
+    struct dirent64 entries[8];
     ssize_t size;
     unsigned count = 0;
 
