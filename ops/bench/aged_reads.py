@@ -15,7 +15,7 @@ from country_steps import RETRY_PAUSES_S, SLOWEST_SHOWN, Request, fetch, list_re
 from country_store import Store
 from table import Rows
 
-GROUPS = {"A family's history": "/changes", "Its proof": "/proof", "Its forecast": "/forecast",
+GROUPS = {"A family's history": "/changes", "A later proof": "/proof", "Its forecast": "/forecast",
           "The overview": "/overview", "The slowest of all other reads": ""}
 """The rows of the table. A request belongs to the first one whose text is a part of its path."""
 WORK_LISTS = ("work", "work/irregular", "work/lapses")
@@ -65,7 +65,9 @@ def reads(store: Store, ledger: pathlib.Path) -> Rows:
         site.start_gateway(*options)
         application, year = choose_family(site)
         site.restart_gateway(*options)
+        begun = time.monotonic()
         cluster.wait_for(lambda: site.get(f"/api/v1/applications/{application}/proof")[0] == 200, what="a proof")
+        yield "The first proof after the restart", f"{(time.monotonic() - begun) * 1000:,.0f} ms"
 
         begun = time.monotonic()
         pages = read_work_list(site, staff)
