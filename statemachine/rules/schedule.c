@@ -9,7 +9,7 @@
 
 /* The time to apply a clock entry grows with the number of place records in its territory. For each
  * so many of them, the entry counts once more against the capacity of kz_machine_due(). */
-#define DAILY_WEIGHT_PLACES 16
+#define DAILY_WEIGHT_PLACES 4
 #define GRANT_WEIGHT_PLACES 1024
 
 /* Returns true if the daily entry of TYPE (`publish` or `morning`) for DATE is due at TIME. This
