@@ -6,6 +6,7 @@ Each function takes the store of ledgers and a scale, and yields the rows of one
 from __future__ import annotations
 
 import contextlib
+import itertools
 import json
 import pathlib
 import random
@@ -24,8 +25,11 @@ EVENING, MORNING = "2026-09-01T18:00:00+05:00", "2026-09-02T07:00:00+05:00"
 QUIET_WRITE_COUNT = 21
 QUIET_PAUSE_S = (0.1, 0.2)
 """The pause is random, so that the writes fall on all phases of the leader's heartbeat."""
-BEFORE_HOUR_S, AFTER_HOUR_S = 10, 7
-"""The time for a restart before the evening or the morning, and the time for which applications are sent after it."""
+BEFORE_HOUR_S, AFTER_HOUR_S_MAX = 10, 30
+"""The time for a restart before the evening or the morning, and the time that its entries may take."""
+CHECKPOINT_S = 5
+"""Applications continue for this long after those entries, so that they also meet the checkpoint of the positions."""
+DUE_POLL_S = 0.2
 MORNING_WRITES_PER_S = 200
 PAGE_COUNT, OPEN_PAGES_S, OPEN_PAGES_WRITES_PER_S = 2000, 10, 10
 SILENCE_S = 1.5
@@ -71,25 +75,38 @@ def restarted_before(site: Site, instant: str) -> Iterator[float]:
     time.sleep(hour - 1 - time.monotonic())
     term = site.metric("term")
     yield hour
-    if site.metric("due") or site.metric("term") != term:
-        raise RuntimeError(f"the entries of {instant} took more than {AFTER_HOUR_S} s, or caused an election")
+    if site.metric("term") != term:
+        raise RuntimeError(f"the entries of {instant} caused an election")
+
+
+def apply_around(site: Site, hour: float, territories: list[int]) -> tuple[float, float]:
+    """Returns the longest wait in milliseconds, and the seconds after the hour for which entries were due."""
+    connection, longest_ms = site.connect(), 0.0
+    polled, is_due = hour, True
+    for territory in itertools.cycle(territories):
+        longest_ms = max(longest_ms, site.apply(connection, territory)[1])
+        time.sleep(1 / MORNING_WRITES_PER_S)
+        now = time.monotonic()
+        if is_due and now > hour + AFTER_HOUR_S_MAX:
+            raise RuntimeError(f"the scheduled entries took more than {AFTER_HOUR_S_MAX} s")
+        if is_due and now > polled + DUE_POLL_S:
+            polled, is_due = now, bool(site.metric("due"))
+        if now > polled + CHECKPOINT_S:
+            break
+    return longest_ms, polled - hour
 
 
 def morning_gateway(store: Store, scale: float) -> Rows:
-    territories = draw_territories(scale, (AFTER_HOUR_S + 1) * MORNING_WRITES_PER_S)
+    territories = draw_territories(scale, AFTER_HOUR_S_MAX * MORNING_WRITES_PER_S)
     with store.site(store.country(scale), 3) as site:
         site.start_nodes()
         site.wait_for_checkpoint()
         site.start_gateway()
         for name, instant in (("evening", EVENING), ("morning", MORNING)):
             with restarted_before(site, instant) as hour:
-                connection, longest_ms = site.connect(), 0.0
-                for territory in territories:
-                    longest_ms = max(longest_ms, site.apply(connection, territory)[1])
-                    time.sleep(1 / MORNING_WRITES_PER_S)
-                    if time.monotonic() > hour + AFTER_HOUR_S:
-                        break
+                longest_ms, due_s = apply_around(site, hour, territories)
             yield f"Longest wait of an application during the {name}, through a gateway", f"{longest_ms:.0f} ms"
+            yield f"Time for the entries of the {name}", f"{due_s:.1f} s"
 
 
 # ---- Open pages ----
