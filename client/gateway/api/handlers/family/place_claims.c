@@ -141,9 +141,15 @@ static void fail(struct claim *claim, const char *code)
     const struct kz_view view = kz_call_view(call);
     struct kz_problem problem = {.code = code};
 
-    kz_budget_spend(call, KZ_LIMIT_CLAIMS);
     for (unsigned i = 0; i < claim->count; i++)
         kz_availability_add_time(&view, claim->application, claim->wishes[i], &problem);
+    /* The places open as soon as the cluster catches up, but `not_yet` would name the next day. */
+    if (strcmp(code, "not_yet") == 0 && kz_availability_is_opening_due(&view, problem.territory)) {
+        kz_reply_error(finish(claim), "busy",
+                       "the cluster has not opened this morning's places yet; retry later");
+        return;
+    }
+    kz_budget_spend(call, KZ_LIMIT_CLAIMS);
     kz_reply_problem(finish(claim), &problem);
 }
 
