@@ -1,14 +1,19 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""A gateway serves families while the disk of its mirror accepts no write."""
+"""A gateway and a notifier serve families while the disks of their mirrors accept no write."""
 import json
+import pathlib
+import secrets
 import sys
 import unittest
 
-import office
-import portal
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent / "notify"))
 
-import small_disk  # It is in the folder of `cluster`.
+import office  # noqa: E402
+import portal  # noqa: E402
+from mailing_town import MailingTown  # noqa: E402
+
+import small_disk  # noqa: E402 (It is in the folder of `cluster`.)
 
 QUEUE = {"territory": 1, "birth_year": 2020, "kind": "ordinary"}
 CODE = portal.Code()
@@ -35,16 +40,21 @@ class FrozenDisk(unittest.TestCase):
                      set_details({}))
         self.assertEqual([status for status, _ in responses], [200] * 3)
 
-    def test_new_entries_and_reads_of_the_ledger_do_not_block_the_gateway(self):
-        town = self.enterContext(portal.Town("2026-11-24T10:00:00+05:00", 1, 1))
+    def move_to_own_disk(self, town, name):
+        """Gives the stopped program whose mirror is NAME an empty mirror on a disk that can be frozen."""
         try:
             disk = small_disk.SmallDisk(town.directory, "disk", 64 << 20, "ext4")
         except OSError as error:
             self.skipTest(str(error))
         self.addCleanup(disk.unmount)
+        (town.directory / name).rename(town.directory / "unused")
+        (town.directory / name).symlink_to(disk.path)
+        return disk
+
+    def test_new_entries_and_reads_of_the_ledger_do_not_block_the_gateway(self):
+        town = self.enterContext(portal.Town("2026-11-24T10:00:00+05:00", 1, 1))
         town.stop("gateway")
-        (town.directory / "copy").rename(town.directory / "unused")
-        (town.directory / "copy").symlink_to(disk.path)
+        disk = self.move_to_own_disk(town, "copy")
         town.start_gateway()
         self.addCleanup(town.stop, "gateway")
         administrator = office.Member(town, 10, "administrator", 0)
@@ -59,6 +69,25 @@ class FrozenDisk(unittest.TestCase):
                 self.assertEqual(town.get(f"/api/v1/applications/{path}")[0], 200, path)
             self.close_year_and_reopen(administrator, third)
             self.assertEqual(town.get(f"/api/v1/applications/{third}")[1].get("ending"), {"reason": "school_age"})
+
+            town.wait_for(lambda: self.proof(town, second).get("at", 0) > third)
+            self.assertRegex(str(self.proof(town, second)["time"]), "^2026-11-24T18:")
+
+    def test_the_notifier_finds_the_entry_of_a_reason_before_it_is_stored(self):
+        town = self.enterContext(MailingTown())
+        town.stop("messages")
+        disk = self.move_to_own_disk(town, "messages-copy")
+        town.start_mailing()
+        self.addCleanup(town.stop, "messages")
+        clerk = office.Member(town, 10, "clerk")
+        number, _ = town.apply()
+        path, request = f"/api/v1/applications/{number}", secrets.token_hex(16)
+        town.wait_for(lambda: clerk.read(f"{path}/decisions", {"request": request, "reason": "Moved away"})[0] == 200)
+
+        with disk.frozen():
+            self.assertEqual(clerk.write(f"{path}/withdraw", "withdraw", application=number, request=request)[0], 200)
+            status, body = clerk.read(f"{path}/decisions")
+            self.assertEqual((status, [row["reason"] for row in body.get("decisions", [])]), (200, ["Moved away"]))
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Requests that are not as they should be. Each gets an answer that says what is wrong, and none is taken for another."""
 import contextlib
+import http.client
 import json
 import socket
 import subprocess
@@ -66,6 +67,25 @@ class Http(unittest.TestCase):
             self.check_port(town)
             self.check_rare(town)
             self.check_ipv4_at_an_ipv6_socket(town)
+
+    def test_each_request_of_a_connection_gets_its_own_route(self):
+        """The route is found when a request arrives, and must still be the right one when its turn comes."""
+        expected = [("GET /livez", 200, None), ("POST /livez", 405, "GET, HEAD, OPTIONS"),
+                    ("HEAD /api/v1/territories/1/kindergartens", 200, None),
+                    ("GET /api/v1/territories/2/kindergartens", 404, None),
+                    ("GET /api/v1/applications/9/claim", 405, "POST, OPTIONS"),
+                    ("POST /api/v1/applications/9/claim", 400, None),
+                    ("OPTIONS /api/v1/applications/9/decisions", 204, "GET, HEAD, POST, OPTIONS"),
+                    ("GET /api/v1/territories", 200, None), ("GET /api/v1/nothing", 404, None)]
+        with portal.Town("2026-11-24T10:00:00+05:00") as town, town.connect() as connection:
+            requests = (HEAD.format(line) + "Content-Length: 0\r\n\r\n" for line, _, _ in expected)
+            connection.sendall("".join(requests).encode())
+            responses = self.enterContext(connection.makefile("rb"))
+            for line, status, allowed in expected:
+                received = int(responses.readline().split()[1])
+                headers = http.client.parse_headers(responses)
+                responses.read(0 if line.startswith("HEAD") else int(headers.get("Content-Length", 0)))
+                self.assertEqual((received, headers["Allow"]), (status, allowed), line)
 
     def check_port(self, town: portal.Town) -> None:
         """A second gateway does not get the port of the first, and says what to change."""
