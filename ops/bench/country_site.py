@@ -84,7 +84,7 @@ class Site:
         ended = [name for name, process in self.processes.items() if process.poll() is not None]
         ended += [f"node {node.number}" for node in self.nodes if node.process and not node.is_running()]
         for process in self.processes.values():
-            process.kill()
+            process.terminate()  # A killed nginx would leave its worker running.
             process.wait()
         self.nodes.__exit__(None if failure is KeyboardInterrupt else failure or (RuntimeError if ended else None))
         if ended and failure is None:
