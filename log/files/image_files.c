@@ -112,7 +112,7 @@ enum kz_status kz_image_files_read(const char *directory, uint64_t index, struct
 {
     char path[KZ_PATH_SIZE];
     path_of_image(directory, index, path);
-    int file = open(path, O_RDONLY | O_CLOEXEC);
+    int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK); /* A named pipe must not block. */
     if (file < 0) return kz_file_fail("open", path, error);
     enum kz_status status = read_file(file, path, arena, out_file, error);
     (void)close(file);

@@ -75,6 +75,16 @@ class Images(unittest.TestCase):
         self.assertNotIn("image_opened", said)
         self.assertIn("image_opened", self.restart())
 
+    def test_a_named_pipe_does_not_block_the_start(self):
+        self.start()
+        self.node.stop()
+        image = self.images()[0]
+        image.unlink()
+        os.mkfifo(image)
+        self.assertIn(f"image_refused index={image.name[6:]} ", self.start())
+        self.assertIn("image_opened", self.restart())
+        self.assertFalse(image.is_fifo())
+
     def test_an_image_of_another_ledger_or_under_another_name_is_refused(self):
         with cluster.Cluster(1) as others:
             others.start().wait_ready()
