@@ -12,8 +12,8 @@
 
 static const struct kz_audit_command commands[] = {
     {"verify",
-     "--data DIR [--cluster-file FILE] [--witnessed FILE] [--checkpoint FILE] [--by role|actor] "
-     "[--lang kk|ru|en]",
+     "--data DIR [--cluster-file FILE] [--witnessed FILE] [--checkpoint FILE] [--all-signatures] "
+     "[--by role|actor] [--lang kk|ru|en]",
      "Verify the checksums, hashes, signatures and results, and count each author's entries.",
      kz_audit_verify, KZ_AUDIT_VERIFIES},
     {"proof", "--data DIR (--application N [--at WHEN] | --index N) [--witnessed FILE]",

@@ -170,10 +170,12 @@ static enum kz_status print_lines(const struct kz_statement *statement, struct k
     if (verdict->witness_error.status != KZ_OK)
         kz_statement_print_text(style, "details", verdict->witness_error.text);
     if (is_ledger_bad(statement)) kz_statement_print_line(style, "next", "keep_copy", NULL);
-    if (style->is_localized && verdict->level != KZ_VERDICT_FAILED)
-        kz_statement_print_line(style, "note", "two_signatures", NULL);
-    if (statement->has_checked_all_signatures && verdict->level != KZ_VERDICT_FAILED)
+    if (verdict->level == KZ_VERDICT_FAILED) return status;
+    if (style->is_localized) kz_statement_print_line(style, "note", "two_signatures", NULL);
+    if (statement->has_checked_all_signatures)
         kz_statement_print_line(style, "note", "all_signatures", NULL);
+    else if (style->is_localized)
+        kz_statement_print_line(style, "note", "covered_signatures", NULL);
     return status;
 }
 

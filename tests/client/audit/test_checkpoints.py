@@ -259,6 +259,9 @@ class Checkpoints(Ledger):
     def test_the_statement_says_whether_all_signatures_were_verified(self):
         self.assertNotIn("in every checkpoint", self.verify(0, self.lines).out)
         self.assertIn("in every checkpoint", self.verify(0, self.lines, "--all-signatures").out)
+        for language in "kk", "ru", "en":
+            self.assertIn("--all-signatures", self.verify(0, self.lines, "--lang", language).out)
+        self.assertNotIn("skipped", self.verify(0, self.lines, "--lang", "en", "--all-signatures").out)
 
     def test_a_covered_signature_is_verified_only_on_request(self):
         says = self.spoil()
