@@ -46,7 +46,7 @@ MUTANTS = [
     ("R23 d what the morning's own hour publishes comes too", "published_at < morning", "published_at <= morning"),
     ("R24 a closed kindergarten gets places back", "(machine, slot)->fields.open)", "(machine, slot)->number)"),
     ("R25 any bulletin may be granted", "kz_turns_bulletin(&turns) != context->entry->grant.bulletin", "false"),
-    ("R25a calls stay when nobody waits", "if (kz_waiting_count(queue) == 0) return false;", ""),
+    ("R25a calls stay when nobody waits", "if (kz_waiting_count(queue) == 0) return false;", "if (kz_waiting_count(queue) == 0) return true;"),
     ("R26 the day of the claim counts", "territory, today + 1,", "territory, today,"),
     ("R26 the claim's date is the one in Greenwich", "territory->utc_offset_minutes);\n    return kz_calendar_working_day", "0);\n    return kz_calendar_working_day"),
     ("R26 calendar days are one too many", "policy->access_days - 1;", "policy->access_days;"),
