@@ -29,6 +29,12 @@ struct generated_staff {
     uint32_t kindergarten_counts[TERRITORIES_MAX];
 };
 
+static struct generated_key *key_of(struct generated_staff *staff, uint32_t actor)
+{
+    KZ_ASSERT(actor < ACTORS_MAX);
+    return &staff->keys[actor];
+}
+
 /* Appends a signature to RECORD, and returns the new size. */
 static size_t sign(const struct generated_key *key, uint8_t *record, size_t size)
 {
@@ -58,15 +64,14 @@ static bool submit(struct generated_staff *staff, uint32_t actor, struct kz_entr
     entry->time = leader_time(staff->ledger);
     random_bytes(&staff->random, entry->request, KZ_ID_SIZE);
     size_t size = kz_record_encode(entry, record, sizeof record);
-    KZ_ASSERT(size > 0 && actor < ACTORS_MAX);
-    if (actor >= STAFF_ADMINISTRATOR) size = sign(&staff->keys[actor], record, size);
+    KZ_ASSERT(size > 0);
+    if (actor >= STAFF_ADMINISTRATOR) size = sign(key_of(staff, actor), record, size);
     return leader_submit(staff->ledger, record, size) == KZ_RESULT_OK;
 }
 
 static void add_actor(struct generated_staff *staff, uint32_t author, struct kz_actor_fields actor)
 {
-    KZ_ASSERT(actor.number < ACTORS_MAX);
-    struct generated_key *key = &staff->keys[actor.number];
+    struct generated_key *key = key_of(staff, actor.number);
     EVP_PKEY *pair = EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256");
     key->signer = EVP_PKEY_CTX_new(pair, NULL);
     bool has_key = key->signer != NULL && EVP_PKEY_sign_init(key->signer) == 1 &&
