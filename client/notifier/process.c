@@ -156,8 +156,8 @@ static void close_all(struct process *process)
     kz_cluster_clock_close(process->clock);
     kz_mirror_close(process->mirror, NULL, NULL);
     kezek_uv_close(process->kezek, NULL, NULL);
-    for (size_t i = 0; i < sizeof process->signals / sizeof process->signals[0]; i++)
-        uv_close((uv_handle_t *)&process->signals[i], NULL);
+    kz_event_loop_close_signals(process->signals,
+                                sizeof process->signals / sizeof process->signals[0]);
     uv_close((uv_handle_t *)&process->timer, NULL);
 }
 

@@ -438,8 +438,13 @@ static enum kz_status start(struct node *node, uint32_t connections)
 
 static void close_handle(uv_handle_t *handle, void *context)
 {
+    int number = handle->type == UV_SIGNAL ? ((uv_signal_t *)handle)->signum : 0;
+
     (void)context;
     if (!uv_is_closing(handle)) uv_close(handle, NULL);
+    /* libuv has restored the default action. A second Ctrl-C would then kill the node while it
+     * saves its image, before it has closed the ledger. */
+    if (number != 0) (void)signal(number, SIG_IGN);
 }
 
 /* Releases everything that start() created, even if it failed halfway. */

@@ -100,8 +100,7 @@ static void stop(struct session *session)
 {
     write_status(session, session->exit_code == KZ_EXIT_OK ? "the mirror was stopped"
                                                            : kz_mirror_problem(session->mirror));
-    for (size_t i = 0; i < 2; i++)
-        uv_close((uv_handle_t *)&session->signals[i], NULL);
+    kz_event_loop_close_signals(session->signals, 2);
     uv_close((uv_handle_t *)&session->timer, NULL);
     kz_mirror_close(session->mirror, NULL, NULL);
 }

@@ -109,8 +109,8 @@ static void close_all(struct service *service)
     kz_mirror_close(gateway->mirror, on_closed, NULL);
     kezek_uv_close(gateway->kezek, NULL, NULL);
     if (gateway->administrator != NULL) kezek_uv_close(gateway->administrator, NULL, NULL);
-    for (size_t i = 0; i < sizeof service->signals / sizeof service->signals[0]; i++)
-        uv_close((uv_handle_t *)&service->signals[i], NULL);
+    kz_event_loop_close_signals(service->signals,
+                                sizeof service->signals / sizeof service->signals[0]);
     uv_close((uv_handle_t *)&service->stopping, NULL);
 }
 

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Creates a libuv event loop whose allocator prints a message before it aborts for lack of
- * memory. */
+ * memory, and ends that loop's handling of signals. */
 #include "client/replay/mirror/libuv_loop_setup.h"
 
 #include "statemachine/base/infallible_allocation.h"
+
+#include <signal.h>
 
 static void *allocate(size_t size)
 {
@@ -21,4 +23,13 @@ enum kz_status kz_event_loop_init(uv_loop_t *loop, struct kz_error *error)
     int failed = uv_loop_init(loop);
     if (failed == 0) return KZ_OK;
     return kz_error_set(error, KZ_IO, "cannot create an event loop: %s", uv_strerror(failed));
+}
+
+void kz_event_loop_close_signals(uv_signal_t *handles, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        int number = handles[i].signum;
+        uv_close((uv_handle_t *)&handles[i], NULL);
+        (void)signal(number, SIG_IGN);
+    }
 }

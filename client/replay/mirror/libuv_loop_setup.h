@@ -13,4 +13,8 @@
  * Errors: KZ_IO if the loop cannot be created. */
 enum kz_status kz_event_loop_init(uv_loop_t *loop, struct kz_error *error);
 
+/* Closes the COUNT started HANDLES, and ignores their signals from then on. libuv would restore the
+ * default action, so a second Ctrl-C would kill the program before it has closed its mirror. */
+void kz_event_loop_close_signals(uv_signal_t *handles, size_t count);
+
 #endif
