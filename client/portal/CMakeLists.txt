@@ -24,7 +24,7 @@ add_custom_command(OUTPUT ${pages}/built
     # serves it unchanged, and as data, because the link's name does not end in .html.
     COMMAND ${CMAKE_COMMAND} -E create_symlink ../kezek-audit.html ${pages}/audit-page
     COMMAND ${CMAKE_COMMAND} -E touch ${pages}/built
-    DEPENDS ${installed} ${sources} build.js spoken.js package.json
+    DEPENDS ${installed} ${sources} browsers.js build.js spoken.js package.json
         ${PROJECT_SOURCE_DIR}/ops/kezek_setup/parts/holidays.json
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
     COMMENT "Building the portal" VERBATIM)

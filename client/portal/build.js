@@ -15,6 +15,7 @@ import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 
 import esbuild from "esbuild";
 
+import { checkPatterns, OLDEST_BROWSERS } from "./browsers.js";
 import { spoken } from "./spoken.js";
 
 const LANGUAGES = ["kk", "ru", "en"];
@@ -31,6 +32,7 @@ const pages = (await readdir(join(here, "src/pages"), { recursive: true }))
   .sort();
 
 const common = {
+  ...OLDEST_BROWSERS,
   absWorkingDir: here,
   bundle: true,
   charset: "utf8",
@@ -40,9 +42,6 @@ const common = {
   legalComments: "none",
   logLevel: "warning",
   minify: true,
-  target: "chrome80",
-  // Chromium 80 to 90 fail only on a spread argument in an optional chain, which pages.test.js rules out.
-  supported: { "optional-chain": true },
   write: false,
 };
 
@@ -116,6 +115,7 @@ function weigh(what, name, contents) {
 /** Writes a file, and beside it what the gateway sends to browsers that unpack it. */
 async function write(path, contents) {
   const file = join(out, path);
+  if (path.endsWith(".js")) checkPatterns(path, Buffer.from(contents).toString());
   await mkdir(dirname(file), { recursive: true });
   await Promise.all([
     writeFile(file, contents),
@@ -178,6 +178,7 @@ for (const language of LANGUAGES) {
 }
 const number = build.digest("hex").slice(0, 8);
 for (const name of await readdir(join(here, "static"))) {
-  await write(name, (await readFile(join(here, "static", name), "utf8")).replace("[build]", number).replace("[look]", look));
+  const text = (await readFile(join(here, "static", name), "utf8")).replace("[build]", number).replace("[look]", look);
+  await write(name, name.endsWith(".js") ? esbuild.transformSync(text, OLDEST_BROWSERS).code : text);
 }
 console.log(`portal: ${pages.length} pages; compressed at most`, heaviest);

@@ -13,6 +13,8 @@ import { fileURLToPath } from "node:url";
 
 import esbuild from "esbuild";
 
+import { checkPatterns, OLDEST_BROWSERS } from "./browsers.js";
+
 /** The Debian packages of which the module contains code. */
 const DEBIAN_PACKAGES = ["libjansson-dev", "libxxhash-dev", "wasi-libc"];
 
@@ -27,6 +29,7 @@ const npmPackages = new Set();
 async function bundle(entry, constants = {}) {
   const { outputFiles, metafile } = await esbuild.build({
     absWorkingDir: here,
+    ...OLDEST_BROWSERS,
     alias: { calendar: "./src/auditPage/language.ts" },
     bundle: true,
     charset: "utf8",
@@ -40,7 +43,6 @@ async function bundle(entry, constants = {}) {
     metafile: true,
     minify: true,
     preserveSymlinks: true,
-    target: "chrome80",
     write: false,
   });
   for (const path of Object.keys(metafile.inputs)) {
@@ -48,6 +50,7 @@ async function bundle(entry, constants = {}) {
     if (name) npmPackages.add(name);
   }
   const { text } = outputFiles[0];
+  checkPatterns(entry, text);
   if (/<!--|<\/script|[\0\r]/i.test(text)) throw new Error(`${entry} contains text that cannot be inlined in HTML`);
   return text;
 }

@@ -69,7 +69,7 @@ add_custom_target(kz_audit_module DEPENDS ${module})
 # Declares a target that writes the page to FILE in the build tree. The script ENTRY replaces the user interface.
 function(kz_audit_page name file)
     set(portal ${PROJECT_SOURCE_DIR}/client/portal)
-    set(inputs ${portal}/buildAuditPage.js ${PROJECT_BINARY_DIR}/kezek-audit.wasm)
+    set(inputs ${portal}/browsers.js ${portal}/buildAuditPage.js ${PROJECT_BINARY_DIR}/kezek-audit.wasm)
     file(GLOB_RECURSE scripts CONFIGURE_DEPENDS ${portal}/src/* ${PROJECT_SOURCE_DIR}/client/common/i18n/*.json)
     add_custom_command(OUTPUT ${PROJECT_BINARY_DIR}/${file}
         COMMAND ${NODE} ${inputs} ${PROJECT_BINARY_DIR}/${file} ${ARGN}

@@ -9,7 +9,7 @@ import type { Content } from "./stored";
 
 /** Returns the birth years in TEXT. "2020–2022" has three. */
 export function readYears(text: string): number[] {
-  return [...text.matchAll(/(?<!\d)(20\d\d)(?: ?[-–—] ?(20\d\d))?(?!\d)/g)].flatMap(([, from, to = from]) =>
+  return [...text.matchAll(/(?:^|\D)(20\d\d)(?: ?[-–—] ?(20\d\d))?(?!\d)/g)].flatMap(([, from, to = from]) =>
     Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => Number(from) + i),
   );
 }

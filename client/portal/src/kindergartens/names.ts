@@ -34,7 +34,7 @@ export function fitted(text: string, suffix = ""): string {
 }
 
 const LEGAL_FORM =
-  /(?<!\p{L})(гккп|кгкп|гкп|кгу|кгп|гу|тоо|ип|чу|мкқк|кмқк|мкк|кмм|жшс|llp|государственное|коммунальное|каз[её]нное|предприятие|учреждение|товарищество с ограниченной ответственностью|мемлекеттік|коммуналдық|қазыналық|кәсіпорны|мекемесі|жауапкершілігі шектеулі серіктестігі)(?![\p{L}-])/giu;
+  /(^|\P{L})(гккп|кгкп|гкп|кгу|кгп|гу|тоо|ип|чу|мкқк|кмқк|мкк|кмм|жшс|llp|государственное|коммунальное|каз[её]нное|предприятие|учреждение|товарищество с ограниченной ответственностью|мемлекеттік|коммуналдық|қазыналық|кәсіпорны|мекемесі|жауапкершілігі шектеулі серіктестігі)(?![\p{L}-])/giu;
 const OWNER = /(^|\s)(при |акимат|отдел|управлени|аппарат)|білім бөлім|басқарма|әкімдіг/i;
 const GENERIC = /^(ясли|детский|сад|бөбекжай\S*|балабақша\S*|kindergarten|[\s-])+$/i;
 
@@ -49,7 +49,7 @@ export function partsOfName(name: string): { number: string; title: string } {
   return { number: number?.[1] ?? "", title: titles.find((text) => text && !OWNER.test(text)) ?? "" };
 }
 
-const bareOf = (name: string): string => oneLine(name.replace(LEGAL_FORM, " ").replace(/[«»"“”„]/g, " "));
+const bareOf = (name: string): string => oneLine(name.replace(LEGAL_FORM, "$1 ").replace(/[«»"“”„]/g, " "));
 
 /** Proposes a short name, such as "№ 5 «Балапан»". A centre at a school does not take the school's number and title as its own. */
 export function shortNameOf(legal: string): string {

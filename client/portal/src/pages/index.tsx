@@ -147,7 +147,7 @@ function ChildCard({ child, isOne }: { child: Child; isOne: boolean }) {
         </span>
       )}
       <span class="state">
-        <b>{value && (value.state === "called" ? state.called.split(/(?<=!) /)[0] : transfer ? home.transfer : value.ending ? ending[value.ending.reason] : begin(listed[value.state]))}</b>
+        <b>{value && (value.state === "called" ? state.called.replace(/!.*/, "!") : transfer ? home.transfer : value.ending ? ending[value.ending.reason] : begin(listed[value.state]))}</b>
         <Icon name="forward" />
       </span>
       {last && <span class="quiet">{t(home.last_day, { date: dayWeekday(last) })}</span>}

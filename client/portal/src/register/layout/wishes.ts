@@ -7,15 +7,15 @@ const ENCLOSED = /«[^«»]*»|["“„][^\s,;"“”][^"“”]*[^\s"“”]["�
 /** Stands for each character of an enclosed text while the separators are searched for. */
 const MASK = "\ufffc";
 
+/** The first group of a pattern, if it has one, precedes the separator and is not part of it. */
 const SEPARATORS = [
-  /[,;\n]|\s(?:или|либо|немесе|or)(?=\s)/,
+  /[,;\n]|\s(?:или|либо|немесе|or)(?=\s)/giu,
   // "Маша и медведь" and "д/с" are not lists.
-  /(?<=[\d\ufffc])\s*(?:[/+]|\s(?:и|ж.не|мен|пен|бен|and)\s)\s*(?=[№#\d\ufffc]|д\/с|сад)/,
-  /(?<=\d)\s*(?=[№#])|(?<=\d\s*\ufffc+)\s+(?=[№#])/,
+  /([\d\ufffc])\s*(?:[/+]|\s(?:и|ж.не|мен|пен|бен|and)\s)\s*(?=[№#\d\ufffc]|д\/с|сад)/giu,
+  /(\d|\d\s*\ufffc+\s)\s*(?=[№#])/gu,
   // The numbers of a list: "1) Балапан 2) №5".
-  /(?<=^|[\s,;])(?<![№#]\s*)\d(?:\)|\.(?=\s*[№\p{L}\ufffc]))(?=\s*[^\s,;])/u,
+  /(^\s*|[^№#\s]\s+|[,;])(?:\d\)\s+)*\d(?:\)|\.(?=\s*[№\p{L}\ufffc]))(?=\s*[^\s,;])/gu,
 ];
-const SEPARATOR = new RegExp(SEPARATORS.map(({ source }) => source).join("|"), "giu");
 /** "2 3", "2. 3", and "2.3", which is how a spreadsheet with a decimal comma stores "2,3". A date is not such a list. */
 const NUMBER_LIST = /^(?!\d+\.\d+\.(\d\d)?\d\d$)(№\s*)?\d{1,3}([.\s]+\d{1,3})+\.?$/;
 /** What follows this word is not wished for. */
@@ -27,11 +27,15 @@ function maskEnclosed(text: string): string {
 }
 
 function partsOf(cell: string): string[] {
+  const masked = maskEnclosed(cell);
+  const separators = SEPARATORS.flatMap((pattern) => [...masked.matchAll(pattern)])
+    .map(({ index, 0: match, 1: before = "" }) => ({ from: index + before.length, to: index + match.length }))
+    .sort((a, b) => a.from - b.from);
   const parts: string[] = [];
   let start = 0;
-  for (const { index, 0: separator } of maskEnclosed(cell).matchAll(SEPARATOR)) {
-    parts.push(cell.slice(start, index));
-    start = index + separator.length;
+  for (const { from, to } of separators) {
+    if (from >= start) parts.push(cell.slice(start, from));
+    start = Math.max(start, to);
   }
   return [...parts, cell.slice(start)].map((part) => part.trim()).flatMap((part) => (NUMBER_LIST.test(part) ? part.match(/(№\s*)?\d+/g)! : part));
 }
