@@ -7,12 +7,11 @@
 
 #include <string.h>
 
-#define ACTOR_ROWS      0xc1       /* The `kind` of these rows. */
-#define ANY_TERRITORY   UINT32_MAX /* Their `territory`, because only a seal may have 0. */
-#define KEY_PREFIX_SIZE 16
+#define ACTOR_ROWS    0xc1       /* The `kind` of these rows. */
+#define ANY_TERRITORY UINT32_MAX /* Their `territory`, because only a seal may have 0. */
 
 struct actor_row {
-    uint8_t key_prefix[KEY_PREFIX_SIZE];
+    uint8_t key_prefix[KZ_KEY_PREFIX_SIZE];
     uint32_t index;
     uint32_t application; /* Always 0. */
     uint32_t territory;
@@ -65,7 +64,7 @@ static struct key_rows rows_of(const struct kz_change_index *changes,
 static bool read_row(const struct key_rows *rows, uint32_t position, struct actor_row *out_row)
 {
     memcpy(out_row, kz_queue_history_at(rows->history, position), sizeof *out_row);
-    return memcmp(out_row->key_prefix, rows->key_hash, KEY_PREFIX_SIZE) == 0;
+    return memcmp(out_row->key_prefix, rows->key_hash, KZ_KEY_PREFIX_SIZE) == 0;
 }
 
 /* Returns the index of the entry that ended GRANT, which is the row at POSITION. Returns UINT32_MAX
@@ -150,4 +149,38 @@ uint32_t kz_head_rights_former_kindergarten(const struct kz_change_index *change
         if (read_row(&rows, i - 1, &row) && row.number == actor->number && row.kindergarten != 0)
             return row.kindergarten;
     return 0;
+}
+
+/* Replaces LATEST with any later row of HISTORY that is about its actor and precedes BEFORE. */
+static void find_later_row(struct kz_queue_history history, uint64_t before,
+                           struct actor_row *latest)
+{
+    struct actor_row row;
+
+    for (uint32_t i = 0; i < history.count; i++) {
+        memcpy(&row, kz_queue_history_at(history, i), sizeof row);
+        if (row.number == latest->number && row.index > latest->index && row.index < before)
+            *latest = row;
+    }
+}
+
+uint32_t kz_head_rights_definition(const struct kz_change_index *changes,
+                                   const struct kz_machine *machine, uint32_t number,
+                                   uint64_t before, uint8_t out_key[static KZ_KEY_PREFIX_SIZE])
+{
+    struct actor_row latest = {.number = number};
+    struct kz_actor_fields actor;
+
+    if (kz_machine_actor(machine, number, &actor))
+        find_later_row(rows_of(changes, actor.key_hash).history, UINT64_MAX, &latest);
+    if (latest.index >= before) {
+        latest = (struct actor_row){.number = number};
+        for (uint32_t i = 0; i < changes->lists.capacity; i++) {
+            const struct kz_queue_id list = changes->lists.items[i].queue;
+            if (list.territory == ANY_TERRITORY && list.kind == ACTOR_ROWS)
+                find_later_row(kz_change_index_history(changes, list), before, &latest);
+        }
+    }
+    if (latest.index != 0) memcpy(out_key, latest.key_prefix, KZ_KEY_PREFIX_SIZE);
+    return latest.index;
 }

@@ -12,6 +12,8 @@
 
 #include "client/replay/history/change_index.h"
 
+#define KZ_KEY_PREFIX_SIZE 16 /* The bytes of a key's hash that a row has. */
+
 /* Appends the row of ENTRY, if it has one, to ROWS. ENTRY is the last entry that MACHINE applied.
  * Returns false if memory runs out. */
 bool kz_head_rights_add_row(struct kz_steps *rows, const struct kz_machine *machine,
@@ -39,5 +41,12 @@ bool kz_head_rights_were_revoked(const struct kz_change_index *changes,
  */
 uint32_t kz_head_rights_former_kindergarten(const struct kz_change_index *changes,
                                             const struct kz_actor_fields *actor);
+
+/* Returns the index of the last `actor` entry about the actor NUMBER that precedes the entry
+ * BEFORE, or 0. OUT_KEY receives the beginning of the key hash that the actor had after it. If the
+ * actor was defined again since, the cost is linear in the number of all queues and actors. */
+uint32_t kz_head_rights_definition(const struct kz_change_index *changes,
+                                   const struct kz_machine *machine, uint32_t number,
+                                   uint64_t before, uint8_t out_key[static KZ_KEY_PREFIX_SIZE]);
 
 #endif
