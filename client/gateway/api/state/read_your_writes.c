@@ -12,13 +12,15 @@
 #define WAIT_MS  10000 /* The timeout. A typical wait takes a few milliseconds. */
 #define QUERY_MS 200   /* The delay before querying the cluster for its last index. */
 
+static const struct kezek_question status_query = {sizeof status_query, .what = KEZEK_ASK_STATUS};
+
 struct awaited {
     uv_timer_t timer;
     struct kz_gateway *gateway;
     uint64_t index;
     /* The request id that the entry must have, or all zeros to accept any entry. */
     uint8_t request[KZ_ID_SIZE];
-    bool has_queried; /* True if a status query was sent to the cluster. */
+    bool has_queried; /* True if a status query may still be pending. */
     void (*done)(void *data, bool is_applied);
     void *data;
 };
@@ -116,13 +118,12 @@ static void on_status(void *data, const struct kezek_answer *answer)
  * waits only for the cluster's last entry. */
 static void on_query_due(uv_timer_t *timer)
 {
-    static const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS};
     struct awaited *awaited = timer->data;
 
     awaited->has_queried = true;
     (void)uv_timer_start(timer, on_timeout, WAIT_MS - QUERY_MS, 0);
-    (void)kezek_client_ask(kezek_uv_client(awaited->gateway->kezek), &query, on_status, awaited,
-                           NULL);
+    (void)kezek_client_ask(kezek_uv_client(awaited->gateway->kezek), &status_query, on_status,
+                           awaited, NULL);
 }
 
 void kz_await_seen(struct kz_gateway *gateway, uint64_t index,
@@ -135,4 +136,42 @@ void kz_await_seen(struct kz_gateway *gateway, uint64_t index,
     struct awaited *awaited = begin(gateway, index, done, data);
     (void)uv_timer_start(&awaited->timer, on_query_due, QUERY_MS, 0);
     kz_mirror_wait(gateway->mirror, index, on_applied, awaited);
+}
+
+/* ---- All entries of the cluster ---- */
+
+static void on_last_index(void *data, const struct kezek_answer *answer)
+{
+    struct awaited *awaited = data;
+
+    awaited->has_queried = false;
+    if (answer->code != KEZEK_OK) {
+        finish(awaited, false);
+        return;
+    }
+    awaited->index = answer->applied;
+    kz_mirror_wait(awaited->gateway->mirror, awaited->index, on_applied, awaited);
+}
+
+static void ask_last_index(uv_timer_t *timer)
+{
+    struct awaited *awaited = timer->data;
+
+    awaited->has_queried = true;
+    (void)uv_timer_start(timer, on_timeout, WAIT_MS, 0);
+    if (kezek_client_ask(kezek_uv_client(awaited->gateway->kezek), &status_query, on_last_index,
+                         awaited, NULL) != KEZEK_OK)
+        finish(awaited, false);
+}
+
+void kz_await_current(struct kz_gateway *gateway, uint32_t delay_ms,
+                      void (*done)(void *data, bool is_applied), void *data)
+{
+    struct awaited *awaited = begin(gateway, 0, done, data);
+
+    if (delay_ms == 0) {
+        ask_last_index(&awaited->timer);
+    } else {
+        (void)uv_timer_start(&awaited->timer, ask_last_index, delay_ms, 0);
+    }
 }

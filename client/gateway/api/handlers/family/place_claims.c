@@ -9,6 +9,7 @@
 
 #include "client/gateway/api/call/budget.h"
 #include "client/gateway/api/operations/place_availability_times.h"
+#include "client/gateway/api/operations/preconditions.h"
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/api/state/delayed_claims.h"
 #include "client/gateway/api/state/read_your_writes.h"
@@ -267,6 +268,18 @@ static void try_wish(struct claim *claim)
     kz_write_reply_outcome(finish(claim), &outcome);
 }
 
+/* Tries the first wish, unless the application has changed since the family saw it. The cause of
+ * that change may be an earlier attempt of the same claim. */
+static void try_first_wish(struct claim *claim)
+{
+    if (reply_if_succeeded_before(claim)) return;
+    if (kz_preconditions_refuse_changed(claim->call)) {
+        (void)finish(claim);
+    } else {
+        try_wish(claim);
+    }
+}
+
 /* ---- Waiting for the morning ---- */
 
 /* Returns true if the leader must open today's new kindergarten places now or within EARLY_MS, and
@@ -293,7 +306,7 @@ static void on_timer(uv_timer_t *timer)
     while (next != NULL) {
         struct claim *claim = (struct claim *)next;
         next = next->next;
-        try_wish(claim);
+        try_first_wish(claim);
     }
 }
 
@@ -310,7 +323,7 @@ static void begin(struct claim *claim)
     uint32_t territory = application.queue.territory;
     if (!kz_delayed_claims_has(&claims->delayed, territory) &&
         !is_morning_due(gateway, territory)) {
-        try_wish(claim);
+        try_first_wish(claim);
         return;
     }
     if (claims->delayed.waiting == NULL)
