@@ -7,7 +7,6 @@
 #include "client/notifier/contacts/staff_log.h"
 #include "client/notifier/content/due_notification.h"
 #include "client/notifier/requests/responses.h"
-#include "client/replay/history/head_rights.h"
 
 #define IMPORTED_MAX    20  /* The maximum number of contacts in one request. */
 #define LOOKS_A_DAY_MAX 300 /* The maximum number of one device's looks on one local day. */
@@ -150,23 +149,19 @@ json_t *kz_request_import_contacts(const struct kz_notifier_request *request)
 
 /* ---- Looks ---- */
 
-/* Counts today's looks of the request's actor. A head has one actor for each section of its
- * kindergarten, and they are counted together. */
+/* Counts today's looks of the request's key, in all of its roles, including revoked ones. */
 static enum kz_status count_looks(const struct kz_notifier_request *request, unsigned *out_count,
                                   struct kz_error *error)
 {
     struct kz_database *database = request->handler->database;
-    const struct kz_actor_fields *actor = &request->actor;
-    struct kz_actor_fields part = {.number = 0};
+    struct kz_actor_fields actor = {.number = 0};
     int64_t midnight = kz_request_midnight(request, 0);
     unsigned total = 0;
 
-    if (actor->role != KZ_ROLE_KINDERGARTEN)
-        return kz_looks_count(database, actor->number, midnight, out_count, error);
-    while (kz_head_rights_next(request->view.changes, request->view.machine, actor->key_hash,
-                               actor->kindergarten, &part)) {
+    while (kz_machine_next_actor_of_key(request->view.machine, request->actor.key_hash,
+                                        actor.number, &actor)) {
         unsigned count = 0;
-        enum kz_status status = kz_looks_count(database, part.number, midnight, &count, error);
+        enum kz_status status = kz_looks_count(database, actor.number, midnight, &count, error);
         if (status != KZ_OK) return status;
         total += count;
     }

@@ -61,7 +61,7 @@ static const struct kz_decision *find_earlier(const struct kz_decisions *stored,
                                               const struct kz_decision *decision)
 {
     for (const struct kz_decision *one = stored->items; one < stored->items + stored->count; one++)
-        if (one->actor == decision->actor &&
+        if (memcmp(one->author, decision->author, sizeof one->author) == 0 &&
             memcmp(one->request, decision->request, KZ_ID_SIZE) == 0)
             return one;
     return NULL;
@@ -77,6 +77,10 @@ static json_t *refuse_late(const struct kz_machine *machine, const struct kz_dec
 
     if (!kz_machine_request(machine, decision->request, kz_machine_time(machine), &index, &result))
         return NULL;
+    if (decision->index == 0)
+        return kz_request_problem("wrong_state",
+                                  "request: this command was refused, is another key's, or "
+                                  "concerns another application; use a new request id");
     if (earlier != NULL) {
         bool is_retry = earlier->wants_quiet == decision->wants_quiet &&
                         strcmp(earlier->reason, decision->reason) == 0;
@@ -84,10 +88,6 @@ static json_t *refuse_late(const struct kz_machine *machine, const struct kz_dec
                         : kz_request_problem("conflict", "request: this command is in the ledger, "
                                                          "so its reason cannot be changed");
     }
-    if (decision->index == 0)
-        return kz_request_problem("wrong_state",
-                                  "request: this command was refused, is another actor's, or "
-                                  "concerns another application; use a new request id");
     if (!decision->wants_quiet) return NULL;
     return kz_request_problem("wrong_state", "quiet: the command is already in the ledger, and the "
                                              "family may have been notified; omit this member");

@@ -21,6 +21,37 @@ static bool may_be_quiet(const struct kz_view *view, const struct kz_decision *d
     return step != NULL && kz_step_attendance_event(step) == KZ_TRANSFER_DECLINED;
 }
 
+/* Sets the author of DECISION. It stays zero if the ledger had no such actor at that time. */
+static enum kz_status find_author(struct kz_decision *decision, const struct kz_view *view,
+                                  struct kz_error *error)
+{
+    uint8_t key[KZ_KEY_PREFIX_SIZE];
+    uint64_t index = UINT64_MAX;
+
+    while ((index = kz_head_rights_definition(view->changes, view->machine, decision->actor, index,
+                                              key)) != 0) {
+        struct kz_batch *batch = NULL;
+        uint32_t size = 0;
+        enum kz_status status = kz_mirror_read_entry(view->mirror, index, &batch, error);
+        if (status != KZ_OK) return status;
+        int64_t defined_at = kz_record_time(kz_batch_record(batch, 0, &size));
+        kz_batch_release(batch);
+        if (defined_at > decision->stored_at) continue;
+        memcpy(decision->author, key, sizeof key);
+        break;
+    }
+    return KZ_OK;
+}
+
+static bool is_by_author(const struct kz_decision *decision, const struct kz_view *view,
+                         const struct kz_entry *entry, uint64_t index)
+{
+    uint8_t key[KZ_KEY_PREFIX_SIZE];
+
+    return kz_head_rights_definition(view->changes, view->machine, entry->actor, index, key) != 0 &&
+           memcmp(key, decision->author, sizeof key) == 0;
+}
+
 enum kz_status kz_decision_resolve(struct kz_decision *decision, const struct kz_view *view,
                                    struct kz_error *error)
 {
@@ -29,19 +60,21 @@ enum kz_status kz_decision_resolve(struct kz_decision *decision, const struct kz
     struct kz_entry entry;
     uint64_t index = 0;
     uint32_t size = 0;
+    enum kz_status status = find_author(decision, view, error);
 
-    if (!kz_machine_request(view->machine, decision->request, kz_machine_time(view->machine),
+    if (status != KZ_OK ||
+        !kz_machine_request(view->machine, decision->request, kz_machine_time(view->machine),
                             &index, &result) ||
         result != KZ_RESULT_OK)
-        return KZ_OK;
-    enum kz_status status = kz_mirror_read_entry(view->mirror, index, &batch, error);
+        return status;
+    status = kz_mirror_read_entry(view->mirror, index, &batch, error);
     if (status != KZ_OK) return status;
     const uint8_t *record = kz_batch_record(batch, 0, &size);
     if (kz_record_decode(record, size, &entry) != KZ_OK) {
         status =
             kz_error_set(error, KZ_CORRUPT, "the mirror's entry %" PRIu64 " is damaged", index);
-    } else if (entry.actor == decision->actor &&
-               kz_record_application(&entry) == decision->application) {
+    } else if (kz_record_application(&entry) == decision->application &&
+               is_by_author(decision, view, &entry, index)) {
         decision->index = index;
         decision->time = entry.time;
         decision->type = entry.type;

@@ -200,6 +200,8 @@ class Contacts(TownCase):
         statuses = [self.town.ask("POST", path, {}, headers)[0] for _ in range(300)]
         self.assertLessEqual(set(statuses), {200, 503})
         self.town.wait_for(lambda: self.look(flooder, family)[0] == 429)
+        self.town.kezek("actor", "set", 9, "--role", "administrator", "--territory", 1, "--key-hash", flooder.key_hash)
+        self.assertEqual(self.look(flooder, family)[0], 429)
         self.assertEqual([look["actor"] for look in self.page(family)["looks"]],
                          [flooder.number] * 10 + [self.clerk.number])
 

@@ -91,8 +91,53 @@ class Decisions(DeskCase):
         request = self.explain(family, who=colleague, quiet=True)
         self.act(family, "withdraw", request)
         self.assertEqual(refusal(self.post(other, request)), (409, "wrong_state"))
+        self.assertEqual(refusal(self.post(family, request, who=colleague, quiet=True)), (409, "wrong_state"))
         self.assertEqual([self.listed(family), self.listed(other)], [[], []])
         self.assertNotIn(ON_THE_PAGE, self.town.read(family, "withdrawn"))
+
+    def define(self, number: int, role: str, member: Member, territory: int = 1) -> None:
+        self.town.kezek("actor", "set", number, "--role", role, "--territory", territory,
+                        "--key-hash", member.device.key_hash)
+
+    def withdraw(self, family: Family, request: str, member: Member, actor: int) -> None:
+        response = member.write(path_of(family, "withdraw"), "withdraw", application=family[0], request=request,
+                                actor=actor)
+        self.assertEqual(response[0], 200, response)
+
+    def test_a_reason_and_its_silence_count_in_every_role_of_the_key(self) -> None:
+        town, member = self.town, Member(self.town, 21, "clerk")
+        families = [town.join() for _ in range(4)]
+        before_grant = self.explain(families[0], who=member, quiet=True)
+        self.define(20, "administrator", member, territory=0)
+        self.define(22, "administrator", member)
+        self.withdraw(families[0], before_grant, member, 22)
+        self.withdraw(families[1], self.explain(families[1], who=member, quiet=True), member, 21)
+        before_revocation = self.explain(families[2], who=member, reason="A draft")
+        self.define(20, "none", member)
+        self.assertEqual(self.post(families[2], before_revocation, who=member, quiet=True)[0], 200)
+        self.withdraw(families[2], before_revocation, member, 22)
+        self.withdraw(families[3], "4" * 32, member, 22)
+        self.define(22, "none", member)
+        self.assertEqual(self.post(families[3], "4" * 32, who=member)[0], 200)
+
+        town.read(families[3], "withdrawn")
+        self.assertEqual([[(row["reason"], row["quiet"]) for row in self.listed(one)] for one in families],
+                         [[(REASON, True)]] * 3 + [[(REASON, False)]])
+        town.wait_for(lambda: not any(self.rows("subscriptions", one) for one in families[:3]))
+        self.assertEqual([town.names(one) for one in families[:3]], [[]] * 3)
+
+    def test_a_reason_stays_with_its_key_when_an_actor_passes_to_another(self) -> None:
+        town, first = self.town, Member(self.town, 30, "clerk")
+        done, unexplained, pending, taken = (town.apply() for _ in range(4))
+        self.withdraw(done, self.explain(done, who=first), first, 30)
+        self.withdraw(unexplained, "5" * 32, first, 30)
+        requests = [self.explain(one, who=first, quiet=True) for one in (pending, taken)]
+        second = Member(town, 30, "clerk")
+        self.define(31, "clerk", first)
+        self.withdraw(pending, requests[0], first, 31)
+        self.withdraw(taken, requests[1], second, 30)
+        self.assertEqual(refusal(self.post(unexplained, "5" * 32, who=second)), (409, "wrong_state"))
+        self.assertEqual([len(self.listed(one)) for one in (done, unexplained, pending, taken)], [1, 0, 1, 0])
 
     def test_invalid_input_is_refused_by_name(self) -> None:
         family = self.town.apply()
