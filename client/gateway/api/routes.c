@@ -206,6 +206,8 @@ static const struct kz_route routes[] = {
           CLERK, APPLICATION, NOTIFIER, JSON(16), WRITE, NEVER),
     ROUTE(POST, "/api/v1/territories/#/contacts", kz_post_contact_import,
           ADMINISTRATOR, TERRITORY, NOTIFIER, JSON(64), WRITE, NEVER),
+    ROUTE(GET, "/api/v1/territories/#/contacts/stored", kz_get_stored_contacts,
+          ADMINISTRATOR, TERRITORY, NOTIFIER, NO_BODY, READ, NEVER),
     ROUTE(GET, "/api/v1/territories/#/contacts/unreached", kz_get_unreached,
           CLERK, TERRITORY, NOTIFIER, NO_BODY, READ, NEVER),
     ROUTE(GET, "/api/v1/actors/#/looks", kz_get_looks,

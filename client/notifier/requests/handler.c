@@ -9,6 +9,7 @@
 #include "client/notifier/requests/decisions.h"
 #include "client/notifier/requests/reminders.h"
 #include "client/notifier/requests/responses.h"
+#include "client/notifier/requests/stored.h"
 #include "client/notifier/requests/subscriptions.h"
 #include "client/notifier/requests/unreached.h"
 #include "log/merkle/sha256.h"
@@ -62,6 +63,8 @@ static const struct notifier_action actions[] = {
     {"decide", kz_request_add_decision, CLERK, KZ_HTTP_POST, "applications", "decisions"},
     {"import", kz_request_import_contacts, TERRITORY_ADMINISTRATOR, KZ_HTTP_POST, "territories",
      "contacts"},
+    {"stored", kz_request_list_stored, TERRITORY_ADMINISTRATOR, KZ_HTTP_GET, "territories",
+     "contacts/stored"},
     {"unreached", kz_request_list_unreached, TERRITORY_CLERK, KZ_HTTP_GET, "territories",
      "contacts/unreached"},
     {"looks", kz_request_list_looks, ACTOR_ADMINISTRATOR, KZ_HTTP_GET, "actors", "looks"},

@@ -24,6 +24,7 @@ LISTS = {
     "territories/{t}/work": ("applications", ""),
     "territories/{t}/work/irregular": ("applications", ""),
     "territories/{t}/work/lapses": ("applications", ""),
+    "territories/{t}/contacts/stored": ("applications", ""),
     "territories/{t}/contacts/unreached": ("applications", ""),
     "territories/{t}/applications": ("applications", ""),
     "territories/{t}/known": ("applications", ""),

@@ -7,7 +7,7 @@ import subprocess
 import unittest
 
 import portal
-from test_contacts import TownCase
+from test_contacts import CONTACT, TownCase
 
 BULLETINS = "/api/v1/bulletins?territory=1"
 WORK = "/api/v1/territories/1/work"
@@ -92,6 +92,25 @@ class WorkList(TownCase):
         self.town.wait_for(lambda: self.page(failing)["addresses"][0]["outcome"] == "failed")
         self.assertEqual(self.reasons(UNREACHED, reached, failing, silent, waiting),
                          [None, "failed", "no_address", None])
+
+    def test_stored_contacts_say_what_a_family_did_itself(self):
+        families = subscribed, unconfirmed, own, erased, imported, renewed, _ = [self.join() for _ in range(7)]
+        self.subscribe(subscribed)
+        self.add(unconfirmed, "+77030000001")
+        self.post(own, "/contact", CONTACT)
+        rows = [CONTACT | {"application": family.number} for family in (erased, imported)]
+        self.assertEqual(self.staff(self.administrator, "/api/v1/territories/1/contacts", {"contacts": rows})[0], 200)
+        self.post(erased, "/contact/erase", {})
+        self.subscribe(renewed)
+        self.town.write("secret", renewed.number, "--secret-hash", "5b" * 32)
+        old_code = f"Receipt {renewed.code.digits}"
+        self.town.wait_for(lambda: self.town.get(renewed.path, Authorization=old_code)[0] != 200)
+
+        page = self.staff(self.administrator, "/api/v1/territories/1/contacts/stored")[1]
+        listed = {row["application"]: [name for name in row if row[name] is True] for row in page["applications"]}
+        self.assertEqual([listed.get(family.number) for family in families],
+                         [["by_family", "reachable"], ["by_family"], ["by_family", "has_contact"], ["by_family"],
+                          ["has_contact"], None, None])
 
     def test_applications_that_a_portal_entered_regardless_stay_until_staff_decide(self):
         town = self.town

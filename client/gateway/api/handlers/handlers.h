@@ -110,6 +110,7 @@ void kz_get_address_unsubscribe(struct kz_call *call);
 void kz_post_address_unsubscribe(struct kz_call *call);
 void kz_get_address_status(struct kz_call *call);
 void kz_get_unreached(struct kz_call *call);
+void kz_get_stored_contacts(struct kz_call *call);
 void kz_post_remind(struct kz_call *call);
 void kz_post_contact(struct kz_call *call);
 void kz_post_contact_erase(struct kz_call *call);

@@ -212,6 +212,11 @@ void kz_get_unreached(struct kz_call *call)
     forward(call, "unreached");
 }
 
+void kz_get_stored_contacts(struct kz_call *call)
+{
+    forward(call, "stored");
+}
+
 void kz_post_remind(struct kz_call *call)
 {
     forward(call, "remind");
