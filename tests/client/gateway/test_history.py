@@ -137,6 +137,26 @@ class History(Case):
             self.assertEqual(self.as_family(f"applications/{number}")["family"].get("changed_wishes"),
                              expected.get(number), number)
 
+    def test_a_family_learns_that_its_twins_are_parted_by_places_or_queues(self) -> None:
+        story = WishesStory()
+        pairs = [(story.family(*wishes), story.family(*wishes)) for wishes in ([1, 2], [3], [4], [], [], [])]
+        for pair in pairs:
+            for number, twin in pair, pair[::-1]:
+                story.expect("ok", "twin", application=number, twin=twin, evidence="1" * 32)
+        apart, together, one_place, corrected, withdrawn, _ = pairs
+        story.vacancy(1, 3)
+        story.offer(17, [1, 2, 3, 4], *apart, *together, one_place[0])
+        for pair in corrected, withdrawn:
+            story.expect("ok", "correct", application=pair[1], birth_year=2022, kind="correctional")
+        story.expect("ok", "withdraw", application=withdrawn[1])
+        self.serve(story)
+        for pair in pairs:
+            for number, twin in pair, pair[::-1]:
+                self.assertEqual(self.as_family(f"applications/{number}")["family"].get("parted_twins"),
+                                 [twin] if pair in (apart, one_place, corrected) else None, number)
+        head = self.allow(11, "kindergarten", "--kindergarten", 1)
+        self.assertNotIn("parted_twins", self.as_staff(head, f"applications/{apart[0]}")[1]["family"])
+
     def test_passing_over_follows_the_ratio_and_includes_called_families_that_claim(self) -> None:
         story = WishesStory()
         general = story.family(1)

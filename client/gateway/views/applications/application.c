@@ -246,6 +246,42 @@ static char *put_twins(char *out, const struct kz_machine *machine,
     return stpcpy(out, "]");
 }
 
+/* Returns the kindergarten that the child is about to attend or attends, or 0 if it has no place. */
+static uint32_t place_of(const struct kz_application_view *application)
+{
+    if (application->state == KZ_REFERRED) return application->kindergarten;
+    return application->destination != 0 ? application->destination : application->attends;
+}
+
+/* A child that was withdrawn or has left may have died, so it is never reported as parted. */
+static bool are_parted(const struct kz_application_view *a, const struct kz_application_view *b)
+{
+    if (a->state == KZ_WITHDRAWN || (a->state == KZ_ENROLLED && a->attends == 0)) return false;
+    if (b->state == KZ_WITHDRAWN || (b->state == KZ_ENROLLED && b->attends == 0)) return false;
+    if (place_of(a) != place_of(b)) return true;
+    return place_of(a) == 0 && !is_same_queue(&a->queue, &b->queue);
+}
+
+/* Writes the JSON array "parted_twins", unless it is empty. Unlike "twins", it includes siblings
+ * that a correction has left in another queue. */
+static char *put_parted_twins(char *out, const struct kz_machine *machine,
+                              const struct kz_application_view *application)
+{
+    struct kz_application_view twin = *application;
+    bool is_first = true;
+
+    for (unsigned i = 0; i < TWINS_MAX; i++) {
+        uint64_t number = twin.twin;
+        if (number == 0 || number == application->number) break;
+        if (!kz_machine_application(machine, number, &twin)) break;
+        if (!are_parted(application, &twin)) continue;
+        out = is_first ? stpcpy(kz_put_key(out, "parted_twins"), "[") : stpcpy(out, ",");
+        out = kz_put_unsigned(out, number);
+        is_first = false;
+    }
+    return is_first ? out : stpcpy(out, "]");
+}
+
 /* Writes the application's own part of its transfer. The transfer's number and its other members
  * are never written. */
 static char *put_transfer(char *out, const struct kz_machine *machine,
@@ -313,6 +349,7 @@ static char *put_family(char *out, const struct kz_view *view,
         out = put_bool(out, "extended", is_referred && application->extended);
         out = put_twins(out, view->machine, application);
         if (audience >= KZ_ITS_FAMILY) {
+            out = put_parted_twins(out, view->machine, application);
             out = put_wishes(out, "wishes", application->wishes);
             if (history->changed_wishes[0] != 0)
                 out = put_wishes(out, "changed_wishes", history->changed_wishes);
