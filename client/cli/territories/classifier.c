@@ -14,6 +14,7 @@
 #include <string.h>
 
 #define DISTRICT_UNIT   100000
+#define CITY_UNIT       10000
 #define OKRUG_UNIT      1000
 #define HEADER_LINE_MAX 20
 #define ROWS_MAX        200000
@@ -120,7 +121,8 @@ static bool read_names(struct kato_decoder *decoder, struct kz_kato_row *row)
     /* The Kazakh column sometimes has the Russian affix of a city's administration. */
     if (strncmp(kk.label, "город ", strlen("город ")) == 0)
         (void)snprintf(kk.label, sizeof kk.label, "%.*s қаласы", KZ_NAME_SIZE_MAX, kk.name);
-    if (!is_locality) row->label = json_pack("{ssss}", "kk", kk.label, "ru", ru.label);
+    if (!is_locality || ru.is_area)
+        row->label = json_pack("{ssss}", "kk", kk.label, "ru", ru.label);
     row->kind = KZ_KATO_AREA;
     if (ru.is_area || (!is_locality && ru.type == NULL)) return true;
 
@@ -205,9 +207,42 @@ static bool add_areas(struct kato_decoder *decoder, const struct kz_kato_row *ro
            add_area(decoder, row, "region", KZ_KATO_REGION_UNIT);
 }
 
+/* Returns true if ROW is a district within CITY, which precedes it. */
+static bool is_city_district(const struct kz_kato_row *row, const struct kz_kato_row *city)
+{
+    uint32_t unit = city->code % KZ_KATO_REGION_UNIT == 0 ? KZ_KATO_REGION_UNIT : CITY_UNIT;
+
+    return row->kind == KZ_KATO_AREA && row->label != NULL && row->code - city->code < unit &&
+           strstr(json_string_value(json_object_get(row->label, "ru")), "район") != NULL;
+}
+
+/* Appends DISTRICT to the `city_districts` of CITY, unless that text would become too long. */
+static void add_city_district(const struct kz_kato_row *city, const struct kz_kato_row *district)
+{
+    char problem[KZ_DETAILS_PROBLEM_SIZE];
+    const json_t *earlier = json_object_get(city->details, "city_districts");
+    json_t *longer = json_object();
+    const char *language = NULL;
+    json_t *label = NULL;
+
+    json_object_foreach(district->label, language, label)
+    {
+        const char *names = json_string_value(json_object_get(earlier, language));
+        (void)json_object_set_new(longer, language,
+                                  names == NULL
+                                      ? json_incref(label)
+                                      : json_sprintf("%s, %s", names, json_string_value(label)));
+    }
+    json_t *update = json_pack("{so}", "city_districts", longer);
+    if (update != NULL && kz_details_check(update, KZ_DETAILS_OF_TERRITORY, problem))
+        (void)json_object_update(city->details, update);
+    json_decref(update);
+}
+
 static bool connect_rows(struct kato_decoder *decoder)
 {
     struct kz_kato_row *rows = decoder->classifier.rows;
+    const struct kz_kato_row *city = NULL;
     bool has_territory = false;
 
     qsort(rows, decoder->classifier.count, sizeof *rows, compare);
@@ -216,7 +251,9 @@ static bool connect_rows(struct kato_decoder *decoder)
             return fail(decoder, rows[i].line, "line %u has the code %u too; remove one of them",
                         rows[i - 1].line, rows[i].code);
         }
+        if (city != NULL && is_city_district(&rows[i], city)) add_city_district(city, &rows[i]);
         if (rows[i].kind != KZ_KATO_TERRITORY) continue;
+        if (rows[i].code % CITY_UNIT == 0) city = &rows[i];
         if (!add_areas(decoder, &rows[i])) return false;
         has_territory = true;
     }

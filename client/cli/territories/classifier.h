@@ -22,7 +22,7 @@ struct kz_kato_row {
     uint32_t code;
     unsigned line;
     enum kz_kato_kind kind;
-    json_t *label;   /* The full name in `kk` and `ru`, if other rows can belong to this one. */
+    json_t *label;   /* The full name in `kk` and `ru`, unless this is a mere locality. */
     json_t *details; /* For a territory, its valid keys of a `details` entry. Otherwise NULL. */
 };
 

@@ -11,8 +11,8 @@
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
 
-static const char *const classifier_keys[] = {"name",     "type",   "okrug",
-                                              "district", "region", "kato"};
+static const char *const classifier_keys[] = {"name",   "type", "okrug",         "district",
+                                              "region", "kato", "city_districts"};
 
 /* The former and customary names of cities, each after the city's present Kazakh name. */
 static const char *const city_names[][6] = {

@@ -101,6 +101,7 @@ static const struct details_key territory_keys[] = {
     {"district", TEXT, false},
     {"region", TEXT, false},
     {"okrug", TEXT, false},
+    {"city_districts", TEXT, false},
     {"type", TERRITORY_TYPE, false},
     {"kato", KATO, false},
     {"former_names", FORMER_NAMES, false},

@@ -63,6 +63,26 @@ static size_t stem_size_of(struct kz_search_span word)
     return word.size;
 }
 
+/* In Russian, the word for an area follows an adjective ("Есильский район"), but precedes a noun
+ * ("Астана, район Есиль"). Moves the level to the last word of PHRASE if it is such a noun. */
+static void declare_following_noun(struct kz_search_phrase *phrase)
+{
+    static const char russian[] = "р район района районе обл область области";
+    struct kz_phrase_word *noun = &phrase->words[phrase->count - 1];
+
+    for (struct kz_phrase_word *word = noun; word > phrase->words && word[-1].is_generic;) {
+        word--;
+        const struct kz_search_span text = {phrase->joined + word->offset, word->size};
+        const struct generic_words *generic = find_generic(text);
+        if (generic->type != KZ_TERRITORY_UNTYPED) return;
+        if (!is_listed(russian, text.bytes, text.size)) continue;
+        if (word > phrase->words && word[-1].stem_size < word[-1].size) return;
+        if (word > phrase->words) word[-1].level = KZ_ADDRESS_END;
+        noun->level = generic->level;
+        return;
+    }
+}
+
 void kz_search_phrase_parse(const char *text, struct kz_search_phrase *out_phrase)
 {
     char folded[KZ_PHRASE_FOLDED_SIZE];
@@ -91,6 +111,7 @@ void kz_search_phrase_parse(const char *text, struct kz_search_phrase *out_phras
         memcpy(out_phrase->joined + offset, next.bytes, next.size);
         offset += next.size;
         specific_count += generic == NULL;
+        if (generic == NULL) declare_following_noun(out_phrase);
     }
     if (specific_count > 0) return;
     /* A lone "с" or "ст" is the beginning of a name. */

@@ -71,6 +71,16 @@ static uint64_t add_area(struct kz_territory_row *row, const json_t *details,
     return size == 0 ? hash : kz_hash64(words, size, hash);
 }
 
+/* A city's districts are parts of its addresses, but not of its label. */
+static void add_city_districts(struct kz_territory_row *row, const json_t *details)
+{
+    char words[KZ_PHRASE_FOLDED_SIZE];
+    const json_t *text = json_object_get(details, "city_districts");
+
+    (void)kz_search_fold(json_string_value(text), json_string_length(text), words, sizeof words);
+    add_words(&row->areas[KZ_ADDRESS_DISTRICT], words);
+}
+
 /* Reads the keys of the localized DETAILS that are the same in all languages. */
 static void add_common_keys(struct kz_territory_row *row, const json_t *details)
 {
@@ -100,6 +110,7 @@ static void add_language(struct kz_territory_row *row, const json_t *details, si
     labels[KZ_LABEL_SHORT] = add_area(row, details, KZ_ADDRESS_REGION, district_hash);
     labels[KZ_LABEL_FULL] =
         add_area(row, details, KZ_ADDRESS_OKRUG, labels[KZ_LABEL_SHORT] + row->type);
+    add_city_districts(row, details);
 }
 
 /* Returns the KEYS of CONTENT, up to a NULL, in LANGUAGE. Validating the others would be most of
@@ -122,7 +133,8 @@ bool kz_territory_row_update(struct kz_territory_row *row, const struct kz_machi
                              const struct kz_territory_fields *territory)
 {
     static const char *const common_keys[] = {"closed", "type", "former_names", NULL};
-    static const char *const text_keys[] = {"name", "district", "region", "okrug", NULL};
+    static const char *const text_keys[] = {"name",  "district",       "region",
+                                            "okrug", "city_districts", NULL};
     uint64_t stamp = kz_directory_stamp(directory, machine, territory);
     bool is_from_file = false;
 

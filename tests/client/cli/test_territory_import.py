@@ -85,6 +85,8 @@ class TerritoryImport(unittest.TestCase):
         self.assertEqual((found[CITY]["district"], found[CAPITAL]["region"]["ru"]),
                          (found[901000200]["district"], "город Луговград"))
         self.assertIn("Джамбул", found[CITY]["former_names"])
+        self.assertEqual({number: row["city_districts"] for number, row in found.items() if "city_districts" in row}, {
+            CITY: {"kk": "Жаңа ауданы", "ru": "Новый район"}, CAPITAL: {"kk": "Оңтүстік ауданы", "ru": "Южный район"}})
         self.create(1, "Айлы")
         self.assertEqual(self.territories()[VILLAGE], self.territories()[1] | {"protect_deadlines": True})
 

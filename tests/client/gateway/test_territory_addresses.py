@@ -84,6 +84,16 @@ class Addresses(unittest.TestCase):
         self.assert_first({"Бозтобе": 6, "Бозт": 6, "город Бозтобе": 6, "Бозтөбе қ.": 6, "село Бозтобе": 4}, False)
         self.assert_first({"Бозтбе": 6}, is_approximate=True)
 
+    def test_a_district_of_a_city_is_part_of_its_address(self):
+        self.change(10, {"type": "city"})
+        self.change(11, {"type": "city"})
+        self.assert_first({"г. Карасай, район Аксай": 11, "Карасай, р-н Аксай": 11, "район Аксай, Карасай": 11}, True)
+        self.change(11, {"type": "city", "city_districts": {"kk": "Тау ауданы, Ақсай ауданы", "ru": "Горный район"}})
+        self.change(10, {"type": "city", "region": "Қарасай облысы"})
+        self.change(19, {"okrug": "Горный с.о.", "region": "Карасайская область"})
+        self.assert_first({"Карасай, район Аксай": 11, "Қарасай қаласы, Ақсай ауданы": 11, "Карасай, Горный район": 11,
+                           "Аксай, область Карасай": 10}, is_approximate=False)
+
     def test_a_present_name_precedes_the_former_name_of_a_city(self):
         self.assertEqual(self.find("Актай"), [12, 6])
 
