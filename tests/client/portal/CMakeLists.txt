@@ -14,7 +14,7 @@ add_test(NAME portal_units_long COMMAND ${NPM} test --silent WORKING_DIRECTORY $
 set_tests_properties(portal_units_long PROPERTIES LABELS release)
 add_test(NAME portal_contract COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/contract.test.js)
 # COST: the longest tests of all begin first, so that no core idles at the end.
-foreach(name attendance country decisions desk desk_actions desk_transfers families head live moving pages population public push register settings staff staff_country steps telling unopened witnesses)
+foreach(name attendance country decisions desk desk_actions desk_transfers families head live moving pages population public push register second_tap settings staff staff_country steps telling unopened witnesses)
     add_test(NAME portal_${name} COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/${name}.test.js)
     set_tests_properties(portal_${name} PROPERTIES COST 100
         ENVIRONMENT "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")

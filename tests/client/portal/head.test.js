@@ -71,6 +71,8 @@ test("a report of more places than the group has room for needs a confirmation, 
     }
     await report(3); // One child is referred, and two places are free already.
     await form.getByRole("status").getByText("2021").waitFor();
+    await form.getByRole("button").click(); // A late second tap leaves the confirmation in place.
+    assert.match(await form.getByRole("status").innerText(), /2021/);
     await report(4);
     await form.getByText(/room for only\s3\smore/).waitFor();
     if (process.env.KEZEK_PICTURES) await form.screenshot({ path: `${process.env.KEZEK_PICTURES}/report-room.png` });

@@ -3,6 +3,7 @@
 import { render } from "preact";
 import { useState } from "preact/hooks";
 
+import { ignoreSecondTaps } from "../parts/secondTap";
 import { WHOLE_LEDGER } from "./areas";
 import { DAYS_DEFAULT } from "./commands";
 import { Start } from "./files/start";
@@ -34,4 +35,5 @@ function show(language: Language): void {
   );
 }
 
+ignoreSecondTaps();
 show(preferredLanguage());

@@ -3,6 +3,7 @@ import { type ComponentType, render } from "preact";
 
 import { sendKept } from "../data/sending";
 import { forgetOldCopies } from "../data/store";
+import { ignoreSecondTaps } from "./secondTap";
 import { followTranslation } from "./translated";
 
 /** Takes over what build.js wrote into the page's file. */
@@ -11,6 +12,7 @@ export function start(Page: ComponentType) {
   forgetOldCopies();
   sendKept();
   followTranslation(page);
+  ignoreSecondTaps();
   render(<Page />, page);
   if ("serviceWorker" in navigator) navigator.serviceWorker.register("/worker.js").catch(() => {});
 }

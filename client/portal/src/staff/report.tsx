@@ -63,6 +63,7 @@ export function Report({ own, town, writing, onChange, reload }: ReportProps) {
 
   function submit(event: Event) {
     event.preventDefault();
+    if (done && year === undefined && count === undefined) return; // Errors would invite a second report.
     setTried(true);
     setDone("");
     if (isNumber && places > Math.min(room, USUAL_MAX) && year !== undefined && part) setDoubted(answers);
