@@ -119,7 +119,7 @@ test("twins who are sent from two tabs at once have a code each", async () => {
   });
 });
 
-test("an application whose page was closed is sent by the next one, and the first page shows it until then", async () => {
+test("an application whose page was closed is sent by the next one, and resumes at its receipt", async () => {
   const { answers, entered } = enteringTown();
   await visit("/kk/apply", answers, async (page, context) => {
     await fillIn(page, FIRST);
@@ -132,8 +132,23 @@ test("an application whose page was closed is sent by the next one, and the firs
     await page.close();
     await home.locator(".card").getByText(UNSENT).waitFor();
     answers.applications = answers.busy;
-    await home.getByText("Кезекте").waitFor();
+    await home.waitForURL(`**/receipt/${NUMBER + 1}?after=3`);
+    await home.locator(".digits").waitFor();
     await checkCodes(home, entered, 1);
+  });
+});
+
+test("a page that sends an interrupted application asks for its code to be saved, until the receipt was opened", async () => {
+  const { answers } = enteringTown();
+  await visit(BLANK, answers, async (page) => {
+    const written = { path: "applications", body: {}, key: "1", drawn: CODE };
+    await page.evaluate((text) => localStorage.setItem("kezek.sending.apply.1", text), JSON.stringify(written));
+    await page.show("/en/help");
+    await page.getByText("save its secret code").waitFor();
+    await page.show(`/en/n/${NUMBER + 1}`);
+    await follow(page.getByRole("link", { name: "Open the receipt" }));
+    await page.locator(".digits").waitFor();
+    assert.equal(await page.getByText("save its secret code").count(), 0);
   });
 });
 
@@ -149,7 +164,7 @@ test("what waited and is refused is told by every page, until it was read", asyn
     const told = (text) => page.getByRole("alert").getByText(text).waitFor();
     await sendLater("apply.1", { path: "applications", drawn: CODE }, "/kk/help");
     await told("Бұл бала кезекте тұр.");
-    await sendLater(`claim.${NUMBER}`, { path: claim, code: CODE }, "/kk/");
+    await sendLater(`claim.${NUMBER}`, { path: claim, code: CODE, confirmedAt: Date.now() }, "/kk/");
     for (const text of ["Бұл бала кезекте тұр.", "Орын жоқ.", String(NUMBER)]) await told(text);
     assert.deepEqual(await findBarriers(page), []);
     for (let i = 0; i < 2; i++) await page.getByRole("button", { name: "Түсінікті" }).first().click();
@@ -234,19 +249,19 @@ test("what the first release kept on a phone is there: children, stars, and what
     await page.evaluate((kept) => {
       for (const [name, value] of Object.entries(kept)) localStorage.setItem(name, JSON.stringify(value));
     }, released);
-    await page.show("/kk/");
-    await page.getByText(`Өтініш нөмірі: ${NUMBER + 1}`).waitFor();
-    await page.waitForFunction((claim) => localStorage.getItem(claim) === null, `kezek.sending.claim.${NUMBER}`); // It is answered too.
-    assert.deepEqual(claims, [[`Receipt ${CODE}`, { kindergartens: [3, 1] }]]);
+    await page.goto(new URL("/kk/", page.url()).href, { waitUntil: "commit" });
+    await page.waitForURL(`**/receipt/${NUMBER + 1}?*`);
     const [old, entry] = await childrenOf(page);
     assert.deepEqual([old.application, old.code], [NUMBER, CODE]);
     assert.equal(entry.code, released["kezek.drawn"]);
     assert.deepEqual([...entered.keys()], [released["kezek.sending.apply"].key]);
 
     answers[`applications/${NUMBER}`] = called;
-    await page.show(`/kk/n/${NUMBER}`);
+    await follow(page.getByRole("link", { name: "Тексеріп, растау" }));
     await page.locator(".wishes").getByText("Айгөлек").waitFor();
-    await page.getByRole("button", { name: "Таңдау" }).waitFor();
+    assert.deepEqual(claims, []); // The claim was stored without `seen`.
+    await Promise.all([page.waitForResponse("**/claim"), page.getByRole("button", { name: "Таңдау" }).click()]);
+    assert.deepEqual(claims, [[`Receipt ${CODE}`, { kindergartens: [3, 1], seen: { index: called.index, state: "called" } }]]);
   });
 });
 

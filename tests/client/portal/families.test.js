@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { FAMILY, follow, visit } from "./browser.js";
 import { openView, settle } from "./chromium.js";
 import "./codes.js";
+import "./pending.js";
 import "./wishes.js";
 import { accepted, called, claimed, CODE, created, family, NUMBER, town, waiting } from "./town.js";
 

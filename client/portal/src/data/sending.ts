@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes on their way. The phone keeps each until it is answered, and whatever page is opened next sends it again, always
- * with the same key: so the ledger has it once, whatever the network does, and in however many tabs. */
+ * with the same key: so the ledger has it once, whatever the network does, and in however many tabs.
+ *
+ * A change (change.ts) is sent only while it is fresh and stored. Otherwise the page only asks whether it has arrived. */
 import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import { ask, newKey, Problem, WAIT_MAX_S } from "./ask";
-import { childOf, FIND, keepChild } from "./children";
+import { type Change, changeOf, describe, seenOf } from "./change";
+import { childOf, FIND, keepChild, shownApplications } from "./children";
+import { convertRefusals, keepNotice, notices, receiptNoticeName, receiptPath } from "./notices";
 import type { Schemas } from "./schemas";
 import { keep, namesOf, recall } from "./store";
 
 export interface Written {
   path: string;
-  body: unknown;
+  body?: unknown;
   key: string;
   /** The code of the family that acts. */
   code?: string;
@@ -18,26 +22,34 @@ export interface Written {
   drawn?: string;
   /** Until then, nothing found is no answer. */
   until?: number;
+  /** The number of the form's steps, which the receipt continues. */
+  steps?: number;
+  change?: Change;
+  /** When the family last confirmed the change, by the phone's clock. Earlier releases did not store it. */
+  confirmedAt?: number;
 }
 
 interface Delivery {
   written: Written;
-  /** `unsent`: it has failed at least once and is repeated. */
-  state: "sending" | "unsent";
+  /** `unsent`: it has failed at least once and is repeated. `held`: the family must confirm it again. `ended`: it was
+   * cancelled, or another tab has ended it. */
+  state: "sending" | "unsent" | "held" | "ended";
   timer: number;
 }
 
-type Ended = { answer?: unknown; problem?: Problem };
+/** For a new application, `receipt` is the path of its receipt. */
+type Ended = { answer?: unknown; problem?: Problem; receipt?: string };
 
 /** The call that enters a child. */
 export const APPLY = "applications";
 const KEPT = "sending.";
-const REFUSED = "refused.";
 
 /** Seconds between two tries when nothing says how long to wait. */
 const PAUSE = 5;
 /** Seconds after which an unanswered write is repeated. A working gateway answers sooner, even without a leader. */
 const SILENCE_MAX_S = 20;
+/** Minutes after which a change that is still unsent needs to be confirmed again. */
+export const FRESH_MINUTES = 30;
 
 const deliveries = new Map<string, Delivery>();
 const listeners = new Set<(name: string, ended?: Ended) => void>();
@@ -58,33 +70,86 @@ async function keepSurely(application: number, code: string) {
   } while (code && childOf(application)?.code !== code);
 }
 
+const lookupOf = (key: string): string => `requests/${key}`;
+
+/** Updates DELIVERY from the storage, where another tab may have replaced, cancelled or ended its write. */
+function refresh(name: string, delivery: Delivery): void {
+  const stored = recall<Written>(KEPT + name);
+  if (stored && JSON.stringify(stored) !== JSON.stringify(delivery.written)) {
+    delivery.written = stored;
+    delivery.state = "unsent";
+  }
+  const { path, key, change, confirmedAt = 0 } = delivery.written;
+  if (!change) return;
+  if (!stored || path === lookupOf(key)) delivery.state = "ended";
+  else if (Math.abs(Date.now() - confirmedAt) > 60_000 * FRESH_MINUTES) delivery.state = "held";
+}
+
+/** Sends WRITTEN. If IS_LOOKUP, it only asks whether it was carried out, and returns undefined if it was not. */
+async function request(written: Written, isLookup: boolean): Promise<unknown> {
+  if (isLookup) {
+    const found = await ask<Schemas["Request"]>(lookupOf(written.key), { isAgain: true });
+    return found.result === "ok" ? found : undefined;
+  }
+  const answer = await ask(written.path, written);
+  if (written.drawn !== undefined) {
+    await keepSurely((answer as Schemas["Entered" | "Coded"]).application, written.drawn);
+  }
+  return answer;
+}
+
+/** Stores what the family must learn about the end of a write, whichever page it looks at. */
+function announce(name: string, written: Written, ended: Ended): void {
+  const { answer, problem } = ended;
+  const { path, key, change, drawn, steps = 3 } = written;
+  if (answer && drawn) {
+    const { application } = answer as Schemas["Entered" | "Coded"];
+    keepNotice(receiptNoticeName(application), { type: "receipt", application, steps });
+    ended.receipt = receiptPath({ application, steps });
+  } else if (answer && change && path === lookupOf(key)) {
+    keepNotice(name, { type: "arrived", change });
+  } else if (change && problem?.type === "changed") {
+    keepNotice(name, { type: "changed", change });
+  } else if (problem && path !== FIND) {
+    keepNotice(name, { type: "refused", change, why: problem.title });
+  }
+}
+
+/** A connection may be dead without an error. */
+function onSilence(name: string, delivery: Delivery): void {
+  if (delivery.state === "sending") delivery.state = "unsent";
+  attempt(name);
+}
+
 async function attempt(name: string) {
   const delivery = deliveries.get(name);
   if (!delivery) return;
+  refresh(name, delivery);
+  tell(name);
   const { written } = delivery;
+  const isLookup = delivery.state === "held" || delivery.state === "ended";
   const ended: Ended = {};
   let wait = 0;
   clearTimeout(delivery.timer);
-  delivery.timer = later(name, SILENCE_MAX_S); // A connection may be dead without an error.
+  delivery.timer = window.setTimeout(onSilence, 1000 * SILENCE_MAX_S, name, delivery);
   try {
-    ended.answer = await ask(written.path, written);
-    if (written.drawn !== undefined) await keepSurely((ended.answer as Schemas["Entered" | "Coded"]).application, written.drawn);
+    ended.answer = await request(written, isLookup);
   } catch (error) {
     if (!(error instanceof Problem)) throw error;
-    ended.problem = error;
+    if (!isLookup) ended.problem = error;
     if (passes(error)) wait = error.wait || PAUSE;
     else if (Date.now() < (written.until ?? 0)) wait = WAIT_MAX_S;
   }
   if (deliveries.get(name) !== delivery || delivery.written !== written) return;
   clearTimeout(delivery.timer);
   if (wait > 0) {
-    delivery.state = "unsent";
+    if (delivery.state === "sending") delivery.state = "unsent";
     delivery.timer = later(name, wait);
     tell(name);
-  } else {
+  } else if (delivery.state !== "held" || ended.answer || ended.problem) {
     deliveries.delete(name);
     keep(KEPT + name);
-    keep(REFUSED + name, written.path === FIND ? undefined : ended.problem?.title);
+    announce(name, written, ended);
     tell(name, ended);
   }
 }
@@ -96,17 +161,44 @@ export const keepWritten = (name: string, written: Written): boolean => keep(KEP
 export function deliver(name: string, state: Delivery["state"] = "sending"): Promise<void> {
   clearTimeout(deliveries.get(name)?.timer);
   deliveries.set(name, { written: recall<Written>(KEPT + name)!, state, timer: 0 });
-  tell(name);
   return attempt(name);
 }
 
 /** Gives up an application that was not sent. It may be in the queue all the same, with its answer lost. So its code asks
  * for it, and once more when what is on its way has had time to arrive. */
 export function giveUp(name: string): Promise<void> {
-  const { key, drawn, body } = deliveries.get(name)!.written;
+  const { key, drawn, body, steps } = deliveries.get(name)!.written;
   const { secret_hash } = body as { secret_hash: string };
-  keepWritten(name, { path: FIND, body: { secret_hash }, key, drawn, until: Date.now() + 1000 * WAIT_MAX_S });
+  keepWritten(name, { path: FIND, body: { secret_hash }, key, drawn, steps, until: Date.now() + 1000 * WAIT_MAX_S });
   return deliver(name);
+}
+
+/** Stops sending a change. It may have arrived all the same, so the page looks for it as giveUp() does. */
+export function cancel(name: string): void {
+  const { key, change } = deliveries.get(name)!.written;
+  keepWritten(name, { path: lookupOf(key), key, change, until: Date.now() + 1000 * WAIT_MAX_S });
+  keepNotice(name, { type: "cancelled", change: change! });
+  deliver(name);
+}
+
+/** Sends a held change again. It keeps its key, and still applies only to what the family saw at first. */
+export function confirmAgain(name: string): void {
+  keepWritten(name, { ...deliveries.get(name)!.written, confirmedAt: Date.now() });
+  deliver(name);
+}
+
+/** Removes a change and its notice from the phone. */
+export function discard(name: string): void {
+  deliveries.delete(name);
+  keep(KEPT + name);
+  keepNotice(name);
+  tell(name);
+}
+
+/** Removes all changes of APPLICATION, because they contain its code, and their notices. */
+export function discardAll(application: number): void {
+  const names = [...namesOf(KEPT).map((kept) => kept.slice(KEPT.length)), ...notices().map(({ name }) => name)];
+  names.filter((name) => name.endsWith(`.${application}`)).forEach(discard);
 }
 
 /** Once a page: sends what waits, again as soon as there is a network, and heeds what other tabs did with it. */
@@ -115,27 +207,25 @@ export function sendKept() {
     const written = recall<Written>(KEPT + name);
     // The first release kept an application's code beside it.
     if (written?.path === APPLY && written.drawn === undefined) keepWritten(name, { ...written, drawn: recall("drawn") ?? "" });
+    const change = written && !written.change && changeOf(written.path, written.body!);
+    if (change) keepWritten(name, { ...written, change });
     if (written) deliver(name, "unsent");
   }
+  convertRefusals();
   keep("drawn");
   addEventListener("online", () => deliveries.forEach((_, name) => attempt(name)));
-  addEventListener("storage", ({ key, newValue }) => {
-    const name = key?.replace(`kezek.${KEPT}`, "") ?? "";
-    const delivery = deliveries.get(name);
-    if (!delivery) return;
-    if (newValue) delivery.written = JSON.parse(newValue); // It was given up there.
-    attempt(name); // Without a value it was answered there, and the same answer comes here.
-  });
+  addEventListener("storage", ({ key }) => attempt(key?.replace(`kezek.${KEPT}`, "") ?? ""));
 }
 
 /** Returns: the names of the applications that are on their way. */
 export const applicationsSent = (): string[] =>
   [...deliveries.keys()].filter((name) => deliveries.get(name)!.written.path === APPLY);
 
-/** Returns: the refusals that nobody has read: the page that wrote them was not seen when they came. */
-export const refusals = () => namesOf(REFUSED).map((kept) => ({ name: kept.slice(REFUSED.length), why: recall<string>(kept) }));
-
-export const forgetRefusal = (name: string) => keep(REFUSED + name);
+/** Returns the changes that could not be sent so far. */
+export const pendingChanges = (): { name: string; change: Change; isHeld: boolean }[] =>
+  [...deliveries].flatMap(([name, { written: { change }, state }]) =>
+    change && (state === "unsent" || state === "held") ? [{ name, change, isHeld: state === "held" }] : [],
+  );
 
 /** Calls back whenever something changes on the way. ENDED is there when that is the end. */
 export function useNews(hear: (name: string, ended?: Ended) => void) {
@@ -149,10 +239,12 @@ export function useNews(hear: (name: string, ended?: Ended) => void) {
 }
 
 export interface Sending {
-  state: "idle" | Delivery["state"];
-  /** Why it was refused. */
+  /** It is `idle` for a change that is held or cancelled, because a new one may replace that. */
+  state: "idle" | "sending" | "unsent";
+  /** Why it was refused, unless a notice says that the application has changed. */
   problem?: Problem;
-  send: (path: string, body: unknown, code?: string) => void;
+  /** Sends a change, with the `seen` of the application that the page shows. */
+  send: (path: string, body: object, code?: string) => void;
   /** Forgets a refusal that is no longer true. */
   forget: () => void;
 }
@@ -165,17 +257,34 @@ export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?:
   const [last, setLast] = useState<{ name: string; problem?: Problem }>();
   useNews((of, ended) => {
     if (of !== name) return;
-    setLast({ name, problem: ended?.problem });
-    if (!document.hidden) forgetRefusal(name);
-    if (ended && !ended.problem) onDone(ended.answer as T);
+    const problem = ended?.problem?.type === "changed" ? undefined : ended?.problem;
+    setLast({ name, problem });
+    if (problem && !document.hidden) keepNotice(name);
+    if (ended?.answer) onDone(ended.answer as T);
     if (OLD.includes(ended?.problem?.type ?? "")) onOld?.();
   });
   const send = useCallback(
-    (path: string, body: unknown, code?: string) => {
-      keepWritten(name, { path, body, code, key: newKey() });
+    (path: string, body: object, code?: string) => {
+      const change = changeOf(path, body)!;
+      const shown = shownApplications.get(change.application)!;
+      keepNotice(name);
+      keepWritten(name, {
+        path,
+        body: { ...body, seen: seenOf(change, shown) },
+        code,
+        key: newKey(),
+        change: describe(change, body, shown),
+        confirmedAt: Date.now(),
+      });
       deliver(name);
     },
     [name],
   );
-  return { state: deliveries.get(name)?.state ?? "idle", problem: last?.name === name ? last.problem : undefined, send, forget: () => setLast(undefined) };
+  const state = deliveries.get(name)?.state;
+  return {
+    state: state === "sending" || state === "unsent" ? state : "idle",
+    problem: last?.name === name ? last.problem : undefined,
+    send,
+    forget: () => setLast(undefined),
+  };
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Joining the queue: a question a screen, then all answers once more, then the receipt. */
-import { language } from "calendar";
 import { useEffect, useState } from "preact/hooks";
 import { button, kind as kinds } from "words";
 import { apply } from "words/families";
@@ -14,6 +13,7 @@ import type { Territory } from "../data/answers";
 import { newKey, useAsk } from "../data/ask";
 import { childOf } from "../data/children";
 import { type Config, useNotifier } from "../data/config";
+import { receiptPath } from "../data/notices";
 import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
 import { applicationsSent, APPLY, deliver, giveUp, keepWritten, useSending, type Written } from "../data/sending";
@@ -72,7 +72,7 @@ function Apply() {
     setAnswers(NOTHING);
     setSent(true);
     const code = isForgetful() ? `#c=${childOf(application)?.code}` : "";
-    leaveFor(`/${language}/receipt/${application}?after=${questions.length + 1}${code}`);
+    leaveFor(receiptPath({ application, steps: questions.length + 1 }) + code);
   });
   useEffect(() => {
     const timer = setTimeout(() => setAnswers(NOTHING), KEPT_MS); // apply.private says so.
@@ -133,7 +133,7 @@ function Apply() {
     setSent(true); // Nobody sends it twice.
     chooseTown(answers.territory ?? 0);
     try {
-      const written = await makeApplication(answers);
+      const written = { ...(await makeApplication(answers)), steps: questions.length + 1 };
       if (keepWritten(name, written)) deliver(name);
       else setUnkept(written.drawn!);
     } finally {

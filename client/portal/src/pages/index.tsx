@@ -2,7 +2,7 @@
 import { language } from "calendar";
 import { useState } from "preact/hooks";
 import { button, ending, frame, listed, network, places, state } from "words";
-import { home } from "words/families";
+import { apply, home } from "words/families";
 
 import type { Bulletins, List } from "../data/answers";
 import { allChildren, type Child, useChild } from "../data/children";
@@ -41,7 +41,11 @@ export function Page() {
   const isUnopened = town?.contacts.closed?.unopened;
   const waiting = applicationsSent();
   const [, draw] = useState({});
-  useNews(() => draw({}));
+  useNews((_, ended) => {
+    // An interrupted application resumes at its receipt, so that the family saves its code.
+    if (ended?.receipt && !document.hidden) location.assign(ended.receipt);
+    draw({});
+  });
   const bulletins = useKept<Bulletins>(number ? `bulletins?territory=${number}` : null);
   const lists = bulletins.problem ? [] : (bulletins.value?.lists ?? []); // Old places are not "open now".
   const queues = own.flatMap(({ seen }) => (seen && seen.territory === number ? [seen] : []));
@@ -64,6 +68,7 @@ export function Page() {
                 <b>{network.unsent}</b>
                 <Icon name="forward" />
               </span>
+              <span class="quiet">{apply.unsent_how}</span>
             </a>
           ))}
           {own.length + waiting.length === 0 && !isUnopened && <Join />}
@@ -132,7 +137,8 @@ function Join() {
 
 /** A child is known by the name that the family gave it, or, if there are several, by its application's number. */
 function ChildCard({ child, isOne }: { child: Child; isOne: boolean }) {
-  const { value, problem } = useChild(child);
+  const { value, problem, again } = useChild(child);
+  useNews((_, ended) => ended && again());
   const town = useTerritory(value?.territory).value?.name ?? "";
   const transfer = value?.family?.transfer;
   const last = transfer?.last_day ?? value?.family?.last_day ?? value?.last_day;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The number of a child, why it changed, and what happens next. The gateway writes the first answer into the file. */
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button, listed, position } from "words";
 import { views } from "words/families";
 
 import type { Application, Changes, Territory } from "../data/answers";
 import { type Problem, useAsk } from "../data/ask";
-import { childOf, keepChild, takeCode } from "../data/children";
+import { childOf, keepSeen, takeCode } from "../data/children";
 import { useLive } from "../data/live";
 import { useSending } from "../data/sending";
 import { chooseTown, useTerritory } from "../data/territories";
@@ -32,6 +32,9 @@ export const title = position.title;
 
 /** How many moves are listed at first. */
 const LINES = 10;
+/** Events do not report private changes, such as a list that another phone sent. */
+const PRIVATE_POLL_MS = 60_000;
+const PUBLIC_FACTS = ["state", "position", "category", "owed", "bulletin", "last_day", "birth_year", "kind"] as const;
 
 interface First {
   application: Application | null;
@@ -85,6 +88,19 @@ function open(): Opened {
   return { number, first: isOwn ? first : undefined, isWrong: takeCode(number).isWrong };
 }
 
+/** Returns true unless the event TOLD confirms what is SHOWN. In public, one referral looks like the next. */
+const mayDiffer = (told: Application, shown: Application): boolean =>
+  PUBLIC_FACTS.some((name) => told[name] !== shown[name]) || (told.state === "referred" && told.index !== shown.index);
+
+/** Returns a text that changes with the state, and whenever one call, referral or transfer replaces another. It does not
+ * change when the referral is first read with the code. */
+function usePhase({ state, bulletin, family }: Application): string {
+  const referrals = useRef(new Set<number>()).current;
+  if (family?.referral) referrals.add(family.referral);
+  const { destination, last_day: lastDay } = family?.transfer ?? {};
+  return [state, bulletin, Math.max(referrals.size, 1), destination, lastDay].join();
+}
+
 /** The application: at once as the page's file or the phone has it, then as the gateway tells it. */
 function useApplication({ number, first }: Opened, onMoved: () => void) {
   const child = childOf(number);
@@ -100,7 +116,7 @@ function useApplication({ number, first }: Opened, onMoved: () => void) {
     application ? `application=${number}` : null,
     "position",
     (told) => {
-      if (!application || (told.state === application.state && told.position === application.position && told.category === application.category)) return;
+      if (!application || !mayDiffer(told, application)) return;
       if (child) asked.again(); // A family sees more.
       else asked.take(told);
       onMoved();
@@ -108,9 +124,16 @@ function useApplication({ number, first }: Opened, onMoved: () => void) {
     again,
   );
   useEffect(() => {
+    if (!child) return;
+    const timer = setInterval(() => document.hidden || asked.again(), PRIVATE_POLL_MS);
+    return () => clearInterval(timer);
+  }, [asked.again]);
+  useLayoutEffect(() => {
+    if (application && child) keepSeen(application);
+  }, [application]);
+  useEffect(() => {
     if (!application) return;
     chooseTown(application.territory);
-    if (child) keepChild({ ...child, seen: application });
     document.title = `${application.position || begin(listed[application.state])} · ${position.title}`;
   }, [application]);
   return { child, application, problem, again };
@@ -176,7 +199,7 @@ function Known({ isWrongCode, problem, most, more, ...known }: KnownProps) {
   const situation = { ...known, family, sending };
   const own = child && { ...situation, child };
   const titles = findViews(situation);
-  const view = useView(titles, `${state} ${transfer?.destination}`);
+  const view = useView(titles, usePhase(application));
   const forms = useForms(!!view || (!!child && (!!application.family || state !== "waiting")));
   /** When an address is confirmed, all are asked for anew. */
   const [confirmed, setConfirmed] = useState("");

@@ -61,10 +61,11 @@ function useApplication(child: Child | undefined, bulletins: Asked<Bulletins>) {
   useEffect(() => {
     if (lists) again();
   }, [again, lists]);
-  useEffect(() => {
-    if (value) keepSeen(value);
-  }, [value]);
-  return { application: value?.application === child?.application ? value : child?.seen, again };
+  const application = value?.application === child?.application ? value : child?.seen;
+  useLayoutEffect(() => {
+    if (application) keepSeen(application);
+  }, [application]);
+  return { application, again };
 }
 
 interface PlacesProps {
@@ -80,11 +81,12 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
   const { whose, change, child, offered } = useWhose(answer);
   const { birth_year: year, kind } = whose;
   const [chosen, choose] = useState<Kindergarten>();
-  useLayoutEffect(() => choose(undefined), [child]); // It was meant for another one.
 
   const known = useKindergartens(territory, kind);
   const kindergartens = known.all;
   const { application, again: askForChild } = useApplication(child, asked);
+  // The choice was meant for another child, or for another call.
+  useLayoutEffect(() => choose(undefined), [child, application?.state, application?.bulletin]);
   const wished = useWished({ territory, birth_year: year, kind }, child, application, askForChild);
   /** A list for a transfer is sent from the application's page, which says first what it means. */
   const takesList = !!wished.send && application?.state !== "enrolled";

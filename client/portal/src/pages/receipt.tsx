@@ -8,6 +8,7 @@ import { apply, receipt } from "words/families";
 
 import type { Application, Territory } from "../data/answers";
 import { type Child, childOf, keepChild, takeCode, useChild } from "../data/children";
+import { keepNotice, receiptNoticeName } from "../data/notices";
 import { useTerritory } from "../data/territories";
 import { standingOf } from "../number/standing";
 import { Button, Way } from "../parts/button";
@@ -32,6 +33,7 @@ export function Page() {
     if (typeof location === "undefined") return 0;
     const application = Number(location.pathname.split("/")[3]) || 0;
     takeCode(application);
+    keepNotice(receiptNoticeName(application));
     return application;
   });
   const child = childOf(number);

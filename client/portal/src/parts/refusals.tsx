@@ -1,37 +1,116 @@
 // SPDX-License-Identifier: Apache-2.0
+/** The family's requests that wait on this phone, and the outcomes that it has not read. Every page shows them. */
 import { language } from "calendar";
-import { useState } from "preact/hooks";
+import type { ComponentChildren, VNode } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { network } from "words";
 import { refused } from "words/families";
+import { pending, requested } from "words/sending";
 
-import { forgetRefusal, refusals, useNews } from "../data/sending";
+import type { Change } from "../data/change";
+import { useKindergartens } from "../data/kindergartens";
+import { keepNotice, type Notice, notices, receiptPath } from "../data/notices";
+import { cancel, confirmAgain, discard, FRESH_MINUTES, pendingChanges, useNews } from "../data/sending";
+import { dayWeekday } from "../words/dates";
 import { t } from "../words/say";
 import { Button } from "./button";
 
-/** What waited on the phone and was refused. Any page may have sent it, so every page says it, until it was read. */
-export function Refusals() {
+/** The views of the position page in which a family confirms each action. */
+const VIEWS: Record<string, string> = {
+  decline: "place",
+  rest: "break",
+  stop: "place",
+  wish: "wishes",
+  withdraw: "leave",
+};
+
+export function Refusals(): VNode {
   const [, draw] = useState({});
   useNews(() => draw({}));
+  const read = (name: string): void => {
+    keepNotice(name);
+    draw({});
+  };
   return (
     <>
-      {refusals().map(({ name, why }) => {
-        const application = /^(?!apply)\w+\.(\d+)$/.exec(name)?.[1];
-        const read = () => {
-          forgetRefusal(name);
-          draw({});
-        };
-        return (
-          <section key={name} class="card summary refusal screen" role="alert">
-            <p class="bold">{application ? refused.other : refused.application}</p>
-            <p>{why}</p>
-            <p>
-              <a href={application ? `/${language}/n/${application}` : `/${language}/help`}>
-                {application ? t(refused.number, { n: application }) : refused.help}
-              </a>
-            </p>
-            <Button onClick={read}>{refused.read}</Button>
-          </section>
-        );
-      })}
+      {pendingChanges().map((one) => (
+        <Pending key={`pending.${one.name}`} {...one} />
+      ))}
+      {notices().map(({ name, notice }) => (
+        <Outcome key={name} notice={notice} onRead={() => read(name)} />
+      ))}
     </>
+  );
+}
+
+/** It scrolls into view, because the button that sent the request may be far below it. */
+function Card({ title, isError, children }: { title: string; isError?: boolean; children: ComponentChildren }): VNode {
+  const card = useRef<HTMLElement>(null);
+  useEffect(() => card.current?.scrollIntoView({ block: "nearest" }), []);
+  return (
+    <section ref={card} class={`card refusal screen${isError ? " summary" : ""}`} role={isError ? "alert" : "status"}>
+      <p class="bold">{title}</p>
+      {children}
+    </section>
+  );
+}
+
+function Name({ change: { application, action, shown } }: { change: Change }): VNode {
+  const { find, nameOf } = useKindergartens(shown?.kindergartens[0] && shown.territory, shown?.kind);
+  const names = shown?.kindergartens.filter(find).map(nameOf).join(", ");
+  const page = `/${language}/n/${application}`;
+  const number = t(refused.number, { n: String(application) });
+  return (
+    <p>
+      {action && `${requested[action]}${names ? `: ${names}` : ""}. `}
+      {location.pathname === page ? number : <a href={page}>{number}</a>}
+    </p>
+  );
+}
+
+function Pending({ name, change, isHeld }: { name: string; change: Change; isHeld: boolean }): VNode {
+  const { application, action, shown } = change;
+  return (
+    <Card title={isHeld ? pending.held : network.unsent}>
+      <Name change={change} />
+      <p>
+        {isHeld ? pending.held_how : t(pending.keep_open, { n: FRESH_MINUTES })}{" "}
+        {shown?.lastDay && <b>{t(pending.last_day, { date: dayWeekday(shown.lastDay) })}</b>}{" "}
+        {action === "claim" && pending.not_reserved}
+      </p>
+      {isHeld && shown && <Button onClick={() => confirmAgain(name)}>{pending.confirm}</Button>}
+      {isHeld && !shown && (
+        // Nothing says what the family saw, so it confirms the action where the page shows the present consequences.
+        <Button href={`/${language}/n/${application}#${VIEWS[action!] ?? ""}`} onClick={() => discard(name)}>
+          {pending.review}
+        </Button>
+      )}
+      <Button onClick={() => cancel(name)}>{pending.cancel}</Button>
+    </Card>
+  );
+}
+
+function Outcome({ notice, onRead }: { notice: Notice; onRead: () => void }): VNode {
+  if (notice.type === "receipt") {
+    return (
+      <Card title={t(pending.entered, { n: String(notice.application) })}>
+        <p>{pending.entered_how}</p>
+        <Button href={receiptPath(notice)}>{pending.receipt}</Button>
+      </Card>
+    );
+  }
+  const { type, change } = notice;
+  const title = !change ? refused.application : pending[type === "changed" ? "refused" : type];
+  return (
+    <Card title={title} isError={type !== "cancelled"}>
+      {change && <Name change={change} />}
+      <p>{notice.type === "refused" ? notice.why : pending[`${notice.type}_how`]}</p>
+      {!change && (
+        <p>
+          <a href={`/${language}/help`}>{refused.help}</a>
+        </p>
+      )}
+      <Button onClick={onRead}>{refused.read}</Button>
+    </Card>
   );
 }

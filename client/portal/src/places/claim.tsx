@@ -35,7 +35,7 @@ export function Claim({ child, isNamed, queue, claim, chosen, onClosed }: ClaimP
           <h2>{claim.problem.title}</h2>
         </section>
       )}
-      {claim.state !== "idle" && <p role="status">{claim.state === "unsent" ? network.unsent : network.sending}</p>}
+      {claim.state === "sending" && <p role="status">{network.sending}</p>}
       {chosen && (
         <Confirm
           key={chosen.kindergarten}
