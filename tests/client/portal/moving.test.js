@@ -111,7 +111,7 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     await press(page, "We no longer want to move");
     await press(page, "Stop the transfer");
     await shows(page, "please send a new list");
-    assert.deepEqual(declines, [{ seen: { transfer: TRANSFER } }, { stop: true }]);
+    assert.deepEqual(declines.map(({ stop, seen }) => [stop, seen.transfer.destination]), [[undefined, TRANSFER.destination], [true, 3]]);
 
     answers[PATH].family.wishes = [2];
     answers.first.territory.settings.transfers = false;
@@ -123,7 +123,7 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     await press(page, "Remove the list");
     await page.locator("#wishes").waitFor({ state: "detached" });
     assert.equal(await page.getByText("We would like another one").count(), 0);
-    assert.deepEqual(lists, [{ kindergartens: [2, 3], seen: { wishes: [] } }, { kindergartens: [], seen: { wishes: [2] } }]);
+    assert.deepEqual(lists.map(({ kindergartens, seen }) => [kindergartens, seen.wishes]), [[[2, 3], []], [[], [2]]]);
     assert.equal(await page.evaluate(() => JSON.parse(localStorage["kezek.children"])[0].code), CODE);
     assert.deepEqual(page.faults, []);
   };

@@ -86,9 +86,7 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
           >
             {claim.state === "sending" ? network.sending : button.choose}
           </Button>
-          <p class="quiet" role="status">
-            {claim.state === "unsent" ? network.unsent : turn.order}
-          </p>
+          <p class="quiet">{turn.order}</p>
           <p>
             <a href={others}>{turn.others}</a>
           </p>

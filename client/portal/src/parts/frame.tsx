@@ -10,7 +10,7 @@ import { keepTyped, leaveFor } from "../data/typed";
 import { address } from "../words/say";
 import { Demo } from "./demo";
 import { Icon } from "./icons";
-import { Refusals } from "./refusals";
+import { Requests } from "./requests";
 
 const LANGUAGES = { kk: ["ҚАЗ", "Қазақша"], ru: ["РУС", "Русский"], en: ["ENG", "English"] };
 
@@ -69,7 +69,7 @@ export function Frame({ sky, band, territory, fragment, children }: FrameProps) 
       </header>
       <main>
         <div class="band">
-          <Refusals />
+          <Requests />
           {band}
         </div>
         <div class="body">{children}</div>

@@ -27,7 +27,6 @@ export function NextStep({ child, ...props }: NextProps) {
   return (
     <div>
       <section class="card next">{child ? <OwnStep {...props} child={child} /> : <NeedsCode {...props} />}</section>
-      <p role="status">{sending.state === "unsent" && network.unsent}</p>
       {sending.problem && (
         <p class="error" role="alert">
           {sending.problem.title}

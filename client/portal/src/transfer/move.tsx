@@ -71,8 +71,7 @@ function Declining({ application, child, sending, family: { kindergartens } }: O
   }
   const confirm = () => {
     location.hash = "";
-    // The request may wait on the phone. By then, declining could hit a later transfer, which only stopping is meant to.
-    const body = asking === "stop" ? { stop: true } : { seen: { transfer: application.family!.transfer } };
+    const body = asking === "stop" ? { stop: true } : {};
     sending.send(`applications/${application.application}/decline`, body, child.code);
   };
   return (

@@ -39,7 +39,7 @@ export function TwinList({ own, twin, wished, nameOf, writes, again }: TwinProps
   const isUsual = application?.state === "waiting" && (isJoined || known.length === 0 || !hasOtherList(twin, own.family!.wishes!));
   const [choice, choose] = useState<boolean>();
   const isIncluded = choice ?? isUsual;
-  const send = () => sending.send(`applications/${number}/wish`, { kindergartens: list, seen: { wishes: known } }, child!.code);
+  const send = () => sending.send(`applications/${number}/wish`, { kindergartens: list }, child!.code);
   if (differs && isIncluded) writes.set(number, send);
 
   const name = child?.name || t(twins.name, { n: String(number) });

@@ -95,13 +95,13 @@ export function useWished(queue: Queue | undefined, child?: Child, application?:
     send: isTaken
       ? (kindergartens = list) => {
           keep(draftName(application!), { list: kindergartens, from: known });
-          sending.send(`applications/${child.application}/wish`, { kindergartens, seen: { wishes: known } }, child.code);
+          sending.send(`applications/${child.application}/wish`, { kindergartens }, child.code);
         }
       : undefined,
     isSent: !!known && isSame(known, list),
     isOnWay: isOnWay || !!offer,
     isUnsent: sending.state === "unsent",
-    problem: sending.problem?.type === "changed" ? undefined : sending.problem?.title,
+    problem: sending.problem?.title,
     isTooLate: sending.problem?.more.reason === "in_transfer",
     forgetProblem: sending.forget,
   };

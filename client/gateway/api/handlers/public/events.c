@@ -261,10 +261,15 @@ static uint64_t hash_state(const struct kz_application_view *application)
 {
     /* All members of a transfer get their last day together, so an event would link them. */
     int32_t last_day = application->state == KZ_ENROLLED ? 0 : application->last_day;
-    const int64_t facts[] = {
-        application->position,  application->state, application->owed,
-        application->category,  last_day,           application->queue.birth_year,
-        application->queue.kind};
+    const int64_t facts[] = {application->position,
+                             application->state,
+                             application->owed,
+                             application->category,
+                             last_day,
+                             application->queue.birth_year,
+                             application->queue.kind,
+                             (int64_t)application->referral,
+                             (int64_t)application->bulletin};
 
     return kz_hash64(facts, sizeof facts, 0);
 }

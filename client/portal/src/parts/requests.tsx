@@ -24,7 +24,7 @@ const VIEWS: Record<string, string> = {
   withdraw: "leave",
 };
 
-export function Refusals(): VNode {
+export function Requests(): VNode {
   const [, draw] = useState({});
   useNews(() => draw({}));
   const read = (name: string): void => {
