@@ -3,11 +3,17 @@
 const OLDEST = 7;
 const SCHOOL_AGE = 6;
 
+/** The `to` of a range of birth years that has no end. The format requires a year, and allows no later one. */
+export const NO_LAST_YEAR = 2199;
+
 /** Returns the latest birth year whose children have started school. They start in September of the year in which they
  * turn six. NOW is the territory's time. The gateway's counterpart is client/gateway/views/territories/admission.c. */
 export const lastSchoolYear = (now: string): number => Number(now.slice(0, 4)) - SCHOOL_AGE - (now.slice(5, 7) < "09" ? 1 : 0);
 
 export const isSchoolAge = (birthYear: number, now: string): boolean => birthYear <= lastSchoolYear(now);
+
+/** Whether a range that ends with LAST_YEAR refuses newborns already, or will at the end of this autumn. */
+export const isLastYearNear = (lastYear: number, now: string): boolean => lastYear <= lastSchoolYear(now) + SCHOOL_AGE;
 
 /** Years of birth that kindergartens take, the oldest first. NOW is the territory's time. */
 export const birthYears = (now: string): number[] => Array.from({ length: OLDEST + 1 }, (_, i) => Number(now.slice(0, 4)) - OLDEST + i);

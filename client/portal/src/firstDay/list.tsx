@@ -1,15 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The administrator's task list. On the first day it has every task, and later only those that need attention. */
 import type { JSX } from "preact";
-import { first_day as words } from "words/staff";
+import { network } from "words";
+import { first_day as words, reminder, task_status } from "words/staff";
 
 import { describeForgotten } from "../calendar/warning";
 import { Failed } from "../parts/failed";
 import { staffPage } from "../staff/territoryGate";
 import type { Progress } from "./progress";
+import { type Reminder, remindersOf } from "./reminders";
 import { type Status, statusOf, type Task } from "./tasks";
 
-const PAGES: Record<Task, string> = {
+type AnyTask = Task | Reminder["task"];
+
+interface Row extends Status {
+  task: AnyTask;
+  title: string;
+  territory?: number;
+}
+
+const PAGES: Record<AnyTask, string> = {
   department: "kindergartens",
   kindergartens: "kindergartens",
   holidays: "calendar",
@@ -19,16 +29,39 @@ const PAGES: Record<Task, string> = {
   clerks: "allow",
   heads: "allow",
   open: "open",
+  close_register: "settings",
+  publication: "settings",
+  newborns: "kindergartens",
+  years: "years",
+  move: "move",
+  closure: "kindergartens",
+  reassignment: "reassign",
 };
 
-const FRAGMENTS: Partial<Record<Task, string>> = { department: "#department", way: "#way" };
+const FRAGMENTS: Partial<Record<AnyTask, string>> = {
+  department: "#department",
+  way: "#way",
+  close_register: "#register_closed",
+  publication: "#halted",
+  newborns: "#department",
+};
 
 const STATUS_CLASSES: Partial<Record<Status["state"], string>> = { done: "forward", todo: "task-todo", unknown: "error" };
 
-export function TaskList({ territory = 0, name, tasks, facts, isFirstDay, problem, again }: Progress): JSX.Element {
-  const all = tasks.map((task) => ({ task, ...statusOf(task, facts) }));
-  const shown = all.filter(({ state }) => isFirstDay || state === "todo" || state === "unknown");
+function rowsOf({ tasks, facts, isFirstDay }: Progress): Row[] {
   const forgotten = facts.calendar && describeForgotten(facts.calendar);
+  const howOf = (task: Task): string => (task === "holidays" && forgotten) || words[`${task}_how`];
+  const steps = tasks.map((task): Row => ({ task, title: words[task], how: howOf(task), ...statusOf(task, facts) }));
+  const reminders = remindersOf(facts, isFirstDay).map(
+    (one): Row => ({ ...one, title: reminder[one.task], state: "todo", text: task_status.todo }),
+  );
+  if (isFirstDay) return [...steps, ...reminders];
+  return [...reminders, ...steps.filter(({ state }) => state === "todo" || state === "unknown")];
+}
+
+export function TaskList(progress: Progress): JSX.Element {
+  const { territory: own = 0, name, isFirstDay, isSearching, problem, again } = progress;
+  const shown = rowsOf(progress);
   return (
     <>
       {shown.length > 0 && (
@@ -37,20 +70,22 @@ export function TaskList({ territory = 0, name, tasks, facts, isFirstDay, proble
           {isFirstDay && <p>{words.intro}</p>}
           {isFirstDay && <p class="quiet note">{words.legal}</p>}
           <ol class="rows tasks note">
-            {shown.map(({ task, state, text }) => (
+            {shown.map(({ task, title, state, text, how, territory = own }) => (
               <li key={task}>
                 <a href={staffPage(PAGES[task], territory) + (FRAGMENTS[task] ?? "")} aria-describedby={`${task}-status`}>
-                  {words[task]}
+                  {title}
                 </a>
                 <span id={`${task}-status`} class={`small ${STATUS_CLASSES[state] ?? ""}`}>
                   {text}
                 </span>
-                <p class="quiet">{(task === "holidays" && forgotten) || words[`${task}_how`]}</p>
+                <p class="quiet">{how}</p>
               </li>
             ))}
           </ol>
         </section>
       )}
+      {isSearching && <p role="status">{network.loading}</p>}
+      {problem && <p class="error">{words.incomplete}</p>}
       <Failed problem={problem} again={again} />
     </>
   );

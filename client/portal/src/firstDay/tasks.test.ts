@@ -4,16 +4,19 @@ import { test } from "node:test";
 
 import type { Calendar } from "../calendar/days";
 import type { Settings } from "../data/answers";
-import { type Facts, isFirstDay, statusOf, TASKS } from "./tasks";
+import { remindersOf } from "./reminders";
+import { type Facts, isFirstDay, type Status, statusOf, TASKS } from "./tasks";
 
 const settings = { register_closed: false } as Settings;
 const calendarOf = (from: string, ...days_off: string[]): Calendar => ({ from, days_off }) as Calendar;
 const statesOf = (facts: Facts): string => TASKS.map((task) => statusOf(task, facts).state).join(" ");
 
-const EMPTY: Facts = { territory: { contacts: {}, settings }, calendar: calendarOf("2027-07-10", "2027-07-10"), kindergartens: [], waitingCount: 0, clerkCount: 0 };
+const now = "2027-07-10T10:00:00+05:00";
+const interruptions = { divisions: [], closures: [], unwrittenCount: 0 };
+const EMPTY: Facts = { territory: { now, contacts: {}, settings }, interruptions, calendar: calendarOf("2027-07-10", "2027-07-10"), kindergartens: [], waitingCount: 0, clerkCount: 0 };
 const READY: Facts = {
   ...EMPTY,
-  territory: { contacts: { department: "Department", phone: "1" }, settings },
+  territory: { now, contacts: { department: "Department", phone: "1" }, settings },
   calendar: calendarOf("2027-07-10", "2027-10-25"),
   kindergartens: [{ devices: 1 }, { devices: 2 }],
 };
@@ -42,7 +45,7 @@ test("the first day ends without a register and without clerks", () => {
 
 test("a new town chooses how places are given, with either answer, and an established one need not", () => {
   const stateOf = (facts: Facts, contacts: object, by_wishes = false) =>
-    statusOf("way", { ...facts, territory: { contacts, settings: { ...settings, by_wishes } } }).state;
+    statusOf("way", { ...facts, territory: { now, contacts, settings: { ...settings, by_wishes } } }).state;
   assert.equal(stateOf(EMPTY, {}), "todo");
   assert.equal(stateOf(EMPTY, {}, true), "done");
   assert.equal(stateOf(EMPTY, { claims_confirmed: true }), "done");
@@ -62,4 +65,34 @@ test("a head whose device lacks a section needs attention", () => {
   const incomplete = [{ key_hash: "", is_being_removed: false }];
   assert.deepEqual([1, 2].map((devices) => statusOf("heads", { kindergartens: [{ devices, incomplete }] }).state), ["todo", "todo"]);
   assert.equal(isFirstDay({ ...READY, kindergartens: [{ devices: 1, incomplete }], waitingCount: 1 }), false);
+});
+
+/** Returns the reminders of a working town with a closed register, after CHANGE. */
+function dueAfter(change: Partial<Facts["territory"]>, more: Partial<Settings> = {}): string[] {
+  const territory = { ...READY.territory!, settings: { ...settings, register_closed: true, ...more }, ...change };
+  return remindersOf({ ...READY, territory }, false).map(({ task }) => task);
+}
+
+test("an open register and a suspended publication stay tasks of a working town, but not of a merged one", () => {
+  const unfinished = { register_closed: false, halted: true };
+  assert.deepEqual(dueAfter({}), []);
+  assert.deepEqual(dueAfter({}, unfinished), ["close_register", "publication"]);
+  assert.deepEqual(dueAfter({ contacts: { closed: { merged_into: 2 } } }, unfinished), []);
+  assert.deepEqual(remindersOf(EMPTY, true), []);
+});
+
+test("a last birth year is a task from the September before it refuses newborns, until it is cleared", () => {
+  const isDue = (date: string, to: number): boolean =>
+    dueAfter({ now: `${date}T00:00:00+05:00`, contacts: { birth_years: { from: 2021, to } } }).includes("newborns");
+  assert.deepEqual(["2026-08-31", "2026-09-01", "2027-01-01"].map((date) => isDue(date, 2026)), [false, true, true]);
+  assert.deepEqual([isDue("2026-12-31", 2027), isDue("2026-12-31", 2199)], [false, false]);
+});
+
+test("the kindergartens are not done while an import or a division is unfinished, or unknown", () => {
+  const statusWith = (more: object): Status =>
+    statusOf("kindergartens", { ...READY, interruptions: { ...interruptions, ...more } });
+  const states = [{}, { unwrittenCount: 1 }, { divisions: ["A"] }].map((more) => statusWith(more).state);
+  assert.deepEqual(states, ["done", "todo", "todo"]);
+  assert.match(statusWith({ divisions: ["A", "B"] }).how!, /A, B/);
+  assert.equal(statusOf("kindergartens", { ...READY, interruptions: undefined }).state, "unknown");
 });

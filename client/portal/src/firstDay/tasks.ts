@@ -6,6 +6,8 @@ import { type Calendar, isWeekend } from "../calendar/days";
 import { forgottenHolidays } from "../calendar/holidays";
 import type { Territory } from "../data/answers";
 import type { Row } from "../invitations/answers";
+import type { Interruptions } from "../kindergartens/interruptions";
+import type { Village } from "../reorganising/unfinished";
 import { hasDefaults } from "../settings/protection";
 import { t } from "../words/say";
 
@@ -14,21 +16,32 @@ export const TASKS = ["department", "kindergartens", "holidays", "way", "setting
 /** An unopened territory has one more task, after the others. */
 export type Task = (typeof TASKS)[number] | "open";
 
+const NAMES_MAX = 5;
+
 type Staffed = Pick<Row, "devices" | "incomplete">;
 
 /** A member is missing if it could not be read. */
 export interface Facts {
-  territory?: Pick<Territory, "contacts" | "settings">;
+  territory?: Pick<Territory, "now" | "contacts" | "settings">;
   calendar?: Calendar;
   /** The open kindergartens. One with sections is listed once. */
   kindergartens?: Staffed[];
   waitingCount?: number;
   clerkCount?: number;
+  interruptions?: Interruptions;
+  /** The number of applications that closing the birth years of school age would end. */
+  schoolAgeCount?: number;
+  /** The villages whose move out of or into the territory has not ended. */
+  moves?: Village[];
+  /** Whether this device has an unfinished reassignment of children between sections. */
+  isReassigning?: boolean;
 }
 
 export interface Status {
   state: "done" | "todo" | "optional" | "blocked" | "unknown";
   text: string;
+  /** It replaces the task's usual advice. */
+  how?: string;
 }
 
 const status = (state: Status["state"], text = words[state]): Status => ({ state, text });
@@ -47,6 +60,13 @@ function headsStatus(rows: Staffed[]): Status {
   return n === rows.length ? status("done") : status("todo", t(words.some, { n, all: rows.length }));
 }
 
+function kindergartensStatus(rows: Staffed[], { divisions, unwrittenCount }: Interruptions): Status {
+  const names = divisions.slice(0, NAMES_MAX).join(", ") + (divisions.length > NAMES_MAX ? ", …" : "");
+  const how = [unwrittenCount > 0 && t(words.unwritten, { n: unwrittenCount }), names && t(words.undivided, { names })];
+  if (!how.some(Boolean)) return required(rows.length > 0);
+  return { ...status("todo", words.unfinished), how: how.filter(Boolean).join(" ") };
+}
+
 /** An open territory in which a head can report places already gives them in some way, so it need not answer. */
 function wayStatus({ settings, contacts }: NonNullable<Facts["territory"]>, rows: Staffed[]): Status {
   if (settings.by_wishes || contacts.claims_confirmed) return status("done");
@@ -55,13 +75,14 @@ function wayStatus({ settings, contacts }: NonNullable<Facts["territory"]>, rows
 }
 
 /** Returns the status of TASK. It is `unknown` if a fact that it depends on is missing. */
-export function statusOf(task: Task, { territory, calendar, kindergartens, waitingCount, clerkCount }: Facts): Status {
+export function statusOf(task: Task, facts: Facts): Status {
+  const { territory, calendar, kindergartens, waitingCount, clerkCount, interruptions } = facts;
   const unknown = status("unknown");
   switch (task) {
     case "department":
       return territory ? required(hasContacts(territory.contacts)) : unknown;
     case "kindergartens":
-      return kindergartens ? required(kindergartens.length > 0) : unknown;
+      return kindergartens && interruptions ? kindergartensStatus(kindergartens, interruptions) : unknown;
     case "holidays":
       return calendar ? required(hasHolidays(calendar)) : unknown;
     case "way":

@@ -16,6 +16,7 @@ import { count, t } from "../words/say";
 import { isSame, languageName } from "./content";
 import { type Author, readWhole } from "./create";
 import { Heading } from "./heading";
+import { recordClosure } from "./interruptions";
 import { saveKindergarten, useSaving } from "./saving";
 import type { StoredKindergarten } from "./stored";
 import { partsOf, sectionTitle, type Whole } from "./whole";
@@ -54,7 +55,9 @@ export function Closing({ author, whole: first, section, onDone }: ClosingProps)
       asked.take(closure);
       if (!isSame(lossesOf(closure), lossesOf(asked.value))) return setChanged(true);
     }
+    recordClosure(whole, section === undefined);
     for (const part of left) await saveKindergarten(author, part, { open: !open });
+    recordClosure(whole, false);
     onDone(t(open ? words.closed : words.reopened, { name }));
   }
   return (
@@ -103,6 +106,8 @@ function Effects({ closure, kindergarten }: { closure: Closure; kindergarten: nu
           </li>
         ))}
       </ul>
+      {closure.free_places > 0 && <p class="note">{words.called}</p>}
+      <p class="note">{words.notifies}</p>
       {rows.length > 0 && (
         <Way icon="save" onClick={download}>
           {words.download}

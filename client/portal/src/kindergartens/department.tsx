@@ -6,6 +6,7 @@ import { network } from "words";
 import { fact, fault, kindergartens as words } from "words/kindergartens";
 
 import { ask, Problem, useAsk } from "../data/ask";
+import { NO_LAST_YEAR } from "../data/years";
 import { useErrors } from "../parts/errors";
 import { Failed } from "../parts/failed";
 import { Field } from "../parts/field";
@@ -66,11 +67,12 @@ function Form({ author, stored, onDone }: DepartmentProps & { stored: StoredDeta
   const content = tidyTerritory(draft);
   const { errorOf, ...checked } = useErrors(errorsOf([...phoneFaults(content, base.content), ...territoryFaults(content)]));
   const years = isObject(draft.birth_years) ? draft.birth_years : {};
+  const lastYear = years.to === NO_LAST_YEAR ? undefined : years.to;
   const fields = { content: draft, errorOf, onChange: (part: Content) => setDraft({ ...draft, ...part }) };
 
   function changeYears(part: Content): void {
-    const next = { ...years, ...part };
-    setDraft({ ...draft, birth_years: next.from === undefined && next.to === undefined ? undefined : next });
+    const { from, to = NO_LAST_YEAR } = { ...years, ...part };
+    setDraft({ ...draft, birth_years: from === undefined && to === NO_LAST_YEAR ? undefined : { ...years, from, to } });
   }
   async function save(): Promise<void> {
     try {
@@ -95,8 +97,11 @@ function Form({ author, stored, onDone }: DepartmentProps & { stored: StoredDeta
       </div>
       <div class="pairs">
         <Field id="birth_years" label={words.year_from} digits error={errorOf("birth_years")} value={stringOf(years.from)} onInput={(text) => changeYears({ from: numberOf(text) })} />
-        <Field id="birth_years-to" label={words.year_to} digits value={stringOf(years.to)} onInput={(text) => changeYears({ to: numberOf(text) })} />
+        <Field id="birth_years-to" label={words.year_to} digits value={stringOf(lastYear)} onInput={(text) => changeYears({ to: numberOf(text) })} />
       </div>
+      {typeof lastYear === "number" && lastYear >= 2000 && (
+        <p class="notice note">{t(words.last_year_set, { year: String(lastYear + 1) })}</p>
+      )}
       <ObjectionFields {...fields} />
       <GroundFields {...fields} />
       <Room content={content} />

@@ -3,6 +3,7 @@
 import { profile as profiles } from "words";
 import { fact, preview } from "words/kindergartens";
 
+import { NO_LAST_YEAR } from "../data/years";
 import { begin, t } from "../words/say";
 import { type Faults, groupsOf, isLanguageCode, isObject, languageName, languageNamesOf, languagesOf, PROFILES, shown, stringOf, versionsOf } from "./content";
 import type { Content } from "./stored";
@@ -29,7 +30,8 @@ export function factText(content: Content, key: string): string {
   if (key === "languages") return languagesOf(content).map((one) => languageName(one, content)).join(", ");
   if (key === "language_names") return languageNamesOf(content).flatMap(({ name }) => versionsOf(name)).join(", ");
   if (key === "section" && isObject(value)) return languageName(stringOf(value.language), content);
-  if (key === "birth_years" && isObject(value)) return `${stringOf(value.from)}–${stringOf(value.to)}`;
+  if (key === "birth_years" && isObject(value))
+    return `${stringOf(value.from)}–${value.to === NO_LAST_YEAR ? "…" : stringOf(value.to)}`;
   return versionsOf(value).join(" / ");
 }
 

@@ -13,7 +13,7 @@ import { byName } from "../words/names";
 import { begin, t } from "../words/say";
 import { languageName, languagesOf, shown, versionsOf } from "./content";
 import { Some } from "./some";
-import { languagesNeedingSection, type Whole } from "./whole";
+import { isUnfinished, languagesNeedingSection, type Whole } from "./whole";
 
 const FIRST_COUNT = 30;
 
@@ -37,7 +37,7 @@ function languagesText({ parent: { content }, open, sections }: Whole): string {
   return names.length > 0 ? `${words.sections}: ${names.join(", ")}` : begin(languagesOf(content).map((code) => languageName(code, content)).join(", "));
 }
 
-const lacksSections = (whole: Whole): boolean => whole.open && whole.unfinished.length === 0 && languagesNeedingSection(whole).length > 0;
+const lacksSections = (whole: Whole): boolean => whole.open && !isUnfinished(whole) && languagesNeedingSection(whole).length > 0;
 
 function Row({ whole, onEdit, onDivide }: Actions & { whole: Whole }): JSX.Element {
   const { kindergarten, name, content } = whole.parent;
@@ -91,7 +91,7 @@ export function List({ all, ...actions }: Actions & { all: Whole[] }): JSX.Eleme
   return (
     <section id="list">
       <h2>{t(closed > 0 ? words.count_closed : words.count, { n: all.length, closed })}</h2>
-      {all.map((whole) => whole.unfinished.length > 0 && <Unfinished key={whole.parent.kindergarten} whole={whole} {...actions} />)}
+      {all.map((whole) => isUnfinished(whole) && <Unfinished key={whole.parent.kindergarten} whole={whole} {...actions} />)}
       {fields}
       {lackingCount > 0 && <Checkbox id="lacking" label={t(dividing.only_lacking, { n: lackingCount })} isChecked={wantsLacking} onChange={setWantsLacking} />}
       <div class="roll note">

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { sectionFaults } from "./groups";
 import { excessOf } from "./names";
 import type { Content, StoredKindergarten } from "./stored";
-import { languagesNeedingSection, languagesWithoutSection, sectionName, wholesOf } from "./whole";
+import { isUnfinished, languagesNeedingSection, languagesWithoutSection, sectionName, wholesOf } from "./whole";
 
 const stored = (kindergarten: number, name: string, content: Content = {}, open = true): StoredKindergarten => ({
   ...{ territory: 1, kindergarten, name, open, content },
@@ -59,4 +59,13 @@ test("languages that only special groups account for need no sections, but can g
 test("with sections, each ordinary group needs one of their languages", () => {
   const content = { groups: [{ language: "ru" }, {}, { language: "uz" }, { kind: "correctional", language: "uz" }] };
   assert.deepEqual([sectionFaults(content, []), sectionFaults(content, ["kk", "ru"]).map(([key]) => key)], [[], ["groups.1", "groups.2"]]);
+});
+
+test("a new kindergarten that is its only section is unfinished, unlike one that was left undivided", () => {
+  const languages = ["kk", "ru"];
+  const isFirstUnfinished = (...all: StoredKindergarten[]): boolean => isUnfinished(wholesOf(all)[0]);
+  const parent = stored(5, "A", { languages, ...section("kk") });
+  assert.equal(isFirstUnfinished(parent), true);
+  assert.equal(isFirstUnfinished(parent, stored(6, "A (орысша)", section("ru"), false)), false);
+  assert.equal(isFirstUnfinished(stored(5, "A", { languages })), false);
 });

@@ -66,6 +66,12 @@ export const languagesWithoutSection = ({ parent, sections }: Whole): string[] =
 /** Returns the languages of WHOLE that families cannot choose although they may have ordinary groups. */
 export const languagesNeedingSection = ({ parent, sections }: Whole): string[] => withoutSection(ordinaryLanguagesOf(parent.content), sections);
 
+/** Whether adding the sections of WHOLE was interrupted. An import makes a new kindergarten its own first section
+ * before it creates the others. */
+export const isUnfinished = (whole: Whole): boolean =>
+  whole.unfinished.length > 0 ||
+  (whole.open && whole.sections.length === 1 && languagesNeedingSection(whole).length > 0);
+
 /** Makes STORED an unfinished section of the kindergarten that its mark names. Returns false if it cannot become one. */
 function addUnfinished(stored: StoredKindergarten, wholes: Map<number, Whole>): boolean {
   const [, parent, keeper, language] = MARK.exec(stored.name) ?? [];

@@ -3,12 +3,12 @@
 import { reorganising as words, years as sentences } from "words/reorganising";
 
 import type { Contacts, State, Territory } from "../data/answers";
-import { birthYears, isSchoolAge } from "../data/years";
+import { Problem } from "../data/ask";
+import { keep, recall } from "../data/store";
+import { birthYears, isSchoolAge, lastSchoolYear, NO_LAST_YEAR } from "../data/years";
 import { forAll, patiently, WRITES } from "../staff/bulk";
 import { changeDetails, concernsOne, end, type Job, type Refusals, refusalsAmong } from "./job";
 import { type Listed, readCurrent } from "./listing";
-
-const LAST_YEAR = 2199;
 
 export interface Closing {
   /** This birth year and all earlier ones are closed. */
@@ -18,6 +18,22 @@ export interface Closing {
   includesAttending: boolean;
   /** The numbers of the applications that stay. */
   kept: Set<number>;
+}
+
+/** A closing as an administrator has typed it. */
+export interface Choices extends Omit<Closing, "kept"> {
+  numbers: string;
+}
+
+const choicesKey = ({ territory, now }: Territory): string => `closing.${territory}.${lastSchoolYear(now)}`;
+
+/** The choices are remembered on this device, so that a second run keeps the same children. They must not
+ * enter the ledger. */
+export const keepChoices = (town: Territory, choices: Choices): void => void keep(choicesKey(town), choices);
+
+export function recallChoices(town: Territory): Choices {
+  const year = lastSchoolYear(town.now);
+  return recall(choicesKey(town)) ?? { year, keepsSpecial: true, includesAttending: false, numbers: "" };
 }
 
 /** Whether CLOSING ends the application. A child that is in a transfer cannot leave (R44). */
@@ -37,10 +53,12 @@ export function nextStage(all: Listed[], closing: Closing): Listed[] {
   return left.filter(({ state }) => states.includes(state)).sort((a, b) => b.applied_ms - a.applied_ms);
 }
 
-/** Returns the birth years that a territory takes once YEAR is closed. The range never grows towards older children. */
+/** Returns the birth years that a territory takes once YEAR is closed. The range never grows towards older children.
+ * If it includes this year's newborns, it loses its end, so that it includes next year's too. */
 export function yearsAfter({ now, contacts }: Pick<Territory, "now" | "contacts">, year: number): NonNullable<Contacts["birth_years"]> {
-  const { from = birthYears(now)[0], to = LAST_YEAR } = contacts.birth_years ?? {};
-  return { from: Math.max(from, year + 1), to: to > year ? to : LAST_YEAR };
+  const { from = birthYears(now)[0], to = NO_LAST_YEAR } = contacts.birth_years ?? {};
+  const keepsEnd = to > year && to < Number(now.slice(0, 4));
+  return { from: Math.max(from, year + 1), to: keepsEnd ? to : NO_LAST_YEAR };
 }
 
 /** Reads application numbers that are separated by spaces, commas or semicolons. WRONG has each word that is not the
@@ -51,6 +69,16 @@ export function readKept(text: string, all: Listed[]): { kept: Set<number>; wron
   return { kept: new Set(typed.filter((word) => known.has(word)).map(Number)), wrong: typed.filter((word) => !known.has(word)) };
 }
 
+/** Writes the range that the preview showed for TOWN, unless somebody has set other years since. Throws: a Problem. */
+function writeYears(job: Job, town: Territory, year: number): Promise<void> {
+  const shown = yearsAfter(town, year);
+  return changeDetails(job, town, (contacts) => {
+    const { from, to } = yearsAfter({ now: town.now, contacts }, year);
+    if (from !== shown.from || to !== shown.to) throw new Problem("other_years", sentences.changed);
+    return { birth_years: shown };
+  });
+}
+
 /** Closes the years to new applications if the rules HAVE_DETAILS, and then ends the existing ones. Throws: a Problem. */
 export async function closeYears(job: Job, town: Territory, closing: Closing, haveDetails: boolean): Promise<{ ended: number; refusals: Refusals }> {
   if (!isSchoolAge(closing.year, town.now)) throw new RangeError(`${closing.year} has not reached school age`);
@@ -58,7 +86,7 @@ export async function closeYears(job: Job, town: Territory, closing: Closing, ha
   let ended = 0;
 
   job.begin(words.preparing);
-  if (haveDetails) await changeDetails(job, town, (contacts) => ({ birth_years: yearsAfter({ now: town.now, contacts }, closing.year) }));
+  if (haveDetails) await writeYears(job, town, closing.year);
   for (let round = 0; ; round++) {
     job.begin(words.reading);
     const { applications } = await patiently(job, () => readCurrent(job.session, town.territory, closing.year));

@@ -6,8 +6,7 @@ import { kind as kinds, listed } from "words";
 import { reorganising, years as words } from "words/reorganising";
 
 import type { State, Territory } from "../data/answers";
-import { keep, recall } from "../data/store";
-import { lastSchoolYear } from "../data/years";
+import { lastSchoolYear, NO_LAST_YEAR } from "../data/years";
 import { Button } from "../parts/button";
 import { Checkbox } from "../parts/checkbox";
 import { Choice } from "../parts/choice";
@@ -15,26 +14,19 @@ import { Confirm } from "../parts/confirm";
 import { Field } from "../parts/field";
 import { Table } from "../staff/table";
 import { begin, t } from "../words/say";
-import { type Closing, isClosed, readKept, yearsAfter } from "./closing";
+import { type Choices, type Closing, isClosed, keepChoices, readKept, recallChoices, yearsAfter } from "./closing";
 import { groupBy, type Listed, queueKey } from "./listing";
 import { Points, queueName, saveSheet } from "./parts";
 
 const STATES: State[] = ["waiting", "resting", "paused", "called", "referred", "enrolled"];
 const stateName = (state: State): string => (state === "enrolled" ? words.attending : begin(listed[state]));
 
-interface Typed extends Omit<Closing, "kept"> {
-  numbers: string;
-}
-
-/** The choices are remembered on this device, so that a second run keeps the same children. They must not enter the ledger. */
-function useChoices({ territory, now }: Territory): [Typed, (change: Partial<Typed>) => void] {
-  const year = lastSchoolYear(now);
-  const name = `closing.${territory}.${year}`;
-  const [typed, setTyped] = useState<Typed>(() => recall<Typed>(name) ?? { year, keepsSpecial: true, includesAttending: false, numbers: "" });
+function useChoices(town: Territory): [Choices, (change: Partial<Choices>) => void] {
+  const [typed, setTyped] = useState(() => recallChoices(town));
   return [
     typed,
     (change) => {
-      keep(name, { ...typed, ...change });
+      keepChoices(town, { ...typed, ...change });
       setTyped({ ...typed, ...change });
     },
   ];
@@ -123,6 +115,15 @@ function Counts({ chosen, closing }: { chosen: Listed[]; closing: Closing }): JS
   );
 }
 
+/** Returns the sentences that state the range of birth years which closing YEAR writes. */
+function describeYears(town: Territory, year: number): string[] {
+  const { from, to } = yearsAfter(town, year);
+  const { to: before = to } = town.contacts.birth_years ?? {};
+  if (to !== NO_LAST_YEAR) return [t(words.refuses_both, { from: String(from), to: String(to) })];
+  const refuses = t(words.refuses, { year: String(from) });
+  return before === to ? [refuses] : [refuses, t(words.end_removed, { year: String(before) })];
+}
+
 interface EffectProps extends Pick<FormProps, "town" | "haveDetails"> {
   chosen: Listed[];
   ending: Listed[];
@@ -135,12 +136,15 @@ function Effect({ town, chosen, ending, closing, haveDetails }: EffectProps): JS
   return (
     <Points
       sentences={[
-        haveDetails ? t(words.refuses, { year: String(yearsAfter(town, closing.year).from) }) : words.older_rules,
+        ...(haveDetails ? describeYears(town, closing.year) : [words.older_rules]),
         counted(words.withdraws, withdrawn),
+        counted(words.calls, ending.filter(({ state }) => state === "called")),
         counted(words.returns, ending.filter(({ state }) => state === "referred")),
         counted(words.leaves, ending.filter(({ attends }) => attends)),
         closing.includesAttending && counted(words.in_transfer, chosen.filter(({ in_transfer }) => in_transfer)),
-        withdrawn.length > 0 && haveDetails && words.notifies,
+        withdrawn.length > 0 && (haveDetails ? words.notifies : words.notifies_without_reason),
+        ending.length > withdrawn.length && words.attending_told,
+        ending.length > 0 && words.erases,
         withdrawn.length > 0 && words.undo,
       ]}
     />

@@ -49,7 +49,9 @@ export function MoveEffect({ survey }: { survey: Survey }): JSX.Element {
             counted(words.wishes_lost, ({ old, isOwn }) => old.wishes.length > (isOwn ? 0 : wishesOf(old, destination).length)),
             town.settings.by_wishes && counted(words.no_wishes, ({ old, isOwn }) => !isOwn && !old.attends && wishesOf(old, destination).length === 0),
             counted(words.owed, ({ old }) => old.owed),
+            moves.some(({ old }) => !old.attends) && words.forgets,
             moves.length > 0 && words.notifies,
+            moves.some(({ old }) => old.attends) && words.attending_told,
           ]}
         />
       </section>

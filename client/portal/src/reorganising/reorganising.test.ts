@@ -50,6 +50,11 @@ test("closing a year never opens an older one", () => {
   assert.deepEqual(after(2020, 2018, 2020), { from: 2021, to: 2199 });
 });
 
+test("closing a year removes a last year that would refuse next year's newborns", () => {
+  const contacts = { birth_years: { from: 2020, to: 2026 } };
+  assert.deepEqual(yearsAfter({ now: NOW, contacts }, 2020), { from: 2021, to: 2199 });
+});
+
 test("those who could get a place are closed before those who return one, and kept children never", () => {
   let all = [
     ...[listed(1, { state: "referred" }), listed(2, { state: "called" }), listed(3), listed(4, { state: "paused" }), listed(5, ATTENDS)],

@@ -6,6 +6,7 @@ import { newKey, Problem } from "../../data/ask";
 import { forAll, isRefusal, patiently, type Tell, WRITES } from "../../staff/bulk";
 import { addSections } from "../addSections";
 import { type Author, kindergartenCreator, readKindergartens } from "../create";
+import { type Goal, recordImport } from "../interruptions";
 import { renameWhole, saveDetails } from "../saving";
 import type { StoredKindergartens } from "../stored";
 import { wholesOf } from "../whole";
@@ -13,6 +14,12 @@ import type { Item, Plan } from "./plan";
 
 /** The kindergartens that were refused, normally because somebody else has changed them. */
 export type Refusals = { name: string; problem: Problem }[];
+
+const goalOf = ({ whole, name, changed, division }: Item): Goal => ({
+  name,
+  replacedEntry: changed.length > 0 ? (whole?.parent.entry ?? 0) : undefined,
+  languages: division?.languages,
+});
 
 /** SEEN is the list from which PLAN was made. BEGIN announces a stage. Throws: a Problem that would recur for every kindergarten. */
 export async function writePlan({ added, changed }: Plan, seen: StoredKindergartens, author: Author, begin: (sentence: string) => void, tell: Tell): Promise<Refusals> {
@@ -42,6 +49,7 @@ export async function writePlan({ added, changed }: Plan, seen: StoredKindergart
   };
 
   const all = changed.length + added.length;
+  recordImport(territory, [...changed, ...added].map(goalOf));
   begin(words.writing);
   await forAll(changed, { tell: (progress) => tell({ ...progress, all }) }, WRITES, recordingRefusals(write));
   // One at a time, so that an interruption leaves at most one kindergarten without the details that identify it.
@@ -55,5 +63,6 @@ export async function writePlan({ added, changed }: Plan, seen: StoredKindergart
     begin(words.dividing);
     await forAll(dividing, { tell }, 1, recordingRefusals(divide));
   }
+  if (refused.size === 0) recordImport(territory);
   return [...refused].map(([{ name }, problem]) => ({ name, problem }));
 }

@@ -152,7 +152,8 @@ function Row({ of, rules, now, typed, wrong, onType, children }: RowProps) {
   const act = isOpen ? button.cancel : words.change;
   const entry = useRef<HTMLDivElement>(null);
   useFragment(() => {
-    if (of !== WAY || now.by_wishes || location.hash !== "#way") return;
+    const isNamed = of === WAY ? location.hash === "#way" && !now.by_wishes : location.hash === `#${of.names[0]}`;
+    if (!isNamed || isFinal) return;
     setOpen(true);
     entry.current?.scrollIntoView();
   });
