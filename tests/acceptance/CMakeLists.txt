@@ -32,6 +32,7 @@ foreach(name
         restore
         ring
         sections
+        tasks
         witnesses
         work)
     kz_acceptance(acceptance_${name} ${name} release)

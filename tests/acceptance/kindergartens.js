@@ -212,11 +212,11 @@ test("the department's details keep the keys that the form does not have", async
   await setDetails(0, { name: { ru: "Экибастуз" }, later: 1 });
   await press(first, kindergartens.change_department);
   await first.fill("#phone", "abc12");
-  await first.fill("#birth_years", "2021");
+  await first.fill("#birth_years-to", "2026");
   await press(first, kindergartens.save);
   await first.locator(".summary", { hasText: fault.years }).filter({ hasText: fault.phone }).waitFor();
   await first.fill("#phone", "+7 7187 00-00-00");
-  await first.fill("#birth_years-to", "2026");
+  await first.fill("#birth_years", "2021");
   await press(first, kindergartens.save);
   await first.locator(".foot", { hasText: /7187/ }).waitFor();
   assert.deepEqual(await lastDetails(), { name: { ru: "Экибастуз" }, later: 1, phone: "+7 7187 00-00-00", birth_years: { from: 2021, to: 2026 } });

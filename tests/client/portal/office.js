@@ -54,6 +54,8 @@ export const office = (actors, more = {}) =>
     staff: () => ({ key_hash: HASH, cluster: "9f1c27d05ab84e3396107be2d41f08ac", clock: Date.now(), actors }),
     actors: listing(devices),
     "territories/1/invitations": { index: 211904, kindergartens: [{ kindergarten: 3, name: own.name, devices: 1, invitation: null }] },
+    "territories/1/kindergartens/details": { index: 211904, territory: 1, next_number: 42, has_details: true, kindergartens: [] },
+    "territories/1/applications": { index: 211904, queues: [], applications: [], next: null },
     "applications/search": { child: "b1946ac92492d2347c6235b4d2611184", applications: [found] },
     "kindergartens/3": own,
     [`applications/${NUMBER}/correct`]: { application: NUMBER, state: "waiting", position: 40, index: 211960 },

@@ -96,13 +96,14 @@ test("the task list follows the town, claims nothing that it could not read, and
     await follow(page.getByRole("link", { name: "Invite the heads" }));
     Object.assign(answers, office(administrator), { "territories/1/calendar": { ...CALENDAR, days_off: ["2026-12-16", "2027-01-01", "2027-01-04", "2027-01-07"] } });
     await follow(page.locator(".home"));
-    await page.getByText("Loading").waitFor({ state: "detached" });
-    assert.deepEqual([await firstHeading(), await statuses()], ["Daily work", ""]);
+    await page.locator(".tasks").waitFor();
+    assert.deepEqual([await firstHeading(), await statuses()], ["Daily work", "To do"]);
+    assert.equal(await page.locator(".tasks a").innerText(), "Close the old register");
 
     answers["territories/1/calendar"] = BUSY;
     await page.evaluate(() => dispatchEvent(new Event("online")));
     await page.getByText("Too busy.").waitFor();
-    assert.equal(await statuses(), "Could not be checked");
+    assert.equal(await statuses(), "To do, Could not be checked");
 
     await follow(page.locator(`.ways a[href*="staff/desk"]`));
     await find(page);
