@@ -18,7 +18,7 @@ kz_library(kz_gateway_base
     invitations/file_format.c invitations/invitation.c invitations/store.c
     ipc/client.c ipc/line_output.c ipc/notifier_line.c ipc/program_runner.c ipc/server.c
     pseudonyms/client.c pseudonyms/document.c pseudonyms/iin.c pseudonyms/key_file.c
-    pseudonyms/recorded_fingerprint.c pseudonyms/server.c
+    pseudonyms/recorded_fingerprint.c pseudonyms/server.c pseudonyms/bulk_share.c
     views/applications/application.c views/applications/calendar_reminder.c views/applications/ending.c
     views/applications/changed_wishes.c
     views/applications/forecast.c views/applications/last_step.c views/applications/position_changes.c

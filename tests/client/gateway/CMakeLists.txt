@@ -14,6 +14,7 @@ kz_test(test_gateway_many_territories test_many_territories.c LINKS kz_gateway k
 target_link_options(test_gateway_many_territories PRIVATE -fuse-ld=bfd
     -Wl,--wrap=kz_machine_kindergarten_at,--wrap=kz_machine_next_kindergarten)
 kz_test(test_gateway_delayed_claims test_delayed_claims.c LINKS kz_gateway)
+kz_test(test_gateway_bulk_share test_bulk_share.c LINKS kz_gateway)
 kz_test(test_gateway_fair_queue test_fair_queue.c LINKS kz_gateway)
 kz_test(test_gateway_rate_limit test_rate_limit.c LINKS kz_gateway)
 kz_test(test_gateway_response_cache test_response_cache.c LINKS kz_gateway)
