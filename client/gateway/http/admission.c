@@ -59,12 +59,14 @@ void kz_http_enforce_limits(struct kz_http_server *server)
 bool kz_exchange_reserve_memory(struct kz_exchange *exchange, size_t size)
 {
     const struct kz_shares *parsed = &exchange->server->resources[RESOURCE_PARSED];
+    size_t size_max = KZ_HTTP_PARSED_SIZE_MAX;
 
     KZ_ASSERT(exchange->phase == PHASE_HANDLING);
+    if (exchange->parsed_size + size > KZ_HTTP_PARSED_SMALL_SIZE)
+        size_max -= KZ_HTTP_PARSED_RESERVE_SIZE;
     /* A handler's memory cannot be taken back, so an address must leave as much free as it holds.
      */
-    if (parsed->total + kz_shares_held(parsed, exchange->network) + 2 * size >
-        KZ_HTTP_PARSED_SIZE_MAX) {
+    if (parsed->total + kz_shares_held(parsed, exchange->network) + 2 * size > size_max) {
         kz_connection_note_refusal(exchange, "the requests of this address hold too much memory");
         return false;
     }

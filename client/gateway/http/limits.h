@@ -23,6 +23,10 @@
 #define KZ_HTTP_BUFFERS_SIZE_MAX (64u << 20)
 /* The bytes that handlers hold for the bodies of requests in progress. */
 #define KZ_HTTP_PARSED_SIZE_MAX (64u << 20)
+/* A request that holds more than KZ_HTTP_PARSED_SMALL_SIZE of them, such as a batch of an import,
+ * must leave KZ_HTTP_PARSED_RESERVE_SIZE for the small requests of families. */
+#define KZ_HTTP_PARSED_SMALL_SIZE   (64u << 10)
+#define KZ_HTTP_PARSED_RESERVE_SIZE (4u << 20)
 
 #define KZ_HTTP_DIRECT_CONNECTIONS_DEFAULT 256 /* For one address that uses no proxy. */
 

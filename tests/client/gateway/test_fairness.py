@@ -73,6 +73,20 @@ class Memory(unittest.TestCase):
         self.assertNotEqual(neighbours.body, refusal.body)
         self.assertEqual([town.send(request).status for request in (neighbours_form, form)], [201, 201])
 
+    def test_large_requests_leave_memory_for_the_forms_of_the_same_address(self):
+        town = self.town
+        large = [application(200 + i, x=[{}] * (2600 if i < 40 else 250)) for i in range(60)]
+        small = [application(child) for child in range(300, 450)]
+        node, = town.nodes
+        connections = []
+        with paused(node.process):
+            for requests in large[:40], large[40:], small:
+                connections += town.deliver_together(requests)
+                town.send_once(application(450, territory="?"))  # Its turn comes after theirs.
+        is_refused = ["large requests" in connection.read().body.get("detail", "") for connection in connections]
+        self.assertIn(True, is_refused[:len(large)])
+        self.assertNotIn(True, is_refused[len(large):])
+
     def test_an_address_that_does_not_read_its_responses_loses_the_oldest(self):
         town, path = self.town, "/api/v1/openapi.json"
         size = int(town.send(encode(path)).headers["Content-Length"])
