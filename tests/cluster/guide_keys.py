@@ -97,6 +97,15 @@ def replace_other_secrets(operator: Operator, outside: Outside, family: Family) 
     cluster.wait_for(lambda: careless.subscribe() == 401, what="the old code to be refused")
 
 
+def raise_pseudonym_rate(operator: Operator, family: Family) -> None:
+    for blocks, is_raised in (slice(1), True), (slice(1, None), False):
+        operator.follow("Large imports", blocks)
+        command = operator.gateway.run("cat /proc/$(systemctl show -P MainPID kezek-pseudonyms)/cmdline")
+        demand(("--pseudonym-rate" in command) == is_raised, f"the pseudonym server runs as: {command!r}")
+        wait_for_portal(operator)
+        apply_anew(family)
+
+
 def wait_for_refusal(operator: Operator, family: Family) -> None:
     cluster.wait_for(lambda: not is_ready(operator), what="the gateway to notice its keys")
     family.apply(503)
@@ -140,4 +149,5 @@ def replace_all(operator: Operator, outside: Outside, family: Family, check_back
     replace_peoples_keys(operator)
     replace_services_keys(operator, family, check_backup)
     replace_other_secrets(operator, outside, family)
+    raise_pseudonym_rate(operator, family)
     lose_pseudonym_keys(operator, family)

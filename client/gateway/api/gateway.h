@@ -7,6 +7,7 @@
 #include "client/common/i18n/catalogue.h"
 #include "client/gateway/base/language.h"
 #include "client/gateway/http/server.h"
+#include "client/gateway/pseudonyms/bulk_share.h"
 #include "client/gateway/views/view.h"
 #include "client/lib/trust/voter_history.h"
 #include "client/replay/mirror/mirror.h"
@@ -57,6 +58,7 @@ struct kz_gateway {
      * is NULL, the gateway refuses requests that contain an identity number. */
     struct kz_pseudonyms *pseudonyms;
     struct kz_pseudonym_readiness *pseudonym_readiness; /* It is NULL if `pseudonyms` is. */
+    struct kz_bulk_share bulk_share;
     /* The connection to the process that sends notifications, or NULL if none is configured. */
     struct kz_ipc_client *notifier;
     struct kz_notifier_probe *notifier_probe; /* It is NULL if `notifier` is. */

@@ -21,10 +21,13 @@ struct kz_pseudonyms {
     kz_pseudonym_status_callback on_status; /* It is NULL unless a status request is pending. */
     void *status_data;
     uint32_t supply;
+    uint32_t rate;
+    uint32_t pending_count;
     uint32_t requested_count; /* The pseudonyms requested since the last check began. */
 };
 
 struct pseudonym_request {
+    struct kz_pseudonyms *pseudonyms;
     kz_pseudonym_callback callback;
     void *data;
 };
@@ -34,6 +37,7 @@ struct kz_pseudonyms *kz_pseudonyms_open(uv_loop_t *loop, const char *path)
     struct kz_pseudonyms *pseudonyms = kz_allocator_system.allocate(NULL, sizeof *pseudonyms);
     pseudonyms->client = kz_ipc_client_open(loop, path);
     pseudonyms->supply = KZ_PSEUDONYM_SERVER_BURST;
+    pseudonyms->rate = KZ_PSEUDONYM_DEFAULT_RATE;
     return pseudonyms;
 }
 
@@ -104,6 +108,20 @@ uint32_t kz_pseudonyms_supply(const struct kz_pseudonyms *pseudonyms)
     return pseudonyms->supply;
 }
 
+static void on_rate(void *data, const char *line)
+{
+    struct kz_pseudonyms *pseudonyms = data;
+    const char *text = line == NULL ? NULL : after(line, "rate ");
+    uint32_t rate = text == NULL ? 0 : (uint32_t)strtoul(text, NULL, 10);
+
+    pseudonyms->rate = rate > 0 ? rate : KZ_PSEUDONYM_DEFAULT_RATE;
+}
+
+uint32_t kz_pseudonyms_rate(const struct kz_pseudonyms *pseudonyms)
+{
+    return pseudonyms->rate;
+}
+
 static void on_documents(void *data, const char *line)
 {
     struct kz_pseudonyms *pseudonyms = data;
@@ -123,6 +141,7 @@ void kz_pseudonyms_check(struct kz_pseudonyms *pseudonyms, bool may_generate,
     pseudonyms->status_data = data;
     pseudonyms->requested_count = 0;
     kz_ipc_client_send(pseudonyms->client, "supply", on_supply, pseudonyms);
+    kz_ipc_client_send(pseudonyms->client, "rate", on_rate, pseudonyms);
     kz_ipc_client_send(pseudonyms->client, "documents", on_documents, pseudonyms);
     kz_ipc_client_send(pseudonyms->client, may_generate ? "generate" : "status", on_status,
                        pseudonyms);
@@ -145,6 +164,7 @@ static void on_response(void *data, const char *line)
     bool is_pseudonym = line != NULL && kz_hex_read(line, child, sizeof child);
 
     free(data);
+    request.pseudonyms->pending_count--;
     request.callback(request.data, is_pseudonym ? KZ_PSEUDONYM_OK : KZ_PSEUDONYM_BUSY, child);
 }
 
@@ -161,11 +181,17 @@ static void send_request(struct kz_pseudonyms *pseudonyms, const char *identity,
     kz_hex_write(pseudonyms->allowed.years[year], KZ_FINGERPRINT_YEAR_SIZE,
                  stpcpy(stpcpy(line, identity), " "));
     struct pseudonym_request *request = kz_allocator_system.allocate(NULL, sizeof *request);
-    *request = (struct pseudonym_request){callback, data};
+    *request = (struct pseudonym_request){pseudonyms, callback, data};
+    pseudonyms->pending_count++;
     pseudonyms->requested_count++;
     if (pseudonyms->supply > 0) pseudonyms->supply--;
     kz_ipc_client_send(pseudonyms->client, line, on_response, request);
     explicit_bzero(line, sizeof line);
+}
+
+uint32_t kz_pseudonyms_pending_count(const struct kz_pseudonyms *pseudonyms)
+{
+    return pseudonyms->pending_count;
 }
 
 void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,

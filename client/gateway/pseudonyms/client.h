@@ -78,6 +78,13 @@ bool kz_pseudonyms_lacks_documents(const struct kz_pseudonyms *pseudonyms);
  */
 uint32_t kz_pseudonyms_supply(const struct kz_pseudonyms *pseudonyms);
 
+/* Returns how many pseudonyms the supply gains per second, which is at least 1. An older server
+ * does not report this, and is assumed to have the default. */
+uint32_t kz_pseudonyms_rate(const struct kz_pseudonyms *pseudonyms);
+
+/* Returns how many requests for a pseudonym wait for the server's response. */
+uint32_t kz_pseudonyms_pending_count(const struct kz_pseudonyms *pseudonyms);
+
 /* Parses LINE, the server's response to a status request. */
 void kz_pseudonym_status_parse(const char *line, struct kz_pseudonym_status *out_status);
 

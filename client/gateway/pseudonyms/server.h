@@ -9,6 +9,7 @@
  *                     "missing PATH" or "unusable REASON".
  *   generate          The same, but the server first creates the file if it is missing.
  *   supply            "supply COUNT", the number of pseudonyms that the rate limit allows now.
+ *   rate              "rate COUNT", the number that the supply gains per second.
  *   IIN FINGERPRINT   The pseudonym as 32 hexadecimal digits, or "busy" if the rate limit is
  *                     exceeded or no keys are loaded. The response is "none" if the number is
  *                     invalid, or if its year has no key with this fingerprint of 8 hex digits.
@@ -33,6 +34,7 @@
 #include "statemachine/record/key_fingerprint.h"
 
 #define KZ_PSEUDONYM_SERVER_BURST 100000
+#define KZ_PSEUDONYM_DEFAULT_RATE 2 /* The default of --pseudonym-rate. */
 #define KZ_PSEUDONYM_REQUEST_SIZE (KZ_DOCUMENT_SIZE + (size_t)2 * KZ_FINGERPRINT_YEAR_SIZE)
 
 /* Runs the server until it receives SIGTERM or SIGINT, even if the key file at KEYS_PATH is

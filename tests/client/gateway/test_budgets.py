@@ -14,7 +14,7 @@ from crowded_town import CROWD, NEIGHBOUR, CrowdedTown, application, command, co
 from raw_http import APPLICATIONS
 from rights import scene, wire
 
-CHANGES_MAX, MISSES_MAX, PSEUDONYM_BURST = 60, 50, 100_000
+CHANGES_MAX, MISSES_MAX, PSEUDONYM_BURST, FAMILY_RESERVE = 60, 50, 100_000, 35_000
 FIRST_KINDERGARTEN = {"kindergartens": [1]}
 SEARCH = f"{APPLICATIONS}/search"
 
@@ -195,6 +195,25 @@ class Pseudonyms(unittest.TestCase):
         self.assertEqual(town.send(search).status, 200)
         self.assertEqual(town.send_once(application(3, NEIGHBOUR)).status, 503)
         self.assertEqual(town.send(search).status, 200)
+
+    def test_imports_wait_in_turn_and_leave_the_families_their_share(self):
+        town = self.enterContext(CrowdedTown(1))
+        first, second = (office.Member(town, number, "administrator") for number in (10, 11))
+
+        def ask(member, count):
+            return town.send_once(staff_request(member, "/api/v1/pseudonyms", {"iin": [portal.iin(1)] * count}))
+
+        self.assertEqual(self.take_pseudonyms(town, PSEUDONYM_BURST - FAMILY_RESERVE - 1000), 0)
+        town.wait_for(lambda: town.figure("pseudonyms_left") < FAMILY_RESERVE + 2000)
+        self.assertEqual(set(count_statuses(ask(first, 100) for _ in range(30))), {200, 503})
+        left = town.figure("pseudonyms_left")
+        self.assertGreaterEqual(left, FAMILY_RESERVE)
+        # The second import waits for the first one's 100 too, and the server makes one per second.
+        refusal = town.wait_for(lambda: (response := ask(second, 100)).status == 503 and response)
+        self.assertGreater(int(refusal.headers["Retry-After"]), FAMILY_RESERVE + 200 - town.figure("pseudonyms_left"))
+        self.assertLess(int(refusal.headers["Retry-After"]), 210)
+        self.assertEqual(refusal.body["pseudonyms"], {"per_hour": 1800, "per_day": 100_000})
+        self.assertEqual(count_statuses(town.send_once(application(child)) for child in range(1, 121)), {201: 120})
 
 
 class Staff(unittest.TestCase):

@@ -147,6 +147,31 @@ test("the progress of a comparison counts children, not requests", async () => {
   });
 });
 
+test("a comparison that meets a limit on identity numbers says how long it takes, and waits as it is told", async () => {
+  const { answers } = makeQueue();
+  const pseudonyms = { per_hour: 20, per_day: 30 };
+  const refusals = [[503, 600, "Кемінде 2 сағ 30 мин"], [429, 7200, "Кемінде 26 сағ 0 мин"]];
+  await open(answers, async (page) => {
+    let count = 0;
+    await page.route("**/api/v1/pseudonyms", (route) => {
+      const [status, wait] = refusals[count++] ?? [];
+      const json = { type: status === 503 ? "busy" : "too_many", title: "…", status, pseudonyms };
+      return status ? route.fulfill({ status, headers: { "Retry-After": String(wait) }, json }) : route.fallback();
+    });
+    await choose(page, fileOf(makeRegister(COUNT)));
+    await page.clock.install();
+    await press(page, "Кезекпен салыстыру");
+    for (const [i, [, wait, estimate]] of refusals.entries()) {
+      await page.getByText(estimate).waitFor();
+      await page.clock.fastForward(1000 * wait * 0.5);
+      await page.getByText("pseudonym-rate").waitFor();
+      assert.equal(count, i + 1);
+      await page.clock.fastForward(1000 * wait * 0.5);
+    }
+    await page.getByRole("button", { name: `Кезекке енгізу: ${COUNT}` }).waitFor();
+  }, { serviceWorkers: "block" }); // A page with options is not reused, so its clock affects no other test.
+});
+
 test("what is not right is a list for Excel, and comes in once the register is corrected", async () => {
   const { known, answers } = makeQueue();
   const rows = makeRegister(8);

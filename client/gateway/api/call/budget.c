@@ -111,10 +111,12 @@ bool kz_budget_reserve(struct kz_call *call, enum kz_limit limit, struct kz_subj
     if (refusals[limit].is_overload) {
         kz_reply_error(call, "busy", detail);
     } else {
-        kz_reply_problem(call, &(struct kz_problem){.code = "too_many",
-                                                    .title_key = refusals[limit].title_key,
-                                                    .detail = detail,
-                                                    .retry_ms = wait_ms});
+        const struct kz_problem problem = {.code = "too_many",
+                                           .title_key = refusals[limit].title_key,
+                                           .detail = detail,
+                                           .retry_ms = wait_ms,
+                                           .has_pseudonym_limits = limit == KZ_LIMIT_PSEUDONYMS};
+        kz_reply_problem(call, &problem);
     }
     return false;
 }

@@ -126,6 +126,8 @@ struct kz_problem {
     const char *allow;  /* The value of the Allow header, or NULL to omit that header. */
     const char *detail; /* An explanation in English, for developers. */
     uint32_t retry_ms;
+    /* True if a limit on pseudonyms refused the request. The response then states the limits. */
+    bool has_pseudonym_limits;
     /* A time that the error's title mentions, in milliseconds since 1970, or 0 if there is none. It
      * replaces the placeholders {date} and {hour} in the title. */
     int64_t at;

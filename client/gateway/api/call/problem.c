@@ -3,6 +3,8 @@
 #include "client/gateway/api/call/problem.h"
 
 #include "client/gateway/api/call/authentication.h"
+#include "client/gateway/base/rate_limit.h"
+#include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/views/base/date_text.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
@@ -113,6 +115,16 @@ static void add_title(const struct kz_call *call, const struct kz_problem *probl
     (void)json_object_set_new(json, "title", json_string(title));
 }
 
+/* The senders that wait take turns, so each gets an equal part of the rate. */
+static json_t *describe_pseudonym_limits(const struct kz_gateway *gateway)
+{
+    json_int_t per_hour = (json_int_t)kz_pseudonyms_rate(gateway->pseudonyms) * 3600;
+
+    if (gateway->bulk_share.waiter_count > 0) per_hour /= gateway->bulk_share.waiter_count;
+    return json_pack("{sI sI}", "per_hour", per_hour, "per_day",
+                     (json_int_t)kz_rate_limit_max(gateway->limits, KZ_LIMIT_PSEUDONYMS));
+}
+
 unsigned kz_problem_status(const struct kz_problem *problem)
 {
     return problem->status != 0 ? problem->status : status_of(problem->code);
@@ -131,6 +143,8 @@ json_t *kz_problem_to_json(const struct kz_call *call, const struct kz_problem *
         kz_hex_write(call->write.request, KZ_ID_SIZE, request);
         (void)json_object_set_new(json, "request", json_string(request));
     }
+    if (problem->has_pseudonym_limits && call->gateway->pseudonyms != NULL)
+        (void)json_object_set_new(json, "pseudonyms", describe_pseudonym_limits(call->gateway));
     if (problem->current_version != NULL)
         (void)json_object_set_new(json, "now", problem->current_version);
     return json;

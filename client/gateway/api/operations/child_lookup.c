@@ -12,6 +12,11 @@
  * first, because one of them could otherwise cause the rationing of all families. */
 #define SCARCE_SUPPLY              20000
 #define SCARCE_SUPPLY_FOR_PARTNERS 30000
+/* Bulk requests may fill half of the IPC client's queue, so that a family always finds room. */
+#define BULK_PENDING_MAX 2048
+
+_Static_assert(SCARCE_SUPPLY_FOR_PARTNERS < KZ_PSEUDONYM_FAMILY_RESERVE,
+               "bulk requests must not cause rationing");
 
 const json_t *kz_child_lookup_document(const struct kz_call *call)
 {
@@ -33,6 +38,32 @@ static bool check_document_access(struct kz_call *call, bool is_staff)
     return false;
 }
 
+static bool reserve_bulk(struct kz_call *call, const uint8_t sender[static KZ_HASH_SIZE],
+                         uint16_t count)
+{
+    struct kz_gateway *gateway = call->gateway;
+    const struct kz_bulk_request request = {.sender = sender,
+                                            .count = count,
+                                            .supply = kz_pseudonyms_supply(gateway->pseudonyms),
+                                            .rate = kz_pseudonyms_rate(gateway->pseudonyms),
+                                            .now_ms = uv_now(gateway->loop)};
+    struct kz_problem problem = {
+        .code = "busy",
+        .detail = "the remaining pseudonyms are reserved for families; retry after Retry-After, or "
+                  "ask the operator to raise pseudonym-rate",
+        .has_pseudonym_limits = true,
+    };
+
+    if (kz_pseudonyms_pending_count(gateway->pseudonyms) + count > BULK_PENDING_MAX) {
+        kz_reply_error(call, "busy", "too many identity numbers are being converted; retry");
+        return false;
+    }
+    problem.retry_ms = kz_bulk_share_take(&gateway->bulk_share, &request);
+    if (problem.retry_ms == 0) return true;
+    kz_reply_problem(call, &problem);
+    return false;
+}
+
 bool kz_child_lookup_reserve(struct kz_call *call, uint16_t count)
 {
     const struct kz_subject sender = kz_budget_sender(call);
@@ -49,6 +80,9 @@ bool kz_child_lookup_reserve(struct kz_call *call, uint16_t count)
     if (!kz_budget_is_reserved(call, KZ_LIMIT_PSEUDONYMS) &&
         !kz_budget_reserve(call, KZ_LIMIT_LOOKUPS, sender, count))
         return false;
+    /* A partner asks for a single pseudonym on behalf of a family. */
+    if (call->route->budget == KZ_BUDGET_PSEUDONYMS && (is_staff || count > 1))
+        return reserve_bulk(call, sender.name, count);
     uint32_t supply = kz_pseudonyms_supply(call->gateway->pseudonyms);
     if (is_staff ||
         supply >= (call->principal.is_partner ? SCARCE_SUPPLY_FOR_PARTNERS : SCARCE_SUPPLY))

@@ -20,8 +20,8 @@ import type { Comparison } from "./ledger/differences";
 import { findUndone } from "./ledger/imports";
 import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./ledger/known";
 import type { Checked, Child } from "./model";
+import { askPseudonyms } from "./pseudonyms";
 
-const PSEUDONYMS_MAX = 100;
 const CHILDREN_MAX = 1000;
 /** The first version of the rules that records a child's place. */
 const ATTENDANCE_RULES = 5;
@@ -67,8 +67,7 @@ export async function read<T>(path: string, job: Job, question: Question = { isA
 /** Adds the pseudonyms of NUMBERS to KNOWN, with "" for none, and stores them in the browser. */
 async function findPseudonyms(numbers: string[], known: Map<string, string>, job: Job): Promise<void> {
   const unknown = [...new Set(numbers)].filter((iin) => !known.has(iin));
-  await forParts(unknown, PSEUDONYMS_MAX, job, READS, async (iin) => {
-    const { child } = await ask<Schemas["Children"]>("pseudonyms", { body: { iin }, authorize: job.session.authorize });
+  await askPseudonyms(unknown, job, async (iin, child) => {
     const told = iin.map((number, i): [string, string] => [number, child[i] ?? ""]);
     await keepAll("pseudonyms", told);
     told.forEach(([number, pseudonym]) => known.set(number, pseudonym));

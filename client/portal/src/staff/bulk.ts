@@ -17,12 +17,24 @@ export interface Progress {
   all: number;
   /** The reason why the work is waiting. */
   problem?: Problem;
+  /** It is set while a limit on identity numbers slows the work. */
+  limit?: { isDaily: boolean; secondsLeft: number };
 }
 
 export type Tell = (progress: Progress) => void;
 
-export const pauseAfter = ({ wait }: Problem): Promise<void> =>
-  new Promise((resolve) => setTimeout(resolve, 1000 * (wait || PAUSE_S)));
+/** Waits as long as the gateway asked, or until SIGNAL is aborted. */
+export function pauseAfter({ wait }: Problem, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(end, signal?.aborted ? 0 : 1000 * (wait || PAUSE_S));
+    function end(): void {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", end);
+      resolve();
+    }
+    signal?.addEventListener("abort", end);
+  });
+}
 
 /** Calls ACT for all ITEMS, TOGETHER at a time, and repeats a call while the gateway is unreachable or busy.
  * Throws: the first other error, once the calls that were running have ended. */

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { register } from "words/register";
 import { progress as words } from "words/staff";
@@ -45,6 +46,17 @@ export function useWork(subject: Subject): Work {
   return { ...state, heed, tell: (progress) => heed.current(progress), run };
 }
 
+function Limit({ isDaily, secondsLeft }: NonNullable<Progress["limit"]>): JSX.Element {
+  const minutes = Math.ceil(secondsLeft / 60);
+  return (
+    <>
+      <p role="status">{isDaily ? words.daily_limit : words.rationed}</p>
+      <p class="bold">{t(words.at_least, { hours: Math.floor(minutes / 60), minutes: minutes % 60 })}</p>
+      <p>{words.raise_limit}</p>
+    </>
+  );
+}
+
 /** Shows how far it is, and how long it takes from here. */
 export function Working({ sentence, isWaiting, heed }: Work) {
   const [progress, setProgress] = useState<Progress>();
@@ -54,7 +66,7 @@ export function Working({ sentence, isWaiting, heed }: Work) {
     heed.current = (next) => {
       const now = performance.now();
       if (next.done === 0 && !next.problem) began.current = { at: now, drawn: 0 };
-      if (next.done < next.all && !next.problem && now - began.current.drawn < DRAWN_MS) return;
+      if (next.done < next.all && !next.problem && !next.limit && now - began.current.drawn < DRAWN_MS) return;
       began.current.drawn = now;
       setProgress(next);
     };
@@ -65,7 +77,7 @@ export function Working({ sentence, isWaiting, heed }: Work) {
   if (isWaiting) return <p role="status">{words.other_tab}</p>;
   if (!sentence) return null;
   if (!progress?.all) return <p role="status">{words.preparing}</p>;
-  const { done, all, problem } = progress;
+  const { done, all, problem, limit } = progress;
   const left_ms = ((began.current.drawn - began.current.at) / done) * (all - done);
   const minutes = Math.ceil(left_ms / MINUTE_MS);
   return (
@@ -73,7 +85,8 @@ export function Working({ sentence, isWaiting, heed }: Work) {
       <progress max={all} value={done} aria-label={t(sentence, { done: "", all: "" })} />
       <p class="bold">{t(sentence, { done: count(done), all: count(all) })}</p>
       {problem && <p role="alert">{t(words.waiting, { why: problem.title })}</p>}
-      {!problem && done > 0 && <p>{minutes > 1 ? t(words.minutes, { n: minutes }) : words.seconds}</p>}
+      {limit && <Limit {...limit} />}
+      {!problem && !limit && done > 0 && <p>{minutes > 1 ? t(words.minutes, { n: minutes }) : words.seconds}</p>}
       <p class="quiet">{words.may_close}</p>
     </div>
   );
