@@ -17,6 +17,27 @@ bool kz_dispatch_read_situation(const struct kz_dispatcher *dispatcher,
     return kz_situation_read(&view, application, out_situation);
 }
 
+/* Returns true if SUBSCRIPTION has yet to be told that a turn or a place was lost. */
+static bool awaits_loss(const struct kz_subscription *subscription)
+{
+    static const enum kz_notification losses[] = {
+        KZ_NOTIFICATION_TURN_MISSED,
+        KZ_NOTIFICATION_LAPSED,
+        KZ_NOTIFICATION_DECLINED,
+        KZ_NOTIFICATION_REVOKED,
+        KZ_NOTIFICATION_OWED,
+        KZ_NOTIFICATION_TURN_CANCELLED,
+        KZ_NOTIFICATION_REFERRAL_CANCELLED,
+        KZ_NOTIFICATION_TRANSFER_CANCELLED,
+        KZ_NOTIFICATION_TRANSFER_LAPSED,
+        KZ_NOTIFICATION_UNDONE,
+    };
+
+    for (size_t i = 0; i < sizeof losses / sizeof losses[0]; i++)
+        if ((subscription->notified.pending & KZ_NOTIFICATION_BIT(losses[i])) != 0) return true;
+    return false;
+}
+
 static void enqueue(struct kz_dispatch_job *job, struct kz_subscription *subscription,
                     const struct kz_situation *situation)
 {
@@ -26,6 +47,7 @@ static void enqueue(struct kz_dispatch_job *job, struct kz_subscription *subscri
     if (subscription->is_confirmed && situation->exists &&
         kz_application_turn(&situation->application) != 0)
         urgency = KZ_URGENT;
+    job->item.is_loss = awaits_loss(subscription);
     kz_dispatch_job_move(&job->dispatcher->due, job);
     kz_outbox_put(kz_dispatch_outbox(job->dispatcher, job->channel, subscription->address),
                   &job->item, urgency);

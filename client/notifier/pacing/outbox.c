@@ -45,7 +45,8 @@ void kz_outbox_put(struct kz_outbox *outbox, struct kz_outbox_item *item, enum k
 {
     struct kz_outbox_queue *queue = &outbox->queues[urgency];
 
-    if (item->own_failures >= OWN_FAILURES_MAX) queue += KZ_URGENCY_END;
+    if (urgency == KZ_ROUTINE && !item->is_loss) queue++;
+    if (item->own_failures >= OWN_FAILURES_MAX) queue += KZ_OUTBOX_RANKS;
     if (item->queue == queue) return;
     kz_outbox_release(item);
     outbox->item_count++;
@@ -161,8 +162,9 @@ static void describe_limit(const struct kz_outbox *outbox, int64_t now,
 
     condition->used_count += kz_allowance_used(allowance, now);
     for (unsigned i = 0; i < KZ_OUTBOX_QUEUES; i++)
-        is_reserved |= !TAILQ_EMPTY(&outbox->queues[i]) &&
-                       kz_allowance_is_used_up(allowance, i % KZ_URGENCY_END, now);
+        is_reserved |=
+            !TAILQ_EMPTY(&outbox->queues[i]) &&
+            kz_allowance_is_used_up(allowance, TAILQ_FIRST(&outbox->queues[i])->urgency, now);
     if (!is_used_up && !is_reserved) return;
     condition->is_limited = true;
     (void)snprintf(condition->text, sizeof condition->text,

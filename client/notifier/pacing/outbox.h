@@ -10,8 +10,11 @@
 
 #include <sys/queue.h>
 
-/* There is a queue for each urgency, and then another for the messages that keep being refused. */
-#define KZ_OUTBOX_QUEUES (2 * KZ_URGENCY_END)
+/* There is a queue for each urgency, and a second routine one, so that the news of a loss does not
+ * wait behind the thousands of messages that closing a kindergarten or a year causes. The same
+ * queues follow again for the messages that keep being refused. */
+#define KZ_OUTBOX_RANKS  (KZ_URGENCY_END + 1)
+#define KZ_OUTBOX_QUEUES (2 * KZ_OUTBOX_RANKS)
 
 TAILQ_HEAD(kz_outbox_queue, kz_outbox_item);
 
@@ -21,6 +24,7 @@ struct kz_outbox_item {
     struct kz_outbox *outbox;
     struct kz_outbox_queue *queue; /* NULL while it is in flight, or waits for a retry. */
     enum kz_urgency urgency;
+    bool is_loss; /* The family has lost a turn or a place. Set it before kz_outbox_put(). */
     unsigned failures;
     unsigned own_failures; /* The failures that its recipient may have caused. */
     struct kz_attempt attempt;

@@ -251,6 +251,28 @@ class Lifetime(DeskCase):
         self.assertEqual((restored.rows("decisions", new), restored.listed(new)), (1, []))
 
 
+class Order(DeskCase):
+    def test_the_loss_of_a_place_is_sent_before_earlier_news_of_other_families(self) -> None:
+        town = self.town
+        others, loser = [town.join() for _ in range(3)], town.join()
+        for family in others:
+            self.act(family, "rest")
+            town.read(family, "resting")
+        town.offer(1)
+        town.go_to("2026-11-24", 18)
+        town.go_to("2026-11-25", 9)
+        town.act(loser, "claim", kindergartens=[1])
+        town.read(loser, "place")
+        town.kill_notifier()
+        for family in others:
+            self.act(family, "withdraw")
+        self.act(loser, "decline")
+        sent = len(town.mail.messages)
+        town.start_mailing("--mail-per-minute", 1)
+        town.wait_for(lambda: len(town.mail.messages) > sent)
+        self.assertEqual(town.mail.messages[sent]["To"], f"{loser[0]}@example.kz")
+
+
 class Retention(DeskCase):
     def test_a_reason_is_kept_for_400_days_and_an_unused_one_for_a_day(self) -> None:
         town, family = self.town, self.town.apply()

@@ -183,6 +183,19 @@ static void half_of_the_day_is_kept_for_urgent_messages_across_restarts(void **s
     assert_int_equal(run(HOUR_S / 2), 40);
 }
 
+static void a_loss_passes_the_news_of_a_bulk_operation(void **state)
+{
+    (void)state;
+    restart("a", 0, 10);
+    add(40, KZ_ROUTINE, &ACCEPTED);
+    struct kz_outbox_item *last = &items[item_count - 1];
+    last->is_loss = true;
+    kz_outbox_put(&outbox, last, KZ_ROUTINE);
+    assert_ptr_equal(kz_outbox_next(&outbox, now, (uint64_t)now), last);
+    assert_int_equal(run(60), 4);
+    assert_true(condition().is_limited);
+}
+
 static void a_flood_of_confirmations_leaves_room_for_all_other_messages(void **state)
 {
     (void)state;
@@ -239,6 +252,7 @@ int main(void)
         TEST(a_hung_probe_is_followed_by_another),
         TEST(urgent_messages_go_first_within_the_rate),
         TEST(half_of_the_day_is_kept_for_urgent_messages_across_restarts),
+        TEST(a_loss_passes_the_news_of_a_bulk_operation),
         TEST(a_flood_of_confirmations_leaves_room_for_all_other_messages),
         TEST(a_providers_block_survives_a_restart_and_ends_with_one_probe),
         TEST(a_clock_that_was_ahead_blocks_nothing),
