@@ -5,8 +5,10 @@ from __future__ import annotations
 
 import concurrent.futures
 import contextlib
+import copy
 import itertools
 import secrets
+import signal
 import socket
 import threading
 import time
@@ -14,6 +16,7 @@ import unittest
 
 import portal
 from office import refusal
+from test_events import Stream
 
 CHANGED = (412, "changed")
 CHILDREN = itertools.count(1)
@@ -79,7 +82,7 @@ class Seen(unittest.TestCase):
     def setUpClass(cls) -> None:
         cls.town = town = cls.enterClassContext(portal.Town("2026-11-24T10:00:00+05:00"))
         cls.called = Family(town, 2020)
-        for year in range(2020, 2023):
+        for year in range(2020, 2024):
             town.write("vacancy", "--kindergarten", 2, "--birth-year", year, "--kind", "ordinary", "--places", 2)
         town.set_clock("2026-11-24T18:00:10+05:00")
         town.wait_for(lambda: town.get("/api/v1/bulletins?territory=1")[1]["lists"])
@@ -133,31 +136,40 @@ class Seen(unittest.TestCase):
             statuses = pool.map(lambda i: family.send("wish", kindergartens=[i % 3 + 1], seen=seen)[0], range(6))
         self.assertEqual(sorted(statuses), [200] + [412] * 5)
 
+    def start_second_gateway(self, endpoint: str) -> portal.Town:
+        """Returns the town as the clients of another gateway see it."""
+        second = copy.copy(self.town)
+        second.port = portal.cluster.free_ports(1)[0]
+        second.start("second", "--listen", f"127.0.0.1:{second.port}", "--endpoints", endpoint,
+                     "--key", second.directory / "gateway/kezek/key", "--data", second.directory / "second")
+        self.addCleanup(second.stop, "second")
+        second.wait_for(lambda: second.state() == b"ready\n")
+        return second
+
     def test_a_lagging_mirror_does_not_pass_a_stale_request(self) -> None:
-        town, family = self.town, self.referred(2022)
-        relay = SlowRelay(town.nodes.endpoints)
+        family, relay = self.referred(2022), SlowRelay(self.town.nodes.endpoints)
         self.addCleanup(relay.listener.close)
-        port, seen = portal.cluster.free_ports(1)[0], family.look()
-        town.start("second", "--listen", f"127.0.0.1:{port}", "--endpoints", relay.endpoint,
-                   "--key", town.directory / "gateway/kezek/key", "--data", town.directory / "second")
-        self.addCleanup(town.stop, "second")
-
-        @contextlib.contextmanager
-        def through_second():
-            first, town.port = town.port, port
-            try:
-                yield
-            finally:
-                town.port = first
-
-        with through_second():
-            town.wait_for(lambda: town.state() == b"ready\n")
+        second, seen = self.start_second_gateway(relay.endpoint), family.look()
         relay.delay_mirror()
         family.send("decline")
-        second = family.send("claim", kindergartens=[2])[1]["referral"]
-        with through_second():
-            self.assertEqual(refusal(family.send("decline", seen=seen)), CHANGED)
-        self.assertEqual(family.look()["referral"], second)
+        referral = family.send("claim", kindergartens=[2])[1]["referral"]
+        self.assertEqual(refusal(second.post(f"{family.path}/decline", {"seen": seen}, family.code)), CHANGED)
+        self.assertEqual(family.look()["referral"], referral)
+
+    def test_an_event_reports_a_referral_that_replaces_another_at_once(self) -> None:
+        family, other = self.referred(2023), Family(self.town, 2024)
+        second = self.start_second_gateway(self.town.nodes.endpoints)
+        stream = Stream(second, f"?application={family.number},{other.number}")
+        self.addCleanup(stream.close)
+        self.assertEqual([stream.next()[2]["state"] for _ in range(2)], ["referred", "waiting"])
+        second.processes["second"].send_signal(signal.SIGSTOP)
+        try:
+            family.send("decline")
+            self.assertEqual(family.send("claim", kindergartens=[2])[0], 200)
+            other.send("rest")  # Its event follows the one that is expected.
+        finally:
+            second.processes["second"].send_signal(signal.SIGCONT)
+        self.assertEqual(stream.next()[2]["application"], family.number)
 
 
 if __name__ == "__main__":

@@ -53,7 +53,7 @@ test("a delayed decline does not return the next referral, and the home page say
   const answers = referringTown();
   await visit(`/en/n/${NUMBER}`, answers, async (page) => {
     await decline(page);
-    assert.match(await card(page).innerText(), /Declining the place: Балапан[^]*keep this page open[^]*2\sDecember/);
+    assert.match(await card(page).innerText(), /Declining the place: Балапан[^]*only while it is open[^]*2\sDecember/);
     assert.deepEqual(await findBarriers(page), []);
     await page.show("/en/");
     await card(page).getByText("Declining the place: Балапан").waitFor();

@@ -59,11 +59,10 @@ function Name({ change: { application, action, shown } }: { change: Change }): V
   const { find, nameOf } = useKindergartens(shown?.kindergartens[0] && shown.territory, shown?.kind);
   const names = shown?.kindergartens.filter(find).map(nameOf).join(", ");
   const page = `/${language}/n/${application}`;
-  const number = t(refused.number, { n: String(application) });
   return (
     <p>
       {action && `${requested[action]}${names ? `: ${names}` : ""}. `}
-      {location.pathname === page ? number : <a href={page}>{number}</a>}
+      {location.pathname !== page && <a href={page}>{t(refused.number, { n: String(application) })}</a>}
     </p>
   );
 }
@@ -73,7 +72,7 @@ function Pending({ name, change, isHeld }: { name: string; change: Change; isHel
   return (
     <Card title={isHeld ? pending.held : network.unsent}>
       <Name change={change} />
-      <p>
+      <p class="note">
         {isHeld ? pending.held_how : t(pending.keep_open, { n: FRESH_MINUTES })}{" "}
         {shown?.lastDay && <b>{t(pending.last_day, { date: dayWeekday(shown.lastDay) })}</b>}{" "}
         {action === "claim" && pending.not_reserved}
@@ -104,7 +103,7 @@ function Outcome({ notice, onRead }: { notice: Notice; onRead: () => void }): VN
   return (
     <Card title={title} isError={type !== "cancelled"}>
       {change && <Name change={change} />}
-      <p>{notice.type === "refused" ? notice.why : pending[`${notice.type}_how`]}</p>
+      <p class="note">{notice.type === "refused" ? notice.why : pending[`${notice.type}_how`]}</p>
       {!change && (
         <p>
           <a href={`/${language}/help`}>{refused.help}</a>
