@@ -9,7 +9,7 @@ import { test } from "node:test";
 import { findBarriers } from "../client/portal/chromium.js";
 import { answerAboutPlaces, makeIin } from "../client/portal/registers.js";
 import { inspect } from "./department.js";
-import { appoint, ask, fill, goTo, onPhone, town } from "./story.js";
+import { appoint, ask, fill, goTo, onPhone, pause, town } from "./story.js";
 
 const HEADINGS = ["№", "Ф.И.О. ребёнка", "ИИН", "Дата рождения", "Дата подачи заявления", "Льгота", "Группа", "Статус", "Детский сад"];
 const [APPLIED, PRIVILEGE, GROUP, STATUS, KINDERGARTEN] = [4, 5, 6, 7, 8];
@@ -455,3 +455,150 @@ test("two administrators who import one file at once and lose responses give the
       assert.deepEqual(waiting.map(({ applied_at }) => applied_at % 1000), expected);
       assert.equal(entries.filter(({ type }) => type === "attend").length, rows.length - expected.length);
     })));
+
+/** Saves a screenshot of the present screen, if screenshots are wanted. */
+const picture = (page, name) =>
+  process.env.KEZEK_PICTURES && page.screenshot({ path: `${process.env.KEZEK_PICTURES}/${name}.png`, fullPage: true });
+const seesAll = (page, sentence, values = {}) => page.getByText(fill(sentence, values)).first().waitFor();
+
+test("a shortened list is named by its row, and the browser's back button returns one step", () =>
+  onPhone(async (page) => {
+    const territory = 6;
+    const names = ["Балапан", "Достық", "Бөбек", "Арай"];
+    await town.kezek("territory", "set", territory, "--name", "Үшарал", "--utc-offset-minutes", 300);
+    await town.write("policy", "set", territory, "--by-wishes", "true");
+    for (const [i, name] of names.entries()) {
+      const parent = 61 + 2 * i;
+      for (const [number, language] of [[parent, "kk"], [parent + 1, "ru"]]) {
+        await town.kezek("kindergarten", "set", number, "--territory", territory, "--name", name, "--open", "true");
+        await town.describe(territory, { section: { parent, language } }, number);
+      }
+    }
+    await appoint(page, 19, "--role", "administrator", "--territory", territory);
+    const rows = [[...HEADINGS, "Желаемый д/с"], [...child(1), names.join(", ")], [...child(2), "Арай, Бөбек"]];
+    await inspect(page, "short-lists", "/staff/register", async (language) => {
+      const { register, ledger } = wordsOf(language);
+      await page.setInputFiles("#file", fileOf("register.csv", rows.map((row) => row.join(";")).join("\r\n")));
+      await press(page, register.compare);
+      await press(page, read(".", language).button.continue);
+      await seesAll(page, ledger.short_lists, { n: 1 });
+    });
+    const shortened = await page.locator("details", { hasText: start(words.ledger.short_lists) }).innerText();
+    assert.match(shortened, /Жәнібек · .*2\s+Left out: Достық \(Russian groups\); Бөбек \(Russian groups\); Арай \(Russian/);
+
+    const isAt = (step) => page.getByRole("heading", { name: words.step[step], exact: true }).waitFor();
+    async function returnsTo(...steps) {
+      for (const step of steps) await page.goBack().then(() => isAt(step));
+    }
+    await returnsTo("kindergartens");
+    await page.selectOption("#section-wish-3", "68");
+    await returnsTo("questions");
+    await press(page, words.register.compare);
+    await proceed(page);
+    await press(page, "Back"); // The page's own button must leave no entry behind.
+    await page.waitForFunction(() => history.state.depth === 2);
+    await proceed(page);
+
+    // Going back does not stop the work.
+    const held = new Promise((resolve) => onBatch(page, "wish", resolve));
+    const entries = await entriesOf(async () => {
+      await press(page, words.register.bring);
+      const route = await held;
+      await page.goBack();
+      await page.waitForFunction(() => history.state.depth === 3);
+      await route.continue();
+      await isAt("letters");
+    });
+    const lists = entries.filter(({ type }) => type === "wish").map(({ first, second, third, fourth, fifth }) => [first, second, third, fourth, fifth]);
+    assert.deepEqual(lists.map((list) => list.filter(Boolean)), [[61, 62, 63, 65, 68], [68, 65, 66]]);
+    await page.reload();
+    await isAt("letters");
+    await returnsTo("check", "kindergartens", "questions", "file");
+    await page.goBack();
+    await page.waitForURL("**/ru/staff/register");
+  }));
+
+// This test moves the clock, so it is the last one.
+test("neither an undo nor a later file cuts off a family that has subscribed, and an old import is not undone", () =>
+  onPhone(async (page) => {
+    const [territory, name] = [7, "Көксу"];
+    const all = [1, 2, 3, 4, 5, 6].map((n) => [...child(n), "№ 1", `8 701 000 00 7${n}`]);
+    await town.kezek("territory", "set", territory, "--name", name, "--utc-offset-minutes", 300);
+    await town.kezek("kindergarten", "set", 71, "--territory", territory, "--name", "№ 1", "--open", "true");
+    await town.write("policy", "set", territory, "--by-wishes", "true");
+    await appoint(page, 20, "--role", "administrator", "--territory", territory);
+    async function check(rows, language = "en") {
+      await page.evaluate((key) => localStorage.removeItem(key), `kezek.register.answers.${territory}`);
+      await goTo(page, `/${language}/staff/register`);
+      const text = [[...HEADINGS, "Желаемый д/с", "Телефон"], ...rows].map((row) => row.join(";")).join("\r\n");
+      await page.setInputFiles("#file", fileOf("register.csv", text));
+      if (rows !== all) await page.locator("#questions + .button").click();
+      await press(page, wordsOf(language).register.compare);
+      await press(page, read(".", language).button.continue);
+    }
+    await check(all);
+    await press(page, words.register.bring);
+    await page.check("#with-contacts");
+    await press(page, words.contacts.send);
+    await sees(page, words.contacts.done);
+    const [list] = await Promise.all([page.waitForEvent("download"), press(page, words.register.save)]);
+    const lines = [...readFileSync(await list.path(), "utf8").matchAll(/(\d+)\W+([\d-]{49})/g)];
+    const families = lines.map(([, number, code]) => ({ number: Number(number), code: code.replaceAll("-", "") }));
+    async function subscribe(i) {
+      const [{ number, code }, address] = [families[i], `+7702000000${i}`];
+      await ask(`applications/${number}/addresses`, { code, body: { way: "program", address, language: "en" } });
+      let message;
+      while (!(message = (await town.texts(1)).find(({ to }) => to === address))) await pause();
+      const body = { token: message.text.match(/#confirm=(\w+)/)[1] };
+      assert.equal((await ask(`applications/${number}/addresses/confirm`, { body })).status, 200);
+    }
+    const endedBy = async (act) => (await entriesOf(act)).map(({ type, application }) => [type, application]);
+    await subscribe(0);
+
+    // A later file says that three children have left. The second family subscribes after the comparison.
+    const later = all.map((row, i) => (i < 3 ? Object.assign([...row], { [STATUS]: "выбыл" }) : row));
+    await inspect(page, "corrections", "/staff/register", async (language) => {
+      await check(later, language);
+      await press(page, wordsOf(language).corrections.correct);
+    });
+    assert.equal(await page.isChecked(`#left-${families[0].number}`), false);
+    await sees(page, words.doubt.used);
+    await seesAll(page, words.losses.contacts, { n: 2 });
+    await page.check(`#left-${families[0].number}`);
+    await seesAll(page, words.losses.notified, { n: 1 });
+    await page.uncheck(`#left-${families[0].number}`);
+    await subscribe(1);
+    const corrected = await endedBy(() => press(page, words.corrections.yes).then(() => sees(page, words.losses.subscribed)));
+    assert.deepEqual(corrected, [["withdraw", families[2].number]]);
+
+    async function preview(language) {
+      await press(page, wordsOf(language).register.past);
+      await press(page, wordsOf(language).undoing.undo);
+    }
+    await inspect(page, "undo", "/staff/register", preview);
+    await sees(page, words.since.subscribed);
+    for (const what of ["contacts", "lists", "letters"]) await seesAll(page, words.losses[what], { n: 3 });
+    await town.stop("messages");
+    assert.deepEqual(await endedBy(() => press(page, words.undoing.yes).then(() => sees(page, words.losses.unknown))), []);
+    await picture(page, "undo-without-notifier");
+    await town.start_notifier();
+    while ((await ask(`applications/${families[0].number}/addresses`, families[0])).status !== 200) await pause();
+    await press(page, read(".", "en").button.again);
+    await press(page, words.undoing.undo);
+    await subscribe(3);
+    const undone = await endedBy(() => press(page, words.undoing.yes).then(() => seesAll(page, words.undoing.done, { n: 2 })));
+    assert.deepEqual(undone, [["withdraw", families[4].number], ["withdraw", families[5].number]]);
+
+    // The undone children are new to the next import, although others of their import stay.
+    await check(all);
+    await press(page, `Bring in: 2 (${name})`);
+    await sees(page, words.register.done);
+
+    await town.set_clock("2026-12-08T10:00:00+05:00");
+    while (!(await ask(`territories/${territory}`)).body.now.startsWith("2026-12-08")) await pause();
+    await inspect(page, "old-import", "/staff/register", async (language) => {
+      await press(page, wordsOf(language).register.past);
+      await sees(page, wordsOf(language).undoing.too_old);
+    });
+    assert.equal(await page.getByRole("button", { name: words.undoing.undo }).count(), 0);
+  }));

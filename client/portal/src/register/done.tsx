@@ -20,11 +20,11 @@ import { useWriting } from "../staff/writing";
 import { count, t } from "../words/say";
 import { Confirming } from "./confirming";
 import { SaveList } from "./faults";
+import { markLetters } from "./history";
 import { forgetAll } from "./kept";
 import type { Present } from "./ledger/known";
 import type { Addressee } from "./letters";
 import type { Job, Ledger } from "./queue";
-import { markLetters } from "./reloading";
 import { sheetOf } from "./sheet";
 
 /** More pages at once are too much for some printers and computers. */

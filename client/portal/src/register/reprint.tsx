@@ -34,7 +34,7 @@ export function Reprint({ saved, onBack, ...scope }: Scope & { saved: Saved[]; o
   }
   useEffect(() => void work.run(match), []);
   return (
-    <Screen step="letters" onBack={onBack}>
+    <Screen step="letters" depth={1} onBack={onBack}>
       <Working {...work} />
       <Refused problem={work.problem} />
       {children && children.length < saved.length && <p class="notice">{t(register.void_codes, { n: saved.length - children.length, town: scope.territory.name })}</p>}

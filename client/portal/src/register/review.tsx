@@ -19,6 +19,8 @@ import { type Answers, check, survey } from "./check";
 import type { Opened } from "./fileChooser";
 import type { OwnGround } from "./layout/grounds";
 import { type Act, Outcome } from "./ledger/outcome";
+import type { Picks } from "./ledger/picks";
+import { withStored } from "./ledger/stored";
 import { Questions } from "./questions";
 import { compare, type Ledger, useJob } from "./queue";
 import { keepAnswers, recallAnswers } from "./remembered";
@@ -59,6 +61,7 @@ function Steps({ file, sheets, mark, grounds, isReloaded, onBack, onPast, ...sco
   const [compared, setCompared] = useState<{ ledger: Ledger; otherTown?: string }>();
   const [isTooEarly, setTooEarly] = useState(false);
   const [isResuming, setResuming] = useState(isReloaded);
+  const [picks, onPicks] = useState<Picks>({});
   const surveyed = useMemo(() => survey(sheets, territory.now), [sheets]);
   const checked = useMemo(() => check(surveyed, remembered.answers, territory.now, remembered.earlier, grounds), [surveyed, remembered]);
   const open = checked.questions.filter(({ answer }) => answer === undefined).length;
@@ -76,7 +79,8 @@ function Steps({ file, sheets, mark, grounds, isReloaded, onBack, onPast, ...sco
         await act?.(begin, () => compare(checked, job));
         if (job.signal.aborted) return;
         begin(register.comparing);
-        setCompared({ ledger: await compare(checked, job), otherTown: compared ? compared.otherTown : await findOtherTown(sheets, job) });
+        const ledger = await withStored(await compare(checked, job), job);
+        setCompared({ ledger, otherTown: compared ? compared.otherTown : await findOtherTown(sheets, job) });
       } catch (error) {
         setCompared(undefined);
         throw error;
@@ -95,13 +99,13 @@ function Steps({ file, sheets, mark, grounds, isReloaded, onBack, onPast, ...sco
   return (
     <>
       {isBusy && (
-        <Screen step={compared ? "check" : "questions"} title={register.working}>
+        <Screen step={compared ? "check" : "questions"} title={register.working} onBack={compared ? undefined : onBack}>
           <Working {...work} />
         </Screen>
       )}
-      {compared && <Outcome {...compared} checked={checked} job={job} {...{ file, isBusy, isResuming, onPast }} onAct={run} onBack={showQuestions} />}
+      {compared && <Outcome {...compared} checked={checked} job={job} {...{ file, isBusy, isResuming, picks, onPicks, onPast }} onAct={run} onBack={showQuestions} />}
       {!compared && !isBusy && (
-        <Screen step="questions" onBack={onBack}>
+        <Screen step="questions" depth={isResuming && !work.problem ? undefined : 1} onBack={onBack}>
           <p class="bold">{t(chooser.chosen, { name: file.name })}</p>
           <Refused problem={work.problem} better={{ too_many: register.used_up }} />
           <Questions questions={checked.questions} answers={remembered.answers} onAnswer={answer} />

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The parts from which the import's screens are built: a screen with its heading, folded details, and a table of questions. */
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { button } from "words";
 import { register, step as names } from "words/register";
+
+import { markScreen } from "./history";
 
 const STEPS = ["file", "questions", "kindergartens", "check", "letters"] as const;
 export type Step = (typeof STEPS)[number];
@@ -12,14 +14,18 @@ interface ScreenProps {
   /** A screen that is not a step of the import has a title instead. */
   step?: Step;
   title?: string;
+  /** The number of times that `onBack` is needed to reach the first screen. A passing screen has none. */
+  depth?: number;
+  /** The browser's back button calls it too. */
   onBack?: () => void;
   children: ComponentChildren;
 }
 
 /** Moves the focus to its heading, because the button that led here is gone. The page's first screen leaves the focus alone. */
-export function Screen({ step, title = step && names[step], onBack, children }: ScreenProps): JSX.Element {
+export function Screen({ step, title = step && names[step], depth, onBack, children }: ScreenProps): JSX.Element {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => void (step !== "file" && heading.current?.focus()), [title]);
+  useLayoutEffect(() => markScreen(depth, onBack));
   return (
     <div class="importing">
       {step && (

@@ -8,8 +8,8 @@ import { register } from "words/register";
 import { Way } from "../../parts/button";
 import { useLater } from "../../parts/later";
 import { FileChooser, type Opened } from "../../register/fileChooser";
+import { takeReloadedFile } from "../../register/history";
 import { recallAll } from "../../register/kept";
-import { takeReloadedFile } from "../../register/reloading";
 import { Screen } from "../../register/step";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 import { t } from "../../words/say";
@@ -46,10 +46,15 @@ function Register(scope: Scope): JSX.Element {
     setReloaded(undefined);
     open();
   }
-  if (loaded && !failure && isListing) return <loaded.Imports {...scope} onBack={close} />;
+  /** An undo outdates the comparison, so the way back leads to the file's questions. */
+  function closeList(): void {
+    setReloaded(undefined);
+    setListing(false);
+  }
+  if (loaded && !failure && isListing) return <loaded.Imports {...scope} depth={opened ? 2 : 1} onBack={closeList} />;
   if (loaded && !failure && opened) return <loaded.Review {...opened} {...scope} isReloaded={opened.file === reloaded} onBack={close} onPast={() => setListing(true)} />;
   return (
-    <Screen step="file">
+    <Screen step="file" depth={reloaded && !failure ? undefined : 0}>
       {kept > 0 && <p class="bold">{t(register.interrupted, { n: kept })}</p>}
       <p>{register.intro}</p>
       <p class="note">{register.file_how}</p>

@@ -11,9 +11,10 @@ import { count, t } from "../../words/say";
 import { Confirming } from "../confirming";
 import { SaveList } from "../faults";
 import type { Ledger } from "../queue";
-import { type Correction, lowersCategory, type Subject, SUBJECTS } from "./differences";
-import { localDay } from "./known";
+import { type Correction, erases, lowersCategory, type Subject, SUBJECTS } from "./differences";
+import { type Known, localDay } from "./known";
 import { type Line, Listing, nameOf, Paged, sheetOfLines, Tick } from "./listing";
+import { Losses } from "./losses";
 import { idOf, isPicked, pickAll, type Picks } from "./picks";
 
 /** Returns the old value, the new value and the effect on the child. */
@@ -100,6 +101,7 @@ export function Corrections({ corrections, town, isMain, onCorrect, ...shared }:
     SUBJECTS.map((subject): [Subject, Correction[]] => [subject, some.filter((one) => one.subject === subject)]).filter(([, own]) => own.length > 0);
   const doubted = picked.filter((correction) => correction.doubt === "changed").length;
   const unmentioned = picked.filter(({ subject }) => subject === "missing").length;
+  const applicationsOf = (some: Correction[]): Known[] => some.map(({ known }) => known);
   const impossible = corrections.flatMap((correction) => (correction.obstacle ? lineOf(correction, ledger, obstacle[correction.obstacle]) : []));
   return (
     <>
@@ -118,7 +120,13 @@ export function Corrections({ corrections, town, isMain, onCorrect, ...shared }:
               ))}
               {doubted > 0 && <p class="bold">{t(words.undoes, { n: doubted })}</p>}
               {unmentioned > 0 && <p class="bold">{t(words.removes, { n: unmentioned })}</p>}
-              <p>{words.recorded}</p>
+              <Losses
+                changed={applicationsOf(picked)}
+                ended={applicationsOf(picked.filter(erases))}
+                voided={applicationsOf(picked.filter(({ wanted }) => !wanted))}
+                isNotifierDown={ledger.isNotifierDown}
+              />
+              <p class="note">{words.recorded}</p>
             </Confirming>
           )}
         </section>

@@ -2,7 +2,7 @@
 /** Turns the differences between a register and the ledger into corrections. It performs no I/O. */
 import { groupBy } from "../layout/marks";
 import type { Gone } from "../model";
-import { type Compared, type Fact, isLive, type Known, localDay, looksImported, type Present } from "./known";
+import { type Compared, type Fact, isActive, isLive, type Known, localDay, looksImported, type Present, usesPortal } from "./known";
 
 /** The kinds of correction, in the order in which they are shown. `returns`: the file has a child waiting whose application has
  * ended. `missing`: an earlier import entered a child that this file lacks. */
@@ -12,12 +12,12 @@ export type Subject = (typeof SUBJECTS)[number];
 /** Why a correction is not selected by default. `changed`: somebody changed this fact after the import. `entered`: no import
  * created the application. `offered`: the child is being offered a place. `absent`: the file does not mention the child.
  * `ended`: the file may be older than the end of the application. `placed`: the child would lose its place, about which a register
- * of the queue may know nothing. */
-export type Doubt = "changed" | "entered" | "offered" | "absent" | "ended" | "placed";
+ * of the queue may know nothing. `used`: the family uses the portal, and would lose its list or its notifications. */
+export type Doubt = "changed" | "entered" | "offered" | "absent" | "ended" | "placed" | "used";
 
 /** Why the rules would refuse a correction. `cancels`: it ends a call or a referral (R57), which needs a reason for the family and
- * is therefore done at the desk. */
-export type Obstacle = "cancels" | "called" | "referred" | "paused" | "enrolled" | "transfer" | "rules";
+ * is therefore done at the desk. `notifier`: it is not known what the correction would erase. */
+export type Obstacle = "cancels" | "called" | "referred" | "paused" | "enrolled" | "transfer" | "rules" | "notifier";
 
 export interface Correction {
   subject: Subject;
@@ -43,6 +43,8 @@ export interface Comparison {
   rules: number;
   /** Whether the rules can record a child's place, which needs version 5. */
   hasAttendance: boolean;
+  /** The notifier did not answer, so no application has `stored`. */
+  isNotifierDown?: boolean;
 }
 
 /** Returns the kindergarten that the file means for a child with a place, or undefined while that is not known. */
@@ -62,10 +64,16 @@ const FACTS: Record<Subject, Fact> = {
   missing: "place",
 };
 
+/** Whether the correction ends the child's wait or takes its place. That erases its list, addresses and contact. */
+export const erases = ({ subject, known }: Pick<Correction, "subject" | "known">): boolean =>
+  FACTS[subject] === "place" && isActive(known);
+
 function doubtOf(subject: Subject, known: Known, isImported: boolean): Doubt | undefined {
-  if (subject === "missing") return "absent";
+  const isUsed = erases({ subject, known }) && usesPortal(known);
+  if (subject === "missing") return isUsed ? "used" : "absent";
   if (known.changed.includes(FACTS[subject])) return "changed";
   if (!isImported) return "entered";
+  if (isUsed && known.state !== "called" && known.state !== "referred") return "used";
   if ((subject === "returns" || subject === "left") && known.attends) return "placed";
   if (subject === "returns") return "ended";
   return FACTS[subject] === "place" && (known.state === "called" || known.state === "referred") ? "offered" : undefined;
@@ -146,11 +154,13 @@ export function findCorrections(comparison: Comparison, kindergartenOf: Kinderga
     }));
     return comparison.hasAttendance ? found : found.map((one) => (one.subject === "attends" ? { ...one, obstacle: "rules" } : one));
   });
-  return [
+  const all = [
     ...corrections,
     ...comparison.gone.map(({ gone, known }) => ({ ...correctionOf("left", known, looksImported(known)), gone })),
     ...comparison.missing.map((known) => correctionOf("missing", known, true)),
   ];
+  const isBlind = (one: Correction): boolean => !!comparison.isNotifierDown && !one.obstacle && erases(one);
+  return all.map((one) => (isBlind(one) ? { ...one, obstacle: "notifier" } : one));
 }
 
 /** Whether earlier imports have children, and the file has none of them. It may then belong to another territory. */

@@ -1,23 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes the entries of an import. The entries of one child are written in order, and each leaves a state from which the next
  * comparison continues. */
+import { losses as words } from "words/importing";
+
+import { Problem } from "../../data/ask";
 import type { Config } from "../../data/config";
 import type { Schemas } from "../../data/schemas";
 import { drawCode, hashCode } from "../../data/secret";
 import type { Command } from "../../record/record";
 import { type Entry, type Refusal, type Steps, writeLanes } from "../../staff/batch";
-import { isRefusal } from "../../staff/bulk";
+import { isRefusal, partsOf, type Tell } from "../../staff/bulk";
 import { keepAll, recallAll } from "../kept";
 import { groupBy } from "../layout/marks";
 import { codeKey, type Job, read } from "../queue";
-import type { Correction, KindergartenOf } from "./differences";
+import { type Correction, erases, type KindergartenOf } from "./differences";
 import { type Compared, type Known, localTime, type Present } from "./known";
-import { listToWrite, type WishOf } from "./wishes";
+import { readStored } from "./stored";
+import { listToWrite, type Wishing } from "./wishes";
 
 /** The beginning of each request id, as in statemachine/record/import_request.h. */
 const REQUEST_PREFIX = "6b7a722f";
 /** The first version of the rules that has wishes and twins. Under an earlier one, a precondition on them never holds. */
 const WISH_RULES = 4;
+/** The notifier is asked again before the entries of this many applications, which take a few seconds. */
+const CHECKED_TOGETHER = 500;
 
 /** Returns the precondition that the application is still as KNOWN describes it, and has TWINS if they are given. */
 type SeenOf = (known: Known, twins?: number[]) => object;
@@ -40,6 +46,29 @@ async function writeAll<T>(
   const writer = { ...job, prefix: REQUEST_PREFIX, isSequential };
   const refusals = groupBy(await writeLanes(lanes, writer, (item) => stepsOf(item, seenOf)), ({ item }) => item);
   return items.flatMap((item) => refusals.get(item) ?? []);
+}
+
+/** Like writeAll(), for entries that erase what the notifier stores. `seen` covers only the ledger, so the notifier is
+ * asked just before each part is written. It refuses an application whose family has subscribed since the preview. */
+async function writeErasing<T>(
+  items: T[],
+  knownOf: (item: T) => Known,
+  job: Job,
+  stepsOf: (item: T, seenOf: SeenOf) => Steps,
+): Promise<Refusal<T>[]> {
+  const sorted = [...items].sort((a, b) => knownOf(a).application - knownOf(b).application);
+  const problem = new Problem("subscribed", words.subscribed);
+  const refusals: Refusal<T>[] = [];
+  for (const [i, part] of partsOf(sorted, CHECKED_TOGETHER).entries()) {
+    if (job.signal.aborted) break;
+    const stored = await readStored(part.map(knownOf), job);
+    const isNew = (known: Known): boolean => !known.stored?.by_family && !!stored.get(known.application)?.by_family;
+    const tell: Tell = (own) => job.tell({ ...own, done: i * CHECKED_TOGETHER + own.done, all: items.length });
+    refusals.push(...part.filter((item) => isNew(knownOf(item))).map((item) => ({ item, problem })));
+    const unchanged = part.filter((item) => !isNew(knownOf(item)));
+    refusals.push(...(await writeAll(unchanged, knownOf, { ...job, tell }, stepsOf)));
+  }
+  return refusals;
 }
 
 type Change = Command & { application: number };
@@ -95,11 +124,11 @@ export async function bring(children: Compared[], kindergartenOf: KindergartenOf
 
 /** Writes the lists of the CHILDREN that are in the ledger. An open place goes at once to the first child that wishes for it (R25b),
  * so each queue's lists are written one after another, in calling order. Throws: a Problem that concerns all entries. */
-export async function wish(children: Compared[], wishOf: WishOf, job: Job): Promise<Refusal<Compared>[]> {
-  const due = children.filter((child): child is Present => child.known !== undefined && listToWrite(child, wishOf) !== undefined);
+export async function wish(children: Compared[], wishing: Wishing, job: Job): Promise<Refusal<Compared>[]> {
+  const due = children.filter((child): child is Present => child.known !== undefined && listToWrite(child, wishing) !== undefined);
   due.sort((a, b) => a.known.position! - b.known.position!);
   async function* writeList(child: Present, seenOf: SeenOf): Steps {
-    const [first, second = 0, third = 0, fourth = 0, fifth = 0] = listToWrite(child, wishOf)!;
+    const [first, second = 0, third = 0, fourth = 0, fifth = 0] = listToWrite(child, wishing)!;
     yield change({ type: "wish", application: child.known.application, first, second, third, fourth, fifth }, seenOf(child.known));
   }
   return writeAll(due, ({ known }) => known, job, writeList, { isSequential: true });
@@ -108,14 +137,14 @@ export async function wish(children: Compared[], wishOf: WishOf, job: Job): Prom
 /** Ends the APPLICATIONS, each with one entry. One that has changed or got a twin since it was read is refused. Throws: a Problem
  * that concerns all entries. */
 export const undo = (applications: Known[], job: Job): Promise<Refusal<Known>[]> =>
-  writeAll(applications, (known) => known, job, async function* (known, seenOf) {
+  writeErasing(applications, (known) => known, job, async function* (known, seenOf) {
     yield change(endingOf(known), seenOf(known, []));
   });
 
 /** Gives new codes to the children. Throws: a Problem that concerns all entries. */
 export async function renew(children: Present[], job: Job): Promise<Refusal<Compared>[]> {
   const codes = await giveCodes(children, job);
-  return writeAll(children, ({ known }) => known, job, async function* (child, seenOf) {
+  return writeErasing(children, ({ known }) => known, job, async function* (child, seenOf) {
     const secret_hash = await hashCode(codes.get(child)!);
     yield change({ type: "secret", application: child.known.application, secret_hash }, seenOf(child.known));
   });
@@ -139,10 +168,15 @@ const comesFirst = ({ subject, known, wanted }: Correction): number => Number(su
 
 /** Writes the corrections, which are in the order of SUBJECTS for each application. An application that has changed since it was
  * compared is refused. Throws: a Problem that concerns all entries. */
-export function correct(corrections: Correction[], job: Job): Promise<Refusal<Correction[]>[]> {
+export async function correct(corrections: Correction[], job: Job): Promise<Refusal<Correction[]>[]> {
   const byApplication = [...groupBy(corrections, ({ known }) => known).values()];
-  return writeAll(byApplication, (own) => own[0].known, job, async function* (own, seenOf) {
+  const knownOf = (own: Correction[]): Known => own[0].known;
+  async function* write(own: Correction[], seenOf: SeenOf): Steps {
     const commands = [...own].sort((a, b) => comesFirst(b) - comesFirst(a)).flatMap((correction) => commandsOf(correction, job.mark));
     for (const [i, command] of commands.entries()) yield change(command, i === 0 ? seenOf(own[0].known) : {});
-  });
+  }
+  return [
+    ...(await writeAll(byApplication.filter((own) => !own.some(erases)), knownOf, job, write)),
+    ...(await writeErasing(byApplication.filter((own) => own.some(erases)), knownOf, job, write)),
+  ];
 }

@@ -8,8 +8,12 @@ const MINUTE_MS = 60_000;
 
 export type Fact = Known["changed"][number];
 
-/** An application in the response of `known`. */
-export type Known = With<Schemas["KnownChildren"]["applications"][number], "birth_year" | "category" | "origin" | "changed">;
+/** What the notifier has for an application. */
+export type Stored = Schemas["StoredContacts"]["applications"][number];
+
+/** An application in the response of `known`. stored.ts adds what the notifier has for it, if anything. */
+export type Known = { stored?: Stored } &
+  With<Schemas["KnownChildren"]["applications"][number], "birth_year" | "category" | "origin" | "changed">;
 
 /** A child of the file beside its application. */
 export interface Compared extends Child {
@@ -32,8 +36,12 @@ export type Present = Compared & { known: Known };
 export const isLive = ({ state }: Known): boolean => state !== "enrolled" && state !== "withdrawn";
 export const isActive = (known: Known): boolean => isLive(known) || known.attends !== undefined;
 
-/** Whether the family has written with its code, or has got it from a clerk. The ledger does not show that a code was only read. */
-export const isCodeInUse = ({ authors = [], changed }: Known): boolean => authors.includes("family") || changed.includes("code");
+/** Whether the family has written or subscribed with its code. Nothing records that it has only opened its page. */
+export const usesPortal = ({ authors = [], stored }: Known): boolean =>
+  authors.includes("family") || !!stored?.by_family;
+
+/** Whether the family has used its code, or has got it from a clerk. */
+export const isCodeInUse = (known: Known): boolean => usesPortal(known) || known.changed.includes("code");
 
 /** Earlier releases and `kezek load` do not mark their entries. Their dates have the register number in the milliseconds,
  * whereas a clerk enters a whole minute or the end of a day. */

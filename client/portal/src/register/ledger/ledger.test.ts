@@ -11,10 +11,11 @@ import { keepAnswers, recallAnswers } from "../remembered";
 import { townsNamedIn } from "../titles";
 import { type Comparison, type Correction, findCorrections, isUnfinished, isUnrelated } from "./differences";
 import { correct } from "./entries";
-import { findUndone, groupByImport } from "./imports";
+import { findUndone, groupByImport, type Imported } from "./imports";
 import { makeMatcher } from "./kindergartenNames";
 import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./known";
 import { isPicked, pickAll } from "./picks";
+import { whyStays } from "./staying";
 import { listToWrite } from "./wishes";
 
 const NOW = "2026-11-24T10:00:00+05:00";
@@ -50,6 +51,23 @@ test("an older or partial file neither brings a child back nor takes its place b
   assert.deepEqual(one({}, { state: "enrolled", attends: 3 }), ["returns?placed"]);
   const gone = { sheet: "", row: 0, iin: "", name: "", kind: "ordinary" } as const;
   assert.deepEqual(offered([], { gone: [{ gone, known: application({ state: "enrolled", attends: 3 }) }] }), ["left?placed"]);
+});
+
+const STORED = { application: 100, by_family: false, reachable: false, has_contact: true };
+const SUBSCRIBED = { stored: { ...STORED, by_family: true } };
+
+test("a correction that ends the wait of a family that uses the portal is not ticked, and needs the notifier", () => {
+  const gone = { sheet: "", row: 0, iin: "", name: "", kind: "ordinary" } as const;
+  function all(more: Partial<Known>, isNotifierDown = false): string[] {
+    const known = application(more);
+    const children = [compared(row({ attends: "3", day: "2023-01-01" }), known)];
+    return offered(children, { gone: [{ gone, known }], missing: [known], isNotifierDown });
+  }
+  assert.deepEqual(all({ stored: STORED }), ["date", "attends", "left", "missing?absent"]);
+  for (const more of [SUBSCRIBED, { authors: ["family"] } satisfies Partial<Known>]) {
+    assert.deepEqual(all(more), ["date", "attends?used", "left?used", "missing?used"]);
+  }
+  assert.deepEqual(all({}, true), ["date", "attends!notifier", "left!notifier", "missing!notifier"]);
 });
 
 test("under version 4, a waiting child's place is a difference even if its kindergarten is not known", () => {
@@ -165,7 +183,7 @@ test("a kindergarten without a number is recognised by its legal name, and is su
 test("a list has five different kindergartens at most, and never replaces what a family or a clerk has set", () => {
   const wishOf = (text: string): number[] | undefined => (text === "?" ? undefined : text === "-" ? [] : [Number(text)]);
   const list = (wishes: string, known: Partial<Known> = {}, more: Partial<Child> = {}): string | undefined =>
-    listToWrite(compared(row({ wishes: [...wishes], ...more }), application({ wishes: [], ...known })), wishOf)?.join("");
+    listToWrite(compared(row({ wishes: [...wishes], ...more }), application({ wishes: [], ...known })), { wishOf, wholeOf: Number })?.join("");
   assert.deepEqual([list("2-21"), list("7654321"), list("21", { wishes: [2] })], ["21", "76543", "21"]);
   assert.deepEqual([list("2?"), list("-", { wishes: [2] }), list("2", { wishes: [2] }), list("2", {}, { attends: "1" })], Array(4).fill(undefined));
   const others: Partial<Known>[] = [{ changed: ["wishes"] }, { changed: ["place"] }, { state: "resting" }, { state: "called" }, { origin: "new" }];
@@ -175,6 +193,12 @@ test("a list has five different kindergartens at most, and never replaces what a
 const DAY_MS = 86_400_000;
 const fromFile = (number: number, mark: string, last_entry = number, more: Partial<Known> = {}, day = 0): Known =>
   application({ application: number, authors: [], imported: { time_ms: Date.parse(NOW) + day * DAY_MS, evidence: mark.repeat(32), last_entry }, ...more });
+
+test("an undo leaves a child whose family has subscribed, or that was imported two weeks ago", () => {
+  const why = (more: Partial<Known>, day = 0): string[] => whyStays(fromFile(1, "a", 1, more, day) as Imported, NOW);
+  assert.deepEqual([why({}), why({ stored: STORED }), why({}, -13.9)], [[], [], []]);
+  assert.deepEqual([why(SUBSCRIBED), why({ authors: ["rules"] }), why({}, -14)], [["subscribed"], ["rules"], ["old"]]);
+});
 
 test("an import is one file, or one day of an earlier release", () => {
   const applications = [fromFile(1, "0", 1, {}, -2), fromFile(2, "a", 2, {}, -2), fromFile(3, "b", 3, {}, -1), fromFile(4, "c"), fromFile(5, "b"), application()];

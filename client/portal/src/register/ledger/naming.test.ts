@@ -6,7 +6,7 @@ import type { Kindergarten, Settings } from "../../data/answers";
 import { findCorrections } from "./differences";
 import type { Compared, Known } from "./known";
 import { type Answers, countSpread, countUnanswered, EACH_SECTION, findNames, settle, type Settled } from "./naming";
-import { listToWrite, SKIPPED } from "./wishes";
+import { listToWrite, SKIPPED, wishedBy } from "./wishes";
 
 const section = (kindergarten: number, parent: number, name: string, language: string, open = true): Kindergarten => ({
   ...{ kindergarten, open, name: kindergarten === parent ? name : `${name} (${language})`, taught_in: [{ language, name: language === "tk" ? "туркменский" : language }] },
@@ -33,7 +33,7 @@ function placeOf(attends: string, language?: string, more: Partial<Compared> = {
 
 function listOf(wishes: string[], language?: string, more: Partial<Compared> = {}, known?: Partial<Known>): string | undefined {
   const one = child({ wishes, language, ...more }, known);
-  return listToWrite(one, settled([one]).wishOf)?.join(" ");
+  return listToWrite(one, settled([one]))?.join(" ");
 }
 
 test("a place is in the section whose language the column or the cell gives", () => {
@@ -89,11 +89,24 @@ test("a wish without a language is for each open section, within the limit of fi
   assert.deepEqual([4, SKIPPED].map((answer) => settled(children, { [question.key]: answer }).wishOf("№ 1", children[1])), [[4], []]);
 });
 
+test("sections never push a named kindergarten out of the list", () => {
+  const wished = (wishes: string[], language?: string): string[] => {
+    const one = child({ wishes, language });
+    return Object.values(wishedBy(one, settled([one]))).map((numbers) => numbers.join(" "));
+  };
+  const four = ["Достык", "Балапан", "Казахский сад", "Куншуак"];
+  assert.deepEqual(wished(four), ["3 5 1 8 2", "6 4 9"]);
+  assert.deepEqual(wished(four, "каз/рус"), ["3 1 4 8 2", "9"]);
+  assert.deepEqual(wished(["Достык (каз)", "Достык (узб)", "Балапан (рус)", "Балапан (каз)", ...four.slice(2)]), ["3 5 4 8 2", "1 9"]);
+  assert.equal(listOf(four, undefined, {}, { wishes: [3, 5, 1, 8, 2] }), undefined, "the same file changes nothing");
+  assert.equal(listOf(four, undefined, {}, { wishes: [3, 5, 6, 1, 4] }), "3 5 1 8 2", "it repairs a list of an earlier release");
+});
+
 test("a wish in a language that the kindergarten lacks holds the list back until it is answered", () => {
   const one = child({ wishes: ["Балапан", "Достык"], language: "узбекский" });
   const places = settled([one]);
-  assert.deepEqual([listToWrite(one, places.wishOf), countUnanswered(places, "wish")], [undefined, 1]);
-  assert.deepEqual(listToWrite(one, settled([one], { [places.sections[0].key]: SKIPPED }).wishOf), [5]);
+  assert.deepEqual([listToWrite(one, places), countUnanswered(places, "wish")], [undefined, 1]);
+  assert.deepEqual(listToWrite(one, settled([one], { [places.sections[0].key]: SKIPPED })), [5]);
 });
 
 test("a list that was imported before the sections is not widened by the same file", () => {

@@ -4,6 +4,7 @@
  * A name is asked about once for each text that is not certain, and once for each child with a place for which the file names none.
  * If the kindergarten has sections and the file does not give the language, a second question follows: for a place once for each
  * child, and for a wish once for each kindergarten and text in the column of languages. */
+import { parentOf } from "../../data/sections";
 import { languagesInName, withoutLanguages } from "../../kindergartens/sheet/languageWords";
 import { byName } from "../../words/names";
 import type { Ledger } from "../queue";
@@ -11,7 +12,7 @@ import type { KindergartenOf } from "./differences";
 import { makeMatcher, type Match } from "./kindergartenNames";
 import type { Compared } from "./known";
 import { judge, type Mention, type Whole, wholesOf } from "./sections";
-import { SKIPPED, type WishOf } from "./wishes";
+import { SKIPPED, wishedBy, type Wishing } from "./wishes";
 
 /** The answer that makes one wish of each open section. */
 export const EACH_SECTION = -1;
@@ -46,13 +47,12 @@ export interface Named {
   names: Map<string, NameQuestion>;
 }
 
-export interface Settled {
+export interface Settled extends Wishing {
   names: NameQuestion[];
   sections: SectionQuestion[];
   /** The open kindergartens by name. */
   open: Whole[];
   kindergartenOf: KindergartenOf;
-  wishOf: WishOf;
 }
 
 const plain = (text: string): string => text.toLowerCase().replace(/\s+/g, " ").trim();
@@ -121,12 +121,15 @@ export function settle({ wholes, mentions, names: unanswered }: Named, answers: 
     if (question && !sections.has(question.key)) sections.set(question.key, question);
     if (question) sections.get(question.key)!.children.push(mention.child);
   }
+  const parts = [...wholes.values()].flatMap((whole) => whole.sections);
+  const parents = new Map(parts.map((part) => [part.kindergarten, parentOf(part)]));
   return {
     names: [...names.values()],
     sections: [...sections.values()],
     open: [...wholes.values()].filter((one) => one.open).sort((a, b) => byName(a.name, b.name)),
     kindergartenOf: (child) => resolve({ topic: "place", text: child.attends ?? "", child }).numbers?.[0],
     wishOf: (text, child) => resolve({ topic: "wish", text, child }).numbers,
+    wholeOf: (section) => parents.get(section) ?? section,
   };
 }
 
@@ -137,4 +140,9 @@ export const countUnanswered = ({ names, sections }: Settled, topic: Topic): num
   countChildren([...names, ...sections].filter((one) => one.topic === topic && one.answer === undefined));
 
 /** Returns the number of lists in which a kindergarten becomes one wish for each of its sections. */
-export const countSpread = ({ sections }: Settled): number => countChildren(sections.filter(({ answer }) => answer === EACH_SECTION));
+export function countSpread(settled: Settled): number {
+  const spreading = settled.sections.filter(({ answer }) => answer === EACH_SECTION);
+  const isSpread = (child: Compared, { options }: SectionQuestion): boolean =>
+    wishedBy(child, settled).list.filter((number) => options.includes(number)).length > 1;
+  return new Set(spreading.flatMap((question) => question.children.filter((child) => isSpread(child, question)))).size;
+}

@@ -7,6 +7,7 @@ import { ledger as words, obstacle, places as placeWords } from "words/importing
 import { register } from "words/register";
 
 import { useNotifications } from "../../data/config";
+import { titleOf } from "../../data/sections";
 import { Button, Way } from "../../parts/button";
 import type { Refusal } from "../../staff/batch";
 import { refusalOf } from "../../staff/refused";
@@ -15,16 +16,17 @@ import { t } from "../../words/say";
 import { Confirming } from "../confirming";
 import { Contacts } from "../contacts";
 import { Done } from "../done";
+import { markLetters } from "../history";
 import type { Checked, Fault } from "../model";
 import { codeKey, type Job, type Ledger } from "../queue";
 import { Reconciliation } from "../reconciliation";
-import { markLetters } from "../reloading";
 import { Screen, type Step } from "../step";
 import { Corrections, lineOf } from "./corrections";
 import { type Correction, findCorrections, isUnfinished, isUnrelated } from "./differences";
 import { bring, correct, renew, wish } from "./entries";
 import { type Compared, isActive, isCodeInUse, isLive, type Present } from "./known";
 import { type Line, Listing } from "./listing";
+import { Losses } from "./losses";
 import { countSpread, countUnanswered } from "./naming";
 import { isPicked, type Picks } from "./picks";
 import { type Places, PlacesForm, usePlaces } from "./places";
@@ -38,7 +40,7 @@ export type Act = (begin: (sentence: string) => void, compare: () => Promise<Led
 const isLeftOut = ({ wrong }: Fault): boolean => !["twice", "overruled", "left", "skipped", "stray_iin"].includes(wrong);
 
 /** Divides the children of the file by what is left to do for them. */
-function divide({ children, hasAttendance }: Ledger, { kindergartenOf, wishOf }: Places) {
+function divide({ children, hasAttendance }: Ledger, places: Places) {
   const lacksRules = (child: Compared): boolean => child.attends !== undefined && !hasAttendance;
   const absent = children.filter((child) => !child.known || isUnfinished(child));
   const toBring = absent.filter((child) => child.child && !lacksRules(child));
@@ -48,9 +50,9 @@ function divide({ children, hasAttendance }: Ledger, { kindergartenOf, wishOf }:
   const reasonOf = (child: Compared): string => (child.child ? obstacle.rules : words.nobody);
   return {
     toBring,
-    ready: toBring.filter((child) => child.attends === undefined || kindergartenOf(child) !== undefined),
+    ready: toBring.filter((child) => child.attends === undefined || places.kindergartenOf(child) !== undefined),
     barred: absent.filter((child) => !child.child || lacksRules(child)).map((child): Line => ({ row: child, iin: child.iin, text: reasonOf(child) })),
-    wishing: children.filter((child) => child.child && listToWrite(child, wishOf)),
+    wishing: children.filter((child) => child.child && listToWrite(child, places)),
     present,
     ours: settled.filter(({ code }) => code),
     codeless: settled.filter(({ code }) => !code),
@@ -61,26 +63,49 @@ function divide({ children, hasAttendance }: Ledger, { kindergartenOf, wishOf }:
 /** Says what the import will not do, and why the file may be another territory's. */
 function Warnings({ ledger, places, town, otherTown }: { ledger: Ledger; places: Places; town: string; otherTown?: string }): JSX.Element {
   const wishing = ledger.children.filter(({ wishes, attends }) => wishes && attends === undefined);
-  const lists = wishing.map((child) => ({ child, list: wishedBy(child, places.wishOf) })).filter(({ list }) => list.length > 0);
+  const lists = wishing.map((child) => ({ child, ...wishedBy(child, places) })).filter(({ list }) => list.length > 0);
+  const kindergartens = new Map(ledger.kindergartens.map((one) => [one.kindergarten, one]));
+  const shortened = lists.flatMap(({ child, lost }): Line | [] => {
+    if (lost.length === 0 || hasOwnList(child)) return [];
+    const names = lost.map((number) => titleOf(kindergartens.get(number)!, child.kind)).join("; ");
+    return { row: child, iin: child.iin, text: t(words.lost_wishes, { names }) };
+  });
   const counts: [string, number][] = [
     [placeWords.place_unanswered, countUnanswered(places, "place")],
     [placeWords.wish_unanswered, countUnanswered(places, "wish")],
     [words.no_wishes, ledger.settings.by_wishes ? 0 : wishing.length],
     [words.spread_lists, countSpread(places)],
-    [words.long_lists, lists.filter(({ list }) => list.length > WISHES_MAX).length],
     [words.own_lists, lists.filter(({ child, list }) => hasOwnList(child) && list.join() !== child.known?.wishes?.join()).length],
   ];
   const doubt = otherTown ? t(words.other_town, { other: otherTown, town }) : isUnrelated(ledger) && t(words.unrelated, { town });
   return (
     <>
-      {counts.map(([sentence, n]) => n > 0 && <p key={sentence} class="notice note">{t(sentence, { n, town, max: WISHES_MAX })}</p>)}
+      {counts.map(([sentence, n]) => n > 0 && <p key={sentence} class="notice note">{t(sentence, { n, town })}</p>)}
+      <Listing
+        title={words.short_lists}
+        how={t(words.short_lists_how, { max: WISHES_MAX })}
+        lines={shortened}
+        file="kezek-short-lists.csv"
+        isOpen
+      />
       {doubt && <p class="summary bold note" role="alert">{doubt}</p>}
     </>
   );
 }
 
+interface BringProps {
+  children: Compared[];
+  /** The children whose lists are written. */
+  wishing: Compared[];
+  town: string;
+  ledger: Ledger;
+  onYes: () => void;
+}
+
 /** A register was closed so that nobody gets an old date unnoticed, so adding to it asks first. */
-function Bring({ children, lists, town, isClosed, onYes }: { children: Compared[]; lists: number; town: string; isClosed: boolean; onYes: () => void }): JSX.Element {
+function Bring({ children, wishing, town, ledger, onYes }: BringProps): JSX.Element {
+  const [lists, existing] = [wishing.length, wishing.flatMap(({ known }) => known ?? [])];
+  const replaced = existing.filter(({ wishes }) => wishes?.length).length;
   const [placed, unfinished] = [children.filter(({ attends }) => attends !== undefined).length, children.filter(isUnfinished).length];
   const label = `${children.length > 0 ? t(register.bring, { n: children.length }) : t(register.bring_lists, { n: lists })} (${town})`;
   return (
@@ -89,7 +114,9 @@ function Bring({ children, lists, town, isClosed, onYes }: { children: Compared[
       {unfinished > 0 && <p class="error">{t(words.unfinished, { n: unfinished })}</p>}
       {children.length > 0 && <p>{t(words.new, { waiting: children.length - placed, placed })}</p>}
       {lists > 0 && <p>{t(words.lists, { n: lists })}</p>}
-      {isClosed && children.length > 0 ? (
+      {replaced > 0 && <p>{t(words.replaced_lists, { n: replaced })}</p>}
+      {existing.length > 0 && <Losses changed={existing} isNotifierDown={ledger.isNotifierDown} />}
+      {ledger.settings.register_closed && children.length > 0 ? (
         <Confirming filled label={label} question={words.closed} act={words.closed_yes} onYes={onYes}>{words.closed_how}</Confirming>
       ) : (
         <Button filled onClick={onYes}>{label}</Button>
@@ -108,6 +135,8 @@ interface OutcomeProps {
   isBusy: boolean;
   /** The letters are shown first, because the page was reloaded there. */
   isResuming: boolean;
+  picks: Picks;
+  onPicks: (picks: Picks) => void;
   /** Runs ACT, and then compares again. */
   onAct: (act: Act) => void;
   onBack: () => void;
@@ -124,7 +153,7 @@ function Reloadable({ territory, file }: { territory: number; file: File }): nul
 }
 
 /** Returns the actions that write entries, and what the ledger refused in the last one. `refused` is undefined before the first. */
-function useWrites({ ledger, job, onAct }: OutcomeProps, { kindergartenOf, wishOf }: Places) {
+function useWrites({ ledger, job, onAct }: OutcomeProps, places: Places) {
   const [refused, setRefused] = useState<Line[]>();
   const [refusedChildren, setRefusedChildren] = useState(new Set<string>());
   const why = ({ problem }: Refusal<unknown>): string => refusalOf(problem, undefined, { changed: words.changed, duplicate: words.duplicate });
@@ -136,12 +165,12 @@ function useWrites({ ledger, job, onAct }: OutcomeProps, { kindergartenOf, wishO
   const bringAll = (children: Compared[], hasLists: boolean): void =>
     onAct(async (begin, compare) => {
       begin(register.bringing);
-      const refusals = await bring(children, kindergartenOf, ledger.settings.register_closed, job);
+      const refusals = await bring(children, places.kindergartenOf, ledger.settings.register_closed, job);
       if (!hasLists || job.signal.aborted) return report(refusals);
       begin(register.comparing);
       const current = await compare();
       begin(words.wishing);
-      report([...refusals, ...(await wish(current.children, wishOf, job))]);
+      report([...refusals, ...(await wish(current.children, places, job))]);
     });
   // A family may have begun to use its code while the page was open.
   const renewAll = (children: Present[]): void =>
@@ -160,13 +189,12 @@ function useWrites({ ledger, job, onAct }: OutcomeProps, { kindergartenOf, wishO
 }
 
 export function Outcome(props: OutcomeProps): JSX.Element | null {
-  const { checked, ledger, otherTown, job, job: { town }, file, isBusy, isResuming, onBack, onPast } = props;
+  const { checked, ledger, otherTown, job, job: { town }, file, isBusy, isResuming, picks, onPicks, onBack, onPast } = props;
   const hasNotifier = useNotifications();
   const places = usePlaces(ledger, town.territory);
   const { toBring, ready, barred, wishing, present, ours, codeless, waiting } = useMemo(() => divide(ledger, places), [places]);
   const corrections = useMemo(() => findCorrections(ledger, places.kindergartenOf), [places]);
   const { refused, refusedChildren, bringAll, renewAll, correctAll } = useWrites(props, places);
-  const [picks, setPicks] = useState<Picks>({});
   const [reachable, setReachable] = useState(new Set<number>());
   const [chosen, setChosen] = useState<{ step: Step; of: Ledger } | undefined>(isResuming ? { step: "letters", of: ledger } : undefined);
   if (isBusy) return null;
@@ -190,7 +218,7 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
 
   if (step === "kindergartens") {
     return (
-      <Screen step={step} onBack={onBack}>
+      <Screen step={step} depth={2} onBack={onBack}>
         <PlacesForm places={places} topic="place" />
         <PlacesForm places={places} topic="wish" />
         <Button filled onClick={goTo("check")}>
@@ -201,14 +229,14 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
   }
   if (step === "check") {
     return (
-      <Screen step={step} onBack={hasNames ? goTo("kindergartens") : onBack}>
+      <Screen step={step} depth={hasNames ? 3 : 2} onBack={hasNames ? goTo("kindergartens") : onBack}>
         {progress}
         <Listing title={words.refused} lines={refused ?? []} file="kezek-refused.csv" isOpen />
         <Reconciliation checked={checked} settings={ledger.settings} />
         <Listing title={words.barred} lines={barred} file="kezek-not-imported.csv" isOpen />
         <Warnings ledger={ledger} places={places} town={town.name} otherTown={otherTown} />
-        {hasNew && <Bring children={ready} lists={wishing.length} town={town.name} isClosed={ledger.settings.register_closed} onYes={() => bringAll(ready, wishing.length > 0)} />}
-        <Corrections corrections={corrections} ledger={ledger} town={town.name} isMain={!hasNew} picks={picks} onPicks={setPicks} onCorrect={correctAll} />
+        {hasNew && <Bring children={ready} wishing={wishing} town={town.name} ledger={ledger} onYes={() => bringAll(ready, wishing.length > 0)} />}
+        <Corrections corrections={corrections} ledger={ledger} town={town.name} isMain={!hasNew} picks={picks} onPicks={onPicks} onCorrect={correctAll} />
         {present.length > 0 && (
           <Button filled={!hasNew && !hasPicked} onClick={goTo("letters")}>
             {register.to_letters}
@@ -226,11 +254,11 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
   const missing = toBring.filter((child) => !refusedChildren.has(codeKey(job, child))).length;
   const counts = { present: present.length, missing, left: checked.faults.filter(isLeftOut).length + barred.length + toBring.length - missing };
   return (
-    <Screen step={step} onBack={goTo("check")}>
+    <Screen step={step} depth={hasNames ? 4 : 3} onBack={goTo("check")}>
       {progress}
       <Reloadable territory={town.territory} file={file} />
       {hasNotifier && waiting.length > 0 && <Contacts imported={waiting} job={job} onSaved={(saved) => setReachable(new Set(saved))} />}
-      {codeless.length > 0 && <Renew children={codeless} hasNotifier={hasNotifier} onYes={renewAll} />}
+      {codeless.length > 0 && <Renew children={codeless} isNotifierDown={ledger.isNotifierDown} onYes={renewAll} />}
       <Done children={ours} reachable={reachable} counts={counts} ledger={ledger} job={job} />
     </Screen>
   );

@@ -12,7 +12,7 @@ const keyOf = (correction: Correction): string => `${idOf(correction)} ${correct
 
 export const isPicked = (correction: Correction, picks: Picks): boolean => picks[keyOf(correction)] ?? !correction.doubt;
 
-const WEIGHTS: Record<Doubt, number> = { absent: 1, ended: 1, placed: 1, changed: 2, entered: 2, offered: 2 };
+const WEIGHTS: Record<Doubt, number> = { absent: 1, ended: 1, placed: 1, changed: 2, entered: 2, offered: 2, used: 2 };
 const weightOf = ({ doubt }: Correction): number => (doubt ? WEIGHTS[doubt] : 0);
 
 /** Returns the choices that tick the least doubtful of CORRECTIONS, or that untick all. */

@@ -2,6 +2,7 @@
 /** Replaces the lost codes of the children that the administrator ticks. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { losses } from "words/importing";
 import { register } from "words/register";
 
 import { t } from "../../words/say";
@@ -10,17 +11,25 @@ import { Fold } from "../step";
 import { isCodeInUse, type Present } from "./known";
 import { nameOf, Paged, Tick } from "./listing";
 
-/** CHILDREN are those whose codes this browser lacks. */
-export function Renew({ children, hasNotifier, onYes }: { children: Present[]; hasNotifier: boolean; onYes: (picked: Present[]) => void }): JSX.Element {
+interface RenewProps {
+  /** The children whose codes this browser lacks. */
+  children: Present[];
+  isNotifierDown?: boolean;
+  onYes: (picked: Present[]) => void;
+}
+
+export function Renew({ children, isNotifierDown, onYes }: RenewProps): JSX.Element {
   const [picked, setPicked] = useState(new Set<Present>());
-  const unused = children.filter(({ known }) => !isCodeInUse(known));
+  const unused = isNotifierDown ? [] : children.filter(({ known }) => !isCodeInUse(known));
+  const inUse = isNotifierDown ? losses.unknown : t(register.codes_in_use, { n: children.length - unused.length });
+  const contacts = [...picked].filter(({ known }) => known.stored?.has_contact).length;
   const pick = (child: Present) => (isOn: boolean) => setPicked(new Set(isOn ? [...picked, child] : [...picked].filter((one) => one !== child)));
   return (
     <section>
       <h3>{t(register.no_codes, { n: children.length })}</h3>
       <p>{register.no_codes_how}</p>
       <Fold title={register.lost_codes}>
-        {unused.length < children.length && <p class="note">{t(register.codes_in_use, { n: children.length - unused.length })}</p>}
+        {unused.length < children.length && <p class="note">{inUse}</p>}
         {unused.length > 1 && (
           <Tick id="renew-all" isOn={picked.size === unused.length} onChange={(isOn) => setPicked(new Set(isOn ? unused : []))}>
             <b>{t(register.renew_all, { n: unused.length })}</b>
@@ -35,7 +44,7 @@ export function Renew({ children, hasNotifier, onYes }: { children: Present[]; h
         </Paged>
         {picked.size > 0 && (
           <Confirming label={t(register.new_codes, { n: picked.size })} question={t(register.renew_sure, { n: picked.size })} act={register.renew_yes} onYes={() => onYes([...picked])}>
-            {register.renew_ends} {hasNotifier && register.renew_erases}
+            {register.renew_ends} {contacts > 0 && t(losses.contacts, { n: contacts })}
           </Confirming>
         )}
       </Fold>
