@@ -14,7 +14,7 @@ import { accepted, created, NUMBER, sections, town, waiting } from "./town.js";
 
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => Object.assign({}, ...["staff", "desk", "register", "settings"].map((folder) => read(folder, language)));
-const { desk, list, act_step: step, phantom, unsuitable, contact, outcome, contacts, settings } = wordsOf("en");
+const { desk, list, act_step: step, phantom, unsuitable, contact, lost, outcome, deciding, contacts, settings } = wordsOf("en");
 const PATH = "/en/staff/desk";
 const TWIN = NUMBER + 1;
 const THIRD = NUMBER + 2;
@@ -248,7 +248,7 @@ test("the form and the slip for a new code say what is erased, and the slip outl
   const { answers, state } = makeTown([child(NUMBER, { wishes: [1, 3] })]);
   await work(PATH, answers, async (page) => {
     await open(page, desk.secret);
-    for (const text of [outcome.addresses_erased, outcome.add_again]) await sees(page, text);
+    for (const text of [lost.addresses, outcome.add_again]) await sees(page, text);
     await submit(page);
     await sees(page.locator(".slip"), "were erased with the old code");
     const code = await page.innerText(".digits");
@@ -362,13 +362,40 @@ test("no notification is promised to an address that does not work, and a last d
   answers["territories/1/calendar"] = { index: 1, territory: 1, from: "2026-11-24", to: "2027-11-24", days_off: ["2026-12-16"], general_days_off: ["2026-12-16"] };
   await work(PATH, answers, async (page) => {
     await open(page, desk.decline);
-    await sees(page, wordsOf("en").deciding.no_address);
+    await sees(page, deciding.no_address);
     await page.locator("form.card .button").last().click();
     await button(page, desk.extend).click();
     await page.fill("#date", "16.12.2026");
     await sees(page, desk.day_off);
     await page.fill("#date", "17.12.2026");
     await page.getByText(desk.day_off).waitFor({ state: "detached" });
+  });
+});
+
+test("the desk promises silence only after the notifier has matched the reason with the entry", async () => {
+  const { answers } = makeTown([referred(NUMBER, { wishes: [3, 1] })]);
+  const row = { index: waiting.index + 1, type: "withdraw", time: waiting.as_of, reason: "Moved", quiet: true, kept_until: "2027-12-28" };
+  let listed = { decisions: [{ ...row, index: waiting.index }] }; // An earlier decision proves nothing.
+  answers[`applications/${NUMBER}/decisions`] = ({ method }) => (method === "POST" ? {} : listed);
+  answers[`applications/${NUMBER}/withdraw`] = accepted({ ...waiting, state: "withdrawn", position: 0 });
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.withdraw);
+    await sees(page, /loses its referral.*Айгөлек/);
+    await page.fill("#reason", row.reason);
+    await page.check("#quiet");
+    await submit(page);
+    await sees(page.locator(".summary"), `${deciding.not_counted} ${deciding.not_quiet}`);
+    const later = [
+      [refusal(503, "busy"), deciding.unchecked_quiet],
+      [{ decisions: [{ ...row, quiet: false }] }, deciding.not_quiet],
+      [{ decisions: [row] }, deciding.counted_quiet],
+    ];
+    for (const [response, sentence] of later) {
+      assert.equal(await page.getByText(deciding.counted_quiet).count(), 0);
+      listed = response;
+      await button(page, deciding.check_again).click();
+      await page.getByText(sentence, { exact: true }).waitFor();
+    }
   });
 });
 

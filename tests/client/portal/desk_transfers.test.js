@@ -13,7 +13,7 @@ import { accepted, NUMBER, town } from "./town.js";
 
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => ({ ...read("staff", language), ...read("desk", language) });
-const { desk, attended, attending: forms, identity, outcome, unavailable } = wordsOf("en");
+const { desk, attended, attending: forms, identity, lost, outcome, unavailable } = wordsOf("en");
 const PATH = "/en/staff/desk";
 const PSEUDONYM = "ab".repeat(16);
 const [territory] = town().territories.territories;
@@ -100,7 +100,7 @@ test("a start date and a place are recorded, and a child with a place elsewhere 
     for (const text of [desk.choose_kindergarten, desk.paper_missing]) await sees(page.locator(".summary"), text);
     await page.selectOption("#garden", "2");
     await page.fill("#paper", "Contract 7");
-    await sees(page, forms.leaves_queue);
+    await sees(page, lost.queue);
     state.refused = refusal(409, "duplicate");
     await submit(page);
     await sees(page, forms.attends_twice);
@@ -174,7 +174,7 @@ test("a transfer is extended, declined with or without its other wishes, and rev
     await submit(page);
     await open(page, desk.transfer_decline);
     await page.check("#after [value=stop]");
-    await sees(page, outcome.transfer_list_erased);
+    await sees(page, /list is erased/);
     await submit(page);
 
     await open(page, desk.revoke);

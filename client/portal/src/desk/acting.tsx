@@ -69,7 +69,7 @@ export function Acting({ act, ...form }: FormProps & { act: Simple }) {
       then={[
         day && !wrongDay && <p class="bold">{t(desk.extend_then, { date: fullDate(day) })}</p>,
         day && !wrongDay && calendar?.days_off.includes(day) && <p class="bold">{desk.day_off}</p>,
-        paragraphs(outcomeOf(act, form)),
+        paragraphs(outcomeOf({ type: act }, form)),
         (told.joining || told.problem) && <Consequence application={application} told={told} />,
       ]}
       seen={SEEN[act] ?? desk.seen_child}

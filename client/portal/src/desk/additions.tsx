@@ -14,6 +14,7 @@ import { useWriting } from "../staff/writing";
 import { saveContact } from "./contact";
 import type { Printed } from "./form";
 import { saveReason } from "./reason";
+import { ReasonCheck } from "./reasonCheck";
 import { wishCommand } from "./wishFields";
 
 interface AdditionsProps {
@@ -24,7 +25,7 @@ interface AdditionsProps {
   onAdded: (change: Partial<Printed>) => void;
 }
 
-export function Additions({ printed: { application, unsentList, unsentContact, unsentReasons = [] }, ...props }: AdditionsProps) {
+export function Additions({ printed: { application, unsentList, unsentContact, unsentReasons = [], givenReason }, ...props }: AdditionsProps) {
   const { session, onAdded } = props;
   const saveReasons = () => Promise.all(unsentReasons.map((reason) => saveReason(application, reason, session)));
   return (
@@ -34,6 +35,9 @@ export function Additions({ printed: { application, unsentList, unsentContact, u
         <Saving save={() => saveContact(application, unsentContact, session)} failure={words.not_saved_with_application} onSaved={() => onAdded({ unsentContact: undefined, hasContact: true })} />
       )}
       {unsentReasons.length > 0 && <Saving key={unsentReasons.length} save={saveReasons} failure={deciding.unsent} onSaved={() => onAdded({ unsentReasons: undefined })} />}
+      {unsentReasons.length === 0 && givenReason && (
+        <ReasonCheck key={givenReason.after} application={application} given={givenReason} session={session} />
+      )}
     </>
   );
 }

@@ -56,9 +56,8 @@ export function Attending(form: FormProps) {
       then={paragraphs([
         kindergarten !== undefined && t(words.attends, { name: kindergartens.labelOf(kindergarten) }),
         needsCheck && words.retract,
-        isLive(application) && words.leaves_queue,
+        ...outcomeOf({ type: "attend" }, form),
         settings?.transfers && words.may_wish,
-        ...outcomeOf("attend", form),
         words.audited,
       ])}
       seen={words.seen_place}

@@ -45,7 +45,7 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
       }}
       paper={needsPaper && [desk.paper, categories[category]]}
       then={[
-        paragraphs(outcomeOf(act, { ...form, changesQueue, cancels })),
+        paragraphs(outcomeOf({ type: act, changesQueue, lowers: isAdverse, cancels }, form)),
         (told.joining || told.problem) && <Consequence application={application} told={told} />,
       ]}
       seen={needsPaper ? desk.seen_privilege : desk.seen_child}

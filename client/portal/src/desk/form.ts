@@ -8,6 +8,12 @@ import type { Writing } from "../staff/writing";
 import type { Mark } from "./evidence";
 import type { Places } from "./places";
 
+/** A reason that was given for an act. Its entry follows the index `after`. */
+export interface GivenReason {
+  after: number;
+  quiet: boolean;
+}
+
 /** What is printed after an act: a new code for the family, the mark of a paper for the department. */
 export interface Printed {
   application: number;
@@ -34,6 +40,8 @@ export interface Printed {
   unsentContact?: Contact;
   /** The reasons for acts that were written while the notifier was unavailable. */
   unsentReasons?: Schemas["NewDecision"][];
+  /** The desk checks that it counts. */
+  givenReason?: GivenReason;
   /** The family gets no notification of the act, or a late one. */
   mustInform?: boolean;
   /** The application is new, so a parent signs the consent. */

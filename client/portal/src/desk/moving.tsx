@@ -38,7 +38,7 @@ export function Moving(form: FormProps): JSX.Element {
       then={[
         town && <p class="bold">{fullName(town.name, town)}</p>,
         town && application.state === "waiting" && <WillBe territory={town.territory} queue={application} category={application.category} when={`applied_ms=${Date.parse(application.applied_at)}`} />,
-        paragraphs(outcomeOf("move", form)),
+        paragraphs(outcomeOf({ type: "move" }, form)),
         delay && <p class="error">{t(progress.waiting, { why: delay.title })}</p>,
       ]}
       seen={words.seen}

@@ -1,28 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Says what follows from an act under the territory's settings (docs/reference/rules.md, R15 to R18b, R24, R27, R37, R44 to R51, R57). */
-import { desk, outcome, renewal, then } from "words/desk";
+/** Says what follows from an act under the territory's settings (docs/reference/rules.md, R15 to R18b, R24, R27, R37,
+ * R44 to R51, R57). What the act ends comes first, from losses/. This file adds what happens next. */
+import { desk, lost, outcome, renewal, then } from "words/desk";
 
-import type { Application, Settings } from "../data/answers";
-import { fullDate } from "../words/dates";
+import type { Application } from "../data/answers";
+import { type Action, type Circumstances as Facts, listAfter } from "../losses/losses";
+import { describeLosses } from "../losses/sentences";
 import { t } from "../words/say";
-import type { Act } from "./acts";
 import type { Places } from "./places";
 import { isReachable, reachesUnusedLimit, wishesOf } from "./related";
 
-export interface Circumstances {
-  application: Application;
-  /** Missing if the territories could not be read. */
-  settings?: Settings;
+export interface Circumstances extends Facts {
   kindergartens: Pick<Places, "labelOf" | "isClosed">;
-  hasNotifier: boolean;
-  /** The act moves the application to another queue. */
-  changesQueue?: boolean;
-  /** The correction sets `cancel`. */
-  cancels?: boolean;
-  /** The family declines a transfer and wants no other one. */
-  stops?: boolean;
-  /** The break has an end date. */
-  hasEnd?: boolean;
 }
 
 type Sentences = (string | false | undefined)[];
@@ -45,10 +34,9 @@ function twinsSentence(sentence: string, { family }: Application): string | unde
   return family?.twins?.length ? t(sentence, { twins: family.twins.join(", ") }) : undefined;
 }
 
-/** Fills SENTENCE with the kindergarten that the child attends, if there is one. */
-function presentPlace(sentence: string, { application, kindergartens }: Circumstances): string | undefined {
+function presentPlace({ application, kindergartens }: Circumstances): string | undefined {
   const attends = application.family?.attends;
-  return attends ? t(sentence, { name: kindergartens.labelOf(attends) }) : undefined;
+  return attends ? t(outcome.cancelled, { name: kindergartens.labelOf(attends) }) : undefined;
 }
 
 /** Says that a transfer can begin with LIST, if it can (R48). */
@@ -56,85 +44,40 @@ function mayMatch(list: number[], { settings, kindergartens }: Circumstances): s
   return settings?.transfers && !settings.halted && !list.every(kindergartens.isClosed) ? outcome.may_match : undefined;
 }
 
-function untilDropped({ family }: Application): string | undefined {
-  return family?.until ? t(outcome.until_dropped, { date: fullDate(family.until) }) : undefined;
-}
-
-/** What follows when an attending child loses its last wish. */
-const listErased = ({ hasNotifier }: Circumstances): Sentences => [outcome.transfer_list_erased, hasNotifier && outcome.addresses_erased];
-
-function declineTransfer(circumstances: Circumstances): Sentences {
-  const { application, settings, kindergartens, stops } = circumstances;
-  if (!application.family?.transfer) return [];
-  const { destination, single } = application.family.transfer;
-  const left = wishesOf(application).filter((wish) => wish !== destination);
-  return [
-    presentPlace(outcome.cancelled, circumstances),
-    !single ? outcome.others_stay : settings?.halted ? outcome.place_halted : outcome.place_returns,
-    ...(stops ? listErased(circumstances) : [t(outcome.leaves_list, { name: kindergartens.labelOf(destination) }), mayMatch(left, circumstances)]),
-  ];
-}
-
-function leave(circumstances: Circumstances): Sentences {
-  return [presentPlace(outcome.leave, circumstances), outcome.place_not_freed, ...(wishesOf(circumstances.application).length > 0 ? listErased(circumstances) : [])];
-}
-
-function decline(circumstances: Circumstances): Sentences {
-  const { application, settings, kindergartens } = circumstances;
-  const { by_grant, kindergarten } = application.family ?? {};
-  const rests = reachesUnusedLimit(application, settings);
-  const left = wishesOf(application).filter((wish) => wish !== kindergarten);
-  return [
-    returnedPlace(circumstances),
-    by_grant && then.unused,
-    rests ? outcome.rests_now : then.ready,
-    left.length < wishesOf(application).length && t(outcome.leaves_list, { name: kindergartens.labelOf(kindergarten!) }),
-    ...(rests ? [] : prospects(left, circumstances)),
-  ];
+function decline(circumstances: Circumstances, action: Action): Sentences {
+  const { application, settings } = circumstances;
+  const left = listAfter(action, application);
+  const transfer = application.family?.transfer;
+  if (transfer) {
+    const place = settings?.halted ? outcome.place_halted : outcome.place_returns;
+    return [presentPlace(circumstances), transfer.single ? place : outcome.others_stay, mayMatch(left, circumstances)];
+  }
+  const waiting = reachesUnusedLimit(application, settings) ? [] : [then.ready, ...prospects(left, circumstances)];
+  return [returnedPlace(circumstances), ...waiting];
 }
 
 function revoke(circumstances: Circumstances): Sentences {
   const { application } = circumstances;
   const list = wishesOf(application);
-  if (application.family?.transfer) return [presentPlace(outcome.cancelled, circumstances), outcome.place_gone, outcome.list_stays, mayMatch(list, circumstances)];
+  if (application.family?.transfer) return [presentPlace(circumstances), outcome.place_gone, outcome.list_stays, mayMatch(list, circumstances)];
   return [application.family?.by_grant ? desk.revoke_first : desk.revoke_again, list.length > 0 && outcome.list_stays, ...prospects(list, circumstances)];
 }
 
-function unsuitable(circumstances: Circumstances): Sentences {
-  const { application, kindergartens } = circumstances;
-  const { by_grant, kindergarten } = application.family ?? {};
-  const left = wishesOf(application).filter((wish) => wish !== kindergarten);
-  return [
-    by_grant ? outcome.unsuitable_first : outcome.unsuitable_again,
-    left.length < wishesOf(application).length && t(outcome.leaves_list, { name: kindergartens.labelOf(kindergarten!) }),
-    ...prospects(left, circumstances),
-  ];
+function unsuitable(circumstances: Circumstances, action: Action): Sentences {
+  const { application } = circumstances;
+  const waiting = application.family?.by_grant ? outcome.unsuitable_first : outcome.unsuitable_again;
+  return [waiting, ...prospects(listAfter(action, application), circumstances)];
 }
 
-function cancel(circumstances: Circumstances): Sentences {
+function correct(circumstances: Circumstances, action: Action): Sentences {
   const { application } = circumstances;
   const list = wishesOf(application);
-  if (application.state === "waiting") return [outcome.not_first];
-  return [outcome.not_declined, returnedPlace(circumstances), list.length > 0 && outcome.list_stays, ...prospects(list, circumstances)];
-}
-
-function correct(circumstances: Circumstances): Sentences {
-  const { application, changesQueue, cancels } = circumstances;
+  const changesQueue = action.type === "correct" && action.changesQueue;
+  const cancelsOffer = "cancels" in action && action.cancels && application.state !== "waiting";
   return [
-    ...(cancels ? cancel(circumstances) : []),
-    application.owed && outcome.not_first,
+    ...(cancelsOffer ? [outcome.not_declined, returnedPlace(circumstances), list.length > 0 && outcome.list_stays] : []),
     changesQueue && twinsSentence(outcome.twins_part, application),
-    ...(changesQueue && application.state === "waiting" ? prospects(wishesOf(application), circumstances) : []),
-  ];
-}
-
-function rest({ application, settings, hasEnd }: Circumstances): Sentences {
-  return [
-    hasEnd ? outcome.postpone : settings?.by_wishes ? outcome.rest_by_wishes : then.rest,
-    untilDropped(application),
-    application.state === "called" && outcome.turn_ends,
-    application.owed && outcome.not_first,
-    application.family?.lapse ? outcome.lapse_final : undefined,
+    ...(cancelsOffer || (changesQueue && application.state === "waiting") ? prospects(list, circumstances) : []),
   ];
 }
 
@@ -142,17 +85,9 @@ function move({ application, hasNotifier }: Circumstances): Sentences {
   return [
     outcome.moved,
     application.state === "paused" && outcome.moved_pause,
-    application.owed && outcome.not_first,
-    application.family?.lapse ? outcome.lapse_final : undefined,
-    wishesOf(application).length > 0 && outcome.list_erased,
     twinsSentence(outcome.moved_twins, application),
-    ...(hasNotifier ? [outcome.addresses_erased, outcome.last_notification] : []),
+    hasNotifier && outcome.last_notification,
   ];
-}
-
-function withdraw(circumstances: Circumstances): Sentences {
-  const { application, hasNotifier } = circumstances;
-  return [then.withdraw, returnedPlace(circumstances), wishesOf(application).length > 0 && outcome.list_erased, hasNotifier && outcome.addresses_erased];
 }
 
 function renew(circumstances: Circumstances): Sentences {
@@ -166,38 +101,44 @@ function reinstate(circumstances: Circumstances): Sentences {
   const { application, hasNotifier } = circumstances;
   return [
     then.ready,
-    presentPlace(outcome.stops_attending, circumstances),
     application.state === "enrolled" && outcome.place_not_freed,
-    application.family?.wishes && outcome.list_gone,
+    application.family?.wishes?.length === 0 && outcome.list_gone,
     ...prospects([], circumstances),
     ...(hasNotifier && wishesOf(application).length === 0 ? [outcome.addresses_gone, outcome.add_again] : []),
   ];
 }
 
-const OUTCOMES: Partial<Record<Act, (circumstances: Circumstances) => Sentences>> = {
+const OUTCOMES: Partial<Record<Action["type"], (circumstances: Circumstances, action: Action) => Sentences>> = {
   claim: () => [then.claim],
-  ready: (circumstances) => [then.ready, untilDropped(circumstances.application), ...prospects(wishesOf(circumstances.application), circumstances)],
-  secret: ({ application, hasNotifier }) => [then.secret, ...(hasNotifier && isReachable(application) ? [outcome.addresses_erased, outcome.last_notification, outcome.add_again] : [])],
+  ready: (circumstances) => [then.ready, ...prospects(wishesOf(circumstances.application), circumstances)],
+  secret: ({ application, hasNotifier }) => (hasNotifier && isReachable(application) ? [outcome.last_notification, outcome.add_again] : []),
   extend: ({ application: { family } }) => [family?.transfer?.single === false && outcome.extend_all],
-  attend: ({ application, hasNotifier }) => [hasNotifier && isReachable(application) && outcome.addresses_erased],
-  reclassify: (circumstances) => (circumstances.cancels ? cancel(circumstances) : []),
-  transfer_decline: declineTransfer,
+  rest: ({ settings }) => [settings?.by_wishes ? outcome.rest_by_wishes : then.rest],
+  postpone: () => [outcome.postpone],
+  leave: () => [outcome.leave, outcome.place_not_freed],
+  withdraw: (circumstances) => [returnedPlace(circumstances)],
+  reclassify: correct,
+  stop: decline,
   correct,
   decline,
-  leave,
   move,
   reinstate,
   renew,
-  rest,
   revoke,
   unsuitable,
-  withdraw,
 };
 
 /** A family may expect these acts to apply to its twins too. */
-const FOR_ONE_CHILD: Act[] = ["claim", "decline", "ready", "rest", "revoke", "unsuitable", "withdraw", "extend", "reclassify", "attend", "renew"];
+const FOR_ONE_CHILD: Action["type"][] = [
+  "claim", "decline", "ready", "rest", "postpone", "revoke", "unsuitable", "withdraw", "extend", "reclassify", "attend",
+  "renew",
+];
 
-export function outcomeOf(act: Act, circumstances: Circumstances): string[] {
-  const sentences = [...(OUTCOMES[act]?.(circumstances) ?? []), FOR_ONE_CHILD.includes(act) && twinsSentence(outcome.only_this_child, circumstances.application)];
+export function outcomeOf(action: Action, circumstances: Circumstances): string[] {
+  const sentences = [
+    ...describeLosses(action, circumstances, lost, circumstances.kindergartens.labelOf),
+    ...(OUTCOMES[action.type]?.(circumstances, action) ?? []),
+    FOR_ONE_CHILD.includes(action.type) && twinsSentence(outcome.only_this_child, circumstances.application),
+  ];
   return sentences.filter((sentence): sentence is string => Boolean(sentence));
 }

@@ -3,7 +3,9 @@ import { desk, then } from "words/desk";
 
 import { Failed } from "../parts/failed";
 import { ActForm, type Decided } from "./actForm";
+import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
+import { outcomeOf } from "./outcome";
 import { useTwins } from "./related";
 import { partingOf, twinSteps } from "./ring";
 import { useSteps } from "./steps";
@@ -25,7 +27,7 @@ export function Parting(form: FormProps) {
       sharing={[first, ...(others ?? [])]}
       title={desk.part}
       paper={[desk.certificates, `${first.application} | ${numbers.join(", ")}`]}
-      then={numbers.length > 1 ? then.part_one : then.part}
+      then={paragraphs([...outcomeOf({ type: "part" }, form), numbers.length > 1 ? then.part_one : then.part])}
       seen={desk.seen_twins}
       isWaiting={!others}
       onWrite={part}

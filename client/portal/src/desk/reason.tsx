@@ -29,7 +29,7 @@ const REFUSALS = [400, 401, 403, 409, 413, 422];
 export type Adverse = "change" | "ending";
 
 /** The request id that the command must have, and what the form must pass on in its `Printed`. */
-export interface Reasoned extends Pick<Printed, "unsentReasons" | "mustInform"> {
+export interface Reasoned extends Pick<Printed, "unsentReasons" | "givenReason" | "mustInform"> {
   request?: string;
 }
 
@@ -47,12 +47,16 @@ interface Reason {
   decide: () => Promise<Reasoned | undefined>;
 }
 
-/** Throws: a Problem, also if the notifier does not respond in time. */
-export function saveReason(application: number, body: Schemas["NewDecision"], { authorize }: Session): Promise<unknown> {
+/** Returns the notifier's RESPONSE. Throws: a Problem, also if it does not arrive in time. */
+export function inTime<T>(response: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     setTimeout(reject, TIMEOUT_MS, new Problem("busy", network.no_contacts));
-    ask(`applications/${application}/decisions`, { authorize, body }).then(resolve, reject);
+    response.then(resolve, reject);
   });
+}
+
+export function saveReason(application: number, body: Schemas["NewDecision"], { authorize }: Session): Promise<unknown> {
+  return inTime(ask(`applications/${application}/decisions`, { authorize, body }));
 }
 
 /** ADVERSE is undefined while the action, as it is filled in, takes nothing from the family. */
@@ -74,7 +78,8 @@ export function useReason({ application, session, writing, lacksNotifier }: Form
 
   async function decide(): Promise<Reasoned | undefined> {
     const request = newKey();
-    if (maySkip) return { request, unsentReasons: [{ request, reason }], mustInform: true };
+    const givenReason = { after: application.index, quiet };
+    if (maySkip) return { request, givenReason, unsentReasons: [{ request, reason }], mustInform: true };
     setProblem(undefined);
     try {
       await saveReason(application.application, { request, reason, quiet: quiet || undefined }, session);
@@ -82,7 +87,7 @@ export function useReason({ application, session, writing, lacksNotifier }: Form
       if (!(error instanceof Problem)) throw error;
       return void setProblem(error);
     }
-    return { request, mustInform: quiet || hasAddress === false };
+    return { request, givenReason, mustInform: quiet || hasAddress === false };
   }
   return {
     wrong: !reason ? words.missing : [...reason].length > REASON_LENGTH_MAX ? t(words.too_long, { n: REASON_LENGTH_MAX }) : undefined,

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Says what an application's state allows, and reads its twins. */
-import type { Application, Bulletins, Category, List, Settings } from "../data/answers";
+import type { Application, Bulletins, Category, List } from "../data/answers";
 import { ask } from "../data/ask";
 import { mayTake, nextOpening } from "../data/lists";
 import { useRead } from "../staff/read";
 import type { Session } from "../staff/session";
 
+export { isLive, isReachable, reachesUnusedLimit, wishesOf } from "../data/application";
+
 /** From the lowest to the highest. */
 export const CATEGORIES: Category[] = ["general", "first_priority", "out_of_turn"];
 
 export const isLower = (category: Category, than: Category): boolean => CATEGORIES.indexOf(category) < CATEGORIES.indexOf(than);
-
-export const isLive = ({ state }: Application) => state !== "enrolled" && state !== "withdrawn";
 
 /** R31 accepts a list of wishes only in these states. */
 export const takesWishes = ({ state }: Application) => state === "waiting" || state === "resting";
@@ -19,17 +19,8 @@ export const takesWishes = ({ state }: Application) => state === "waiting" || st
 /** Whether the child attends a kindergarten (R42). */
 export const isAttending = ({ family }: Application): boolean => Boolean(family?.attends);
 
-/** Whether the notifier keeps the family's addresses and contact: in the queue, or with wishes for a transfer. */
-export const isReachable = (application: Application): boolean => isLive(application) || wishesOf(application).length > 0;
-
 /** Returns the kindergarten to which the family has to bring its documents, by a referral or by a transfer. */
 export const destinationOf = ({ family }: Application): number | null | undefined => family?.transfer?.destination ?? family?.kindergarten;
-
-export const wishesOf = ({ family }: Application): number[] => family?.wishes ?? [];
-
-/** Whether a break begins if the family does not use its present referral (R27). */
-export const reachesUnusedLimit = ({ family }: Application, settings?: Settings): boolean =>
-  Boolean(family?.by_grant && settings?.unused_limit && family.unused + 1 >= settings.unused_limit);
 
 const listsOf = ({ birth_year: year, kind }: Application, lists: List[]): List[] =>
   lists.filter((list) => list.birth_year === year && list.kind === kind);

@@ -34,7 +34,7 @@ export function Resting(form: FormProps): JSX.Element {
       title={isOnBreak ? desk.postpone : desk.rest}
       adverse="change"
       wrong={{ date: wrongDay }}
-      then={[until && !wrongDay && <p class="bold">{t(words.until_then, { date: fullDate(until) })}</p>, paragraphs(outcomeOf("rest", { ...form, hasEnd }))]}
+      then={[until && !wrongDay && <p class="bold">{t(words.until_then, { date: fullDate(until) })}</p>, paragraphs(outcomeOf({ type: hasEnd ? "postpone" : "rest" }, form))]}
       seen={desk.seen_child}
       onWrite={write}
     >

@@ -9,6 +9,7 @@ import { desk, phantom, act_step as step, unsuitable } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { ask, Problem, useAsk } from "../data/ask";
+import { listAfter } from "../losses/losses";
 import { Failed } from "../parts/failed";
 import type { Arriving, OwnKindergarten } from "../staff/answers";
 import { useWriting } from "../staff/writing";
@@ -64,10 +65,9 @@ function warningsOf(own: OwnKindergarten, application: Application, mayRetract: 
   return others.length > 0 ? [...sentences, t(phantom.others, { applications: others.join(", ") })] : sentences;
 }
 
-/** Returns the entry that takes KINDERGARTEN off the list of a child whose referral has just been revoked, if it is there. */
-function unlisting(application: Application, kindergarten: number): Step[] {
-  const left = wishesOf(application).filter((wish) => wish !== kindergarten);
-  return wishSteps([{ ...application, state: "waiting" }], left);
+/** Returns the entry that takes the kindergarten off the list of a child whose referral has just been revoked, if it is there. */
+function unlisting(application: Application): Step[] {
+  return wishSteps([{ ...application, state: "waiting" }], listAfter({ type: "unsuitable" }, application));
 }
 
 export function Revoking({ act, ...form }: FormProps & { act: "revoke" | "unsuitable" }) {
@@ -98,7 +98,7 @@ export function Revoking({ act, ...form }: FormProps & { act: "revoke" | "unsuit
     const isReferred = transfer ? now.arriving?.some(isSameTransfer) : now.referred.some(({ referral }) => referral === application.family?.referral);
     const last: Step = { name: transfer ? step.revoke_transfer : step.revoke, path: `applications/${number}/revoke`, command: { type: "revoke", application: number }, besides: seenOf(application), request };
     const before = administrator && isReferred ? retractions(now, application, freeNow) : [];
-    const after = isUnsuitable ? unlisting(application, now.kindergarten).map((one) => ({ ...one, ifRefused: unsuitable.still_listed })) : [];
+    const after = isUnsuitable ? unlisting(application).map((one) => ({ ...one, ifRefused: unsuitable.still_listed })) : [];
     await write({ steps: [...before, last, ...after], printed: { ...decided, application: number, became: isUnsuitable ? reportAgain : undefined } });
   }
 
@@ -112,7 +112,7 @@ export function Revoking({ act, ...form }: FormProps & { act: "revoke" | "unsuit
       title={desk[act]}
       adverse="change"
       wrong={{ then: isBlocked && phantom.must_retract }}
-      then={own && paragraphs([...(warnings ?? []), ...outcomeOf(act, form)])}
+      then={own && paragraphs([...(warnings ?? []), ...outcomeOf({ type: act }, form)])}
       seen={isUnsuitable ? unsuitable.seen : free > 0 ? phantom.seen : desk.seen_revoke}
       better={{ no_place: phantom.changed }}
       isWaiting={!own}

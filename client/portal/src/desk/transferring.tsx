@@ -34,11 +34,12 @@ export function TransferWishing(form: FormProps) {
       form={form}
       title={desk.transfer_wish}
       wrong={{ wishes: list.join() === known.join() && lists.unchanged }}
-      then={paragraphs(
-        list.length === 0 && known.length > 0
-          ? [words.no_list, ...(hasNotifier ? [outcome.addresses_erased, outcome.last_notification] : [])]
-          : [words.safe, list.length > 0 && prospects, known.length > 0 && words.to_end],
-      )}
+      then={paragraphs([
+        ...outcomeOf({ type: "wish", list }, form),
+        ...(list.length === 0 && known.length > 0
+          ? [words.no_list, hasNotifier && outcome.last_notification]
+          : [words.safe, list.length > 0 && prospects]),
+      ])}
       seen={desk.seen_child}
       onWrite={write}
     >
@@ -66,7 +67,7 @@ export function TransferDeclining(form: FormProps) {
       title={desk.transfer_decline}
       adverse={stops ? "ending" : "change"}
       wrong={{ after: hasOtherWishes && !after && words.choose_after }}
-      then={paragraphs(outcomeOf("transfer_decline", { ...form, stops }))}
+      then={paragraphs(outcomeOf({ type: stops ? "stop" : "decline" }, form))}
       seen={desk.seen_child}
       onWrite={write}
     >

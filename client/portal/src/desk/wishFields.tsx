@@ -14,6 +14,7 @@ import { type ChildQueue, useDemand } from "../wishes/demand";
 import { Order } from "../wishes/order";
 import { WISHES_MAX } from "../wishes/wished";
 import { t } from "../words/say";
+import { outcomeOf } from "./outcome";
 import type { Places } from "./places";
 import { takesWishes, wishesOf } from "./related";
 import type { Step } from "./steps";
@@ -109,7 +110,10 @@ export function WishFields({ sharing = [], queue = sharing[0], list, kindergarte
 /** Returns the sentences that say what follows from giving LIST to CHILDREN. */
 export function wishOutcome(children: Application[], list: number[], kindergartens: Places, settings?: Settings): string[] {
   const recipients = recipientsOf(children, list);
-  const sentences: string[] = [];
+  // A child in the queue keeps its addresses, so the notifier does not matter.
+  const lossesIn = (application: Application): string[] =>
+    outcomeOf({ type: "wish", list }, { application, kindergartens, hasNotifier: false });
+  const sentences = [...new Set(recipients.flatMap(lossesIn))];
   if (children.length > 1 && recipients.length > 0) {
     sentences.push(t(words.written_for, { applications: recipients.map(({ application }) => application).join(", ") }));
   }

@@ -144,7 +144,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
           </p>
           {printed.became && <p class="screen">{printed.became}</p>}
           {printed.mustInform && <p class="bold screen">{desk.must_inform}</p>}
-          {(printed.unsentList || printed.unsentContact || printed.unsentReasons) && (
+          {(printed.unsentList || printed.unsentContact || printed.unsentReasons || printed.givenReason) && (
             <WithForms forms={forms}>
               {({ Additions }) => <Additions printed={printed} session={session} actor={actor} onAdded={(change) => added(printed.application, change)} />}
             </WithForms>
