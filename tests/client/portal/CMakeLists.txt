@@ -13,6 +13,11 @@ set_tests_properties(portal_units PROPERTIES ENVIRONMENT KZ_SHORT=1)
 add_test(NAME portal_units_long COMMAND ${NPM} test --silent WORKING_DIRECTORY ${portal})
 set_tests_properties(portal_units_long PROPERTIES LABELS release)
 add_test(NAME portal_contract COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/contract.test.js)
+if(TARGET kezekd)
+    add_test(NAME portal_losses COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_losses.py)
+    set_tests_properties(portal_losses PROPERTIES ENVIRONMENT
+        "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
+endif()
 # COST: the longest tests of all begin first, so that no core idles at the end.
 foreach(name attendance country decisions desk desk_actions desk_transfers families head live moving pages population public push register second_tap settings staff staff_country steps telling unopened witnesses)
     add_test(NAME portal_${name} COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/${name}.test.js)

@@ -291,6 +291,7 @@ test("a called family without stars is led to the list, where nothing is said of
 test("a family that leaves is asked once more", async () => {
   const left = [];
   const answers = town({ [`applications/${NUMBER}/withdraw`]: ({ headers }) => left.push(headers.authorization) && accepted({ ...waiting, state: "withdrawn", position: 0 }) });
+  answers[`applications/${NUMBER}`] = { ...waiting, family };
   const act = async (page) => {
     await openView(page, "leave");
     await page.getByRole("link", { name: "Болдырмау" }).click();

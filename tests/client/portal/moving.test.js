@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { BLANK, FAMILY, reload, visit } from "./browser.js";
 import { openView, settle } from "./chromium.js";
 import "./languages.js";
+import "./losses.js";
 import { inspectScreens } from "./screens.js";
 import { accepted, called, CODE, family, NUMBER, town, waiting } from "./town.js";
 
@@ -87,7 +88,7 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     await press(page, "Күншуақ");
     await press(page, "Айгөлек");
     await press(page, "Send the list");
-    await shows(page, "yours goes to the end");
+    await shows(page, "We have your list.");
     await settle(page);
 
     answers[PATH].family.transfer = TRANSFER; // No event reports it, so the page must ask.

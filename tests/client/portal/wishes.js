@@ -80,7 +80,7 @@ test("a family sends its stars as wishes, in its own order, gets a place, and do
     await page.locator(".where").getByText("Бәйтерек көшесі, 3").waitFor();
     await openView(page, "place");
     await page.getByRole("button", { name: "Бұл орын бізге керек емес" }).click();
-    await page.getByText("Бұл балабақша тізіміңізден шығады.").waitFor();
+    await page.getByText("Тізіміңізден шығады: Айгөлек.").waitFor();
     await page.getByText("болып саналады: 1/3").waitFor();
     await page.getByRole("button", { name: "Жолдаманы қайтару" }).click();
     await page.locator(".place .number").waitFor();

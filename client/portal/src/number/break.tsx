@@ -6,9 +6,12 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { act, button } from "words";
 import { not_before as words } from "words/families";
+import { giving_up } from "words/losses";
 
+import { Losses } from "../losses/list";
 import { Button } from "../parts/button";
 import { Checkbox } from "../parts/checkbox";
+import { Confirm } from "../parts/confirm";
 import { Errors, useErrors } from "../parts/errors";
 import { Field } from "../parts/field";
 import { Select } from "../parts/select";
@@ -24,8 +27,26 @@ export const BreakUntil = ({ until }: { until: string }): VNode => (
   </>
 );
 
+/** Asks once more before a break ends ahead of its date. */
+export function BreakEnding({ application, child, sending }: OwnSituation): VNode {
+  const close = (): void => location.assign("#");
+  const confirm = (): void => {
+    close();
+    if (sending.state === "idle") sending.send(`applications/${child.application}/ready`, {}, child.code);
+  };
+  return (
+    <section>
+      <Confirm question={giving_up.ready_question} act={button.ready} onYes={confirm} onNo={close}>
+        <Losses action={{ type: "ready" }} application={application} />
+        <p>{giving_up.ready_how}</p>
+      </Confirm>
+    </section>
+  );
+}
+
 /** Begins a break, or sets the end date of one. Before version 5 of the rules, the gateway sends no `until` and takes no date. */
-export function BreakForm({ application: { as_of: today, state, family }, child, sending }: OwnSituation): VNode {
+export function BreakForm({ application, child, sending }: OwnSituation): VNode {
+  const { as_of: today, state, family } = application;
   const isResting = state === "resting";
   const known = family?.until ? dayOf(family.until) : undefined;
   const [hasDate, setHasDate] = useState(isResting);
@@ -45,7 +66,7 @@ export function BreakForm({ application: { as_of: today, state, family }, child,
     <form class="start" onSubmit={submit} noValidate>
       <Errors errors={errors} />
       <p>
-        {!isResting && act.rest_how} {state === "called" && words.called} {!!family?.twins?.length && words.twins}
+        {!isResting && act.rest_how} {!!family?.twins?.length && words.twins}
       </p>
       {!isResting && family?.until !== undefined && <Checkbox id="has-date" label={words.has_date} isChecked={hasDate} onChange={setHasDate} />}
       {hasDate && (
@@ -56,7 +77,8 @@ export function BreakForm({ application: { as_of: today, state, family }, child,
           <Select id="start-year" label={words.year} error={errorOf("start-year")} value={typed.year} options={years} onChange={(year) => setTyped({ ...typed, year })} />
         </>
       )}
-      <Button filled disabled={sending.state !== "idle"}>
+      <Losses action={{ type: hasDate ? "postpone" : "rest" }} application={application} />
+      <Button filled disabled={sending.state !== "idle" || !family}>
         {isResting ? words.save : button.rest}
       </Button>
     </form>

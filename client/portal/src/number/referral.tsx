@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a referred family needs: where to go, by when, with which documents, and how to give the place back. */
-import { useState } from "preact/hooks";
+import type { VNode } from "preact";
 import { button, referral } from "words";
 import { referred, views } from "words/families";
+import { giving_up as words } from "words/losses";
 
-import { isSection, isWholeOpen } from "../data/sections";
-import { Button } from "../parts/button";
+import { reachesUnusedLimit } from "../data/application";
+import { isWholeOpen } from "../data/sections";
+import { Losses } from "../losses/list";
+import { Button, Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
-import { labelOf } from "../parts/teaching";
-import { t } from "../words/say";
 import { Deadline, Papers, Where } from "./place";
 import type { OwnSituation } from "./situation";
 
@@ -35,33 +36,30 @@ export const ReferralDetails = (own: OwnSituation) => (
     <Where application={own.application} kindergarten={own.application.family!.kindergarten} kindergartens={own.family.kindergartens} isFull />
     <Papers {...own} />
     {own.application.kind === "correctional" && <p>{referral.unsuitable}</p>}
-    <Unwanted {...own} />
+    <Button icon="undo" disabled={own.sending.state !== "idle"} onClick={() => location.assign("#decline")}>
+      {referral.unwanted}
+    </Button>
   </>
 );
 
-/** "We do not want this place": says what that means, and asks once more. */
-function Unwanted({ application, territory, child, sending, family: { kindergartens } }: OwnSituation) {
-  const [isAsking, ask] = useState(false);
-  const family = application.family!;
-  const limit = territory?.settings.unused_limit ?? 0;
-  if (!isAsking) {
-    return (
-      <Button icon="undo" disabled={sending.state !== "idle"} onClick={() => ask(true)}>
-        {referral.unwanted}
-      </Button>
-    );
-  }
-  const isOneLanguage = isSection(kindergartens.find(family.kindergarten), application.kind);
-  const confirm = () => {
-    location.hash = "";
-    sending.send(`applications/${application.application}/decline`, {}, child.code);
+/** Says what declining the referral ends, and asks once more. It is also a referred family's way to leave the queue. */
+export function Declining({ application, territory, child, sending }: OwnSituation): VNode {
+  const settings = territory?.settings;
+  const close = (): void => location.assign("#");
+  const confirm = (): void => {
+    close();
+    if (sending.state === "idle") sending.send(`applications/${application.application}/decline`, {}, child.code);
   };
   return (
-    <Confirm question={referral.decline} act={button.decline} onYes={confirm} onNo={() => ask(false)}>
-      <p class="bold">{labelOf(kindergartens, family.kindergarten!, application)}</p>
-      <p>{referral.decline_how}</p>
-      {family.wishes?.includes(family.kindergarten!) && <p>{isOneLanguage ? referral.groups_leave : referral.leaves}</p>}
-      {family.by_grant && limit > 0 && <p>{t(referral.counts, { n: family.unused + 1, all: limit })}</p>}
-    </Confirm>
+    <section>
+      <Confirm question={referral.decline} act={button.decline} onYes={confirm} onNo={close}>
+        {application.kind === "correctional" && <p class="bold">{referral.unsuitable}</p>}
+        <Losses action={{ type: "decline" }} application={application} settings={settings} />
+        {!reachesUnusedLimit(application, settings) && <p>{referral.decline_how}</p>}
+      </Confirm>
+      <Way icon="leave" href="#leave">
+        {words.no_kindergarten}
+      </Way>
+    </section>
   );
 }

@@ -8,6 +8,7 @@ import { useKept } from "../data/kept";
 import { useKindergartens } from "../data/kindergartens";
 import { mayTake } from "../data/lists";
 import { useSending } from "../data/sending";
+import { lossesOf } from "../losses/losses";
 import { Button } from "../parts/button";
 import { placesOf } from "../places/address";
 import { ListedChoice } from "../wishes/choice";
@@ -56,6 +57,8 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
   const others = placesOf(application);
   const rank = Math.max(list.findIndex(free), 0);
   const hasNoPlace = list.length === 0 || (places.isAnswered && !list.some(free));
+  // The page of the places asks once more, and says what the claim ends.
+  const mustConfirm = lossesOf({ type: "claim" }, { application, hasNotifier: false }).length > 0;
   const limit = town?.settings.unused_limit ?? 0;
   return (
     <>
@@ -73,7 +76,7 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
           {claim.problem.title}
         </p>
       )}
-      {hasNoPlace && claim.state === "idle" ? (
+      {(hasNoPlace || mustConfirm) && claim.state === "idle" ? (
         <Button filled href={others}>
           {button.places}
         </Button>

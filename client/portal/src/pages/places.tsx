@@ -141,7 +141,7 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
         onYear={(birth_year) => change({ birth_year, kind })}
         onKind={(kind) => change({ birth_year: year, kind })}
       />
-      {child && <Claim child={child} isNamed={offered.length > 0} queue={whose} claim={claim} chosen={chosen} onClosed={() => choose(undefined)} />}
+      {child && <Claim child={child} application={application} isNamed={offered.length > 0} queue={whose} claim={claim} chosen={chosen} onClosed={() => choose(undefined)} />}
       {fields}
       {lists.map((list) => (
         <PlaceList

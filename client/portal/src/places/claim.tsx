@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { button, network, places } from "words";
 
-import type { Kindergarten } from "../data/answers";
+import type { Application, Kindergarten } from "../data/answers";
 import type { Child } from "../data/children";
 import type { Sending } from "../data/sending";
 import { titleOf } from "../data/sections";
 import type { ChildOf } from "../data/teaching";
+import { Losses } from "../losses/list";
 import { Confirm } from "../parts/confirm";
 import { describeTeaching } from "../parts/teaching";
 import { t } from "../words/say";
@@ -13,6 +14,7 @@ import { nameOf } from "./whose";
 
 interface ClaimProps {
   child: Child;
+  application?: Application;
   /** The phone has others too. */
   isNamed: boolean;
   queue: ChildOf;
@@ -23,7 +25,7 @@ interface ClaimProps {
 }
 
 /** Asks once more, sends the choice, and says what became of it. */
-export function Claim({ child, isNamed, queue, claim, chosen, onClosed }: ClaimProps) {
+export function Claim({ child, application, isNamed, queue, claim, chosen, onClosed }: ClaimProps) {
   const send = () => {
     claim.send(`applications/${child.application}/claim`, { kindergartens: [chosen!.kindergarten] }, child.code);
     onClosed();
@@ -46,6 +48,7 @@ export function Claim({ child, isNamed, queue, claim, chosen, onClosed }: ClaimP
         >
           {isNamed && <p class="bold">{nameOf(child)}</p>}
           <p>{describeTeaching(chosen, queue)}</p>
+          {application?.family && <Losses action={{ type: "claim" }} application={application} />}
           {places.choose_how}
         </Confirm>
       )}

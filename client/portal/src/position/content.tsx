@@ -5,9 +5,9 @@ import type { VNode } from "preact";
 import type { Forecast } from "../data/answers";
 import { useAsk } from "../data/ask";
 import { Decisions } from "../decisions/notices";
-import { BreakForm } from "../number/break";
+import { BreakEnding, BreakForm } from "../number/break";
 import { Leaving } from "../number/leaving";
-import { ReferralDetails } from "../number/referral";
+import { Declining, ReferralDetails } from "../number/referral";
 import type { Situation } from "../number/situation";
 import { ChangedWishes, PassedOver } from "../number/tasks";
 import { Wait } from "../number/wait";
@@ -46,7 +46,7 @@ export function Content({ view, most, onMore, ...situation }: ContentProps): VNo
     );
   }
   const place = application.state === "referred" ? ReferralDetails : MoveDetails;
-  const Own = { decision: Decisions, place, break: BreakForm, leave: Leaving }[view];
+  const Own = { decision: Decisions, place, break: BreakForm, ready: BreakEnding, decline: Declining, leave: Leaving }[view];
   return <Own {...situation} child={child!} />;
 }
 

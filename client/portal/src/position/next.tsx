@@ -14,6 +14,7 @@ import { NotLoaded } from "../parts/failed";
 import { dayWeekday } from "../words/dates";
 import { t } from "../words/say";
 import type { Forms } from "./loader";
+import { findViews } from "./view";
 import { Outlook, Waiting } from "./waiting";
 
 interface NextProps extends Situation {
@@ -72,6 +73,9 @@ function OwnStep({ forms, ...own }: NextProps & OwnSituation) {
     );
   }
   if (state === "resting") {
+    // The view exists only if returning now ends something, which the family confirms there.
+    const ready = (): void =>
+      findViews(own).ready ? location.assign("#ready") : sending.send(`applications/${child.application}/ready`, {}, child.code);
     return (
       <>
         {until && forms ? (
@@ -82,7 +86,7 @@ function OwnStep({ forms, ...own }: NextProps & OwnSituation) {
             <p>{sentences.resting}</p>
           </>
         )}
-        <Button filled={!until} disabled={sending.state !== "idle"} onClick={() => sending.send(`applications/${child.application}/ready`, {}, child.code)}>
+        <Button filled={!until} disabled={sending.state !== "idle"} onClick={ready}>
           {button.ready}
         </Button>
       </>

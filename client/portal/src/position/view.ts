@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The views of the position page. The fragment names the view, so that the back button, a reload and links work. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { button } from "words";
+import { button, referral } from "words";
 import { views } from "words/families";
 
 import { useFragment } from "../data/fragment";
 import { isSection } from "../data/sections";
+import { lossesOf } from "../losses/losses";
 import type { Situation } from "../number/situation";
 
-export type View = "decision" | "place" | "wishes" | "telling" | "why" | "more" | "break" | "leave";
+export type View = "decision" | "place" | "wishes" | "telling" | "why" | "more" | "break" | "ready" | "decline" | "leave";
 
 /** The views that an application has now, each with its title. */
 export type Titles = Partial<Record<View, string | false>>;
@@ -20,15 +21,19 @@ export function findViews({ application, territory, child, family }: Situation):
   const hasTransferList = !!attends && !transfer && (wishes.length > 0 || !!territory?.settings.transfers);
   const mayRest = isOpen && (state === "waiting" || state === "called");
   const transferTitle = isSection(family.kindergartens.find(attends ?? null), application.kind) ? views.transfer_language : views.transfer;
+  const isReferred = isOpen && state === "referred";
+  const readyEndsSomething = isOpen && lossesOf({ type: "ready" }, { application, hasNotifier: false }).length > 0;
   return {
     decision: (isOpen || !!attends) && views.decision,
-    place: (!!transfer || (isOpen && state === "referred" && !!application.family)) && views.place,
+    place: (!!transfer || (isReferred && !!application.family)) && views.place,
     wishes: hasTransferList ? transferTitle : family.hasList && views.wishes,
     // The notifier keeps addresses only while a family waits for something.
     telling: family.hasNotifications && (isOpen || (!!attends && wishes.length > 0)) && views.telling,
     why: state === "waiting" ? views.forecast : views.history,
     more: views.more,
     break: mayRest ? button.rest : state === "resting" && until !== undefined && views.break_end,
+    ready: readyEndsSomething && button.ready,
+    decline: isReferred && !!application.family && referral.unwanted,
     leave: isOpen && button.leave,
   };
 }

@@ -6,11 +6,11 @@ import { useState } from "preact/hooks";
 import { network } from "words";
 import { moving } from "words/families";
 
+import { Losses } from "../losses/list";
 import type { Situation } from "../number/situation";
 import { Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { Order } from "../wishes/order";
-import type { Wished } from "../wishes/wished";
 import { ListForm } from "../wishes/wishes";
 
 /** While the town offers no transfers, the list can only be removed. */
@@ -25,7 +25,6 @@ export function TransferList({ application, territory, family }: Situation): VNo
           <p class="bold">{kindergartens.isClosed(attends!) ? moving.closed_list : moving.safe}</p>
           <p>{moving.any}</p>
           <p>{moving.twins}</p>
-          {sent.length > 0 && <p>{moving.to_end}</p>}
           <ListForm {...family} application={application} />
         </>
       ) : (
@@ -35,7 +34,7 @@ export function TransferList({ application, territory, family }: Situation): VNo
           <p role="status">{wished.isUnsent ? network.unsent : wished.problem}</p>
         </>
       )}
-      {sent.length > 0 && <Removal wished={wished} />}
+      {sent.length > 0 && <Removal application={application} family={family} />}
       <Way icon="help" href={`/${language}/help#transfers`}>
         {moving.rule}
       </Way>
@@ -43,7 +42,8 @@ export function TransferList({ application, territory, family }: Situation): VNo
   );
 }
 
-function Removal({ wished }: { wished: Wished }): VNode {
+function Removal({ application, family }: Pick<Situation, "application" | "family">): VNode {
+  const { wished, hasNotifications } = family;
   const [isAsking, ask] = useState(false);
   const remove = () => {
     ask(false);
@@ -51,6 +51,7 @@ function Removal({ wished }: { wished: Wished }): VNode {
   };
   return isAsking ? (
     <Confirm question={moving.remove_question} act={moving.remove} onYes={remove} onNo={() => ask(false)}>
+      <Losses action={{ type: "wish", list: [] }} application={application} hasNotifier={hasNotifications} />
       {moving.remove_how}
     </Confirm>
   ) : (

@@ -4,13 +4,14 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { moving, views } from "words/families";
+import { giving_up as words } from "words/losses";
 
 import { parentOf } from "../data/sections";
+import { Losses } from "../losses/list";
 import { Deadline, Papers, Where } from "../number/place";
 import type { OwnSituation } from "../number/situation";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
-import { labelOf } from "../parts/teaching";
 import { dayWeekday } from "../words/dates";
 import { rich } from "../words/say";
 
@@ -55,7 +56,7 @@ export function MoveDetails(own: OwnSituation): VNode {
 }
 
 /** The family declines this kindergarten, or stops altogether. Both are asked once more. */
-function Declining({ application, child, sending, family: { kindergartens } }: OwnSituation): VNode {
+function Declining({ application, child, sending, family }: OwnSituation): VNode {
   const [asking, ask] = useState<"decline" | "stop">();
   if (!asking) {
     return (
@@ -76,8 +77,8 @@ function Declining({ application, child, sending, family: { kindergartens } }: O
   };
   return (
     <Confirm question={moving[`${asking}_question`]} act={moving[`${asking}_act`]} onYes={confirm} onNo={() => ask(undefined)}>
-      {asking === "decline" && <p class="bold">{labelOf(kindergartens, application.family!.transfer!.destination, application)}</p>}
-      {moving[`${asking}_how`]} {asking === "decline" && application.family!.wishes!.length > 1 && moving.decline_others}
+      <Losses action={{ type: asking }} application={application} hasNotifier={family.hasNotifications} />
+      {words.keeps_place} {asking === "decline" && application.family!.wishes!.length > 1 && moving.decline_others}
     </Confirm>
   );
 }

@@ -7,6 +7,7 @@ import { twins } from "words/families";
 
 import type { Application } from "../data/answers";
 import { useSending } from "../data/sending";
+import { Losses } from "../losses/list";
 import { Button } from "../parts/button";
 import { t } from "../words/say";
 import { hasOtherList, lacksCode, takesList, type Twin } from "./twins";
@@ -74,6 +75,9 @@ export function TwinList({ own, twin, wished, nameOf, writes, again }: TwinProps
           <input type="checkbox" checked={isIncluded} onChange={() => choose(!isIncluded)} />
           <span>{t(twins.both, { name })}</span>
         </label>
+      )}
+      {differs && !isOnWay && (isSent ? list.length > 0 : isIncluded) && (
+        <Losses action={{ type: "wish", list }} application={application!} />
       )}
       {differs && !isOnWay && isSent && list.length > 0 && (
         <>

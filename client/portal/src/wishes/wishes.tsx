@@ -6,6 +6,7 @@ import { filtering, wishes } from "words/families";
 import type { Application } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
 import { isSection } from "../data/sections";
+import { SendingList } from "../losses/sendingList";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { labelOf } from "../parts/teaching";
@@ -22,6 +23,7 @@ interface WishesProps {
   wished: Wished;
   kindergartens: Kindergartens;
   twins: Twins;
+  hasNotifications?: boolean;
   /** What the town's settings say (R11). */
   byWishes?: boolean;
 }
@@ -54,7 +56,7 @@ export function Wishes({ byWishes, ...props }: WishesProps) {
 }
 
 /** The list with the ways to change and send it. It belongs inside the section #wishes. */
-export function ListForm({ application, wished, kindergartens, twins }: Omit<WishesProps, "byWishes">) {
+export function ListForm({ application, wished, kindergartens, twins, hasNotifications }: Omit<WishesProps, "byWishes">) {
   const { list, offer, change, send, isSent, isOnWay, isUnsent, problem } = wished;
   const { all, find } = kindergartens;
   const nameOf = (number: number) => labelOf(kindergartens, number, application);
@@ -83,9 +85,9 @@ export function ListForm({ application, wished, kindergartens, twins }: Omit<Wis
           </p>
         )}
         {send && !isSent && (
-          <Button filled disabled={isOnWay || list.length > WISHES_MAX} onClick={sendAll}>
+          <SendingList {...{ application, list }} hasNotifier={hasNotifications} disabled={isOnWay || list.length > WISHES_MAX} onSend={sendAll}>
             {isOnWay && !isUnsent ? network.sending : wishes.send}
-          </Button>
+          </SendingList>
         )}
       </div>
       {!isSent && !isOnWay && (

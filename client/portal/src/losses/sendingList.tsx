@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The button that sends a list of wishes. It says what the new list ends, and asks once more before an empty one. */
+import type { ComponentChildren, VNode } from "preact";
+import { useState } from "preact/hooks";
+import { giving_up as words } from "words/losses";
+
+import type { Application } from "../data/answers";
+import { Button } from "../parts/button";
+import { Confirm } from "../parts/confirm";
+import { Losses } from "./list";
+
+interface SendingListProps {
+  application: Application;
+  list: number[];
+  hasNotifier?: boolean;
+  disabled: boolean;
+  onSend: () => void;
+  children: ComponentChildren;
+}
+
+export function SendingList({ application, list, hasNotifier, disabled, onSend, children }: SendingListProps): VNode {
+  const [isAsking, ask] = useState(false);
+  const isEmpty = list.length === 0;
+  const losses = <Losses action={{ type: "wish", list }} application={application} hasNotifier={hasNotifier} />;
+  const confirm = (): void => {
+    ask(false);
+    onSend();
+  };
+  if (isAsking && isEmpty) {
+    return (
+      <Confirm question={words.empty_question} act={words.empty_act} onYes={confirm} onNo={() => ask(false)}>
+        {losses}
+      </Confirm>
+    );
+  }
+  return (
+    <>
+      {!isEmpty && losses}
+      <Button filled disabled={disabled} onClick={isEmpty ? () => ask(true) : confirm}>
+        {children}
+      </Button>
+    </>
+  );
+}
