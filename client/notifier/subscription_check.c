@@ -123,8 +123,9 @@ enum kz_status kz_subscription_check(struct kz_subscription_store *store,
 
     out_check->due = due;
     out_check->daytime = is_just_requested ? 0 : next_daytime(&situation->local);
-    if (out_check->daytime == 0 && due == KZ_NOTIFICATION_LEFT &&
-        kz_application_may_resume(&situation->view, &situation->application))
+    if (out_check->daytime == 0 &&
+        (due == KZ_NOTIFICATION_LEFT || due == KZ_NOTIFICATION_WITHDRAWN) &&
+        kz_application_awaits_reason(&situation->view, &situation->application))
         out_check->daytime = now + RESUMPTION_POLL_MS;
     out_check->must_erase = is_quiet || has_expired(subscription, now);
     return status;

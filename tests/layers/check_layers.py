@@ -50,7 +50,7 @@ ALLOWED = {
     "client/replay/report": ["statemachine", "client/replay/favour", "client/common/i18n", "client/common/json/details_content.h",
                              "client/common/json/json_writer.h", "client/replay/proof/witness_verdict.h",
                              "client/replay/explain/section_moves.h", "client/replay/explain/section_table.h",
-                             "client/replay/history/declines.h", "client/replay/report"],
+                             "client/replay/explain/operation.h", "client/replay/history/declines.h", "client/replay/report"],
     "client/replay/report/overview": ["statemachine", "client/common/json", "client/replay/explain", "client/replay/history",
                                       "client/replay/report"],
     "client/replay/proof": ["statemachine", "log", "client/lib/trust", "client/common/crypto", "client/replay/proof"],

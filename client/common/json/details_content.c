@@ -589,6 +589,13 @@ enum kz_territory_status kz_details_territory_status(const json_t *content)
     return is_unopened(closure) ? KZ_TERRITORY_UNOPENED : KZ_TERRITORY_CLOSED;
 }
 
+const json_t *kz_details_birth_years(const json_t *content)
+{
+    const json_t *years = json_object_get(content, "birth_years");
+
+    return are_birth_years(years) ? years : NULL;
+}
+
 struct kz_details_section kz_details_section_of(const json_t *content)
 {
     const json_t *value = json_object_get(content, "section");

@@ -64,6 +64,9 @@ enum kz_territory_status { KZ_TERRITORY_OPEN, KZ_TERRITORY_UNOPENED, KZ_TERRITOR
 /* Returns the status that a territory's CONTENT declares. CONTENT may be NULL or localized. */
 enum kz_territory_status kz_details_territory_status(const json_t *content);
 
+/* Returns the key `birth_years` of a territory's CONTENT, or NULL if it is missing or invalid. */
+const json_t *kz_details_birth_years(const json_t *content);
+
 /* The value of a kindergarten's key `section`. It counts only as section_entry.h describes. */
 struct kz_details_section {
     uint32_t parent;

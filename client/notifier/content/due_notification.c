@@ -5,6 +5,7 @@
 #include "client/gateway/views/applications/changed_wishes.h"
 #include "client/gateway/views/applications/last_step.h"
 #include "client/notifier/content/transitions.h"
+#include "client/replay/history/classifier.h"
 #include "client/replay/history/reassignments.h"
 #include "client/replay/history/sections.h"
 #include "statemachine/base/assert.h"
@@ -82,6 +83,13 @@ bool kz_application_may_resume(const struct kz_view *view,
            kz_reassignments_find(view->changes, view->machine, application, UINT64_MAX, &found) &&
            view->now - found.leave_time <= KZ_REASSIGNMENT_MS &&
            application->attends == found.destination;
+}
+
+bool kz_application_awaits_reason(const struct kz_view *view,
+                                  const struct kz_application_view *application)
+{
+    return kz_application_may_resume(view, application) ||
+           kz_classify_may_become_undo(view->changes, (uint32_t)application->number, view->now);
 }
 
 bool kz_application_owes_documents(const struct kz_application_view *application)

@@ -48,6 +48,11 @@ bool kz_application_has_ended(const struct kz_application_view *application);
 bool kz_application_may_resume(const struct kz_view *view,
                                const struct kz_application_view *application);
 
+/* Returns true if the next entries may still change why APPLICATION has ended. That is so if it may
+ * resume, or if an import has just ended it and may turn out to be undone. */
+bool kz_application_awaits_reason(const struct kz_view *view,
+                                  const struct kz_application_view *application);
+
 /* Returns true if the family of APPLICATION has to bring documents to a kindergarten, for a
  * referral or for a transfer in which it is not confirmed yet. */
 bool kz_application_owes_documents(const struct kz_application_view *application);

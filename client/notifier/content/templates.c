@@ -281,7 +281,8 @@ static void read_names(struct draft *draft)
 }
 
 /* Chooses the texts of the notification. A family must not read that its child left the queue or
- * the kindergarten if the department moved or reassigned the child, or closed its birth year. */
+ * the kindergarten if the department moved or reassigned the child, closed its birth year, or undid
+ * its import. */
 static void choose_texts(struct draft *draft)
 {
     const struct kz_situation *situation = draft->situation;
@@ -300,7 +301,9 @@ static void choose_texts(struct draft *draft)
     struct kz_ending ending = kz_ending_find(&draft->view, &situation->application);
     draft->is_reorganization = ending.reason != KZ_ENDING_NONE;
     if (draft->is_reorganization) draft->name = kz_ending_name(ending.reason);
-    if (!kz_machine_territory(situation->view.machine, ending.territory, &town, &policy)) return;
+    if (ending.reason != KZ_ENDING_MOVED ||
+        !kz_machine_territory(situation->view.machine, ending.territory, &town, &policy))
+        return;
     kz_plain_name_write(town.name, draft->new_town);
     if (ending.has_same_code) {
         (void)snprintf(draft->successor, sizeof draft->successor, "%" PRIu64, ending.successor);

@@ -34,7 +34,8 @@ static bool continues_arrival(const struct kz_daily_summary *summary, const stru
     const struct kz_day_cause *lines = summary->causes;
 
     if (summary->count == 0 || !is_bulk_arrival(&lines[0].move) ||
-        move->bulk != lines[0].move.bulk || step->time - lines[0].time >= KZ_BULK_ARRIVAL_MS)
+        move->operation != lines[0].move.operation ||
+        step->time - lines[0].time >= KZ_BULK_ARRIVAL_MS)
         return false;
     if (move->cause == KZ_CAUSE_OWN_ATTENDED) {
         /* An import rests the child until its place is recorded. That rest has no author. */

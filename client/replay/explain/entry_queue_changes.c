@@ -76,6 +76,7 @@ enum kz_attendance_event kz_step_attendance_event(const struct kz_step *step)
     if (step->state_before != KZ_ENROLLED || step->state_after != KZ_ENROLLED ||
         step->type == KZ_TWIN || step->type == KZ_WISH)
         return KZ_ATTENDANCE_UNCHANGED;
+    if (step->type == KZ_LEAVE) return KZ_ATTENDANCE_LEFT;
     KZ_ASSERT(step->detail < KZ_ATTENDANCE_EVENT_END);
     return (enum kz_attendance_event)step->detail;
 }
@@ -102,8 +103,7 @@ static enum kz_attendance_event attendance_event_of(const struct kz_entry *entry
 
     if (before->state != KZ_ENROLLED || after->state != KZ_ENROLLED) return KZ_ATTENDANCE_UNCHANGED;
     if (before->attends == 0 && after->attends != 0) return KZ_ATTENDANCE_RECORDED;
-    if (before->attends != 0 && after->attends == 0)
-        return entry->type == KZ_LEAVE ? KZ_ATTENDANCE_LEFT : KZ_ATTENDANCE_SUPERSEDED;
+    if (before->attends != 0 && after->attends == 0) return KZ_ATTENDANCE_SUPERSEDED;
     if (before->attends != after->attends) {
         KZ_ASSERT(after->attends == before->destination && after->destination == 0);
         return KZ_TRANSFER_COMPLETED;
@@ -119,18 +119,16 @@ static enum kz_attendance_event attendance_event_of(const struct kz_entry *entry
 }
 
 static uint32_t detail_of(const struct kz_machine *machine, const struct kz_entry *entry,
-                          const struct kz_machine_change *change)
+                          enum kz_operation operation, const struct kz_machine_change *change)
 {
     enum kz_entry_type type = entry->type;
     struct kz_application_view application;
     bool is_referral = change->after.state == KZ_REFERRED && change->before.state != KZ_REFERRED;
     uint32_t wish_count = 0;
-    struct kz_actor_fields actor;
-    struct kz_text details;
 
-    if (type == KZ_WITHDRAW && kz_machine_actor(machine, entry->actor, &actor) &&
-        actor.role == KZ_ADMINISTRATOR)
-        return (uint32_t)kz_machine_details(machine, change->after.queue.territory, 0, &details);
+    if (kz_type_is_ending(type)) return (uint32_t)kz_operation_read_successor(machine, entry);
+    if (type == KZ_APPLICATION && operation == KZ_OPERATION_IMPORT)
+        return kz_operation_read_file(machine, entry);
     if (!is_referral && type != KZ_TWIN && type != KZ_WISH)
         return attendance_event_of(entry, change);
     bool exists = kz_machine_application(machine, change->application, &application);
@@ -150,10 +148,11 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
 {
     const struct kz_machine_standing *before = &change->before;
     const struct kz_machine_standing *after = &change->after;
+    enum kz_operation operation = kz_operation_read(machine, entry);
     struct kz_step step = {
         .type = (uint8_t)entry->type,
         .author = kz_machine_author(machine, entry),
-        .bulk = kz_bulk_of(machine, entry),
+        .operation = operation,
         .application = (uint32_t)change->application,
         .applied_at = change->applied_at,
         .state_before = before->state,
@@ -162,7 +161,7 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
         .set_after = set_of(after),
         .category = after->category,
         .unused = after->unused,
-        .detail = detail_of(machine, entry, change),
+        .detail = detail_of(machine, entry, operation, change),
     };
     bool is_new = before->queue.territory == 0;
     bool is_redated = !is_new && change->applied_at_before != change->applied_at;

@@ -19,7 +19,7 @@
 #ifndef KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
 #define KZ_EXPLAIN_ENTRY_QUEUE_CHANGES_H
 
-#include "client/replay/explain/bulk_operation.h"
+#include "client/replay/explain/operation.h"
 #include "statemachine/rules/machine.h"
 
 #include <stdbool.h>
@@ -74,7 +74,8 @@ struct kz_step {
     uint8_t set_before;
     uint8_t set_after;
     uint8_t author : 3; /* The enum kz_author of the entry. */
-    uint8_t bulk : 2;   /* The enum kz_bulk of the entry. */
+    /* The enum kz_operation that was apparent at the entry. history/classifier.h completes it. */
+    uint8_t operation : 2;
     /* The remaining fields hold values as of the end of the step. `category` and `unused` (the
      * number of unused offers) describe the application. The next three describe how the queue's
      * categories take turns, as in struct kz_calling. */
@@ -85,9 +86,10 @@ struct kz_step {
     uint8_t general;
     int16_t utc_offset_minutes;
     /* For a step that begins a referral, the kindergarten. For a `twin` entry, the twin that it
-     * names. For a `wish` entry, the number of wishes. For an administrator's `withdraw`, the index
-     * of the territory's `details` that were in force. For any other step of an application that
-     * stays enrolled, an enum kz_attendance_event. Otherwise 0. */
+     * names. For a `wish` entry, the number of wishes. For a `withdraw` or `leave`,
+     * kz_operation_read_successor(). For an import's `application`, kz_operation_read_file(). For
+     * any other step of an application that stays enrolled, an enum kz_attendance_event. Otherwise
+     * 0. */
     uint32_t detail;
 };
 

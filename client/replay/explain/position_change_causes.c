@@ -9,16 +9,10 @@
 
 #include <string.h>
 
-#define IMPORT_MS INT64_C(600000)
-
 struct kz_explainer {
     /* Until this time, a `rest` with the family's code may be part of an import. */
     int64_t importing_until;
-    /* The first application of the latest import into this queue, and the time until which a `rest`
-     * of its applications counts as a part of it. */
-    uint32_t import_first;
-    int64_t import_until;
-    enum kz_bulk bulk; /* The bulk operation of the current entry. */
+    enum kz_operation operation; /* That of the current entry. */
     uint64_t application;
     int64_t applied_at;
     /* The values that determine positions in the application's queue: how many applications wait in
@@ -62,9 +56,10 @@ bool kz_move_exceeds_count(const struct kz_move *move)
 
 void kz_move_merge_bulk(struct kz_move *move)
 {
-    bool is_import = move->bulk == KZ_BULK_IMPORT;
+    bool is_import = move->operation == KZ_OPERATION_IMPORT;
+    bool is_moving_in = move->operation == KZ_OPERATION_MOVE && move->cause != KZ_CAUSE_WITHDREW;
 
-    if (move->bulk == KZ_BULK_NONE) return;
+    if (!is_import && !is_moving_in) return;
     if (move->cause < KZ_CAUSE_RATIO)
         move->cause = is_import ? KZ_CAUSE_IMPORTED : KZ_CAUSE_MOVED_IN;
     if (move->cause == KZ_CAUSE_OWN_JOINED)
@@ -210,7 +205,7 @@ static void add(struct kz_explainer *explainer, enum kz_cause merge_key, struct 
     KZ_ASSERT(explainer->move_count < KZ_MOVES_MAX);
     /* By wishes, a lapse starts a rest even if no call went unanswered (R23). */
     if (move.cause == KZ_CAUSE_OWN_RESTING && move.count == 0) move.cause = KZ_CAUSE_OWN_ON_HOLD;
-    move.bulk = explainer->bulk;
+    move.operation = explainer->operation;
     explainer->last_cause = merge_key;
     explainer->moves[explainer->move_count++] = move;
 }
@@ -234,7 +229,6 @@ void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *en
 {
     memset(&explainer->calling, 0, sizeof explainer->calling);
     memset(explainer->ahead, 0, sizeof explainer->ahead);
-    explainer->import_until = 0;
     explainer->since = entering->index;
     explainer->applied_at = entering->applied_at;
     explainer->set = KZ_NOT_WAITING;
@@ -261,25 +255,10 @@ static enum kz_author take_author(struct kz_explainer *explainer, const struct k
                         step->time < explainer->importing_until;
     bool is_entered = step->type == KZ_APPLICATION && step->author == KZ_AUTHOR_DEPARTMENT;
 
-    explainer->importing_until =
-        is_entered && step->time < INT64_MAX - IMPORT_MS ? step->time + IMPORT_MS : 0;
+    explainer->importing_until = is_entered && step->time < INT64_MAX - KZ_IMPORT_REST_MS
+                                     ? step->time + KZ_IMPORT_REST_MS
+                                     : 0;
     return is_uncertain ? KZ_AUTHOR_UNKNOWN : step->author;
-}
-
-/* Returns the bulk operation of STEP. The `rest` that an import writes with the family's code has
- * no mark, so it is recognized by its application and its time. */
-static enum kz_bulk take_bulk(struct kz_explainer *explainer, const struct kz_step *step)
-{
-    bool is_importing = step->time < explainer->import_until;
-
-    if (step->type == KZ_APPLICATION && step->bulk == KZ_BULK_IMPORT) {
-        if (!is_importing) explainer->import_first = step->application;
-        explainer->import_until = step->time < INT64_MAX - IMPORT_MS ? step->time + IMPORT_MS : 0;
-    }
-    if (is_importing && step->type == KZ_REST && step->author == KZ_AUTHOR_FAMILY &&
-        step->application >= explainer->import_first)
-        return KZ_BULK_IMPORT;
-    return step->bulk;
 }
 
 static void add_own_step(struct kz_explainer *explainer, const struct kz_step *step,
@@ -365,7 +344,7 @@ bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *ste
     bool is_own = step->application == explainer->application &&
                   (step->index > explainer->since || (step->index == explainer->since && !leaves));
     bool is_note = kz_step_is_note(step);
-    explainer->bulk = take_bulk(explainer, step);
+    explainer->operation = step->operation;
     /* A `wish` that also ends a rest has two moves. */
     if (is_own && (is_note || step->type == KZ_WISH)) add_note(explainer, step);
     if (is_note) return false;

@@ -135,7 +135,7 @@ struct kz_move {
     enum kz_cause cause;
     /* The author of the entry. It is unknown if the cause is another application. */
     enum kz_author author;
-    enum kz_bulk bulk; /* The bulk operation of which the entry is a part. */
+    enum kz_operation operation; /* The operation of which the entry is a part. */
     /* The positions before and after the move. 0 means that the application is not waiting. */
     uint32_t before;
     uint32_t after;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Recognizes reassignments (reassignment_shape.h) during an audit. It also requires that neither
+/* Recognizes reassignments (operation.h) during an audit. It also requires that neither
  * section was ever joined to a parent after it had been open by itself, so that an administrator
  * cannot hide a move by joining two kindergartens.
  *
@@ -7,7 +7,7 @@
 #ifndef KZ_EXPLAIN_SECTION_MOVES_H
 #define KZ_EXPLAIN_SECTION_MOVES_H
 
-#include "client/replay/explain/reassignment_shape.h"
+#include "client/replay/explain/operation.h"
 #include "client/replay/explain/section_table.h"
 
 /* The `leave` of a reassignment. */

@@ -22,7 +22,7 @@
 
 /* The format's name in the file header. Change it whenever the layout or the meaning of the rows
  * changes, so that existing files are rebuilt. */
-#define NAME          "trail 8"
+#define NAME          "trail 9"
 #define ROW_SIZE      sizeof(struct kz_step)
 #define MAP_UNIT_ROWS 4096U /* Their size is a multiple of every page size. */
 #define ROWS_MAX      (UINT32_MAX - 1)
@@ -141,6 +141,11 @@ static bool is_seal(const struct kz_step *row)
     return row->territory == 0;
 }
 
+static bool is_step(const struct kz_step *row)
+{
+    return !is_seal(row) && row->kind < KZ_KIND_END;
+}
+
 static struct seal read_seal(const struct kz_change_index *changes, uint32_t row)
 {
     struct seal seal;
@@ -256,6 +261,9 @@ static enum kz_status read_rows(struct kz_change_index *changes, const char *pat
         if (is_seal(&changes->rows[row]) && !take_sealed(changes, row)) break;
     }
     status = truncate_to_valid_seal(changes, log, error);
+    for (uint32_t row = 1; status == KZ_OK && row < changes->count; row++)
+        if (is_step(&changes->rows[row]))
+            (void)kz_imports_take(&changes->imports, &changes->rows[row]);
     /* New rows must not be added to the mapped part. */
     if (status == KZ_OK && changes->count < mapped) status = remap(changes, changes->count, error);
     return status;
@@ -265,6 +273,7 @@ static void unmap(struct kz_change_index *changes)
 {
     if (changes->rows != NULL) (void)munmap(changes->rows, changes->capacity * ROW_SIZE);
     kz_change_rows_finish(&changes->lists);
+    kz_imports_finish(&changes->imports);
     *changes = (struct kz_change_index){.file = changes->file, .is_writable = changes->is_writable};
 }
 
@@ -382,6 +391,8 @@ enum kz_status kz_change_index_add(struct kz_change_index *changes, const struct
     for (uint32_t i = 0; i < count; i++) {
         KZ_ASSERT(steps[i].index > changes->end);
         changes->rows[changes->count] = steps[i];
+        if (is_step(&steps[i]) && kz_imports_take(&changes->imports, &steps[i]))
+            changes->rows[changes->count].operation = KZ_OPERATION_IMPORT;
         list_row(changes, changes->count++);
     }
     return KZ_OK;
@@ -466,6 +477,6 @@ const struct kz_step *kz_change_index_next(const struct kz_change_index *changes
                                            const struct kz_step *step)
 {
     while (++step < &changes->rows[changes->count])
-        if (!is_seal(step) && step->kind < KZ_KIND_END) return step;
+        if (is_step(step)) return step;
     return NULL;
 }

@@ -11,7 +11,7 @@
  *     header | step | step | … | seal | step | … | seal
  *
  *     row     offset  size  field
- *     header       0     8  "trail 8" and a zero byte
+ *     header       0     8  "trail 9" and a zero byte
  *                  8     8  device of the ledger file
  *                 16     8  inode of the ledger file
  *                 24    16  creation time of the ledger file: seconds, nanoseconds
@@ -38,6 +38,7 @@
 #define KZ_HISTORY_CHANGE_INDEX_H
 
 #include "client/replay/explain/entry_queue_changes.h"
+#include "client/replay/history/imports.h"
 #include "client/replay/history/ledger_binding.h"
 #include "client/replay/history/rows_by_queue.h"
 #include "log/log.h"
@@ -67,6 +68,7 @@ struct kz_change_index {
      * none. */
     uint64_t end;
     struct kz_change_rows lists;
+    struct kz_imports imports;
 };
 
 /* Opens or creates the change index in the directory DATA, whose ledger is LOG. If the file cannot

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds an application's reassignments (reassignment_shape.h) in its history.
+/* Finds an application's reassignments (operation.h) in its history.
  *
  * A step has neither the actor nor the kindergarten, so the queue change index has a row for each
  * `leave` and `attend` of the department, in separate lists like those of wish_and_place_rows.h.
@@ -9,7 +9,7 @@
 #ifndef KZ_HISTORY_REASSIGNMENTS_H
 #define KZ_HISTORY_REASSIGNMENTS_H
 
-#include "client/replay/explain/reassignment_shape.h"
+#include "client/replay/explain/operation.h"
 #include "client/replay/history/change_index.h"
 
 /* The department's `leave` from a section. */

@@ -3,10 +3,10 @@
  * child is attached to the entry after which it first applied to them. */
 #include "client/replay/report/attendance_findings.h"
 
+#include "client/replay/explain/operation.h"
 #include "client/replay/report/section_findings.h"
 #include "client/replay/report/transfer_counts.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/record/import_request.h"
 
 #include <string.h>
 
@@ -168,7 +168,7 @@ static bool is_imported(struct kz_finding_check *check)
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
     uint32_t id = check->action->territory;
-    return kz_import_request_matches(check->entry->request) &&
+    return kz_operation_read(check->machine, check->entry) == KZ_OPERATION_IMPORT &&
            kz_check_read(check, &check->findings->import_ended, id) == 0 &&
            kz_machine_territory(check->machine, id, &territory, &policy) && !policy.register_closed;
 }

@@ -258,6 +258,7 @@ class Overview:
         return {"month": f"{month // 12}-{month % 12 + 1:02}", "waiting": len(children),
                 **{name: sum(one.category == name for one in children) for name in CATEGORIES},
                 **{name: self.events.count((month, name, 0)) for name in ["applied", "imported", *MOVES.values()]},
+                "moved_out": 0,  # These ledgers have no move between territories.
                 "reported": max(0, reported), "referrals": self.referrals([month], self.numbers)}
 
     def by_queue(self, numbers: list[int]) -> list[tuple[Queue, Json]]:

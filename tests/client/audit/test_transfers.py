@@ -106,6 +106,15 @@ class Towns(audit.Case):
         self.assertEqual(list(self.found("A place recorded outside the queue")),
                          [by_a_clerk, after_closing, after_a_family])
 
+    def test_a_clerk_cannot_hide_a_place_behind_the_mark_of_an_import(self) -> None:
+        children = [self.apply(child, applied_at=MONDAY) for child in (1, 2)]
+        for number, role in enumerate(("administrator", "clerk"), 1):
+            self.add("actor", actor=1, number=number, role=role, territory=number - 1, kindergarten=0,
+                     key_hash=f"{number:02}" * 32)
+        _, by_the_clerk = (self.add("attend", actor=actor, application=child, kindergarten=7, evidence=PAPER,
+                                    request=f"{b'kzr/'.hex()}{actor:024x}") for actor, child in enumerate(children, 1))
+        self.assertEqual(list(self.found("A place recorded outside the queue")), [by_the_clerk])
+
     def test_every_attend_and_identify_is_a_finding_in_each_language(self) -> None:
         child = self.apply(1)
         attended = self.attend(child, 7)

@@ -1,13 +1,21 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests that an import or a move is one event in a family's history, and that it hides no decision."""
+"""Tests that an import or a move is one event in a family's history, that it hides no decision, and that histories,
+figures and notifications agree on it."""
 import itertools
+import json
+import pathlib
 import secrets
+import sys
 import unittest
 
 import office
 import portal
 import test_history
+
+sys.path.insert(0, str(pathlib.Path(__file__).with_name("notify")))
+
+from mailing_town import MailingTown  # noqa: E402
 
 EVIDENCE = "5b" * 16
 MOVED = b"kezek/moved/".hex() + "00000007"
@@ -19,10 +27,12 @@ def imported():
     return {"request": b"kzr/".hex() + secrets.token_hex(12)}
 
 
-class BulkHistory(unittest.TestCase):
+class Department(unittest.TestCase):
+    town_type = portal.Town
+
     def setUp(self):
-        self.town = self.enterContext(portal.Town("2026-11-23T10:00:00+05:00"))
-        self.administrator = office.Member(self.town, 11, "administrator")
+        self.town = self.enterContext(self.town_type("2026-11-23T10:00:00+05:00"))
+        self.administrator = office.Member(self.town, 11, "administrator", 0)
         self.code = portal.Code()
 
     def enter(self, rank, category="general", besides=None, by=None, **fields):
@@ -36,9 +46,9 @@ class BulkHistory(unittest.TestCase):
         self.assertEqual(status, 201, body)
         return body["application"]
 
-    def change(self, number, kind, **fields):
-        status, body = self.administrator.write(f"/api/v1/applications/{number}/{kind}", kind, application=number,
-                                                **fields)
+    def change(self, number, kind, by=None, **fields):
+        status, body = (by or self.administrator).write(f"/api/v1/applications/{number}/{kind}", kind,
+                                                        application=number, **fields)
         self.assertEqual(status, 200, body)
 
     def read(self, number, path=""):
@@ -52,6 +62,8 @@ class BulkHistory(unittest.TestCase):
         self.town.set_clock(instant)
         self.town.wait_for(lambda: self.read(number)["as_of"][:13] == instant[:13])
 
+
+class BulkHistory(Department):
     def test_an_import_is_one_event_from_which_movement_counts(self):
         earlier = self.enter(9)
         child = self.enter(5, **imported())
@@ -100,6 +112,126 @@ class BulkHistory(unittest.TestCase):
         self.change(self.enter(1, evidence=MOVED), "attend", kindergarten=1, evidence=MOVED)
         self.assertEqual(self.history(child), [("own_moved_in", 0, 2)])
         self.assertEqual(self.history(resident), [("own_joined", 0, 1), ("moved_in", 1, 3)])
+
+
+class Operations(Department):
+    def bring(self, count, **fields):
+        return [self.enter(rank, child=f"{rank + 1:02x}" * 16, **fields, **imported()) for rank in range(count)]
+
+    def remove(self, numbers, by=None):
+        for number in numbers:
+            self.change(number, "withdraw", by, **imported())
+
+    def months(self, territory=1, count=1):
+        """Returns the figures of the last COUNT months that are not 0."""
+        months = self.administrator.read(f"/api/v1/territories/{territory}/overview")[1]["months"]
+        names = "waiting", "applied", "imported", "reinstated", "placed_outside", "withdrawn", "moved_out"
+        return [{name: month[name] for name in names if month.get(name)} for month in months[-count:]]
+
+    def endings(self, number):
+        """Returns the reason of the application, and that of the last line of its history."""
+        last = self.read(number, "/changes?causes=3")["days"][0]["moves"][-1]
+        return self.read(number).get("ending", {}).get("reason"), last.get("ending")
+
+    def undone(self):
+        children = [f"{child:02x}" * 16 for child in range(1, 30)]
+        known = self.administrator.read("/api/v1/territories/1/known", {"child": children})[1]["applications"]
+        return [one["application"] for one in known if one.get("imported", {}).get("undone")]
+
+    def test_an_undone_import_counts_in_no_month_and_leads_to_the_next_one(self):
+        kept, *waiting = self.bring(3)
+        placed = self.enter(9, besides={"rest_with_code": self.code.digits}, child="09" * 16, **imported())
+        self.change(placed, "attend", kindergarten=1, evidence=EVIDENCE, **imported())
+        self.assertEqual(self.months(), [{"waiting": 3, "imported": 4, "placed_outside": 1}])
+        self.go_to(kept, "2026-12-02T10:00:00+05:00")
+        self.change(placed, "leave", **imported())
+        self.remove(waiting)
+        self.assertEqual(self.months(count=2), [{"waiting": 1, "imported": 1}, {"waiting": 1}])
+        self.assertEqual([self.endings(number) for number in (placed, *waiting)], [("import_undone",) * 2] * 3)
+
+        self.enter(1, child="02" * 16, secret_hash=portal.Code().hash, **imported())
+        same_code = self.enter(9, child="09" * 16, **imported())
+        self.enter(-1, child="03" * 16)
+        for _ in "running", "restarted":
+            self.assertEqual(self.months(count=2), [{"waiting": 1, "imported": 1},
+                                                    {"waiting": 4, "imported": 2, "applied": 1}])
+            self.assertEqual(self.undone(), [*waiting, placed])
+            self.assertEqual([self.read(number)["ending"] for number in (*waiting, placed)],
+                             [{"reason": "import_undone", "territory": 1}, {"reason": "import_undone"},
+                              {"reason": "import_undone", "territory": 1, "application": same_code}])
+            self.town.stop("gateway")
+            self.town.start_gateway()
+
+    def test_corrections_are_withdrawals_however_many_accumulate(self):
+        first, second, third, fourth, _ = self.bring(5)
+        self.remove([first, second])
+        self.go_to(first, "2026-11-27T10:00:00+05:00")
+        self.remove([third])
+        self.change(fourth, "reclassify", category="first_priority", evidence=EVIDENCE)
+        self.remove([fourth])
+        self.assertEqual(self.months(), [{"waiting": 1, "imported": 5, "withdrawn": 4}])
+        self.assertEqual((self.endings(third), self.undone()), ((None, None), []))
+
+    def test_a_correction_of_the_last_untouched_child_is_no_undo(self):
+        last, *used = self.bring(11)
+        for number in used:
+            self.change(number, "wish", first=1)
+        self.remove([last])
+        self.assertEqual(self.months(), [{"waiting": 10, "imported": 11, "withdrawn": 1}])
+
+    def test_a_restored_application_counts_again(self):
+        restored, other = self.bring(2)
+        self.remove([restored, other])
+        self.change(restored, "reinstate")
+        self.assertEqual(self.months(), [{"waiting": 1, "imported": 1, "withdrawn": 1, "reinstated": 1}])
+        self.change(restored, "withdraw")
+        self.assertEqual((self.endings(restored), self.undone()), ((None, None), [other]))
+
+    def test_the_marks_of_a_clerk_count_for_nothing(self):
+        self.town.kezek("territory", "set", 2, "--name", "Көктал", "--utc-offset-minutes", 300)
+        clerk = office.Member(self.town, 12, "clerk", 0)
+        first, second = self.bring(2)
+        self.remove([first, second], clerk)
+        old = self.enter(-1, by=clerk, child="03" * 16, **imported())
+        self.enter(1, by=clerk, child="03" * 16, territory=2, evidence=MOVED)
+        self.change(old, "withdraw", clerk)
+        self.assertEqual(self.months(), [{"applied": 1, "imported": 2, "withdrawn": 3}])
+        self.assertEqual([self.endings(number) for number in (first, old)], [(None, None)] * 2)
+        known = self.administrator.read("/api/v1/territories/1/known", {"child": ["01" * 16, "03" * 16]})[1]
+        self.assertEqual([(one["origin"], one["authors"]) for one in known["applications"]],
+                         [("import", ["department"]), ("new", ["department"])])
+
+    def test_a_village_that_moves_into_a_closed_register_is_neither_applications_nor_withdrawals(self):
+        self.town.kezek("territory", "set", 2, "--name", "Көктал", "--utc-offset-minutes", 300)
+        olds = [self.enter(rank, child=f"{rank:02x}" * 16, territory=2) for rank in (1, 2)]
+        self.town.write("policy", "set", 1, "--register-closed", "true")
+        self.administrator.write("/api/v1/details", "details", territory=2, kindergarten=0,
+                                 content=json.dumps({"closed": {"merged_into": 1}}))
+        for rank, (old, author) in enumerate(zip(olds, [None, office.Member(self.town, 12, "clerk", 2)]), 1):
+            copy = self.enter(-1, child=f"{rank:02x}" * 16, evidence=MOVED)
+            self.change(copy, "redate", applied_at=APPLIED_AT + rank, evidence=MOVED)
+            self.change(old, "withdraw", author)
+        self.assertEqual(self.months(1) + self.months(2), [{"waiting": 2, "imported": 2},
+                                                           {"imported": 2, "moved_out": 2}])
+        self.change(copy, "withdraw")
+        self.assertEqual([self.endings(old) for old in olds], [("moved", "moved")] * 2)
+
+
+class Notifications(Department):
+    town_type = MailingTown
+
+    def test_a_family_reads_of_the_undo_although_its_entry_came_first(self):
+        numbers = [self.enter(rank, **imported()) for rank in range(4)]
+        family = numbers[0], self.code
+        self.town.subscribe("mail", f"{numbers[0]}@example.kz", family, language="en")
+        self.town.confirm(self.town.read(family, "confirm"))
+        other = self.town.join()
+        self.change(numbers[0], "withdraw", **imported())
+        self.town.act(other, "withdraw")
+        self.town.read(other, "withdrawn")
+        self.change(numbers[1], "withdraw", **imported())
+        self.town.wait_for(lambda: self.town.names(family))
+        self.assertEqual(self.town.names(family), ["import_undone"])
 
 
 class Holidays(test_history.Case):

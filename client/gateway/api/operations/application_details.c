@@ -9,7 +9,7 @@
 #include "client/gateway/views/applications/changed_wishes.h"
 #include "client/gateway/views/applications/position_changes.h"
 #include "client/gateway/views/base/date_text.h"
-#include "client/replay/history/reassignments.h"
+#include "client/replay/history/classifier.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
@@ -25,29 +25,17 @@ struct summarizer {
     struct kz_daily_summary changes;
 };
 
-/* Returns true if STEP, which caused MOVE, is one of the two entries of a reassignment. */
-static bool is_reassignment(const struct kz_mirror *mirror, const struct kz_step *step,
-                            const struct kz_move *move)
-{
-    const struct kz_machine *machine = kz_mirror_machine(mirror);
-    struct kz_application_view application;
-    struct kz_reassignment found;
-
-    return (move->cause == KZ_CAUSE_OWN_LEFT || move->cause == KZ_CAUSE_OWN_PLACE_RECORDED) &&
-           kz_machine_application(machine, step->application, &application) &&
-           kz_reassignments_find(kz_mirror_changes(mirror), machine, &application, step->index,
-                                 &found) &&
-           found.attend_index != 0 &&
-           (step->index == found.leave_index || step->index == found.attend_index);
-}
-
 static void visit(void *context, const struct kz_step *step, const struct kz_move *move)
 {
     struct summarizer *summarizer = context;
     struct kz_move shown = *move;
 
+    if (move->cause == KZ_CAUSE_OWN_WITHDREW || move->cause == KZ_CAUSE_OWN_LEFT ||
+        move->cause == KZ_CAUSE_OWN_PLACE_RECORDED)
+        shown.operation = kz_classify(kz_mirror_changes(summarizer->mirror),
+                                      kz_mirror_machine(summarizer->mirror), step);
     /* A reader that does not know this cause gets both entries, as earlier releases gave them. */
-    if (is_reassignment(summarizer->mirror, step, move) &&
+    if (shown.operation == KZ_OPERATION_REASSIGNMENT &&
         kz_cause_in_version(KZ_CAUSE_OWN_REASSIGNED, summarizer->reader.causes) != KZ_CAUSE_END) {
         if (move->cause == KZ_CAUSE_OWN_PLACE_RECORDED) return;
         shown.cause = KZ_CAUSE_OWN_REASSIGNED;

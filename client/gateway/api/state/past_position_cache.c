@@ -174,7 +174,7 @@ static void compute_positions(struct queue *queue, struct kz_queue_history steps
         struct child *child = apply_step(&replay, step);
         if (!is_arrival(step)) continue;
         record_position(&replay, child, date_of(step));
-        if (step->type != KZ_APPLICATION || step->bulk != KZ_BULK_NONE)
+        if (step->type != KZ_APPLICATION || step->operation != KZ_OPERATION_ORDINARY)
             child->past.position = UNKNOWN;
     }
     free(replay.sums);

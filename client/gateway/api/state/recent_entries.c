@@ -4,7 +4,6 @@
 
 #include "client/gateway/api/services/population_register.h"
 #include "statemachine/base/allocator.h"
-#include "statemachine/record/import_request.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -68,7 +67,6 @@ static struct kz_entry_summary summarize(const struct kz_machine *machine, uint6
             entry->type == KZ_APPLICATION &&
             memcmp(entry->application.evidence, KZ_POPULATION_MARKER, KZ_ID_SIZE) == 0,
         .has_applied_at = entry->type == KZ_APPLICATION && entry->application.has_applied_at,
-        .is_by_import = entry->signature.key_size > 0 && kz_import_request_matches(entry->request),
         .actor = entry->actor,
     };
 

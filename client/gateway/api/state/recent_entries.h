@@ -21,7 +21,6 @@ struct kz_entry_summary {
     bool is_signed;
     bool has_population_marker;
     bool has_applied_at; /* True for an `application` entry that gives its own date. */
-    bool is_by_import;
     uint32_t actor;
     uint8_t request[KZ_ID_SIZE];
     uint8_t evidence[KZ_ID_SIZE]; /* That of an `application` entry, and otherwise zero. */

@@ -161,8 +161,7 @@ static char *put_proven(char *out, const struct kz_local *local,
     return end_object(out, brace);
 }
 
-/* Writes `ended_by`, and also `ending` if the department ended the application in a reorganization.
- */
+/* Writes `ended_by`, and also `ending` if the department ended the application in an operation. */
 static char *put_ending(char *out, const struct kz_view *view,
                         const struct kz_application_view *application, enum kz_audience audience)
 {
@@ -179,7 +178,7 @@ static char *put_ending(char *out, const struct kz_view *view,
     if (ending.reason == KZ_ENDING_NONE) return out;
     out = begin_object(out, "ending", &brace);
     out = put_string(out, "reason", kz_ending_name(ending.reason));
-    if (ending.reason == KZ_ENDING_MOVED) out = put_number(out, "territory", ending.territory);
+    if (ending.territory != 0) out = put_number(out, "territory", ending.territory);
     if (ending.has_same_code) out = put_number(out, "application", ending.successor);
     return end_object(out, brace);
 }
@@ -246,7 +245,8 @@ static char *put_twins(char *out, const struct kz_machine *machine,
     return stpcpy(out, "]");
 }
 
-/* Returns the kindergarten that the child is about to attend or attends, or 0 if it has no place. */
+/* Returns the kindergarten that the child is about to attend or attends, or 0 if it has no place.
+ */
 static uint32_t place_of(const struct kz_application_view *application)
 {
     if (application->state == KZ_REFERRED) return application->kindergarten;

@@ -3,7 +3,7 @@
  * in which the queue moved slowest and fastest. */
 #include "client/gateway/views/applications/forecast.h"
 
-#include "client/gateway/views/territories/admission.h"
+#include "client/replay/explain/admission.h"
 #include "statemachine/record/date.h"
 
 #include <stdio.h>

@@ -2,6 +2,7 @@
 /* Converts the daily summary of an application's position changes to JSON. */
 #include "client/gateway/views/applications/position_changes.h"
 
+#include "client/gateway/views/applications/ending.h"
 #include "client/gateway/views/view.h"
 
 #include <inttypes.h>
@@ -25,6 +26,11 @@ static void add_values(const struct kz_move *move, json_t *object)
     if (move->cause == KZ_CAUSE_RATIO) {
         (void)json_object_set_new(object, "old", json_string(old));
         (void)json_object_set_new(object, "new", json_string(now));
+    }
+    if (move->cause == KZ_CAUSE_OWN_WITHDREW || move->cause == KZ_CAUSE_OWN_LEFT) {
+        const char *ending = kz_ending_name(kz_ending_reason_of(
+            move->cause == KZ_CAUSE_OWN_LEFT ? KZ_LEAVE : KZ_WITHDRAW, move->operation));
+        if (ending != NULL) (void)json_object_set_new(object, "ending", json_string(ending));
     }
     if (move->cause == KZ_CAUSE_OWN_RECLASSIFIED) {
         (void)json_object_set_new(object, "category",

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The page of an application that the department moved to another town, or closed at school age. */
+/** The page of an application that the department moved, closed at school age, or ended by undoing an import. */
 import { language } from "calendar";
 import type { VNode } from "preact";
 import { ending as titles, position } from "words";
@@ -49,9 +49,10 @@ export function Ended({ application, town, child }: EndedProps): VNode {
             {newTown && <h2>{newTown.name}</h2>}
             {reason === "school_age" && (child ? <FinalDecision {...{ application, child }} territory={town} children={schoolAge} /> : schoolAge)}
             {reason === "moved" && !successor && <p>{words.merged}</p>}
+            {reason === "import_undone" && !successor && <p>{territory ? words.imported_again : words.import_undone}</p>}
             {successor && (
               <>
-                <p>{t(words.moved, { number: String(successor) })}</p>
+                <p>{t(reason === "moved" ? words.moved : words.same_code, { number: String(successor) })}</p>
                 <Button filled href={`/${language}/n/${successor}`} onClick={() => child && carryOver(child, successor)}>
                   {t(words.open, { number: String(successor) })}
                 </Button>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import causes from "causes";
-import { category, position } from "words";
+import { category, ending, position } from "words";
 import { standing } from "words/families";
 
 import type { Day, Move } from "../data/answers";
@@ -51,6 +51,7 @@ export function Amount({ move }: { move: Move }) {
 }
 
 export function causeOf(move: Move): string {
+  if (move.ending) return ending[move.ending];
   if (move.cause === "own_withdrew" && move.author) return move.author === "family" ? standing.by_family : standing.by_staff;
   return t(causes[move.cause], {
     n: move.count,

@@ -106,7 +106,7 @@ export function withDistinctNames(figures: Figures): Figures {
 
 /** Returns how many of the 12 months passed before anything happened in the territory. */
 export function idleMonths({ months, waiting_before: before }: Totals): number {
-  const isActive = (month: Month) => month.waiting + month.applied + month.imported + month.reported + month.withdrawn + sum(Object.values(month.referrals)) > 0;
+  const isActive = (month: Month) => month.waiting + month.applied + month.imported + month.reported + month.withdrawn + (month.moved_out ?? 0) + sum(Object.values(month.referrals)) > 0;
   return before > 0 ? 0 : Math.max(months.findIndex(isActive), 0);
 }
 

@@ -116,8 +116,8 @@ export function howChanged(figures: Totals, queue?: QueueName): Answer {
     table: queue
       ? { columns: [column.month, column.waiting], rows: months.map((one, i) => [monthCell(one.month), counts[i]]) }
       : {
-          columns: [column.month, column.waiting, column.applied, column.imported, column.reinstated, column.enrolled, column.placed_outside, column.withdrawn],
-          rows: months.map((one) => [monthCell(one.month), one.waiting, one.applied, one.imported, one.reinstated, one.enrolled, one.placed_outside, one.withdrawn]),
+          columns: [column.month, column.waiting, column.applied, column.imported, column.reinstated, column.enrolled, column.placed_outside, column.withdrawn, column.moved_out],
+          rows: months.map((one) => [monthCell(one.month), one.waiting, one.applied, one.imported, one.reinstated, one.enrolled, one.placed_outside, one.withdrawn, one.moved_out ?? 0]),
         },
   };
 }

@@ -17,7 +17,6 @@ import { useWork, type Work } from "../staff/working";
 import { keepAll, recallAll } from "./kept";
 import { groupBy } from "./layout/marks";
 import type { Comparison } from "./ledger/differences";
-import { findUndone } from "./ledger/imports";
 import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./ledger/known";
 import type { Checked, Child } from "./model";
 import { askPseudonyms } from "./pseudonyms";
@@ -124,7 +123,6 @@ async function compareChildren(children: Child[], active: Known[], pseudonyms: M
   const kindsOf = (iin: string): Kind[] => listed.get(pseudonyms.get(iin)!)?.map(({ kind }) => kind) ?? [];
   const unlisted = children.filter(({ iin, kind }) => !kindsOf(iin).includes(kind));
   const applications = await findKnown(unlisted.map(({ iin }) => pseudonyms.get(iin)!), job);
-  const undone = findUndone([...active, ...[...applications.values()].flat()], now);
   const rows = groupBy(children, ({ iin }) => iin);
   const allKinds = new Set(children.map(({ kind }) => kind));
   const codes = await recallAll("codes");
@@ -132,7 +130,7 @@ async function compareChildren(children: Child[], active: Known[], pseudonyms: M
   for (const one of children) {
     const pseudonym = pseudonyms.get(one.iin)!;
     const own = applications.get(pseudonym) ?? listed.get(pseudonym) ?? [];
-    const known = findApplication(one, own.filter(({ application }) => !undone.has(application)), { ownKinds: rows.get(one.iin)!.map(({ kind }) => kind), allKinds, now });
+    const known = findApplication(one, own.filter(({ imported }) => !imported?.undone), { ownKinds: rows.get(one.iin)!.map(({ kind }) => kind), allKinds, now });
     const child: Compared = { ...one, child: pseudonym, applied_ms: appliedAt(one, now), known, isImported: false, code: "" };
     await findCode(child, own, codes, job);
     child.isImported = known !== undefined && (child.code !== "" || looksImported(known) || known.applied_ms === child.applied_ms);

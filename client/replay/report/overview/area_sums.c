@@ -41,6 +41,7 @@ static void add_month(struct kz_overview_month *sum, const struct kz_overview_mo
     sum->reinstated += month->reinstated;
     sum->placed_outside += month->placed_outside;
     sum->withdrawn += month->withdrawn;
+    sum->moved_out += month->moved_out;
     sum->reported += month->reported > 0 ? month->reported : 0;
     add_counts(sum->referrals, month->referrals, KZ_REFERRAL_EVENT_END);
 }

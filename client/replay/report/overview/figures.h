@@ -57,6 +57,7 @@ struct kz_overview_month {
     uint32_t reinstated;
     uint32_t placed_outside;
     uint32_t withdrawn;
+    uint32_t moved_out;
     int64_t reported;
     uint32_t referrals[KZ_REFERRAL_EVENT_END];
 };

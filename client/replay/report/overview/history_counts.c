@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Computes an overview's figures from the queue change index, one queue after another. For each
  * queue it counts the steps, then the place rows, and then the applications that remain. */
+#include "client/replay/history/classifier.h"
 #include "client/replay/history/wish_and_place_rows.h"
 #include "client/replay/report/overview/figures.h"
 #include "statemachine/base/infallible_allocation.h"
@@ -73,22 +74,34 @@ static void note_attendance(struct kz_overview *overview, const struct kz_walked
     overview->has_attend_entry |= walked->step->type == KZ_ATTEND && walked->after->mark == 0;
 }
 
-static void count_step(struct kz_overview *overview, const struct kz_walked_step *walked)
+static void count_event(struct kz_overview_month *month, const struct kz_step *step,
+                        enum kz_operation operation)
+{
+    bool is_new = operation == KZ_OPERATION_ORDINARY && step->applied_at == step->time;
+
+    month->applied += step->type == KZ_APPLICATION && is_new;
+    month->imported += step->type == KZ_APPLICATION && !is_new;
+    month->reinstated += step->type == KZ_REINSTATE;
+    month->placed_outside += step->type == KZ_ATTEND;
+    month->withdrawn += step->type == KZ_WITHDRAW && operation != KZ_OPERATION_MOVE;
+    month->moved_out += step->type == KZ_WITHDRAW && operation == KZ_OPERATION_MOVE;
+}
+
+/* An application of an undone import counts in no month, as if it had never been entered. */
+static void count_step(struct kz_overview *overview, const struct kz_change_index *changes,
+                       const struct kz_walked_step *walked)
 {
     const struct kz_step *step = walked->step;
     uint32_t slot = slot_of(overview, walked->date);
     struct kz_overview_month *month = &overview->months[slot];
 
+    if (kz_classify_is_undone(changes, overview->index, step->application)) return;
     count_change(overview, &walked->before, slot, -1);
     count_change(overview, walked->after, slot, 1);
     note_attendance(overview, walked);
     if (slot == 0 || step->state_before == step->state_after) return;
 
-    month->applied += step->type == KZ_APPLICATION && step->applied_at == step->time;
-    month->imported += step->type == KZ_APPLICATION && step->applied_at != step->time;
-    month->reinstated += step->type == KZ_REINSTATE;
-    month->placed_outside += step->type == KZ_ATTEND;
-    month->withdrawn += step->type == KZ_WITHDRAW;
+    count_event(month, step, kz_classify_at(changes, overview->index, step));
     if (step->state_before != KZ_REFERRED && step->state_after != KZ_REFERRED) return;
 
     enum kz_referral_event event = referral_event_of(step);
@@ -347,7 +360,7 @@ static bool advance_queue(struct kz_overview *overview, const struct kz_change_i
         overview->member_count = 0;
     }
     for (; *budget > 0 && kz_queue_walk_next(walk, changes, &walked); --*budget)
-        count_step(overview, &walked);
+        count_step(overview, changes, &walked);
     for (; *budget > 0 &&
            kz_index_rows_place_at(changes, queue->id, overview->place_row_count, walk->to, &row);
          --*budget, overview->place_row_count++)

@@ -98,6 +98,7 @@ static const struct overview_column supply[] = {{"first_wish", "supply", "first"
 /* These come last, so that the columns of earlier releases keep their positions. */
 static const struct overview_column more_supply[] = {INNER("supply", "called"),
                                                      INNER("supply", "unreported"), END};
+static const struct overview_column more_month[] = {OWN("moved_out"), END};
 static const struct overview_column referrals[] = {REFERRALS("made"),
                                                    REFERRALS("enrolled"),
                                                    REFERRALS("declined"),
@@ -126,7 +127,7 @@ static const struct kz_overview_table tables[] = {
      true,
      {kindergarten, queue, supply, since, more_supply}},
     {"section-queue", "sections", true, {section, queue, supply, since, more_supply}},
-    {"month", "months", false, {month, referrals}},
+    {"month", "months", false, {month, referrals, more_month}},
 };
 
 static const struct kz_overview_table area_tables[] = {
@@ -137,7 +138,7 @@ static const struct kz_overview_table area_tables[] = {
      false,
      {part, waiting, supply, missing, referrals, last_reports, more_supply}},
     {"part-queue", "parts", true, {part, queue, count, supply, missing, more_supply}},
-    {"month", "months", false, {month, referrals}},
+    {"month", "months", false, {month, referrals, more_month}},
 };
 
 const struct kz_overview_table *kz_overview_csv_find(const char *name, bool is_area)

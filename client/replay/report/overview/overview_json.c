@@ -135,6 +135,7 @@ static json_t *describe_month(const struct kz_overview *overview, uint32_t slot)
     set_number(object, "enrolled", month->referrals[KZ_REFERRAL_ENROLLED]);
     set_number(object, "placed_outside", month->placed_outside);
     set_number(object, "withdrawn", month->withdrawn);
+    set_number(object, "moved_out", month->moved_out);
     set_number(object, "reported", month->reported > 0 ? month->reported : 0);
     (void)json_object_set_new(object, "referrals", kz_overview_json_referrals(month->referrals));
     return object;

@@ -7,6 +7,7 @@
 #include "client/gateway/api/handlers/family/resting_application.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/state/recent_entries.h"
+#include "client/replay/history/classifier.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
@@ -27,7 +28,8 @@ enum fact { FACT_DATE, FACT_CATEGORY, FACT_QUEUE, FACT_PLACE, FACT_WISHES, FACT_
 struct known {
     struct kz_application_view view;
     struct kz_entry_summary first; /* The `application` entry. */
-    uint32_t last_index;           /* The last entry that changed the application. */
+    bool is_imported;
+    uint32_t last_index; /* The last entry that changed the application. */
     /* The last change of each fact. Its index is 0 if there is none. */
     struct {
         uint32_t index;
@@ -149,7 +151,6 @@ static bool is_initial_rest(const struct known *known, const struct kz_entry_sum
 {
     uint8_t request[KZ_ID_SIZE];
 
-    if (entry->type != KZ_REST) return false;
     kz_resting_application_request_id(known->first.request, request);
     return memcmp(request, entry->request, sizeof request) == 0;
 }
@@ -159,16 +160,25 @@ static bool note_step(const struct kz_call *call, const struct kz_step *step, st
 {
     struct kz_entry_summary entry;
     enum fact fact = fact_of(step);
+    bool is_by_import = step->operation == KZ_OPERATION_IMPORT;
 
     if (known->last_index < step->index) known->last_index = step->index;
-    if (step->index == known->view.number) return true;
-    if (!read_entry(call, step->index, &entry)) return false;
-    if (!entry.is_by_import && !is_initial_rest(known, &entry))
+    if (step->index == known->view.number) {
+        known->is_imported = is_by_import;
+        return true;
+    }
+    /* A family that rests just after the import must keep its application, so the request id
+     * decides here, and not the time. */
+    if (step->type == KZ_REST && step->author == KZ_AUTHOR_FAMILY) {
+        if (!read_entry(call, step->index, &entry)) return false;
+        is_by_import = is_initial_rest(known, &entry);
+    }
+    if (!is_by_import)
         known->authors[step->author == KZ_AUTHOR_UNKNOWN ? KZ_AUTHOR_DEPARTMENT : step->author] =
             true;
     if (fact != FACT_END && known->changes[fact].index < step->index) {
         known->changes[fact].index = step->index;
-        known->changes[fact].is_by_import = entry.is_by_import;
+        known->changes[fact].is_by_import = is_by_import;
     }
     return true;
 }
@@ -245,14 +255,16 @@ static json_t *describe_wishes(const struct kz_application_view *view)
 }
 
 /* Returns NULL if no import created the application. */
-static json_t *describe_import(const struct known *known)
+static json_t *describe_import(const struct kz_mirror *mirror, const struct known *known)
 {
     char evidence[2 * KZ_ID_SIZE + 1];
 
-    if (!known->first.is_by_import) return NULL;
-    return json_pack("{sI ss sI}", "time_ms", (json_int_t)known->first.time, "evidence",
+    if (!known->is_imported) return NULL;
+    bool is_undone = kz_classify_is_undone(kz_mirror_changes(mirror), kz_mirror_applied(mirror),
+                                           (uint32_t)known->view.number);
+    return json_pack("{sI ss sI so*}", "time_ms", (json_int_t)known->first.time, "evidence",
                      kz_hex_write(known->first.evidence, KZ_ID_SIZE, evidence), "last_entry",
-                     (json_int_t)known->last_index);
+                     (json_int_t)known->last_index, "undone", is_undone ? json_true() : NULL);
 }
 
 static json_t *describe(const struct kz_call *call, const struct known *known)
@@ -264,7 +276,7 @@ static json_t *describe(const struct kz_call *call, const struct known *known)
     uint8_t secret[KZ_ID_SIZE] = {0};
 
     (void)kz_machine_secret(kz_mirror_machine(call->gateway->mirror), view->number, secret);
-    const char *origin = first->is_by_import ? "import" : first->has_applied_at ? "dated" : "new";
+    const char *origin = known->is_imported ? "import" : first->has_applied_at ? "dated" : "new";
     json_t *attends = view->attends == 0 ? NULL : json_integer(view->attends);
     return json_pack(
         "{sI ss ss ss sI ss so* si ss ss so so* sI so so so*}", "application",
@@ -276,7 +288,7 @@ static json_t *describe(const struct kz_call *call, const struct known *known)
         kz_enum_name(&kz_category_names, view->category), "origin", origin, "changed",
         describe_changes(known), "in_transfer", view->transfer == 0 ? NULL : json_true(),
         "position", (json_int_t)view->position, "wishes", describe_wishes(view), "authors",
-        describe_authors(known), "imported", describe_import(known));
+        describe_authors(known), "imported", describe_import(call->gateway->mirror, known));
 }
 
 /* Returns the number of bytes that it has added to the response. */

@@ -2,7 +2,7 @@
 /** Derives the past imports of a territory from its applications. The ledger has no entry for an import as a whole. */
 import { NO_EVIDENCE } from "../../desk/evidence";
 import { groupBy } from "../layout/marks";
-import { isActive, type Known, localDay } from "./known";
+import { type Known, localDay } from "./known";
 
 export type Imported = Known & Required<Pick<Known, "imported">>;
 
@@ -16,17 +16,4 @@ export function groupByImport(applications: Known[], now: string): Map<string, I
   const dayOf = ({ imported }: Imported): string => localDay(imported.time_ms, now);
   const unmarked = new Set(all.filter(({ imported }) => imported.evidence === NO_EVIDENCE).map(dayOf));
   return groupBy(all, (known) => (unmarked.has(dayOf(known)) ? dayOf(known) : known.imported.evidence));
-}
-
-/** Returns the numbers of the applications that an undo has ended. APPLICATIONS must include all active ones.
- *
- * A later file's correction ends an application with the same entry as an undo. The difference is that a completed undo leaves no
- * untouched application of its import, apart from those that the same file has created again afterwards. */
-export function findUndone(applications: Known[], now: string): Set<number> {
-  const undone = [...groupByImport(applications, now).values()].flatMap((own) => {
-    const untouched = own.filter(isUntouched);
-    const firstActive = untouched.filter(isActive).reduce((first, { application }) => Math.min(first, application), Infinity);
-    return untouched.filter((known) => !isActive(known) && known.imported.last_entry < firstActive);
-  });
-  return new Set(undone.map(({ application }) => application));
 }

@@ -11,7 +11,11 @@ import { keepAnswers, recallAnswers } from "../remembered";
 import { townsNamedIn } from "../titles";
 import { type Comparison, type Correction, findCorrections, isUnfinished, isUnrelated } from "./differences";
 import { correct } from "./entries";
+<<<<<<< HEAD
 import { findUndone, groupByImport, type Imported } from "./imports";
+=======
+import { groupByImport } from "./imports";
+>>>>>>> 20837b82 (replay: classify the department's operations in one place)
 import { makeMatcher } from "./kindergartenNames";
 import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./known";
 import { isPicked, pickAll } from "./picks";
@@ -203,13 +207,6 @@ test("an undo leaves a child whose family has subscribed, or that was imported t
 test("an import is one file, or one day of an earlier release", () => {
   const applications = [fromFile(1, "0", 1, {}, -2), fromFile(2, "a", 2, {}, -2), fromFile(3, "b", 3, {}, -1), fromFile(4, "c"), fromFile(5, "b"), application()];
   assert.deepEqual([...groupByImport(applications, NOW).values()].map((own) => own.map(({ application: number }) => number)), [[1, 2], [3, 5], [4]]);
-});
-
-test("an undone child is new to the next import, whereas one that a correction removed is not", () => {
-  const undone = (...others: Known[]): number[] => [...findUndone([fromFile(1, "a", 10, { state: "withdrawn" }), ...others], NOW)];
-  assert.deepEqual(undone(fromFile(2, "a")), [], "the rest of its import is still there");
-  assert.deepEqual(undone(fromFile(2, "a", 5, { authors: ["family"] }), fromFile(3, "b"), fromFile(11, "a")), [1]);
-  assert.deepEqual(undone(fromFile(2, "a", 9, { state: "enrolled" }), fromFile(3, "a", 8, { state: "withdrawn", authors: ["family"] })), [1, 2]);
 });
 
 test("only a title's city or village is taken for a territory", () => {
