@@ -11,11 +11,7 @@ import { keepAnswers, recallAnswers } from "../remembered";
 import { townsNamedIn } from "../titles";
 import { type Comparison, type Correction, findCorrections, isUnfinished, isUnrelated } from "./differences";
 import { correct } from "./entries";
-<<<<<<< HEAD
-import { findUndone, groupByImport, type Imported } from "./imports";
-=======
-import { groupByImport } from "./imports";
->>>>>>> 20837b82 (replay: classify the department's operations in one place)
+import { groupByImport, type Imported } from "./imports";
 import { makeMatcher } from "./kindergartenNames";
 import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./known";
 import { isPicked, pickAll } from "./picks";
