@@ -1,0 +1,62 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Plays a town's months against a real node, gateway and notifier, and checks four invariants after each day.
+
+The case Short plays one fixed seed. The case Seeds reads these variables:
+
+    KZ_SEED      the first seed (default: 1)
+    KZ_SEEDS     the number of seeds (default: 1 if KZ_SEED is set, and otherwise 5)
+    KZ_SECONDS   instead of a number of seeds, the time after which no further seed begins
+    KZ_DAYS      the number of played days in each seed (default: 40, which span about five months)
+"""
+import itertools
+import os
+import time
+import traceback
+import unittest
+import unittest.mock
+
+from months.play import play
+
+SHORT_SEED, SHORT_DAYS = 9, 10
+REQUIRED = {
+    "child imported", "import undone", "child imported again", "sections added", "child reassigned",
+    "kindergarten closed", "ended at school age", "moved into a closed register", "moved to its own application",
+    "role changed", "silence in a first role", "silence in a later role", "request repeated",
+    "late decline met another referral", "family decline", "family withdraw", "notification turn",
+    "notification place", "notification lapsed", "notification declined",
+}
+"""What the short seed must exercise. Any change of the simulation's random draws may need another seed."""
+
+
+def setUpModule() -> None:
+    # Without the comparison with openapi.json, which other tests make, this test also runs against earlier releases.
+    unittest.enterModuleContext(unittest.mock.patch("contract.check", lambda *response: None))
+
+
+class Short(unittest.TestCase):
+    def test_the_invariants_hold_through_every_operation(self) -> None:
+        exercised = play(SHORT_SEED, SHORT_DAYS).exercised
+        self.assertEqual(REQUIRED - set(exercised), set(), "choose a seed that exercises these too")
+
+
+class Seeds(unittest.TestCase):
+    def test_the_invariants_hold_for_each_seed(self) -> None:
+        first, seconds = int(os.environ.get("KZ_SEED", 1)), float(os.environ.get("KZ_SECONDS", 0))
+        count = int(os.environ.get("KZ_SEEDS", 1 if "KZ_SEED" in os.environ else 5))
+        begun, failed = time.monotonic(), []
+        for seed in itertools.count(first) if seconds else range(first, first + count):
+            try:
+                observer = play(seed, int(os.environ.get("KZ_DAYS", 40)))
+                print(f"seed {seed}: ok, {len(observer.applications)} applications, "
+                      f"{sum(len(one.story) for one in observer.applications)} events", flush=True)
+            except AssertionError:
+                traceback.print_exc()
+                failed.append(seed)
+            if seconds and time.monotonic() - begun > seconds:
+                break
+        self.assertEqual(failed, [], "these seeds failed")
+
+
+if __name__ == "__main__":
+    unittest.main()
