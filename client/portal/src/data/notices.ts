@@ -9,7 +9,7 @@ export type Notice =
   /** Without a change, a new application was refused. */
   | { type: "refused"; change?: Change; why: string }
   /** `arrived` means that a change was carried out before it was cancelled. */
-  | { type: "changed" | "cancelled" | "arrived"; change: Change }
+  | { type: "cancelled" | "arrived"; change: Change }
   /** A new application was entered, and nobody has seen its code. */
   | { type: "receipt"; application: number; steps: number };
 

@@ -108,8 +108,6 @@ function announce(name: string, written: Written, ended: Ended): void {
     ended.receipt = receiptPath({ application, steps });
   } else if (answer && change && path === lookupOf(key)) {
     keepNotice(name, { type: "arrived", change });
-  } else if (change && problem?.type === "changed") {
-    keepNotice(name, { type: "changed", change });
   } else if (problem && path !== FIND) {
     keepNotice(name, { type: "refused", change, why: problem.title });
   }
@@ -257,6 +255,7 @@ export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?:
   const [last, setLast] = useState<{ name: string; problem?: Problem }>();
   useNews((of, ended) => {
     if (of !== name) return;
+    // The part that sent the write may disappear when the application changes, so that refusal stays a notice.
     const problem = ended?.problem?.type === "changed" ? undefined : ended?.problem;
     setLast({ name, problem });
     if (problem && !document.hidden) keepNotice(name);
@@ -285,6 +284,9 @@ export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?:
     state: state === "sending" || state === "unsent" ? state : "idle",
     problem: last?.name === name ? last.problem : undefined,
     send,
-    forget: () => setLast(undefined),
+    forget: () => {
+      keepNotice(name);
+      tell(name);
+    },
   };
 }

@@ -99,9 +99,8 @@ function Outcome({ notice, onRead }: { notice: Notice; onRead: () => void }): VN
     );
   }
   const { type, change } = notice;
-  const title = !change ? refused.application : pending[type === "changed" ? "refused" : type];
   return (
-    <Card title={title} isError={type !== "cancelled"}>
+    <Card title={change ? pending[type] : refused.application} isError={type !== "cancelled"}>
       {change && <Name change={change} />}
       <p class="note">{notice.type === "refused" ? notice.why : pending[`${notice.type}_how`]}</p>
       {!change && (
