@@ -52,6 +52,7 @@ async function renderPages(language) {
   const { outputFiles } = await esbuild.build({
     ...common,
     platform: "node",
+    define: { IS_STAFF_PAGE: "false" },
     target: "node18",
     plugins: [spoken(language)],
     stdin: {
@@ -76,6 +77,7 @@ async function bundle(page, language) {
   const { outputFiles, metafile } = await esbuild.build({
     ...common,
     plugins: [spoken(language)],
+    define: { IS_STAFF_PAGE: String(page.startsWith("staff/")) },
     metafile: true,
     splitting: true,
     outdir: join(out, "assets", language),

@@ -187,7 +187,7 @@ test("a family takes a break, with and without an end date, changes the date, an
     await press(page, "Take a break");
     await page.locator(".menu").waitFor();
     await settle(page);
-    assert.deepEqual(breaks, [{}]);
+    assert.deepEqual(breaks.map(({ seen }) => seen.state), ["waiting"]);
     await openView(page, "break");
     await page.check("#has-date");
     assert.match(await page.innerText(".start"), /only to this child/);
@@ -203,7 +203,7 @@ test("a family takes a break, with and without an end date, changes the date, an
     await page.selectOption("#start-month", { label: "March" });
     await press(page, "Save the date");
     await shows(page, /1\sMarch\s2027/);
-    assert.deepEqual(dates, [{ until: "2027-09-01" }, { until: "2027-03-01" }]);
+    assert.deepEqual(dates.map(({ until, seen }) => [until, seen.until]), [["2027-09-01", null], ["2027-03-01", "2027-09-01"]]);
     await openView(page, "wishes");
     await press(page, "Add a kindergarten");
     await press(page, "Күншуақ");

@@ -69,7 +69,7 @@ export function Frame({ sky, band, territory, fragment, children }: FrameProps) 
       </header>
       <main>
         <div class="band">
-          <Requests />
+          {!IS_STAFF_PAGE && <Requests />}
           {band}
         </div>
         <div class="body">{children}</div>

@@ -10,7 +10,7 @@ import { followTranslation } from "./translated";
 export function start(Page: ComponentType) {
   const page = document.getElementById("page")!;
   forgetOldCopies();
-  sendKept();
+  if (!IS_STAFF_PAGE) sendKept();
   followTranslation(page);
   ignoreSecondTaps();
   render(<Page />, page);
