@@ -4,6 +4,7 @@
 #include "client/replay/explain/entry_queue_changes.h"
 
 #include "statemachine/base/assert.h"
+#include "statemachine/record/import_request.h"
 #include "statemachine/record/schema.h"
 
 #include <stdlib.h>
@@ -126,6 +127,8 @@ static uint32_t detail_of(const struct kz_machine *machine, const struct kz_entr
     bool is_referral = change->after.state == KZ_REFERRED && change->before.state != KZ_REFERRED;
     uint32_t wish_count = 0;
 
+    if (kz_type_is_ending(type) && operation == KZ_OPERATION_IMPORT)
+        return kz_import_request_purpose(entry->request);
     if (kz_type_is_ending(type)) return (uint32_t)kz_operation_read_successor(machine, entry);
     if (type == KZ_APPLICATION && operation == KZ_OPERATION_IMPORT)
         return kz_operation_read_file(machine, entry);

@@ -87,9 +87,9 @@ struct kz_step {
     int16_t utc_offset_minutes;
     /* For a step that begins a referral, the kindergarten. For a `twin` entry, the twin that it
      * names. For a `wish` entry, the number of wishes. For a `withdraw` or `leave`,
-     * kz_operation_read_successor(). For an import's `application`, kz_operation_read_file(). For
-     * any other step of an application that stays enrolled, an enum kz_attendance_event. Otherwise
-     * 0. */
+     * kz_operation_read_successor(), or an import's enum kz_import_purpose. For an import's
+     * `application`, kz_operation_read_file(). For any other step of an application that stays
+     * enrolled, an enum kz_attendance_event. Otherwise 0. */
     uint32_t detail;
 };
 

@@ -4,6 +4,7 @@
 
 #include "statemachine/base/assert.h"
 #include "statemachine/base/infallible_allocation.h"
+#include "statemachine/record/import_request.h"
 
 #define SERIES_PAUSE_MS \
     (3 * INT64_C(86400000)) /* An interrupted undo may resume after a weekend. */
@@ -55,28 +56,39 @@ static void take_application(struct kz_imports *imports, const struct kz_step *s
     kz_application_map_set(&imports->untouched, step->application, ordinal);
 }
 
-static void take_removal(struct kz_imports *imports, struct kz_imported_file *file,
-                         const struct kz_step *step)
+/* Appends the removal that STEP is, as a member of the series whose first removal is SERIES. */
+static void add_removal(struct kz_imports *imports, const struct kz_step *step, uint32_t series)
 {
-    uint32_t ordinal = imports->removal_count + 1;
-
-    if (file->series == 0 ||
-        step->time - removal_at(imports, file->series)->series_time >= SERIES_PAUSE_MS) {
-        file->series = ordinal;
-        file->removed = 0;
-    }
     imports->removals = kz_alloc_reserve(imports->removals, imports->removal_count,
                                          &imports->removal_capacity, sizeof *imports->removals);
     imports->removals[imports->removal_count++] = (struct kz_import_removal){
         .index = step->index,
         .previous = kz_application_map_get(&imports->last_removals, step->application),
-        .series = file->series,
+        .series = series,
+        .undo_index = step->detail == KZ_IMPORT_UNDO ? step->index : 0,
     };
-    kz_application_map_set(&imports->last_removals, step->application, ordinal);
+    kz_application_map_set(&imports->last_removals, step->application, imports->removal_count);
+}
 
-    struct kz_import_removal *series = removal_at(imports, file->series);
+static void take_removal(struct kz_imports *imports, struct kz_imported_file *file,
+                         const struct kz_step *step)
+{
+    uint32_t ordinal = imports->removal_count + 1;
+
     KZ_ASSERT(file->remaining > 0);
     file->remaining--;
+    if (step->detail != KZ_IMPORT_UNSTATED) {
+        add_removal(imports, step, ordinal); /* It is a series of its own, which never grows. */
+        return;
+    }
+    if (file->series == 0 ||
+        step->time - removal_at(imports, file->series)->series_time >= SERIES_PAUSE_MS) {
+        file->series = ordinal;
+        file->removed = 0;
+    }
+    add_removal(imports, step, file->series);
+
+    struct kz_import_removal *series = removal_at(imports, file->series);
     file->removed++;
     series->series_time = step->time;
     if (series->undo_index == 0 && file->removed >= file->remaining &&

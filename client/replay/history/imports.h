@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Follows the imports in the queue change index, to find out which were undone.
  *
- * An undo and a later file's correction end an application with the same entry. Only their number
- * tells them apart: a correction removes a few children of a file, whereas an undo removes all that
- * nobody has touched, except those whose families have subscribed to notifications.
+ * An undo and a later file's correction end an application with the same entry, whose request id
+ * says which it is. Earlier releases did not state that, so their entries are told apart by their
+ * number: a correction removes a few children of a file, whereas an undo removes all that nobody
+ * has touched.
  *
  * An application is *untouched* while only imports have written about it. A *removal* is an
  * import's ending of an untouched application. A *series* is the removals from one file without a

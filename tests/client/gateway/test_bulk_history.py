@@ -23,8 +23,8 @@ APPLIED_AT = 1677956400000
 CHILDREN = itertools.count(1)
 
 
-def imported():
-    return {"request": b"kzr/".hex() + secrets.token_hex(12)}
+def imported(purpose=b""):
+    return {"request": (b"kzr/" + purpose).hex() + secrets.token_hex(12 - len(purpose))}
 
 
 class Department(unittest.TestCase):
@@ -171,6 +171,17 @@ class Operations(Department):
         self.remove([fourth])
         self.assertEqual(self.months(), [{"waiting": 1, "imported": 5, "withdrawn": 4}])
         self.assertEqual((self.endings(third), self.undone()), ((None, None), []))
+
+    def test_a_stated_purpose_counts_however_many_children_stay(self):
+        undone, *corrected, _ = self.bring(6)
+        self.change(undone, "withdraw", **imported(b"undo"))
+        self.assertEqual(self.endings(undone), ("import_undone",) * 2)
+        for number in corrected:
+            self.change(number, "withdraw", **imported(b"corr"))
+        self.town.stop("gateway")
+        self.town.start_gateway()
+        self.assertEqual((self.endings(corrected[-1]), self.undone()), ((None, None), [undone]))
+        self.assertEqual(self.months(), [{"waiting": 1, "imported": 5, "withdrawn": 4}])
 
     def test_a_correction_of_the_last_untouched_child_is_no_undo(self):
         last, *used = self.bring(11)

@@ -6,9 +6,6 @@ import { type Known, localDay } from "./known";
 
 export type Imported = Known & Required<Pick<Known, "imported">>;
 
-/** Whether only imports have written about the application. */
-export const isUntouched = ({ authors }: Known): boolean => authors?.length === 0;
-
 /** Returns the applications that each file created. Earlier releases marked only the children with a privilege, so a day with an
  * unmarked application counts as one import. */
 export function groupByImport(applications: Known[], now: string): Map<string, Imported[]> {
