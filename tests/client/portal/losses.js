@@ -86,7 +86,7 @@ const SCREENS = [
   ["declining", "decline", [inState("referred"), { ...REFERRAL, unused: 2 }]],
   ["break", "break", [called, { lapse: LAPSE }]],
   ["ready", "ready", [inState("resting"), { until: "2027-09-01" }]],
-  ["stopping", "place", [inState("enrolled"), { attends: 1, wishes: [2, 3], transfer: TRANSFER }], clicking(".body button")],
+  ["stopping", "place", [inState("enrolled"), { attends: 1, wishes: [2, 3], transfer: TRANSFER }], clicking(".body button:visible")],
   ["emptying", "wishes", [waiting, { wishes: [1] }], clicking(".wanted li button", ".unsent .filled")],
 ];
 

@@ -28,7 +28,7 @@ export function ReasonCheck({ application, given, session: { authorize } }: Reas
     : [!decision && words.not_counted, given.quiet && !decision?.quiet && words.not_quiet].filter(Boolean);
   if (warnings.length === 0) return <p class="screen">{given.quiet ? words.counted_quiet : words.counted}</p>;
   return (
-    <div class="summary screen" role="alert">
+    <div class="summary note screen" role="alert">
       <p class="bold">{warnings.join(" ")}</p>
       <Button onClick={again}>{words.check_again}</Button>
     </div>
