@@ -589,6 +589,9 @@ test("neither an undo nor a later file cuts off a family that has subscribed, an
     const undone = await endedBy(() => press(page, words.undoing.yes).then(() => seesAll(page, words.undoing.done, { n: 2 })));
     assert.deepEqual(undone, [["withdraw", families[4].number], ["withdraw", families[5].number]]);
 
+    const endingOf = async ({ number, code }) => (await ask(`applications/${number}`, { code })).body.ending?.reason;
+    assert.deepEqual([await endingOf(families[2]), await endingOf(families[4])], [undefined, "import_undone"]);
+
     // The undone children are new to the next import, although others of their import stay.
     await check(all);
     await press(page, `Bring in: 2 (${name})`);

@@ -20,6 +20,8 @@ import { listToWrite, type Wishing } from "./wishes";
 
 /** The beginning of each request id, as in statemachine/record/import_request.h. */
 const REQUEST_PREFIX = "6b7a722f";
+const UNDO_PREFIX = `${REQUEST_PREFIX}756e646f`;
+const CORRECTION_PREFIX = `${REQUEST_PREFIX}636f7272`;
 /** The first version of the rules that has wishes and twins. Under an earlier one, a precondition on them never holds. */
 const WISH_RULES = 4;
 /** The notifier is asked again before the entries of this many applications, which take a few seconds. */
@@ -35,7 +37,7 @@ async function writeAll<T>(
   queueOf: (item: T) => Pick<Known, "birth_year" | "kind">,
   job: Job,
   stepsOf: (item: T, seenOf: SeenOf) => Steps,
-  { isSequential = false } = {},
+  { isSequential = false, prefix = REQUEST_PREFIX } = {},
 ): Promise<Refusal<T>[]> {
   if (job.signal.aborted) return [];
   const { rules } = await read<Config>("config", job);
@@ -43,7 +45,7 @@ async function writeAll<T>(
     seen: { state, category, birth_year, kind, applied_at: localTime(applied_ms, job.town.now), attends, ...(rules >= WISH_RULES && { wishes, twins }) },
   });
   const lanes = [...groupBy(items, (item) => `${queueOf(item).birth_year} ${queueOf(item).kind}`).values()];
-  const writer = { ...job, prefix: REQUEST_PREFIX, isSequential };
+  const writer = { ...job, prefix, isSequential };
   const refusals = groupBy(await writeLanes(lanes, writer, (item) => stepsOf(item, seenOf)), ({ item }) => item);
   return items.flatMap((item) => refusals.get(item) ?? []);
 }
@@ -55,6 +57,7 @@ async function writeErasing<T>(
   knownOf: (item: T) => Known,
   job: Job,
   stepsOf: (item: T, seenOf: SeenOf) => Steps,
+  prefix?: string,
 ): Promise<Refusal<T>[]> {
   const sorted = [...items].sort((a, b) => knownOf(a).application - knownOf(b).application);
   const problem = new Problem("subscribed", words.subscribed);
@@ -66,7 +69,7 @@ async function writeErasing<T>(
     const tell: Tell = (own) => job.tell({ ...own, done: i * CHECKED_TOGETHER + own.done, all: items.length });
     refusals.push(...part.filter((item) => isNew(knownOf(item))).map((item) => ({ item, problem })));
     const unchanged = part.filter((item) => !isNew(knownOf(item)));
-    refusals.push(...(await writeAll(unchanged, knownOf, { ...job, tell }, stepsOf)));
+    refusals.push(...(await writeAll(unchanged, knownOf, { ...job, tell }, stepsOf, { prefix })));
   }
   return refusals;
 }
@@ -139,7 +142,7 @@ export async function wish(children: Compared[], wishing: Wishing, job: Job): Pr
 export const undo = (applications: Known[], job: Job): Promise<Refusal<Known>[]> =>
   writeErasing(applications, (known) => known, job, async function* (known, seenOf) {
     yield change(endingOf(known), seenOf(known, []));
-  });
+  }, UNDO_PREFIX);
 
 /** Gives new codes to the children. Throws: a Problem that concerns all entries. */
 export async function renew(children: Present[], job: Job): Promise<Refusal<Compared>[]> {
@@ -170,13 +173,14 @@ const comesFirst = ({ subject, known, wanted }: Correction): number => Number(su
  * compared is refused. Throws: a Problem that concerns all entries. */
 export async function correct(corrections: Correction[], job: Job): Promise<Refusal<Correction[]>[]> {
   const byApplication = [...groupBy(corrections, ({ known }) => known).values()];
+  const prefix = CORRECTION_PREFIX;
   const knownOf = (own: Correction[]): Known => own[0].known;
   async function* write(own: Correction[], seenOf: SeenOf): Steps {
     const commands = [...own].sort((a, b) => comesFirst(b) - comesFirst(a)).flatMap((correction) => commandsOf(correction, job.mark));
     for (const [i, command] of commands.entries()) yield change(command, i === 0 ? seenOf(own[0].known) : {});
   }
   return [
-    ...(await writeAll(byApplication.filter((own) => !own.some(erases)), knownOf, job, write)),
-    ...(await writeErasing(byApplication.filter((own) => own.some(erases)), knownOf, job, write)),
+    ...(await writeAll(byApplication.filter((own) => !own.some(erases)), knownOf, job, write, { prefix })),
+    ...(await writeErasing(byApplication.filter((own) => own.some(erases)), knownOf, job, write, prefix)),
   ];
 }
