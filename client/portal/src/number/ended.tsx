@@ -33,7 +33,8 @@ function carryOver({ application, code, name }: Child, number: number): void {
 export function Ended({ application, town, child }: EndedProps): VNode {
   const { reason, territory, application: successor } = application.ending!;
   const newTown = useTerritory(territory ?? undefined).value;
-  const schoolAge = <p>{t(words.school_age, { year: String(application.birth_year) })}</p>;
+  const closed = application.state === "enrolled" ? words.school_age_left : words.school_age;
+  const schoolAge = <p>{t(closed, { year: String(application.birth_year) })}</p>;
   return (
     <Frame
       territory={newTown ?? town}
