@@ -227,6 +227,15 @@ class Operations(Department):
         self.change(copy, "withdraw")
         self.assertEqual([self.endings(old) for old in olds], [("moved", "moved")] * 2)
 
+    def test_only_its_family_learns_that_a_child_left_at_school_age(self):
+        number = self.enter(1, birth_year=2020)
+        self.change(number, "attend", kindergarten=1, evidence=EVIDENCE)
+        self.administrator.write("/api/v1/details", "details", territory=1, kindergarten=0,
+                                 content=json.dumps({"birth_years": {"from": 2021, "to": 2199}}))
+        self.change(number, "leave")
+        self.assertEqual(self.endings(number), ("school_age", "school_age"))
+        self.assertNotIn("ending", self.town.get(f"/api/v1/applications/{number}")[1])
+
 
 class Notifications(Department):
     town_type = MailingTown

@@ -521,6 +521,36 @@ static uint64_t add_child(uint32_t territory, uint16_t birth_year, uint8_t child
     return kz_machine_applied(town.machine);
 }
 
+/* Enters an attending child and records that it has left, each with a request id that begins with
+ * MARK. Checks the texts of all channels, and returns the English e-mail. */
+static const char *mail_about_leaving(const char *mark, uint16_t birth_year, uint8_t child)
+{
+    static struct kz_notification_text text;
+    const struct kz_subscription to = {.language = 2, .channel = KZ_CHANNEL_MAIL};
+    struct kz_entry entries[] = {town_entry(KZ_APPLICATION), town_entry(KZ_ATTEND),
+                                 town_entry(KZ_LEAVE)};
+    uint64_t number = kz_machine_applied(town.machine) + 1;
+
+    entries[0].application = (struct kz_application_fields){
+        .territory = 1, .birth_year = birth_year, .child = {child}, .secret_hash = {child}};
+    entries[1].attend =
+        (struct kz_attend_fields){.application = number, .kindergarten = 1, .evidence = {1}};
+    entries[2].application_only.application = number;
+    for (uint8_t i = 0; i < 3; i++) {
+        const uint8_t request[KZ_ID_SIZE] = {[4] = child, i};
+        memcpy(entries[i].request, request, KZ_ID_SIZE);
+        memcpy(entries[i].request, mark, 4);
+        entries[i].actor = 1;
+        assert_int_equal(town_apply(&town, entries[i]), KZ_RESULT_OK);
+        index_steps(&entries[i]);
+    }
+    const struct kz_situation situation = situation_of(&(struct family){.application = number});
+    check_languages(KZ_NOTIFICATION_LEFT, situation);
+    kz_notification_text_write(&to, KZ_NOTIFICATION_LEFT, &situation, directory, catalogues[2],
+                               PORTAL, &text);
+    return text.long_text;
+}
+
 static void the_texts_of_a_reassignment_fit_each_channel(void **state)
 {
     static const char *const languages[] = {"kk", "ru", "en"};
@@ -574,6 +604,9 @@ static void a_reorganization_is_not_reported_as_a_withdrawal(void **state)
     assert_non_null(strstr(mail_about_withdrawal(add_child(1, 2022, 2, 2)), "that of City"));
     assert_non_null(strstr(mail_about_withdrawal(add_child(1, 2020, 3, 3)), "school age"));
     assert_non_null(strstr(mail_about_withdrawal(add_child(1, 2021, 4, 4)), "was withdrawn"));
+    assert_non_null(strstr(mail_about_leaving("none", 2020, 5), "school age, so the education "
+                                                                "department has recorded"));
+    assert_non_null(strstr(mail_about_leaving("kzr/", 2022, 6), "cancelled its import"));
 
     destroy_town();
     kz_directory_destroy(directory);

@@ -171,11 +171,13 @@ static char *put_ending(char *out, const struct kz_view *view,
     if (application->state != KZ_WITHDRAWN && !has_left) return out;
     struct kz_ending ending = kz_ending_find(view, application);
     /* Whether an enrolled child still attends is private. */
-    if (!has_left || audience >= KZ_ITS_FAMILY)
+    bool is_private = has_left && audience < KZ_ITS_FAMILY;
+    if (!is_private)
         out = ending.author == KZ_AUTHOR_UNKNOWN
                   ? put_null(out, "ended_by")
                   : put_string(out, "ended_by", kz_enum_name(&kz_author_names, ending.author));
-    if (ending.reason == KZ_ENDING_NONE) return out;
+    if (ending.reason == KZ_ENDING_NONE || (is_private && ending.reason == KZ_ENDING_SCHOOL_AGE))
+        return out;
     out = begin_object(out, "ending", &brace);
     out = put_string(out, "reason", kz_ending_name(ending.reason));
     if (ending.territory != 0) out = put_number(out, "territory", ending.territory);

@@ -42,14 +42,12 @@ static uint64_t find_imported_again(const struct kz_view *view,
     return newest == old->number ? 0 : newest;
 }
 
-enum kz_ending_reason kz_ending_reason_of(enum kz_entry_type type, enum kz_operation operation)
+enum kz_ending_reason kz_ending_reason_of(enum kz_operation operation)
 {
-    if (!kz_type_is_ending(type)) return KZ_ENDING_NONE;
     switch (operation) {
     case KZ_OPERATION_MOVE: return KZ_ENDING_MOVED;
     case KZ_OPERATION_UNDO: return KZ_ENDING_IMPORT_UNDONE;
-    /* An attending child of that year has simply left. */
-    case KZ_OPERATION_CLOSING: return type == KZ_WITHDRAW ? KZ_ENDING_SCHOOL_AGE : KZ_ENDING_NONE;
+    case KZ_OPERATION_CLOSING: return KZ_ENDING_SCHOOL_AGE;
     case KZ_OPERATION_ORDINARY:
     case KZ_OPERATION_IMPORT:
     case KZ_OPERATION_REASSIGNMENT: break;
@@ -64,10 +62,9 @@ struct kz_ending kz_ending_find(const struct kz_view *view,
     const struct kz_step *step = kz_ending_step(view, application);
 
     if (step == NULL) return (struct kz_ending){.author = KZ_AUTHOR_UNKNOWN};
-    struct kz_ending ending = {
-        .reason = kz_ending_reason_of(step->type, kz_classify(view->changes, machine, step)),
-        .author = step->author,
-    };
+    struct kz_ending ending = {.author = step->author};
+    if (kz_type_is_ending(step->type))
+        ending.reason = kz_ending_reason_of(kz_classify(view->changes, machine, step));
     if (ending.reason == KZ_ENDING_IMPORT_UNDONE)
         ending.successor = find_imported_again(view, application);
     if (ending.reason == KZ_ENDING_MOVED) {

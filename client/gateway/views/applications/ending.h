@@ -9,7 +9,7 @@
 enum kz_ending_reason {
     KZ_ENDING_NONE,       /* The application has not ended, or not through such an operation. */
     KZ_ENDING_MOVED,      /* The child's application continues in another territory. */
-    KZ_ENDING_SCHOOL_AGE, /* It is withdrawn, and its birth year was closed at school age. */
+    KZ_ENDING_SCHOOL_AGE, /* Its birth year was closed at school age. */
     KZ_ENDING_IMPORT_UNDONE,
 };
 
@@ -32,8 +32,8 @@ struct kz_ending {
 const struct kz_step *kz_ending_step(const struct kz_view *view,
                                      const struct kz_application_view *application);
 
-/* Returns the reason that families read for an entry of TYPE that belongs to OPERATION. */
-enum kz_ending_reason kz_ending_reason_of(enum kz_entry_type type, enum kz_operation operation);
+/* Returns the reason that families read for a `withdraw` or `leave` that belongs to OPERATION. */
+enum kz_ending_reason kz_ending_reason_of(enum kz_operation operation);
 
 /* Returns how APPLICATION has ended. If it has, the cost is that of kz_last_step_find(). */
 struct kz_ending kz_ending_find(const struct kz_view *view,

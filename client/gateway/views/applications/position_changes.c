@@ -28,8 +28,7 @@ static void add_values(const struct kz_move *move, json_t *object)
         (void)json_object_set_new(object, "new", json_string(now));
     }
     if (move->cause == KZ_CAUSE_OWN_WITHDREW || move->cause == KZ_CAUSE_OWN_LEFT) {
-        const char *ending = kz_ending_name(kz_ending_reason_of(
-            move->cause == KZ_CAUSE_OWN_LEFT ? KZ_LEAVE : KZ_WITHDRAW, move->operation));
+        const char *ending = kz_ending_name(kz_ending_reason_of(move->operation));
         if (ending != NULL) (void)json_object_set_new(object, "ending", json_string(ending));
     }
     if (move->cause == KZ_CAUSE_OWN_RECLASSIFIED) {
