@@ -91,7 +91,7 @@ def check_overview(observer: Observer, territory: int, overview: Json) -> None:
     def compare(name: str, month: str, shown: int, own: int, applications: list[Application]) -> None:
         if shown != own:
             observer.fail(OVERVIEW, f"in territory {territory}, `{name}` of {month} is {shown} instead of {own}",
-                          *applications[-2:], subject=name)
+                          *applications[-2:], subject=f"{territory} {name} {shown > own}")
 
     everybody = [one for one in observer.applications if one.territory == territory]
     now = {f"states.{state}": (count, [one for one in everybody if one.state == state])

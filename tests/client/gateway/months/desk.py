@@ -2,14 +2,16 @@
 """The daily work of clerks and heads on single applications."""
 from __future__ import annotations
 
+import itertools
 import random
 import secrets
 
 import portal
 
 from .applications import Application, News
-from .kindergartens import Kindergartens
+from .kindergartens import YOUNG_YEAR, Kindergartens
 from .observer import Observer
+from .processes import TOWN
 from .staff import CLERKS, EVIDENCE, HEADS, Staff, seen_at_desk
 
 WISH_FIELDS = ("first", "second", "third", "fourth", "fifth")
@@ -66,6 +68,20 @@ class Desk:
     def remove(self, applications: list[Application]) -> None:
         for one in self.pick([one for one in applications if one.is_active and not one.view["family"]["transfer"]]):
             self.decide(one, "leave" if one.attends else "withdraw", self.chance.random() < 0.6)
+
+    def end_transfer_quietly(self) -> None:
+        """A child in a transfer can leave only after the transfer was declined, so both commands are quiet."""
+        for one in self.pick([one for one in self.observer.applications if one.view["family"]["transfer"]]):
+            self.decide(one, "decline", True)
+            self.observer.end_subscription(one, set())
+            if not one.offer:
+                self.decide(one, "leave", True)
+            self.observer.exercised["transfer ended quietly"] += 1
+
+    def link_twins(self) -> None:
+        young = [one for one in self.observer.active_in(TOWN) if one.is_live and one.view["birth_year"] == YOUNG_YEAR]
+        for one, other in itertools.permutations(young[-2:], 2):
+            assert self.write(one, "twin", twin=other.number, evidence=EVIDENCE)
 
     def revoke(self, applications: list[Application]) -> None:
         for one in self.pick([one for one in applications if one.state == "referred"]):

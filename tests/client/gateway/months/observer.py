@@ -92,8 +92,8 @@ class Observer:
             subscription.due += expectations.news_of(old, new, cause)
 
     def end_subscription(self, application: Application, names: set[str]) -> None:
-        """A final notification replaces everything that is still unsent."""
+        """A final notification replaces everything that is still unsent. NAMES is empty if there is none."""
         application.ended_today = True
         if application.subscription and not application.subscription.is_over:
-            application.subscription.due = [News(names)]
+            application.subscription.due = [News(names)] if names else []
             application.subscription.is_over = True

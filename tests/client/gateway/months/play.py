@@ -64,7 +64,10 @@ class Play:
             chains += [[bind(importer.run, file), bind(importer.undo, file), bind(importer.run, file)],
                        [self.kindergartens.close_one, self.kindergartens.reopen_one], [self.kindergartens.add_sections],
                        [staff.change_a_role]]
-        chains += [[self.processes.restart_mirrors]] * (day_count // 15)
+        for _ in range(day_count // 15):  # A short play has no time for these.
+            chains += [[self.processes.restart_mirrors], [self.desk.link_twins], [self.desk.end_transfer_quietly] * 3,
+                       [bind(self.reorganiser.correct_town, self.chance)] * 2,
+                       [bind(self.reorganiser.close_birth_year, self.chance.choice([TOWN, VILLAGE]), True)]]
         days: list[list[Operation]] = [[] for _ in range(day_count)]
         for chain in self.chance.sample(chains, len(chains)):
             day = self.chance.randrange(day_count - 3)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime
+import random
 
 from .applications import Application
 from .desk import WISH_FIELDS
@@ -35,6 +36,15 @@ class Reorganiser:
     def end(self, actor: Actor, application: Application, ending: str | None) -> bool:
         return self.staff.change(actor, application, "leave" if application.attends else "withdraw", ending)
 
+    def correct_town(self, chance: random.Random) -> None:
+        """Moves one application from the village, without its wishes, as the desk's "Correct the town" does."""
+        in_town = {one.iin for one in self.observer.active_in(TOWN)}
+        olds = [one for one in self.observer.active_in(VILLAGE)
+                if one.is_live and not one.offer and not one.ended_today and one.iin not in in_town]
+        if olds and not self.counterparts:
+            self.move(*(self.staff.choose(ADMINISTRATORS, one) for one in (VILLAGE, TOWN)), chance.choice(olds))
+            self.observer.exercised["town corrected"] += 1
+
     def begin_move(self) -> None:
         self.staff.change_details(self.staff.choose(ADMINISTRATORS, VILLAGE), VILLAGE, 0, closed={"merged_into": TOWN})
         self.staff.change_settings(VILLAGE, halted=True)
@@ -64,7 +74,7 @@ class Reorganiser:
             return
         if old.attends and self.counterparts.get(old.attends) not in self.kindergartens.open_in(TOWN):
             return
-        self.observer.tell(old, "the village is moved")
+        self.observer.tell(old, "the child is moved to the town")
         new = own or next(iter(theres), None) or self.copy(in_town, old)
         commands = self.settling(old, new) + ([] if own else self.preferences(old, new))
         if all(self.staff.change(in_town, new, kind, **fields) for kind, fields in commands):
