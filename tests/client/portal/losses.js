@@ -76,9 +76,7 @@ test("an early end of a break, an empty list and a claim that makes a lapse fina
   }, WITH_CODE);
 });
 
-const clicking = (...selectors) => async (page) => {
-  for (const selector of selectors) await page.locator(selector).last().click();
-};
+const clicking = (selector) => (page) => page.locator(selector).last().click();
 
 /** Each has a name, a view, the arguments of townWith(), and what leads to the confirmation. */
 const SCREENS = [
@@ -87,7 +85,7 @@ const SCREENS = [
   ["break", "break", [called, { lapse: LAPSE }]],
   ["ready", "ready", [inState("resting"), { until: "2027-09-01" }]],
   ["stopping", "place", [inState("enrolled"), { attends: 1, wishes: [2, 3], transfer: TRANSFER }], clicking(".body button:visible")],
-  ["emptying", "wishes", [waiting, { wishes: [1] }], clicking(".wanted li button", ".unsent .filled")],
+  ["emptying", "wishes", [waiting, { wishes: [1] }], clicking(".unsent .filled")],
 ];
 
 test("each list of losses is accessible and fits a phone (matrix)", () => {
@@ -100,5 +98,6 @@ test("each list of losses is accessible and fits a phone (matrix)", () => {
     };
     return [`losses-${name}`, `${PAGE}#${view}`, () => townWith(...parameters), open, ".losses"];
   });
-  return visit(BLANK, answers, (page) => inspectScreens(page, answers, screens, screens.length), WITH_CODE);
+  const remembers = { ...FAMILY, [`kezek.wishes.${NUMBER}`]: { list: [], from: [1] } };
+  return visit(BLANK, answers, (page) => inspectScreens(page, answers, screens, screens.length), { remembers });
 });
