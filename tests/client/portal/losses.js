@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { BLANK, FAMILY, visit } from "./browser.js";
+import { BLANK, FAMILY, reload, visit } from "./browser.js";
 import { openView, settle } from "./chromium.js";
 import { inspectScreens } from "./screens.js";
 import { accepted, called, family, NUMBER, town, waiting } from "./town.js";
@@ -76,7 +76,14 @@ test("an early end of a break, an empty list and a claim that makes a lapse fina
   }, WITH_CODE);
 });
 
-const clicking = (selector) => (page) => page.locator(selector).last().click();
+const stopTransfer = (page) => page.locator(".body button:visible").last().click();
+
+/** The phone keeps a changed list, so the draft is set instead of being made by taps. */
+async function sendEmptyList(page) {
+  await page.evaluate((name) => localStorage.setItem(name, '{"list":[],"from":[1]}'), `kezek.wishes.${NUMBER}`);
+  await reload(page);
+  await page.click(".unsent .filled");
+}
 
 /** Each has a name, a view, the arguments of townWith(), and what leads to the confirmation. */
 const SCREENS = [
@@ -84,8 +91,8 @@ const SCREENS = [
   ["declining", "decline", [inState("referred"), { ...REFERRAL, unused: 2 }]],
   ["break", "break", [called, { lapse: LAPSE }]],
   ["ready", "ready", [inState("resting"), { until: "2027-09-01" }]],
-  ["stopping", "place", [inState("enrolled"), { attends: 1, wishes: [2, 3], transfer: TRANSFER }], clicking(".body button:visible")],
-  ["emptying", "wishes", [waiting, { wishes: [1] }], clicking(".unsent .filled")],
+  ["stopping", "place", [inState("enrolled"), { attends: 1, wishes: [2, 3], transfer: TRANSFER }], stopTransfer],
+  ["emptying", "wishes", [waiting, { wishes: [1] }], sendEmptyList],
 ];
 
 test("each list of losses is accessible and fits a phone (matrix)", () => {
@@ -98,6 +105,5 @@ test("each list of losses is accessible and fits a phone (matrix)", () => {
     };
     return [`losses-${name}`, `${PAGE}#${view}`, () => townWith(...parameters), open, ".losses"];
   });
-  const remembers = { ...FAMILY, [`kezek.wishes.${NUMBER}`]: { list: [], from: [1] } };
-  return visit(BLANK, answers, (page) => inspectScreens(page, answers, screens, screens.length), { remembers });
+  return visit(BLANK, answers, (page) => inspectScreens(page, answers, screens, screens.length), WITH_CODE);
 });
