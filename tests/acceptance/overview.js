@@ -224,7 +224,6 @@ test("a family sees first the kindergartens whose details name a group for its c
       for (const language of ["kk", "ru", "en"]) {
         await goTo(page, `/${language}/n/${application}#c=${CODE}`);
         await page.click(".menu [href='#wishes']");
-        await page.locator("#wishes > .button").click();
         await page.locator("#wishes .forward").first().waitFor();
         await settle(page);
         if (process.env.KEZEK_PICTURES) await page.locator("#wishes").screenshot({ path: `${process.env.KEZEK_PICTURES}/demand-${language}.png` });
@@ -235,6 +234,7 @@ test("a family sees first the kindergartens whose details name a group for its c
       assert.deepEqual(seen, ["1 a", "2 a", "3 a", "5 a", "6 a", "7", "4 no"]);
       for (const row of rows) assert.match(row, /Demand\b.*about\s\d+/);
       await page.locator("#wishes .rows .way").last().click();
+      await page.locator(".chosen button").click();
       await page.locator(".wanted .back").waitFor();
       if (process.env.KEZEK_PICTURES) await page.locator("#wishes").screenshot({ path: `${process.env.KEZEK_PICTURES}/demand-listed.png` });
       assert.deepEqual(await findBarriers(page), []);

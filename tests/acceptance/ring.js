@@ -69,10 +69,11 @@ async function sendList(family, kindergartens) {
   const { page, language } = family;
   const { moving, wishes } = WORDS[language];
   await page.getByRole("link", { name: moving.another }).click();
-  await press(page, wishes.add);
+  await page.locator(".picker").waitFor();
   assert.ok(!(await page.innerText("#wishes")).includes(NAMES[family.attends]));
   for (const kindergarten of kindergartens) await press(page, NAMES[kindergarten]);
   await expectState(family, "twins", "list");
+  await press(page, wishes.review);
   await press(page, wishes.send);
   await settle(page);
   await openView(page);

@@ -57,6 +57,7 @@ test("a family gets a Kazakh group in a bilingual kindergarten, and exchanges it
     const own = async () => (await ask(`applications/${application}`, { code })).body.family;
     const send = async (name) => {
       await press(page, name);
+      await press(page, wishes.review);
       await press(page, wishes.send);
       await settle(page);
       await openView(page);
@@ -64,7 +65,6 @@ test("a family gets a Kazakh group in a bilingual kindergarten, and exchanges it
 
     // The family lists the kindergarten before it has sections, and is told what its wish means afterwards.
     await openView(page, "wishes");
-    await press(page, wishes.add);
     await send(NAME);
     await addSections();
     await expectText(page, ".next h2", task.changed, "changed");
@@ -90,7 +90,6 @@ test("a family gets a Kazakh group in a bilingual kindergarten, and exchanges it
     await expectText(page, ".present", `${NAME} (Kazakh groups)`, "attending");
 
     await page.getByRole("link", { name: moving.another_language }).click();
-    await press(page, wishes.add);
     await page.getByLabel("Russian", { exact: true }).check();
     await send(`${NAME} (Russian groups)`);
     await town.write("wish", other, KAZAKH);

@@ -62,9 +62,9 @@ class MainPath(unittest.TestCase):
 
     def choose_kindergartens(self, family: firefox.Firefox, number: int) -> None:
         family.press(say("receipt.to_wishes"))
-        family.press(say("wishes.add"))
         for name in FIRST_CHOICE, SECOND_CHOICE:
             family.press(name, "#wishes button.way")
+        family.press(say("wishes.review"))
         family.press(say("wishes.send"))
         family.read(say("wishes.sent"))
         self.assertEqual(self.town.write("show", number)["wishes"], [2, 1])

@@ -74,7 +74,8 @@ async function fillIn(page) {
 
 test("a family that a clerk removed reads who, why and how to object, and prints the decision with its proof", () =>
   visit(`/en${PAGE}`, removed(), async (page) => {
-    await shows(page, "Done by the education department", ".next");
+    await shows(page, "Decision of the education department", ".next");
+    assert.equal((await textOf(page)).match(/removed from the queue|Decision of/g).length, 2);
     assert.equal(await page.innerText(".next p.verbatim"), REASON);
     assert.match(await textOf(page, ".next"), /last day to object is 8 December 2026/);
     await follow(page.locator(".next a"));
@@ -87,6 +88,17 @@ test("a family that a clerk removed reads who, why and how to object, and prints
     assert.match(await textOf(page), /көшті.*8 December 2026.*c2sp.org\/tlog-proof@v1/s);
     await page.emulateMedia({ media: null });
   }, WITH_CODE));
+
+test("an ending at school age gives its reason and its author once, and the printed decision has that reason", () => {
+  const answers = { ...removed(), [`${OWN}/decisions`]: { decisions: [] } };
+  answers[OWN].ending = { reason: "school_age" };
+  return visit(`/en${PAGE}`, answers, async (page) => {
+    await shows(page, "last day to object");
+    assert.deepEqual((await textOf(page)).match(/school age|Decision of|[Rr]eason|removed/g), ["school age", "Decision of"]);
+    await follow(page.locator(".next a"));
+    await shows(page, "has reached school age", ".decision");
+  }, WITH_CODE);
+});
 
 test("a proof of another application or action, or with a false signature, is not called right", () => {
   const answers = removed();

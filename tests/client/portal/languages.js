@@ -37,18 +37,25 @@ function townWith(own = {}, changes = {}, reader = "en") {
 const kindergartensOf = (answers) => answers[KINDERGARTENS].kindergartens;
 const press = (page, name) => page.getByRole("button", { name }).last().click();
 
+async function send(page) {
+  await press(page, "Check the list");
+  await press(page, "Send the list");
+}
+
 async function rowsOf(page, selector) {
   await settle(page);
   const rows = await page.locator(selector).allInnerTexts();
   return rows.map((row) => row.replace(/Орталық|·|Бәйтерек көшесі,\s\d/g, "").replace(/\s+/g, " ").trim());
 }
 
-const offered = (page) => rowsOf(page, "#wishes div.rows > *");
+async function offered(page) {
+  await page.locator(".picker").waitFor();
+  return rowsOf(page, "#wishes div.rows > *");
+}
 
 test("a family sees each kindergarten once, and its languages filter the choices on this device", () => {
   const answers = townWith();
   const act = async (page) => {
-    await press(page, "Add a kindergarten");
     assert.deepEqual(await offered(page), ["Айгөлек", "Балапан Балапан: Kazakh groups Балапан: Russian groups", "Күншуақ Taught in: Russian."]);
     await page.getByText("Each language of a kindergarten uses one of your five choices.").waitFor();
     await page.getByLabel("Kazakh", { exact: true }).check();
@@ -57,7 +64,7 @@ test("a family sees each kindergarten once, and its languages filter the choices
     await press(page, "Балапан");
     await page.getByLabel("Russian", { exact: true }).check();
     await press(page, "Күншуақ");
-    await press(page, "Send the list");
+    await send(page);
     await page.getByText("We have your list.").waitFor();
     assert.deepEqual(answers[PATH].family.wishes, [1, 2]);
     assert.deepEqual(await rowsOf(page, ".wanted .choice"), ["First choice Балапан (Kazakh groups)", "Second choice Күншуақ Taught in: Russian."]);
@@ -69,15 +76,16 @@ test("a family sees each kindergarten once, and its languages filter the choices
     assert.deepEqual(await rowsOf(page, ".places b"), ["Күншуақ", "Айгөлек", "Балапан (Russian groups)"]);
     assert.deepEqual(await findBarriers(page), []);
     await page.emulateMedia({ media: "print" });
-    assert.ok(await page.getByText("The filter hides 1 choice.").isVisible());
+    assert.ok(await page.getByText("The filter hides 1 choice.").first().isVisible());
     await page.emulateMedia({ media: "screen" });
 
     // Once Russian is no longer offered, its box is gone, and so it must not filter.
     for (const one of kindergartensOf(answers)) one.open = ![2, 4].includes(one.kindergarten);
     await page.show(`/en${PAGE}#wishes`);
     await press(page, "Take off the list: Балапан");
+    const closed = "Күншуақ This kindergarten is closed. Please choose another one.";
     await press(page, "Add a kindergarten");
-    assert.deepEqual(await offered(page), ["Айгөлек", "Балапан (Kazakh groups)"]);
+    assert.deepEqual(await offered(page), ["Айгөлек", "Балапан (Kazakh groups)", closed]);
   };
   return visit(`/en${PAGE}#wishes`, answers, act, { remembers: FAMILY });
 });
@@ -87,9 +95,8 @@ test("a special queue has no sections, and the profile that a family chooses nev
   kindergartensOf(answers)[2].taught_in = [{ language: "uz", name: "Uzbek" }];
   const both = "Балапан Special groups: speech, Kazakh; sight, Russian. You cannot choose the group here: a place may be in any of them.";
   const act = async (page) => {
-    await press(page, "Add a kindergarten");
-    assert.deepEqual(await offered(page), ["Айгөлек", both, "Күншуақ Special groups: speech, Russian."]);
-    const unlisted = "Айгөлек No special group is listed for this age, but the list may be incomplete.";
+    const unlisted = "Айгөлек Taught in: Uzbek. No special group is listed for this age.";
+    assert.deepEqual(await offered(page), [both, "Күншуақ Special groups: speech, Russian.", unlisted]);
     await page.selectOption("#new-profile", "autism");
     assert.deepEqual(await offered(page), [unlisted]);
     assert.match(await page.innerText("#wishes"), /There is no certain match\..*hides\s2\schoices/);
@@ -97,7 +104,7 @@ test("a special queue has no sections, and the profile that a family chooses nev
     assert.deepEqual(await offered(page), [both, unlisted]);
     assert.doesNotMatch(await page.innerText("#wishes"), /no certain match/);
     await press(page, "Балапан");
-    await press(page, "Send the list");
+    await send(page);
     await page.getByText("We have your list.").waitFor();
     assert.deepEqual(answers[PATH].family.wishes, [1]);
     const traces = [];
@@ -125,6 +132,22 @@ test("a special queue has no sections, and the profile that a family chooses nev
   };
   return visit(`/en${PAGE}#wishes`, answers, act, { remembers: { "kezek.children": [{ ...FAMILY["kezek.children"][0], seen: answers[PATH] }] } });
 });
+
+test("a special group without a language shows the languages of its whole kindergarten", () => {
+  const answers = townWith({}, SPECIAL);
+  kindergartensOf(answers)[0].groups = [{ name: "Тілашар", kind: "correctional", profile: "speech" }];
+  return visit(`/en${PAGE}#wishes`, answers, async (page) => {
+    const [balapan, , aigolek] = await offered(page);
+    assert.match(balapan, /speech\. The group’s language is not stated .*Kazakh, Russian/);
+    assert.equal(aigolek, "Айгөлек The language is not stated. No special group is listed for this age.");
+  }, { remembers: FAMILY });
+});
+
+test("a called family is not asked for a year of birth", () =>
+  visit("/en/places/1", townWith({}, called), async (page) => {
+    await page.getByRole("button", { name: "Choose" }).first().waitFor();
+    assert.equal(await page.locator(".queues").count(), 0);
+  }, { remembers: FAMILY }));
 
 test("a family accepts a wish that became a section without sending its list, and hears of the next change", () => {
   const answers = townWith({ attends: 2, wishes: [1, 3], changed_wishes: [1] }, ENROLLED);
@@ -157,7 +180,6 @@ test("a remembered language does not hide the other languages of the child's own
   const answers = townWith({ attends: 1 }, ENROLLED);
   kindergartensOf(answers)[2].taught_in = [{ language: "uz", name: "Uzbek" }];
   const act = async (page) => {
-    await press(page, "Add a kindergarten");
     assert.equal((await offered(page))[0], "Балапан (Russian groups)");
     await page.check("#new-language-kk");
     assert.deepEqual(await offered(page), []);

@@ -13,6 +13,7 @@ const TWIN = NUMBER + 1;
 const PAGE = `/ru/n/${NUMBER}`;
 const NOTHING = "Больше ничего делать не нужно";
 const UNSENT = "Этот список ещё не отправлен.";
+const REVIEW = "Проверить список";
 const SENT = "Ваш список принят.";
 const BOTH = { "kezek.children": [NUMBER, TWIN].map((application) => ({ application, code: CODE, seen: { ...waiting, application } })) };
 const MAIL = {
@@ -64,8 +65,11 @@ const press = (page, name) => page.getByRole("button", { name }).click();
 const textOf = async (page, selector) => (await page.innerText(selector)).replace(/\s+/g, " ");
 
 async function addAndSend(page, name) {
-  await press(page, "Добавить детский сад");
+  const add = page.getByRole("button", { name: "Добавить детский сад" });
+  await add.or(page.locator(".picker")).waitFor();
+  if (await add.count()) await add.click();
   await press(page, name);
+  await press(page, REVIEW);
   await page.getByRole("button", { name: "Отправить список", exact: true }).click();
   await page.getByText(SENT).waitFor();
 }
@@ -90,15 +94,15 @@ test("one numbered sequence leads from the form to a page on which nothing is le
     await atStep(page, 4);
     await assertOnFirstScreen(page.locator(".digits"));
     await page.click(".filled");
-    await atStep(page, 5);
+    await page.locator(".picker").waitFor();
     await page.goBack();
     await (await atStep(page, 4)).click();
     await reload(page);
-    await (await atStep(page, 5)).click();
     await page.getByText("Со списком вы получите место").waitFor();
     for (const number of [2, 3, 4, 5]) await press(page, `№ ${number} «Сад»`);
-    await assertOnFirstScreen(page.getByRole("button", { name: "Отправить список" }));
-    await page.click(".filled");
+    await assertOnFirstScreen(page.getByRole("button", { name: REVIEW }));
+    await press(page, REVIEW);
+    await press(page, "Отправить список");
     await page.getByText(SENT).waitFor();
     assert.deepEqual(own.family.wishes, [2, 3, 4, 5]);
     assert.deepEqual(await findBarriers(page), []);
@@ -147,8 +151,8 @@ test("a list that is referred at once leads to the referral", async () => {
     return accept(request);
   };
   await visit(`/ru/receipt/${NUMBER}#step-wishes`, answers, async (page) => {
-    await press(page, "Добавить детский сад");
     await press(page, "№ 2 «Сад»");
+    await press(page, REVIEW);
     await press(page, "Отправить список");
     await page.locator(".where", { hasText: "№ 2 «Сад»" }).waitFor();
     assert.deepEqual(await findBarriers(page), []);
@@ -213,7 +217,8 @@ test("an unsent list is marked, has its button directly below it, and outlasts a
     await nextStep(page, NOTHING);
     await openView(page, "wishes");
     await press(page, "Добавить детский сад");
-    await press(page, "№ 9 «Сад»");
+    await press(page, "№ 8 «Сад»");
+    await press(page, REVIEW);
     const send = page.getByRole("button", { name: "Отправить список" });
     const { y } = await send.boundingBox();
     assert.ok(y >= 0 && y < 640, "the button is not on the screen");
@@ -238,6 +243,112 @@ test("an unsent list is marked, has its button directly below it, and outlasts a
   }, { remembers: FAMILY });
 });
 
+test("a chosen row stays under the finger with its rank, and the list cannot be sent from the picker", async () => {
+  const { answers, own } = makeTown();
+  Object.assign(own, { state: "resting", sentence: "resting", position: 0 }); // A sentence appears above the picker.
+  await visit(`${PAGE}#wishes`, answers, async (page) => {
+    for (const [i, number] of [7, 2, 3, 4, 5].entries()) {
+      const row = page.locator(".offered", { hasText: `№ ${number} «Сад»` });
+      await row.evaluate((element) => element.scrollIntoView({ block: "center" }));
+      const box = await row.boundingBox();
+      for (const _ of [1, 2]) {
+        await row.dispatchEvent("click");
+        await settle(page);
+        assert.ok(Math.abs((await row.boundingBox()).y - box.y) < 1);
+      }
+      assert.equal(await row.locator(".star").textContent(), String(i + 1));
+    }
+    await page.locator(".offered", { hasText: "№ 6" }).dispatchEvent("click");
+    assert.equal(await page.getByRole("button", { name: "Отправить список" }).count(), 0);
+    assert.deepEqual(await findBarriers(page), []);
+    await press(page, REVIEW);
+    assert.ok((await page.locator(".wanted").boundingBox()).y >= 0);
+    await press(page, "Отправить список");
+    await page.getByText(SENT).waitFor();
+    assert.deepEqual(own.family.wishes, [7, 2, 3, 4, 5]);
+  }, { remembers: FAMILY });
+});
+
+test("a list without a known special group is a task", async () => {
+  const { answers, kindergartens, own } = makeTown([1, 2]);
+  const TASK = "Выберите сад со специальной группой";
+  own.kind = "correctional";
+  const rows = [{ kindergarten: 1, group: "unknown", families: null }];
+  const queue = { territory: 1, birth_year: 2022, kind: "correctional" };
+  answers["territories/1/demand?birth_year=2022&kind=correctional"] = { ...queue, as_of: null, kindergartens: rows };
+  await visit(PAGE, answers, async (page) => {
+    await nextStep(page, TASK);
+    await openView(page, "wishes");
+    await page.locator(".wanted").getByText("Специальная группа для этого возраста не указана.").nth(1).waitFor();
+    await openView(page);
+    kindergartens[1].groups = [{ name: "Тілашар", kind: "correctional" }];
+    await reload(page);
+    await nextStep(page, NOTHING);
+    kindergartens[1].open = false;
+    await reload(page);
+    await nextStep(page, TASK);
+    rows[0].group = "yes"; // The kindergarten has reported a special place.
+    await reload(page);
+    await nextStep(page, "В вашем списке есть закрытый сад");
+  }, { remembers: FAMILY });
+});
+
+test("the next step is not named while the addresses are being read", async () => {
+  for (const byWishes of [true, false]) {
+    const { answers, notified, settings } = makeTown([1], []);
+    settings.by_wishes = byWishes;
+    await visit(BLANK, answers, async (page) => {
+      const asked = new Promise((resolve) => (answers[`applications/${NUMBER}/addresses`] = () => new Promise(resolve)));
+      await page.goto(new URL(PAGE, page.url()).href);
+      const answer = await asked;
+      assert.equal(await page.innerText(".next"), "Загружается…");
+      answer(notified);
+      await nextStep(page, "Куда вам сообщить о месте?");
+    }, { remembers: FAMILY });
+  }
+});
+
+test("a number that moved and came back is not called unchanged", async () => {
+  const { answers, own } = makeTown([1]);
+  own.change = { days: 30, before: 42, after: 42, by: 0 };
+  await visit(PAGE, answers, async (page) => {
+    await page.locator(".reason").waitFor();
+    assert.equal(await page.locator(".change").count(), 0);
+  }, { remembers: FAMILY });
+});
+
+test("a family reads that its twins are parted and what it can do, also without the other child's code", async () => {
+  const { answers, own, twin, settings } = makeTown([1]);
+  settings.transfers = true;
+  Object.assign(own.family, { twins: [TWIN], parted_twins: [TWIN] });
+  twin.kind = "correctional";
+  twin.family.wishes = [1];
+  const reads = async (page, pattern) => {
+    await openView(page);
+    await reload(page);
+    await page.getByRole("link", { name: "Двойняшки не вместе" }).click();
+    await page.locator(".parted", { hasText: pattern }).waitFor();
+  };
+  await visit(PAGE, answers, async (page) => {
+    await nextStep(page, "Ждите своей очереди");
+    await reads(page, /в разных очередях.*Если это ошибка/);
+    twin.kind = "ordinary";
+    refer(twin);
+    twin.family.kindergarten = 3;
+    await reads(page, /уже получил место.*№ 3 «Сад».*только его сад и язык/);
+    refer(own);
+    await reads(page, /разные сады или группы.*№ 3 «Сад».*вернуть направление.*о переводе/);
+    assert.deepEqual(await findBarriers(page), []);
+    const code = answers[`applications/${TWIN}`];
+    answers[`applications/${TWIN}`] = (request) => (request.headers.authorization ? refusal(401, "unauthorized") : code(request));
+    await reads(page, /разные сады или группыМожно принять/);
+    Object.assign(twin, { state: "waiting", sentence: "waiting" });
+    await reads(page, /пока без места/);
+    answers[`applications/${TWIN}`] = refusal(503, "busy");
+    await reads(page, /не вместе/);
+  }, { remembers: BOTH });
+});
+
 test("closed kindergartens are marked, and a family that was passed over reads where the places were", async () => {
   const { answers, kindergartens, own } = makeTown([1, 2]);
   for (const number of [1, 2, 4]) kindergartens[number - 1].open = false;
@@ -247,8 +358,8 @@ test("closed kindergartens are marked, and a family that was passed over reads w
     await openView(page, "wishes");
     const text = await textOf(page, "main");
     assert.match(text, /очередь подошла 24 ноября.*№ 3 «Сад», № 4 «Сад» \(сейчас закрыт\).*ещё в 2 садах/);
-    await press(page, "Добавить детский сад");
     assert.equal(await page.locator("#wishes ol").getByText("Этот сад закрыт.").count(), 2);
+    await press(page, "Добавить детский сад");
     await page.fill("#new-search", "4");
     await page.locator("#wishes p.choice", { hasText: "закрыт" }).waitFor();
     assert.deepEqual(await findBarriers(page), []);
@@ -334,8 +445,8 @@ test("one button sends the list for both twins, and a refused second write is sh
   const path = `applications/${TWIN}/wish`;
   const accept = answers[path];
   await visit(`${PAGE}#wishes`, answers, async (page) => {
-    await page.getByText("из двойняшек").waitFor();
     await addAndSend(page, "№ 2 «Сад»");
+    await page.getByText(/из двойняшек.*два места с одним языком/).waitFor();
     await page.getByText("У обоих детей одинаковый список.").waitFor();
     assert.deepEqual([own.family.wishes, twin.family.wishes], [[2], [2]]);
 
@@ -376,7 +487,6 @@ test("a phone without the twin's code asks for it, and returns to the list", asy
 test("a sibling in the same queue gets the list too, unless it has another one of its own", async () => {
   const { answers, twin } = makeTown();
   await visit(`${PAGE}#wishes`, answers, async (page) => {
-    await page.locator(".twin").waitFor();
     await addAndSend(page, "№ 2 «Сад»");
     await page.getByText("У обоих детей одинаковый список.").waitFor();
     twin.family.wishes = [7];
@@ -410,6 +520,9 @@ const STATES = [
   ["mover-changed-wishes", "enrolled", { attends: 6, changed_wishes: [1] }, { addresses: [], history: ["rules", "own_transfer_cancelled"] }],
   ["called-special", "called", { unused: 2 }, { own: { kind: "correctional" }, history: DECIDED }],
   ["referred-special", "referred", REFERRAL, { own: { kind: "correctional" }, addresses: [], history: DECIDED }],
+  ["twins-called", "called", { unused: 2, parted_twins: [TWIN] }, { history: DECIDED }],
+  ["twins-mover", "enrolled", { attends: 2, parted_twins: [TWIN] }, { addresses: [], history: ["rules", "own_transfer_cancelled"] }],
+  ["no-special-group", "waiting", { wishes: [3] }, { own: { kind: "correctional" }, history: DECIDED }],
   ["by-turn-after-decision", "waiting", {}, { settings: { by_wishes: false }, history: DECIDED }],
   ["first-tomorrow", "waiting", {}, { settings: { by_wishes: false }, addresses: [], own: { sentence: "first_tomorrow" } }],
   ["no-code", "waiting", null, { settings: { by_wishes: false } }],
@@ -464,12 +577,13 @@ test("in each state, the position page fits two screens, and has at most eight c
         await page.evaluate((kept) => localStorage.setItem("kezek.children", kept), JSON.stringify(details ? [{ application: NUMBER, code: CODE }] : []));
         await page.show(`/${language}/n/${NUMBER}`);
         await page.locator(".menu").waitFor();
+        await page.locator(".next", { hasNotText: "…" }).waitFor({ state: "attached" });
         await settle(page);
         const { height } = await page.locator("main").boundingBox();
         const controls = await page.locator("main :is(a, button, input, select, summary):visible").count();
         const primary = await page.locator(".filled:visible").count();
         if (height > 1280 || controls > 8 || primary > 1) excesses.push(`${name} in ${language}: ${height} px, ${controls} controls, ${primary} primary`);
-        if (name === "lapsed" && language === "en") assert.match(await textOf(page, ".band"), /application is on a break The referral lapsed/);
+        if (name === "lapsed" && language === "en") assert.match(await textOf(page, ".band"), /\d Your referral has lapsed 24 November/);
         const { KEZEK_PICTURES } = process.env;
         if (KEZEK_PICTURES) await page.screenshot({ path: `${KEZEK_PICTURES}/state-${name}-${language}.png`, fullPage: true });
       }

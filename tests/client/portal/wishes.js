@@ -52,6 +52,7 @@ test("a family sends its stars as wishes, in its own order, gets a place, and do
     await page.getByRole("button", { name: "Балабақша қосу" }).click();
     await page.getByRole("button", { name: "Айгөлек" }).click();
     await page.getByRole("button", { name: "Күншуақ" }).click();
+    await page.getByRole("button", { name: "Тізімді тексеру" }).click();
     await page.getByRole("button", { name: "Жоғары жылжыту: Күншуақ" }).press("Enter");
     assert.deepEqual(await namesOn(page), ["Балапан", "Күншуақ", "Айгөлек"]);
 
@@ -99,6 +100,7 @@ test("a list that another phone sent is not overwritten, and what was chosen her
     const choose = async () => {
       await page.getByRole("button", { name: "Add a kindergarten" }).click();
       await page.getByRole("button", { name: "Күншуақ" }).click();
+      await page.getByRole("button", { name: "Check the list" }).click();
       await page.getByText("This list has not been sent yet.").waitFor();
     };
     const changed = page.getByRole("alert").getByText("The list was changed meanwhile");
@@ -151,7 +153,7 @@ test("kindergartens with a group for the child come first, with their demand, an
   answers[path] = { territory: 1, birth_year: 2022, kind: "ordinary", as_of: "2026-11-23", kindergartens };
   await visit(`/en/n/${NUMBER}#wishes`, answers, async (page) => {
     const offered = async () => {
-      await page.getByRole("button", { name: "Add a kindergarten" }).click();
+      await page.locator(".picker").waitFor();
       await settle(page);
       const rows = await page.locator("#wishes .rows .way").allInnerTexts();
       return rows.map((row) => row.replace(/\n.*көшесі.*/, "").replace(/\s+/g, " ").trim());
@@ -162,6 +164,7 @@ test("kindergartens with a group for the child come first, with their demand, an
       "Айгөлек It has no group for the child at present. Demand is moderate: about 10 to 25 families.",
     ]);
     await page.getByRole("button", { name: "Айгөлек" }).click();
+    await page.getByRole("button", { name: "Check the list" }).click();
     await page.locator(".wanted").getByText("You can keep it on the list.").waitFor();
     await page.getByRole("button", { name: "Send the list" }).click();
     await page.getByText("We have your list.").waitFor();
@@ -169,7 +172,8 @@ test("kindergartens with a group for the child come first, with their demand, an
 
     answers[path] = { status: 503, body: { type: "busy", title: "?", status: 503 } };
     await reload(page);
-    assert.deepEqual(await offered(), ["Балапан", "Күншуақ"]);
+    await page.getByRole("button", { name: "Add a kindergarten" }).click();
+    assert.deepEqual(await offered(), ["1 First choice: Айгөлек", "Балапан", "Күншуақ"]);
     await page.getByText("could not be loaded. You can still choose.").waitFor();
   }, { remembers: FAMILY });
 });

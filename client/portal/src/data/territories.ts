@@ -67,5 +67,11 @@ type Area = Pick<Town, "okrug" | "district" | "region">;
 /** Returns "okrug, district, region", as far as they are known. A large city can be both. */
 export const areaOf = ({ okrug, district, region }: Area): string => [...new Set([okrug, district, region])].filter(Boolean).join(", ");
 
-/** Returns "name, okrug, district, region". */
-export const fullName = (name: string, area: Area): string => [name, areaOf(area)].filter(Boolean).join(", ");
+const CITY_AFFIX = /^(город |г\. ?)|( қаласы| қ\.| city)$/gi;
+
+/** Returns "name, okrug, district, region", without an area that is only the city itself. */
+export function fullName(name: string, { okrug, district, region }: Area): string {
+  const bare = (text: string) => text.replace(CITY_AFFIX, "");
+  const areas = [okrug, district, region].filter((area) => area && bare(area) !== bare(name));
+  return [...new Set([name, ...areas])].filter(Boolean).join(", ");
+}

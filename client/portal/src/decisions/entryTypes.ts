@@ -22,7 +22,8 @@ const ENTRY_TYPES = {
 
 export type DecisionType = (typeof ENTRY_TYPES)[keyof typeof ENTRY_TYPES];
 
-export const isStaff = (author: Move["author"]): boolean => author === "department" || author === "kindergarten";
+export const isStaff = (author: Move["author"]): author is "department" | "kindergarten" =>
+  author === "department" || author === "kindergarten";
 
 /** Returns the type of the entry with which staff caused MOVE, if a family may want to object to it. */
 export const decidedBy = ({ cause, author }: Move): DecisionType | undefined =>

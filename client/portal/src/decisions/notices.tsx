@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What an application's page tells its family about decisions of staff, and about a lapse that can be undone. */
+/** What an application's page tells its family about decisions of staff, a lapse that can be undone, and parted twins. */
 import { language } from "calendar";
 import type { ComponentChildren, VNode } from "preact";
-import { network } from "words";
-import { decided, standing, undoable, views } from "words/families";
+import { ending, network } from "words";
+import { decided, parted, standing, undoable, views } from "words/families";
 
 import type { Application, Changes, Territory } from "../data/answers";
 import { useAsk } from "../data/ask";
 import type { Child } from "../data/children";
+import { PartedTwin } from "../number/parted";
 import type { OwnSituation } from "../number/situation";
 import { Way } from "../parts/button";
 import { Failed } from "../parts/failed";
@@ -37,7 +38,7 @@ function Link({ application, decision: { index } }: DecisionProps): VNode | null
   );
 }
 
-const Notice = (props: DecisionProps & { isBrief?: boolean }): VNode => (
+const Notice = (props: DecisionProps & { isBrief?: boolean; knownReason?: string }): VNode => (
   <>
     <Statement {...props} />
     <Objection date={props.decision.date} now={props.application.as_of} contacts={props.territory?.contacts} isBrief={props.isBrief} />
@@ -51,14 +52,16 @@ function useRecent({ application, territory, child, changes = { days: [] } }: Om
   return { reasons, recent: selectRecent(findDecisions(changes, reasons.all), application.as_of, territory?.contacts) };
 }
 
-/** Announces on the overview a lapse that can be undone, or else the latest decision. */
+/** Announces all notices with one link, because the overview has no room for more. */
 export function DecisionLink(own: OwnSituation): VNode | null {
   const [latest] = useRecent(own).recent;
-  if (!latest && !own.application.family?.lapse) return null;
+  const { lapse, parted_twins: twins } = own.application.family ?? {};
+  const news = lapse ? undoable.title : latest && views.decided;
+  if (!news && !twins) return null;
   return (
     <div class="card decided">
       <Way icon="info" href="#decision">
-        {own.application.family?.lapse ? undoable.title : views.decided}
+        {twins ? (news ? parted.link_more : parted.link) : news}
       </Way>
     </div>
   );
@@ -67,10 +70,12 @@ export function DecisionLink(own: OwnSituation): VNode | null {
 export function Decisions(own: OwnSituation): VNode {
   const { application, territory, changes } = own;
   const { reasons, recent } = useRecent(own);
+  const { lapse, parted_twins: twins } = application.family ?? {};
   return (
     <>
       <LapseNotice {...own} />
-      {changes && recent.length === 0 && !application.family?.lapse && <p>{views.no_decision}</p>}
+      {twins?.map((number) => <PartedTwin key={number} {...own} number={number} />)}
+      {changes && recent.length === 0 && !lapse && !twins && <p>{views.no_decision}</p>}
       {recent.map((decision, i) => (
         <section key={i} class="notice prose decision">
           <Notice {...{ application, territory, decision, reasons }} />
@@ -103,7 +108,7 @@ export function FinalDecision({ application, territory, child, children }: Notic
   return (
     <>
       <div class="prose decision">
-        <Notice {...props} isBrief />
+        <Notice {...props} isBrief knownReason={application.ending && ending[application.ending.reason]} />
       </div>
       {children}
     </>

@@ -12,21 +12,32 @@ import { t } from "../words/say";
 import { type Decision, lastDayToObject } from "./decisions";
 import type { Reasons } from "./reasons";
 
+interface StatementProps {
+  decision: Decision;
+  reasons: Reasons;
+  /** The reason that the ledger itself gives, such as school age. It is used if staff stored none. */
+  knownReason?: string;
+  /** The page's heading already says what was decided, and the known reason. */
+  isBrief?: boolean;
+}
+
 /** What was decided, by whom, when and why. */
-export function Statement({ decision, reasons }: { decision: Decision; reasons: Reasons }): VNode {
+export function Statement({ decision, reasons, knownReason, isBrief }: StatementProps): VNode {
   const { date, move, effects, reason } = decision;
   const [heading, ...others] = effects.map(causeOf);
+  const author = authors[move.author!];
+  const text = reason?.reason ?? knownReason;
+  const isRepeated = isBrief && !reason && !!knownReason;
   return (
     <>
-      <h2>{heading}</h2>
+      <h2>{isBrief ? author : heading}</h2>
       {others.length > 0 && <p>{others.join(". ")}.</p>}
       <p class="quiet">
-        {authors[move.author!]}
-        <br />
+        {!isBrief && <span class="own-line">{author}</span>}
         {fullDate(date)}
       </p>
-      <h3>{decided.reason}</h3>
-      {reason ? <p class="verbatim">{reason.reason}</p> : <MissingReason {...reasons} />}
+      {!isRepeated && <h3>{decided.reason}</h3>}
+      {!isRepeated && (text ? <p class="verbatim">{text}</p> : <MissingReason {...reasons} />)}
     </>
   );
 }

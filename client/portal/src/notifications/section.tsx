@@ -23,8 +23,8 @@ export interface SectionProps {
   child: Child;
   /** A failure that the page already knows of. It is shown without waiting for a second timeout. */
   outage?: Problem;
-  /** Receives each new list of addresses, and undefined while the list cannot be read. */
-  onAddresses: (addresses?: Addresses) => void;
+  /** Receives each new list of addresses, undefined while it is being read, and null if it cannot be read. */
+  onAddresses: (addresses?: Addresses | null) => void;
 }
 
 /** Calls AGAIN when the application changes, and once more when the notification about that has had time to go out. */
@@ -46,7 +46,7 @@ export function Section({ application, child, outage, onAddresses }: SectionProp
   const value = useMemo(() => asked.value && markUnreachable(asked.value, revoked), [asked.value, revoked]);
   const problem = asked.problem ?? (value ? undefined : outage);
   const current = problem || revoked === undefined ? undefined : value;
-  useEffect(() => onAddresses(current), [current]);
+  useEffect(() => onAddresses(problem ? null : current), [current, !problem]);
   const isChanging = value?.addresses.some(({ confirmed, outcome }) => outcome === "trying" || (!confirmed && outcome !== "failed"));
   useEffect(() => {
     const timer = isChanging ? setInterval(() => document.hidden || again(), REFRESH_MS) : undefined;

@@ -33,8 +33,8 @@ function carryOver({ application, code, name }: Child, number: number): void {
 export function Ended({ application, town, child }: EndedProps): VNode {
   const { reason, territory, application: successor } = application.ending!;
   const newTown = useTerritory(territory ?? undefined).value;
-  const closed = application.state === "enrolled" ? words.school_age_left : words.school_age;
-  const schoolAge = <p>{t(closed, { year: String(application.birth_year) })}</p>;
+  const schoolAge = <p>{application.state === "enrolled" ? words.school_age_left : words.school_age}</p>;
+  const hasDecision = reason === "school_age" && !!child; // The decision names its author.
   return (
     <Frame
       territory={newTown ?? town}
@@ -43,7 +43,7 @@ export function Ended({ application, town, child }: EndedProps): VNode {
           <div>
             {town && <QueueLine application={application} town={town.name} />}
             <h1 class="word">{titles[reason]}</h1>
-            {application.ended_by && <p>{authors[application.ended_by]}</p>}
+            {application.ended_by && !hasDecision && <p>{authors[application.ended_by]}</p>}
             <p class="quiet">{t(position.applied, { date: fullDate(application.applied_at) })}</p>
           </div>
           <section class="card next">

@@ -7,6 +7,7 @@ import type { Child } from "../data/children";
 import { useNotifier } from "../data/config";
 import { useKindergartens } from "../data/kindergartens";
 import { isWorking } from "../notifications/reach";
+import { useGroups } from "../wishes/groups";
 import { hasOtherList, lacksCode, useTwins } from "../wishes/twins";
 import { useWished } from "../wishes/wished";
 import { useChangedWishes } from "./changedWishes";
@@ -29,21 +30,31 @@ export function useFamily(application: Application | undefined, child: Child | u
   const changed = useChangedWishes(child && application, kindergartens);
   const twins = useTwins(sent && application);
   const { exists: hasNotifications, outage } = useNotifier(!!child);
-  const [addresses, onAddresses] = useState<Addresses>();
+  const [addresses, onAddresses] = useState<Addresses | null>();
+  const isSpecial = application?.kind === "correctional" && !!sent?.length && town?.settings.by_wishes;
+  const groups = useGroups(isSpecial ? application : undefined);
 
   const reach: Reach = addresses ? reachOf(addresses) : hasNotifications === false ? "not_offered" : "unknown";
   let list: ListFacts | undefined;
   if (sent && town?.settings.by_wishes) {
     const joined = twins.all.filter((twin) => twin.isJoined);
     const differs = twins.all.some((twin) => hasOtherList(twin, sent) && (twin.isJoined || !twin.application?.family?.wishes?.length));
+    const open = sent.filter((number) => !kindergartens.isClosed(number));
     list = {
       sent,
       isChanged: !wished.isSent || !!wished.offer,
-      closedCount: sent.filter(kindergartens.isClosed).length,
+      closedCount: sent.length - open.length,
       isPassedOver: !!application!.family?.passed_over,
+      lacksSpecial: open.every((number) => groups.lacksSpecial(kindergartens.find(number))),
       twin: differs ? "differs" : joined.some(lacksCode) ? "no_code" : undefined,
       isComplete: kindergartens.isAnswered && twins.all.every((twin) => twin.application),
     };
   }
-  return { hasList: !!sent, wished, changed, kindergartens, twins, list, hasNotifications, reach, outage, onAddresses };
+  /** A read on which the family's next step depends has neither succeeded nor failed. */
+  const isLoading =
+    (!!child && reach === "unknown" && addresses !== null) ||
+    (!!sent && !kindergartens.isAnswered && !kindergartens.problem) ||
+    twins.all.some((twin) => !twin.application && !twin.problem) ||
+    groups.isLoading;
+  return { hasList: !!sent, wished, changed, kindergartens, twins, list, isLoading, hasNotifications, reach, outage, onAddresses };
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The list of an application's moves. It is apart from moves.tsx, so that the position page loads it only when needed. */
 import { note, position } from "words";
-import { authors, standing } from "words/families";
+import { authors, recorders, standing } from "words/families";
 
 import type { Day, Move } from "../data/answers";
-import { decidedBy } from "../decisions/entryTypes";
+import { decidedBy, isStaff } from "../decisions/entryTypes";
 import { Icon } from "../parts/icons";
 import { dayWeekday, hour } from "../words/dates";
 import { count, t } from "../words/say";
@@ -32,6 +32,10 @@ export function Moves({ days, most, now, decisionAt }: MovesProps) {
   );
 }
 
+/** Staff also record what a family asks for, and that is no decision of theirs. */
+const describeAuthor = (move: Move): string =>
+  isStaff(move.author) && !decidedBy(move) ? recorders[move.author] : authors[move.author!];
+
 function Line({ date, move, now, decisionAt }: { date: string; move: Move } & Pick<MovesProps, "now" | "decisionAt">) {
   const entries = move.first_index === move.last_index ? `${move.first_index}` : `${move.first_index}–${move.last_index}`;
   return (
@@ -45,7 +49,7 @@ function Line({ date, move, now, decisionAt }: { date: string; move: Move } & Pi
               {position.title}: {count(move.after)}
             </small>
           )}
-          {move.author && <small>{authors[move.author]}</small>}
+          {move.author && <small>{describeAuthor(move)}</small>}
           {move.between && <small>{note.between}</small>}
           <span class="quiet day">
             {dayWeekday(date, now)} <Icon name="open" size={16} />

@@ -15,16 +15,17 @@ export const linesOf = (days: Day[]) =>
 /** The causes by which a family lost a turn or a place. They matter even if the number is the same as before. */
 export const isSetback = ({ cause }: Move) => /^own_(transfer_|call_|referral_)?(unused|lapsed|revoked|owed|declined|closed|cancelled)$/.test(cause);
 
-/** Why the number changed last, in one sentence. IS_OWN restricts it to setbacks, for a child without a number. */
-export function LastMove({ days, now, isOwn }: { days: Day[]; now: string; isOwn?: boolean }) {
-  const last = linesOf(days).find(({ move }) => (!isOwn && move.by !== 0) || isSetback(move) || move.cause.startsWith("own_lapse_undone"));
-  if (!last) return null;
+/** Returns whether the overview names MOVE, if it is the latest such move. */
+export const isNews = (move: Move): boolean => move.by !== 0 || isSetback(move) || move.cause.startsWith("own_lapse_undone");
+
+/** Why the number changed last, in one sentence. It is labelled, because the figure above it is the sum of many moves. */
+export function LastMove({ date, move, now }: { date: string; move: Move; now: string }) {
   return (
     <p class="reason">
-      <Amount move={last.move} />
+      <Amount move={move} />
       <span>
-        {causeOf(last.move)}
-        <span class="quiet">{"\u00a0"}· <span class="whole">{dayMonth(last.date, now)}</span></span>
+        {causeOf(move)}
+        <small class="quiet own-line">{t(standing.last_move, { date: dayMonth(date, now) })}</small>
       </span>
     </p>
   );

@@ -3,9 +3,9 @@ import { position, state } from "words";
 
 import type { Application, Changes } from "../data/answers";
 import { Icon } from "../parts/icons";
-import { dayMonth, hour } from "../words/dates";
+import { dayMonth, daysBetween, hour } from "../words/dates";
 import { count, t } from "../words/say";
-import { isSetback, LastMove, linesOf } from "./moves";
+import { isNews, LastMove, linesOf } from "./moves";
 import { standingOf } from "./standing";
 
 /** The queue that an application is in: town, birth year, group. Below it is the application's number. */
@@ -23,21 +23,23 @@ export function QueueLine({ application, town }: { application: Application; tow
 
 /** The one large thing: the number, how it changed, and when that was so. */
 export function NumberCard({ application, changes }: { application: Application; changes?: Changes }) {
-  // A family that lost a place and is back at its old number must not read that nothing has changed.
-  const isBack = application.change?.by === 0 && linesOf(changes?.days ?? []).some(({ move }) => isSetback(move));
+  const { change, as_of: now } = application;
+  const last = linesOf(changes?.days ?? []).find(({ move }) => isNews(move));
+  // A number that moved and came back must not look as if nothing had happened.
+  const isBack = change?.by === 0 && !!last && daysBetween(last.date, now) <= change.days;
   return (
     <>
       <div class="place">
         <h1>
           <span class="label">{position.title}</span> <Large number={application.position} />
         </h1>
-        {!isBack && <Change change={application.change} />}
+        {!isBack && <Change change={change} />}
       </div>
       <p class="bold">{application.owed ? state.owed : standingOf(application)}</p>
       <p class="quiet">
         {dayMonth(application.as_of)}, {hour(application.as_of)}
       </p>
-      {changes && <LastMove days={changes.days} now={application.as_of} />}
+      {last && <LastMove {...last} now={now} />}
     </>
   );
 }
@@ -50,11 +52,10 @@ export const Large = ({ number }: { number: number }) => (
 export function Change({ change }: Pick<Application, "change">) {
   if (!change) return null;
   const { by, days } = change;
-  const time = t(position.lately, { n: days });
   if (by === 0) {
     return (
       <span class="change quiet">
-        <b>{position.same}</b> <small>{time}</small>
+        <b>{position.same}</b> <small>{t(position.ago, { n: days })}</small>
       </span>
     );
   }
@@ -65,7 +66,7 @@ export function Change({ change }: Pick<Application, "change">) {
         <Icon name={isForward ? "up" : "down"} />
         {t(isForward ? position.forward : position.back, { n: Math.abs(by) })}
       </b>
-      <small>{time}</small>
+      <small>{t(position.lately, { n: days })}</small>
     </span>
   );
 }

@@ -34,12 +34,15 @@ interface WhereProps {
 export function Where({ application, kindergarten, kindergartens, isFull }: WhereProps): VNode {
   const place = kindergartens.find(kindergarten);
   if (!place) return <Failed {...kindergartens} />;
-  const teaching = describeTeaching(place, application, { isBrief: !isFull && !!application.family?.attends });
+  const isBrief = !isFull && !!application.family?.attends;
+  // The page of a family that waits for a transfer is long, and it knows the address that it wants to leave.
+  const isLeaving = !isFull && application.family?.attends === kindergarten && !!application.family.wishes?.length;
+  const teaching = describeTeaching(place, application, { isBrief, town: kindergartens.all });
   return (
     <div class="where">
       <b>{kindergartens.nameOf(place.kindergarten)}</b>
       {teaching && <small>{teaching}</small>}
-      {place.address && <span>{address(place.address)}</span>}
+      {place.address && !isLeaving && <span>{address(place.address)}</span>}
       {place.phone && <a href={`tel:${place.phone.replace(/[^+\d]/g, "")}`}>{place.phone}</a>}
       {isFull && <About kindergarten={place} queue={application} />}
     </div>

@@ -5,7 +5,8 @@
 /** `unknown` means that the answer has not arrived, and `not_offered` that the town sends no notifications. */
 export type Reach = "unknown" | "not_offered" | "none" | "unreached" | "reached";
 
-export type Task = "unsent" | "choose" | "closed" | "twin" | "changed" | "passed" | "some_closed" | "notify" | "unreached";
+export type Task =
+  "unsent" | "choose" | "closed" | "twin" | "changed" | "no_special" | "passed" | "some_closed" | "notify" | "unreached";
 
 /** The facts about a family's list in a town that assigns places by wishes. */
 export interface ListFacts {
@@ -16,6 +17,8 @@ export interface ListFacts {
   /** How many kindergartens of the list are closed. */
   closedCount: number;
   isPassedOver: boolean;
+  /** The child needs a special group, and no open kindergarten of the list is known to have one. */
+  lacksSpecial: boolean;
   /** A twin is known to have another list, or this phone lacks the code to find out. */
   twin?: "differs" | "no_code";
   /** The kindergartens and the twins have been read. */
@@ -30,8 +33,10 @@ export function findListTask({ sent, isChanged, closedCount, twin }: ListFacts):
   return twin === "differs" ? "twin" : undefined;
 }
 
-/** Returns how a list that can lead to a place could do so sooner. */
-function findAdvice({ isPassedOver, closedCount }: ListFacts): Task | undefined {
+/** Returns how a list that may lead to a place could do so sooner. A family may be unable to follow this advice, so it
+ * must not hide the prompt for notifications. */
+function findAdvice({ lacksSpecial, isPassedOver, closedCount }: ListFacts): Task | undefined {
+  if (lacksSpecial) return "no_special";
   if (isPassedOver) return "passed";
   return closedCount > 0 ? "some_closed" : undefined;
 }

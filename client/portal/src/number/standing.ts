@@ -11,7 +11,7 @@ const STATES = {
   called: standing.called,
   referred: standing.referred,
   resting: standing.resting,
-  paused: standing.paused,
+  paused: standing.lapsed, // Only a lapse leads to a pause.
   enrolled: standing.enrolled,
   withdrawn: standing.withdrawn,
 };

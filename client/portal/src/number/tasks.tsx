@@ -23,7 +23,8 @@ interface TasksProps extends Situation {
 /** Shows only the most urgent task. */
 export function Tasks({ application, family: { list, reach, changed }, idle, outlook }: TasksProps) {
   const task = findTask(list, reach, changed.list.length > 0);
-  if (!task && !isDone(list, reach)) return <>{idle}</>;
+  // A family whose twins are parted has a choice to make.
+  if (!task && (!isDone(list, reach) || application.family?.parted_twins)) return <>{idle}</>;
   const isAboutAddress = task === "notify" || task === "unreached";
   const passedOver = application.family?.passed_over;
   return (

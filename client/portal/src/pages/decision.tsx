@@ -4,14 +4,14 @@
 import { language } from "calendar";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { button, network, position } from "words";
+import { button, ending, network, position } from "words";
 import { decided, receipt } from "words/families";
 
 import type { Application, Changes } from "../data/answers";
 import { type Question, useAsk } from "../data/ask";
 import { childOf } from "../data/children";
 import { fullName, useTerritory } from "../data/territories";
-import { findDecisions } from "../decisions/decisions";
+import { findDecisions, findEnding } from "../decisions/decisions";
 import { DecisionProof } from "../decisions/proof";
 import { useReasons } from "../decisions/reasons";
 import { Objection, Statement } from "../decisions/statement";
@@ -79,6 +79,7 @@ function Printable({ number, index, credentials }: Address & { credentials: Ques
   if (!decision) return <Message>{reasons.all ? decided.unknown : (failure ?? network.loading)}</Message>;
 
   const { name, contacts } = territory.value;
+  const ended = findEnding(history.value)?.move === decision.move ? application.value.ending : undefined;
   return (
     <Frame
       territory={null}
@@ -90,7 +91,7 @@ function Printable({ number, index, credentials }: Address & { credentials: Ques
           </p>
           {contacts.department && <p>{contacts.legal_name ?? contacts.department}</p>}
           <section class="card prose decision">
-            <Statement {...{ decision, reasons }} />
+            <Statement {...{ decision, reasons }} knownReason={ended && ending[ended.reason]} />
             {decision.reason && <p class="quiet">{t(decided.kept, { date: fullDate(decision.reason.kept_until) })}</p>}
             <Objection date={decision.date} now={application.value.as_of} contacts={contacts} />
             <Button filled icon="print" onClick={() => print()}>

@@ -134,13 +134,15 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
       }
     >
       {choice}
-      <p class="paper">{t(queues.queue, { year: String(year), kind: kinds[kind] })}</p>
+      <p class={application?.state === "called" ? "quiet" : "paper"}>{t(queues.queue, { year: String(year), kind: kinds[kind] })}</p>
       <Children {...{ offered, child }} onChange={(application) => change({ ...whose, application })} />
-      <Queues
-        {...{ answer, year, kind }}
-        onYear={(birth_year) => change({ birth_year, kind })}
-        onKind={(kind) => change({ birth_year: year, kind })}
-      />
+      {application?.state !== "called" && (
+        <Queues
+          {...{ answer, year, kind }}
+          onYear={(birth_year) => change({ birth_year, kind })}
+          onKind={(kind) => change({ birth_year: year, kind })}
+        />
+      )}
       {child && <Claim child={child} application={application} isNamed={offered.length > 0} queue={whose} claim={claim} chosen={chosen} onClosed={() => choose(undefined)} />}
       {fields}
       {lists.map((list) => (
@@ -153,7 +155,7 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
           onChoose={claim.state === "idle" ? choose : undefined}
         />
       ))}
-      {application && takesList && <Wishes key={application.application} kindergartens={known} {...{ application, wished, twins, byWishes }} />}
+      {application && takesList && <Wishes key={application.application} kindergartens={known} {...{ application, wished, twins, byWishes }} isBelowPlaces />}
       {lists.length > 0 && town && !town.contacts.closed && isTurnAhead && !takesList && (
         <Stars wished={wished} kindergartens={known} kind={kind} child={application?.state === "withdrawn" ? undefined : child} byWishes={byWishes} isTomorrow={lists[0].state === "published"} />
       )}

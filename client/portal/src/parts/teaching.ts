@@ -5,6 +5,7 @@ import { teaching } from "words/families";
 
 import type { Kindergarten } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
+import { parentOf, wholeOf } from "../data/sections";
 import { type ChildOf, type Option, optionsOf, specialGroupsOf } from "../data/teaching";
 import { t } from "../words/say";
 
@@ -13,6 +14,8 @@ interface Detail {
   isFiltered?: boolean;
   /** Omits the warning that the group cannot be chosen. */
   isBrief?: boolean;
+  /** All kindergartens and sections of the town, from which a special queue gets the languages of a whole kindergarten. */
+  town?: Kindergarten[];
 }
 
 /** Returns the languages of the ordinary groups. It is empty if they are unknown, or if a section's title has the language. */
@@ -40,9 +43,15 @@ export const describeLanguages = (one: Kindergarten, detail: Detail): string => 
 /** Returns the sentences that follow the title of a kindergarten. They are empty if there is nothing to add to it. */
 export function describeTeaching(one: Kindergarten, queue?: ChildOf, detail: Detail = {}): string {
   if (queue?.kind !== "correctional") return describeLanguages(one, detail);
-  if (specialGroupsOf(one, queue).length === 0) return detail.isFiltered ? teaching.no_special : "";
+  const { isFiltered, isBrief, town = [] } = detail;
   const options = optionsOf(one, queue);
-  return describe(teaching.special, listSpecial(options, detail.isFiltered), options, detail);
+  const groups = describe(teaching.special, listSpecial(options, isFiltered), options, { isBrief });
+  if (options.every((option) => option.taught_in)) return groups;
+
+  const parts = town.filter((part) => parentOf(part) === parentOf(one));
+  const names = listLanguages(parts.length > 0 ? wholeOf(parts) : one);
+  const sentence = specialGroupsOf(one, queue).length > 0 ? teaching.no_group_language : teaching.languages;
+  return `${groups} ${names ? t(sentence, { names }) : teaching.no_language}`.trim();
 }
 
 /** Returns the name of a kindergarten with its languages and profiles, for use within a sentence. */

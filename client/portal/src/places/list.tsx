@@ -66,7 +66,7 @@ export function PlaceList(props: ListProps) {
               <div>
                 <b>{isAlone ? titleOf(row, list.kind) : wholeNameOf(row)}</b>
                 {isAlone && <p>{t(places.free, { n: row.free })}</p>}
-                <p class="quiet">{describeTeaching(row, list, { isFiltered })}</p>
+                <p class="quiet">{describeTeaching(row, list, { isFiltered, town: kindergartens })}</p>
                 <p class="quiet">{row.district}</p>
                 <p class="quiet">{address(row.address)}</p>
                 <About kindergarten={wholeOf(parts)} queue={list} />

@@ -3,10 +3,11 @@
  * appears without them. A second import() would split the shared code into more files, and so cost more requests. */
 export { DecisionLink, FinalDecision } from "../decisions/notices";
 export { Link, Section } from "../notifications/section";
-export { BreakUntil } from "../number/break";
 export { Ended } from "../number/ended";
 export { Referral } from "../number/referral";
+export { Resting } from "../number/resting";
 export { Tasks } from "../number/tasks";
+export { Choosing } from "../number/turn";
 export { Attendance } from "../transfer/attendance";
 export { TransferStep, TransferUpdates } from "../transfer/step";
 export { Wishes } from "../wishes/wishes";

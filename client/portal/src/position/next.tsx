@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The one main thing on the position page: the card with the family's next step, for each state of the application. */
-import { button, network, position, state as sentences } from "words";
+import { network, position, state as sentences } from "words";
 import { next } from "words/families";
 
 import { useAsk } from "../data/ask";
 import type { Config } from "../data/config";
 import { isStaff } from "../decisions/entryTypes";
 import type { OwnSituation, Situation } from "../number/situation";
-import { Choosing } from "../number/turn";
-import { Button } from "../parts/button";
 import { EnterCode } from "../parts/enterCode";
 import { NotLoaded } from "../parts/failed";
 import { dayWeekday } from "../words/dates";
 import { t } from "../words/say";
 import type { Forms } from "./loader";
-import { findViews } from "./view";
 import { Outlook, Waiting } from "./waiting";
 
 interface NextProps extends Situation {
@@ -37,7 +34,7 @@ export function NextStep({ child, ...props }: NextProps) {
   );
 }
 
-const Pause = ({ application: { state, last_day: lastDay } }: Situation) => (state === "paused" && lastDay ? <p>{t(sentences.paused, { date: dayWeekday(lastDay) })}</p> : null);
+const Pause = ({ application: { state, last_day: lastDay } }: Situation) => (state === "paused" && lastDay ? <p>{t(next.paused_how, { date: dayWeekday(lastDay) })}</p> : null);
 
 function NeedsCode(props: NextProps) {
   const { application: number, state, ended_by: endedBy } = props.application;
@@ -57,11 +54,9 @@ function NeedsCode(props: NextProps) {
 }
 
 function OwnStep({ forms, ...own }: NextProps & OwnSituation) {
-  const { application, territory, child, sending } = own;
+  const { application, territory } = own;
   const { state } = application;
-  const until = application.family?.until;
   if (state === "waiting") return <Waiting {...own} forms={forms} />;
-  if (state === "called") return <Choosing {...own} />;
   if (state === "withdrawn" && !isStaff(application.ended_by)) return <p>{sentences.withdrawn}</p>;
   if (state === "paused") {
     return (
@@ -72,27 +67,13 @@ function OwnStep({ forms, ...own }: NextProps & OwnSituation) {
       </>
     );
   }
-  if (state === "resting") {
-    // The view exists only if returning now ends something, which the family confirms there.
-    const ready = (): void =>
-      findViews(own).ready ? location.assign("#ready") : sending.send(`applications/${child.application}/ready`, {}, child.code);
-    return (
-      <>
-        {until && forms ? (
-          <forms.BreakUntil until={until} />
-        ) : (
-          <>
-            <h2>{next.ready}</h2>
-            <p>{sentences.resting}</p>
-          </>
-        )}
-        <Button filled={!until} disabled={sending.state !== "idle"} onClick={ready}>
-          {button.ready}
-        </Button>
-      </>
-    );
-  }
   if (!forms) return forms === null ? <NotLoaded /> : <p>{network.loading}</p>;
-  const Step = { referred: forms.Referral, enrolled: forms.TransferStep, withdrawn: forms.FinalDecision }[state];
+  const Step = {
+    called: forms.Choosing,
+    referred: forms.Referral,
+    resting: forms.Resting,
+    enrolled: forms.TransferStep,
+    withdrawn: forms.FinalDecision,
+  }[state];
   return <Step {...own} />;
 }

@@ -3,6 +3,7 @@
 import { button, network, position, state } from "words";
 import { next } from "words/families";
 
+import { findListTask } from "../number/progress";
 import type { Situation } from "../number/situation";
 import { Button } from "../parts/button";
 import { Countdown } from "../parts/countdown";
@@ -30,7 +31,12 @@ export function Waiting({ forms, ...situation }: Situation & { forms?: Forms | n
       {outlook}
     </>
   );
-  if (forms && !mayBeCalled) return <forms.Tasks {...{ ...situation, idle, outlook }} />;
+  if (!mayBeCalled) {
+    // No later answer can displace a task about the list, so only such a task is shown before all answers have come.
+    const isUnknown = family.isLoading && !(family.list && findListTask(family.list));
+    if (isUnknown && forms !== null) return <p>{network.loading}</p>;
+    if (forms) return <forms.Tasks {...{ ...situation, idle, outlook }} />;
+  }
   if (!byWishes) return idle;
   return forms === null ? <NotLoaded /> : <p>{network.loading}</p>;
 }

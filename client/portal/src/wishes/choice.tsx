@@ -21,7 +21,7 @@ interface ChoiceProps {
 
 export function ListedChoice({ rank, kindergarten, kindergartens, queue, children }: ChoiceProps) {
   const one = kindergartens.find(kindergarten);
-  const teaching = one && queue && describeTeaching(one, queue);
+  const teaching = one && queue && describeTeaching(one, queue, { town: kindergartens.all });
   const closed = isWholeOpen(kindergartens.all, kindergarten) ? choice.groups_closed : choice.closed;
   return (
     <div class="choice">

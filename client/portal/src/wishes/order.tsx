@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef, useState } from "preact/hooks";
-import { demand as words, wishes } from "words/families";
+import { demand as words, teaching, wishes } from "words/families";
 
 import type { Kindergartens } from "../data/kindergartens";
 import type { ChildOf } from "../data/teaching";
@@ -63,6 +63,7 @@ export function Order({ list, kindergartens, demand, queue = demand?.queue, onCh
           <ListedChoice rank={i} kindergarten={kindergarten} kindergartens={kindergartens} queue={queue}>
             {demand?.describe(kindergarten) && <small class="quiet">{demand.describe(kindergarten)}</small>}
             {demand?.groupIn(kindergarten) === "no" && <small class="back">{words.listed_without_group}</small>}
+            {demand?.lacksSpecial(kindergartens.find(kindergarten)) && <small class="back">{teaching.no_special}</small>}
           </ListedChoice>
           {onChange && (
             <>

@@ -30,13 +30,13 @@ export const hasOtherList = (twin: Twin, list: number[]) =>
 const queueOf = (of?: Application) => `${of?.territory} ${of?.birth_year} ${of?.kind}`;
 
 /** Reads an application with its code, or without it if the code is no longer valid. */
-async function read(number: number, code = childOf(number)?.code): Promise<Partial<Twin>> {
+export async function readTwin(number: number, code = childOf(number)?.code): Promise<Partial<Twin>> {
   try {
     const application = await ask<Application>(`applications/${number}`, { code, isAgain: true });
     keepSeen(application);
     return { application };
   } catch (problem) {
-    return code && (problem as Problem).status === 401 ? read(number, "") : { problem: problem as Problem };
+    return code && (problem as Problem).status === 401 ? readTwin(number, "") : { problem: problem as Problem };
   }
 }
 
@@ -51,10 +51,10 @@ export function useTwins(own?: Application) {
   useEffect(() => {
     let isLatest = true;
     for (const number of numbers) {
-      void read(number).then((answer) => isLatest && setAnswers((old) => ({ ...old, [number]: answer })));
+      void readTwin(number).then((answer) => isLatest && setAnswers((old) => ({ ...old, [number]: answer })));
     }
     return () => void (isLatest = false);
-  }, [own, round]);
+  }, [own, round, numbers.join()]);
 
   const all = numbers
     .map((number): Twin => {

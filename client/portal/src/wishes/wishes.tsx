@@ -16,7 +16,7 @@ import { useDemand } from "./demand";
 import { Order } from "./order";
 import { TwinList } from "./twin";
 import type { Twins } from "./twins";
-import { toggle, type Wished, WISHES_MAX } from "./wished";
+import { type Wished, WISHES_MAX } from "./wished";
 
 interface WishesProps {
   application: Application;
@@ -26,6 +26,8 @@ interface WishesProps {
   hasNotifications?: boolean;
   /** What the town's settings say (R11). */
   byWishes?: boolean;
+  /** The page lists kindergartens above, so an empty list does not open the picker by itself. */
+  isBelowPlaces?: boolean;
 }
 
 /** Makes the browser ask before the family leaves a list that it changed on this page and did not send. */
@@ -55,28 +57,65 @@ export function Wishes({ byWishes, ...props }: WishesProps) {
   );
 }
 
-/** The list with the ways to change and send it. It belongs inside the section #wishes. */
-export function ListForm({ application, wished, kindergartens, twins, hasNotifications }: Omit<WishesProps, "byWishes">) {
+/** Shows either the picker, or the list with the ways to change and send it. The only button that sends is thus directly
+ * below the list. It belongs inside the section #wishes. */
+export function ListForm({ application, wished, kindergartens, twins, hasNotifications, isBelowPlaces }: Omit<WishesProps, "byWishes">) {
   const { list, offer, change, send, isSent, isOnWay, isUnsent, problem } = wished;
   const { all, find } = kindergartens;
   const nameOf = (number: number) => labelOf(kindergartens, number, application);
   const known = application.family?.wishes ?? [];
   const attended = find(application.family?.attends ?? null);
-  const [isAdding, add] = useState(false);
+  const isEmpty = isSent && list.length === 0;
+  const [isAdding, setAdding] = useState<boolean>();
   const demand = useDemand(application);
   useLeaveWarning(wished);
+
+  const show = (picker: boolean) => {
+    setAdding(picker);
+    // The pressed button disappears, so the focus and the screen go to the beginning of what replaces it.
+    const section = document.getElementById("wishes")!;
+    section.tabIndex = -1;
+    section.focus({ preventScroll: true });
+    section.scrollIntoView({ behavior: "instant" });
+  };
+  if ((isAdding ?? (isEmpty && !isBelowPlaces)) && !isOnWay && all.length > 0) {
+    const add = (added: number) => {
+      setAdding(true);
+      change([...list, added]);
+    };
+    return (
+      <div class="picker">
+        <Adding
+          all={all.filter((one) => one !== attended)}
+          list={list}
+          town={all}
+          isOwnDevice
+          attended={isSection(attended, application.kind) ? attended : undefined}
+          hadPlaces={application.family?.passed_over?.kindergartens ?? []}
+          demand={demand}
+          onAdd={add}
+        />
+        <div class="chosen">
+          <p role="status">{t(wishes.chosen, { n: list.length, all: WISHES_MAX })}</p>
+          <Button filled={!isSent} disabled={isEmpty} onClick={() => show(false)}>
+            {wishes.review}
+          </Button>
+        </div>
+      </div>
+    );
+  }
 
   const twinWrites = new Map<number, () => void>();
   const sendAll = () => {
     send!();
     twinWrites.forEach((write) => write());
-    add(false);
-    document.getElementById("wishes")!.scrollIntoView();
+    show(false);
   };
   return (
     <>
       {all.length === 0 && <Failed {...kindergartens} />}
       <Order list={list} kindergartens={kindergartens} demand={demand} onChange={isOnWay ? undefined : change} />
+      {!isSent && list.length === 0 && <p class="bold">{wishes.empty}</p>}
       <div class={isSent ? undefined : "unsent"}>
         <p role="status">{isUnsent ? network.unsent : !isSent ? !isOnWay && wishes.here : list.length > 0 && !offer && wishes.sent}</p>
         {problem && (
@@ -109,23 +148,11 @@ export function ListForm({ application, wished, kindergartens, twins, hasNotific
       {!isOnWay && list.length >= WISHES_MAX && (
         <p class="quiet">{list.some((number) => isSection(find(number), application.kind)) ? `${wishes.is_full} ${filtering.each}` : wishes.full}</p>
       )}
-      {!isOnWay &&
-        list.length < WISHES_MAX &&
-        (isAdding ? (
-          <Adding
-            all={all.filter((one) => !list.includes(one.kindergarten) && one !== attended)}
-            town={all}
-            isOwnDevice
-            attended={isSection(attended, application.kind) ? attended : undefined}
-            hadPlaces={application.family?.passed_over?.kindergartens ?? []}
-            demand={demand}
-            onAdd={(added) => change(toggle(list, added))}
-          />
-        ) : (
-          <Button filled={isSent && list.length === 0} icon="plus" onClick={() => add(true)}>
-            {wishes.add}
-          </Button>
-        ))}
+      {!isOnWay && all.length > 0 && list.length < WISHES_MAX && (
+        <Button filled={isEmpty} icon="plus" onClick={() => show(true)}>
+          {wishes.add}
+        </Button>
+      )}
     </>
   );
 }

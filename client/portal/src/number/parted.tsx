@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tells a family that its twins are not placed together, and what it can do. The gateway says whether they are, because
+ * this phone may lack the other child's code. */
+import { language } from "calendar";
+import type { VNode } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { network } from "words";
+import { parted as words, standing } from "words/families";
+
+import type { Application } from "../data/answers";
+import { useKindergartens } from "../data/kindergartens";
+import { labelOf } from "../parts/teaching";
+import { readTwin, type Twin } from "../wishes/twins";
+import { t } from "../words/say";
+import type { Situation } from "./situation";
+
+const hasPlace = ({ state }: Application): boolean => state === "referred" || state === "enrolled";
+
+/** Returns the news and the family's options. TWIN is omitted if it could not be read. */
+function describe(own: Application, twin: Application | undefined, hasTransfers?: boolean): string[] {
+  if (!twin) return [words.unknown, words.ask];
+  if (hasPlace(own) && hasPlace(twin)) {
+    const mayDecline = own.state === "referred" || twin.state === "referred";
+    return [words.apart, ...(mayDecline ? [words.referred] : []), hasTransfers ? words.transfer : words.ask];
+  }
+  if (own.birth_year !== twin.birth_year || own.kind !== twin.kind) return [words.queues, words.queues_how];
+  return hasPlace(own) ? [words.ahead, words.ahead_how] : [words.behind, words.behind_how];
+}
+
+/** NUMBER is the twin's application. */
+export function PartedTwin({ application, territory, number }: Situation & { number: number }): VNode {
+  const [read, setRead] = useState<Partial<Twin>>();
+  useEffect(() => {
+    let isLatest = true;
+    void readTwin(number).then((answer) => isLatest && setRead(answer));
+    return () => void (isLatest = false);
+  }, [application]);
+  const twin = read?.application;
+  const place = twin?.family?.kindergarten ?? twin?.family?.transfer?.destination ?? twin?.family?.attends;
+  const kindergartens = useKindergartens(place ? twin!.territory : undefined, twin?.kind);
+  if (!read) return <p>{network.loading}</p>;
+
+  const [news, ...options] = describe(application, twin, territory?.settings.transfers);
+  const where = place && kindergartens.find(place) && labelOf(kindergartens, place, twin!);
+  return (
+    <section class="notice prose parted">
+      <h2>{news}</h2>
+      {where && <p>{t(words.other, { name: where })}</p>}
+      {options.map((option) => (
+        <p key={option}>{option}</p>
+      ))}
+      <p>
+        <a href={`/${language}/n/${number}`}>{t(standing.twin, { n: String(number) })}</a>
+      </p>
+    </section>
+  );
+}
