@@ -83,10 +83,11 @@ test("a family asks for another kindergarten, declines one, stops, and removes i
     await page.getByRole("link", { name: "We would like another one" }).click();
     await page.locator("h1:focus").waitFor();
     assert.match(await page.innerText("#wishes"), /^Your present place is safe[^]*any kindergarten[^]*Twins move separately/);
-    await press(page, "Add a kindergarten");
+    await page.locator(".picker").waitFor();
     assert.doesNotMatch(await page.innerText("#wishes"), /Балапан|has not been sent/);
     await press(page, "Күншуақ");
     await press(page, "Айгөлек");
+    await press(page, "Check the list");
     await press(page, "Send the list");
     await shows(page, "We have your list.");
     await settle(page);
@@ -205,7 +206,6 @@ test("a family takes a break, with and without an end date, changes the date, an
     await shows(page, /1\sMarch\s2027/);
     assert.deepEqual(dates.map(({ until, seen }) => [until, seen.until]), [["2027-09-01", null], ["2027-03-01", "2027-09-01"]]);
     await openView(page, "wishes");
-    await press(page, "Add a kindergarten");
     await press(page, "Күншуақ");
     await shows(page, "Sending the list does not end your break");
   };
@@ -262,7 +262,7 @@ const opening = (selector) => async (page) => {
 /** Each has the pattern that its English page must match, before the members of a screen of screens.js. */
 const SCREENS = [
   [/certain only when all/, "transfer", PAGE, ended("own_transfer_extended", { wishes: [2, 3], transfer: TRANSFER }), null, ".next .where"],
-  [/Your present place is safe/, "list", `${PAGE}#wishes`, townWith, opening("#wishes .filled"), "#wishes .rows .way"],
+  [/Your present place is safe/, "list", `${PAGE}#wishes`, townWith, null, "#wishes .rows .way"],
   [/Please enter the day/, "start-date", `${PAGE}#break`, () => townWith({}, { application: resting }), opening(".start .button"), ".start .summary"],
   [/We would like another one/, "attending", PAGE, townWith, null, ".present .where"],
   [/We are looking/, "looking", PAGE, () => townWith({ wishes: [2, 3] }), null, ".next .button"],

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useEffect } from "preact/hooks";
 import { button, network, turn } from "words";
-import { standing } from "words/families";
 
-import type { Application, Bulletins, Territory } from "../data/answers";
+import type { Bulletins } from "../data/answers";
 import { useKept } from "../data/kept";
 import { useKindergartens } from "../data/kindergartens";
 import { mayTake } from "../data/lists";
@@ -13,28 +12,10 @@ import { Button } from "../parts/button";
 import { placesOf } from "../places/address";
 import { ListedChoice } from "../wishes/choice";
 import { WISHES_MAX, wishesOf } from "../wishes/wished";
-import { dayWeekday } from "../words/dates";
-import { rich, t } from "../words/say";
-import { LastDays } from "./days";
+import { t } from "../words/say";
 import type { OwnSituation } from "./situation";
 
 const REFRESH_MS = 10_000;
-
-/** "Your turn!", until when, and the days that are left. */
-export function TurnHead({ application, territory }: { application: Application; territory?: Territory }) {
-  const last = application.last_day;
-  return (
-    <>
-      <h1 class="huge">{standing.called}</h1>
-      {last && (
-        <>
-          <p class="until">{rich(standing.last_day, { date: <b>{dayWeekday(last)}</b> })}</p>
-          <LastDays application={application} last={last} everyDay={territory?.settings.access_unit === "calendar"} />
-        </>
-      )}
-    </>
-  );
-}
 
 /** The first free place on the family's list, and one button that sends the whole list: the first free one is taken. */
 export function Choosing({ application, territory: town, child, again }: OwnSituation) {

@@ -6,7 +6,6 @@ import { views } from "words/families";
 
 import { useFragment } from "../data/fragment";
 import { isSection } from "../data/sections";
-import { lossesOf } from "../losses/losses";
 import type { Situation } from "../number/situation";
 
 export type View = "decision" | "place" | "wishes" | "telling" | "why" | "more" | "break" | "ready" | "decline" | "leave";
@@ -22,7 +21,6 @@ export function findViews({ application, territory, child, family }: Situation):
   const mayRest = isOpen && (state === "waiting" || state === "called");
   const transferTitle = isSection(family.kindergartens.find(attends ?? null), application.kind) ? views.transfer_language : views.transfer;
   const isReferred = isOpen && state === "referred";
-  const readyEndsSomething = isOpen && lossesOf({ type: "ready" }, { application, hasNotifier: false }).length > 0;
   return {
     decision: (isOpen || !!attends) && views.decision,
     place: (!!transfer || (isReferred && !!application.family)) && views.place,
@@ -32,7 +30,7 @@ export function findViews({ application, territory, child, family }: Situation):
     why: state === "waiting" ? views.forecast : views.history,
     more: views.more,
     break: mayRest ? button.rest : state === "resting" && until !== undefined && views.break_end,
-    ready: readyEndsSomething && button.ready,
+    ready: isOpen && state === "resting" && button.ready,
     decline: isReferred && !!application.family && referral.unwanted,
     leave: isOpen && button.leave,
   };
