@@ -89,10 +89,11 @@ export function WishFields({ sharing = [], queue = sharing[0], list, kindergarte
       )}
       <Failed {...kindergartens} />
       {list &&
-        list.length < WISHES_MAX &&
+        (isAdding || list.length < WISHES_MAX) &&
         (isAdding ? (
           <Adding
-            all={kindergartens.all.filter(({ kindergarten }) => kindergartens.takes(kindergarten) && !list.includes(kindergarten) && kindergarten !== sharing[0]?.family?.attends)}
+            all={kindergartens.all.filter(({ kindergarten }) => kindergartens.takes(kindergarten) && kindergarten !== sharing[0]?.family?.attends)}
+            list={list}
             town={kindergartens.all}
             hadPlaces={sharing.flatMap(({ family }) => family?.passed_over?.kindergartens ?? [])}
             demand={demand}

@@ -24,7 +24,7 @@ interface AddingProps {
   /** The kindergartens and sections that the child can wish for. */
   all: Kindergarten[];
   /** Those that are on the list. They keep their rows, so that a second tap changes nothing. */
-  list?: number[];
+  list: number[];
   /** All kindergartens and sections of the town. */
   town?: Kindergarten[];
   /** The family chooses on its own device, which then remembers its languages. */
@@ -53,7 +53,7 @@ function useAnchor(): (row: Element) => void {
 
 /** The kindergartens that can be added, each once, with one choice for each open section. Those with a group for the child
  * come before the others. Those that may not meet the family's needs follow. Closed ones come last, and say so. */
-export function Adding({ all, list = [], town = all, isOwnDevice, attended, hadPlaces, demand, onAdd }: AddingProps) {
+export function Adding({ all, list, town = all, isOwnDevice, attended, hadPlaces, demand, onAdd }: AddingProps) {
   const { queue } = demand;
   const kind = queue?.kind ?? "ordinary";
   const [most, setMost] = useState(ROWS);
