@@ -280,7 +280,7 @@ test("what another tab chose is shown to who chooses once more", async () => {
 
 test("a called family without stars is led to the list, where nothing is said of stars", async () => {
   const act = async (page) => {
-    await page.getByText("Тізімнен балабақша таңдаңыз.").waitFor();
+    await page.getByText("Бос орны бар балабақшаны таңдаңыз.").waitFor();
     await follow(page.getByRole("link", { name: "Бос орындар" }));
     await page.getByRole("button", { name: "Таңдау" }).first().waitFor();
     assert.doesNotMatch(await page.innerText("body"), /ұлдызша|Менің нөмірім/); // Or it would be led to and fro.
