@@ -37,8 +37,8 @@ class File:
     fingerprint: str = dataclasses.field(default_factory=lambda: secrets.token_hex(16))
 
 
-def marked_request() -> str:
-    return b"kzr/".hex() + secrets.token_hex(12)
+def marked_request(mark: bytes = b"kzr/") -> str:
+    return (mark + secrets.token_bytes(16 - len(mark))).hex()
 
 
 class Importer:
@@ -102,7 +102,6 @@ class Importer:
         for application in removed:
             self.observer.tell(application, "the import is undone")
             assert self.staff.change(actor, application, "leave" if application.attends else "withdraw",
-                                     request=marked_request())
-            # The ledger cannot distinguish the removal of a minority from a correction by a later file.
-            application.is_undone = 2 * len(removed) >= len(untouched)
-            self.observer.exercised["import undone" if application.is_undone else "import undone in part"] += 1
+                                     request=marked_request(b"kzr/undo"))
+            application.is_undone = True
+            self.observer.exercised["import undone"] += 1
