@@ -35,7 +35,7 @@ export function Where({ application, kindergarten, kindergartens, isFull }: Wher
   const place = kindergartens.find(kindergarten);
   if (!place) return <Failed {...kindergartens} />;
   const isBrief = !isFull && !!application.family?.attends;
-  // The page of a family that waits for a transfer is long, and it knows the address that it wants to leave.
+  // The page of a family that waits for a transfer is long, and it knows the kindergarten that it wants to leave.
   const isLeaving = !isFull && application.family?.attends === kindergarten && !!application.family.wishes?.length;
   const teaching = describeTeaching(place, application, { isBrief, town: kindergartens.all });
   return (
@@ -43,7 +43,7 @@ export function Where({ application, kindergarten, kindergartens, isFull }: Wher
       <b>{kindergartens.nameOf(place.kindergarten)}</b>
       {teaching && <small>{teaching}</small>}
       {place.address && !isLeaving && <span>{address(place.address)}</span>}
-      {place.phone && <a href={`tel:${place.phone.replace(/[^+\d]/g, "")}`}>{place.phone}</a>}
+      {place.phone && !isLeaving && <a href={`tel:${place.phone.replace(/[^+\d]/g, "")}`}>{place.phone}</a>}
       {isFull && <About kindergarten={place} queue={application} />}
     </div>
   );

@@ -134,7 +134,7 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
       }
     >
       {choice}
-      <p class={application?.state === "called" ? "quiet" : "paper"}>{t(queues.queue, { year: String(year), kind: kinds[kind] })}</p>
+      <p class="paper">{t(queues.queue, { year: String(year), kind: kinds[kind] })}</p>
       <Children {...{ offered, child }} onChange={(application) => change({ ...whose, application })} />
       {application?.state !== "called" && (
         <Queues
