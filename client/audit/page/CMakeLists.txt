@@ -69,11 +69,12 @@ add_custom_target(kz_audit_module DEPENDS ${module})
 # Declares a target that writes the page to FILE in the build tree. The script ENTRY replaces the user interface.
 function(kz_audit_page name file)
     set(portal ${PROJECT_SOURCE_DIR}/client/portal)
-    set(inputs ${portal}/browsers.js ${portal}/buildAuditPage.js ${PROJECT_BINARY_DIR}/kezek-audit.wasm)
+    set(inputs ${portal}/buildAuditPage.js ${PROJECT_BINARY_DIR}/kezek-audit.wasm)
     file(GLOB_RECURSE scripts CONFIGURE_DEPENDS ${portal}/src/* ${PROJECT_SOURCE_DIR}/client/common/i18n/*.json)
     add_custom_command(OUTPUT ${PROJECT_BINARY_DIR}/${file}
         COMMAND ${NODE} ${inputs} ${PROJECT_BINARY_DIR}/${file} ${ARGN}
-        DEPENDS ${inputs} ${scripts} ${ARGN} ${portal}/package-lock.json ${PROJECT_BINARY_DIR}/version.c
+        DEPENDS ${inputs} ${scripts} ${ARGN} ${portal}/browsers.js ${portal}/package-lock.json
+            ${PROJECT_BINARY_DIR}/version.c
         COMMENT "Building ${file}" VERBATIM)
     add_custom_target(${name} ALL DEPENDS ${PROJECT_BINARY_DIR}/${file})
     add_dependencies(${name} kz_audit_module kz_npm_packages kz_version_source)
