@@ -63,9 +63,9 @@ test("a delayed decline does not return the next referral, and the home page say
     await card(page).getByText("was not carried out").waitFor();
     assert.deepEqual(answers.sent, [{ index: 5, state: "referred", referral: 5 }]);
     await follow(card(page).getByRole("link"));
-    await page.locator(".where").getByText("Күншуақ").waitFor();
     await card(page).getByRole("button", { name: "OK" }).click();
     await card(page).waitFor({ state: "detached" });
+    await page.locator(".where").getByText("Күншуақ").waitFor();
   }, { remembers: FAMILY });
 });
 

@@ -466,6 +466,21 @@ test("one button sends the list for both twins, and a refused second write is sh
   }, { remembers: BOTH });
 });
 
+test("a twin whose box is cleared keeps its list", async () => {
+  const { answers, own, twin } = makeTown();
+  own.family.twins = [TWIN];
+  await visit(`${PAGE}#wishes`, answers, async (page) => {
+    await press(page, "№ 2 «Сад»");
+    await press(page, REVIEW);
+    await settle(page);
+    await page.locator(".twin input").uncheck();
+    await press(page, "Отправить список");
+    await page.getByText(SENT).waitFor();
+    await settle(page);
+    assert.deepEqual([own.family.wishes, twin.family.wishes], [[2], []]);
+  }, { remembers: BOTH });
+});
+
 test("a phone without the twin's code asks for it, and returns to the list", async () => {
   const { answers, own, twin } = makeTown([2]);
   own.family.twins = [TWIN];
@@ -543,6 +558,39 @@ const STATES = [
   ["removed", "withdrawn", {}, { own: { ended_by: "department" }, history: ["department", "own_withdrew"] }],
 ];
 
+const shown = { territory: 1, kind: "ordinary", kindergartens: [1, 2, 3, 4, 5], lastDay: "2026-11-26" };
+const CLAIM = { application: NUMBER, action: "claim", shown };
+const TWIN_LIST = { application: TWIN, action: "wish", shown: { ...shown, lastDay: null } };
+const CHANGED = "Заявление тем временем изменилось. Посмотрите ещё раз.";
+const stored = (change, confirmedAt) => {
+  const path = `applications/${change.application}/${change.action}`;
+  return { [`sending.${change.action}.${change.application}`]: { path, body: {}, code: CODE, key: "0".repeat(32), change, confirmedAt } };
+};
+
+/** What the phone stores for each card above the overview. */
+const CARDS = {
+  unsent: stored(CLAIM, Date.now()),
+  held: stored(CLAIM, 0),
+  changed: { "notice.wish": { type: "refused", change: TWIN_LIST, why: CHANGED } },
+  cancelled: { "notice.wish": { type: "cancelled", change: TWIN_LIST } },
+  arrived: { "notice.claim": { type: "arrived", change: CLAIM } },
+  receipt: { "notice.receipt": { type: "receipt", application: TWIN, steps: 3 } },
+};
+CARDS.several = Object.assign(stored(TWIN_LIST, 0), ...Object.values(CARDS));
+
+/** The tallest states, each with a card. */
+const STATES_WITH_CARDS = [
+  ["twins-called", "unsent"],
+  ["no-special-group", "held"],
+  ["transfer-special", "changed"],
+  ["called-special", "changed"],
+  ["referred-special", "cancelled"],
+  ["passed-over-after-decision", "cancelled"],
+  ["twins-mover", "arrived"],
+  ["no-code", "receipt"],
+  ["by-turn-after-decision", "several"],
+].map(([name, card]) => [`${name}-${card}`, ...STATES.find(([other]) => other === name).slice(1), CARDS[card]]);
+
 function makeState(state, details, { addresses, settings, own, history } = {}) {
   const made = makeTown([1, 2, 3, 4, 5], addresses);
   const { answers, kindergartens } = made;
@@ -556,6 +604,8 @@ function makeState(state, details, { addresses, settings, own, history } = {}) {
     Object.assign(kindergartens[i], { taught_in, groups: kazakh.groups, section: { ...section, name: LONG_NAME, title: `${LONG_NAME} (казахский язык)` } });
   }
   answers.config.rules = 6;
+  answers[`applications/${NUMBER}/claim`] = refusal(503, "busy");
+  answers[`requests/${"0".repeat(32)}`] = refusal(404, "not_found");
   const time = "2026-11-24T07:00:00+05:00";
   answers[`applications/${NUMBER}/decisions`] = { decisions: [{ index: 1, type: "withdraw", time, reason: "Ұзақ себеп. ".repeat(40), quiet: false, kept_until: "2027-12-28" }] };
   if (history) {
@@ -571,12 +621,16 @@ test("in each state, the position page fits two screens, and has at most eight c
   const answers = town();
   const excesses = [];
   await visit(BLANK, answers, async (page) => {
-    for (const [row, [name, state, details, more]] of STATES.entries()) {
+    for (const [row, [name, state, details, more, cards]] of [...STATES, ...STATES_WITH_CARDS].entries()) {
       for (const language of languagesOf(row)) {
         Object.assign(answers, makeState(state, details, more));
-        await page.evaluate((kept) => localStorage.setItem("kezek.children", kept), JSON.stringify(details ? [{ application: NUMBER, code: CODE }] : []));
+        await page.show(BLANK);
+        await page.evaluate((kept) => {
+          localStorage.clear();
+          for (const [key, value] of Object.entries(kept)) localStorage.setItem(`kezek.${key}`, JSON.stringify(value));
+        }, { children: details ? [{ application: NUMBER, code: CODE }] : [], ...cards });
         await page.show(`/${language}/n/${NUMBER}`);
-        await page.locator(".menu").waitFor();
+        await page.locator(cards ? ".refusal" : ".menu").first().waitFor();
         await page.locator(".next", { hasNotText: "…" }).waitFor({ state: "attached" });
         await settle(page);
         const { height } = await page.locator("main").boundingBox();
@@ -590,6 +644,15 @@ test("in each state, the position page fits two screens, and has at most eight c
     }
     assert.deepEqual([...excesses, ...page.faults], []);
   });
+});
+
+test("an overview that is folded below requests shows them all, the next step and the menu on demand", async () => {
+  const cards = Object.entries(CARDS.several).map(([key, value]) => [`kezek.${key}`, value]);
+  await visit(PAGE, makeState("called", {}), async (page) => {
+    await press(page, "Показать другие сообщения");
+    for (const selector of [".menu", ".next"]) await page.locator(selector).waitFor();
+    assert.equal(await page.locator(".refusal:visible").count(), cards.length);
+  }, { remembers: { ...FAMILY, ...Object.fromEntries(cards) } });
 });
 
 test("the days that are left omit the town's holidays, and include its working weekend", async () => {

@@ -3,7 +3,7 @@
 import type { Application, Kind } from "./answers";
 import type { Schemas } from "./schemas";
 
-type Command = "claim" | "decline" | "postpone" | "ready" | "rest" | "wish" | "withdraw";
+export type Command = "claim" | "decline" | "postpone" | "ready" | "rest" | "wish" | "withdraw";
 
 /** What a page needs to name a change later, when the application may be different. */
 export interface Change {

@@ -38,12 +38,8 @@ export function keepChild(child: Child): boolean {
   return keep("children", all);
 }
 
-/** The applications as this page shows them. The stored ones will not do, because another tab may store newer ones. */
-export const shownApplications = new Map<number, Application>();
-
-/** Notes the answer that the page shows about a child, and stores it unless another tab has forgotten the child. */
+/** Stores the latest answer about a child, unless another tab has forgotten the child. */
 export function keepSeen(seen: Application) {
-  shownApplications.set(seen.application, seen);
   const child = allChildren().find(({ application }) => application === seen.application);
   if (child) keepChild({ ...child, seen });
 }

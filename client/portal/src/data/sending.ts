@@ -5,9 +5,10 @@
  * A change (change.ts) is sent only while it is fresh and stored. Otherwise the page only asks whether it has arrived. */
 import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
 
+import type { Application } from "./answers";
 import { ask, newKey, Problem, WAIT_MAX_S } from "./ask";
-import { type Change, changeOf, describe, seenOf } from "./change";
-import { childOf, FIND, keepChild, shownApplications } from "./children";
+import { type Change, changeOf, type Command, describe, seenOf } from "./change";
+import { childOf, FIND, keepChild } from "./children";
 import { convertRefusals, keepNotice, notices, receiptNoticeName, receiptPath } from "./notices";
 import type { Schemas } from "./schemas";
 import { keep, namesOf, recall } from "./store";
@@ -185,12 +186,16 @@ export function confirmAgain(name: string): void {
   deliver(name);
 }
 
+export function forgetNotice(name: string): void {
+  keepNotice(name);
+  tell(name);
+}
+
 /** Removes a change and its notice from the phone. */
 export function discard(name: string): void {
   deliveries.delete(name);
   keep(KEPT + name);
-  keepNotice(name);
-  tell(name);
+  forgetNotice(name);
 }
 
 /** Removes all changes of APPLICATION, because they contain its code, and their notices. */
@@ -241,8 +246,8 @@ export interface Sending {
   state: "idle" | "sending" | "unsent";
   /** Why it was refused, unless a notice says that the application has changed. */
   problem?: Problem;
-  /** Sends a change, with the `seen` of the application that the page shows. */
-  send: (path: string, body: object, code?: string) => void;
+  /** Sends a change that applies only to SHOWN, the application as the caller displays it. */
+  send: (shown: Application, command: Command, body: object, code: string) => void;
   /** Forgets a refusal that is no longer true. */
   forget: () => void;
 }
@@ -262,10 +267,10 @@ export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?:
     if (ended?.answer) onDone(ended.answer as T);
     if (OLD.includes(ended?.problem?.type ?? "")) onOld?.();
   });
-  const send = useCallback(
-    (path: string, body: object, code?: string) => {
+  const send = useCallback<Sending["send"]>(
+    (shown, command, body, code) => {
+      const path = `applications/${shown.application}/${command}`;
       const change = changeOf(path, body)!;
-      const shown = shownApplications.get(change.application)!;
       keepNotice(name);
       keepWritten(name, {
         path,
@@ -284,9 +289,6 @@ export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?:
     state: state === "sending" || state === "unsent" ? state : "idle",
     problem: last?.name === name ? last.problem : undefined,
     send,
-    forget: () => {
-      keepNotice(name);
-      tell(name);
-    },
+    forget: () => forgetNotice(name),
   };
 }

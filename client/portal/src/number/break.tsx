@@ -32,7 +32,7 @@ export function BreakEnding({ application, child, sending }: OwnSituation): VNod
   const close = (): void => location.assign("#");
   const confirm = (): void => {
     close();
-    if (sending.state === "idle") sending.send(`applications/${child.application}/ready`, {}, child.code);
+    if (sending.state === "idle") sending.send(application, "ready", {}, child.code);
   };
   return (
     <section>
@@ -59,7 +59,7 @@ export function BreakForm({ application, child, sending }: OwnSituation): VNode 
   const submit = (event: Event) => {
     event.preventDefault();
     if (!isRight()) return;
-    sending.send(`applications/${child.application}/${hasDate ? "postpone" : "rest"}`, hasDate ? { until: writeDate(typed) } : {}, child.code);
+    sending.send(application, hasDate ? "postpone" : "rest", hasDate ? { until: writeDate(typed) } : {}, child.code);
     location.hash = "";
   };
   return (

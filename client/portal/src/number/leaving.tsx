@@ -10,7 +10,7 @@ import type { OwnSituation } from "./situation";
 
 export function Leaving({ application, child, sending, family }: OwnSituation): VNode {
   const leave = () => {
-    sending.send(`applications/${child.application}/withdraw`, {}, child.code);
+    sending.send(application, "withdraw", {}, child.code);
     location.hash = "";
   };
   return (

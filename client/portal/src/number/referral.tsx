@@ -48,7 +48,7 @@ export function Declining({ application, territory, child, sending }: OwnSituati
   const close = (): void => location.assign("#");
   const confirm = (): void => {
     close();
-    if (sending.state === "idle") sending.send(`applications/${application.application}/decline`, {}, child.code);
+    if (sending.state === "idle") sending.send(application, "decline", {}, child.code);
   };
   return (
     <section>

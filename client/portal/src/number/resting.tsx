@@ -14,7 +14,7 @@ export function Resting({ application, child, sending }: OwnSituation): VNode {
   const ready = (): void => {
     // If returning now ends something, the family confirms that in a view of its own.
     if (lossesOf({ type: "ready" }, { application, hasNotifier: false }).length > 0) location.assign("#ready");
-    else sending.send(`applications/${child.application}/ready`, {}, child.code);
+    else sending.send(application, "ready", {}, child.code);
   };
   return (
     <>

@@ -66,7 +66,7 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
           <Button
             filled
             disabled={claim.state !== "idle"}
-            onClick={() => claim.send(`applications/${child.application}/claim`, { kindergartens: list }, child.code)}
+            onClick={() => claim.send(application, "claim", { kindergartens: list }, child.code)}
           >
             {claim.state === "sending" ? network.sending : button.choose}
           </Button>

@@ -19,6 +19,7 @@ import { Failed, NotLoaded } from "../parts/failed";
 import { Find } from "../parts/find";
 import { Frame } from "../parts/frame";
 import { Heading } from "../parts/heading";
+import { useUnfoldButton } from "../position/fold";
 import { Head } from "../position/head";
 import { useForms } from "../position/loader";
 import { Menu } from "../position/menu";
@@ -205,12 +206,14 @@ function Known({ isWrongCode, problem, most, more, ...known }: KnownProps) {
   const [confirmed, setConfirmed] = useState("");
   /** Each new decision makes the page read the reasons again. */
   const decisionCount = linesOf(changes?.days ?? []).filter(({ move }) => decidedBy(move)).length;
+  const unfold = useUnfoldButton();
   const head = <Head {...situation} forms={forms} />;
 
   return (
     <Frame
       sky={state === "called" || transfer?.confirmed === false ? "turn" : undefined}
       territory={territory}
+      isFolded={!view && !!unfold}
       band={
         <>
           <Confirmed number={number} onDone={setConfirmed} />
@@ -237,6 +240,7 @@ function Known({ isWrongCode, problem, most, more, ...known }: KnownProps) {
           <p>{position.wrong_code_how}</p>
         </section>
       )}
+      {!view && unfold}
       {!view && <Menu titles={titles} family={family} />}
       {view && view !== "telling" && forms === null && <NotLoaded />}
       {view && view !== "telling" && forms && <forms.Content key={view === "decision" ? decisionCount : view} {...situation} {...{ view, most }} onMore={more} />}

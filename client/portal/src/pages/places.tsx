@@ -128,7 +128,7 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
           ) : hasNoKindergarten ? (
             <p class="card">{places.no_kindergartens}</p>
           ) : (
-            <Now answer={answer} lists={lists} application={application} town={town} again={asked.again} />
+            claim.state !== "unsent" && <Now answer={answer} lists={lists} application={application} town={town} again={asked.again} />
           )}
         </>
       }

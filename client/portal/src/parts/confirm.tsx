@@ -17,7 +17,11 @@ interface ConfirmProps {
 /** Asks once more, in place of what was pressed. */
 export function Confirm({ question, children, act, onYes, onNo }: ConfirmProps) {
   const heading = useRef<HTMLHeadingElement>(null);
-  useLayoutEffect(() => heading.current?.focus(), []);
+  useLayoutEffect(() => {
+    heading.current!.focus({ preventScroll: true });
+    // The buttons belong on the screen too, and must not move under a finger.
+    heading.current!.parentElement!.scrollIntoView({ block: "nearest", behavior: "instant" });
+  }, []);
   return (
     <div class="notice">
       <h2 tabIndex={-1} ref={heading}>

@@ -23,12 +23,14 @@ interface FrameProps {
   territory?: Territory | null;
   /** The fragment that a change of language keeps, if the page has removed it from the address. */
   fragment?: string;
+  /** The page shows only its first request and its main facts (position/fold.tsx). */
+  isFolded?: boolean;
   /** The sections below. */
   children?: ComponentChildren;
 }
 
 /** What all pages have: the head with the languages, the band, the body, the department at the foot. */
-export function Frame({ sky, band, territory, fragment, children }: FrameProps) {
+export function Frame({ sky, band, territory, fragment, isFolded, children }: FrameProps) {
   useLayoutEffect(() => {
     const colour = getComputedStyle(document.querySelector(".top")!).backgroundColor;
     document.querySelector('meta[name="theme-color"]')?.setAttribute("content", colour);
@@ -67,7 +69,7 @@ export function Frame({ sky, band, territory, fragment, children }: FrameProps) 
           ))}
         </nav>
       </header>
-      <main>
+      <main class={isFolded ? "folded" : undefined}>
         <div class="band">
           {!IS_STAFF_PAGE && <Requests />}
           {band}

@@ -9,8 +9,8 @@ import { pending, requested } from "words/sending";
 
 import type { Change } from "../data/change";
 import { useKindergartens } from "../data/kindergartens";
-import { keepNotice, type Notice, notices, receiptPath } from "../data/notices";
-import { cancel, confirmAgain, discard, FRESH_MINUTES, pendingChanges, useNews } from "../data/sending";
+import { type Notice, notices, receiptPath } from "../data/notices";
+import { cancel, confirmAgain, discard, forgetNotice, FRESH_MINUTES, pendingChanges, useNews } from "../data/sending";
 import { dayWeekday } from "../words/dates";
 import { t } from "../words/say";
 import { Button } from "./button";
@@ -27,17 +27,13 @@ const VIEWS: Record<string, string> = {
 export function Requests(): VNode {
   const [, draw] = useState({});
   useNews(() => draw({}));
-  const read = (name: string): void => {
-    keepNotice(name);
-    draw({});
-  };
   return (
     <>
       {pendingChanges().map((one) => (
         <Pending key={`pending.${one.name}`} {...one} />
       ))}
       {notices().map(({ name, notice }) => (
-        <Outcome key={name} notice={notice} onRead={() => read(name)} />
+        <Outcome key={name} name={name} notice={notice} />
       ))}
     </>
   );
@@ -57,7 +53,8 @@ function Card({ title, isError, children }: { title: string; isError?: boolean; 
 
 function Name({ change: { application, action, shown } }: { change: Change }): VNode {
   const { find, nameOf } = useKindergartens(shown?.kindergartens[0] && shown.territory, shown?.kind);
-  const names = shown?.kindergartens.filter(find).map(nameOf).join(", ");
+  const [first, ...others] = shown?.kindergartens.filter(find).map(nameOf) ?? [];
+  const names = others.length > 0 ? t(pending.and_more, { name: first, n: others.length }) : first;
   const page = `/${language}/n/${application}`;
   return (
     <p>
@@ -89,7 +86,7 @@ function Pending({ name, change, isHeld }: { name: string; change: Change; isHel
   );
 }
 
-function Outcome({ notice, onRead }: { notice: Notice; onRead: () => void }): VNode {
+function Outcome({ name, notice }: { name: string; notice: Notice }): VNode {
   if (notice.type === "receipt") {
     return (
       <Card title={t(pending.entered, { n: String(notice.application) })}>
@@ -108,7 +105,7 @@ function Outcome({ notice, onRead }: { notice: Notice; onRead: () => void }): VN
           <a href={`/${language}/help`}>{refused.help}</a>
         </p>
       )}
-      <Button onClick={onRead}>{refused.read}</Button>
+      <Button onClick={() => forgetNotice(name)}>{refused.read}</Button>
     </Card>
   );
 }

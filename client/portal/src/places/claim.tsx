@@ -27,7 +27,7 @@ interface ClaimProps {
 /** Asks once more, sends the choice, and says what became of it. */
 export function Claim({ child, application, isNamed, queue, claim, chosen, onClosed }: ClaimProps) {
   const send = () => {
-    claim.send(`applications/${child.application}/claim`, { kindergartens: [chosen!.kindergarten] }, child.code);
+    claim.send(application!, "claim", { kindergartens: [chosen!.kindergarten] }, child.code);
     onClosed();
   };
   return (

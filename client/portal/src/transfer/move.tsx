@@ -73,7 +73,7 @@ function Declining({ application, child, sending, family }: OwnSituation): VNode
   const confirm = () => {
     location.hash = "";
     const body = asking === "stop" ? { stop: true } : {};
-    sending.send(`applications/${application.application}/decline`, body, child.code);
+    sending.send(application, "decline", body, child.code);
   };
   return (
     <Confirm question={moving[`${asking}_question`]} act={moving[`${asking}_act`]} onYes={confirm} onNo={() => ask(undefined)}>

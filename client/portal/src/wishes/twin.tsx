@@ -40,8 +40,9 @@ export function TwinList({ own, twin, wished, nameOf, writes, again }: TwinProps
   const isUsual = application?.state === "waiting" && (isJoined || known.length === 0 || !hasOtherList(twin, own.family!.wishes!));
   const [choice, choose] = useState<boolean>();
   const isIncluded = choice ?? isUsual;
-  const send = () => sending.send(`applications/${number}/wish`, { kindergartens: list }, child!.code);
+  const send = () => sending.send(application!, "wish", { kindergartens: list }, child!.code);
   if (differs && isIncluded) writes.set(number, send);
+  else writes.delete(number); // The checkbox redraws only this component, so the map is still the earlier one.
 
   const name = child?.name || t(twins.name, { n: String(number) });
   const place = application?.state === "referred" && application.family?.kindergarten;

@@ -95,7 +95,7 @@ export function useWished(queue: Queue | undefined, child?: Child, application?:
     send: isTaken
       ? (kindergartens = list) => {
           keep(draftName(application!), { list: kindergartens, from: known });
-          sending.send(`applications/${child.application}/wish`, { kindergartens }, child.code);
+          sending.send(application!, "wish", { kindergartens }, child.code);
         }
       : undefined,
     isSent: !!known && isSame(known, list),
