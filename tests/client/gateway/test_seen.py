@@ -109,6 +109,12 @@ class Seen(unittest.TestCase):
                 self.assertEqual((status, problem["now"]["family"]["referral"]), (412, second["referral"]))
         self.assertEqual(family.send("decline", seen=second)[0], 200)
 
+    def test_a_seen_that_is_not_an_object_writes_nothing(self) -> None:
+        family = Family(self.town, 2024)
+        for seen in '{"state": "called"}', [], 5, True:
+            self.assertEqual(refusal(family.send("withdraw", seen=seen)), (400, "invalid"))
+        self.assertEqual(family.send("withdraw", seen=family.look())[0], 200)
+
     def test_a_retry_gets_its_first_answer(self) -> None:
         family, key = Family(self.town, 2021), secrets.token_hex(16)
         waiting = family.look()

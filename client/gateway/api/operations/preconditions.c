@@ -188,9 +188,14 @@ bool kz_preconditions_check(struct kz_call *call)
         kz_reply_error(call, "older_rules", NULL);
         return false;
     }
-    if (json_object_get(call->body, "seen") == NULL ||
-        (route->scope != KZ_SCOPE_APPLICATION && !is_policy(call)))
-        return true;
+    const json_t *seen = json_object_get(call->body, "seen");
+    if (seen == NULL || (route->scope != KZ_SCOPE_APPLICATION && !is_policy(call))) return true;
+    /* Nothing would be compared, although the sender relies on the comparison. */
+    if (!json_is_object(seen) && !json_is_null(seen)) {
+        kz_reply_error(call, "invalid",
+                       "seen: must be an object with the values that the user saw");
+        return false;
+    }
     /* A retry gets the answer of its first attempt, whatever has changed since. */
     if (kz_call_is_in_ledger(call)) return true;
     kz_await_current(call->gateway, 0, on_current, call);
