@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { inspect, press, wordsOf } from "./department.js";
 import { fill, goTo, openPhone, settle, town, WORDS } from "./story.js";
 
-const { reminder, staff } = WORDS.en;
+const { task_reminder: reminder, staff } = WORDS.en;
 const { closing, kindergartens, sheet } = wordsOf("kindergartens");
 const { move, years } = wordsOf("reorganising");
 const [TOWN, VILLAGE] = [1, 2];

@@ -2,7 +2,7 @@
 /** The administrator's task list. On the first day it has every task, and later only those that need attention. */
 import type { JSX } from "preact";
 import { network } from "words";
-import { first_day as words, reminder, task_status } from "words/staff";
+import { first_day as words, task_reminder, task_status } from "words/staff";
 
 import { describeForgotten } from "../calendar/warning";
 import { Failed } from "../parts/failed";
@@ -53,7 +53,7 @@ function rowsOf({ tasks, facts, isFirstDay }: Progress): Row[] {
   const howOf = (task: Task): string => (task === "holidays" && forgotten) || words[`${task}_how`];
   const steps = tasks.map((task): Row => ({ task, title: words[task], how: howOf(task), ...statusOf(task, facts) }));
   const reminders = remindersOf(facts, isFirstDay).map(
-    (one): Row => ({ ...one, title: reminder[one.task], state: "todo", text: task_status.todo }),
+    (one): Row => ({ ...one, title: task_reminder[one.task], state: "todo", text: task_status.todo }),
   );
   if (isFirstDay) return [...steps, ...reminders];
   return [...reminders, ...steps.filter(({ state }) => state === "todo" || state === "unknown")];

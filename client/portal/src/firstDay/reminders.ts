@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Derives the tasks that can arise at any time: unfinished work that affects fairness, and settings that expire. Each
  * is listed only while it is due. */
-import { reminder as words } from "words/staff";
+import { task_reminder as words } from "words/staff";
 
 import { isLastYearNear } from "../data/years";
 import { t } from "../words/say";
