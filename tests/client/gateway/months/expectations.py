@@ -12,7 +12,7 @@ from .processes import Json
 GAINS = {"call": "turn", "referral": "place", "transfer": "transfer"}
 LOSSES = {
     "call": {"morning": {"turn_missed"}, "retract": {"owed"}, "kindergarten": {"owed"},
-             "reclassify": {"turn_cancelled"}, "claim": None, "rest": None, "postpone": None},
+             "reclassify": {"turn_cancelled"}, "claim": None, "renew": None, "rest": None, "postpone": None},
     "referral": {"morning": {"lapsed"}, "decline": {"declined"}, "revoke": {"owed", "revoked"},
                  "reclassify": {"referral_cancelled"}},
     "transfer": {"morning": {"transfer_cancelled"}, "kindergarten": {"transfer_cancelled"},
