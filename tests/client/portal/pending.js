@@ -62,10 +62,24 @@ test("a delayed decline does not return the next referral, and the home page say
     await page.show("/en/");
     await card(page).getByText("was not carried out").waitFor();
     assert.deepEqual(answers.sent, [{ index: 5, state: "referred", referral: 5 }]);
+    await page.show("/ru/");
+    await card(page).getByText("Заявление изменилось раньше").waitFor();
+    await page.show("/en/");
     await follow(card(page).getByRole("link"));
     await card(page).getByRole("button", { name: "OK" }).click();
     await card(page).waitFor({ state: "detached" });
     await page.locator(".where").getByText("Күншуақ").waitFor();
+  }, { remembers: FAMILY });
+});
+
+test("the home page says that it has carried out a delayed decline", async () => {
+  const answers = referringTown();
+  await visit(`/en/n/${NUMBER}`, answers, async (page) => {
+    await decline(page);
+    await page.show(BLANK);
+    answers.isBusy = false;
+    await page.show("/en/");
+    assert.match(await card(page).innerText(), /has been carried out[^]*Declining the place/);
   }, { remembers: FAMILY });
 });
 

@@ -561,7 +561,6 @@ const STATES = [
 const shown = { territory: 1, kind: "ordinary", kindergartens: [1, 2, 3, 4, 5], lastDay: "2026-11-26" };
 const CLAIM = { application: NUMBER, action: "claim", shown };
 const TWIN_LIST = { application: TWIN, action: "wish", shown: { ...shown, lastDay: null } };
-const CHANGED = "Заявление тем временем изменилось. Посмотрите ещё раз.";
 const stored = (change, confirmedAt) => {
   const path = `applications/${change.application}/${change.action}`;
   return { [`sending.${change.action}.${change.application}`]: { path, body: {}, code: CODE, key: "0".repeat(32), change, confirmedAt } };
@@ -571,7 +570,7 @@ const stored = (change, confirmedAt) => {
 const CARDS = {
   unsent: stored(CLAIM, Date.now()),
   held: stored(CLAIM, 0),
-  changed: { "notice.wish": { type: "refused", change: TWIN_LIST, why: CHANGED } },
+  changed: { "notice.wish": { type: "refused", change: TWIN_LIST } },
   cancelled: { "notice.wish": { type: "cancelled", change: TWIN_LIST } },
   arrived: { "notice.claim": { type: "arrived", change: CLAIM } },
   receipt: { "notice.receipt": { type: "receipt", application: TWIN, steps: 3 } },

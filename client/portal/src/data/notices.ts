@@ -6,10 +6,10 @@ import type { Change } from "./change";
 import { keep, namesOf, recall } from "./store";
 
 export type Notice =
-  /** Without a change, a new application was refused. */
-  | { type: "refused"; change?: Change; why: string }
-  /** `arrived` means that a change was carried out before it was cancelled. */
-  | { type: "cancelled" | "arrived"; change: Change }
+  /** Without a change, a new application was refused. Without `why`, the application had changed. */
+  | { type: "refused"; change?: Change; why?: string }
+  /** A change that had waited was carried out: after the family had cancelled it (`arrived`), or as it wished (`done`). */
+  | { type: "cancelled" | "arrived" | "done"; change: Change }
   /** A new application was entered, and nobody has seen its code. */
   | { type: "receipt"; application: number; steps: number };
 

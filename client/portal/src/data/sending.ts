@@ -100,7 +100,7 @@ async function request(written: Written, isLookup: boolean): Promise<unknown> {
 }
 
 /** Stores what the family must learn about the end of a write, whichever page it looks at. */
-function announce(name: string, written: Written, ended: Ended): void {
+function announce(name: string, { written, state }: Delivery, ended: Ended): void {
   const { answer, problem } = ended;
   const { path, key, change, drawn, steps = 3 } = written;
   if (answer && drawn) {
@@ -109,8 +109,10 @@ function announce(name: string, written: Written, ended: Ended): void {
     ended.receipt = receiptPath({ application, steps });
   } else if (answer && change && path === lookupOf(key)) {
     keepNotice(name, { type: "arrived", change });
+  } else if (answer && change && state === "unsent") {
+    keepNotice(name, { type: "done", change });
   } else if (problem && path !== FIND) {
-    keepNotice(name, { type: "refused", change, why: problem.title });
+    keepNotice(name, { type: "refused", change, why: problem.type === "changed" ? undefined : problem.title });
   }
 }
 
@@ -148,7 +150,7 @@ async function attempt(name: string) {
   } else if (delivery.state !== "held" || ended.answer || ended.problem) {
     deliveries.delete(name);
     keep(KEPT + name);
-    announce(name, written, ended);
+    announce(name, delivery, ended);
     tell(name, ended);
   }
 }
@@ -263,7 +265,8 @@ export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?:
     // The part that sent the write may disappear when the application changes, so that refusal stays a notice.
     const problem = ended?.problem?.type === "changed" ? undefined : ended?.problem;
     setLast({ name, problem });
-    if (problem && !document.hidden) keepNotice(name);
+    const isDone = notices().some((one) => one.name === name && one.notice.type === "done");
+    if ((problem || (ended && isDone)) && !document.hidden) keepNotice(name);
     if (ended?.answer) onDone(ended.answer as T);
     if (OLD.includes(ended?.problem?.type ?? "")) onOld?.();
   });

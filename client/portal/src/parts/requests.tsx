@@ -96,10 +96,12 @@ function Outcome({ name, notice }: { name: string; notice: Notice }): VNode {
     );
   }
   const { type, change } = notice;
+  const how =
+    type === "refused" ? (notice.why ?? pending.changed_how) : type !== "done" && pending[`${type}_how`];
   return (
-    <Card title={change ? pending[type] : refused.application} isError={type !== "cancelled"}>
+    <Card title={change ? pending[type] : refused.application} isError={type === "refused" || type === "arrived"}>
       {change && <Name change={change} />}
-      <p class="note">{notice.type === "refused" ? notice.why : pending[`${notice.type}_how`]}</p>
+      {how && <p class="note">{how}</p>}
       {!change && (
         <p>
           <a href={`/${language}/help`}>{refused.help}</a>
