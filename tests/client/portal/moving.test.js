@@ -161,7 +161,7 @@ test("a refusal is shown only while it is true, and the end of a transfer is exp
     await openView(page, "place");
     await press(page, "We do not want this place");
     await press(page, "Decline the place");
-    await shows(page, "Refused: changed");
+    await shows(page, "The application changed before your request arrived");
     await press(page, "Show the whole page");
     await openView(page, "wishes");
     await page.locator("#wishes .notice").waitFor();
