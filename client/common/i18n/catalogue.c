@@ -28,9 +28,7 @@ static json_t *read_groups(const char *bytes, size_t size)
     for (size_t at = 0; at < size && groups != NULL; at += (size_t)end.position) {
         json_t *more = json_loadb(bytes + at, size - at, JSON_DISABLE_EOF_CHECK, &end);
         if (more == NULL) break; /* Only the final newline is left. */
-        size_t count = json_object_size(groups) + json_object_size(more);
-        /* A group that two files define would hide the messages of the first. */
-        if (json_object_update(groups, more) == 0) KZ_ASSERT(json_object_size(groups) == count);
+        (void)json_object_update(groups, more);
         json_decref(more);
     }
     return groups;

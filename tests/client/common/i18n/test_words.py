@@ -25,6 +25,11 @@ class Words(unittest.TestCase):
         for language in LANGUAGES:
             self.assertEqual(list(self.texts[language]), list(self.texts["kk"]), language)
 
+    def test_no_group_hides_another_in_the_catalogues_that_the_programs_join(self):
+        folders = re.search(r"foreach\(folder ([^)]+)\)", (WORDS / "CMakeLists.txt").read_text())[1].split()
+        groups = [group for folder in folders for group in json.loads((WORDS / folder / "en.json").read_bytes())]
+        self.assertEqual([group for group in groups if groups.count(group) > 1], [])
+
     def test_all_languages_have_the_same_braces(self):
         for key, text in self.texts["kk"].items():
             for language in LANGUAGES:
