@@ -81,7 +81,7 @@ test("the page of places says what can be done at each hour, and one tap takes t
     await page.getByText(referred.papers).waitFor();
     await openView(page, "why");
     await page.locator(".moves", { hasText: "24 қараша, сейсенбі" }).waitFor();
-    assert.deepEqual(claims, [{ kindergartens: [1, 2] }]);
+    assert.deepEqual(claims.map(({ kindergartens, seen }) => [kindergartens, seen.state]), [[[1, 2], "called"]]);
     assert.equal((await ask(`applications/${first.application}`, { code: first.code })).body.family.kindergarten, 2);
   }, { serviceWorkers: "allow" });
 });
