@@ -86,6 +86,8 @@ class WorkList(TownCase):
         delivered = {"notification": "deadline", "outcome": "told"}
         self.town.wait_for(lambda: delivered.items() <= self.page(reached)["addresses"][0].items())
         self.refer(silent)
+        self.addCleanup(self.restart_notifier)
+        self.addCleanup(self.messenger.use_program, "restored")
         self.messenger.use_program("rejecting", os.EX_DATAERR)
         self.restart_notifier()
         self.town.write("reclassify", failing.number, "first_priority", "--evidence", "ab" * 16)

@@ -10,7 +10,7 @@ import { settle } from "./chromium.js";
 import { called, claimed, CODE, created, NUMBER, town, waiting } from "./town.js";
 
 const [FIRST, SECOND] = ["229999500015", "229999500602"];
-const UNSENT = "Әлі жіберілмеді";
+const UNSENT = "Жауап әлі жоқ";
 
 /** What the ledger has of a code. */
 const hashOf = (code) =>

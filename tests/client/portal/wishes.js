@@ -67,7 +67,7 @@ test("a family sends its stars as wishes, in its own order, gets a place, and do
     // Without an answer it is sent again, by whatever page is open, and written once.
     answers.isAway = true;
     await page.getByRole("button", { name: "Тізімді жіберу" }).click();
-    await page.getByText("Әлі жіберілмеді").first().waitFor();
+    await page.getByText("Жауап әлі жоқ").first().waitFor();
     answers.isAway = false;
     await reload(page);
     await page.getByText("Тізіміңіз қабылданды.").waitFor();
