@@ -166,11 +166,12 @@ static void on_current(void *data, bool is_current)
 
     if (!is_current) {
         kz_reply_problem(call, &unavailable);
-    } else if (is_family_claim || kz_call_is_in_ledger(call)) {
-        call->route->run(call);
-    } else if (!is_policy(call) && !take_turn(call)) {
+        return;
+    }
+    bool is_compared = !is_family_claim && !kz_call_is_in_ledger(call);
+    if (is_compared && !is_policy(call) && !take_turn(call)) {
         kz_await_current(call->gateway, TURN_MS, on_current, call);
-    } else if (!kz_preconditions_refuse_changed(call)) {
+    } else if (!is_compared || !kz_preconditions_refuse_changed(call)) {
         call->route->run(call);
     }
 }
