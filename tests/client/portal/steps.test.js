@@ -251,7 +251,7 @@ test("a chosen row stays under the finger with its rank, and the list cannot be 
       const row = page.locator(".offered", { hasText: `№ ${number} «Сад»` });
       await row.evaluate((element) => element.scrollIntoView({ block: "center" }));
       const box = await row.boundingBox();
-      for (const _ of [1, 2]) {
+      for (let tap = 0; tap < 2; tap++) {
         await row.dispatchEvent("click");
         await settle(page);
         assert.ok(Math.abs((await row.boundingBox()).y - box.y) < 1);
