@@ -9,6 +9,7 @@ The word after ```sh says where a block is typed:
     gateway, backup   on their own machines; `mirrors` means both, and `everywhere` adds the nodes' machines
     service           on the machine of the service whose key is replaced, which is `Operator.service`
     new, lost, moved, left    on the machine of the node that is added, replaced, moved, or the only one left
+    town              only in a town that kezek-setup made, so setup_recovery.py types it
 
 HASH in a block stands for the key hash that the previous block printed. Other placeholders are in `Operator.values`.
 """
@@ -26,7 +27,7 @@ from machines import Machine, Machines
 MANUAL = pathlib.Path(__file__).resolve().parents[2] / "docs/operating"
 PAGES = ("install", "notifications", "membership", "upgrade", "backup-and-recovery", "keys")
 SECTION = re.compile(r"^(?=(###?) (.*?)\n(.*?)(?:^(?:\1|##) |\Z))", re.MULTILINE | re.DOTALL)
-BLOCK = re.compile(r"^```sh (\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+BLOCK = re.compile(r"^```sh (?!town$)(\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 NODES, NEW, GATEWAY, BACKUP = (1, 2, 3), 4, 5, 6
 PLACES = {"each": NODES, "together": NODES, "new": [NEW], "lost": [2], "moved": [2], "left": [1], "gateway": [GATEWAY],
           "backup": [BACKUP], "mirrors": [GATEWAY, BACKUP], "everywhere": [*NODES, GATEWAY, BACKUP]}

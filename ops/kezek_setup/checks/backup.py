@@ -5,8 +5,8 @@ import time
 from kezek_setup.backup import links, rehearsal_record, store
 from kezek_setup.base import paths, system
 from kezek_setup.checks.channels import STORE_DAMAGED
-from kezek_setup.checks.finding import (CHORE_GRACE_S, NO_WRITES, Finding, Problem, disk_failed, machine_lost,
-                                        machine_silent, service_failed, verdict)
+from kezek_setup.checks.finding import (CHORE_GRACE_S, NO_WRITES, Finding, Problem, advise_on_rollback, disk_failed,
+                                        machine_lost, machine_silent, service_failed, verdict)
 from kezek_setup.checks.survey import Machine
 from kezek_setup.parts import facts, portal, roster, statements
 
@@ -17,7 +17,8 @@ REHEARSAL_AGE_MAX_S = 366 * 86400
 
 
 def stalled(text: str, advice: list[str], *causes: str) -> Problem:
-    return Problem(STALLED, text, advice, is_shared=True, causes=[NO_WRITES, disk_failed(), *causes])
+    return Problem(STALLED, text, advise_on_rollback(text) or advice, is_shared=True,
+                   causes=[NO_WRITES, disk_failed(), *causes])
 
 
 def with_rehearsals(found: Finding, reported: dict[str, facts.Facts]) -> Finding:
@@ -39,9 +40,13 @@ def with_rehearsals(found: Finding, reported: dict[str, facts.Facts]) -> Finding
 
 
 def check_own_backup(machine: Machine) -> Finding:
+    if machine.restored:
+        return verdict([stalled(f"the cluster file is outdated; this backup has {store.describe_content()}", [])])
     if not machine.responding:
         return verdict([stalled(f"no node responds; this backup has {store.describe_content()}",
                                 ["If the town's machines are lost: sudo kezek-setup invite restore"])])
+    if machine.client is None and machine.state.link:
+        return verdict([stalled("the backup's key has no role", [machine.on_first("sudo kezek-setup invite backup")])])
     if problem := store.mirror_problem():
         return verdict([stalled(problem, [f"sudo systemctl restart {store.UNIT}"])])
     if not machine.state.link:

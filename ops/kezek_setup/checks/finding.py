@@ -4,6 +4,8 @@ import socket
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
+from kezek_setup.base import paths
+
 GRACE_S = 5 * 60
 """A reboot or an upgrade is shorter than this."""
 URGENT_GRACE_S = 150
@@ -46,6 +48,17 @@ def blocked(*problems: Problem) -> Finding:
 
 def unknown(text: str) -> Finding:
     return Finding("-", text, is_complete=False)
+
+
+def follow(section: str) -> str:
+    return f'follow "{section}" in {paths.MANUAL}/backup-and-recovery.md'
+
+
+def advise_on_rollback(report: str) -> list[str]:
+    """A mirror that has entries which the nodes lack names the restore in its REPORT. A restart does not help it."""
+    if "kezek snapshot restore" not in report:
+        return []
+    return [f"The nodes have lost entries. Keep this copy, and {follow('When all nodes were rolled back')}"]
 
 
 def one_line(text: str) -> str:

@@ -31,11 +31,11 @@ def replace_first(machine: Machine) -> str:
                  if peer.responds and not {roster.FIRST, roster.BACKUP} & set(peer.duties)]
     if not store.is_backup(machine.state):
         survivors.append((paths.GATEWAY_CONFIG.exists(), socket.gethostname()))
-    if not machine.responding or not survivors:
+    if not (machine.responding or machine.restored) or not survivors:
         return "If it is lost, on the backup machine: sudo kezek-setup invite restore"
     if not machine.has_quorum:
-        return (f"If it is lost, restore the quorum first ({paths.MANUAL}/backup-and-recovery.md). Then, on a "
-                "surviving node: sudo kezek-setup take-over")
+        return ("If it is lost, first fix what the line `quorum` reports. Then, on a surviving node: "
+                "sudo kezek-setup take-over")
     _, best = max(survivors)  # One with a portal is preferred.
     return f"If it is lost, on {best}, with the recovery file: sudo kezek-setup take-over"
 
@@ -77,8 +77,13 @@ def problems_of(machine: Machine, peer: Peer) -> Iterator[Problem]:
 
 
 def check_machines(machine: Machine) -> Finding:
+    erase = "erase its data and keys: sudo kezek-setup retire"
+    if machine.is_replaced:
+        return verdict([Problem(here("a replaced machine has the town's data"), machine.retirement or
+                                "this machine has been replaced or removed, and its keys are revoked",
+                                [f"Its node is no longer a member, so {erase}"], CHORE_GRACE_S)])
     if machine.retirement:
-        return Finding("FIX", machine.retirement)
+        return Finding("FIX", machine.retirement, [f"To give it up, replace its node, and then {erase}"])
     if not machine.others:
         return Finding("-", "this machine knows no other, so its loss would not be reported")
     alive = [peer for peer in machine.others if peer.responds or peer.heard]

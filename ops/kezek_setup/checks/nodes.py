@@ -2,24 +2,41 @@
 """Checks the cluster's quorum, each of its nodes, and their clocks."""
 import time
 
-from kezek_setup.base import network, paths
+from kezek_setup.base import files, network, paths
 from kezek_setup.base.system import Failure
 from kezek_setup.checks.finding import (CHORE_GRACE_S, NO_WRITES, UNREACHABLE, Finding, Problem, blocked, disk_failed,
-                                        here, machine_lost, node_failed, verdict)
+                                        follow, here, machine_lost, node_failed, verdict)
 from kezek_setup.checks.survey import Machine
 from kezek_setup.parts import cluster, node, roster
 
 CLOCK_DIFFERENCE_MAX_MS = 5000
 
 
+def own_node(option: str) -> str:
+    return files.read_options(paths.NODE_CONFIG).get(option, "")
+
+
 def no_writes(machine: Machine, text: str, last_advice: str) -> Problem:
     hosts, lost = roster.node_hosts(), {peer.node_id: peer.address for peer in machine.others if peer.is_lost}
     advice = [f"If {host} is running, there: sudo kezek-setup check"
-              for node_id, host in hosts.items() if node_id not in lost]
+              for node_id, host in hosts.items() if node_id not in lost and str(node_id) != own_node("id")]
     # The failure of the only node needs no second alert.
     causes = [subject for node_id, host in hosts.items() if len(hosts) == 1
               for subject in (node_failed(node_id), machine_lost(lost.get(node_id, host)))]
     return Problem(NO_WRITES, text, [*advice, last_advice], is_shared=True, causes=causes)
+
+
+def outdated_cluster_file(machine: Machine) -> Finding:
+    advice = [f"After `kezek snapshot restore`, {follow('Reconnect the clients after a restore')}"]
+    if machine.state.link:
+        advice.append("After `kezek-setup restore`, this machine needs a new invitation from the first one instead.")
+    if paths.CLUSTER_FILE.exists() and own_node("cluster-id") == cluster.id_in(paths.CLUSTER_FILE.read_text()):
+        advice.insert(0, "The node here belongs to the former cluster. Unless you restore it too, stop it for good: "
+                         f"sudo systemctl disable --now {node.UNIT}")
+    subject = here("the cluster file is outdated")
+    return blocked(Problem(subject, f"{paths.CLUSTER_FILE} is outdated, because these nodes respond as a restored or "
+                           f"new cluster: {', '.join(machine.restored)}", advice),
+                   Problem(NO_WRITES, "nothing can be written from this machine", causes=[subject]))
 
 
 def replacement(machine: Machine, address: str, node_id: int, duty: str = roster.NODE) -> list[str]:
@@ -34,20 +51,26 @@ def replacement(machine: Machine, address: str, node_id: int, duty: str = roster
 
 def failure_of(machine: Machine, member: cluster.Row, text: str) -> Problem:
     lost = [machine_lost(peer.address) for peer in machine.others if peer.node_id == member["id"] and peer.is_lost]
-    advice = [] if lost else [f"If {network.host_of(member['peer'])} is running, there: sudo kezek-setup check",
-                              f"Its ports {node.CLIENT_PORT} and {node.PEER_PORT} must be open."]
+    advice = [] if lost else [f"Its ports {node.CLIENT_PORT} and {node.PEER_PORT} must be open."]
+    if not lost and str(member["id"]) != own_node("id"):
+        advice.insert(0, f"If {network.host_of(member['peer'])} is running, there: sudo kezek-setup check")
     advice += replacement(machine, network.host_of(member["client"]), member["id"])
     return Problem(node_failed(member["id"]), text, advice, is_shared=True, causes=lost)
 
 
 def check_quorum(machine: Machine) -> Finding:
+    if machine.restored:
+        return outdated_cluster_file(machine)
     if machine.responding and machine.client is None:
         return blocked(Problem(here("the cluster accepts no key"), cluster.NO_KEY,
-                               [machine.on_first("sudo kezek-setup keys")], causes=[disk_failed()]))
+                               [machine.on_first("sudo kezek-setup keys"),
+                                "If this machine has left the town, erase it: sudo kezek-setup retire"],
+                               causes=[disk_failed()]))
     if not machine.has_quorum:
+        section = "When two of three nodes are lost" if machine.responding else "Restore a town"
         return blocked(no_writes(machine, "the cluster has no quorum, so nothing can be written; nodes that respond: "
                                  f"{', '.join(machine.responding) or 'none'}",
-                                 f"If most nodes are lost, see {paths.MANUAL}/backup-and-recovery.md"))
+                                 f"If the nodes that do not respond are lost, {follow(section)}"))
     members = machine.cluster.rows("member", "list")
     health = machine.cluster.rows_despite_failure("endpoint", "health")
     if not health:

@@ -12,12 +12,13 @@ from kezek_setup.base import files, network, paths, system, tasks
 from kezek_setup.base.system import Failure
 from kezek_setup.checks import survey
 from kezek_setup.checks.backup import STALLED
-from kezek_setup.checks.finding import (NO_WRITES, SLOW_GRACE_S, Finding, Problem, blocked, disk_failed, here,
-                                        node_failed, service_failed, verdict)
+from kezek_setup.checks.finding import (NO_WRITES, SLOW_GRACE_S, Finding, Problem, advise_on_rollback, blocked,
+                                        disk_failed, here, node_failed, service_failed, verdict)
 from kezek_setup.checks.survey import Machine
 from kezek_setup.parts import addresses, cluster, node, portal, roster, web
 
 FREE_BYTES_MIN = 1 << 30
+EXIT_MUST_BE_REPLACED = 3
 
 
 def expected_units(machine: Machine) -> list[str]:
@@ -44,7 +45,7 @@ def unready(machine: Machine, unit: str, text: str, key_path: Path, role: str, *
                           [f"Unless that key has leaked: {cluster.typed_command()} actor add --role {role} "
                            f"--key-hash {key.hash}"])
                 return failure_of(unit, f"the key of {unit} has no role", advice)
-    return failure_of(unit, text, [], NO_WRITES, *causes)
+    return failure_of(unit, text, advise_on_rollback(text), NO_WRITES, *causes)
 
 
 def hung(unit: str) -> Problem:
@@ -53,9 +54,16 @@ def hung(unit: str) -> Problem:
 
 def advise_start(machine: Machine, unit: str) -> list[str]:
     advice = [f"sudo systemctl enable --now {unit}"]
-    if unit != node.UNIT or not machine.state.cluster_ids or node.has_data() or len(roster.node_hosts()) > 1:
-        return advice  # The check of the quorum explains how to replace one node of several.
+    if unit != node.UNIT or not machine.state.cluster_ids:
+        return advice
+    if machine.has_left:
+        return ["The node is no longer a member.", machine.on_first("sudo kezek-setup invite node"),
+                f"Or go on without it: sudo rm {paths.NODE_CONFIG}"]
+    if (paths.NODE_DATA / "ledger/data.mdb").exists() and EXIT_MUST_BE_REPLACED != int(
+            system.run("systemctl", "show", "--value", "--property", "ExecMainStatus", unit)):
+        return advice
     return [f"If the files of {paths.NODE_DATA} can be put back: {advice[0]}",
+            "Otherwise see the line `quorum`." if len(roster.node_hosts()) > 1 else
             "Otherwise, on the backup machine: sudo kezek-setup invite restore"]
 
 

@@ -1,15 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Collects the facts that several checks need. A fact that cannot be collected fails only the check that owns it."""
 import contextlib
+import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from kezek_setup.base import paths, system, tasks
+from kezek_setup.base import files, paths, system, tasks
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
 from kezek_setup.checks import finding, peers
-from kezek_setup.parts import alerts, cluster, roster
+from kezek_setup.parts import alerts, cluster, node, roster
 
 DISK_TIMEOUT_S = 15
 NETWORK_TIMEOUT_S = 40
@@ -25,6 +26,8 @@ class Machine:
     route: alerts.Route = alerts.Route()
     is_upkeep: bool = False
     retirement: str = ""  # The advice for a former first machine that another has replaced.
+    restored: list[str] = field(default_factory=list)  # Listed nodes that respond as members of another cluster.
+    has_left: bool = False  # A quorum has confirmed that this machine's node is not a member.
     failures: dict[str, str] = field(default_factory=dict)  # Why the facts of a check are missing, by its name.
 
     @property
@@ -32,6 +35,11 @@ class Machine:
         if self.client is None:
             raise Failure(cluster.NO_KEY)
         return self.client
+
+    @property
+    def is_replaced(self) -> bool:
+        """Returns true if the cluster has neither this machine's node nor any of its keys."""
+        return self.has_left and self.client is None
 
     @property
     def first(self) -> peers.Peer | None:
@@ -66,6 +74,25 @@ def reach_cluster(given: Path | None) -> tuple[cluster.Key | None, list[str], bo
         return None, [row["endpoint"] for row in stranger.responding_nodes()], False
 
 
+def find_restored_nodes() -> list[str]:
+    with cluster.connect(cluster.Key.generate()) as stranger:
+        return [row["endpoint"] for row in stranger.rows_despite_failure("endpoint", "health")
+                if "belongs to cluster" in (row["trouble"] or "")]
+
+
+def has_node_left(state: State) -> bool:
+    """Any key may ask for the members. One that does not respond is listed only by its address."""
+    own = files.read_options(paths.NODE_CONFIG)
+    if not own or not state.cluster_ids or state.unfinished or paths.ACCEPTED_INVITATION.exists() or node.is_ready():
+        return False
+    addresses = (own["client"], cluster.listed_nodes().get(int(own["id"])))
+    with cluster.connect(cluster.Key.generate()) as stranger:
+        result = system.attempt(*stranger.command, "endpoint", "status", "--all-members", "-o", "json")
+    members = json.loads(result.stdout or b"[]")
+    return bool(members) and b"may be outdated" not in result.stderr and not any(
+        row["endpoint"] in addresses if row["node"] is None else row["node"] == int(own["id"]) for row in members)
+
+
 @contextlib.contextmanager
 def take(given_key: Path | None = None, is_upkeep: bool = False) -> Iterator[Machine]:
     machine = Machine(State(), None, [], route=alerts.Route.remembered(), is_upkeep=is_upkeep)
@@ -82,6 +109,7 @@ def take(given_key: Path | None = None, is_upkeep: bool = False) -> Iterator[Mac
             machine.state = tasks.Task("state", State.load, DISK_TIMEOUT_S).result()
             with contextlib.suppress(Failure):
                 machine.retirement = tasks.Task("retirement", paths.RETIRED.read_text, DISK_TIMEOUT_S).result()
+        leaving = tasks.Task("membership", lambda: has_node_left(machine.state), NETWORK_TIMEOUT_S)
         if not machine.failures and not machine.retirement:
             reaching = tasks.Task("cluster", lambda: reach_cluster(given_key), NETWORK_TIMEOUT_S)
             probing = tasks.Task("peers", lambda: peers.find(machine.state), NETWORK_TIMEOUT_S)
@@ -92,4 +120,8 @@ def take(given_key: Path | None = None, is_upkeep: bool = False) -> Iterator[Mac
             with owned_by("quorum", "asking the nodes"):
                 key, machine.responding, machine.has_quorum = reaching.result()
                 machine.client = stack.enter_context(cluster.connect(key)) if key else None
+                if not machine.has_quorum:
+                    machine.restored = tasks.Task("restored", find_restored_nodes, NETWORK_TIMEOUT_S).result()
+        with contextlib.suppress(Failure):  # The checks of the node and the quorum report the cause.
+            machine.has_left = leaving.result()
         yield machine
