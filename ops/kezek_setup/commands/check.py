@@ -51,7 +51,8 @@ def run_check(name: str, machine: Machine) -> Finding:
         raise Failure(machine.failures[name])
     if "upkeep" in machine.failures and name not in ("services", "disks", "certificate", "alerts"):
         return finding.unknown(f"cannot be checked without {paths.STATE}")
-    if machine.retirement and name not in ("machines", "services", "disks"):
+    if (machine.is_replaced and name != "machines") \
+            or (machine.retirement and name not in ("machines", "services", "disks")):
         return finding.unknown("not checked on a retired machine")
     return CHECKS[name](machine)
 

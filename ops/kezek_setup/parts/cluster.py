@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 
 from kezek_setup.base import files, paths, system
-from kezek_setup.base.state import State
+from kezek_setup.base.state import State, digest
 from kezek_setup.base.system import Failure
 
 EXIT_NOT_FOUND, EXIT_CONFLICT, EXIT_NOT_ALLOWED = 4, 5, 6
@@ -216,8 +216,23 @@ def listed_nodes() -> dict[int, str]:
         raise Failure(f"{paths.CLUSTER_FILE} is corrupted; copy it from another machine of the town") from error
 
 
+def adopt_restored_cluster(state: State) -> None:
+    """After `kezek snapshot restore` of this town, the new cluster ID in a file does not count as somebody's edit."""
+    if not listed_nodes() or (new := id_in(text := paths.CLUSTER_FILE.read_text())) in state.cluster_ids:
+        return
+    if not {row["cluster"] for row in json.loads(text).get("cluster nodes", [])} & set(state.cluster_ids):
+        return
+    if paths.NODE_CONFIG.exists():
+        content, written = paths.NODE_CONFIG.read_bytes(), state.written.get(str(paths.NODE_CONFIG), [])
+        if any(digest(content.replace(new.encode(), old.encode())) in written for old in state.cluster_ids):
+            written.append(digest(content))
+    state.cluster_ids.append(new)
+    state.save()
+
+
 def refresh_cluster_file(state: State) -> None:
     """Rewrites a cluster file of kezek-setup's after the membership has changed."""
+    adopt_restored_cluster(state)
     if not (listed := listed_nodes()) or id_in(paths.CLUSTER_FILE.read_text()) not in state.cluster_ids:
         return
     with contextlib.ExitStack() as stack:

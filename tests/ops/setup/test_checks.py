@@ -2,6 +2,7 @@
 """Each check is ok in a model of a healthy town, and says FIX when the work that it stands for fails."""
 import contextlib
 import http.server
+import json
 import os
 import shutil
 import signal
@@ -168,7 +169,49 @@ class Town(sandbox.Sandbox):
         self.patch(cluster, "local_target", list)
         self.stopped = {"kezekd"}
         self.assertEqual(check.run(mock.Mock(key=None)), 1)
-        self.assertRegex(self.output.getvalue(), "FIX +machines +Another has.*\nFIX +services +kezekd is not running")
+        self.assertRegex(self.output.getvalue(), "FIX +machines +Another has.*\n.*\nFIX +services +kezekd is not run")
+
+    def test_a_replaced_machine_is_only_told_to_retire(self):
+        self.stopped = {"kezekd"}
+        self.machine.state.cluster_ids, self.machine.has_left = ["a"], True
+        self.assertNotIn("enable", str(self.found("services").advice))
+        self.machine.client = None
+        for self.machine.retirement in "", "Another has taken its place.":
+            advice = [line for name in check.CHECKS for line in check.run_check(name, self.machine).advice]
+            self.assertEqual([line.rpartition(": ")[2] for line in advice], ["sudo kezek-setup retire"])
+
+    def test_only_a_quorum_can_say_that_the_node_has_left(self):
+        self.create(paths.NODE_CONFIG, "id = 1\nclient = m1:7001\n")
+        self.patch(cluster, "connect", mock.MagicMock())
+        other = {"endpoint": "m2:7001", "node": 2}
+        for rows, warning, has_left in (([other], b"", True), ([other], b"it may be outdated", False), ([], b"", False),
+                                        ([other, {"endpoint": "m1:7001", "node": None}], b"", False),
+                                        ([other, {"endpoint": "moved:7001", "node": 1}], b"", False)):
+            self.patch(system, "attempt", mock.Mock(return_value=mock.Mock(stdout=json.dumps(rows), stderr=warning)))
+            self.assertEqual(survey.has_node_left(State(cluster_ids=["a"])), has_left, rows)
+
+    def test_a_machine_is_not_referred_to_itself(self):
+        self.nodes[0]["healthy"] = False
+        for self.machine.has_quorum in True, False:
+            self.assertNotIn("If m1", str(self.found("quorum").advice))
+        self.assertRegex(str(self.found("quorum").advice), "If m2 is running.*When two of three nodes are lost")
+
+    def test_an_outdated_cluster_file_is_the_only_alert(self):
+        self.machine.restored, self.machine.responding, self.machine.has_quorum = ["m1:7001"], [], False
+        self.pages["gateway/readyz"] = 503, "its cause"
+        findings = {name: self.found(name) for name in ("services", "quorum")}
+        self.assertEqual(incidents.Observation(findings, {}).roots, {"the cluster file is outdated on here"})
+
+    def test_a_cluster_that_was_restored_by_hand_stays_the_towns_own(self):
+        for former, is_own in ("other", False), ("old", True):
+            state = State(cluster_ids=["old"])
+            paths.NODE_CONFIG.unlink()
+            state.write_configuration(paths.NODE_CONFIG, b"cluster-id = old\n")
+            self.create(paths.NODE_CONFIG, "cluster-id = new\n")
+            self.create(paths.CLUSTER_FILE, json.dumps({"cluster": "new", "nodes": [{"id": 1, "client": "m1:7001"}],
+                                                        "cluster nodes": [{"cluster": former}]}))
+            cluster.adopt_restored_cluster(state)
+            self.assertEqual(("new" in state.cluster_ids, state.may_replace(paths.NODE_CONFIG)), (is_own, is_own))
 
     def test_disks(self):
         usage = self.patch(shutil, "disk_usage", mock.Mock(return_value=mock.Mock(free=1 << 40)))()
