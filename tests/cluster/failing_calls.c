@@ -12,7 +12,7 @@
  *                                   and `place PLACE` for each place with a malloc
  *   KZ_SLOW_MS=N                    each fdatasync and fsync takes N milliseconds more
  *   KZ_HANG=DIRECTORY               while it has a file with a thread's name, that thread's syncs
- *                                   and LMDB transactions do not return
+ *                                   and LMDB transactions do not return, or its TLS handshakes
  *   KZ_SYNCHRONIZED=0|1             what the kernel says of the wall clock (adjtimex)
  *
  * Calls: malloc (calloc, realloc and posix_memalign too), write (to regular files, in all its
@@ -39,6 +39,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/timex.h>
@@ -348,6 +349,15 @@ int mdb_txn_begin(void *environment, void *parent, unsigned flags, void *out_tra
     hang();
     return NEXT(int (*)(void *, void *, unsigned, void *), "mdb_txn_begin")(environment, parent,
                                                                             flags, out_transaction);
+}
+
+/* The node's handshake thread makes this call before each step of a handshake. */
+int setpriority(__priority_which_t which, id_t who, int priority)
+{
+    char thread[16] = "";
+
+    if (prctl(PR_GET_NAME, thread) == 0 && strcmp(thread, "kezekd-tls") == 0) hang();
+    return NEXT(int (*)(__priority_which_t, id_t, int), "setpriority")(which, who, priority);
 }
 
 static void dawdle(void)

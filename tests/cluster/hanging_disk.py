@@ -18,7 +18,7 @@ def prepare(node):
 
 @contextlib.contextmanager
 def hanging(node, thread):
-    """THREAD is write, vote, read or hash."""
+    """THREAD is write, vote, read or hash, or tls for the handshakes of incoming connections."""
     switch = pathlib.Path(node.environment["KZ_HANG"]) / f"kezekd-{thread}"
     switch.touch()
     try:
