@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The command line of kezek-setup."""
 import argparse
+import contextlib
 import os
 import socket
 import sys
@@ -12,6 +13,7 @@ from kezek_setup.base import files, paths, system
 from kezek_setup.base.system import Failure
 from kezek_setup.commands import (check, invite, join, keys, move, questions, rehearse, renew, restore, retire,
                                   take_over, town, upgrade, upkeep, witness)
+from kezek_setup.parts import recovery
 
 COMMANDS: dict[str, ModuleType] = {
     "town": town, "invite": invite, "join": join, "check": check, "keys": keys, "witness": witness, "upgrade": upgrade,
@@ -66,6 +68,9 @@ def dispatch(words: list[str]) -> int:
     os.umask(0o022)
     files.make_directory(paths.RUNTIME)
     os.environ["PATH"] = f"{os.environ.get('PATH', '/usr/bin')}:/usr/sbin"
+    for given in [path for name, path in vars(arguments).items() if name in ("recovery_file", "key") and path]:
+        with contextlib.suppress(questions.Invalid):  # This comes first, because the command may be refused.
+            recovery.remember(Path(questions.parse_file(str(given))))
     exit_code: int = COMMANDS[words[0]].run(arguments)
     return exit_code
 

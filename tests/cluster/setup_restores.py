@@ -75,6 +75,8 @@ def fail_rehearsals(admin: Administrator, first: Machine, backup: Machine, child
 
     backup.run(f"(grep administrator-key {RECOVERY_FILE}; age-keygen) > {RECOVERY_FILE}.other")
     demand_failure("does not open", f"{REHEARSE}.other")
+    demand(f"{RECOVERY_FILE} {RECOVERY_FILE}.other" in admin.check(backup)["keys"], "check overlooks a recovery file")
+    backup.run(f"rm {RECOVERY_FILE}.other")
     for machine in (first, backup):
         demand("failed at" in admin.check(machine)["backup"], "check does not show the failed rehearsal")
     edit_backup(backup, "newest.write_bytes(newest.read_bytes()[:-1])")
@@ -106,6 +108,8 @@ def rehearse(admin: Administrator, visitors: Visitors, first: Machine, backup: M
     output = admin.answer(backup, "sudo kezek-setup rehearse", ("recovery file", RECOVERY_FILE))
     demand("addresses in it: 2" in output and "the same position" in output, "the copy did no work")
     demand(len(visitors.mails_to(child.address)) == 2 and has_no_copy(backup), "the copy wrote to a family, or remains")
+    mistake = admin.mistype(backup, "sudo kezek-setup rehearse --recovery-file kezek_*.deb", "nothing was rehearsed")
+    demand("Do not leave" not in mistake, "the package is taken for a recovery file")
     for machine in (first, backup):
         lines = machine.attempt("sudo kezek-setup check", LONG_S)[1]
         demand(re.search(r"^ok +backup .* passed at", lines, re.MULTILINE), f"check omits the rehearsal:\n{lines}")

@@ -16,7 +16,8 @@ from setup_failures import type_with_interruptions
 
 TAKE_OVER = "sudo kezek-setup take-over --recovery-file recovery.txt"
 RENEW = "sudo certbot renew --force-renewal --no-random-sleep-on-renew"
-RELEASE_0_3 = "3b42e97"
+RELEASE_0_3, RELEASE_WITHOUT_RIGHTS = "3b42e97", "57999c4"
+PARTNER_KEY, LOCAL_KEY = "5b" * 32, "5c" * 32
 
 
 def add(admin: Administrator, first: Machine, words: str, has_portal: bool = False) -> Machine:
@@ -170,15 +171,96 @@ def empty_the_only_node(admin: Administrator, visitors: Visitors) -> None:
     demand("backup" not in admin.check(first) | admin.check(backup), "the backup does not follow the restored town")
 
 
-def take_over_after_an_upgrade(admin: Administrator, visitors: Visitors) -> None:
-    """kezek-setup 0.3.0 makes the town. After the upgrade, a plain node takes over, and then its own successor."""
-    released = subprocess.run(["git", "-C", ROOT, "archive", f"{RELEASE_0_3}:ops", "kezek_setup", "nginx"],
+def install_released_setup(commit: str, *town: Machine) -> None:
+    released = subprocess.run(["git", "-C", ROOT, "archive", f"{commit}:ops", "kezek_setup", "nginx"],
                               capture_output=True)
     if released.returncode != 0:
         raise Skip("the released commit is not in this repository")
-    first, second, third, backup = town = [admin.new_machine() for _ in range(4)]
     for machine in town:
         machine.copy("cd /usr/share/kezek; sudo rm -r kezek_setup; sudo tar -x", released.stdout)
+
+
+def keys_with_roles(machine: Machine) -> set[str]:
+    return {row["key_hash"] for row in kezek(machine, "actor list") if row["role"] != "none"}
+
+
+def invite_unnoticed(admin: Administrator, first: Machine, others: list[Machine], *kinds: str) -> set[str]:
+    """Issues invitations that the archives on the OTHERS lack, and returns their keys."""
+    for machine in others:
+        machine.run("sudo systemctl stop kezek-upkeep.timer")
+    demand_following(first, *others)
+    before = keys_with_roles(first)
+    for kind in kinds:
+        admin.type(first, f"sudo kezek-setup invite {kind}")
+    return keys_with_roles(first) - before
+
+
+def unconfirmed_actors(admin: Administrator, machine: Machine) -> list[str]:
+    numbers = re.findall(r"^(\d+) .*UNCONFIRMED", admin.type(machine, "sudo kezek-setup keys"), re.MULTILINE)
+    demand(bool(numbers) == ("unconfirmed" in admin.check(machine).get("keys", "")), "check and keys disagree")
+    return numbers
+
+
+def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
+    """Three first machines in turn are lost just after they have issued invitations."""
+    first, second, third, fourth, backup = (admin.new_machine() for _ in range(5))
+    visitors.outside.point(DOMAIN, first.address)
+    admin.type(first, TOWN)
+    recovery_file = admin.take_recovery_file(first)
+    earlier, later = (admin.type(first, "sudo kezek-setup invite node") for _ in range(2))
+    demand("two voters" in earlier and "3 voters" in later, "an open invitation is not counted")
+    admin.type(second, printed_command(later))
+    demand("another invited node" in admin.type(third, printed_command(earlier)), "both nodes have become portals")
+    admin.type(backup, admin.invite(first, "backup"))
+    demand("Next," not in admin.type(first, "sudo kezek-setup town"), "a running town is called new")
+    kezek(first, f"actor add --role portal --key-hash {PARTNER_KEY}")
+
+    late = invite_unnoticed(admin, first, [second, third, backup], "administrator", "standby", "gateway", "backup")
+    admin.type(fourth, admin.invite(first, "node"))
+    local = kezek(first, f"actor add --role administrator --territory 1 --key-hash {LOCAL_KEY}")["number"]
+    first.destroy()
+    admin.mistype(second, "sudo kezek-setup invite node --replaces 1", "kezek-setup take-over")
+    for machine in (second, third, backup):
+        machine.put(recovery_file, "recovery.txt")
+    admin.mistype(backup, TAKE_OVER, "cannot take over")
+    demand("recovery.txt" in admin.check(backup).get("keys", ""), "check overlooks the recovery file")
+    visitors.outside.point(DOMAIN, second.address)
+    output = admin.type(second, f"{TAKE_OVER} && rm recovery.txt")
+    demand(not late & keys_with_roles(second) and PARTNER_KEY in keys_with_roles(second), "the wrong keys have roles")
+    demand(LOCAL_KEY in output and f"at {fourth.address}:7001 is not in" in output, "a later right is not listed")
+    demand(unconfirmed_actors(admin, second) == [str(local)], "the wrong keys are unconfirmed")
+    admin.type(second, f"sudo kezek-setup keys --confirm {local}")
+    admin.type(second, f"sudo kezek-setup retire {first.address} --yes")
+    admin.type(fourth, admin.invite(second, "node --no-portal"))
+    demand("keys" not in admin.check(second), "check still reports a key")
+
+    late = invite_unnoticed(admin, second, [third, fourth, backup], "administrator", "standby")
+    second.destroy()
+    visitors.outside.point(DOMAIN, third.address)
+    install_released_setup(RELEASE_WITHOUT_RIGHTS, third)
+    admin.type(third, TAKE_OVER)
+    third.run("sudo apt reinstall ./kezek_*.deb", LONG_S)
+    third.run(WAIT_FOR_GATEWAY)
+    demand(len(unconfirmed_actors(admin, third)) == len(late) == 3, "an earlier release's leftovers are not listed")
+
+    latest = invite_unnoticed(admin, third, [fourth, backup], "administrator")
+    admin.check(backup)  # It waits until the mirror has that entry.
+    for machine in (third, fourth):
+        machine.destroy()
+    visitors.outside.point(DOMAIN, backup.address)
+    output = admin.type(backup, "sudo kezek-setup restore --recovery-file recovery.txt")
+    demand(all(key in output for key in late | latest) and not latest & keys_with_roles(backup),
+           "the restore overlooks an invitation")
+    for number in unconfirmed_actors(admin, backup):
+        kezek(backup, f"actor revoke {number}")
+    backup.run("rm recovery.txt")
+    demand("keys" not in admin.check(backup) and not late & keys_with_roles(backup), "the advice does not help")
+
+
+def take_over_after_an_upgrade(admin: Administrator, visitors: Visitors) -> None:
+    """kezek-setup 0.3.0 makes the town. After the upgrade, a plain node takes over, and then its own successor."""
+    first, second, third, backup = town = [admin.new_machine() for _ in range(4)]
+    install_released_setup(RELEASE_0_3, *town)
     visitors.outside.point(DOMAIN, first.address)
     admin.type(first, TOWN)
     recovery_file = admin.take_recovery_file(first)

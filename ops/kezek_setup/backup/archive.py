@@ -20,7 +20,7 @@ from kezek_setup.backup import notifier_store
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.parts import introductions, log_identity, portal, recovery, web
+from kezek_setup.parts import introductions, log_identity, portal, recovery, rights, web
 
 DESCRIPTION = Path("/town.json")
 CERTIFICATE, CERTIFICATE_KEY = Path("/certificate.pem"), Path("/certificate-key.pem")
@@ -59,6 +59,7 @@ def describe_town(state: State) -> dict[str, Any]:
                                 site.certificate is not None and not site.uses_certbot),
         "has_edited_site": paths.NGINX_SITE.exists() and not state.may_replace(paths.NGINX_SITE),
         "key_hashes": sorted(portal.key_hashes()), "guest_keys": sorted(introductions.known_keys().values()),
+        "rights": rights.stored(),
         "guests": [{"kind": guest.kind, "key_hash": guest.key_hash, "temporary_key_hash": guest.temporary_key_hash,
                     "machine_id": guest.machine_id, "address": guest.address, "node_id": guest.node_id}
                    for guest in state.guests if guest.key_hash],

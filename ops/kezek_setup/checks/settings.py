@@ -1,15 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Checks what the operator has to keep in order: keys, witnesses, holidays, deadlines and confined reads."""
 import datetime
+import shlex
 from collections.abc import Iterator
 
 from kezek_setup.base import paths
 from kezek_setup.checks.finding import (CHORE_GRACE_S, ELSEWHERE, UNREACHABLE, Finding, Problem, blocked, here,
                                         service_failed, unknown, verdict)
 from kezek_setup.checks.survey import Machine
-from kezek_setup.parts import cluster, confinement, history, holidays, log_identity, portal, recovery, witnesses
+from kezek_setup.parts import cluster, confinement, history, holidays, log_identity, portal, recovery, rights, witnesses
 
-TERRITORIES_SHOWN = 5
+TERRITORIES_SHOWN = ACTORS_SHOWN = 5
 
 
 def problems_of_administrators(machine: Machine) -> Iterator[Problem]:
@@ -26,22 +27,36 @@ def problems_of_administrators(machine: Machine) -> Iterator[Problem]:
                       "restore", [machine.on_first("sudo kezek-setup invite administrator")], CHORE_GRACE_S, True)
 
 
+def problems_of_rights(machine: Machine) -> Iterator[Problem]:
+    if machine.state.recovery and (found := rights.load(machine.state, machine.cluster).unconfirmed()):
+        named = ", ".join(f"actor {grant.number} ({grant.role})" for grant in found[:ACTORS_SHOWN])
+        yield Problem("rights from a lost machine are unconfirmed", "rights from a lost machine are unconfirmed: "
+                      f"{named}{' and others' if len(found) > ACTORS_SHOWN else ''}", rights.advice())
+
+
 def check_keys(machine: Machine) -> Finding:
     facts, problems = [], []
+    if left := recovery.left_behind(machine.state):
+        problems.append(Problem(here("the recovery file is still"), "the recovery file is still on this machine",
+                                [f"Copy it to the safe, then: rm {shlex.join(map(str, left))}"], CHORE_GRACE_S))
+    if machine.retirement or machine.is_replaced:
+        return blocked(*problems) if problems else unknown("not checked on a retired machine")
     if paths.GATEWAY_CONFIG.exists():
         if portal.metric("current") != 1:
-            return unknown("cannot be checked until the gateway has the current ledger")
+            return blocked(*problems) if problems else unknown("cannot be checked until the gateway has the current "
+                                                               "ledger")
         if portal.metric("pseudonyms_ready") != 1:
             problems.append(Problem(service_failed(portal.GATEWAY), "the pseudonym keys are not in use: "
                                     f"{portal.status_page('/readyz')[1]}", [f"See {paths.MANUAL}/keys.md"]))
         facts.append("the pseudonym keys match the cluster's fingerprint")
-    if (path := recovery.path_on_this_machine(machine.state)) is not None:
-        problems.append(Problem(here("the recovery file is still"), "the recovery file is still on this machine",
-                                [f"Copy it to the safe, then: rm {path}"], CHORE_GRACE_S))
     if machine.client is None:
         return blocked(*problems) if problems else UNREACHABLE
-    return verdict([*problems, *problems_of_administrators(machine)],
-                   "; ".join([*facts, "`sudo kezek-setup keys` lists who has access"]))
+    problems += problems_of_administrators(machine)
+    if machine.state.recovery and not machine.has_quorum:
+        return blocked(*problems) if problems else UNREACHABLE
+    facts.append("only the first machine checks who has access" if machine.state.link else
+                 "`sudo kezek-setup keys` lists who has access")
+    return verdict([*problems, *problems_of_rights(machine)], "; ".join(facts))
 
 
 def problem_of_witness(identity: log_identity.Identity, status: witnesses.Status) -> Problem:

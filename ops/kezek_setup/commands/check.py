@@ -9,6 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from kezek_setup.base import files, paths, tasks
+from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure, say
 from kezek_setup.checks import finding, survey
 from kezek_setup.checks.backup import check_backup
@@ -22,7 +23,7 @@ from kezek_setup.checks.services import check_disks, check_services
 from kezek_setup.checks.settings import check_deadlines, check_holidays, check_keys, check_reads, check_witnesses
 from kezek_setup.checks.survey import Machine
 from kezek_setup.checks.versions import check_versions
-from kezek_setup.parts import cluster, portal
+from kezek_setup.parts import cluster, portal, recovery
 
 SUMMARY = "Check each part of the town, and say how to fix what is wrong."
 USAGE = "[--key FILE]"
@@ -51,8 +52,8 @@ def run_check(name: str, machine: Machine) -> Finding:
         raise Failure(machine.failures[name])
     if "upkeep" in machine.failures and name not in ("services", "disks", "certificate", "alerts"):
         return finding.unknown(f"cannot be checked without {paths.STATE}")
-    if (machine.is_replaced and name != "machines") \
-            or (machine.retirement and name not in ("machines", "services", "disks")):
+    if (machine.is_replaced and name not in ("machines", "keys")) \
+            or (machine.retirement and name not in ("machines", "services", "disks", "keys")):
         return finding.unknown("not checked on a retired machine")
     return CHECKS[name](machine)
 
@@ -78,7 +79,12 @@ def run_checks(machine: Machine) -> dict[str, Finding]:
 
 
 def run(arguments: argparse.Namespace) -> int:
-    cluster.local_target()  # It fails on a machine that is not part of a town.
+    try:
+        cluster.local_target()
+    except Failure:  # This machine is not part of a town, perhaps because its restore was refused.
+        for path in recovery.left_behind(State()):
+            say(f"The recovery file is still on this machine: {path}")
+        raise
     with survey.take(arguments.key) as machine:
         findings = run_checks(machine)
     for name, found in findings.items():

@@ -3,6 +3,7 @@
 import argparse
 import contextlib
 import json
+import math
 import shlex
 import sys
 import time
@@ -15,8 +16,9 @@ from kezek_setup.backup import archive, links, notifier_store, town_files
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure, say
-from kezek_setup.commands import consent, questions, town
-from kezek_setup.parts import cluster, guests, introductions, mail, node, portal, recovery, succession, web, witnesses
+from kezek_setup.commands import consent, inheritance, questions, town
+from kezek_setup.parts import (cluster, guests, introductions, mail, node, portal, recovery, roster, succession, web,
+                               witnesses)
 from kezek_setup.transfer import mailbox
 
 STILL_RUNNING = ("the town's first machine is still running. To put back lost files, restore on that machine. To "
@@ -42,8 +44,10 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 def ask_recovery_file(given: Path | None) -> Path:
     if given is None and not sys.stdin.isatty():
         raise questions.Invalid("missing: --recovery-file. On a terminal, this command asks for it")
-    return Path(questions.parse_file(str(given)) if given else
+    path = Path(questions.parse_file(str(given)) if given else
                 questions.ask("Path of the recovery file", questions.parse_file))
+    recovery.remember(path)
+    return path
 
 
 @dataclass
@@ -54,6 +58,7 @@ class Secrets:
     description: dict[str, Any]
     administrator: cluster.Key | None
     recovery: dict[str, str]
+    archived_s: float = math.inf  # The Unix time until which the archive was current.
 
     @staticmethod
     def open(path: Path, current_until: str, recovery_file: Path | None) -> "Secrets":
@@ -63,7 +68,7 @@ class Secrets:
         say(f"Using the secrets as of {current_until}. If the notifier's store is lost, families that asked for "
             "notifications after that must ask again.")
         return Secrets(stored, json.loads(stored[archive.DESCRIPTION].content), key.administrator,
-                       key.record(recovery_file))
+                       key.record(recovery_file), path.stat().st_mtime)
 
     def text_of(self, path: Path) -> str:
         return self.stored[path].content.decode(errors="replace") if path in self.stored else ""
@@ -94,14 +99,29 @@ class Secrets:
 def refuse_living_machine(address: str) -> None:
     """The first machine's keys are about to be revoked, so that machine must be off."""
     if network.accepts_connections(address, mailbox.PORT):
-        raise Failure(STILL_RUNNING)
+        raise Failure(f"{address} answers on port {mailbox.PORT}, so {STILL_RUNNING}")
+
+
+def refuse_living_successor(state: State, former: Secrets, administrator: cluster.Cluster) -> None:
+    """The ledger does not name the successor's machine, which may be any guest, or a new machine in the DNS record."""
+    site = web.Site.chosen({"domain": ""} | former.answers)
+    hosts = {network.host_of(row["client"]) for row in administrator.rows("member", "list")}
+    hosts |= {host for host in network.addresses_of(site.domain) if not network.is_own(host)}
+    for guest in former.description["guests"]:
+        # A backup also listens while it offers a restore, but it serves no portal.
+        if guest["address"] and (guest["kind"] != "backup" or network.accepts_connections(guest["address"], site.port)):
+            hosts.add(guest["address"])
+    for host in sorted(hosts.union(roster.other_hosts(state))):
+        refuse_living_machine(host)
 
 
 def consequences(state: State, former: Secrets, domain: str) -> list[str]:
     if former.is_of(state):
         return ["Missing secrets are put back, and the portal restarts. A notifier's store that is put back repeats "
                 "recent notifications."]
-    revoked = ["The keys of the former first machine are revoked, and unused invitations stop working."]
+    ended = "stop working" if former.description.get("rights") else "are revoked or listed"
+    revoked = [f"The keys of the former first machine are revoked, and unused invitations {ended}. Other rights that "
+               "it granted after these secrets are revoked or listed. A machine that joined then must join again."]
     return [f"This machine becomes the first machine of {domain}, and notifies real families. Recent notifications "
             "may be repeated.", *(revoked if former.description else [])]
 
@@ -116,8 +136,7 @@ def succeed(state: State, former: Secrets, administrator: cluster.Cluster, aband
         if "claim" not in state.unfinished and not system.wait_until(is_lost, DISCONNECTION_TIMEOUT_S):
             raise Failure(STILL_RUNNING)
         if "claim" not in state.unfinished and abandoned is not None:
-            for row in administrator.rows("member", "list"):
-                refuse_living_machine(network.host_of(row["client"]))
+            refuse_living_successor(state, former, administrator)
         assert former.administrator is not None
         administrator.grant(former.administrator.hash, "auditor")
         succession.claim(administrator, former.description["machine_id"], former.description["key_hashes"], key,
@@ -143,6 +162,21 @@ def take_over_guests(state: State, former: Secrets, administrator: cluster.Clust
     state.save()
     for public in former.description.get("guest_keys", []):
         introductions.remember_key(state, bytes.fromhex(public))
+
+
+def review_rights(state: State, former: Secrets, administrator: cluster.Cluster) -> None:
+    if former.is_of(state):
+        if "cluster_id" in state.unfinished:
+            inheritance.review_own(state, administrator)
+        return
+    say("Reading the ledger for rights that the secrets do not list")
+    inheritance.review(state, administrator, former.description, former.archived_s,
+                       [former.administrator.hash] if former.administrator else [])
+    last_known = max([former.node_id, *(guest.node_id for guest in state.guests)])
+    for row in administrator.rows("member", "list"):
+        if former.description and row["id"] > last_known and network.host_of(row["client"]) != node.own_host():
+            say(f"Node {row['id']} at {row['client']} is not in the secrets. If it is yours, invite its machine again. "
+                f"Otherwise: {cluster.typed_command()} member remove {row['id']}")
 
 
 def publish(state: State, former: Secrets) -> None:
@@ -194,6 +228,7 @@ def assuming_duties(state: State, former: Secrets, answers: questions.Answers, s
                                                             state.recovery["key_hash"]):
             state.recovery = {}  # This recovery file has been replaced, so it must not open future archives.
         recovery.ensure(state, administrator, answers["domain"])
+        review_rights(state, former, administrator)
         if "claim" in state.unfinished and not system.is_active(portal.NOTIFIER):
             time.sleep(NOTIFIER_LEASE_S)
         portal.start(state, restart=True)
@@ -202,11 +237,12 @@ def assuming_duties(state: State, former: Secrets, answers: questions.Answers, s
         guests.settle(state)
         with contextlib.suppress(Failure):  # The upkeep repeats this, and reports a failure.
             links.serve(state)
-        if not is_newest:
+        if not former.description:
             say("\nKeys of lost machines that this backup does not know still have their roles. Find and revoke\n"
                 f"them as {paths.MANUAL}/keys.md describes.")
         witnesses.explain_restore(is_newest_archive=is_newest)
         yield administrator
+        inheritance.report(state, administrator)
     state.unfinished = {}
     state.save()
     for path in (paths.ARCHIVE_COPY, paths.ROSTER, paths.ROSTER_IN_MEMORY):

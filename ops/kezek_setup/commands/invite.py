@@ -56,12 +56,12 @@ def authorize_machine(state: State, given: Path | None) -> cluster.Key:
     path = given or cluster.personal_key_path()
     if given is None and not path.exists():
         raise Failure("this machine has no administrator's key. Run this command on the town's first machine, or give "
-                      "such a key or the recovery file with --key FILE")
+                      f"such a key or the recovery file with --key FILE{roster.locate_first(state)}")
     personal = recovery.read_administrator_key(path)
     with cluster.connect(personal) as administrator:
         if not administrator.is_administered_by(personal):
             raise Failure(f"{path} is not the key of an administrator of all territories. Run this command on the "
-                          "town's first machine, or give such a key with --key FILE")
+                          f"town's first machine, or give such a key with --key FILE{roster.locate_first(state)}")
         key = cluster.ensure_key(paths.MACHINE_KEY)
         administrator.grant(key.hash, "administrator", "operator")
         if not paths.CLUSTER_FILE.exists():
@@ -89,8 +89,11 @@ def node_parcel(state: State, administrator: cluster.Cluster, replaces: int | No
                       f"; `{cluster.typed_command()} member list` shows the nodes")
     voters = {node_id: row for node_id, row in members.items() if row["role"] == "voter"}
     if replaces is None and not is_standby:
-        say(f"With this node, the cluster will have {node.describe_tolerance(len(voters) + 1)}.")
-        if len(voters) >= 3:
+        invited = sum(guest.kind == "node" and guest.node_id not in members
+                      and (paths.MAILBOXES / guest.invitation / "voter").exists() for guest in state.guests)
+        say(f"With this node{f' and the {invited} already invited' if invited else ''}, the cluster will have "
+            f"{node.describe_tolerance(len(voters) + invited + 1)}.")
+        if len(voters) + invited >= 3:
             say("For a copy in another region, which delays no write, use `sudo kezek-setup invite standby` instead.")
     for node_id in [node_id for node_id, row in voters.items() if replaces is None and not row["connected"]]:
         say(f"Node {node_id} is not connected. If it is lost, run this instead: sudo kezek-setup invite node "
@@ -112,7 +115,7 @@ def invite_machine(state: State, administrator: cluster.Cluster, kind: str, addr
     kind = "node" if is_standby else kind
     if kind != "node" and (not paths.GATEWAY_CONFIG.exists() or state.link):
         raise Failure(f"run `sudo kezek-setup invite {kind}` on the machine of the town's first gateway, because that "
-                      "machine has the pseudonym keys")
+                      f"machine has the pseudonym keys{roster.locate_first(state)}")
     local = [row["client"] for row in administrator.rows("member", "list")
              if network.is_loopback(network.host_of(row["client"]))]
     if local:
@@ -130,11 +133,18 @@ def invite_machine(state: State, administrator: cluster.Cluster, kind: str, addr
     parcel |= guests.grant_keys(state, administrator, guest)
     if kind == "node" and roster.is_first(state) and (link_secret := introductions.link_secret(guest)):
         parcel["link_secret"] = link_secret.hex()
+    if kind == "node" and not is_standby and replaces is None:
+        files.write(mailbox.directory_of(secret) / "voter", b"")
     if kind == "node" and not is_standby and needs_second_portal(state, replaces):
+        is_offered = any(other.kind == "gateway" and other.invitation for other in state.guests)
         parcel["portal"] = guests.grant_keys(state, administrator, guests.announce(state, "gateway", secret))
-        say("This node will also serve the portal, so that families are served when one machine is lost. It gets\n"
+        parcel["portal"]["turn"] = guests.portal_turn(state).hex()
+        mailbox.put(guests.portal_turn(state), {})
+        say("Of the invited nodes, only the first to join gets the portal and the pseudonym keys." if is_offered else
+            "This node will also serve the portal, so that families are served when one machine is lost. It gets\n"
             "the pseudonym keys and the certificate. To decline, add --no-portal to the line below.")
     with contextlib.suppress(Failure):  # The upkeep repeats this, and reports a failure.
+        guests.record_rights(state, administrator)
         links.serve(state)
     parcel["cluster_file"] = administrator.run("cluster", "describe")
     return guests.deposit(state, guest, secret, address, parcel)

@@ -145,6 +145,15 @@ def join_as_gateway(state: State, parcel: ticket.Parcel, shared: ticket.Parcel) 
     return f"This machine now serves {shared['domain']} too.\n{advice} and to the town's other portals."
 
 
+def claim_portal(state: State, invitation: ticket.Ticket, offered: ticket.Parcel) -> None:
+    if "turn" in offered:
+        turn = dataclasses.replace(invitation, secret=bytes.fromhex(offered["turn"]))
+        try:
+            client.Client(turn, state.machine_id).fetch_parcel()
+        except client.Taken:
+            raise Failure("another invited node has become the second portal") from None
+
+
 def link_node(state: State, invitation: ticket.Ticket, parcel: ticket.Parcel, wants_portal: bool) -> str:
     """Links a new node to the first machine, as the second portal if the invitation offers that and it is possible."""
     if wants_portal and "portal" in parcel and store.is_backup(state):
@@ -156,6 +165,7 @@ def link_node(state: State, invitation: ticket.Ticket, parcel: ticket.Parcel, wa
         offered = parcel | parcel["portal"] | {"kind": "gateway"}
         link_to_first_machine(state, invitation, offered)
         try:
+            claim_portal(state, invitation, offered)
             shared = prepare_gateway(state)
         except Failure as error:
             state.link = earlier

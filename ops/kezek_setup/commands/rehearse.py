@@ -69,6 +69,9 @@ def rehearse(recovery_file: Path) -> None:
 def run(arguments: argparse.Namespace) -> int:
     require_backup()
     recovery_file = first_machine.ask_recovery_file(arguments.recovery_file)
+    if not recovery.has_secrets(recovery_file):
+        raise Failure(f"{recovery_file} is not a complete recovery file, so nothing was rehearsed. kezek-setup named "
+                      "it kezek-recovery-….txt")
     with (paths.RUNTIME / "rehearsal.lock").open("w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

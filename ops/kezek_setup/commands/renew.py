@@ -7,7 +7,7 @@ from kezek_setup.backup import links, store
 from kezek_setup.base import paths
 from kezek_setup.base.state import locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import cluster, recovery, web
+from kezek_setup.parts import cluster, recovery, roster, web
 
 SUMMARY = "Replace a recovery file that was lost or has leaked."
 USAGE = ""
@@ -23,11 +23,13 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 def run(arguments: argparse.Namespace) -> int:
     with locked() as state:
         if not state.recovery:
-            raise Failure("no recovery file was written on this machine; run this command on the town's first machine")
+            raise Failure("no recovery file was written on this machine; run this command on the town's first machine"
+                          f"{roster.locate_first(state)}")
         with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:
             administrator.run("member", "list")  # Without a quorum, nothing is changed.
             say("Writing a new recovery file, and revoking the old one. Families and staff will notice nothing.")
             if "unfinished" not in state.recovery:
+                recovery.remember(recovery.path_on_this_machine(state))
                 state.recovery = {"replaces": state.recovery["key_hash"]}
             recovery.ensure(state, administrator, web.Site.installed().domain)
         with contextlib.suppress(Failure):  # The upkeep repeats this, and reports a failure.

@@ -49,7 +49,7 @@ def remove(address: str, is_confirmed: bool) -> None:
         state.require_finished()
         if not roster.is_first(state) or not paths.MACHINE_KEY.exists():
             raise Failure("run `sudo kezek-setup retire ADDRESS` on the town's first machine. In a town that was set "
-                          "up by hand, use `kezek member remove` and `kezek actor revoke`")
+                          f"up by hand, use `kezek member remove` and `kezek actor revoke`{roster.locate_first(state)}")
         cluster.refresh_cluster_file(state)
         guests.settle(state)
         town = roster.load(state)

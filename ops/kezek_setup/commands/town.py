@@ -10,7 +10,7 @@ from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import change, consent, questions
 from kezek_setup.parts import (alerts, certbot, cluster, confinement, guests, log_identity, mail, node, portal,
-                               recovery, web)
+                               recovery, roster, web)
 
 SUMMARY = "Set up a town on this machine."
 USAGE = "[--domain NAME] [--name TOWN] [--mail-server HOST[:PORT]] [OPTIONS]"
@@ -40,7 +40,8 @@ def require_room(state: State) -> None:
     """Fails, before anything is changed, if this machine has data or configuration from elsewhere."""
     state.require_finished()
     if state.cluster_ids and not state.answers:
-        raise Failure("this machine has already joined a town. Change its settings on the town's first machine")
+        raise Failure("this machine has already joined a town. Change its settings on the town's first machine"
+                      f"{roster.locate_first(state)}")
     state.refuse_foreign(paths.NODE_CONFIG, paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG, paths.NGINX_SITE)
     if not state.cluster_ids:
         state.refuse_foreign(paths.CLUSTER_FILE, paths.PSEUDONYM_KEYS, paths.BACKUP_LEDGER,
@@ -97,18 +98,18 @@ def remember(state: State, answers: questions.Answers) -> None:
     state.save()
 
 
-def conclude(state: State, administrator: cluster.Cluster, needs_link: bool) -> None:
+def conclude(state: State, administrator: cluster.Cluster, needs_link: bool, is_new: bool = False) -> None:
     say(f"\nThe portal is running at https://{state.answers['domain']}")
     if "proxy" in state.answers:
         say(f"Let your proxy forward that name to port {web.PROXY_PORT} of this machine, with X-Forwarded-For.")
-    if not any(guest.kind == "backup" for guest in state.guests):
+    if not any(guest.kind == "backup" and guest.machine_id for guest in state.guests):
         say("\nThis town has no backup yet. It survives a crash or a power cut, but if this machine or its disk is\n"
             "lost, the queue is lost with it. Before families apply, add a backup at another site:\n\n"
             "  sudo kezek-setup invite backup")
-    if len(administrator.rows("member", "list")) == 1:
+    if sum(row["role"] == "voter" for row in administrator.rows("member", "list")) == 1:
         say("\nWhile this machine is down, the queue stands still. To avoid that, add two more nodes:\n\n"
             "  sudo kezek-setup invite node")
-    if not administrator.rows("kindergarten", "list", str(administrator.rows("territory", "list")[0]["territory"])):
+    if is_new:
         say("\nNext, an administrator enters the kindergartens and the holidays in the browser, on the\nstaff pages.")
     say("\n`sudo kezek-setup check` shows what is still missing.")
     if needs_link:
@@ -192,7 +193,7 @@ def create(arguments: argparse.Namespace, earlier: State) -> None:
             del state.answers["is_new"]
             state.save()
             guests.settle(state)
-            conclude(state, administrator, needs_link=not state.has_administrator_browser)
+            conclude(state, administrator, needs_link=not state.has_administrator_browser, is_new=True)
 
 
 def alter(arguments: argparse.Namespace, earlier: State) -> None:

@@ -13,7 +13,7 @@ from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import consent, questions
 from kezek_setup.commands.questions import Invalid
-from kezek_setup.parts import cluster, log_identity, portal, web, witnesses
+from kezek_setup.parts import cluster, log_identity, portal, roster, web, witnesses
 from kezek_setup.parts.log_identity import Identity, Witness
 
 SUMMARY = "Show, add or remove the witnesses that cosign the ledger."
@@ -315,8 +315,9 @@ def run(arguments: argparse.Namespace) -> int:
         raise Failure(f"this machine has no {paths.GATEWAY_CONFIG}; run this command on the town's first machine")
     if arguments.action is None:
         return show_witnesses()
-    if State.load().link:
-        raise Failure("this gateway gets its witnesses from the town's first machine; run this command there")
+    if (state := State.load()).link:
+        raise Failure("this gateway gets its witnesses from the town's first machine; run this command there"
+                      f"{roster.locate_first(state)}")
     if arguments.action == "restart":
         return restart_history(arguments.yes)
     if witness is None:

@@ -34,7 +34,7 @@ def kept(state: State) -> list[Path]:
     """Returns the secrets and data that the operator has put into places of their own."""
     named = [Path(value) for file in (paths.NODE_CONFIG, paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG)
              for name, value in files.read_options(file).items() if name in PATH_OPTIONS]
-    named += filter(None, (web.Site.installed().key, recovery.path_on_this_machine(state)))
+    named += filter(None, (web.Site.installed().key, *recovery.left_behind(state)))
     deleted = [*targets(state), paths.SETUP]
     return [path for path in named if path.exists() and not any(map(path.is_relative_to, deleted))]
 

@@ -11,7 +11,7 @@ import time
 from kezek_setup.base import network, paths
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import say
-from kezek_setup.parts import cluster, introductions, web
+from kezek_setup.parts import cluster, introductions, rights, web
 from kezek_setup.transfer import mailbox, ticket
 
 INVITATION_LIFETIME_S = 3600
@@ -22,10 +22,17 @@ LINK_LIFETIME_S = 24 * 3600
 ROLES = {"node": "auditor", "gateway": "portal", "backup": "auditor"}
 
 
+def portal_turn(state: State) -> bytes:
+    """Returns the secret of an empty mailbox. Of several invited nodes, the one that claims it becomes the portal."""
+    return ticket.short_digest(f"kezek second portal v1 {state.machine_id}".encode())
+
+
 def open_mailboxes(state: State) -> None:
     names = {guest.invitation for guest in state.guests if guest.invitation}
     links = [secret for guest in state.guests
              for secret in (introductions.link_secret(guest), introductions.secret_for(guest)) if secret]
+    if any(guest.kind == "gateway" and guest.invitation for guest in state.guests):
+        links.append(portal_turn(state))
     mailbox.keep_only(names | set(map(mailbox.name_of, links)))
 
 
@@ -157,3 +164,9 @@ def settle_rights(state: State, administrator: cluster.Cluster) -> None:
             dismiss(state, administrator, guest)
         elif report is not None:
             welcome(state, administrator, guest, report)
+    record_rights(state, administrator)
+
+
+def record_rights(state: State, administrator: cluster.Cluster) -> None:
+    if state.recovery:
+        rights.load(state, administrator).save()

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Facts that only the ledger's entries contain: the dates in the calendar, and past and present members.
+"""Facts that only the ledger's entries contain: the calendar's dates, and past and present members and actors.
 
 The result of a scan is cached, so the next one reads only the new entries.
 """
 import contextlib
-import dataclasses
 import json
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.system import Failure
@@ -15,6 +15,7 @@ from kezek_setup.parts import cluster
 
 SCAN_STEP = 200_000
 """The number of entries after which a scan is cached, so that one that is interrupted has still made progress."""
+ACTOR_FIELDS = ("index", "time", "actor", "number", "role", "territory", "kindergarten", "key_hash")
 
 
 @dataclass
@@ -24,13 +25,16 @@ class History:
     highest_node_id: int = 0
     nodes: list[cluster.Row] = field(default_factory=list)  # The latest members, as a cluster file lists them.
     calendar: dict[str, bool] = field(default_factory=dict)  # For each date with an entry: is it a working day?
+    actors: list[list[Any]] = field(default_factory=list)  # The ACTOR_FIELDS of each accepted `actor` entry.
 
     def add(self, line: bytes) -> None:
-        if b'"calendar"' not in line and b'"membership"' not in line:
+        if b'"calendar"' not in line and b'"membership"' not in line and b'"key_hash"' not in line:
             return
         entry = json.loads(line)
         if entry["type"] == "calendar" and entry["result"] == "ok":
             self.calendar[entry["date"]] = entry["working"]
+        elif entry["type"] == "actor" and entry.get("result") == "ok":
+            self.actors.append([entry[name] for name in ACTOR_FIELDS])
         elif entry["type"] == "membership":
             members = entry.get("members", [])
             self.cluster_id = entry.get("cluster", self.cluster_id)
@@ -56,8 +60,9 @@ def of_copy(ledger: Path) -> History:
 
 def cached(cluster_id: str, latest_index: int) -> History:
     try:
-        history = History(**json.loads(paths.HISTORY.read_bytes()))
-    except (FileNotFoundError, ValueError, TypeError):
+        stored = json.loads(paths.HISTORY.read_bytes())
+        history = History(actors=stored.pop("actors"), **stored)  # An older version's cache has no actors.
+    except (FileNotFoundError, ValueError, TypeError, KeyError):
         return History(cluster_id)
     return history if history.cluster_id == cluster_id and history.index <= latest_index else History(cluster_id)
 
@@ -71,5 +76,5 @@ def scan(client: cluster.Cluster) -> History:
         history.index = last
         if paths.SETUP.exists():
             with contextlib.suppress(OSError):  # The disk may be full, or the upkeep may be writing the cache too.
-                files.write(paths.HISTORY, json.dumps(dataclasses.asdict(history)).encode())
+                files.write(paths.HISTORY, json.dumps(vars(history)).encode())
     return history

@@ -2,6 +2,7 @@
 """The recovery file. It is an age identity file, which decrypts the backup, with a spare administrator key in a
 comment. The town's machines keep only the public halves of both."""
 import contextlib
+import os
 import re
 from dataclasses import dataclass
 from pathlib import Path
@@ -24,6 +25,36 @@ TEXT = """\
 """
 
 
+def read_text(path: Path) -> str:
+    with path.open("rb") as file:
+        return file.read(SIZE_MAX).replace(b"\0", b"").decode("ascii", errors="ignore")
+
+
+def has_secrets(path: Path) -> bool:
+    """Returns true for a recovery file, even an incomplete one."""
+    pattern = r"AGE-SECRET-KEY-1[0-9A-Z]|administrator-key:\s*[0-9a-f]"
+    return path.is_file() and re.search(pattern, read_text(path), re.IGNORECASE) is not None
+
+
+def remember(path: Path | None) -> None:
+    """Records where the operator has put a recovery file. A full disk must not prevent the command that needs it."""
+    with contextlib.suppress(OSError):
+        if path is not None and has_secrets(path) and path.resolve() not in remembered():
+            files.make_directory(paths.SETUP)
+            files.write(paths.RECOVERY_PATHS, b"\0".join(map(bytes, [*remembered(), path.resolve()])))
+
+
+def remembered() -> list[Path]:
+    names = paths.RECOVERY_PATHS.read_bytes().split(b"\0") if paths.RECOVERY_PATHS.exists() else []
+    return [Path(os.fsdecode(name)) for name in names]
+
+
+def left_behind(state: State) -> list[Path]:
+    """Returns the recovery files that a command wrote or was given, and that are still there."""
+    known = [Path(state.recovery.get("path", "")).resolve(), *remembered()]
+    return list(filter(has_secrets, dict.fromkeys(known)))
+
+
 @dataclass(frozen=True)
 class Recovery:
     identity: str
@@ -32,9 +63,7 @@ class Recovery:
     @staticmethod
     def read(path: Path) -> "Recovery":
         """Accepts the file with any encoding and line ends that an editor may have given it."""
-        with path.open("rb") as file:
-            content = file.read(SIZE_MAX)
-        text = content.replace(b"\0", b"").decode("ascii", errors="ignore")
+        text = read_text(path)
         identity = re.search(r"AGE-SECRET-KEY-1[0-9A-Z]{58}\b", text, re.IGNORECASE)
         seed = re.search(r"administrator-key:\s*([0-9a-f]{64})\b", text, re.IGNORECASE)
         if identity is None or seed is None \
@@ -69,6 +98,7 @@ def ensure(state: State, administrator: cluster.Cluster, domain: str) -> None:
         text = TEXT.format(domain=domain or "a town", seed=recovery.administrator.seed.hex(),
                            identity=recovery.identity)
         files.write(path, text.encode(), owner=user.pw_name)
+        remember(path)
     if "unfinished" in state.recovery:
         administrator.grant(state.recovery["key_hash"], "administrator")
         if "replaces" in state.recovery:

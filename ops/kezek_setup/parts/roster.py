@@ -14,6 +14,7 @@ from kezek_setup.base import files, network, paths
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
 from kezek_setup.parts import cluster, mail
+from kezek_setup.transfer import mailbox
 
 FIRST, NODE, GATEWAY, BACKUP = "first", "node", "gateway", "backup"
 
@@ -123,6 +124,17 @@ def other_hosts(state: State) -> list[str]:
     hosts = {*node_hosts().values(), *(machine.address for machine in town.with_duty(GATEWAY))}
     hosts -= {machine.address for machine in town.machines if machine.machine_id == state.machine_id}
     return sorted(hosts, key=lambda host: (town.first is not None and host == town.first.address, host))
+
+
+def locate_first(state: State) -> str:
+    """Returns a sentence to append to a refusal that sends the operator to the first machine."""
+    if "address" not in state.link:
+        return ""
+    host = network.host_of(state.link["address"])
+    if network.accepts_connections(host, mailbox.PORT):
+        return f". The first machine is {host}"
+    return (f". The first machine, {host}, does not respond. If it is lost, run `sudo kezek-setup take-over` on a "
+            "node or gateway, which then becomes the first machine")
 
 
 def other_portals(state: State) -> list[Machine]:

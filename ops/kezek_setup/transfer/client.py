@@ -22,6 +22,10 @@ REFUSALS = {
 }
 
 
+class Taken(Failure):
+    """Another machine has claimed the mailbox, or it is closed."""
+
+
 class Client:
     def __init__(self, opened: ticket.Ticket, machine_id: str) -> None:
         self.ticket = opened
@@ -54,7 +58,8 @@ class Client:
                               "expired or been used") from error
             if response.status not in (200, 204):
                 refusal = REFUSALS.get(response.status, f"responded with status {response.status}")
-                raise Failure(f"{self.ticket.address} {refusal}. Get a new one there with `sudo kezek-setup invite`")
+                kind = Taken if response.status == 410 else Failure
+                raise kind(f"{self.ticket.address} {refusal}. Get a new one there with `sudo kezek-setup invite`")
             try:
                 yield response
             except (ConnectionError, TimeoutError, ssl.SSLError, http.client.HTTPException) as error:

@@ -6,6 +6,7 @@ A mailbox is a directory with these files:
     parcel       written by root: encrypted JSON
     attachment   written by root, optionally: a large file, whose SHA-256 is in the parcel
     expires      written by root for an invitation: the time until which it can be claimed
+    voter        written by root for an invitation that adds a voter
     claim        written by the server: the ID of the first machine that came, which is the only one served
     report       written by the server: the latest message of that machine. It closes an invitation.
 

@@ -1,17 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 """The encrypted archive, the recovery file, the retention of archives, rehearsals, and the mail settings."""
 import datetime
+import os
+import shlex
 import time
 import types
 import unittest
 from unittest import mock
 
 import sandbox
+from kezek_setup import main
 from kezek_setup.backup import archive, isolation, links, rehearsal, rehearsal_record, store
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
-from kezek_setup.checks import backup, finding
+from kezek_setup.checks import backup, finding, settings, survey
+from kezek_setup.commands import rehearse
 from kezek_setup.parts import alerts, cluster, facts, portal, recovery, roster
 
 
@@ -55,6 +59,43 @@ class Archives(sandbox.Sandbox):
         self.administrator.grant.assert_called_once_with(key.administrator.hash, "administrator")
         self.assertEqual(self.recovery_path.stat().st_mode & 0o777, 0o600)
         self.assertNotRegex(paths.STATE.read_text(), f"AGE-SECRET|{key.administrator.seed.hex()}")
+
+    def keys_advice(self):
+        return " ".join(settings.check_keys(survey.Machine(State(), None, [])).advice)
+
+    def type(self, *words):
+        """Runs a command as root on a machine with systemd, and returns why it was refused."""
+        with mock.patch.object(os, "geteuid", lambda: 0), mock.patch.object(main, "Path", wraps=main.Path) as path:
+            path.side_effect = lambda name: self.root if name == "/run/systemd/system" else mock.DEFAULT
+            with self.assertRaises(Failure) as refusal:
+                main.dispatch(list(map(str, words)))
+        return str(refusal.exception)
+
+    def test_check_reports_each_recovery_file_that_a_refused_command_was_given_while_it_is_there(self):
+        self.patch(system, "is_enabled", lambda unit: False)
+        self.assertIn(str(self.recovery_path), self.keys_advice())
+        content = self.recovery_path.read_bytes()
+        self.recovery_path.unlink()
+        copies = []
+        for words in (["rehearse", "--recovery-file"], ["take-over", "--recovery-file"], ["restore", "--recovery-file"],
+                      ["invite", "node", "--key"]):
+            copies.append(self.create(self.root / f"for {words[0]}", content))
+            self.type(*words, copies[-1])
+        self.assertEqual(shlex.split(self.keys_advice().partition("rm ")[2]), list(map(str, copies)))
+        self.type("check")
+        self.assertIn(f"still on this machine: {copies[0]}", self.output.getvalue())
+        for copy in copies[1:]:
+            copy.unlink()
+        copies[0].write_text("another file")
+        self.assertEqual(self.keys_advice(), "")
+
+    def test_another_file_than_a_recovery_file_is_no_failed_rehearsal(self):
+        self.patch(rehearse, "require_backup", mock.Mock())
+        self.patch(rehearse, "require_space", mock.Mock())
+        package = self.create(self.root / "kezek.deb", "!<arch>")
+        self.assertIn("not a complete recovery file", self.type("rehearse", "--recovery-file", package))
+        self.assertIsNone(rehearsal_record.read(facts.recorded()))
+        self.assertNotIn("kezek.deb", self.output.getvalue() + self.keys_advice())
 
     def test_a_corrupted_archive_is_reported(self):
         path = self.store()
