@@ -206,7 +206,7 @@ def lose_the_first_machine(admin: Administrator, visitors: Visitors) -> None:
     visitors.demand_duplicate(children[-1])
     admin.type(backup, printed_command(output))
     outside.point(DOMAIN, new.address, second.address)
-    new.run("rm recovery.txt")
+    new.run("rm recovery.txt old.txt")
     admin.enter_holidays(new)
     upkeep(new, second, admin.town[3], backup)
     for machine in admin.town:
@@ -233,7 +233,7 @@ SCENARIOS = {function.__name__: function for function in (
     setup_survival.lose_each_machine, setup_survival.take_over_after_an_upgrade, setup_survival.empty_the_only_node,
     setup_alerts.tell_the_operator, setup_changes.change_the_settings, setup_changes.change_the_machines,
     setup_restores.rehearse_and_rewind, setup_upgrades.upgrade_and_downgrade, setup_second_year.live_a_second_year,
-    use_debian_13)}
+    setup_survival.end_late_invitations, use_debian_13)}
 # These start from a minimal Debian, to show that the package declares all that it needs.
 MINIMAL_ROOTS = {"lose_everything": THIS_RELEASE, "live_a_second_year": THIS_RELEASE, "use_debian_13": "trixie"}
 
