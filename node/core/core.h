@@ -203,6 +203,12 @@ struct kz_log_event {
     char text[512];
 };
 
+/* What a node remembers about its wall clock across a restart (see ledger/confirmed_clock.h). */
+struct kz_clock_record {
+    int64_t held_origin_ms; /* The origin from before an unconfirmed step, or 0 if there is none. */
+    bool expects_synchronization;
+};
+
 /* The output of a step. The arrays and the data that they point to belong to the core and stay
  * valid until the next step, unless a field's comment says that the caller takes ownership. */
 struct kz_update {
@@ -225,6 +231,8 @@ struct kz_update {
     uint32_t log_event_count;
     /* The nodes to stay connected to, including this node, or NULL if the list is unchanged. */
     const struct kz_membership_fields *dial;
+    struct kz_clock_record clock; /* The record to store, if it has changed. */
+    int64_t clock_held_ms;        /* See kz_timestamps_held(). */
     /* The monotonic time at which the I/O shell must run the next step, at the latest. */
     uint64_t wake_ms;
     /* True if the core has finished after KZ_EVENT_STOP, so that the process may exit. */
@@ -316,6 +324,9 @@ struct kz_core_options {
      * jumped. */
     bool demo_clock;
     uint32_t demo_rate;
+    /* The stored record. The node waits for synchronization if the record expects it. */
+    struct kz_clock_record clock;
+    uint32_t clock_confirm_ms; /* How long a step of the clock must last, or 0 for the default. */
 };
 
 /* Creates a core.
@@ -336,7 +347,7 @@ enum kz_status kz_core_save(const struct kz_core *core, void *context,
                             enum kz_status (*write)(void *context, const void *bytes, size_t size));
 
 /* Runs one step with COUNT events at the monotonic time NOW_MS. COUNT is 0 if only time has passed.
- * WALL_MS is the timestamp for new entries, in milliseconds since 1970 UTC. This function must not
+ * WALL_MS is the time on the wall clock, in milliseconds since 1970 UTC. This function must not
  * be called again after an update with `halted`. */
 void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
                   const struct kz_event *events, uint32_t count, struct kz_update *out_update);
@@ -370,7 +381,8 @@ struct kz_core_metrics {
     /* The offset of this node's clock from the median of the voters' clocks. It is positive if this
      * clock is ahead, negative if it is behind, and 0 if they agree. */
     int64_t clock_off_ms;
-    bool serves; /* True if the node knows a leader and serves linearizable reads. */
+    int64_t clock_held_ms; /* See kz_timestamps_held(). */
+    bool serves;           /* True if the node knows a leader and serves linearizable reads. */
     /* The reason (enum kz_reason) why the leader's clock is not trusted to timestamp entries, or 0
      * if it is trusted. */
     uint8_t clock_trouble;

@@ -17,6 +17,7 @@
 #include "node/core/core.h"
 #include "node/core/diagnostics.h"
 #include "node/core/ledger/checkpoints.h"
+#include "node/core/ledger/confirmed_clock.h"
 #include "node/core/ledger/digest_and_version_agreement.h"
 #include "node/core/ledger/leader_preference.h"
 #include "node/core/ledger/scheduled_entries.h"
@@ -108,6 +109,7 @@ struct kz_core {
     uint64_t candidate;
     uint64_t candidate_until_ms; /* The time until which `candidate` is dialed. */
     struct kz_clock clock;
+    struct kz_confirmed_clock confirmed_clock;
     /* The time since which peers have reported that this node was removed, or 0 if they have
      * not. */
     uint64_t removed_since_ms;

@@ -6,7 +6,7 @@ kz_library(kz_shell
     admin/admin_request.c admin/http_server.c admin/metrics_and_health.c admin/systemd.c
     base/clocks_and_memory.c base/event_inbox.c base/worker.c
     disk/corruption_probe.c disk/data_directory.c disk/failure_marker.c disk/ledger_reader_threads.c
-    disk/ledger_writer.c disk/lost_files.c disk/metrics.c disk/vote_writer.c
+    disk/clock_file.c disk/ledger_writer.c disk/lost_files.c disk/metrics.c disk/vote_writer.c
     options/demo_clock.c options/options.c options/validation.c
     sockets/accept.c sockets/dial.c sockets/link.c sockets/receive.c sockets/remote_address.c sockets/send.c
     sockets/sockets.c sockets/tls_handshakes.c

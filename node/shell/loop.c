@@ -11,6 +11,7 @@
 #include "node/shell/admin/metrics_and_health.h"
 #include "node/shell/admin/systemd.h"
 #include "node/shell/base/clocks_and_memory.h"
+#include "node/shell/disk/clock_file.h"
 #include "node/shell/disk/failure_marker.h"
 #include "node/shell/disk/ledger_reader_threads.h"
 #include "node/shell/disk/ledger_writer.h"
@@ -23,6 +24,8 @@
 #include <signal.h>
 #include <string.h>
 #include <unistd.h>
+
+#define BOOT_MS 300000 /* A start within this uptime counts as part of the machine's boot. */
 
 enum loop_phase {
     PHASE_RUNNING,
@@ -66,6 +69,7 @@ struct node {
     uint64_t clock_due_ms;  /* The monotonic time at which run_periodic_tasks() is next due. */
     uint64_t timing_due_ms; /* The same for report_disk_timing(). */
     struct kz_disk_timing timing;
+    struct kz_clock_record clock_record; /* The content of the clock file. */
 };
 
 /* ---- Stopping ---- */
@@ -138,6 +142,8 @@ static void execute_update(struct node *node, const struct kz_update *update)
         begin_exit(node, status == KZ_OK ? KZ_CORRUPT : status);
         return;
     }
+    kz_clock_file_update(node->options->data, update->clock, &node->clock_record);
+    atomic_store(&node->signature_pool.clock_held_ms, update->clock_held_ms);
     for (uint32_t i = 0; i < update->write_count; i++)
         kz_ledger_writer_submit(&node->writer, &update->writes[i]);
     for (uint32_t i = 0; i < update->repair_count; i++)
@@ -320,6 +326,16 @@ static void open_image(struct node *node, struct kz_core_options *core)
                    core->ledger.applied);
 }
 
+/* Returns the stored record. An unsynchronized clock is expected to become synchronized if the
+ * machine has just booted, or if the clock was synchronized when the node last ran. */
+static struct kz_clock_record read_clock_record(struct node *node)
+{
+    struct kz_clock_record record = node->clock_record = kz_clock_file_read(node->options->data);
+    record.expects_synchronization |= uv_hrtime() / 1000000 < BOOT_MS;
+    record.expects_synchronization &= !kz_system_is_synchronized();
+    return record;
+}
+
 static enum kz_status create_core(struct node *node)
 {
     const struct kz_node_options *options = node->options;
@@ -347,6 +363,7 @@ static enum kz_status create_core(struct node *node)
         .sign_key = directory->key,
         .demo_clock = options->clock.demo,
         .demo_rate = options->clock.demo ? options->clock.rate : 1,
+        .clock = read_clock_record(node),
     };
 
     core.self.client = kz_address_text(&options->client);

@@ -56,6 +56,19 @@ enum kz_check kz_signature_pool_verify(const uint8_t *record, size_t size,
     return is_fresh ? KZ_CHECK_VALID : KZ_CHECK_STALE;
 }
 
+/* During an unconfirmed step of the clock, a signer may have the time from before or after it. */
+static enum kz_check verify_command(const struct kz_signature_pool *pool,
+                                    const struct kz_command *command)
+{
+    int64_t now_ms = kz_system_real_us() / 1000;
+    int64_t held_ms = atomic_load(&pool->clock_held_ms);
+    enum kz_check check =
+        kz_signature_pool_verify(command->record, command->size, pool->cluster, now_ms);
+    if (check != KZ_CHECK_STALE || held_ms == 0) return check;
+    return kz_signature_pool_verify(command->record, command->size, pool->cluster,
+                                    now_ms - held_ms);
+}
+
 /* Verifies the signature of each command in a job. Clients sign with the real time, so this uses
  * the system clock. The clock that timestamps entries is not suitable, because it runs faster in a
  * demonstration. */
@@ -72,10 +85,7 @@ static void verify_commands(void *context, struct kz_job *job)
     KZ_ASSERT(status == KZ_OK);
     while (kz_command_next(&commands, &command)) {
         bool is_open = atomic_load(closed) != check->link;
-        *result++ =
-            is_open ? (uint8_t)kz_signature_pool_verify(command.record, command.size, pool->cluster,
-                                                        kz_system_real_us() / 1000)
-                    : KZ_CHECK_INVALID;
+        *result++ = is_open ? (uint8_t)verify_command(pool, &command) : KZ_CHECK_INVALID;
     }
 }
 

@@ -24,7 +24,8 @@ struct kz_signature_pool {
     STAILQ_HEAD(checks, signature_job) pending;
     struct kz_inbox *inbox;
     uint8_t cluster[KZ_ID_SIZE];
-    uint32_t size; /* The total size in bytes of the messages in the pool. */
+    _Atomic int64_t clock_held_ms; /* The value of the core's last update. */
+    uint32_t size;                 /* The total size in bytes of the messages in the pool. */
     /* For each connection, the total size in bytes of its messages in the pool. The array index
      * (the slot) is the connection's id modulo the array's length. Two connections may share a
      * slot, which at worst delays their messages. */

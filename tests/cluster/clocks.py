@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Clocks that are wrong (libfaketime): a minority's move nothing, a majority's at most a day.
+"""Clocks that are wrong (libfaketime): a minority's move nothing, nor do a majority's that soon return.
 
     clocks.py --rounds 10
 
@@ -8,9 +8,9 @@ Each round gives one or two of three nodes a wall clock that jumps under load by
 monotonic clock stays true, as it does when somebody sets the time. A territory has a place reported and an evening
 to come, so that a jump over a day would publish and open it. Then:
 
-- a minority's clock: no entry is further than TOLERANCE_S from the true time, and commits go on;
-- a majority's clock: no entry is more than 24 h (G5 in docs/guarantees.md) ahead; nobody is asked to accept that here;
-- always: times never fall, and what was acknowledged is there.
+- commits go on, unless the clocks of a majority go back or stand still;
+- no entry is further than TOLERANCE_S from the true time (G5 in docs/guarantees.md);
+- times never fall, and what was acknowledged is there.
 """
 from __future__ import annotations
 
@@ -36,8 +36,6 @@ TEN_YEARS_S = 3_652 * DAY_S
 FROZEN = None
 JUMPS = (HOUR_S, -HOUR_S, TEN_YEARS_S, -TEN_YEARS_S, FROZEN)
 HOLD_S = 2.0
-REFUSED_S = 6.0
-"""So long a majority that is ten years ahead is watched while it writes nothing."""
 
 
 class Clock:
@@ -64,8 +62,8 @@ def remove_shared(pids: list[int]) -> None:
             pathlib.Path("/dev/shm", name).unlink(missing_ok=True)
 
 
-def wrong(nodes: cluster.Cluster, clocks: dict[int, Clock], draw: random.Random, number: int, seed: int) -> tuple[str, float]:
-    """One round on a running cluster. Returns: what was done, and how far ahead of the true time entries may be."""
+def wrong(nodes: cluster.Cluster, clocks: dict[int, Clock], draw: random.Random, number: int, seed: int) -> str:
+    """One round on a running cluster. Returns: what was done."""
     jump = JUMPS[(number + seed) % len(JUMPS)]
     is_majority = (number // len(JUMPS) + seed) % 2 == 1
     leader = nodes.leader()
@@ -76,19 +74,19 @@ def wrong(nodes: cluster.Cluster, clocks: dict[int, Clock], draw: random.Random,
         clocks[victim.number].set(jump)
     for victim in victims:
         cluster.wait_for(lambda: "clock_jumped" in victim.log(), what="the clock to be wrong")
-    if not is_majority:
+    if not is_majority or (jump or 0) > 0:
         attack.wait_progress(nodes)
         time.sleep(HOLD_S)
         attack.wait_progress(nodes)
     else:
-        time.sleep(REFUSED_S if jump == TEN_YEARS_S else HOLD_S)
+        time.sleep(HOLD_S)
     for clock in clocks.values():
         clock.set(0.0)
-    return name, (DAY_S if is_majority else 0) + TOLERANCE_S
+    return name
 
 
-def check_times(export: pathlib.Path, begun: float, ahead: float) -> None:
-    """Times never fall, and none is before the round, or further after it than that."""
+def check_times(export: pathlib.Path, begun: float) -> None:
+    """Times never fall, and none is before the round, or after the present."""
     last = 0
     with export.open() as file:
         for line in file:
@@ -96,7 +94,7 @@ def check_times(export: pathlib.Path, begun: float, ahead: float) -> None:
             moment, index = entry["time"], entry["index"]
             attack.demand(moment >= last, f"entry {index} is earlier than the one before it")
             if moment > 0:  # what founds the cluster has no time yet
-                attack.demand(begun - TOLERANCE_S < moment / 1000 < time.time() + ahead,
+                attack.demand(begun - TOLERANCE_S < moment / 1000 < time.time() + TOLERANCE_S,
                               f"entry {index} ({entry['type']}) is {moment / 1000 - begun:+.0f} s from the round's beginning")
             last = moment
 
@@ -120,14 +118,12 @@ def turn(options: argparse.Namespace, draw: random.Random, figures: dict) -> Non
             session.close()
             with attack.Load(nodes, RATE, draw.getrandbits(40)) as load:
                 attack.wait_progress(nodes)
-                name, ahead = wrong(nodes, clocks, draw, number, options.seed)
-                # Where the ledger's time went ahead, by up to a day, writing waits for a person or for that day.
-                if ahead < DAY_S:
-                    attack.wait_progress(nodes)
+                name = wrong(nodes, clocks, draw, number, options.seed)
+                attack.wait_progress(nodes)
                 load.stop()
             done[name] = done.get(name, 0) + 1
             acknowledged += load.acknowledged
-            check_times(agreement.check(nodes, load.answers)[0], begun, ahead)
+            check_times(agreement.check(nodes, load.answers)[0], begun)
     figures |= {"jumps": number + 1, "of": done, "acknowledged": acknowledged}
 
 

@@ -14,6 +14,7 @@
  *   KZ_HANG=DIRECTORY               while it has a file with a thread's name, that thread's syncs
  *                                   and LMDB transactions do not return, or its TLS handshakes
  *   KZ_SYNCHRONIZED=0|1             what the kernel says of the wall clock (adjtimex)
+ *   KZ_SYNCHRONIZED=/FILE           the same: the clock is synchronized while FILE exists
  *
  * Calls: malloc (calloc, realloc and posix_memalign too), write (to regular files, in all its
  * forms), send (the same to sockets), sync (fdatasync, fsync and msync), open (openat too), rename,
@@ -453,6 +454,7 @@ int adjtimex(struct timex *clock)
     const char *word = getenv("KZ_SYNCHRONIZED");
     if (word == NULL) return NEXT(int (*)(struct timex *), "adjtimex")(clock);
 
-    clock->status = word[0] == '1' ? 0 : STA_UNSYNC;
-    return word[0] == '1' ? TIME_OK : TIME_ERROR;
+    bool is_synchronized = word[0] == '/' ? access(word, F_OK) == 0 : word[0] == '1';
+    clock->status = is_synchronized ? 0 : STA_UNSYNC;
+    return is_synchronized ? TIME_OK : TIME_ERROR;
 }

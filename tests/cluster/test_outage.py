@@ -81,6 +81,7 @@ class Outage(unittest.TestCase):
     def night(self, evening: str, morning: str) -> None:
         for date, hour in (evening, "18:01"), (morning, "07:01"):
             self.set_clocks(date, hour)
+            self.kezek("clock", "accept", "--timeout", int(cluster.PATIENCE_S))
             self.settle()
 
     def open_town(self, territory: int, protect_deadlines: str) -> Town:

@@ -57,6 +57,8 @@ MUTANTS = [
      "if (raft_state(&driver->raft) != RAFT_CANDIDATE) return false;", "return true;"),
     ("year-ahead: a leader stamps by its own clock alone",
      "if (leader == 0) return KZ_REASON_NONE;", "return KZ_REASON_NONE;"),
+    ("step-believed: a forward step of all clocks takes effect at once",
+     "core->clock.own.held_ms = origin - clock->origin_ms;", "core->clock.own.held_ms = 0;"),
     ("impatient: an election takes the same time, however far the nodes are",
      "uint64_t needed_ms = KZ_ELECTION_TRIPS * trip_ms;", "uint64_t needed_ms = 0 * trip_ms;"),
     ("stalled-leader-stays: a node whose disk is stalled keeps taking part in Raft",

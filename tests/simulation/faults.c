@@ -55,6 +55,7 @@ static const struct {
     [KZ_FAULT_ONE_WAY] = {"one-way", PAIR, LONG_MS, 8000},
     [KZ_FAULT_MUTE] = {"mute", NODE, LONG_MS, 16000},
     [KZ_FAULT_WALLED] = {"walled", NODE, LONG_MS, 16000},
+    [KZ_FAULT_JUMP] = {"jump", NOBODY, LONG_MS, 4000},
 };
 
 static const char *const mode_names[KZ_MODE_END] = {"ordinary", "hostile",   "beyond",  "members",
@@ -149,7 +150,8 @@ static void draw_faults(struct kz_plan *plan, uint64_t *chance)
         if (plan->mode == KZ_MODE_BEYOND && loses) on = false; /* all have to be there */
         if (plan->mode == KZ_MODE_FAR && loses) on = false;    /* the others may hear of it late */
         if (kind == KZ_FAULT_PLACE && plan->mode != KZ_MODE_FAR) on = false;
-        if (kind == KZ_FAULT_NIGHT && plan->options.demo_rate > 0) on = false;
+        bool moves_all_clocks = kind == KZ_FAULT_NIGHT || kind == KZ_FAULT_JUMP;
+        if (moves_all_clocks && plan->options.demo_rate > 0) on = false;
         if (plan->mode == KZ_MODE_RENEWALS) often *= 4; /* A lapse needs days without an outage. */
         for (uint64_t at = 300; on;) {
             at += 1 + draw(chance, 2 * often);
@@ -198,6 +200,7 @@ static void set_options(struct kz_plan *plan, uint64_t *chance)
         .scrub_pass_ms = draw(chance, 2) == 0 ? 300 + draw(chance, 3000) : 0,
         .digest_interval = 10 + (uint32_t)(plan->seed % 90),
         .refusals = 1000000,
+        .clock_confirm_ms = 3000, /* This is longer than any jump, and lets nights take effect. */
     };
     if (plan->mode == KZ_MODE_MEMBERS) {
         plan->options.founders = 3;

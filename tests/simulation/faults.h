@@ -60,6 +60,7 @@ enum kz_fault_kind {
     KZ_FAULT_ONE_WAY, /* two nodes (10 a + b), for ms: a firewall keeps a from connecting to b */
     KZ_FAULT_MUTE,    /* node, for ms: it cannot connect to any other */
     KZ_FAULT_WALLED,  /* node, for ms: no other can connect to it */
+    KZ_FAULT_JUMP,    /* all clocks, for ms: hours or weeks ahead, after which they return */
     KZ_FAULT_KIND_END,
 };
 

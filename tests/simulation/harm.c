@@ -364,6 +364,28 @@ static void do_to_process(struct kz_harm *harm, const struct kz_sim_fault *fault
     }
 }
 
+/* Sets the error of the time server that all nodes share. */
+static void set_jump(struct kz_harm *harm, int64_t jump_ms)
+{
+    harm->has_jumped = jump_ms != 0;
+    for (unsigned id = 1; id <= harm->sim->options.nodes; id++) {
+        struct kz_sim_node *node = &harm->sim->nodes[id];
+        bool runs = node->core != NULL && node->core->now_ms > 0;
+        node->jump_ms = runs || id == harm->sim->options.nodes ? jump_ms : 0;
+    }
+}
+
+/* Each jump has another size, so that a paused node does not take two of them for one. */
+static void jump(struct kz_harm *harm, uint64_t for_ms)
+{
+    if (harm->has_jumped) return;
+    int64_t size_ms = for_ms % 2 == 0 ? DAY_MS / 5 : 55 * DAY_MS;
+    set_jump(harm, size_ms + (int64_t)harm->sim->now_ms * 1000);
+    for (unsigned id = 1; for_ms % 4 != 3 && id <= harm->sim->options.nodes; id++)
+        kz_sim_synchronize(harm->sim, id);
+    later(harm, for_ms, KZ_UNDO_JUMP, 0, 0);
+}
+
 static void do_to_clock(struct kz_harm *harm, const struct kz_sim_fault *fault)
 {
     switch (fault->kind) {
@@ -402,6 +424,8 @@ static void harm_node(struct kz_harm *harm, const struct kz_sim_fault *fault)
         do_to_disk(harm, fault);
     else if (fault->kind <= KZ_FAULT_NIGHT)
         do_to_clock(harm, fault);
+    else if (fault->kind == KZ_FAULT_JUMP)
+        jump(harm, fault->b);
     else if (fault->kind >= KZ_FAULT_ONE_WAY)
         block(harm->sim, fault);
     else if (fault->kind >= KZ_FAULT_STALL)
@@ -440,6 +464,7 @@ static void undo(struct kz_harm *harm, const struct kz_undo *undo)
     case KZ_UNDO_FAST: node->disk.slow_ms = 0; break;
     case KZ_UNDO_READABLE: node->disk.unreadable = false; break;
     case KZ_UNDO_CLOCK: node->clock_off_ms = 0; break;
+    case KZ_UNDO_JUMP: set_jump(harm, 0); break;
     case KZ_UNDO_POWER_CUT: cut_power(harm, undo->a, undo->b); break;
     case KZ_UNDO_PUT_BACK: put_back(harm, undo->a); break;
     }
@@ -497,8 +522,20 @@ static void watch_halts(struct kz_harm *harm)
     }
 }
 
+/* A node that starts without having seen the jump has a wrong clock, which only a minority may
+ * have. A jump must not last through a calm either, because it would be confirmed. */
+static void watch_jump(struct kz_harm *harm)
+{
+    if (is_calm(harm)) set_jump(harm, 0);
+    for (unsigned id = 1; id < harm->sim->options.nodes; id++) {
+        struct kz_sim_node *node = &harm->sim->nodes[id];
+        if (node->core == NULL && node->clock_record.held_origin_ms == 0) node->jump_ms = 0;
+    }
+}
+
 void kz_harm_run(struct kz_harm *harm)
 {
+    watch_jump(harm);
     if (is_calm(harm)) return;
     if (harm->put_back != 0) judge_put_back(harm);
     watch_votes(harm);
@@ -539,6 +576,7 @@ void kz_harm_heal(struct kz_harm *harm)
     harm->undo_count = 0;
     memset(harm->crash_after_vote, 0, sizeof harm->crash_after_vote);
     memset(harm->rot_end, 0, sizeof harm->rot_end);
+    set_jump(harm, 0);
     kz_sim_heal(harm->sim);
     harm->sim->options.late_one_in = 0;
     for (unsigned id = 1; id <= harm->sim->options.nodes; id++)

@@ -19,6 +19,7 @@ enum kz_undo_kind {
     KZ_UNDO_FAST,
     KZ_UNDO_READABLE,
     KZ_UNDO_CLOCK,
+    KZ_UNDO_JUMP,
     KZ_UNDO_POWER_CUT, /* the second step of a blackout */
     KZ_UNDO_PUT_BACK,  /* no undoing: an old copy of the node's disk */
 };
@@ -47,6 +48,7 @@ struct kz_harm {
     struct kz_sim_disk copies[KZ_SIM_NODES_MAX + 1]; /* to be put back; no medium: none */
     uint64_t put_back; /* the node that was started last with its old copy, and is not judged yet;
                           0: none */
+    bool has_jumped;   /* True while the clocks are ahead. */
     uint64_t calm_until_ms; /* so long it is left to whoever heard more of it */
     unsigned late_one_in;   /* of the world, which keeps its messages in order meanwhile */
     bool restarts[KZ_SIM_NODES_MAX + 1]; /* it halted, and is started again soon */

@@ -113,6 +113,7 @@ static void note(struct kz_sim *sim, struct kz_sim_node *node, const struct kz_u
 static void carry_out(struct kz_sim *sim, struct kz_sim_node *node, const struct kz_update *update)
 {
     kz_sim_threads_submit(sim, node, update);
+    if (!update->halted) node->clock_record = update->clock;
     for (uint32_t i = 0; i < update->outgoing_count; i++) {
         kz_sim_trace(sim, update->outgoing[i].bytes, update->outgoing[i].size);
         kz_sim_network_send(sim, node->id, &update->outgoing[i]);
@@ -150,6 +151,7 @@ int64_t kz_sim_wall(const struct kz_sim *sim, uint64_t node)
     int64_t passed_ms = (int64_t)(sim->now_ms * rate);
     int64_t wall = KZ_SIM_WALL_MS + sim->nights_ms + passed_ms;
     if (node == 0) return wall;
+    wall += sim->nodes[node].jump_ms;
     return wall + sim->nodes[node].clock_off_ms + passed_ms * sim->nodes[node].drift_ppm / 1000000;
 }
 
@@ -265,7 +267,10 @@ void kz_sim_start(struct kz_sim *sim, uint64_t id)
         .sign_key = node,
         .demo_clock = sim->options.demo_rate > 0,
         .demo_rate = sim->options.demo_rate,
+        .clock = node->clock_record,
+        .clock_confirm_ms = sim->options.clock_confirm_ms,
     };
+    options.clock.expects_synchronization &= !node->synchronized;
     bool is_first = options.ledger.last_index == 0;
     options.join = id > sim->options.founders;
     for (unsigned i = 1; i <= sim->options.nodes; i++) {

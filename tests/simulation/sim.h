@@ -30,8 +30,9 @@ struct kz_sim_options {
     uint32_t election_ms; /* --election-timeout; 0: 150 */
     unsigned disk_ms;     /* of a write or a load: 1 … this */
     uint32_t demo_rate;   /* 0: no demonstration clock */
-    uint32_t pending_max; /* 0: the core's default */
-    uint32_t refusals;    /* 0: the core's default */
+    uint32_t clock_confirm_ms; /* 0: the core's default */
+    uint32_t pending_max;      /* 0: the core's default */
+    uint32_t refusals;         /* 0: the core's default */
     bool confines_reads;
     uint64_t entries_max;     /* 0: the core's default */
     uint32_t digest_interval; /* 0: the core's default */
@@ -127,13 +128,15 @@ struct kz_sim_node {
     struct kz_sim_signed *texts; /* what it signed, whatever became of it since */
     uint32_t text_count;
     uint32_t text_capacity;
-    struct kz_tree tree;      /* of the entries that it hashed for checkpoints */
-    bool lies;                /* its memory changes each hash before the core sees it */
-    int64_t clock_off_ms;     /* its wall clock's error */
-    int32_t drift_ppm;        /* what its wall clock gains */
-    bool synchronized;        /* its wall clock, by its kernel's word */
-    uint64_t paused_until_ms; /* it is not stepped before */
-    bool damaged;             /* the test changed its machine: its digests may differ */
+    struct kz_tree tree;                 /* of the entries that it hashed for checkpoints */
+    bool lies;                           /* its memory changes each hash before the core sees it */
+    int64_t clock_off_ms;                /* its wall clock's error */
+    int32_t drift_ppm;                   /* what its wall clock gains */
+    bool synchronized;                   /* its wall clock, by its kernel's word */
+    int64_t jump_ms;                     /* The error of its time server. */
+    struct kz_clock_record clock_record; /* The content of its clock file. */
+    uint64_t paused_until_ms;            /* it is not stepped before */
+    bool damaged;                        /* the test changed its machine: its digests may differ */
     bool halted;
     bool stopping; /* it was told to stop */
     bool stopped;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commands `clock show`, which compares the nodes' clocks, and `clock accept`, with which an
- * operator confirms the time after a long period without entries. */
+ * operator confirms the time after a step of the clocks or a long period without entries. */
 #include "client/cli/commands/member_common.h"
 
 #include <stdio.h>
@@ -9,11 +9,17 @@
 #define SPAN_SIZE    32
 #define PROBLEM_SIZE 2048
 
+/* Returns what the member's clock shows, including an unconfirmed step, or 0 if it is unknown. */
+static int64_t wall_clock(const struct kezek_member *member)
+{
+    return (int64_t)((uint64_t)member->clock_ms + member->clock_held_ms);
+}
+
 /* Returns a node's time and synchronization status as readable text. */
 static json_t *clock_text(const struct cli *cli, const struct kezek_member *member)
 {
     if (member->clock_ms == 0) return json_string("not connected");
-    json_t *time = kz_cli_time(cli, member->clock_ms, 0);
+    json_t *time = kz_cli_time(cli, wall_clock(member), 0);
     json_t *text = json_sprintf("%s, %s", json_is_string(time) ? json_string_value(time) : "?",
                                 member->synchronized ? "synchronized" : "not synchronized");
     json_decref(time);
@@ -25,8 +31,10 @@ static json_t *clock_object(const struct kezek_member *member)
     json_t *object = json_object();
     kz_cli_add(object, "id", json_integer((json_int_t)member->id));
     kz_cli_add(object, "clock",
-               member->clock_ms == 0 ? json_null() : json_integer(member->clock_ms));
+               member->clock_ms == 0 ? json_null() : json_integer(wall_clock(member)));
     kz_cli_add(object, "synchronized", json_boolean(member->synchronized));
+    if (member->clock_held_ms > 0)
+        kz_cli_add(object, "unconfirmed_ms", json_integer((json_int_t)member->clock_held_ms));
     return object;
 }
 
@@ -53,7 +61,7 @@ static int64_t median_clock(const struct kezek_members *members)
     unsigned known = 0;
 
     for (uint32_t i = 0; i < members->count && known < MEMBERS_MAX; i++) {
-        int64_t clock_ms = members->members[i].clock_ms;
+        int64_t clock_ms = wall_clock(&members->members[i]);
         unsigned at = known;
         if (clock_ms == 0) continue; /* The node is not connected. */
         for (known++; at > 0 && sorted[at - 1] > clock_ms; at--)
@@ -73,7 +81,7 @@ static void describe_skewed_clocks(const struct kezek_members *members, int64_t 
 
     for (uint32_t i = 0; i < members->count; i++) {
         const struct kezek_member *member = &members->members[i];
-        int64_t ahead_ms = member->clock_ms - median_ms;
+        int64_t ahead_ms = wall_clock(member) - median_ms;
         int64_t skew_ms = ahead_ms < 0 ? -ahead_ms : ahead_ms;
         char span[SPAN_SIZE];
         if (member->clock_ms == 0 || skew_ms <= SKEW_MAX_MS) continue;
@@ -101,6 +109,22 @@ static void describe_ledger_ahead(int64_t ahead_ms, FILE *out)
             span, span);
 }
 
+/* Describes a step that the responding node holds back. */
+static void describe_unconfirmed_step(const struct kezek_members *members, FILE *out)
+{
+    char span[SPAN_SIZE];
+
+    for (uint32_t i = 0; i < members->count; i++) {
+        const struct kezek_member *member = &members->members[i];
+        if (member->id != members->node || member->clock_held_ms == 0) continue;
+        fprintf(out,
+                "%sa forward step of %s, or the time after a boot, is not confirmed yet. The "
+                "ledger's time keeps its former pace for up to 5 minutes. Correct the clocks if "
+                "they are wrong; otherwise wait, or run `kezek clock accept`",
+                ftell(out) > 0 ? "; " : "", format_duration((int64_t)member->clock_held_ms, span));
+    }
+}
+
 /* Returns a description of any problem with the clocks or with the ledger's time, or JSON null if
  * there is none. */
 static json_t *describe_problem(const struct kezek_answer *answer)
@@ -115,6 +139,7 @@ static json_t *describe_problem(const struct kezek_answer *answer)
         fputs(members->clock_trouble, out);
     else if (median_ms != 0)
         describe_skewed_clocks(members, median_ms, out);
+    describe_unconfirmed_step(members, out);
     if (median_ms != 0) describe_ledger_ahead(answer->time - median_ms, out);
     fclose(out);
     return text[0] == '\0' ? json_null() : json_string(text);

@@ -205,6 +205,7 @@ static const struct kz_item_field member_fields[] = {
     MEMBER(ADDRESS, member.client, client, 1),
     MEMBER(HASH, member.key, key, 1),
     MEMBER(U64, trip_ms, round_trip_ms, 2, .optional = true),
+    MEMBER(U64, held_ms, clock_held_ms, 2),
 };
 
 static const struct kz_item_field child_fields[] = {

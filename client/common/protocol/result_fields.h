@@ -109,6 +109,7 @@ struct kz_member_view {
     /* The round-trip time between the responding node and this cluster member. It is 0 if it is
      * unknown, or if they are the same node. */
     uint64_t trip_ms;
+    uint64_t held_ms; /* The unconfirmed step of the member's clock, which `clock_ms` omits. */
 };
 
 struct kz_members_view {

@@ -641,7 +641,10 @@ struct kezek_member {
     /* The round-trip time between the responding node and this member. It is 0 if the time is
      * unknown, or if this member is the responding node. */
     uint64_t round_trip_ms;
-    uint64_t reserved[3];
+    /* The size of a forward step of the member's clock that is not confirmed yet, or 0. Like the
+     * timestamps of entries, `clock_ms` does not include it. */
+    uint64_t clock_held_ms;
+    uint64_t reserved[2];
 };
 
 /* The membership of the cluster, as the responding node sees it. */

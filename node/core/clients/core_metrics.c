@@ -30,7 +30,8 @@ static void raft_metrics(const struct kz_core *core, struct kz_core_metrics *out
     out->leader = core->leader;
     out->stored_index = kz_driver_stored_index(core->driver);
     out->commit_index = kz_driver_commit_index(core->driver);
-    out->is_due = kz_machine_due(core->machine, core->wall_ms, &due, 1) > 0;
+    out->is_due =
+        kz_machine_due(core->machine, core->wall_ms - kz_timestamps_held(core), &due, 1) > 0;
 }
 
 static void member_metrics(const struct kz_core *core, struct kz_core_metrics *out)
@@ -60,6 +61,7 @@ void kz_core_metrics(const struct kz_core *core, struct kz_core_metrics *out_met
     out_metrics->ledger_time = kz_machine_time(core->machine);
     out_metrics->ledger_ahead_ms = kz_timestamps_ahead(core);
     out_metrics->clock_off_ms = kz_timestamps_clock_offset(core);
+    out_metrics->clock_held_ms = kz_timestamps_held(core);
     out_metrics->serves = serves(core);
     out_metrics->clock_trouble = core->clock_trouble;
     out_metrics->disk_full = core->own.disk_full;

@@ -148,12 +148,14 @@ static struct kz_changed move_leader(struct kz_core *core, uint64_t node)
 
 static struct kz_changed accept_clock(struct kz_core *core, uint32_t actor)
 {
-    if (core->clock_trouble == KZ_REASON_NONE) return done(0);
-    if (core->clock_trouble != KZ_REASON_CLOCK_STEP)
-        return retry_later(KZ_ANSWER_UNAVAILABLE, core->clock_trouble);
+    if (!kz_clock_agrees(&core->clock, core->now_ms, kz_core_members(core), core->options.id,
+                         KZ_AGREE_WALL))
+        return retry_later(KZ_ANSWER_UNAVAILABLE, KZ_REASON_CLOCK);
+    int64_t held_ms = kz_timestamps_held(core);
+    if (core->clock_trouble != KZ_REASON_CLOCK_STEP && held_ms == 0) return done(0);
 
     struct kz_entry entry = {
-        .type = KZ_VERSION_ENTRY, .time = kz_timestamps_time(core), .actor = actor};
+        .type = KZ_VERSION_ENTRY, .time = kz_timestamps_time(core) + held_ms, .actor = actor};
     entry.version.rules = kz_machine_rules(core->machine);
     return propose(core, &entry);
 }

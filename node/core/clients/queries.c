@@ -8,6 +8,7 @@
 #include "node/core/clients/read_access.h"
 #include "node/core/core.h"
 #include "node/core/ledger/extent.h"
+#include "node/core/ledger/timestamps.h"
 #include "node/core/limits.h"
 #include "node/core/peers/clock_skew.h"
 #include "node/core/peers/connection_table.h"
@@ -91,7 +92,9 @@ static void write_members(struct kz_core *core, const struct kz_query *query,
         view->trip_ms = kz_round_trip_to(core, id);
         const struct kz_clock_reading *clock = kz_clock_read(&core->clock, core->now_ms, id);
         if (clock == NULL) continue;
-        view->clock_ms = core->wall_ms + clock->ahead_ms;
+        int64_t held_ms = id == core->options.id ? kz_timestamps_held(core) : clock->held_ms;
+        view->clock_ms = core->wall_ms + clock->ahead_ms - held_ms;
+        view->held_ms = (uint64_t)held_ms;
         view->synchronized = clock->synchronized;
     }
     kz_item_write_members(writer, query->version, &all);

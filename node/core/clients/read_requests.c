@@ -211,7 +211,7 @@ static void reset_rounds(struct kz_core *core)
 static void send_confirms(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
-    struct kz_peer_pair pair = {core->reads.term, core->reads.round};
+    struct kz_peer_pair pair = {core->reads.term, core->reads.round, 0};
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
         if (member->role != KZ_VOTER || member->id == core->options.id) continue;
@@ -304,7 +304,7 @@ static void run_leader(struct kz_core *core)
             continue;
         }
         kz_peers_send_pair(core, request.peer, KZ_PEER_READ_INDEX_ANSWER,
-                           (struct kz_peer_pair){request.nonce, request.index});
+                           (struct kz_peer_pair){request.nonce, request.index, 0});
     }
     reads->remote_count = kept;
 }
@@ -316,7 +316,7 @@ static void run_follower(struct kz_core *core)
     if (!begin_round(core, 0) && !(waiting && is_late(core))) return;
     reads->sent_ms = core->now_ms;
     kz_peers_send_pair(core, reads->leader, KZ_PEER_READ_INDEX,
-                       (struct kz_peer_pair){reads->round, 0});
+                       (struct kz_peer_pair){.first = reads->round});
 }
 
 /* Returns true if the oldest waiting linearizable read may be answered now. Its read index must be

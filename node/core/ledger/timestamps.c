@@ -9,6 +9,10 @@
  * which appends an entry with the new time. Every node evaluates the leader's clock, so that each
  * can explain why nothing is being written.
  *
+ * While nodes hold back a step of their clocks (confirmed_clock.h), the timestamp is the latest
+ * time that a majority has confirmed. So it does not matter which node leads, nor whether that node
+ * saw the step. The entry of `kezek clock accept` confirms the step on every node.
+ *
  * If the clocks ran ahead and were then corrected, the last entry has a timestamp in the future.
  * Until the clocks reach that time, new entries repeat the timestamp, and no scheduled entry
  * becomes due. To warn of this, each node compares both the last entry's timestamp and its own
@@ -33,10 +37,25 @@ int64_t kz_timestamps_last(const struct kz_core *core)
     return core->stamped > applied ? core->stamped : applied;
 }
 
+/* Returns how much of the wall clock of READING a leader with that clock would hold back. */
+static int64_t held_of(const struct kz_core *core, const struct kz_clock_reading *reading)
+{
+    int64_t held = kz_clock_unconfirmed(&core->clock, core->now_ms, kz_core_members(core), reading);
+    int64_t gap = core->wall_ms + reading->ahead_ms - kz_timestamps_last(core);
+    if (held > gap) held = gap;
+    return held > KZ_CLOCK_AGREE_MS ? held : 0;
+}
+
+int64_t kz_timestamps_held(const struct kz_core *core)
+{
+    return held_of(core, &core->clock.own);
+}
+
 int64_t kz_timestamps_time(const struct kz_core *core)
 {
     int64_t last = kz_timestamps_last(core);
-    return core->wall_ms > last ? core->wall_ms : last;
+    int64_t time = core->wall_ms - kz_timestamps_held(core);
+    return time > last ? time : last;
 }
 
 static enum kz_reason check_leader_clock(const struct kz_core *core)
@@ -45,14 +64,17 @@ static enum kz_reason check_leader_clock(const struct kz_core *core)
     const struct kz_membership_fields *members = kz_core_members(core);
     uint64_t leader = core->role == KZ_LEADER ? core->options.id : core->leader;
     if (leader == 0) return KZ_REASON_NONE;
-    if (!kz_clock_agrees(clock, core->now_ms, members, leader, false)) return KZ_REASON_CLOCK;
+    if (!kz_clock_agrees(clock, core->now_ms, members, leader, KZ_AGREE_TIME))
+        return KZ_REASON_CLOCK;
 
     int64_t last = kz_timestamps_last(core);
-    int64_t wall = core->wall_ms + kz_clock_read(clock, core->now_ms, leader)->ahead_ms;
-    if (last == 0 || core->options.demo_clock || wall - last <= KZ_TIME_GAP_MS_MAX)
+    const struct kz_clock_reading *reading = kz_clock_read(clock, core->now_ms, leader);
+    int64_t time = core->wall_ms + reading->ahead_ms - held_of(core, reading);
+    if (last == 0 || core->options.demo_clock || time - last <= KZ_TIME_GAP_MS_MAX)
         return KZ_REASON_NONE;
-    return kz_clock_agrees(clock, core->now_ms, members, leader, true) ? KZ_REASON_NONE
-                                                                       : KZ_REASON_CLOCK_STEP;
+    return kz_clock_agrees(clock, core->now_ms, members, leader, KZ_AGREE_SYNCHRONIZED)
+               ? KZ_REASON_NONE
+               : KZ_REASON_CLOCK_STEP;
 }
 
 int64_t kz_timestamps_limit(const struct kz_core *core)
@@ -65,6 +87,7 @@ int64_t kz_timestamps_limit(const struct kz_core *core)
 
 void kz_timestamps_check_jump(struct kz_core *core)
 {
+    kz_confirmed_clock_run(core, kz_timestamps_last(core));
     int64_t jumped = kz_clock_check(&core->clock, core->now_ms, core->wall_ms);
     if (jumped == 0) return;
     kz_core_log(core, KZ_LEVEL_WARNING, "clock_jumped by_ms=%lld", (long long)jumped);

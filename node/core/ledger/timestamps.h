@@ -13,6 +13,9 @@ struct kz_persistent_condition {
 
 /* Returns the timestamp of the last entry. */
 int64_t kz_timestamps_last(const struct kz_core *core);
+/* Returns how far this node's wall clock is ahead of the time for new entries because a majority of
+ * the voters has not confirmed it, or 0. */
+int64_t kz_timestamps_held(const struct kz_core *core);
 /* Returns the timestamp for a client's entry that is appended now. */
 int64_t kz_timestamps_time(const struct kz_core *core);
 /* Returns the latest timestamp that this node accepts in an entry from a leader, which is one day
@@ -27,7 +30,7 @@ int64_t kz_timestamps_ahead(const struct kz_core *core);
  * too few clocks are known. */
 int64_t kz_timestamps_clock_offset(const struct kz_core *core);
 /* Checks whether the wall clock has jumped. A jump invalidates the earlier readings of the peers'
- * clocks, so new ones are requested. */
+ * clocks, so new ones are requested. It also updates the confirmed time. */
 void kz_timestamps_check_jump(struct kz_core *core);
 /* Decides whether the leader's clock may be used for timestamps. A leader whose clock remains
  * untrusted transfers its leadership. This function also logs a message if the last entry's

@@ -42,14 +42,16 @@ static struct kz_clock_reading *slot_of(struct kz_clock *clock, uint64_t node)
 }
 
 void kz_clock_measured(struct kz_clock *clock, uint64_t node, bool synchronized, uint64_t sent_ms,
-                       uint64_t now_ms, int64_t wall_ms, int64_t node_wall_ms)
+                       uint64_t now_ms, int64_t wall_ms, int64_t node_time_ms, int64_t held_ms)
 {
     if (sent_ms > now_ms || now_ms - sent_ms > KZ_CLOCK_FRESH_MS) return;
-    if (!is_within(node_wall_ms, INT64_MAX / 4)) return; /* Ignore an impossible time. */
+    /* Ignore an impossible time. */
+    if (!is_within(node_time_ms, INT64_MAX / 8) || !is_within(held_ms, INT64_MAX / 8)) return;
 
     int64_t half_way = (int64_t)((now_ms - sent_ms) * clock->rate / 2);
+    int64_t ahead_ms = node_time_ms + held_ms + half_way - wall_ms;
     *slot_of(clock, node) =
-        (struct kz_clock_reading){node, node_wall_ms + half_way - wall_ms, now_ms, synchronized};
+        (struct kz_clock_reading){node, ahead_ms, held_ms, now_ms, synchronized};
 }
 
 const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint64_t now_ms,
@@ -65,35 +67,66 @@ const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint6
 }
 
 bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
-                     const struct kz_membership_fields *members, uint64_t id, bool synchronized)
+                     const struct kz_membership_fields *members, uint64_t id,
+                     enum kz_clock_agreement agreement)
 {
+    int64_t tolerance = (int64_t)KZ_CLOCK_AGREE_MS * clock->rate;
     const struct kz_clock_reading *reference = kz_clock_read(clock, now_ms, id);
     unsigned agreeing = 0;
     for (unsigned i = 0; i < members->count && reference != NULL; i++) {
         if (members->members[i].role != KZ_VOTER) continue;
         const struct kz_clock_reading *voter = kz_clock_read(clock, now_ms, members->members[i].id);
-        if (voter == NULL || (synchronized && !voter->synchronized)) continue;
-        agreeing += is_within(voter->ahead_ms - reference->ahead_ms,
-                              (int64_t)KZ_CLOCK_AGREE_MS * clock->rate);
+        if (voter == NULL || (agreement == KZ_AGREE_SYNCHRONIZED && !voter->synchronized)) continue;
+        int64_t wall_ms = voter->ahead_ms - reference->ahead_ms;
+        int64_t confirmed_ms = wall_ms - voter->held_ms + reference->held_ms;
+        agreeing += is_within(wall_ms, tolerance) ||
+                    (agreement != KZ_AGREE_WALL && is_within(confirmed_ms, tolerance));
     }
     return agreeing * 2 > kz_member_voters(members);
 }
 
-int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
-                          const struct kz_membership_fields *members)
+/* Writes the offsets of the voters' known clocks from this node's wall clock to OUT_SORTED, in
+ * ascending order, and returns their number. CONFIRMED selects their confirmed times. */
+static unsigned sort_offsets(const struct kz_clock *clock, uint64_t now_ms,
+                             const struct kz_membership_fields *members, bool confirmed,
+                             int64_t out_sorted[static KZ_MEMBERS_MAX])
 {
-    /* The offsets of the known clocks from this node's clock, in ascending order. */
-    int64_t sorted[KZ_MEMBERS_MAX];
     unsigned known = 0;
     for (unsigned i = 0; i < members->count; i++) {
         if (members->members[i].role != KZ_VOTER) continue;
         const struct kz_clock_reading *voter = kz_clock_read(clock, now_ms, members->members[i].id);
         if (voter == NULL) continue;
+        int64_t offset = voter->ahead_ms - (confirmed ? voter->held_ms : 0);
         unsigned at = known++;
-        for (; at > 0 && sorted[at - 1] > voter->ahead_ms; at--)
-            sorted[at] = sorted[at - 1];
-        sorted[at] = voter->ahead_ms;
+        for (; at > 0 && out_sorted[at - 1] > offset; at--)
+            out_sorted[at] = out_sorted[at - 1];
+        out_sorted[at] = offset;
     }
+    return known;
+}
+
+int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
+                          const struct kz_membership_fields *members)
+{
+    int64_t sorted[KZ_MEMBERS_MAX];
+    unsigned known = sort_offsets(clock, now_ms, members, false, sorted);
     unsigned half = kz_member_voters(members) / 2;
     return known > half ? wall_ms + sorted[half] : INT64_MAX;
+}
+
+int64_t kz_clock_unconfirmed(const struct kz_clock *clock, uint64_t now_ms,
+                             const struct kz_membership_fields *members,
+                             const struct kz_clock_reading *reading)
+{
+    bool is_held = clock->own.held_ms > 0;
+    for (int i = 0; i < clock->count; i++) {
+        const struct kz_clock_reading *other = &clock->others[i];
+        is_held |= other->held_ms > 0 && now_ms - other->measured_ms <= KZ_CLOCK_FRESH_MS;
+    }
+    if (!is_held) return 0;
+
+    int64_t sorted[KZ_MEMBERS_MAX];
+    unsigned known = sort_offsets(clock, now_ms, members, true, sorted);
+    unsigned half = kz_member_voters(members) / 2;
+    return known > half ? reading->ahead_ms - sorted[known - half - 1] : reading->held_ms;
 }

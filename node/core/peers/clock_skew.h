@@ -27,6 +27,7 @@
 struct kz_clock_reading {
     uint64_t node;
     int64_t ahead_ms;     /* How far that clock is ahead of this node's wall clock. */
+    int64_t held_ms;      /* How far that clock is ahead of that node's confirmed time. */
     uint64_t measured_ms; /* The monotonic time of the reading. */
     bool synchronized;    /* True if that node's kernel reports its clock as synchronized. */
 };
@@ -52,19 +53,27 @@ void kz_clock_init(struct kz_clock *clock, uint64_t self, uint32_t rate);
  * peers' clocks. */
 int64_t kz_clock_check(struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms);
 
-/* Records that the wall clock of NODE showed NODE_WALL_MS at some moment between the monotonic
- * times SENT_MS and NOW_MS. */
+/* Records that the confirmed time of NODE was NODE_TIME_MS at some moment between the monotonic
+ * times SENT_MS and NOW_MS, and that its wall clock was HELD_MS ahead of that. */
 void kz_clock_measured(struct kz_clock *clock, uint64_t node, bool synchronized, uint64_t sent_ms,
-                       uint64_t now_ms, int64_t wall_ms, int64_t node_wall_ms);
+                       uint64_t now_ms, int64_t wall_ms, int64_t node_time_ms, int64_t held_ms);
 
 /* Returns the reading of node ID, or NULL if there is none or it has expired. */
 const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint64_t now_ms,
                                              uint64_t id);
 
-/* Returns true if the clocks of a majority of the voters in MEMBERS are within KZ_CLOCK_AGREE_MS of
- * the clock of node ID. If SYNCHRONIZED is true, only synchronized clocks count. */
+/* What two nodes need in order to agree on the time. */
+enum kz_clock_agreement {
+    KZ_AGREE_TIME,         /* Their wall clocks or their confirmed times are close. */
+    KZ_AGREE_SYNCHRONIZED, /* The same, and the voter's clock is synchronized. */
+    KZ_AGREE_WALL,         /* Their wall clocks are close. */
+};
+
+/* Returns true if a majority of the voters in MEMBERS agrees with node ID within
+ * KZ_CLOCK_AGREE_MS. */
 bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
-                     const struct kz_membership_fields *members, uint64_t id, bool synchronized);
+                     const struct kz_membership_fields *members, uint64_t id,
+                     enum kz_clock_agreement agreement);
 
 /* Returns the median wall-clock time of the voters in MEMBERS, which is the earliest time that a
  * majority of their clocks has not passed. A clock without a valid reading counts as infinitely far
@@ -72,5 +81,12 @@ bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
  * current wall-clock time. */
 int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
                           const struct kz_membership_fields *members);
+
+/* Returns how far the wall clock of READING is ahead of the latest time that a majority of the
+ * voters has confirmed, or 0 if no node holds back a step. Without a majority of readings, it
+ * returns what that node holds back itself. */
+int64_t kz_clock_unconfirmed(const struct kz_clock *clock, uint64_t now_ms,
+                             const struct kz_membership_fields *members,
+                             const struct kz_clock_reading *reading);
 
 #endif

@@ -160,6 +160,7 @@ void kz_peer_pair_encode(struct kz_writer *writer, enum kz_peer_frame type,
     uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_u64(writer, pair.first);
     if (has_second(type)) kz_write_u64(writer, pair.second);
+    if (pair.held_ms > 0) kz_write_u64(writer, (uint64_t)pair.held_ms);
     kz_wire_seal_frame(writer, frame, type, 0);
 }
 
@@ -171,6 +172,10 @@ enum kz_status kz_peer_pair_decode(const struct kz_frame *frame, struct kz_peer_
     struct kz_reader reader = kz_wire_open_frame(frame, type);
     struct kz_peer_pair pair = {.first = kz_read_u64(&reader)};
     if (has_second(type)) pair.second = kz_read_u64(&reader);
+    if (type == KZ_PEER_CLOCK_ANSWER && kz_reader_left(&reader) > 0) {
+        pair.held_ms = (int64_t)kz_read_u64(&reader);
+        if (pair.held_ms <= 0) return KZ_MALFORMED;
+    }
     if (!kz_reader_done(&reader)) return KZ_MALFORMED;
 
     *out_pair = pair;

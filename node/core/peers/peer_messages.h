@@ -41,7 +41,9 @@
  *                           2    2 size of the error message, followed by the message
  *   0x63 clock              0    8 the sender's monotonic time
  *   0x64 clock answer       0    8 the monotonic time from the request
- *                           8    8 the responder's wall-clock time
+ *                           8    8 the responder's confirmed time (ledger/confirmed_clock.h)
+ *                          16    8 how far its wall clock is ahead of that; omitted if it is 0,
+ *                                  or unless the requester has reported version 4 or later
  *   0x65 confirm            0    8 the leader's term
  *                           8    8 nonce
  *   0x66 confirmed          0    8 the responder's current term
@@ -111,11 +113,13 @@ enum kz_peer_frame {
 };
 
 /* The newest version of these messages that this build supports. Each hello reports it. */
-#define KZ_PEER_VERSION 3
+#define KZ_PEER_VERSION 4
 /* The first version of these messages whose nodes can connect to a peer by its DNS name. */
 #define KZ_PEER_VERSION_WITH_NAMES 2
 /* The first version whose nodes read the state of the sender's disk in a hello. */
 #define KZ_PEER_VERSION_WITH_DISK_STATE 3
+/* The first version whose nodes read the third field of a clock answer. */
+#define KZ_PEER_VERSION_WITH_HELD_TIME 4
 
 /* A buffer size that fits any of these frames except "hello", "first entry" and "fetched". */
 #define KZ_PEER_SMALL_SIZE_MAX 1024
@@ -190,6 +194,7 @@ struct kz_peer_hello {
 struct kz_peer_pair {
     uint64_t first;
     uint64_t second; /* The second number, or 0 if the message has only one. */
+    int64_t held_ms; /* The optional last field of a clock answer. */
 };
 
 #define KZ_FETCH_RESULTS_MAX 1024

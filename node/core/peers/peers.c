@@ -138,7 +138,7 @@ bool kz_peers_send(struct kz_core *core, uint64_t id, const uint8_t *frame, size
 bool kz_peers_send_pair(struct kz_core *core, uint64_t id, enum kz_peer_frame type,
                         struct kz_peer_pair pair)
 {
-    uint8_t frame[KZ_FRAME_HEADER_SIZE + 16];
+    uint8_t frame[KZ_FRAME_HEADER_SIZE + sizeof(pair)];
     struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
     kz_peer_pair_encode(&writer, type, pair);
     return kz_peers_send(core, id, frame, kz_writer_size(&writer));

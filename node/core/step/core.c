@@ -331,6 +331,8 @@ static void end_step(struct kz_core *core, struct kz_update *out)
         .log_events = core->log_events,
         .log_event_count = core->log_event_count,
         .dial = core->dial_changed ? &core->dialed.fields : NULL,
+        .clock = kz_confirmed_clock_record(core),
+        .clock_held_ms = kz_timestamps_held(core),
         .wake_ms = core->halted ? core->halt_due_ms : next_wake_time(core),
         .stopped = core->stopped,
         .halted = core->halted && core->now_ms >= core->halt_due_ms,

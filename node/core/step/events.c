@@ -59,19 +59,21 @@ static void on_pair(struct kz_core *core, struct kz_peer *peer, enum kz_peer_fra
 {
     switch (type) {
     case KZ_PEER_CLOCK:
-        kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK_ANSWER,
-                           (struct kz_peer_pair){pair.first, (uint64_t)core->wall_ms});
+        pair.second = (uint64_t)(core->wall_ms - core->clock.own.held_ms);
+        if (peer->state.version >= KZ_PEER_VERSION_WITH_HELD_TIME)
+            pair.held_ms = core->clock.own.held_ms;
+        kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK_ANSWER, pair);
         break;
     case KZ_PEER_CLOCK_ANSWER:
         peer->has_accepted_hello |= pair.first == peer->clock_asked_ms;
         kz_round_trip_answered(&peer->round_trip, pair.first, core->now_ms);
         kz_clock_measured(&core->clock, peer->id, peer->state.synchronized, pair.first,
-                          core->now_ms, core->wall_ms, (int64_t)pair.second);
+                          core->now_ms, core->wall_ms, (int64_t)pair.second, pair.held_ms);
         break;
     case KZ_PEER_CONFIRM:
         if (core->phase != KZ_RUNNING) break;
         kz_peers_send_pair(core, peer->id, KZ_PEER_CONFIRMED,
-                           (struct kz_peer_pair){kz_driver_term(core->driver), pair.second});
+                           (struct kz_peer_pair){kz_driver_term(core->driver), pair.second, 0});
         break;
     case KZ_PEER_CONFIRMED: kz_reads_on_confirmed(core, peer, pair); break;
     case KZ_PEER_READ_INDEX: kz_reads_on_index_request(core, peer, pair.first); break;

@@ -483,7 +483,8 @@ void kz_peer_admission_run(struct kz_core *core)
         if (is_due || !peer->dialed->has_hello) send_hello(core, peer);
         if (peer->needs_first_entry) kz_bootstrap_send_first_entry(core, peer);
         if (!asks) continue;
-        kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK, (struct kz_peer_pair){core->now_ms, 0});
+        kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK,
+                           (struct kz_peer_pair){.first = core->now_ms});
         peer->clock_asked_ms = core->now_ms > 0 ? core->now_ms : 1;
         kz_round_trip_asked(&peer->round_trip, core->now_ms, asked_ms == 0);
         kz_round_trip_evaluate(core, peer);

@@ -140,6 +140,9 @@ static void write_raft(const struct kz_core_metrics *core, FILE *out)
                   "Offset of this node's clock from the clocks of most nodes: positive if ahead, "
                   "negative if behind, 0 if they agree.",
                   (double)core->clock_off_ms / 1000);
+    seconds_gauge(out, "kezek_clock_unconfirmed_seconds",
+                  "Forward step of this node's clock that the ledger's time does not follow yet.",
+                  (double)core->clock_held_ms / 1000);
     write_header(out, "kezek_round_trip_seconds", "gauge",
                  "Typical round-trip time to each other node.");
     for (unsigned i = 0; i < core->trip_count; i++)

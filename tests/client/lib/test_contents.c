@@ -394,8 +394,9 @@ static void members_are_told_with_their_addresses(void **state)
         .last_index = 40,
         .clock_trouble = KZ_REASON_CLOCK_STEP,
         .count = 2,
-        .members = {{{1, KZ_VOTER, {"p:1", 3}, {"c:1", 3}, {0}}, true, 39, 1796101200000, true, 0},
-                    {{4, KZ_STANDBY, {"p:4", 3}, {"", 0}, {0}}, false, 7, 0, false, 250}},
+        .members =
+            {{{1, KZ_VOTER, {"p:1", 3}, {"c:1", 3}, {0}}, true, 39, 1796101200000, true, 0, 9},
+             {{4, KZ_STANDBY, {"p:4", 3}, {"", 0}, {0}}, false, 7, 0, false, 250, 0}},
     };
     kz_item_write_members(begin_reply(KZ_QUERY_MEMBERS), KZ_PROTOCOL_VERSION, &view);
     say_reply(tag);
@@ -413,6 +414,7 @@ static void members_are_told_with_their_addresses(void **state)
     assert_true(got.members[0].connected);
     assert_int_equal(got.members[0].clock_ms, 1796101200000);
     assert_true(got.members[0].synchronized);
+    assert_int_equal(got.members[0].clock_held_ms, 9);
     assert_int_equal(got.members[1].match, 7);
     assert_string_equal(got.members[1].role, "standby");
     assert_string_equal(got.members[1].client, "");

@@ -6,12 +6,13 @@
 
 #include <string.h>
 
-#define HOUR_MS INT64_C(3600000)
+#define HOUR_MS   INT64_C(3600000)
+#define UNHELD_MS (HOUR_MS / 6) /* A step that needs no confirmation (see test_clock_steps.c). */
 
 static int begin(void **state)
 {
     (void)state;
-    serve(&(struct kz_sim_options){.seed = 11, .nodes = 3});
+    serve(&(struct kz_sim_options){.seed = 11, .nodes = 3, .clock_confirm_ms = 2000});
     struct kz_entry entry = kz_sim_territory(1);
     kz_sim_ask(&client, &entry);
     return 0;
@@ -31,7 +32,7 @@ static void shows(int64_t said_ms, int64_t done_ms)
 static void a_leader_whose_clock_jumps_stamps_nothing_and_hands_over(void **state)
 {
     (void)state;
-    sim.nodes[leader].clock_off_ms = 10 * HOUR_MS;
+    sim.nodes[leader].clock_off_ms = UNHELD_MS;
     kz_sim_run(&sim, 20);
     struct kz_entry entry = kz_sim_application(10, 1);
     struct kz_answer answer = kz_sim_ask(&client, &entry);
@@ -45,7 +46,7 @@ static void a_leader_whose_clock_jumps_stamps_nothing_and_hands_over(void **stat
     go_to(next);
     answer = kz_sim_ask(&client, &entry);
     assert_int_equal(answer.code, KZ_ANSWER_APPLIED);
-    assert_true(answer.time < KZ_SIM_WALL_MS + HOUR_MS);
+    assert_true(answer.time < KZ_SIM_WALL_MS + UNHELD_MS);
 }
 
 static void a_jump_while_the_ledger_is_read_is_noticed(void **state)
@@ -59,7 +60,7 @@ static void a_jump_while_the_ledger_is_read_is_noticed(void **state)
     sim.nodes[slow].disk.slow_ms = 1500;
     kz_sim_start(&sim, slow);
     kz_sim_run(&sim, 1400); /* it has measured the others' clocks */
-    sim.nodes[slow].clock_off_ms = 10 * HOUR_MS;
+    sim.nodes[slow].clock_off_ms = UNHELD_MS;
     for (int i = 0; i < 1000 && kz_sim_figures(&sim, slow).leader == 0; i++)
         kz_sim_run(&sim, 1);
     sim.nodes[slow].disk.slow_ms = 0;

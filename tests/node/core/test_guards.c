@@ -61,12 +61,12 @@ static void a_jump_past_a_second_is_told_and_forgets_the_offsets(void **state)
     kz_clock_init(&clock_guard, 1, 1);
     struct kz_membership_fields members = voters(3);
     assert_int_equal(kz_clock_check(&clock_guard, 5000, 1000000), 0);
-    kz_clock_measured(&clock_guard, 2, false, 5000, 5002, 1000002, 1000001);
-    assert_true(kz_clock_agrees(&clock_guard, 5002, &members, 1, false));
+    kz_clock_measured(&clock_guard, 2, false, 5000, 5002, 1000002, 1000001, 0);
+    assert_true(kz_clock_agrees(&clock_guard, 5002, &members, 1, KZ_AGREE_TIME));
     assert_int_equal(kz_clock_check(&clock_guard, 5100, 1000100 + 1000), 0);
-    assert_true(kz_clock_agrees(&clock_guard, 5100, &members, 1, false));
+    assert_true(kz_clock_agrees(&clock_guard, 5100, &members, 1, KZ_AGREE_TIME));
     assert_int_equal(kz_clock_check(&clock_guard, 5200, 1000200 - 1001), -1001);
-    assert_false(kz_clock_agrees(&clock_guard, 5200, &members, 1, false));
+    assert_false(kz_clock_agrees(&clock_guard, 5200, &members, 1, KZ_AGREE_TIME));
     assert_int_equal(kz_clock_check(&clock_guard, 5300, 1000300 - 1001), 0);
 }
 
@@ -95,9 +95,10 @@ static void agreement_needs_a_majority_within_five_seconds(void **state)
         for (unsigned other = 2; other <= cases[i].voters; other++) {
             int64_t offset = cases[i].offsets[other - 2];
             if (offset == INT64_MIN) continue;
-            kz_clock_measured(&clock_guard, other, false, 5000, 5000, 1000000, 1000000 + offset);
+            kz_clock_measured(&clock_guard, other, false, 5000, 5000, 1000000, 1000000 + offset, 0);
         }
-        assert_int_equal(kz_clock_agrees(&clock_guard, 5000, &members, 1, false), cases[i].agrees);
+        assert_int_equal(kz_clock_agrees(&clock_guard, 5000, &members, 1, KZ_AGREE_TIME),
+                         cases[i].agrees);
     }
 }
 
@@ -106,9 +107,11 @@ static void a_measurement_grows_old(void **state)
     (void)state;
     struct kz_membership_fields members = voters(3);
     kz_clock_init(&clock_guard, 1, 1);
-    kz_clock_measured(&clock_guard, 2, false, 5000, 5000, 1000000, 1000000);
-    assert_true(kz_clock_agrees(&clock_guard, 5000 + KZ_CLOCK_FRESH_MS, &members, 1, false));
-    assert_false(kz_clock_agrees(&clock_guard, 5001 + KZ_CLOCK_FRESH_MS, &members, 1, false));
+    kz_clock_measured(&clock_guard, 2, false, 5000, 5000, 1000000, 1000000, 0);
+    assert_true(
+        kz_clock_agrees(&clock_guard, 5000 + KZ_CLOCK_FRESH_MS, &members, 1, KZ_AGREE_TIME));
+    assert_false(
+        kz_clock_agrees(&clock_guard, 5001 + KZ_CLOCK_FRESH_MS, &members, 1, KZ_AGREE_TIME));
 }
 
 static void half_of_the_way_is_counted_and_a_slow_answer_is_not(void **state)
@@ -116,13 +119,15 @@ static void half_of_the_way_is_counted_and_a_slow_answer_is_not(void **state)
     (void)state;
     struct kz_membership_fields members = voters(3);
     kz_clock_init(&clock_guard, 1, 1);
-    kz_clock_measured(&clock_guard, 2, false, 5000, 7000, 1002000, 1000000 + 6000);
-    assert_true(kz_clock_agrees(&clock_guard, 7000, &members, 1, false)); /* 4000 + 1000 */
+    kz_clock_measured(&clock_guard, 2, false, 5000, 7000, 1002000, 1000000 + 6000, 0);
+    assert_true(kz_clock_agrees(&clock_guard, 7000, &members, 1, KZ_AGREE_TIME)); /* 4000 + 1000 */
     kz_clock_init(&clock_guard, 1, 1);
-    kz_clock_measured(&clock_guard, 2, false, 5000, 5001 + KZ_CLOCK_FRESH_MS, 1000000, 1000000);
-    assert_false(kz_clock_agrees(&clock_guard, 5001 + KZ_CLOCK_FRESH_MS, &members, 1, false));
-    kz_clock_measured(&clock_guard, 2, false, 9000, 8000, 1000000, 1000000); /* from the future */
-    assert_false(kz_clock_agrees(&clock_guard, 9000, &members, 1, false));
+    kz_clock_measured(&clock_guard, 2, false, 5000, 5001 + KZ_CLOCK_FRESH_MS, 1000000, 1000000, 0);
+    assert_false(
+        kz_clock_agrees(&clock_guard, 5001 + KZ_CLOCK_FRESH_MS, &members, 1, KZ_AGREE_TIME));
+    kz_clock_measured(&clock_guard, 2, false, 9000, 8000, 1000000, 1000000,
+                      0); /* from the future */
+    assert_false(kz_clock_agrees(&clock_guard, 9000, &members, 1, KZ_AGREE_TIME));
 }
 
 static void a_demonstration_has_its_tolerances_at_its_rate(void **state)
@@ -132,8 +137,8 @@ static void a_demonstration_has_its_tolerances_at_its_rate(void **state)
     kz_clock_init(&clock_guard, 1, 2000);
     assert_int_equal(kz_clock_check(&clock_guard, 5000, 0), 0);
     assert_int_equal(kz_clock_check(&clock_guard, 5010, 20000 + 1999999), 0);
-    kz_clock_measured(&clock_guard, 2, false, 5010, 5010, 20000, 20000 + 5000 * 2000);
-    assert_true(kz_clock_agrees(&clock_guard, 5010, &members, 1, false));
+    kz_clock_measured(&clock_guard, 2, false, 5010, 5010, 20000, 20000 + 5000 * 2000, 0);
+    assert_true(kz_clock_agrees(&clock_guard, 5010, &members, 1, KZ_AGREE_TIME));
     assert_int_not_equal(kz_clock_check(&clock_guard, 5020, 40000 + 2000001), 0);
 }
 

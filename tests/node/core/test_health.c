@@ -227,8 +227,8 @@ static void who_speaks_version_1_is_answered_as_then(void **state)
     assert_int_equal(answer.reason, KZ_REASON_DISK_FULL);
     assert_int_equal(answer.index, 0);
     assert_int_equal(size_of(KZ_QUERY_STATUS), 97);
-    /* Four sizes and three round trips less. */
-    assert_int_equal(size_of(KZ_QUERY_MEMBERS), size - 4 * sizeof(uint16_t) - 3 * sizeof(uint64_t));
+    /* Four sizes, three round trips and three held times less. */
+    assert_int_equal(size_of(KZ_QUERY_MEMBERS), size - 4 * sizeof(uint16_t) - 6 * sizeof(uint64_t));
 }
 
 int main(void)

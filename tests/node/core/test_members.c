@@ -247,7 +247,7 @@ static void a_cluster_that_can_not_sign_is_repaired(void **state)
 {
     (void)state;
     uint64_t lost = follower();
-    sim.nodes[6 - lost - kz_sim_leader(&sim)].clock_off_ms = 3600000;
+    sim.nodes[6 - lost - kz_sim_leader(&sim)].clock_off_ms = 600000;
     kz_sim_start(&sim, 4);
     kz_sim_crash(&sim, lost);
     press(KZ_CHANGE_REMOVE, lost);

@@ -184,7 +184,7 @@ static void pairs_come_back_at_their_widths(void **state)
     (void)state;
     for (unsigned type = KZ_PEER_CLOCK; type <= KZ_PEER_READ_INDEX_ANSWER; type++) {
         struct kz_writer writer = kz_writer_init(buffer, sizeof(buffer));
-        kz_peer_pair_encode(&writer, (enum kz_peer_frame)type, (struct kz_peer_pair){7, 8});
+        kz_peer_pair_encode(&writer, (enum kz_peer_frame)type, (struct kz_peer_pair){7, 8, 0});
         struct kz_frame frame = parsed(&writer);
         struct kz_peer_pair pair;
         bool single = type == KZ_PEER_CLOCK || type == KZ_PEER_READ_INDEX;
@@ -197,6 +197,24 @@ static void pairs_come_back_at_their_widths(void **state)
         frame.body_size += 2;
         assert_int_equal(kz_peer_pair_decode(&frame, &pair), KZ_MALFORMED);
     }
+}
+
+static void only_a_clock_answer_carries_a_held_time(void **state)
+{
+    (void)state;
+    struct kz_writer writer = kz_writer_init(buffer, sizeof(buffer));
+    kz_peer_pair_encode(&writer, KZ_PEER_CLOCK_ANSWER, (struct kz_peer_pair){7, 8, 9});
+    struct kz_frame frame = parsed(&writer);
+    struct kz_peer_pair pair;
+    assert_int_equal(frame.body_size, 24);
+    assert_int_equal(kz_peer_pair_decode(&frame, &pair), KZ_OK);
+    assert_int_equal(pair.held_ms, 9);
+
+    frame.type = KZ_PEER_CONFIRMED;
+    assert_int_equal(kz_peer_pair_decode(&frame, &pair), KZ_MALFORMED);
+    frame.type = KZ_PEER_CLOCK_ANSWER;
+    buffer[KZ_FRAME_HEADER_SIZE + 23] = 0x80;
+    assert_int_equal(kz_peer_pair_decode(&frame, &pair), KZ_MALFORMED);
 }
 
 static void a_first_entry_is_a_membership_or_nothing(void **state)
@@ -408,6 +426,7 @@ int main(void)
         cmocka_unit_test(a_digest_report_comes_back_and_nothing_else_is_one),
         cmocka_unit_test(a_report_of_what_has_no_checkpoint_is_passed_over),
         cmocka_unit_test(pairs_come_back_at_their_widths),
+        cmocka_unit_test(only_a_clock_answer_carries_a_held_time),
         cmocka_unit_test(a_first_entry_is_a_membership_or_nothing),
         cmocka_unit_test(a_fetch_comes_back_and_nothing_else_is_one),
         cmocka_unit_test(a_fetch_of_an_entry_names_its_term),

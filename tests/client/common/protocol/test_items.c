@@ -257,7 +257,7 @@ static void version_1_has_the_members_of_the_first_release(void **state)
         .last_index = 40,
         .clock_trouble = KZ_REASON_CLOCK_STEP,
         .count = 1,
-        .members = {{{1, KZ_VOTER, {"p:1", 3}, {"c:1", 3}, {4}}, true, 39, 5, true, 250}},
+        .members = {{{1, KZ_VOTER, {"p:1", 3}, {"c:1", 3}, {4}}, true, 39, 5, true, 250, 9}},
     };
     struct kz_members_view again;
     struct kz_writer writer = fresh();

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* This node's confirmed time: its wall clock, without a forward step that may still be undone.
+ *
+ * A step changes the clock's "origin", which is the wall-clock time minus the monotonic time. If
+ * the origin rises by more than 15 minutes, at once or in several steps, the rise is held back, and
+ * the confirmed time keeps its former pace. The step is confirmed when it has lasted for five
+ * minutes, or when the ledger's time reaches it. A backward step applies at once, but the former
+ * origin remains valid for five minutes, so that a return to it is no forward step.
+ *
+ * An unsynchronized clock after a boot counts as a step from the last entry's time. It is
+ * confirmed by the kernel's synchronization, or after three minutes.
+ *
+ * Invariant: the confirmed time is never ahead of the wall clock.
+ */
+#ifndef KZ_LEDGER_CONFIRMED_CLOCK_H
+#define KZ_LEDGER_CONFIRMED_CLOCK_H
+
+#include "node/core/core.h"
+
+struct kz_confirmed_clock {
+    int64_t origin_ms;           /* The origin of the confirmed time. */
+    int64_t confirmed_origin_ms; /* The origin from which steps are measured. */
+    int64_t latest_origin_ms;    /* The origin after the latest step, and the time of that step. */
+    uint64_t stepped_ms;
+    uint64_t wait_until_ms; /* The end of the wait for synchronization, or 0 if there is none. */
+    bool is_started;
+    bool is_logged; /* True if the start of the present hold was logged. */
+};
+
+/* Updates `core->clock.own.held_ms` for this step. LAST is the timestamp of the last entry. */
+void kz_confirmed_clock_run(struct kz_core *core, int64_t last);
+/* Returns what the node must remember for its next start. */
+struct kz_clock_record kz_confirmed_clock_record(const struct kz_core *core);
+
+#endif

@@ -1,0 +1,339 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Forward steps of the clocks, and unsynchronized clocks after a boot, in whole nodes. */
+#include "node/core/state.h"
+#include "tests/node/core/serving.h"
+
+#define MINUTE_MS  INT64_C(60000)
+#define HOUR_MS    (60 * MINUTE_MS)
+#define DAY_MS     (24 * HOUR_MS)
+#define CONFIRM_MS 20000 /* Tests with one node use the default of five minutes instead. */
+
+static uint64_t last_number = 10;
+
+static void begin_with(unsigned nodes)
+{
+    serve(&(struct kz_sim_options){
+        .seed = 11, .nodes = nodes, .clock_confirm_ms = nodes == 1 ? 0 : CONFIRM_MS});
+    for (uint64_t id = 1; id <= nodes; id++)
+        kz_sim_synchronize(&sim, id);
+    struct kz_entry entry = kz_sim_territory(1);
+    kz_sim_ask(&client, &entry);
+    kz_sim_run(&sim, 1000);
+}
+
+static int begin_one(void **state)
+{
+    (void)state;
+    begin_with(1);
+    return 0;
+}
+
+static int begin_three(void **state)
+{
+    (void)state;
+    begin_with(3);
+    return 0;
+}
+
+static void set_clocks(int64_t off_ms)
+{
+    for (uint64_t id = 1; id <= sim.options.nodes; id++)
+        sim.nodes[id].clock_off_ms = off_ms;
+    kz_sim_run(&sim, 100);
+}
+
+static struct kz_answer apply(void)
+{
+    leader = kz_sim_leader(&sim);
+    assert_int_not_equal(leader, 0);
+    go_to(leader);
+    last_number++;
+    struct kz_entry entry = kz_sim_application(last_number, last_number);
+    return kz_sim_ask(&client, &entry);
+}
+
+/* Asserts that an application succeeds at once, and is dated OFF_MS after the true time. */
+#define assert_dated(off_ms)                                               \
+    do {                                                                   \
+        const struct kz_answer dated = apply();                            \
+        assert_int_equal(dated.code, KZ_ANSWER_APPLIED);                   \
+        assert_in_range(dated.time, kz_sim_wall(&sim, 0) + (off_ms)-10000, \
+                        kz_sim_wall(&sim, 0) + (off_ms) + 1000);           \
+    } while (0)
+
+static struct kz_changed change(enum kz_change_what what, uint64_t node)
+{
+    const struct kz_change wanted = {.what = what, .node = node};
+    struct kz_changed changed;
+    go_to(kz_sim_elect(&sim, 5000));
+    assert_true(kz_sim_await_changed(&client, kz_sim_change(&client, &wanted), 2000, &changed));
+    return changed;
+}
+
+static void restart(uint64_t id)
+{
+    if (sim.nodes[id].core != NULL) kz_sim_crash(&sim, id);
+    kz_sim_start(&sim, id);
+    kz_sim_run(&sim, 2000);
+}
+
+static void a_step_that_returns_leaves_no_trace_across_elections(void **state)
+{
+    static const int64_t steps_ms[] = {16 * MINUTE_MS, 5 * HOUR_MS, 55 * DAY_MS};
+    (void)state;
+    for (unsigned i = 0; i < 3; i++) {
+        set_clocks(steps_ms[i]);
+        assert_dated(0);
+        uint64_t former = leader;
+        kz_sim_crash(&sim, former);
+        kz_sim_run(&sim, 2000);
+        assert_dated(0);
+        const struct kz_core_metrics metrics = kz_sim_figures(&sim, leader);
+        assert_in_range(metrics.clock_held_ms, steps_ms[i] - 1000, steps_ms[i] + 1000);
+        assert_false(metrics.is_due);
+        set_clocks(0);
+        restart(former);
+        assert_dated(0);
+        assert_int_equal(kz_sim_figures(&sim, leader).clock_held_ms, 0);
+    }
+}
+
+/* This is also what a resumed machine sees. */
+static void a_step_takes_effect_after_five_minutes(void **state)
+{
+    (void)state;
+    set_clocks(5 * HOUR_MS);
+    kz_sim_run(&sim, 5 * MINUTE_MS - 2000);
+    assert_dated(0);
+    kz_sim_run(&sim, 2000);
+    assert_dated(5 * HOUR_MS);
+}
+
+static void a_second_step_needs_its_own_confirmation(void **state)
+{
+    (void)state;
+    set_clocks(HOUR_MS);
+    kz_sim_run(&sim, CONFIRM_MS - 2000);
+    set_clocks(55 * DAY_MS);
+    kz_sim_run(&sim, CONFIRM_MS - 2000);
+    assert_dated(0);
+    kz_sim_run(&sim, 4000);
+    assert_dated(55 * DAY_MS);
+}
+
+static void a_confirmed_step_of_days_still_needs_synchronized_clocks(void **state)
+{
+    (void)state;
+    for (uint64_t id = 1; id <= 3; id++)
+        sim.nodes[id].core->clock.own.synchronized = false;
+    set_clocks(55 * DAY_MS);
+    kz_sim_run(&sim, CONFIRM_MS - 1000);
+    assert_dated(0);
+    kz_sim_run(&sim, 3000);
+    assert_int_equal(apply().reason, KZ_REASON_CLOCK_STEP);
+    set_clocks(0);
+    assert_dated(0);
+}
+
+static void small_steps_do_not_add_up(void **state)
+{
+    (void)state;
+    for (int64_t count = 1; count <= 30; count++) {
+        set_clocks(count * 10 * MINUTE_MS);
+        assert_dated(10 * MINUTE_MS);
+    }
+}
+
+static void the_return_from_a_backward_step_needs_no_confirmation(void **state)
+{
+    (void)state;
+    kz_sim_run(&sim, MINUTE_MS); /* The last entry's time is no substitute for the true time. */
+    set_clocks(-4000 * DAY_MS);
+    set_clocks(0);
+    assert_dated(0);
+    set_clocks(-4000 * DAY_MS);
+    set_clocks(55 * DAY_MS);
+    assert_dated(0);
+}
+
+static void nodes_that_step_one_by_one_keep_their_leader_and_pace(void **state)
+{
+    (void)state;
+    uint64_t first = leader;
+    for (unsigned i = 0; i < 6; i++) {
+        sim.nodes[1 + (first - 1 + i) % 3].clock_off_ms = i < 3 ? 55 * DAY_MS : 0;
+        for (unsigned j = 0; j < 5; j++) {
+            kz_sim_run(&sim, 500);
+            assert_dated(0);
+        }
+    }
+    assert_int_equal(leader, first);
+}
+
+static void a_step_takes_effect_when_a_majority_has_confirmed_it(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < 3; i++) {
+        sim.nodes[1 + (leader - 1 + i) % 3].clock_off_ms = 5 * HOUR_MS;
+        kz_sim_run(&sim, 5000);
+    }
+    kz_sim_run(&sim, CONFIRM_MS - 12000);
+    assert_dated(0);
+    kz_sim_run(&sim, 4000);
+    assert_dated(5 * HOUR_MS);
+}
+
+static void a_step_of_the_leader_alone_never_takes_effect(void **state)
+{
+    (void)state;
+    uint64_t first = leader;
+    sim.nodes[first].clock_off_ms = 5 * HOUR_MS;
+    kz_sim_run(&sim, 2000);
+    assert_int_equal(change(KZ_CHANGE_CLOCK, 0).reason, KZ_REASON_CLOCK);
+    assert_dated(0);
+    kz_sim_run(&sim, CONFIRM_MS + 2000);
+    assert_dated(0);
+    assert_int_not_equal(leader, first);
+}
+
+/* The node's clock steps to the time that the others have had all along. */
+static void one_resumed_node_of_three_does_not_lag(void **state)
+{
+    (void)state;
+    uint64_t resumed = leader;
+    for (uint64_t id = 1; id <= 3; id++)
+        if (id != resumed) sim.nodes[id].clock_off_ms = 5 * HOUR_MS;
+    kz_sim_isolate(&sim, resumed);
+    kz_sim_run(&sim, CONFIRM_MS + 2000);
+    sim.nodes[resumed].clock_off_ms = 5 * HOUR_MS;
+    kz_sim_heal(&sim);
+    kz_sim_run(&sim, 3000);
+    assert_int_equal(change(KZ_CHANGE_LEADER, resumed).code, KZ_ANSWER_APPLIED);
+    kz_sim_run(&sim, 100);
+    assert_dated(5 * HOUR_MS);
+}
+
+static void accepting_a_step_once_is_enough_for_every_node(void **state)
+{
+    (void)state;
+    set_clocks(55 * DAY_MS);
+    kz_sim_run(&sim, 2000);
+    assert_true(change(KZ_CHANGE_CLOCK, 0).index > 0);
+    kz_sim_run(&sim, 500);
+    for (uint64_t id = 1; id <= 3; id++)
+        assert_int_equal(sim.nodes[id].core->clock.own.held_ms, 0);
+    kz_sim_crash(&sim, leader);
+    kz_sim_run(&sim, 12000);
+    assert_dated(55 * DAY_MS);
+}
+
+static void a_restart_does_not_confirm_a_step(void **state)
+{
+    (void)state;
+    set_clocks(55 * DAY_MS);
+    for (uint64_t id = 1; id <= sim.options.nodes; id++)
+        restart(id);
+    assert_dated(0);
+    set_clocks(0);
+    assert_dated(0);
+}
+
+static void a_node_that_missed_the_step_leads_at_the_former_pace(void **state)
+{
+    (void)state;
+    uint64_t late = 1 + leader % 3;
+    kz_sim_crash(&sim, late);
+    set_clocks(55 * DAY_MS);
+    restart(late);
+    assert_int_equal(change(KZ_CHANGE_LEADER, late).code, KZ_ANSWER_APPLIED);
+    kz_sim_crash(&sim, 1 + late % 3);
+    kz_sim_run(&sim, 5000);
+    assert_dated(0);
+    assert_int_equal(leader, late);
+}
+
+static void a_restart_with_a_later_clock_needs_no_confirmation(void **state)
+{
+    (void)state;
+    kz_sim_crash(&sim, 1);
+    set_clocks(5 * HOUR_MS);
+    restart(1);
+    assert_dated(5 * HOUR_MS);
+}
+
+/* Boots all machines, one every few seconds, with unsynchronized clocks. */
+static void boot(int64_t off_ms)
+{
+    assert_dated(0);
+    for (uint64_t id = 1; id <= sim.options.nodes; id++) {
+        kz_sim_crash(&sim, id);
+        sim.nodes[id].synchronized = false;
+    }
+    set_clocks(off_ms);
+    for (uint64_t id = 1; id <= sim.options.nodes; id++)
+        restart(id);
+}
+
+static void after_a_boot_the_time_waits_for_synchronization(void **state)
+{
+    (void)state;
+    boot(13 * HOUR_MS);
+    assert_dated(0);
+    for (uint64_t id = 1; id <= sim.options.nodes; id++)
+        kz_sim_synchronize(&sim, id);
+    kz_sim_run(&sim, 500);
+    set_clocks(8 * HOUR_MS);
+    kz_sim_run(&sim, 3000);
+    assert_dated(8 * HOUR_MS);
+}
+
+static void without_a_time_server_the_wait_ends_after_three_minutes(void **state)
+{
+    (void)state;
+    boot(8 * HOUR_MS);
+    kz_sim_run(&sim, 3 * MINUTE_MS - 4000);
+    assert_dated(0);
+    kz_sim_run(&sim, 4000);
+    assert_dated(8 * HOUR_MS);
+
+    kz_sim_crash(&sim, 1); /* The next restart does not wait. */
+    set_clocks(16 * HOUR_MS);
+    restart(1);
+    assert_dated(16 * HOUR_MS);
+}
+
+static void a_boot_after_days_accepts_no_entry_before_synchronization(void **state)
+{
+    (void)state;
+    boot(3 * DAY_MS);
+    assert_int_equal(apply().reason, KZ_REASON_CLOCK_STEP);
+}
+
+#define ONE(test)   cmocka_unit_test_setup_teardown(test, begin_one, end)
+#define THREE(test) cmocka_unit_test_setup_teardown(test, begin_three, end)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        THREE(a_step_that_returns_leaves_no_trace_across_elections),
+        ONE(a_step_takes_effect_after_five_minutes),
+        THREE(a_second_step_needs_its_own_confirmation),
+        THREE(a_confirmed_step_of_days_still_needs_synchronized_clocks),
+        THREE(small_steps_do_not_add_up),
+        ONE(the_return_from_a_backward_step_needs_no_confirmation),
+        THREE(nodes_that_step_one_by_one_keep_their_leader_and_pace),
+        THREE(a_step_takes_effect_when_a_majority_has_confirmed_it),
+        THREE(a_step_of_the_leader_alone_never_takes_effect),
+        THREE(one_resumed_node_of_three_does_not_lag),
+        THREE(accepting_a_step_once_is_enough_for_every_node),
+        ONE(a_restart_does_not_confirm_a_step),
+        THREE(a_restart_does_not_confirm_a_step),
+        THREE(a_node_that_missed_the_step_leads_at_the_former_pace),
+        ONE(a_restart_with_a_later_clock_needs_no_confirmation),
+        ONE(after_a_boot_the_time_waits_for_synchronization),
+        THREE(after_a_boot_the_time_waits_for_synchronization),
+        ONE(without_a_time_server_the_wait_ends_after_three_minutes),
+        ONE(a_boot_after_days_accepts_no_entry_before_synchronization),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
