@@ -3,6 +3,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/verification/verdict.h"
 
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -30,6 +31,11 @@ int kz_report_error(const struct kz_error *error)
 int kz_report_verdict(const struct kz_verdict *verdict)
 {
     if (verdict->error.status != KZ_OK) kz_report("%s", verdict->error.text);
+    if (verdict->flaw == KZ_FLAW_CHECKPOINT && verdict->flaw_index > 0)
+        kz_report("a signer's faulty memory is a possible cause, if the cluster had one node. Test "
+                  "that machine, and restore the ledger with `--to %" PRIu64
+                  "`, which drops the later entries",
+                  verdict->flaw_index - 1);
     if (verdict->witness_error.status != KZ_OK) kz_report("%s", verdict->witness_error.text);
     return verdict->level == KZ_VERDICT_FAILED ? KZ_EXIT_NOT_VERIFIED : KZ_EXIT_OK;
 }

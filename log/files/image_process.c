@@ -48,6 +48,7 @@ static enum kz_status write_buffered(void *context, const void *bytes, size_t si
     struct image_output *output = context;
     enum kz_status status = KZ_OK;
 
+    if (size == 0) output->job->progress++;
     for (size_t done = 0, part_size; done < size && status == KZ_OK; done += part_size) {
         size_t used = output->size % BUFFER_SIZE;
         part_size = size - done < BUFFER_SIZE - used ? size - done : BUFFER_SIZE - used;
@@ -65,6 +66,7 @@ static enum kz_status write_new(struct kz_image_job *job)
 
     if (status != KZ_OK) return status;
     status = job->request.save(job->request.state, &output, write_buffered);
+    if (status == KZ_CORRUPT) (void)kz_error_set(&job->error, status, "the state is damaged");
     if (status == KZ_OK) status = flush(&output, output.size % BUFFER_SIZE);
     if (close(output.file) != 0 && status == KZ_OK)
         return kz_file_fail("close", "state/new", &job->error);

@@ -29,7 +29,8 @@ struct kz_image_request {
     uint64_t size;         /* The state's approximate size. */
     uint64_t reserve_size; /* The disk space to leave free for the ledger. */
     /* Serializes STATE by calling WRITE with CONTEXT. It runs after a multithreaded process has
-     * forked, so it must not allocate memory or take a lock. */
+     * forked, so it must not allocate memory or take a lock. It writes 0 bytes to show progress,
+     * and returns KZ_CORRUPT if STATE is damaged. */
     enum kz_status (*save)(const void *state, void *context,
                            enum kz_status (*write)(void *context, const void *bytes, size_t size));
     const void *state;

@@ -5,6 +5,7 @@
 #include "node/shell/loop.h"
 
 #include "client/common/process/logger.h"
+#include "client/common/process/state_check_pace.h"
 #include "client/common/process/version.h"
 #include "node/core/limits.h"
 #include "node/shell/admin/http_server.h"
@@ -55,6 +56,8 @@ struct node {
     /* Runs the core after the loop has polled for I/O, if there are events. */
     uv_check_t check;
     uv_timer_t wake;
+    uv_timer_t state_check;
+    uint64_t state_check_due_ms;
     /* Active while the core wants to run again at once, so that the loop does not block. */
     uv_idle_t idle;
     uv_signal_t terminate;
@@ -103,6 +106,20 @@ static void on_signal(uv_signal_t *handle, int number)
     kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%s", number == SIGTERM ? "TERM" : "INT");
     kz_systemd_notify_stopping();
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_STOP});
+}
+
+/* The exit code after KZ_CORRUPT makes systemd restart the node, which replays the ledger. */
+static void on_state_check(uv_timer_t *timer)
+{
+    struct node *node = timer->loop->data;
+    if (node->phase == PHASE_EXITING) return;
+
+    uint64_t delay_ms =
+        kz_state_check_pace_run(kz_core_machine(node->core), &node->state_check_due_ms);
+    if (delay_ms == 0 || node->images.is_state_damaged)
+        begin_exit(node, kz_error_set(&node->error, KZ_CORRUPT, KZ_STATE_DAMAGED_TEXT));
+    else
+        uv_timer_start(timer, on_state_check, delay_ms, 0);
 }
 
 /* ---- One loop iteration ---- */
@@ -175,6 +192,7 @@ static void run_periodic_tasks(struct node *node, uint64_t now_ms)
     kz_ledger_writer_maintain(&node->writer);
     if (node->phase == PHASE_RUNNING)
         kz_images_run(&node->images, node->core, node->writer.result_index);
+    if (node->images.is_state_damaged) uv_timer_start(&node->state_check, on_state_check, 0, 0);
     node->clock_due_ms = now_ms + KZ_DISK_PROBE_MS;
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_CLOCK,
                                                   .synchronized = kz_system_is_synchronized()});
@@ -443,6 +461,8 @@ static enum kz_status start(struct node *node, uint32_t connections)
     uv_signal_init(&node->loop, &node->interrupt);
     uv_signal_start(&node->interrupt, on_signal, SIGINT);
     uv_timer_start(&node->wake, on_wake, 0, 0);
+    uv_timer_init(&node->loop, &node->state_check);
+    uv_timer_start(&node->state_check, on_state_check, 0, 0);
     kz_logger_write(KZ_LEVEL_INFO,
                     "started version=%s id=%llu last=%llu client=%s peer=%s admin=%s", kz_version(),
                     (unsigned long long)node->directory->identity.id,
@@ -482,6 +502,8 @@ static void finish(struct node *node)
      * node has handed over any leadership and closed all connections, so this delays no client. */
     bool saves_image = node->status == KZ_OK && node->options->image_every != 0;
     kz_images_finish(&node->images, saves_image ? node->core : NULL, node->writer.result_index);
+    if (node->status == KZ_OK && node->images.is_state_damaged)
+        node->status = kz_error_set(&node->error, KZ_CORRUPT, KZ_STATE_DAMAGED_TEXT);
     if (node->core != NULL) kz_core_destroy(node->core);
     kz_arena_destroy(node->arena);
     kz_sockets_destroy(node->sockets);

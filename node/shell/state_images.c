@@ -96,6 +96,10 @@ static void on_outcome(void *context, const struct kz_image_outcome *outcome)
                         outcome->index, outcome->size, outcome->duration_ms, outcome->pause_ms);
         return;
     }
+    if (outcome->error.status == KZ_CORRUPT) {
+        images->is_state_damaged = true;
+        return;
+    }
     images->failure_count++;
     kz_logger_write(KZ_LEVEL_WARNING,
                     "image_failed index=%" PRIu64
@@ -147,6 +151,7 @@ void kz_images_run(struct kz_images *images, const struct kz_core *core, uint64_
     struct kz_image_request request;
 
     kz_image_saver_poll(&images->saver, stored_index);
+    if (images->is_state_damaged) return;
     if (describe(core, &request) && kz_image_saver_is_due(&images->saver, request.index, true))
         kz_image_saver_begin(&images->saver, &request);
 }

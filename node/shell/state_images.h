@@ -30,6 +30,7 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
 struct kz_images {
     struct kz_image_saver saver;
     uint64_t failure_count;
+    bool is_state_damaged; /* True once a save has failed the state check. */
 };
 
 /* Prepares to save an image every INTERVAL entries and daily, or only at the stop if it is 0. */

@@ -142,6 +142,31 @@ uint32_t kz_ranked_rank(const struct kz_ranked_pool *pool, const struct kz_ranke
     return rank + kz_btree_node_seek(kz_btree_node_leaf(pool, node_id), count, &key);
 }
 
+bool kz_ranked_has(const struct kz_ranked_pool *pool, const struct kz_ranked *set,
+                   struct kz_rank_key key)
+{
+    uint32_t node_id = set->root;
+    uint32_t count = set->count;
+
+    for (unsigned level = set->height; level > 0; level--) {
+        if (node_id >= pool->inners.used) return false;
+        const struct kz_btree_inner *node = kz_btree_node_inner(pool, node_id);
+        if (node->count - 1 >= KZ_BTREE_NODE_MAX ||
+            kz_btree_node_sum(node->weights, node->count) != count)
+            return false;
+        uint32_t at = kz_btree_node_child(node, &key);
+        node_id = node->entries[at].slot;
+        count = node->weights[at];
+    }
+    uint32_t leaf_class = kz_btree_node_leaf_class(node_id);
+    if (leaf_class > KZ_LEAF_LARGEST || node_id >> KZ_CLASS_BITS >= pool->leaves[leaf_class].used ||
+        count > pool->leaves[leaf_class].record_size / sizeof key)
+        return false;
+    const struct kz_rank_key *leaf = kz_btree_node_leaf(pool, node_id);
+    uint32_t at = kz_btree_node_seek(leaf, count, &key);
+    return at < count && memcmp(&leaf[at], &key, sizeof key) == 0;
+}
+
 /* Returns a pointer to the key at RANK, which must be less than the set's count. Stores in
  * OUT_COUNT the number of keys from that key to the end of its leaf. */
 static const struct kz_rank_key *find_rank(const struct kz_ranked_pool *pool,

@@ -56,6 +56,11 @@ void kz_ranked_remove(struct kz_ranked_pool *pool, struct kz_ranked *set, struct
 uint32_t kz_ranked_rank(const struct kz_ranked_pool *pool, const struct kz_ranked *set,
                         struct kz_rank_key key);
 
+/* Returns true if SET has KEY with the same slot, and the counts on the path to it add up. It does
+ * not follow a damaged node id. Takes O(log n) time. */
+bool kz_ranked_has(const struct kz_ranked_pool *pool, const struct kz_ranked *set,
+                   struct kz_rank_key key);
+
 /* Returns the key at RANK, which must be less than the set's count. Takes O(log n) time. */
 struct kz_rank_key kz_ranked_at(const struct kz_ranked_pool *pool, const struct kz_ranked *set,
                                 uint32_t rank);

@@ -34,16 +34,18 @@ static bool find_local_day(const struct kz_machine *machine, const struct kz_ter
 void kz_calendar_set_local_day(struct kz_machine *machine, struct kz_territory *territory,
                                int32_t date, enum kz_day value)
 {
+    uint32_t slot = kz_territory_find(machine, territory->number);
     struct kz_rank_key day;
     if (find_local_day(machine, territory, date, &day)) {
-        kz_digest_subtract(machine, kz_digest_of_local_day(territory, day));
+        kz_digest_subtract(machine, KZ_OBJECT_TERRITORY, slot,
+                           kz_digest_of_local_day(territory, day));
         kz_ranked_remove(machine->ranks, &territory->days, day);
     }
     if (value == KZ_DAY_BY_WEEKDAY) return;
 
     day = (struct kz_rank_key){date, 0, value};
     kz_ranked_insert(machine->ranks, &territory->days, day);
-    kz_digest_add(machine, kz_digest_of_local_day(territory, day));
+    kz_digest_add(machine, KZ_OBJECT_TERRITORY, slot, kz_digest_of_local_day(territory, day));
 }
 
 /* The latest entry for the date decides. A `calendar` entry removes the date from the territories'

@@ -69,7 +69,7 @@ void kz_dedup_expire(struct kz_machine *machine, int64_t now)
         const struct kz_request *request = kz_request_at(machine, slot);
         if (is_unexpired(request, now)) return;
 
-        kz_digest_subtract(machine, kz_digest_of_request(request));
+        kz_digest_subtract(machine, KZ_OBJECT_REQUEST, slot, kz_digest_of_request(request));
         machine->oldest_request = request->newer;
         if (machine->oldest_request == KZ_NO_SLOT) machine->newest_request = KZ_NO_SLOT;
         kz_index_remove(&machine->request_index, kz_id_hash(machine, request->id), slot);
@@ -89,7 +89,7 @@ void kz_dedup_remember(struct kz_machine *machine, const struct kz_index_search 
     request->result = (uint8_t)result;
     fingerprint(entry, request->fingerprint);
     kz_index_add_at(&machine->request_index, search, slot);
-    kz_digest_add(machine, kz_digest_of_request(request));
+    kz_digest_add(machine, KZ_OBJECT_REQUEST, slot, kz_digest_of_request(request));
 
     if (machine->newest_request == KZ_NO_SLOT)
         machine->oldest_request = slot;

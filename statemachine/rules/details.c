@@ -16,13 +16,16 @@ enum kz_result kz_validate_details(const struct kz_machine *machine,
 void kz_execute_details(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_details_fields *fields = &context->entry->details;
-    uint32_t *slot = context->kindergarten == KZ_NO_SLOT
-                         ? &kz_territory_at(machine, context->territory)->details
-                         : &kz_kindergarten_at(machine, context->kindergarten)->details;
+    bool is_territory = context->kindergarten == KZ_NO_SLOT;
+    enum kz_object object = is_territory ? KZ_OBJECT_TERRITORY : KZ_OBJECT_KINDERGARTEN;
+    uint32_t owner = is_territory ? context->territory : context->kindergarten;
+    uint32_t *slot = is_territory ? &kz_territory_at(machine, owner)->details
+                                  : &kz_kindergarten_at(machine, owner)->details;
     KZ_ASSERT(fields->content.size <= KZ_DETAILS_SIZE_MAX);
 
     if (*slot != KZ_NO_SLOT) {
-        kz_digest_subtract(machine, kz_digest_of_details(kz_details_at(machine, *slot)));
+        kz_digest_subtract(machine, object, owner,
+                           kz_digest_of_details(kz_details_at(machine, *slot)));
         kz_table_remove(&machine->details, *slot);
         *slot = KZ_NO_SLOT;
     }
@@ -35,5 +38,5 @@ void kz_execute_details(struct kz_machine *machine, const struct kz_rule_context
     details->kindergarten = fields->kindergarten;
     details->size = fields->content.size;
     memcpy(details->content, fields->content.bytes, fields->content.size);
-    kz_digest_add(machine, kz_digest_of_details(details));
+    kz_digest_add(machine, object, owner, kz_digest_of_details(details));
 }

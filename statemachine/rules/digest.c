@@ -355,16 +355,22 @@ struct kz_hash128 kz_digest_of(const struct kz_machine *machine, enum kz_object 
                                                    : (struct kz_hash128){0, 0};
 }
 
-void kz_digest_add(struct kz_machine *machine, struct kz_hash128 hash)
+void kz_digest_add(struct kz_machine *machine, enum kz_object object, uint32_t slot,
+                   struct kz_hash128 hash)
 {
-    machine->sum_low += hash.low;
-    machine->sum_high += hash.high + (machine->sum_low < hash.low);
+    struct kz_check_pass *pass = &machine->check;
+
+    kz_sum_add(&machine->sum, hash);
+    /* A pass of the state check clears its sum when it begins. */
+    if (object > pass->object || (object == pass->object && slot >= pass->slot))
+        kz_sum_add(&pass->sum, hash);
 }
 
-void kz_digest_subtract(struct kz_machine *machine, struct kz_hash128 hash)
+void kz_digest_subtract(struct kz_machine *machine, enum kz_object object, uint32_t slot,
+                        struct kz_hash128 hash)
 {
-    machine->sum_high -= hash.high + (machine->sum_low < hash.low);
-    machine->sum_low -= hash.low;
+    kz_digest_add(machine, object, slot,
+                  (struct kz_hash128){.low = -hash.low, .high = -hash.high - (hash.low != 0)});
 }
 
 void kz_digest_touch(struct kz_machine *machine, enum kz_object object, uint32_t slot,
@@ -373,7 +379,7 @@ void kz_digest_touch(struct kz_machine *machine, enum kz_object object, uint32_t
     if ((*marks & KZ_MARK_TOUCHED) != 0) return;
 
     *marks |= KZ_MARK_TOUCHED;
-    kz_digest_subtract(machine, kz_digest_of(machine, object, slot));
+    kz_digest_subtract(machine, object, slot, kz_digest_of(machine, object, slot));
     struct kz_touched *touched =
         kz_vector_push(&machine->allocator, &machine->touched, sizeof(struct kz_touched));
     *touched = (struct kz_touched){.marks = marks, .slot = slot, .object = object};
@@ -389,7 +395,8 @@ void kz_digest_settle(struct kz_machine *machine)
     const struct kz_touched *touched = machine->touched.items;
     for (uint32_t i = 0; i < machine->touched.count; i++) {
         *touched[i].marks &= (uint8_t)~KZ_MARK_TOUCHED;
-        kz_digest_add(machine, kz_digest_of(machine, touched[i].object, touched[i].slot));
+        kz_digest_add(machine, touched[i].object, touched[i].slot,
+                      kz_digest_of(machine, touched[i].object, touched[i].slot));
     }
 }
 
@@ -398,10 +405,12 @@ void kz_digest_begin_rules(struct kz_machine *machine, uint32_t rules)
     uint32_t count = machine->rules > 1 ? 0 : machine->applications.used;
 
     for (uint32_t slot = 0; slot < count; slot++)
-        kz_digest_subtract(machine, kz_digest_of(machine, KZ_OBJECT_APPLICATION, slot));
+        kz_digest_subtract(machine, KZ_OBJECT_APPLICATION, slot,
+                           kz_digest_of(machine, KZ_OBJECT_APPLICATION, slot));
     machine->rules = rules;
     for (uint32_t slot = 0; slot < count; slot++)
-        kz_digest_add(machine, kz_digest_of(machine, KZ_OBJECT_APPLICATION, slot));
+        kz_digest_add(machine, KZ_OBJECT_APPLICATION, slot,
+                      kz_digest_of(machine, KZ_OBJECT_APPLICATION, slot));
 }
 
 void kz_machine_digest(const struct kz_machine *machine, uint8_t out_digest[static KZ_ID_SIZE])
@@ -417,8 +426,7 @@ void kz_machine_digest(const struct kz_machine *machine, uint8_t out_digest[stat
     }
     struct kz_hash128 hash = encoding_hash(&writer);
 
-    uint64_t low = machine->sum_low + hash.low;
-    uint64_t high = machine->sum_high + hash.high + (low < hash.low);
-    kz_put_u64(out_digest, low);
-    kz_put_u64(out_digest + 8, high);
+    kz_sum_add(&hash, machine->sum);
+    kz_put_u64(out_digest, hash.low);
+    kz_put_u64(out_digest + 8, hash.high);
 }

@@ -167,9 +167,13 @@ void kz_digest_settle(struct kz_machine *machine);
 
 /* These functions update the state digest when a calendar day, a remembered request or the details
  * of an object change. The caller subtracts the old hash and adds the new hash. Other objects use
- * kz_digest_touch(), which needs a `marks` field that these do not have. */
-void kz_digest_add(struct kz_machine *machine, struct kz_hash128 hash);
-void kz_digest_subtract(struct kz_machine *machine, struct kz_hash128 hash);
+ * kz_digest_touch(), which needs a `marks` field that these do not have. OBJECT and SLOT
+ * identify the record with which the state check visits the hash: for details and local days, their
+ * owner. */
+void kz_digest_add(struct kz_machine *machine, enum kz_object object, uint32_t slot,
+                   struct kz_hash128 hash);
+void kz_digest_subtract(struct kz_machine *machine, enum kz_object object, uint32_t slot,
+                        struct kz_hash128 hash);
 struct kz_hash128 kz_digest_of_day(const struct kz_machine *machine, int32_t date);
 struct kz_hash128 kz_digest_of_local_day(const struct kz_territory *territory,
                                          struct kz_rank_key day);

@@ -173,6 +173,7 @@ enum kz_status kz_machine_apply(struct kz_machine *machine, uint64_t index,
     }
     machine->is_newly_bootstrapped =
         entry->type == KZ_MEMBERSHIP && update_cluster_id(machine, entry);
+    machine->check_word = kz_check_word(machine);
     *out_outcome = outcome;
     return KZ_OK;
 }

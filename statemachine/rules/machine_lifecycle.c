@@ -13,7 +13,9 @@
 
 #define TAG_REGISTERS 0x3152474dU /* "MGR1" */
 #define FIRST_RULES   1
-#define LAYOUT        19 /* The version of the record layout in state.h. */
+#define LAYOUT        20 /* The version of the record layout in state.h. */
+/* The same records, in an image that was saved without the state check. */
+#define UNCHECKED_LAYOUT 19
 
 #define REGISTERS      offsetof(struct kz_machine, layout)
 #define REGISTERS_SIZE (sizeof(struct kz_machine) - REGISTERS)
@@ -59,11 +61,11 @@ static const size_t indexes[] = {
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
 
-/* Returns an identifier of the record layout, which is derived from LAYOUT and the sizes of the
+/* Returns an identifier of the record layout, which is derived from VERSION and the sizes of the
  * records. An image with a different identifier is not loaded. */
-static uint32_t layout(void)
+static uint32_t layout(uint32_t version)
 {
-    uint32_t number = LAYOUT;
+    uint32_t number = version;
     for (size_t i = 0; i < COUNT(tables); i++)
         number = number * 31 + tables[i].record_size;
     return number;
@@ -100,8 +102,9 @@ struct kz_machine *kz_machine_create(const struct kz_allocator *allocator, uint6
     machine->allocator = (struct kz_allocator){machine, allocate, release};
     machine->allocated = sizeof *machine;
     machine->seed = seed;
-    machine->layout = layout();
+    machine->layout = layout(LAYOUT);
     machine->rules = FIRST_RULES;
+    machine->check_word = kz_check_word(machine);
     machine->oldest_request = KZ_NO_SLOT;
     machine->newest_request = KZ_NO_SLOT;
 
@@ -191,7 +194,10 @@ static enum kz_status read_machine(struct kz_machine *machine, struct kz_image_r
     const void *registers = kz_image_read(reader, TAG_REGISTERS, REGISTERS_SIZE);
     if (registers == NULL) return reader->status;
     memcpy((uint8_t *)machine + REGISTERS, registers, REGISTERS_SIZE);
-    if (machine->layout != layout() || machine->rules > kz_rules_known()) return KZ_NEWER;
+    machine->check_word = kz_check_word(machine);
+    machine->is_from_unchecked_image = machine->layout == layout(UNCHECKED_LAYOUT);
+    if (machine->is_from_unchecked_image) machine->layout = layout(LAYOUT);
+    if (machine->layout != layout(LAYOUT) || machine->rules > kz_rules_known()) return KZ_NEWER;
 
     /* The reader's status is sticky, so the last call returns the first failure. */
     for (size_t i = 0; i < COUNT(tables); i++)

@@ -371,6 +371,18 @@ struct kz_query_cache {
     void *observer_context;
 };
 
+/* The progress of one pass of the state check (state_check.c). */
+struct kz_check_pass {
+    /* The last visited object, as an enum kz_object and a slot. OBJECT is 0 between two passes. */
+    uint32_t object;
+    uint32_t slot;
+    struct kz_hash128 sum; /* The sum of the visited objects' hashes. */
+    /* What the records add up to, minus the counters and the sizes of sets that store the same
+     * totals. It is compared only if no entry was applied after the entry BEGUN. */
+    uint64_t balance;
+    uint64_t begun;
+};
+
 struct kz_machine {
     const struct kz_allocator *parent;
     struct kz_allocator allocator; /* A wrapper around PARENT that counts the bytes in ALLOCATED. */
@@ -418,6 +430,9 @@ struct kz_machine {
     /* Scratch space for mover_graph.c: for each place record, the u32 slot of the edge from it to
      * the place that is being changed. Between changes, every element is KZ_NO_SLOT. */
     struct kz_vector entering;
+    struct kz_check_pass check;
+    uint64_t check_word; /* The value of kz_check_word() after the last entry. */
+    bool is_from_unchecked_image;
 
     /* The fields from here on are saved byte for byte in a state image. */
     /* The identifier of the record layout. An image with a different one is not loaded
@@ -429,10 +444,8 @@ struct kz_machine {
     uint64_t applied;
     int64_t time;
     uint64_t waiting; /* The number of waiting applications in all queues. */
-    /* SUM_LOW and SUM_HIGH are the halves of the 128-bit sum of the objects' hashes, from which the
-     * state digest is computed. */
-    uint64_t sum_low;
-    uint64_t sum_high;
+    /* The sum of the objects' hashes, from which the state digest is computed. */
+    struct kz_hash128 sum;
     struct kz_ranked territory_order;
     /* All actors, ordered by the first 8 bytes of key_hash and then by ID. */
     struct kz_ranked key_order;
@@ -474,6 +487,18 @@ KZ_AT(transfer, transfers)
 KZ_AT(details, details)
 KZ_AT(request, requests)
 #undef KZ_AT
+
+static inline void kz_sum_add(struct kz_hash128 *sum, struct kz_hash128 hash)
+{
+    sum->low += hash.low;
+    sum->high += hash.high + (sum->low < hash.low);
+}
+
+/* Returns a checksum of the fields that every entry reads, which the sum does not cover. */
+static inline uint64_t kz_check_word(const struct kz_machine *machine)
+{
+    return machine->applied ^ (uint64_t)machine->time ^ machine->rules;
+}
 
 /* Returns the hash of a child's pseudonym or of a request id, for use in their indexes. */
 static inline uint64_t kz_id_hash(const struct kz_machine *machine, const uint8_t *id)

@@ -111,6 +111,7 @@ void kz_execute_policy(struct kz_machine *machine, const struct kz_rule_context 
 void kz_execute_calendar(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_calendar_fields *fields = &context->entry->calendar;
+    uint32_t day = (uint32_t)(fields->date - KZ_DATE_MIN);
 
     for (uint32_t slot = 0; slot < machine->territories.used; slot++) {
         struct kz_territory *territory = kz_territory_at(machine, slot);
@@ -118,9 +119,9 @@ void kz_execute_calendar(struct kz_machine *machine, const struct kz_rule_contex
             kz_last_days_skip_day_off(machine, territory, fields->date);
         kz_calendar_set_local_day(machine, territory, fields->date, KZ_DAY_BY_WEEKDAY);
     }
-    kz_digest_subtract(machine, kz_digest_of_day(machine, fields->date));
-    machine->calendar[fields->date - KZ_DATE_MIN] = fields->working ? KZ_DAY_WORKING : KZ_DAY_OFF;
-    kz_digest_add(machine, kz_digest_of_day(machine, fields->date));
+    kz_digest_subtract(machine, KZ_OBJECT_DAY, day, kz_digest_of_day(machine, fields->date));
+    machine->calendar[day] = fields->working ? KZ_DAY_WORKING : KZ_DAY_OFF;
+    kz_digest_add(machine, KZ_OBJECT_DAY, day, kz_digest_of_day(machine, fields->date));
 }
 
 /* A `local_calendar` entry declares for one territory whether a date is a working day (R53). */

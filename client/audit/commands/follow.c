@@ -46,13 +46,6 @@ static void clear_line(const struct session *session)
     if (session->on_terminal) (void)fputs("\r\033[K", stderr);
 }
 
-static void on_event(void *context, enum kz_logger_level level, const char *text)
-{
-    (void)level;
-    clear_line(context);
-    kz_report("%s", text);
-}
-
 /* Replaces the file at PATH with the line TEXT. It is not synced, because it describes a process.
  */
 static enum kz_status replace_line(const char *path, const char *text, struct kz_error *error)
@@ -83,6 +76,16 @@ static void write_status(struct session *session, const char *text)
         kz_report("%s; check --status-file", error.text);
     }
     session->has_status_failed = has_failed;
+}
+
+static void on_event(void *context, enum kz_logger_level level, const char *text)
+{
+    struct session *session = context;
+
+    clear_line(session);
+    kz_report("%s", text);
+    /* The process may exit before the next refresh. */
+    if (level == KZ_LEVEL_ERROR) write_status(session, text);
 }
 
 static void refresh_status(struct session *session)

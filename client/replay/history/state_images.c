@@ -4,6 +4,7 @@
 
 #include "log/files/image_files.h"
 #include "log/tlog_tiles.h"
+#include "statemachine/rules/state_check.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -54,6 +55,7 @@ enum kz_status kz_history_image_save(const void *what, void *context,
     save_tiles(image->tiles, &writer);
     kz_checkpoint_verifier_save(image->verifier, &writer);
     kz_machine_save(image->machine, &writer);
+    kz_machine_check_saved(image->machine, &writer);
     return kz_image_writer_finish(&writer);
 }
 
@@ -111,7 +113,8 @@ static bool open_machine(struct kz_image_reader *reader, const struct mirror_ima
     kz_machine_digest(image->machine, state);
     return kz_image_reader_finish(reader) == KZ_OK &&
            kz_machine_applied(image->machine) == header->index &&
-           memcmp(state, header->state, sizeof state) == 0;
+           memcmp(state, header->state, sizeof state) == 0 &&
+           kz_machine_check_opened(image->machine);
 }
 
 static bool open_image(const char *directory, struct kz_log *log, uint64_t index,

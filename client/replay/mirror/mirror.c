@@ -5,6 +5,7 @@
  *    them. Receiving pauses while too many entries are waiting to be stored. */
 #include "client/replay/mirror/mirror_internal.h"
 
+#include "client/common/process/state_check_pace.h"
 #include "client/replay/mirror/images.h"
 #include "statemachine/base/assert.h"
 
@@ -47,12 +48,30 @@ void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *
     log_event(mirror, KZ_LEVEL_WARNING, warning.text);
 }
 
+/* Exits as in a crash, because an orderly stop would still answer from the damaged state. */
+static _Noreturn void exit_damaged(struct kz_mirror *mirror)
+{
+    (void)kz_error_set(&mirror->stopped, KZ_UNAVAILABLE, KZ_STATE_DAMAGED_TEXT);
+    log_event(mirror, KZ_LEVEL_ERROR, mirror->stopped.text);
+    _Exit(EXIT_FAILURE);
+}
+
+static void check_state(uv_timer_t *timer)
+{
+    struct kz_mirror *mirror = timer->data;
+    uint64_t delay_ms =
+        kz_state_check_pace_run(mirror->replica.state.machine, &mirror->check_due_ms);
+    if (delay_ms == 0) exit_damaged(mirror);
+    (void)uv_timer_start(timer, check_state, delay_ms, 0);
+}
+
 static void on_image_outcome(void *context, const struct kz_image_outcome *outcome)
 {
     struct kz_mirror *mirror = context;
     struct kz_error error;
 
     if (outcome->error.status == KZ_OK) return;
+    if (outcome->error.status == KZ_CORRUPT) exit_damaged(mirror);
     (void)kz_error_set(&error, outcome->error.status, "cannot save a state image in %s: %s",
                        mirror->options.data, outcome->error.text);
     mirror->disk_error_quiet_until_ms = 0; /* Another warning must not suppress this rare one. */
@@ -87,8 +106,16 @@ static void save_divergence(const struct kz_mirror *mirror,
 static void on_difference(void *data, const struct kz_divergence_report *difference)
 {
     struct kz_mirror *mirror = data;
+    struct kz_error found;
     struct kz_error error;
-    save_divergence(mirror, difference, &error);
+    /* The nodes are not blamed for damage that the periodic check has not reached yet. */
+    if (!kz_machine_is_intact(mirror->replica.state.machine)) exit_damaged(mirror);
+    save_divergence(mirror, difference, &found);
+    (void)kz_error_set(&error, KZ_MISMATCH,
+                       "%s. A signer's faulty memory is a possible cause: if `kezek-audit verify` "
+                       "fails on the nodes' ledger too, restore it with `--to %" PRIu64
+                       "`. Otherwise, move this mirror away and restart this program",
+                       found.text, difference->index - 1);
     stop(mirror, &error);
 }
 
@@ -398,7 +425,8 @@ static void proceed_closing(struct kz_mirror *mirror)
         return;
     uv_handle_t *handles[] = {(uv_handle_t *)&mirror->timer, (uv_handle_t *)&mirror->writer.timer,
                               (uv_handle_t *)&mirror->receiver.timer,
-                              (uv_handle_t *)&mirror->copy_timer};
+                              (uv_handle_t *)&mirror->copy_timer,
+                              (uv_handle_t *)&mirror->check_timer};
     for (size_t i = 0; i < sizeof handles / sizeof handles[0]; i++) {
         handles[i]->data = mirror;
         uv_close(handles[i], on_handle_closed);
@@ -508,7 +536,9 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
 {
     (void)uv_timer_init(loop, &mirror->timer);
     (void)uv_timer_init(loop, &mirror->copy_timer);
-    mirror->timer.data = mirror->copy_timer.data = mirror;
+    (void)uv_timer_init(loop, &mirror->check_timer);
+    mirror->timer.data = mirror->copy_timer.data = mirror->check_timer.data = mirror;
+    (void)uv_timer_start(&mirror->check_timer, check_state, 0, 0);
     (void)uv_timer_start(&mirror->timer, on_timer, TICK_MS, TICK_MS);
     struct kz_error warning = {.status = KZ_OK};
     kz_replica_init(&mirror->replica, mirror->options.data, mirror->directory.log,

@@ -68,6 +68,9 @@ struct kz_mirror_options {
  * take a few milliseconds each, and then requests newer ones from the nodes. The directory may
  * start as a snapshot, but must not be a node's, even if that node is stopped.
  *
+ * A mirror whose state fails the state check (statemachine/rules/state_check.h) stops, logs the
+ * cause and ends the process with exit code 1, so that nothing more is answered from that state.
+ *
  * Errors:
  * - KZ_LOCKED if another process uses the directory.
  * - KZ_EXISTS if the directory belongs to a node.

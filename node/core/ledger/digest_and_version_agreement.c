@@ -41,8 +41,9 @@
 #include <string.h>
 
 #define VERIFY_HINT                                                                                \
-    "run kezek-audit verify on this node's directory: if it finds a bad entry, replace the node; " \
-    "otherwise the node's memory or program failed: check the machine, then restart the node"
+    "run kezek-audit verify on this node's directory: if it finds a bad entry, replace the node, " \
+    "or restore the only one; otherwise the node's memory or program failed: check the machine, "  \
+    "then restart the node"
 
 /* The delay before a halting node exits, so that the messages that it has sent can arrive. */
 #define HALT_DELAY_MS 200

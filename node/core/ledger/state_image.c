@@ -10,6 +10,7 @@
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/base/xxh3_hash.h"
 #include "statemachine/image/image.h"
+#include "statemachine/rules/state_check.h"
 
 #include <string.h>
 
@@ -122,6 +123,8 @@ static enum kz_status read_image(struct kz_core_image *image, void *area,
     if (status != KZ_OK) return damaged(error, status);
     if (kz_image_reader_finish(&reader) != KZ_OK || !matches_header(image->machine, &image->header))
         return damaged(error, KZ_CORRUPT);
+    if (!kz_machine_check_opened(image->machine))
+        return kz_error_set(error, KZ_CORRUPT, "its state was damaged in memory");
     return KZ_OK;
 }
 
@@ -169,6 +172,11 @@ void kz_core_image_take(struct kz_core *core, struct kz_core_image *image)
     free(image);
 }
 
+struct kz_machine *kz_core_machine(struct kz_core *core)
+{
+    return core->machine;
+}
+
 enum kz_status kz_core_save(const struct kz_core *core, void *context,
                             enum kz_status (*write)(void *context, const void *bytes, size_t size))
 {
@@ -191,5 +199,6 @@ enum kz_status kz_core_save(const struct kz_core *core, void *context,
     kz_image_write(&writer, TAG_MEMBERS, core->members.record, core->members.record_size);
     kz_digests_save(core->comparison.digests, TAG_DIGESTS, &writer);
     kz_machine_save(core->machine, &writer);
+    kz_machine_check_saved(core->machine, &writer);
     return kz_image_writer_finish(&writer);
 }

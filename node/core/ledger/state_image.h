@@ -48,4 +48,7 @@ uint64_t kz_core_image_index(const struct kz_core_image *image);
 /* Moves the state from IMAGE into CORE, and frees IMAGE. */
 void kz_core_image_take(struct kz_core *core, struct kz_core_image *image);
 
+/* Returns the state machine of CORE, for the state check between two steps. */
+struct kz_machine *kz_core_machine(struct kz_core *core);
+
 #endif

@@ -45,6 +45,7 @@ struct flood {
 
 struct kz_core {
     uint64_t id;
+    struct kz_machine *machine; /* It stays empty. */
     struct kz_membership_fields members;
     bool has_dialed;
     uint64_t last_index, stored_index, heard;
@@ -71,6 +72,7 @@ enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_c
 
     if (core == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory");
     core->id = options->id;
+    core->machine = kz_machine_create(options->allocator, 1);
     core->members = options->initial_members;
     core->last_index = core->stored_index = options->ledger.last_index;
     core->next_ticket = core->next_load = 1;
@@ -82,6 +84,7 @@ void kz_core_destroy(struct kz_core *core)
 {
     for (uint32_t i = 0; i < PENDING_SIZE; i++)
         kz_batch_release(core->batches[i]);
+    kz_machine_destroy(core->machine);
     free(core);
 }
 
@@ -242,6 +245,11 @@ static void on_event(struct kz_core *core, struct kz_update *update, const struc
     case KZ_EVENT_STOP: core->stopping = true; break;
     default: break;
     }
+}
+
+struct kz_machine *kz_core_machine(struct kz_core *core)
+{
+    return core->machine;
 }
 
 /* It has no state to save. */

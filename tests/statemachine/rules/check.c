@@ -2,73 +2,12 @@
 #include "tests/statemachine/rules/check.h"
 
 #include "statemachine/rules/internal.h"
+#include "statemachine/rules/state_check.h"
 #include "tests/statemachine/containers/check.h"
 #include "tests/statemachine/rules/check_transfers.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-static void add(struct kz_hash128 *sum, struct kz_hash128 hash)
-{
-    sum->low += hash.low;
-    sum->high += hash.high + (sum->low < hash.low);
-}
-
-static void add_table(const struct kz_machine *machine, const struct kz_table *table,
-                      enum kz_object object, struct kz_hash128 *sum)
-{
-    for (uint32_t slot = 0; slot < table->used; slot++)
-        add(sum, kz_digest_of(machine, object, slot));
-}
-
-static void add_details(const struct kz_machine *machine, uint32_t slot, struct kz_hash128 *sum)
-{
-    if (slot != KZ_NO_SLOT) add(sum, kz_digest_of_details(kz_details_at(machine, slot)));
-}
-
-static void add_details_and_local_days(const struct kz_machine *machine, struct kz_hash128 *sum)
-{
-    for (uint32_t slot = 0; slot < machine->kindergartens.used; slot++)
-        add_details(machine, kz_kindergarten_at(machine, slot)->details, sum);
-    for (uint32_t slot = 0; slot < machine->territories.used; slot++) {
-        const struct kz_territory *territory = kz_territory_at(machine, slot);
-        add_details(machine, territory->details, sum);
-        for (uint32_t rank = 0; rank < territory->days.count; rank++)
-            add(sum, kz_digest_of_local_day(territory,
-                                            kz_ranked_at(machine->ranks, &territory->days, rank)));
-    }
-}
-
-static const char *check_digest(const struct kz_machine *machine)
-{
-    struct kz_hash128 sum = {0, 0};
-    add_table(machine, &machine->territories, KZ_OBJECT_TERRITORY, &sum);
-    add_table(machine, &machine->kindergartens, KZ_OBJECT_KINDERGARTEN, &sum);
-    add_table(machine, &machine->actors, KZ_OBJECT_ACTOR, &sum);
-    add_table(machine, &machine->applications, KZ_OBJECT_APPLICATION, &sum);
-    add_table(machine, &machine->queues, KZ_OBJECT_QUEUE, &sum);
-    add_table(machine, &machine->places, KZ_OBJECT_PLACE, &sum);
-    add_details_and_local_days(machine, &sum);
-    for (uint32_t slot = 0; slot < machine->queues.used; slot++) {
-        const struct kz_ranked *bulletins = &kz_queue_at(machine, slot)->bulletins;
-        for (uint32_t rank = 0; rank < bulletins->count; rank++)
-            add(&sum,
-                kz_digest_of(machine, KZ_OBJECT_BULLETIN, kz_slot_at(machine, bulletins, rank)));
-    }
-    for (uint32_t slot = 0; slot < machine->places.used; slot++) {
-        const struct kz_ranked *shares = &kz_place_at(machine, slot)->shares;
-        for (uint32_t rank = 0; rank < shares->count; rank++)
-            add(&sum, kz_digest_of(machine, KZ_OBJECT_SHARE, kz_slot_at(machine, shares, rank)));
-    }
-    for (int32_t date = KZ_DATE_MIN; date <= KZ_DATE_MAX; date++)
-        add(&sum, kz_digest_of_day(machine, date));
-    for (uint32_t slot = machine->oldest_request; slot != KZ_NO_SLOT;) {
-        add(&sum, kz_digest_of_request(kz_request_at(machine, slot)));
-        slot = kz_request_at(machine, slot)->newer;
-    }
-    bool equal = sum.low == machine->sum_low && sum.high == machine->sum_high;
-    return equal ? NULL : "the digest is not the sum of what there is";
-}
 
 /* Counts of what stands in each set, to be compared with the sets' own. */
 struct counts {
@@ -353,7 +292,7 @@ static const char *check_links(const struct kz_machine *machine)
 const char *kz_check(const struct kz_machine *machine)
 {
     check_trees(machine);
-    const char *wrong = check_digest(machine);
+    const char *wrong = kz_machine_is_intact(machine) ? NULL : "the state check fails";
     if (wrong == NULL) wrong = check_sets(machine);
     if (wrong == NULL) wrong = check_plans(machine);
     if (wrong == NULL) wrong = check_lapses(machine);

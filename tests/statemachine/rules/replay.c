@@ -17,6 +17,7 @@
 #include "client/common/json/json_lines.h"
 #include "statemachine/record/date.h"
 #include "statemachine/rules/machine.h"
+#include "statemachine/rules/state_check.h"
 #include "tests/statemachine/rules/check.h"
 #include "tests/statemachine/rules/check_conservation.h"
 #include "tests/statemachine/rules/check_positions.h"
@@ -329,6 +330,9 @@ static int replay_line(struct kz_machine *machine, const struct options *options
     const char *wrong =
         options->check ? kz_check_conservation(supply, machine, &line.entry, outcome.result) : NULL;
     if (wrong == NULL && options->check) wrong = kz_check(machine);
+    /* This pass is so slow that entries change records on both sides of its position. */
+    if (options->check && kz_machine_check(machine, 8) == KZ_STATE_DAMAGED)
+        wrong = "a gradual state check fails";
     if (wrong == NULL && options->check) wrong = kz_check_positions(&positions, machine);
     if (wrong == NULL && options->check)
         wrong = kz_check_territories(&territories, machine, &line.entry);
