@@ -94,11 +94,16 @@ bool kz_load_explain_duplicate(const struct load *load, const struct kezek_outco
         return true;
     }
     const struct loaded_child *first = *found;
-    int size = snprintf(
-        out, LOAD_REASON_SIZE,
-        "line %" PRIu64 " imported this child with the date %s, but this line has %s", first->line,
-        date_of(load, first->applied_at, before), date_of(load, child.applied_at, now));
-    if (child.applied_at < first->applied_at)
+    bool is_same_day = strcmp(date_of(load, first->applied_at, before),
+                              date_of(load, child.applied_at, now)) == 0;
+    bool is_earlier = child.applied_at < first->applied_at;
+    const char *difference = !is_same_day ? "but this line has "
+                             : is_earlier ? "but this line has an earlier time on that day"
+                                          : "and this line repeats the child and the date";
+    int size = snprintf(out, LOAD_REASON_SIZE,
+                        "line %" PRIu64 " imported this child with the date %s, %s%s", first->line,
+                        before, difference, is_same_day ? "" : now);
+    if (is_earlier)
         (void)snprintf(out + size, LOAD_REASON_SIZE - (size_t)size,
                        ". If the earlier date is correct, run `kezek withdraw %" PRIu64
                        "` and load this line again, before the register is closed",

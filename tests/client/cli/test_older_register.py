@@ -61,6 +61,10 @@ class OlderRegister(unittest.TestCase):
         self.assertIn("run `kezek withdraw", said)
         said = self.load(1, child(2, applied_at=DATES["2021-06-01"]), child(2, applied_at=DATES["2023-03-10"]))
         self.assertNotIn("withdraw", said)  # the earlier date counts already
+        said = self.load(1, *[child(3, applied_at=DATES["2023-03-10"])] * 2)
+        self.assertIn("with the date 2023-03-10, and this line repeats the child and the date", said)
+        said = self.load(1, *(child(4, applied_at=DATES["2023-03-10"] + ms) for ms in (60000, 0)))
+        self.assertIn("with the date 2023-03-10, but this line has an earlier time on that day. If the earlier", said)
         said = self.load(1, child(2, applied_at=DATES["2023-03-10"]))  # of another file
         self.assertIn("duplicate: the child already has a live application", said)
         self.assertIn("The date on this line is 2023-03-10", said)
