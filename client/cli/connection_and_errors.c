@@ -4,6 +4,7 @@
 #include "client/cli/cli.h"
 
 #include "client/common/protocol/messages.h"
+#include "client/lib/lookup_wait.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -11,6 +12,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+/* A lookup takes 5 seconds if the first name server is silent (see resolv.conf(5)). Unless the user
+ * has set a timeout, up to this much time for it comes on top of the default. */
+#define LOOKUP_MS 6000
 
 int kz_cli_fail(int code, const char *format, ...)
 {
@@ -85,6 +90,9 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
         (void)kz_cli_fail(EXIT_OK, "the key file %s did not exist, so a new key was created",
                           new_key);
     }
+    static bool is_dns_silent; /* A command with several connections waits in vain only once. */
+    if (connection != NULL && cli->timeout_ms == 0 && !is_dns_silent)
+        is_dns_silent = !kz_lookup_wait(kezek_connection_client(connection), LOOKUP_MS);
     return connection;
 }
 

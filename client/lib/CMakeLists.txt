@@ -4,9 +4,9 @@ add_subdirectory(trust)
 
 kz_library(kezek_client
     answer_decode.c blocking.c buffer.c client.c client_lifecycle.c command_convert.c connection.c dial.c endpoints.c
-    errors_and_versioning.c family_code.c guard.c membership_changes.c node_link.c pending_requests.c queries.c
-    refusal_explanation.c submit.c tls_session.c watch.c
-    LINKS kz_protocol kz_trust kz_crypto)
+    errors_and_versioning.c family_code.c guard.c lookup_wait.c membership_changes.c node_link.c pending_requests.c
+    queries.c refusal_explanation.c submit.c tls_session.c watch.c
+    LINKS kz_protocol kz_resolver kz_trust kz_crypto)
 target_include_directories(kezek_client PUBLIC ${PROJECT_SOURCE_DIR}/client/include)
 
 # The shared libraries that client programs link: libkezek.so.1 and, for programs with a libuv loop, also
@@ -22,7 +22,7 @@ set(EXPORTS ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
 
 add_library(kezek_shared SHARED $<TARGET_OBJECTS:kezek_client>)
 target_link_libraries(kezek_shared PRIVATE $<BUILD_INTERFACE:kz_options> $<BUILD_INTERFACE:kz_protocol>
-    $<BUILD_INTERFACE:kz_trust> $<BUILD_INTERFACE:kz_crypto>)
+    $<BUILD_INTERFACE:kz_resolver> $<BUILD_INTERFACE:kz_trust> $<BUILD_INTERFACE:kz_crypto>)
 set_target_properties(kezek_shared PROPERTIES OUTPUT_NAME kezek EXPORT_NAME kezek)
 add_library(kezek::kezek ALIAS kezek_shared)
 set(LIBRARIES kezek_shared)

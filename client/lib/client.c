@@ -241,18 +241,28 @@ static bool is_text(const uint8_t *bytes, size_t size)
 static void receive(struct kezek_client *client, const uint8_t *bytes, size_t size)
 {
     struct kz_error error;
+    struct kz_frame frame;
+    size_t frame_size;
 
     client->quiet_since_ms = client->now_ms;
     client->is_pinged = false;
+    /* An older node refuses a connection in plaintext. */
+    if (client->phase == PHASE_HANDSHAKE &&
+        kz_frame_parse(bytes, size, size, &frame, &frame_size) == KZ_OK &&
+        frame.type == KZ_MESSAGE_GOODBYE) {
+        kz_link_on_goodbye(client, &frame);
+        return;
+    }
     bool is_handshaking = !kz_tls_is_ready(client->tls);
     if (kz_session_receive(client, bytes, size, &error) != KZ_OK) {
         if (is_handshaking && is_text(bytes, size)) client->protocol_failures++;
         kz_link_close(client, error.text);
         return;
     }
+    /* A slow node that has done the first half of the handshake gets as long for the second. */
+    if (is_handshaking && kz_tls_is_ready(client->tls))
+        client->until_ms += client->now_ms - client->dialed_ms;
     while (client->phase == PHASE_HANDSHAKE || client->phase == PHASE_READY) {
-        struct kz_frame frame;
-        size_t frame_size;
         enum kz_status status =
             kz_frame_parse(kz_buffer_start(&client->input), kz_buffer_size(&client->input),
                            KZ_NODE_FRAME_SIZE_MAX, &frame, &frame_size);

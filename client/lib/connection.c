@@ -72,9 +72,19 @@ struct kezek_client *kezek_connection_client(struct kezek_connection *connection
     return connection == NULL ? NULL : connection->client;
 }
 
+static void report_address(struct kezek_connection *connection, bool has_worked)
+{
+    struct kz_dial *dialed = &connection->dialed;
+
+    if (dialed->address[0] == '\0') return;
+    kz_resolver_report(dialed->address, &dialed->resolved.address, has_worked, kezek_now_ms());
+    dialed->address[0] = '\0';
+}
+
 /* Closes the socket and reports the REASON to the client. */
 static void drop_connection(struct kezek_connection *connection, const char *reason)
 {
+    report_address(connection, false);
     kz_dials_close(&connection->dials, connection->socket);
     connection->socket = -1;
     kz_dials_end(&connection->dials);
@@ -85,6 +95,7 @@ static void drop_connection(struct kezek_connection *connection, const char *rea
  * error. */
 static bool receive(struct kezek_connection *connection)
 {
+    const struct kezek_client *client = connection->client;
     uint64_t now_ms = kezek_now_ms();
     size_t size = kz_connection_read_size(now_ms - connection->received_ms);
     ssize_t got = recv(connection->socket, connection->input, size, MSG_DONTWAIT);
@@ -93,6 +104,12 @@ static bool receive(struct kezek_connection *connection)
     if (got > 0) {
         kezek_client_on_bytes(connection->client, now_ms, connection->input, (size_t)got);
         connection->received_ms = kezek_now_ms();
+        /* If the leader's name leads to a follower, its address may have passed to that node. */
+        if (client->welcome.node != 0)
+            report_address(connection, !client->was_redirected || client->redirect[0] == '\0');
+    } else if (client->phase == PHASE_HANDSHAKE) {
+        drop_connection(connection, "the node closed the connection during the handshake; it may "
+                                    "be overloaded or stopping");
     } else {
         drop_connection(connection, got == 0 ? "the node closed the connection" : strerror(errno));
     }
@@ -122,15 +139,13 @@ static void perform_actions(struct kezek_connection *connection)
         switch (kezek_client_want(connection->client, address)) {
         case KEZEK_WANT_NOTHING: return;
         case KEZEK_WANT_CLOSE:
-            connection->dials.turn += connection->dials.count > 0;
+            kz_dials_time_out(&connection->dials, kezek_now_ms());
             drop_connection(connection, "closed");
             break;
-        case KEZEK_WANT_CONNECT: {
-            const char *reason = kz_dials_begin(&connection->dials, address);
-            if (reason != NULL)
-                kezek_client_on_refused(connection->client, kezek_now_ms(), address, reason);
+        case KEZEK_WANT_CONNECT:
+            kz_dials_begin(&connection->dials, address, kezek_now_ms(),
+                           connection->client->until_ms);
             break;
-        }
         }
     }
 }
@@ -151,13 +166,14 @@ static void on_dialed(struct kezek_connection *connection)
 {
     struct kz_dial dialed;
 
-    while (connection->socket < 0 && kz_dials_take(&connection->dials, &dialed)) {
-        if (dialed.reason != NULL) {
+    while (connection->socket < 0 && kz_dials_take(&connection->dials, kezek_now_ms(), &dialed)) {
+        if (dialed.handle < 0) {
             kezek_client_on_refused(connection->client, kezek_now_ms(), dialed.address,
-                                    dialed.reason);
+                                    connection->dials.reason);
             continue;
         }
         connection->socket = dialed.handle;
+        connection->dialed = dialed;
         kz_dials_end(&connection->dials);
         set_events(connection, false);
         kezek_client_on_connected_to(connection->client, kezek_now_ms(), dialed.address);
@@ -189,9 +205,12 @@ static int prepare(struct kezek_connection *connection)
 {
     bool has_received = tick(connection);
     perform_actions(connection);
+    on_dialed(connection);
     send_output(connection);
     uint64_t deadline = kezek_client_deadline(connection->client);
     uint64_t now = kezek_now_ms();
+    uint64_t lookups = kz_dials_deadline(&connection->dials, now);
+    if (lookups < deadline) deadline = lookups;
     if (has_received || deadline <= now) return 0;
     return deadline - now < TURN_MS ? (int)(deadline - now) : TURN_MS;
 }

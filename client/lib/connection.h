@@ -33,6 +33,9 @@ struct kezek_connection {
     int socket;                  /* The connected socket, or -1 if there is none. */
     bool is_full;                /* True while waiting for the socket to become writable. */
     struct kz_dials dials;       /* The connection attempts in progress. */
+    /* The attempt that led to `socket`. Its address is cleared once the resolver knows whether it
+     * led to the wanted node. */
+    struct kz_dial dialed;
     struct kz_blocking_call waiter;
     /* The results of the most recent command, query and cluster change are stored in `outcome`,
      * `answer` and `changed`, respectively. */

@@ -1,104 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Concurrent TCP connection attempts. Each host name is resolved on a detached thread, because a
- * name server can take half a minute to respond. The thread sends its result through a socket pair
- * and exits, even if the attempt has been cancelled in the meantime. */
+/* Concurrent TCP connection attempts. An attempt whose lookup is slow fails early, so that the client
+ * can retry its other endpoints. The lookup goes on, and a later attempt uses its result. */
 #include "client/lib/dial.h"
 
 #include <errno.h>
-#include <netdb.h>
-#include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <pthread.h>
-#include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-struct resolved {
-    int failure; /* The error code of getaddrinfo(), or 0 on success. */
-    socklen_t size;
-    struct sockaddr_storage address;
-};
-
-struct lookup {
-    int handle; /* The socket to which the thread sends the result. */
-    unsigned turn;
-    char address[KEZEK_ADDRESS_SIZE];
-};
-
-/* ---- Name resolution ---- */
-
-/* Resolves ADDRESS, which is "host:port" or "[host]:port". If the host has several IP addresses, as
- * localhost has ::1 and 127.0.0.1, TURN selects one of them in round-robin order. */
-static void resolve(const char *address, unsigned turn, int flags, struct resolved *out)
-{
-    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = flags};
-    struct addrinfo *all = NULL;
-    char host[KEZEK_ADDRESS_SIZE];
-    const char *colon = strrchr(address, ':');
-    int size = (int)(colon - address);
-
-    if (size >= 2 && address[0] == '[' && colon[-1] == ']') { /* IPv6, as in [::1]:7000. */
-        address++;
-        size -= 2;
-    }
-    (void)snprintf(host, sizeof host, "%.*s", size, address);
-    *out = (struct resolved){.failure = getaddrinfo(host, colon + 1, &hints, &all)};
-    if (out->failure != 0) return;
-    const struct addrinfo *chosen = all;
-    for (; turn > 0; turn--)
-        chosen = chosen->ai_next != NULL ? chosen->ai_next : all;
-    memcpy(&out->address, chosen->ai_addr, chosen->ai_addrlen);
-    out->size = chosen->ai_addrlen;
-    freeaddrinfo(all);
-}
-
-static void *run_resolver(void *context)
-{
-    struct lookup *lookup = context;
-    struct resolved resolved;
-
-    resolve(lookup->address, lookup->turn, 0, &resolved);
-    (void)send(lookup->handle, &resolved, sizeof resolved, MSG_NOSIGNAL);
-    (void)close(lookup->handle);
-    free(lookup);
-    return NULL;
-}
-
-/* Starts a resolver thread, which blocks all signals and sends its result to HANDLE. Returns 0 or
- * an errno value. */
-static int start_resolver(int handle, const char address[static KEZEK_ADDRESS_SIZE], unsigned turn)
-{
-    pthread_t thread;
-    sigset_t all;
-    sigset_t before;
-    struct lookup *lookup = malloc(sizeof *lookup);
-    if (lookup == NULL) return ENOMEM;
-
-    *lookup = (struct lookup){.handle = handle, .turn = turn};
-    memcpy(lookup->address, address, sizeof lookup->address);
-    (void)sigfillset(&all);
-    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
-    int failure = pthread_create(&thread, NULL, run_resolver, lookup);
-    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
-    if (failure == 0)
-        (void)pthread_detach(thread);
-    else
-        free(lookup);
-    return failure;
-}
-
-/* ---- The steps of an attempt. Each returns NULL or an error message ---- */
-
-static const char *add_to_epoll(const struct kz_dials *dials, struct kz_dial *dial, uint32_t events)
-{
-    struct epoll_event event = {.events = events, .data.ptr = dial};
-    return epoll_ctl(dials->events, EPOLL_CTL_ADD, dial->handle, &event) == 0 ? NULL
-                                                                              : strerror(errno);
-}
+#define DOUBT_MS_MAX 1000
 
 void kz_dials_close(const struct kz_dials *dials, int handle)
 {
@@ -108,47 +21,21 @@ void kz_dials_close(const struct kz_dials *dials, int handle)
     (void)close(handle);
 }
 
-/* Starts resolving the host name. The attempt's handle becomes readable when the result is
- * ready. */
-static const char *look_up(const struct kz_dials *dials, struct kz_dial *dial)
+/* Starts connecting, and returns NULL or an error message. The attempt's handle becomes writable
+ * when it has connected or failed. */
+static const char *start_connect(const struct kz_dials *dials, struct kz_dial *dial)
 {
-    int pair[2];
-    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) != 0) return strerror(errno);
-
-    dial->handle = pair[0];
-    int failure = start_resolver(pair[1], dial->address, dials->turn);
-    if (failure == 0) return add_to_epoll(dials, dial, EPOLLIN);
-    (void)close(pair[1]);
-    return strerror(failure);
-}
-
-/* Starts connecting. The attempt's handle becomes writable when it has connected or failed. */
-static const char *connect_to(const struct kz_dials *dials, struct kz_dial *dial,
-                              const struct resolved *resolved)
-{
+    const union kz_ip_address *address = &dial->resolved.address;
+    struct epoll_event event = {.events = EPOLLOUT, .data.ptr = dial};
     int on = 1;
 
-    dial->is_looked_up = true;
-    dial->handle =
-        socket(resolved->address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    dial->handle = socket(address->any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (dial->handle < 0) return strerror(errno);
     (void)setsockopt(dial->handle, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    if (connect(dial->handle, (const struct sockaddr *)&resolved->address, resolved->size) != 0 &&
-        errno != EINPROGRESS)
+    if (connect(dial->handle, &address->any, sizeof *address) != 0 && errno != EINPROGRESS)
         return strerror(errno);
-    return add_to_epoll(dials, dial, EPOLLOUT);
-}
-
-/* Reads the resolver thread's result and starts connecting. */
-static const char *connect_after_lookup(const struct kz_dials *dials, struct kz_dial *dial)
-{
-    struct resolved resolved;
-
-    if (recv(dial->handle, &resolved, sizeof resolved, MSG_DONTWAIT) != sizeof resolved)
-        return "cannot resolve the host name";
-    if (resolved.failure != 0) return gai_strerror(resolved.failure);
-    kz_dials_close(dials, dial->handle);
-    return connect_to(dials, dial, &resolved);
+    return epoll_ctl(dials->events, EPOLL_CTL_ADD, dial->handle, &event) == 0 ? NULL
+                                                                              : strerror(errno);
 }
 
 /* Returns the error of a finished connect(), or NULL if it succeeded. */
@@ -171,41 +58,100 @@ static void drop(struct kz_dials *dials, struct kz_dial *dial)
     dials->count--;
 }
 
-const char *kz_dials_begin(struct kz_dials *dials, const char *address)
+/* Ends DIAL, and explains why in `reason`. ERROR is NULL if it had no address to connect to. */
+static void fail(struct kz_dials *dials, struct kz_dial *dial, const char *error, uint64_t now_ms)
 {
-    struct resolved resolved;
+    const struct kz_resolution *resolved = &dial->resolved;
+    const char *cause = resolved->is_pending ? "no name server has responded yet" : resolved->failure;
+
+    if (cause == NULL)
+        (void)snprintf(dials->reason, sizeof dials->reason, "%s", error);
+    else
+        (void)snprintf(dials->reason, sizeof dials->reason,
+                       "%s%sthe DNS lookup failed: %s; check the host name and the name servers",
+                       error == NULL ? "" : error,
+                       error == NULL ? "" : " at the last known address, and ", cause);
+    kz_resolver_report(dial->address, &resolved->address, false, now_ms);
+    drop(dials, dial);
+}
+
+void kz_dials_begin(struct kz_dials *dials, const char *address, uint64_t now_ms,
+                    uint64_t deadline_ms)
+{
     struct kz_dial *dial = dials->dials;
+    uint64_t half_ms = deadline_ms > now_ms ? (deadline_ms - now_ms) / 2 : 0;
 
     while (dial->address[0] != '\0')
         dial++;
     *dial = (struct kz_dial){.handle = -1};
     (void)snprintf(dial->address, sizeof dial->address, "%s", address);
     dials->count++;
-    resolve(address, 0, AI_NUMERICHOST | AI_NUMERICSERV, &resolved);
-    const char *reason =
-        resolved.failure == 0 ? connect_to(dials, dial, &resolved) : look_up(dials, dial);
-    if (reason != NULL) drop(dials, dial);
-    return reason;
+    dials->begun_ms = now_ms;
+    dials->doubt_ends_ms = now_ms + (half_ms < DOUBT_MS_MAX ? half_ms : DOUBT_MS_MAX);
+    kz_resolver_start(address, now_ms);
 }
 
-bool kz_dials_take(struct kz_dials *dials, struct kz_dial *out_dial)
+/* Connects as soon as DIAL has an IP address. Returns false if it has failed, with the error of its
+ * socket, if any, in OUT_ERROR. */
+static bool advance(const struct kz_dials *dials, struct kz_dial *dial, uint64_t now_ms,
+                    const char **out_error)
+{
+    bool is_late = now_ms >= dials->doubt_ends_ms;
+
+    if (dial->handle >= 0) {
+        if (is_late && dial->resolved.is_outdated) *out_error = strerror(ETIMEDOUT);
+    } else if (!kz_resolver_poll(dial->address, now_ms, &dial->resolved)) {
+        return !is_late;
+    } else if (dial->resolved.address.any.sa_family == AF_UNSPEC) {
+        return false;
+    } else {
+        *out_error = start_connect(dials, dial);
+    }
+    return *out_error == NULL;
+}
+
+bool kz_dials_take(struct kz_dials *dials, uint64_t now_ms, struct kz_dial *out_dial)
 {
     struct epoll_event event;
+    struct kz_dial *failed = NULL;
+    const char *error = NULL;
 
-    while (dials->count > 0 && epoll_wait(dials->events, &event, 1, 0) == 1) {
+    if (dials->count > 0 && epoll_wait(dials->events, &event, 1, 0) == 1) {
         struct kz_dial *dial = event.data.ptr;
-        bool was_connecting = dial->is_looked_up;
-        dial->reason = was_connecting ? connect_error(dial) : connect_after_lookup(dials, dial);
-        if (dial->reason == NULL && !was_connecting) continue;
-
-        *out_dial = *dial;
-        if (dial->reason == NULL) dial->handle = -1; /* The caller now owns the socket. */
-        drop(dials, dial);
-        if (dial->reason != NULL) out_dial->handle = -1;
-        dials->turn += dial->reason != NULL && dials->count == 0;
-        return true;
+        error = connect_error(dial);
+        if (error == NULL) {
+            *out_dial = *dial;
+            dial->handle = -1; /* The caller now owns the socket. */
+            drop(dials, dial);
+            return true;
+        }
+        failed = dial;
     }
-    return false;
+    for (unsigned i = 0; i < ENDPOINTS_MAX && failed == NULL; i++) {
+        struct kz_dial *dial = &dials->dials[i];
+        if (dial->address[0] != '\0' && !advance(dials, dial, now_ms, &error)) failed = dial;
+    }
+    if (failed == NULL) return false;
+    *out_dial = *failed;
+    out_dial->handle = -1;
+    fail(dials, failed, error, now_ms);
+    return true;
+}
+
+uint64_t kz_dials_deadline(const struct kz_dials *dials, uint64_t now_ms)
+{
+    /* Most lookups take a millisecond, so polling starts fast and then slows down. */
+    for (const struct kz_dial *dial = dials->dials; dial < dials->dials + ENDPOINTS_MAX; dial++)
+        if (dial->address[0] != '\0' && (dial->handle < 0 || dial->resolved.is_outdated))
+            return now_ms + 1 + (now_ms - dials->begun_ms) / 8;
+    return UINT64_MAX;
+}
+
+void kz_dials_time_out(const struct kz_dials *dials, uint64_t now_ms)
+{
+    for (const struct kz_dial *dial = dials->dials; dial < dials->dials + ENDPOINTS_MAX; dial++)
+        if (dial->address[0] != '\0')
+            kz_resolver_report(dial->address, &dial->resolved.address, false, now_ms);
 }
 
 void kz_dials_end(struct kz_dials *dials)

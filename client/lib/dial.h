@@ -3,34 +3,42 @@
 #ifndef KZ_LIB_DIAL_H
 #define KZ_LIB_DIAL_H
 
+#include "client/common/resolver/resolver.h"
 #include "client/lib/client.h"
 
 /* A connection attempt to one address. It first resolves the host name, and then connects. */
 struct kz_dial {
-    int handle;
-    bool is_looked_up;
+    int handle; /* The socket, or -1 while the attempt waits for the lookup. */
     char address[KEZEK_ADDRESS_SIZE];
-    const char *reason; /* A static string that says why the attempt failed, or NULL. */
+    struct kz_resolution resolved;
 };
 
 struct kz_dials {
-    /* The caller's epoll descriptor. It becomes readable when an attempt makes progress. */
+    /* The caller's epoll descriptor. It becomes readable when a socket has connected or failed. */
     int events;
     unsigned count;
-    /* A counter that selects which IP address to try if a host name has several, such as ::1 and
-     * 127.0.0.1 for localhost. It advances after a failed attempt. */
-    unsigned turn;
+    uint64_t begun_ms;
+    /* The time at which attempts fail that have no IP address yet, or only an outdated one. */
+    uint64_t doubt_ends_ms;
+    char reason[256]; /* Why the attempt that was taken last has failed. */
     struct kz_dial dials[ENDPOINTS_MAX];
 };
 
-/* Starts connecting to ADDRESS, which is "host:port". Returns NULL on success, or a static error
- * message. */
-const char *kz_dials_begin(struct kz_dials *dials, const char *address);
+/* Adds an attempt to connect to ADDRESS, which is "host:port". The caller will cancel it at
+ * DEADLINE_MS. */
+void kz_dials_begin(struct kz_dials *dials, const char *address, uint64_t now_ms,
+                    uint64_t deadline_ms);
 
-/* Moves the next finished attempt to OUT_DIAL, or returns false if none has finished. The attempt's
- * handle is -1 if it failed. Otherwise it is a connected socket, which now belongs to the caller
- * and remains registered in `events`. */
-bool kz_dials_take(struct kz_dials *dials, struct kz_dial *out_dial);
+/* Advances the attempts. Moves the next finished one to OUT_DIAL, or returns false if none has
+ * finished. The attempt's handle is -1 if it failed. Otherwise it is a connected socket, which now
+ * belongs to the caller and remains registered in `events`. */
+bool kz_dials_take(struct kz_dials *dials, uint64_t now_ms, struct kz_dial *out_dial);
+
+/* Returns the latest time for the next call of kz_dials_take(), or UINT64_MAX. */
+uint64_t kz_dials_deadline(const struct kz_dials *dials, uint64_t now_ms);
+
+/* Records that the remaining attempts have timed out, so that other IP addresses are tried next. */
+void kz_dials_time_out(const struct kz_dials *dials, uint64_t now_ms);
 
 /* Cancels all remaining attempts. */
 void kz_dials_end(struct kz_dials *dials);

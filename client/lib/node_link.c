@@ -330,7 +330,10 @@ void kz_link_check(struct kezek_client *client)
         client->now_ms >= client->until_ms) {
         client->connect_timeouts++;
         if (client->phase == PHASE_CONNECTING) client->failed_endpoints |= client->tried_endpoints;
-        kz_link_close(client, "the connection attempt timed out");
+        kz_link_close(client, client->phase == PHASE_CONNECTING
+                                  ? "the connection attempt timed out"
+                                  : "the handshake timed out; the node accepted the connection, "
+                                    "but is overloaded or hung");
     }
     if (client->phase != PHASE_READY) return;
 

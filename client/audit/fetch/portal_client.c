@@ -123,6 +123,7 @@ static bool configure(struct kz_portal_client *client)
     (void)curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
     (void)curl_easy_setopt(curl, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
     (void)curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, stall_s);
+    (void)curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L); /* Do not wait for an abandoned lookup. */
     (void)curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, stall_s);
     (void)curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, STALL_BYTES_PER_S);
     (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, ATTEMPT_S);

@@ -39,11 +39,13 @@ static void disconnect(struct probed_voter *voter)
 /* Ends a check. FAILURE is NULL if the voter has responded. */
 static void conclude(struct probed_voter *voter, const char *failure)
 {
-    if (failure != NULL && !voter->is_unreachable)
-        kz_logger_write(KZ_LEVEL_WARNING,
-                        "voter_unreachable node=%" PRIu64 " reason=%s; start that node, or let "
-                        "this machine connect to %s",
-                        voter->id, failure, voter->address);
+    if (failure != NULL && !voter->is_unreachable) {
+        bool is_dns = strstr(failure, "DNS lookup") != NULL; /* That message has its own advice. */
+        kz_logger_write(KZ_LEVEL_WARNING, "voter_unreachable node=%" PRIu64 " reason=%s%s%s",
+                        voter->id, failure,
+                        is_dns ? "" : "; start that node, or let this machine connect to ",
+                        is_dns ? "" : voter->address);
+    }
     if (failure == NULL && voter->is_unreachable)
         kz_logger_write(KZ_LEVEL_INFO, "voter_reachable node=%" PRIu64, voter->id);
     voter->is_checked = true;
