@@ -11,7 +11,7 @@ kz_library(kz_shell
     sockets/accept.c sockets/dial.c sockets/link.c sockets/receive.c sockets/remote_address.c sockets/send.c
     sockets/sockets.c sockets/tls_handshakes.c
     LINKS kz_process kz_log kz_crypto kz_protocol kz_replacement_hint kz_hashing kz_record PkgConfig::libuv kz_llhttp
-          kz_state_check_pace Threads::Threads)
+          kz_state_check_pace kz_resolver Threads::Threads)
 
 if(TARGET kz_core)
     kz_program(kezekd main.c LINKS kz_shell kz_core)

@@ -6,17 +6,38 @@
 
 #include <netinet/in.h>
 
-/* Sends MESSAGE as the reason for the refusal, and closes LINK immediately. Bytes that the socket
- * does not accept at once are lost. */
-static void refuse(struct link *link, const char *message)
+#define TOO_MANY_SILENT "too many connections have not sent HELLO yet"
+
+/* The most refused connections that may complete a handshake at a time, to learn the reason. */
+#define REFUSED_MAX 32
+/* A closed connection's job stays queued until the handshake thread skips it. */
+#define HANDSHAKE_JOBS_MAX (4 * KZ_HANDSHAKES_MAX)
+
+static void log_refusal(const struct link *link, const char *message)
 {
     char address[KZ_REMOTE_ADDRESS_TEXT_SIZE];
 
-    kz_link_send_goodbye(link, message);
     link->sockets->metrics.refused++;
     kz_logger_write_untrusted("connection_refused from=%s reason=\"%s\"",
                               kz_remote_address_text(link, address), message);
-    kz_link_drop(link);
+}
+
+/* Refuses the new LINK. A TLS client can read MESSAGE only after a handshake, so a flood is closed
+ * without it. Refused links never take the slots of the clients that --connections allows. */
+static void refuse(struct link *link, const char *message)
+{
+    struct kz_sockets *sockets = link->sockets;
+
+    log_refusal(link, message);
+    if (sockets->refused_count >= REFUSED_MAX ||
+        sockets->refused_count >= sockets->options.connections_max ||
+        sockets->handshake_jobs >= HANDSHAKE_JOBS_MAX) {
+        kz_link_drop(link);
+        return;
+    }
+    link->refusal = message;
+    sockets->refused_count++;
+    kz_tls_handshake_begin(link);
 }
 
 /* Makes room for the new LINK on the peer port, so that silent connections cannot lock out real
@@ -40,7 +61,9 @@ static void evict_silent_peer(struct kz_sockets *sockets, const struct link *lin
     }
     if (neighbours >= KZ_MEMBERS_MAX) oldest = neighbour;
     if (oldest == NULL || (!is_full && neighbours < KZ_MEMBERS_MAX)) return;
-    refuse(oldest, "too many connections have not sent HELLO yet");
+    log_refusal(oldest, TOO_MANY_SILENT);
+    kz_link_send_goodbye(oldest, TOO_MANY_SILENT);
+    kz_link_drop(oldest);
 }
 
 /* Returns the number of clients that are connected from the address ORIGIN. */
@@ -63,13 +86,13 @@ static const char *check_limits(struct kz_sockets *sockets, const struct link *l
 {
     const uint32_t *open = sockets->metrics.open;
 
+    if (sockets->handshake_jobs >= HANDSHAKE_JOBS_MAX) return "too many handshakes are waiting";
     if (link->kind == KZ_SOCKET_PEER) {
         evict_silent_peer(sockets, link);
         return open[KZ_SOCKET_PEER] < KZ_PEER_CONNECTIONS_MAX ? NULL
                                                               : "too many peers are connected";
     }
-    if (sockets->silent[KZ_SOCKET_CLIENT] >= KZ_HANDSHAKES_MAX)
-        return "too many connections have not sent HELLO yet";
+    if (sockets->silent[KZ_SOCKET_CLIENT] >= KZ_HANDSHAKES_MAX) return TOO_MANY_SILENT;
     if (open[KZ_SOCKET_CLIENT] >= sockets->options.connections_max)
         return "too many clients are connected (--connections)";
     if (count_from(sockets, link->origin) >= sockets->options.connections_per_address_max)

@@ -8,90 +8,9 @@
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"
-#include "statemachine/base/infallible_allocation.h"
-
-#include <netdb.h>
-#include <pthread.h>
 
 #define LOOKUP_POLL_MS 10 /* The polling interval for the result of a host name lookup. */
-
-/* ---- Host names ---- */
-
-/* A host name lookup, which runs on a detached thread. A name server can take half a minute to time
- * out, and the node must be able to serve and to exit during that time. libuv's resolver is not
- * suitable, because libuv joins its threads when the process exits. */
-struct peer_lookup {
-    char host[KZ_ADDRESS_SIZE_MAX + 1];
-    const char *port; /* The port, which points into `host`. */
-    unsigned turn;
-    /* The reference count. The requester and the thread each hold one reference. */
-    atomic_int holders;
-    atomic_bool has_ended;
-    int failure; /* The error code of getaddrinfo(), or 0 on success. */
-    struct sockaddr_storage found;
-};
-
-static void release(struct peer_lookup *lookup)
-{
-    if (lookup != NULL && atomic_fetch_sub(&lookup->holders, 1) == 1) free(lookup);
-}
-
-static void *look_up(void *context)
-{
-    struct peer_lookup *lookup = context;
-    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
-    struct addrinfo *found = NULL;
-
-    lookup->failure = getaddrinfo(lookup->host, lookup->port, &hints, &found);
-    if (lookup->failure == 0) {
-        const struct addrinfo *chosen = found;
-        for (unsigned i = 0; i < lookup->turn; i++)
-            chosen = chosen->ai_next != NULL ? chosen->ai_next : found;
-        memcpy(&lookup->found, chosen->ai_addr, chosen->ai_addrlen);
-        freeaddrinfo(found);
-    }
-    atomic_store(&lookup->has_ended, true);
-    release(lookup);
-    return NULL;
-}
-
-/* Starts to resolve ADDRESS. If the name has several addresses, TURN selects one of them
- * round-robin. Returns NULL if the thread cannot be created. */
-static struct peer_lookup *begin_lookup(const struct kz_address *address, unsigned turn)
-{
-    struct peer_lookup *lookup = kz_alloc_zeroed(sizeof *lookup);
-    pthread_t thread;
-
-    memcpy(lookup->host, address->text, sizeof lookup->host);
-    char *colon = strrchr(lookup->host, ':');
-    *colon = '\0';
-    lookup->port = colon + 1;
-    lookup->turn = turn;
-    atomic_init(&lookup->holders, 2);
-    if (pthread_create(&thread, NULL, look_up, lookup) != 0) {
-        free(lookup);
-        return NULL;
-    }
-    (void)pthread_detach(thread);
-    return lookup;
-}
-
-static void collect_lookup(const struct dialed_peer *peer, struct target *target)
-{
-    struct peer_lookup *lookup = target->lookup;
-
-    if (lookup == NULL || !atomic_load(&lookup->has_ended)) return;
-    if (lookup->failure == 0) {
-        target->found = lookup->found;
-    } else if (!target->has_lookup_failed) {
-        kz_logger_write(KZ_LEVEL_WARNING, "peer_not_found id=%llu name=%s reason=\"%s\"",
-                        (unsigned long long)peer->id, target->address.text,
-                        gai_strerror(lookup->failure));
-    }
-    target->has_lookup_failed = lookup->failure != 0;
-    target->lookup = NULL;
-    release(lookup);
-}
+#define EXCUSED_MS_MAX (4 * KZ_HANDSHAKE_MS)
 
 /* ---- One peer ---- */
 
@@ -121,7 +40,7 @@ static void on_connected(uv_connect_t *request, int status)
     }
 }
 
-static void dial_at(struct dialed_peer *peer, const struct sockaddr_storage *address)
+static void dial_at(struct dialed_peer *peer, const struct sockaddr *address)
 {
     struct link *link = kz_link_create(peer->sockets, KZ_SOCKET_DIALED);
 
@@ -131,30 +50,33 @@ static void dial_at(struct dialed_peer *peer, const struct sockaddr_storage *add
     }
     peer->link = link;
     link->dialed = peer;
-    if (uv_tcp_connect(&link->request.connect, &link->tcp, (const struct sockaddr *)address,
-                       on_connected) != 0) {
+    link->excused_ms = peer->excused_ms;
+    if (uv_tcp_connect(&link->request.connect, &link->tcp, address, on_connected) != 0)
         kz_link_drop(link);
-    }
 }
 
-/* Connects to the host name of TARGET. The name is resolved for every connection, because a
- * container gets a new address when it restarts. If the name servers do not respond, the last
- * resolved address is used. */
 static void dial_by_name(struct dialed_peer *peer, struct target *target)
 {
     uint64_t now_ms = uv_now(peer->sockets->options.loop);
+    struct kz_resolution resolved;
 
-    if (target->lookup == NULL) {
-        target->lookup = begin_lookup(&target->address, peer->tries / peer->target_count);
+    if (!target->awaits_lookup) {
+        kz_resolver_start(target->address.text, now_ms);
         target->lookup_ms = now_ms;
     }
-    collect_lookup(peer, target);
-    if (target->lookup != NULL && now_ms < target->lookup_ms + KZ_DIAL_MS) {
+    target->awaits_lookup = !kz_resolver_poll(target->address.text, now_ms, &resolved) &&
+                            now_ms < target->lookup_ms + KZ_DIAL_MS;
+    if (target->awaits_lookup) {
         uv_timer_start(&peer->timer, on_timer, LOOKUP_POLL_MS, 0);
         return;
     }
-    if (target->found.ss_family != AF_UNSPEC) {
-        dial_at(peer, &target->found);
+    if (resolved.failure != NULL && !target->has_lookup_failed)
+        kz_logger_write(KZ_LEVEL_WARNING, "peer_not_found id=%llu name=%s reason=\"%s\"",
+                        (unsigned long long)peer->id, target->address.text, resolved.failure);
+    target->has_lookup_failed = resolved.failure != NULL;
+    target->found = resolved.address;
+    if (target->found.any.sa_family != AF_UNSPEC) {
+        dial_at(peer, &target->found.any);
     } else {
         peer->tries++;
         dial_later(peer, KZ_DIAL_REFUSED_MS);
@@ -168,7 +90,7 @@ static void dial(struct dialed_peer *peer)
     if (target->address.is_name) {
         dial_by_name(peer, target);
     } else {
-        dial_at(peer, &target->address.socket);
+        dial_at(peer, (const struct sockaddr *)&target->address.socket);
     }
 }
 
@@ -177,9 +99,10 @@ static void dial(struct dialed_peer *peer)
 static void on_lost(struct link *link)
 {
     struct dialed_peer *peer = link->dialed;
+    const struct target *target = &peer->targets[peer->tries % peer->target_count];
+    uint64_t now_ms = uv_now(peer->sockets->options.loop);
     bool was_connected = link->opened_ms != 0;
-    bool lasted =
-        was_connected && uv_now(peer->sockets->options.loop) - link->opened_ms > KZ_LINGER_MS;
+    bool lasted = was_connected && now_ms - link->opened_ms > KZ_LINGER_MS;
 
     link->dialed = NULL;
     peer->link = NULL;
@@ -187,7 +110,12 @@ static void on_lost(struct link *link)
     /* Try the peer's next address, unless this connection completed its TLS handshake and stayed
      * open for a while. The handshake is required because an unrelated server at this address could
      * also keep a connection open, without ever responding. */
-    if (!lasted || link->tls == NULL) peer->tries++;
+    bool has_worked = lasted && link->tls != NULL;
+    if (!has_worked) peer->tries++;
+    kz_resolver_report(target->address.text, &target->found, has_worked, now_ms);
+    if (has_worked) peer->excused_ms = 0;
+    if (lasted && !has_worked && peer->excused_ms < EXCUSED_MS_MAX)
+        peer->excused_ms += KZ_HANDSHAKE_MS;
     dial_later(peer, was_connected ? KZ_DIAL_DISMISSED_MS : KZ_DIAL_REFUSED_MS);
 }
 
@@ -196,8 +124,6 @@ static void remove_peer(struct dialed_peer *peer)
     struct link *link = peer->link;
 
     uv_timer_stop(&peer->timer);
-    for (unsigned i = 0; i < peer->target_count; i++)
-        release(peer->targets[i].lookup);
     peer->target_count = 0;
     peer->id = 0;
     peer->link = NULL;
@@ -233,7 +159,7 @@ static struct dialed_peer *find_peer(struct kz_sockets *sockets, uint64_t id)
 static void add_peer(struct kz_sockets *sockets, const struct kz_member *member)
 {
     struct dialed_peer *peer = find_peer(sockets, 0);
-    struct target target = {.lookup = NULL};
+    struct target target = {.awaits_lookup = false};
     struct kz_error error;
 
     if (peer == NULL) return; /* Unreachable: every possible peer has a slot. */
@@ -245,6 +171,7 @@ static void add_peer(struct kz_sockets *sockets, const struct kz_member *member)
     peer->id = member->id;
     peer->wait_ms = KZ_DIAL_AGAIN_MS;
     peer->tries = 0;
+    peer->excused_ms = 0;
     peer->targets[0] = target;
     peer->target_count = 1;
     const struct kz_roster_member *other = kz_roster_find(sockets->options.cluster, member->id);

@@ -48,6 +48,7 @@ static void on_link_closed(uv_handle_t *handle)
 
     link->sockets->slots[link->slot] = NULL;
     link->sockets->link_count--;
+    link->sockets->refused_count -= link->refusal != NULL;
     kz_link_destroy_handshake(link->handshake);
     kz_tls_destroy(link->tls);
     free(link->tls_control.bytes);
@@ -60,10 +61,11 @@ void kz_link_unregister(struct link *link)
     struct kz_sockets *sockets = link->sockets;
 
     if (link->state != LINK_HANDSHAKE && link->state != LINK_OPEN) return;
-    sockets->metrics.open[link->kind]--;
-    if (link->kind == KZ_SOCKET_PEER) LIST_REMOVE(link, accepted);
     if (link->running_handshake != NULL) atomic_store(&link->running_handshake->is_cancelled, true);
     link->running_handshake = NULL;
+    if (link->refusal != NULL) return;
+    sockets->metrics.open[link->kind]--;
+    if (link->kind == KZ_SOCKET_PEER) LIST_REMOVE(link, accepted);
     if (!link->has_first_frame) sockets->silent[link->kind]--;
     if (link->kind == KZ_SOCKET_CLIENT) sockets->origins[link->slot] = 0;
     if (link->state == LINK_HANDSHAKE) return;
@@ -86,7 +88,7 @@ const char *kz_link_overdue(const struct link *link, uint64_t now)
         return "timed out waiting for you to read the data sent to you";
     }
     if (link->kind == KZ_SOCKET_DIALED && link->state == LINK_OPEN) return NULL;
-    if (!link->has_first_frame && now - link->opened_ms > KZ_HANDSHAKE_MS) {
+    if (!link->has_first_frame && now - link->opened_ms > KZ_HANDSHAKE_MS + link->excused_ms) {
         return "no HELLO was received within 3 seconds";
     }
     if (link->partial_ms != 0 && !link->is_full && now - link->partial_ms > KZ_FRAME_MS) {

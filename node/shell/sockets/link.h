@@ -10,6 +10,7 @@
 #define KZ_SOCKETS_LINK_H
 
 #include "client/common/crypto/tls.h"
+#include "client/common/resolver/resolver.h"
 #include "node/core/limits.h"
 #include "node/shell/base/worker.h"
 #include "node/shell/sockets/sockets.h"
@@ -79,6 +80,10 @@ struct link {
 
     /* True if the other side is on this machine. Valid once the link is open. */
     bool is_local;
+    /* The limit that the connection exceeds, or NULL. A refused link is closed as soon as it can be
+     * told this. It does not count as connected, and the core never sees it. */
+    const char *refusal;
+    bool is_plaintext;    /* True if the other side's first byte was not TLS. */
     bool has_first_frame; /* True once a complete frame has arrived. */
     /* True after a malformed frame. Input is ignored until the core closes the link. */
     bool ignores_input;
@@ -88,6 +93,8 @@ struct link {
      * mark. The node does not read from the connection during that time. */
     bool is_full;
     uint64_t opened_ms; /* The time at which TCP connected, or 0 before that. */
+    /* The delay since then that does not count towards the timeout for the first frame. */
+    uint64_t excused_ms;
     uint64_t state_ms;  /* The time at which the link entered LINK_CONNECTING or LINK_ENDING. */
     uint64_t active_ms; /* The time at which bytes were last sent or received. */
     /* For a link to a peer, the last time at which TCP had nothing to retransmit. An old value
@@ -105,11 +112,9 @@ struct link {
 /* An address at which a peer may be reachable. */
 struct target {
     struct kz_address address;
-    /* The pending lookup of the host name, or NULL. An earlier attempt may have started it. */
-    struct peer_lookup *lookup;
-    uint64_t lookup_ms; /* The time at which the lookup started. */
-    /* The last resolved address. Its family is AF_UNSPEC until a lookup succeeds. */
-    struct sockaddr_storage found;
+    bool awaits_lookup;        /* True while the current attempt waits for the host name. */
+    uint64_t lookup_ms;        /* The time at which it began to wait. */
+    union kz_ip_address found; /* The address that the host name had for the last attempt. */
     /* True if the last lookup failed, so that the warning is not logged again. */
     bool has_lookup_failed;
 };
@@ -128,6 +133,8 @@ struct dialed_peer {
     /* Called when the link is dropped, to schedule the next attempt. */
     void (*on_lost)(struct link *link);
     uint32_t wait_ms;
+    /* The extra time for the next handshake. It grows while the peer's handshakes time out. */
+    uint32_t excused_ms;
 };
 
 struct kz_sockets {
@@ -149,7 +156,10 @@ struct kz_sockets {
     struct kz_tls_output encrypted; /* The shared buffer for encrypted output. */
     struct kz_tls_context *tls;
     struct kz_worker handshake_worker; /* The thread that computes TLS handshakes. */
+    uint32_t handshake_jobs;           /* The number of its jobs, including cancelled ones. */
+    uint32_t refused_count;            /* The number of links with a `refusal`. */
     uv_timer_t sweep;
+    uint64_t swept_ms;
     uv_tcp_t listeners[2]; /* The listeners, indexed by KZ_SOCKET_CLIENT and KZ_SOCKET_PEER. */
     /* For each listener, true if an incoming connection is waiting because all `slots` are in use.
      * libuv delivers no further connection until that one is accepted. */
@@ -210,7 +220,7 @@ void kz_link_send_raw(struct link *link, uint8_t *bytes, size_t size);
 /* Closes LINK after its queued output has been sent. */
 void kz_link_end(struct link *link);
 /* Sends a GOODBYE message, which tells the other side why the connection is closed, with the text
- * MESSAGE. It is sent in plaintext if the TLS handshake is not complete. */
+ * MESSAGE. Before the end of the TLS handshake, only a side that has sent plaintext gets it. */
 void kz_link_send_goodbye(struct link *link, const char *message);
 
 /* ---- tls_handshakes.c ---- */
@@ -219,6 +229,10 @@ void kz_tls_handshake_begin(struct link *link);
 /* Processes the bytes that have arrived for the TLS handshake HANDSHAKE. Does nothing if the
  * handshake was cancelled. A failure is stored in HANDSHAKE->status and HANDSHAKE->error. */
 void kz_tls_handshake_compute(struct kz_handshake *handshake, struct kz_tls_context *context);
+
+/* Extends the timeouts for the first frame by the node's own delays since the last call, which is
+ * due every KZ_SWEEP_MS. Drops late handshakes that the other side has abandoned. */
+void kz_tls_handshakes_sweep(struct kz_sockets *sockets, uint64_t now);
 
 /* ---- accept.c ---- */
 void kz_accept_catch_up(struct kz_sockets *sockets);

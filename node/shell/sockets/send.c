@@ -172,7 +172,7 @@ void kz_link_send_goodbye(struct link *link, const char *message)
     KZ_ASSERT(!writer.failed);
     if (link->state == LINK_OPEN) {
         kz_link_send(link, bytes, kz_writer_size(&writer));
-    } else {
+    } else if (link->is_plaintext) {
         kz_link_send_raw(link, bytes, kz_writer_size(&writer));
     }
 }

@@ -107,6 +107,7 @@ static void on_sweep(uv_timer_t *timer)
     struct kz_sockets *sockets = timer->data;
     uint64_t now = uv_now(sockets->options.loop);
 
+    kz_tls_handshakes_sweep(sockets, now);
     for (uint32_t i = 0; i < sockets->slot_count; i++)
         if (sockets->slots[i] != NULL) sweep_link(sockets->slots[i], now);
     kz_accept_catch_up(sockets);

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Performs the TLS handshake at the start of each connection. A handshake takes about 0.5 ms, so a
- * separate thread with a low priority computes it. */
+ * separate thread with a low priority computes it for incoming connections. */
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"
 #include "statemachine/base/infallible_allocation.h"
 
+#include <poll.h>
 #include <sys/resource.h>
 
 /* The record type of a TLS handshake, which is the first byte of every TLS connection. A Kezek
@@ -60,12 +61,18 @@ static void on_computed(void *context, struct kz_job *job);
 
 /* Submits the next step of HANDSHAKE to the handshake thread. If the connection LINK is closed
  * before that step runs, the step is skipped. A flood of short-lived connections therefore leaves
- * no backlog of work. */
+ * no backlog of work. The node's few outgoing connections do not wait behind such a flood. */
 static void compute_later(struct link *link, struct kz_handshake *handshake)
 {
     link->handshake = NULL;
     link->running_handshake = handshake;
-    kz_worker_submit(&link->sockets->handshake_worker, &handshake->job, compute, on_computed);
+    link->sockets->handshake_jobs++;
+    if (link->kind == KZ_SOCKET_DIALED) {
+        kz_tls_handshake_compute(handshake, link->sockets->tls);
+        on_computed(link->sockets, &handshake->job);
+    } else {
+        kz_worker_submit(&link->sockets->handshake_worker, &handshake->job, compute, on_computed);
+    }
 }
 
 /* Passes the received bytes to the handshake, and stops reading until they have been processed. */
@@ -83,9 +90,11 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
     uv_read_stop(stream);
     if (handshake->tls == NULL && handshake->arrived[0] != TLS_HANDSHAKE) {
         refuse(link, "the other side does not use TLS");
-        kz_link_send_goodbye(link,
-                             "this node requires TLS 1.3: connect with kezek or libkezek 1.0, "
-                             "or a later version");
+        link->is_plaintext = true;
+        kz_link_send_goodbye(link, link->refusal != NULL
+                                       ? link->refusal
+                                       : "this node requires TLS 1.3: connect with kezek or "
+                                         "libkezek 1.0, or a later version");
         kz_link_end(link);
         return;
     }
@@ -110,6 +119,11 @@ static void open_link(struct link *link, struct kz_tls *tls)
     KZ_ASSERT(link->state == LINK_HANDSHAKE);
     link->state = LINK_OPEN;
     link->tls = tls;
+    if (link->refusal != NULL) {
+        kz_link_send_goodbye(link, link->refusal);
+        kz_link_end(link);
+        return;
+    }
     link->is_local = kz_remote_address_is_local(link);
     kz_inbox_add(sockets->options.inbox,
                  &(struct kz_event){.type = types[link->kind],
@@ -145,8 +159,10 @@ static bool continue_handshake(struct link *link, struct kz_handshake *handshake
 static void on_computed(void *context, struct kz_job *job)
 {
     struct kz_handshake *handshake = (struct kz_handshake *)job;
-    struct link *link = kz_link_find(context, handshake->link);
+    struct kz_sockets *sockets = context;
+    struct link *link = kz_link_find(sockets, handshake->link);
 
+    sockets->handshake_jobs--;
     if (link != NULL && link->state == LINK_HANDSHAKE && continue_handshake(link, handshake)) {
         wait_for_input(link, handshake);
     } else {
@@ -161,9 +177,11 @@ void kz_tls_handshake_begin(struct link *link)
 
     link->state = LINK_HANDSHAKE;
     link->opened_ms = link->active_ms = link->acknowledged_ms = uv_now(sockets->options.loop);
-    sockets->silent[link->kind]++;
-    sockets->metrics.open[link->kind]++;
-    if (link->kind == KZ_SOCKET_PEER) LIST_INSERT_HEAD(&sockets->accepted, link, accepted);
+    if (link->refusal == NULL) {
+        sockets->silent[link->kind]++;
+        sockets->metrics.open[link->kind]++;
+        if (link->kind == KZ_SOCKET_PEER) LIST_INSERT_HEAD(&sockets->accepted, link, accepted);
+    }
     uv_tcp_nodelay(&link->tcp, 1);
     uv_tcp_keepalive(&link->tcp, 1, 60);
 
@@ -174,4 +192,27 @@ void kz_tls_handshake_begin(struct link *link)
     } else {
         wait_for_input(link, handshake);
     }
+}
+
+static bool is_abandoned(const struct link *link)
+{
+    struct pollfd polled = {.events = POLLRDHUP};
+    return uv_fileno((const uv_handle_t *)&link->tcp, &polled.fd) == 0 && poll(&polled, 1, 0) == 1;
+}
+
+void kz_tls_handshakes_sweep(struct kz_sockets *sockets, uint64_t now)
+{
+    for (uint32_t i = 0; i < sockets->slot_count; i++) {
+        struct link *link = sockets->slots[i];
+        if (link == NULL || link->has_first_frame) continue;
+
+        uint64_t since = link->opened_ms > sockets->swept_ms ? link->opened_ms : sockets->swept_ms;
+        if (link->running_handshake != NULL) {
+            link->excused_ms += now - since;
+            if (now - link->opened_ms > KZ_HANDSHAKE_MS && is_abandoned(link)) kz_link_drop(link);
+        } else if (link->opened_ms != 0 && now - since > KZ_SWEEP_MS) {
+            link->excused_ms += now - since - KZ_SWEEP_MS; /* The loop itself was late. */
+        }
+    }
+    sockets->swept_ms = now;
 }
