@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Concurrent TCP connection attempts. An attempt whose lookup is slow fails early, so that the client
- * can retry its other endpoints. The lookup goes on, and a later attempt uses its result. */
+/* Concurrent TCP connection attempts. An attempt whose lookup is slow fails early, so that the
+ * client can retry its other endpoints. The lookup goes on, and a later attempt uses its result. */
 #include "client/lib/dial.h"
 
 #include <errno.h>
@@ -62,7 +62,8 @@ static void drop(struct kz_dials *dials, struct kz_dial *dial)
 static void fail(struct kz_dials *dials, struct kz_dial *dial, const char *error, uint64_t now_ms)
 {
     const struct kz_resolution *resolved = &dial->resolved;
-    const char *cause = resolved->is_pending ? "no name server has responded yet" : resolved->failure;
+    const char *cause =
+        resolved->is_pending ? "no name server has responded yet" : resolved->failure;
 
     if (cause == NULL)
         (void)snprintf(dials->reason, sizeof dials->reason, "%s", error);

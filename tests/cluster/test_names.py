@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import pathlib
+import socket
 import subprocess
 import unittest
 
@@ -72,6 +73,33 @@ class Names(unittest.TestCase):
             leader.restart()  # ends while it asks for names, and serves while it does so again
             leader.wait_live()
             self.assertEqual(leader.stop(), 0)
+
+    def test_kezek_succeeds_with_its_default_timeouts_although_the_first_name_server_is_silent(self) -> None:
+        names.know({})
+        servers = self.enterContext(names.servers({name: [address] for name, address in HOME.items()}))
+        self.nodes = named(self.enterContext(cluster.Cluster(3)))
+        leader = self.nodes.start().wait_ready().leader()
+        follower = next(node for node in self.nodes if node is not leader)
+        servers.modes = [names.SILENT, names.HEALTHY]
+        commands = (["territory", "set", "1", "--name", "Қала", "--utc-offset-minutes", "300"], ["endpoint", "health"])
+        running = [subprocess.Popen([PROGRAMS / "kezek", *words, "--endpoints", f"{follower.name}:{follower.client}"],
+                                    stdout=subprocess.DEVNULL) for words in commands]
+        self.assertEqual([process.wait(cluster.PATIENCE_S) for process in running], [0, 0])
+
+    def test_an_address_that_accepts_but_hangs_gives_way_to_the_next(self) -> None:
+        self.enterContext(names.servers({"both": ["127.0.0.1", "127.0.0.3"]}))
+        node = self.enterContext(cluster.Cluster(1, hosts=["127.0.0.3"]))[1].start().wait_ready()
+        self.enterContext(socket.create_server(("127.0.0.1", node.client)))
+        subprocess.run([PROGRAMS / "kezek", "member", "list", "--local", "--endpoints", f"both:{node.client}"], check=True,
+                       stdout=subprocess.DEVNULL, timeout=cluster.PATIENCE_S)
+
+    def test_errors_name_dns(self) -> None:
+        servers = self.enterContext(names.servers({}))
+        for mode in names.SILENT, names.FAILING, names.HEALTHY:
+            servers.modes = [mode, mode]
+            done = subprocess.run([PROGRAMS / "kezek", "show", "1", "--endpoints", "nowhere:7001", "--timeout", "1"],
+                                  capture_output=True, text=True, timeout=cluster.PATIENCE_S)
+            self.assertIn("nowhere:7001: the DNS lookup failed", done.stderr)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@
     session = tls.Session(socket)            # a client; with server=True the other side
     session.send(b"…"); session.receive()
 
-The session lies beside its socket, so one thread may send while another receives. A node that refuses a connection at once
+The session lies beside its socket, so one thread may send while another receives. An older node that refuses a connection
 says why in plaintext: then the session is none, and passes bytes through.
 """
 from __future__ import annotations

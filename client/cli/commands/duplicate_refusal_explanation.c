@@ -94,8 +94,8 @@ bool kz_load_explain_duplicate(const struct load *load, const struct kezek_outco
         return true;
     }
     const struct loaded_child *first = *found;
-    bool is_same_day = strcmp(date_of(load, first->applied_at, before),
-                              date_of(load, child.applied_at, now)) == 0;
+    bool is_same_day =
+        strcmp(date_of(load, first->applied_at, before), date_of(load, child.applied_at, now)) == 0;
     bool is_earlier = child.applied_at < first->applied_at;
     const char *difference = !is_same_day ? "but this line has "
                              : is_earlier ? "but this line has an earlier time on that day"

@@ -43,10 +43,11 @@
  * same connection. A result that is passed to a callback is valid until the callback returns. Enum
  * names such as "ok", "waiting" and "general" are static strings and are always valid.
  *
- * Threads. The library has no global state and prints nothing. A connection must be used by only
- * one thread at a time, but different threads may use different connections. The library starts a
- * thread of its own only to resolve a host name, because a name server can take long to respond.
- * That thread blocks all signals.
+ * Threads. The library prints nothing, and its only global state is a table of resolved host names.
+ * A connection must be used by only one thread at a time, but different threads may use different
+ * connections. The library starts a thread of its own only to resolve a host name, because a name
+ * server can take long to respond. There is at most one for each endpoint, and 64 in all.
+ * These threads block all signals.
  *
  * Keys. The cluster authenticates a client by the client's key. The library also uses this key to
  * sign the commands of staff. It reads the key file and the cluster file when a connection is

@@ -9,7 +9,7 @@
 #define TOO_MANY_SILENT "too many connections have not sent HELLO yet"
 
 /* The most refused connections that may complete a handshake at a time, to learn the reason. */
-#define REFUSED_MAX 32
+#define REFUSED_MAX 256
 /* A closed connection's job stays queued until the handshake thread skips it. */
 #define HANDSHAKE_JOBS_MAX (4 * KZ_HANDSHAKES_MAX)
 

@@ -121,7 +121,7 @@ static void open_link(struct link *link, struct kz_tls *tls)
     link->tls = tls;
     if (link->refusal != NULL) {
         kz_link_send_goodbye(link, link->refusal);
-        kz_link_end(link);
+        kz_link_drop(link);
         return;
     }
     link->is_local = kz_remote_address_is_local(link);

@@ -13,6 +13,7 @@ from unittest import mock
 
 import fake_node as fake
 from cli_case import KEZEK, Case, nobody, run
+from cluster import seal
 from fake_node import FakeNode, applied, result
 
 ID = "ab" * 16
@@ -580,6 +581,10 @@ class Nodes(Case):
     def test_what_speaks_another_protocol_is_said(self):
         self.node.greeting = b"HTTP/1.1 400 Bad Request\r\n\r\n"
         self.assertIn("does not use compatible TLS 1.3", self.kezek("show", "5", "--timeout", "2", code=3).stderr)
+
+    def test_the_plaintext_refusal_of_an_older_node_is_shown(self):
+        self.node.greeting = seal(fake.GOODBYE, 0, b"\x10\0too many clients")
+        self.assertIn(": too many clients", self.kezek("show", "5", "--timeout", "2", code=3).stderr)
 
 
 if __name__ == "__main__":

@@ -2,12 +2,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Who does not speak TLS as a node does: each gets an end, and a sentence in the journal or on the connection. Others are
 served all the while, and nothing of it reaches the core."""
+import concurrent.futures
 import contextlib
 import socket
 import ssl
 import unittest
 
 import cluster
+import hanging_disk
 import tls
 
 ECHO = 100
@@ -65,9 +67,11 @@ class Strangers(unittest.TestCase):
         self.assertEqual(self.node.metrics()["kezek_bad_handshakes_total"], 6)
 
     def test_who_stops_in_the_middle_of_a_handshake_is_closed_after_three_seconds(self):
-        for data in (b"", hello()[:100], hello()):
-            with self.subTest(len(data)):
-                self.assertIn(b"no HELLO was received within 3 seconds", self.say(self.node.client, data))
+        with concurrent.futures.ThreadPoolExecutor(3) as pool:
+            told = list(pool.map(lambda data: self.say(self.node.client, data), (b"", hello()[:100], hello())))
+        self.assertEqual(told[:2], [b"", b""])
+        self.assertEqual(told[2][0], 22)
+        self.assertNotIn(b"HELLO", told[2])
         self.assertEqual(self.node.metrics()["kezek_connections_timed_out_total"], 3)
 
     def test_an_older_tls_and_nonsense_in_a_record_are_refused(self):
@@ -125,6 +129,49 @@ class Strangers(unittest.TestCase):
                     accepted.sendall(b"220 mail.example.org\r\n")
                     accepted.close()
                 cluster.wait_for(lambda: "tls_refused port=peer" in node.log(), what="a sentence")
+
+
+class BusyNode(unittest.TestCase):
+    def setUp(self):
+        self.node = self.enterContext(cluster.Cluster(1))[1]
+        tls.context("client", False)
+
+    def open_count(self, kind: str) -> float:
+        return self.node.metrics()[f'kezek_connections{{kind="{kind}"}}']
+
+    def test_a_refusal_is_encrypted_unless_the_client_sends_plaintext(self):
+        self.node.start("--connections", "4", "--connections-per-address", "1").wait_ready()
+        self.enterContext(self.node.connect()).send(ECHO)
+        with self.node.connect() as refused, socket.create_connection(("127.0.0.1", self.node.client)) as plain:
+            self.assertEqual(refused.session.refused, b"")
+            self.assertIn("from this address", refused.goodbye())
+            plain.sendall(b"GET / HTTP/1.1\r\n\r\n")
+            self.assertIn(b"from this address", plain.recv(4096))
+        for _ in range(50):  # Refused connections must leave room for a client from another address.
+            self.enterContext(socket.create_connection(("127.0.0.1", self.node.client)))
+        with self.node.connect(source="127.0.0.2") as other:
+            other.send(ECHO, 1, b"welcome")
+            self.assertEqual(other.receive(), (ECHO, 1, b"welcome"))
+
+    def test_a_delay_of_the_handshake_thread_does_not_count_against_the_other_side(self):
+        try:
+            hanging_disk.prepare(self.node)
+        except FileNotFoundError as error:
+            self.skipTest(str(error))
+        self.node.start().wait_ready()
+        with concurrent.futures.ThreadPoolExecutor(2) as pool:
+            with hanging_disk.hanging(self.node, "tls"):
+                waiting = [pool.submit(cluster.Connection, port) for port in (self.node.client, self.node.peer)]
+                with socket.create_connection(("127.0.0.1", self.node.client)) as impatient:
+                    impatient.sendall(hello())
+                cluster.wait_for(lambda: self.open_count("peer") == 1, what="the connection")
+                with socket.create_connection(("127.0.0.1", self.node.client), cluster.PATIENCE_S) as silent:
+                    silent.recv(1)  # The timeout has passed for the older connections too.
+                cluster.wait_for(lambda: self.open_count("client") == 1, what="the abandoned handshake to be dropped")
+            for future in waiting:
+                with future.result() as connection:
+                    connection.send(ECHO, 1, b"late")
+                    self.assertEqual(connection.receive(), (ECHO, 1, b"late"))
 
 
 if __name__ == "__main__":
