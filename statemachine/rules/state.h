@@ -430,9 +430,9 @@ struct kz_machine {
     /* Scratch space for mover_graph.c: for each place record, the u32 slot of the edge from it to
      * the place that is being changed. Between changes, every element is KZ_NO_SLOT. */
     struct kz_vector entering;
+    bool is_from_unchecked_image;
     struct kz_check_pass check;
     uint64_t check_word; /* The value of kz_check_word() after the last entry. */
-    bool is_from_unchecked_image;
 
     /* The fields from here on are saved byte for byte in a state image. */
     /* The identifier of the record layout. An image with a different one is not loaded
