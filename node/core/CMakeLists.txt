@@ -14,7 +14,7 @@ kz_library(kz_core
     ledger/extent.c ledger/leader_preference.c ledger/scheduled_entries.c ledger/startup_replay.c ledger/state_image.c
     ledger/confirmed_clock.c ledger/storage_requests.c ledger/timestamps.c
     peers/clock_skew.c peers/connection_table.c peers/disk_stall.c peers/identity_pins.c peers/membership_view.c
-    peers/peer_messages.c peers/peers.c peers/round_trip.c
+    peers/peer_messages.c peers/peers.c peers/progress.c peers/round_trip.c
     repair/repair.c repair/scrub.c
     step/committed_entries.c step/core.c step/events.c step/invariants.c step/peer_admission.c
     LINKS kz_driver kz_replacement_hint kz_replies kz_statemachine kz_waiting kz_crypto)

@@ -156,6 +156,16 @@
 #define KZ_DISK_STALL_FACTOR 4
 #define KZ_DISK_STALL_MS_MIN 2000
 #define KZ_DISK_STALL_MS_MAX 15000
+/* A disk is slow if its writes take this much longer than KZ_DISK_STALL_FACTOR times those of a
+ * quorum of the other voters, and that has been so for LASTING_MS longer than it has not. */
+#define KZ_DISK_SLOW_MS         100
+#define KZ_DISK_SLOW_LASTING_MS 15000
+/* A member that lacks entries and has not advanced for this long is reported. A disk that takes as
+ * long is already stalled. */
+#define KZ_STUCK_MS 20000
+/* After this much shorter time, no change of the members or the leader relies on such a member. A
+ * mistake costs little here, because the client repeats its request. */
+#define KZ_KEEPS_UP_MS 2000
 /* The interval at which a write is retried while the disk is full. */
 #define KZ_SPACE_RETRY_MS 1000
 

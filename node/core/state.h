@@ -26,6 +26,7 @@
 #include "node/core/ledger/timestamps.h"
 #include "node/core/peers/clock_skew.h"
 #include "node/core/peers/connection_table.h"
+#include "node/core/peers/disk_stall.h"
 #include "node/core/peers/membership_view.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
@@ -125,10 +126,12 @@ struct kz_core {
     struct kz_machine *machine;
     uint64_t applied;
     uint64_t applied_term;
+    struct kz_progress progress;
     struct kz_hash128 applied_record; /* The hash that ties a state image to that entry. */
     uint64_t used_bytes;
     struct kz_storage storage;
     struct kz_disk_timing disk_timing; /* The latest report of the I/O shell. */
+    struct kz_disk_slowness disk_slowness;
     struct kz_results results;
     struct kz_startup_replay replay;
     uint64_t machine_seed; /* The seed of the state machine's hash tables. */

@@ -188,8 +188,9 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "More than 5% of a gateway's responses are server errors"}
+      # A node whose readiness keeps changing may never be unready for an unbroken minute.
       - alert: KezekNotReady
-        expr: kezek_ready == 0
+        expr: kezek_ready == 0 or changes(kezek_ready[10m]) > 6
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "A node cannot keep up, or the cluster accepts no writes"}

@@ -157,6 +157,8 @@ struct kz_sim {
     bool held[KZ_SIM_NODES_MAX + 1][KZ_SIM_NODES_MAX + 1]; /* one way: what is sent waits */
     /* Until this time, the first node cannot connect to the second. */
     uint64_t blocked_until_ms[KZ_SIM_NODES_MAX + 1][KZ_SIM_NODES_MAX + 1];
+    /* A larger message between this node and another blocks its connection. 0 means no limit. */
+    size_t packet_size_max[KZ_SIM_NODES_MAX + 1];
     uint32_t out_ms[KZ_SIM_NODES_MAX + 1]; /* what each message of a node takes more, … */
     uint32_t in_ms[KZ_SIM_NODES_MAX + 1];  /* … and each one to it */
     struct kz_sim_connection *connections;

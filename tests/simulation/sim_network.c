@@ -242,10 +242,23 @@ static struct kz_sim_connection *find(struct kz_sim *sim, uint64_t node, kz_link
     return NULL;
 }
 
+static bool is_too_large(const struct kz_sim *sim, const struct kz_sim_connection *connection,
+                         size_t size)
+{
+    for (int i = 0; i < 2 && connection->client == NULL; i++) {
+        size_t size_max = sim->packet_size_max[connection->ends[i].node];
+        if (size_max != 0 && size > size_max) return true;
+    }
+    return false;
+}
+
 void kz_sim_network_send(struct kz_sim *sim, uint64_t node, const struct kz_outgoing *outgoing)
 {
     int end;
     struct kz_sim_connection *connection = find(sim, node, outgoing->link, &end);
+    if (connection != NULL && connection->dead_ms == 0 &&
+        is_too_large(sim, connection, outgoing->size))
+        connection->dead_ms = sim->now_ms + KZ_PEER_UNACKNOWLEDGED_MS;
     if (connection != NULL && !connection->closing && connection->dead_ms == 0) {
         kz_sim_network_post(sim, connection, 1 - end, outgoing->bytes, outgoing->size,
                             outgoing->report_drained);

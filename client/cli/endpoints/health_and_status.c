@@ -1,14 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commands `endpoint health` and `endpoint status`. They query the endpoints that the user
  * named, or else all current members, directly instead of going through the leader. `endpoint
- * health` shows the same information as the node's HTTP path /readyz. It polls until all nodes are
- * healthy at the same time, or the timeout expires. */
+ * health` shows the same information as the node's HTTP path /readyz. It waits until all nodes are
+ * healthy at the same time, or the timeout expires. One good answer is not always enough:
+ * - A node that was not ready must stay ready for STEADY_MS, so that a flapping node fails.
+ * - A node must have received the entries that were committed when the command began. A node needs
+ *   some time to notice that it makes no progress, and one of an older version never does. */
 #include "client/cli/endpoints/member_discovery.h"
 
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
 #define TIMEOUT_MS   3000
+#define STEADY_MS    2000
 #define POLL_MS      100 /* The interval between two rounds of queries. */
 #define DIGITS_SHOWN 8   /* The number of hex digits of the state hash that a table shows. */
 
@@ -19,6 +24,10 @@ struct probe {
     bool answered;
     bool is_abandoned; /* A query has failed, although libkezek has retried it. */
     bool passed;       /* The node has answered and, if `for_health` is set, is healthy. */
+    bool was_unready;
+    /* If the node is ready but was not, the time from which its answers count. Otherwise 0. */
+    uint64_t steady_ms;
+    uint64_t first_commit_index; /* The commit index in the node's first answer. */
     uint64_t start_ms;
     uint64_t took_ms;
     struct kezek_status status;
@@ -31,10 +40,12 @@ static void on_status(void *data, const struct kezek_answer *answer)
 {
     struct probe *probe = data;
     bool had_passed = probe->passed;
+    bool is_first = !probe->answered;
 
     probe->answered = answer->code == KEZEK_OK;
     probe->is_abandoned = !probe->answered;
     if (probe->answered) probe->status = *answer->status;
+    if (is_first) probe->first_commit_index = probe->status.commit_index;
     const char *trouble = probe->answered ? answer->status->health : answer->text;
     if (probe->for_health && trouble == NULL && probe->question.freshness == KEZEK_LOCAL) {
         probe->question.freshness = KEZEK_LINEARIZABLE;
@@ -45,6 +56,49 @@ static void on_status(void *data, const struct kezek_answer *answer)
         probe->answered && (!probe->for_health || trouble == NULL || probe->status.ready);
     if (!had_passed || !probe->passed) probe->took_ms = kezek_now_ms() - probe->start_ms;
     (void)snprintf(probe->trouble, sizeof probe->trouble, "%s", trouble == NULL ? "" : trouble);
+
+    if (!probe->passed) {
+        probe->was_unready = true;
+        probe->steady_ms = 0;
+    } else if (probe->was_unready && probe->steady_ms == 0) {
+        probe->steady_ms = kezek_now_ms() + STEADY_MS;
+    }
+}
+
+/* Fails PROBE if its node lacks an entry that one of the COUNT nodes in ALL first reported as
+ * committed. */
+static void require_entries(struct probe *probe, const struct probe *all, unsigned count)
+{
+    const struct kezek_status *status = &probe->status;
+
+    for (const struct probe *other = all; other < all + count && probe->passed; other++) {
+        if (other->first_commit_index <= status->commit_index ||
+            other->first_commit_index <= status->last_index ||
+            memcmp(status->cluster, other->status.cluster, sizeof status->cluster) != 0)
+            continue;
+        probe->passed = false;
+        (void)snprintf(probe->trouble, sizeof probe->trouble,
+                       "behind: node %llu has received only %llu of %llu entries",
+                       (unsigned long long)status->node, (unsigned long long)status->last_index,
+                       (unsigned long long)other->first_commit_index);
+    }
+}
+
+/* Returns true if a node has become ready, but had not been so for long enough at ASKED_MS. The
+ * command waits for it beyond the deadline, unless it became ready after LAST_MS. */
+static bool is_settling(struct probe *probes, unsigned count, uint64_t asked_ms, uint64_t last_ms)
+{
+    bool waits = false;
+
+    for (struct probe *probe = probes; probe < probes + count; probe++) {
+        if (!probe->passed || probe->steady_ms <= asked_ms) continue;
+        probe->passed = probe->steady_ms - STEADY_MS <= last_ms;
+        waits |= probe->passed;
+        (void)snprintf(probe->trouble, sizeof probe->trouble,
+                       "node %llu is ready only at times; see its log",
+                       (unsigned long long)probe->status.node);
+    }
+    return waits;
 }
 
 /* Queries the remaining endpoints once. Returns true if another round could change the verdict: a
@@ -64,27 +118,31 @@ static bool run_round(const struct kz_endpoint_set *set, struct probe *probes, u
     }
 
     bool is_open = kezek_now_ms() >= start_ms + TIMEOUT_MS;
-    for (unsigned i = 0; i < set->count; i++)
+    for (unsigned i = 0; i < set->count; i++) {
+        if (probes[i].for_health) require_entries(&probes[i], probes, set->count);
         is_open |= probes[i].answered && !probes[i].passed;
+    }
     return is_open;
 }
 
 /* Fills PROBES. A round gets at least ROUND_MS, so that a node that is asked just before the
- * deadline is not reported as silent. The last round begins after the deadline, because a silent
+ * deadline is not reported as silent. One round begins after the deadline, because a silent
  * node may have used up all the time since the others answered. */
 static void run_probes(const struct kz_endpoint_set *set, struct probe *probes, bool for_health,
                        uint64_t deadline_ms, uint32_t round_ms)
 {
     const struct timespec pause = {.tv_nsec = POLL_MS * 1000000L};
     uint64_t now_ms = kezek_now_ms();
+    uint64_t last_ms = UINT64_MAX; /* The end of the first round that began after the deadline. */
 
     for (unsigned i = 0; i < set->count; i++)
         probes[i] =
             (struct probe){&set->endpoints[i], .for_health = for_health, .start_ms = now_ms};
     for (;;) {
         uint64_t left_ms = deadline_ms > now_ms + round_ms ? deadline_ms - now_ms : round_ms;
-        if (!run_round(set, probes, (uint32_t)left_ms) || !for_health || now_ms >= deadline_ms)
-            return;
+        bool is_open = run_round(set, probes, (uint32_t)left_ms) && now_ms < deadline_ms;
+        if (now_ms >= deadline_ms && last_ms == UINT64_MAX) last_ms = kezek_now_ms();
+        if (!for_health || (!is_settling(probes, set->count, now_ms, last_ms) && !is_open)) return;
         (void)nanosleep(&pause, NULL);
         now_ms = kezek_now_ms();
     }

@@ -48,6 +48,16 @@ reject(const struct validation *context, enum kz_reason reason, const char *form
     return false;
 }
 
+static bool reject_as_behind(const struct validation *context, uint64_t id)
+{
+    const struct kz_driver *driver = context->core->driver;
+    return reject(context, KZ_REASON_BEHIND,
+                  "node %llu has %llu of %llu entries, and must catch up first. If it does "
+                  "not, " KZ_PROGRESS_HINT,
+                  (number)id, (number)kz_driver_match(driver, id),
+                  (number)kz_driver_last_index(driver));
+}
+
 /* Initializes the next membership as a copy of the current one, and returns it. */
 static struct kz_membership_fields *begin_next_membership(const struct validation *context)
 {
@@ -270,6 +280,8 @@ static void promote(const struct validation *context)
     else if (context->peer->state.disk_full)
         reject(context, KZ_REASON_DISK_FULL,
                "node %llu's disk is full: free disk space there first", (number)id);
+    else if (!kz_progress_keeps_up(context->core, id))
+        reject_as_behind(context, id);
     else if (check_signed(context))
         begin_next_membership(context)->members[context->member - context->present->members].role =
             KZ_VOTER;
@@ -280,6 +292,7 @@ struct others {
     unsigned available_count; /* The number of voters that are connected and can write. */
     uint64_t disconnected_id; /* The id of any one disconnected voter, or 0 if all are connected. */
     uint64_t stalled_id;      /* The id of any one voter with a stalled disk, or 0. */
+    uint64_t behind_id;       /* The id of any one voter that does not keep up, or 0. */
     uint64_t disk_full_id; /* The id of any one connected voter with a full disk, or 0 if there is
                                   none. */
 };
@@ -297,13 +310,15 @@ static struct others count_others(const struct validation *context)
             others.stalled_id = other->id;
         else if (peer != NULL && peer->state.disk_full)
             others.disk_full_id = other->id;
+        else if (!kz_progress_keeps_up(context->core, other->id))
+            others.behind_id = other->id;
         else
             others.available_count++;
     }
     return others;
 }
 
-/* Checks that a quorum of the remaining voters is connected and has free disk space. Otherwise the
+/* Checks that a quorum of the remaining voters is connected and stores entries. Otherwise the
  * cluster could commit nothing after the voter's removal, and perhaps not even the removal
  * itself. */
 static bool check_majority(const struct validation *context)
@@ -323,6 +338,7 @@ static bool check_majority(const struct validation *context)
             "free disk space there first",
             id, (number)others.disk_full_id);
     }
+    if (others.behind_id != 0) return reject_as_behind(context, others.behind_id);
     return reject(context, KZ_REASON_BEHIND,
                   "without node %llu nothing could be written, because node %llu is not connected: "
                   "start that node first",
@@ -409,6 +425,10 @@ static void move_leader(const struct validation *context)
              context->core->options.lead != KZ_LEAD_NEVER)
         reject(context, KZ_REASON_MEMBERS, WOULD_STEP_DOWN "it has lead = never in its kezekd.conf",
                id);
+    else if (context->peer->state.disk_slow)
+        reject(context, KZ_REASON_MEMBERS, WOULD_STEP_DOWN "its disk is slow", id);
+    else if (!kz_progress_keeps_up(context->core, id))
+        reject_as_behind(context, id);
 }
 
 void kz_membership_check(struct kz_core *core, const struct kz_change *change,

@@ -7,6 +7,7 @@
 
 #include "node/core/diagnostics.h"
 #include "node/core/ledger/storage_requests.h"
+#include "node/core/limits.h"
 #include "node/core/peers/clock_skew.h"
 #include "node/core/peers/disk_stall.h"
 #include "node/core/peers/membership_view.h"
@@ -188,7 +189,23 @@ bool kz_readiness_is_behind(struct kz_core *core)
 {
     if (core->own.disk_stalled) return true;
     return core->role != KZ_LEADER && core->leader != 0 &&
-           (is_lagging(core) || lateness_ms(core) > 0);
+           (is_lagging(core) || lateness_ms(core) > 0 || core->progress.is_stuck ||
+            core->own.disk_slow);
+}
+
+static void describe_lag(const struct kz_core *core, struct kz_health *out)
+{
+    append_text(out, "behind: node %llu has applied entry %llu of %llu; the leader is node %llu",
+                (unsigned long long)core->options.id, (unsigned long long)core->applied,
+                (unsigned long long)core->progress.goal, (unsigned long long)core->leader);
+}
+
+static void append_if_stuck(const struct kz_core *core, struct kz_health *out)
+{
+    uint64_t waited_ms = core->now_ms - core->progress.waiting_since_ms;
+    if (!core->progress.is_stuck || waited_ms < KZ_STUCK_MS) return;
+    append_text(out, "; node %llu has made no progress for %llu s: " KZ_PROGRESS_HINT,
+                (unsigned long long)core->options.id, (unsigned long long)waited_ms / 1000);
 }
 
 /* Returns true if this node cannot keep up with its leader, and then writes the reason to OUT. */
@@ -204,7 +221,6 @@ static bool is_left_behind(struct kz_core *core, struct kz_health *out)
                     (unsigned long long)core->options.id);
         return true;
     }
-    if (!kz_readiness_is_behind(core) && kz_core_members(core)->count > 0) return false;
     uint64_t late_ms = lateness_ms(core);
     if (late_ms > 0) {
         append_text(out,
@@ -214,9 +230,8 @@ static bool is_left_behind(struct kz_core *core, struct kz_health *out)
                     (unsigned long long)late_ms / 1000);
         return true;
     }
-    append_text(out, "behind: node %llu has applied entry %llu of %llu; the leader is node %llu",
-                (unsigned long long)core->options.id, (unsigned long long)core->applied,
-                (unsigned long long)leader_commit, (unsigned long long)core->leader);
+    if (!is_lagging(core) && kz_core_members(core)->count > 0) return false;
+    describe_lag(core, out);
     return true;
 }
 
@@ -261,11 +276,16 @@ void kz_core_health(struct kz_core *core, struct kz_health *out_health)
     } else if (core->leader == 0) {
         describe_leaderless(core, &health);
     } else if (!is_left_behind(core, &health) && !is_closed(core, &health)) {
-        health.ready = true;
-        append_text(&health, "ready: node %llu is at entry %llu, the leader is node %llu",
-                    (unsigned long long)core->options.id, (unsigned long long)core->applied,
-                    (unsigned long long)core->leader);
+        health.ready = core->progress.has_caught_up;
+        if (health.ready) {
+            append_text(&health, "ready: node %llu is at entry %llu, the leader is node %llu",
+                        (unsigned long long)core->options.id, (unsigned long long)core->applied,
+                        (unsigned long long)core->leader);
+        } else {
+            describe_lag(core, &health);
+        }
     }
+    if (!core->own.disk_stalled && !core->own.disk_full) append_if_stuck(core, &health);
     if (damaged > 0) {
         append_text(&health,
                     "; entry %llu cannot be read from this node's disk and is being fetched from "

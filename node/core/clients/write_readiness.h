@@ -18,8 +18,9 @@ struct kz_write_gate {
 
 struct kz_write_gate kz_write_gate_of(struct kz_core *core);
 
-/* Returns true if this node lags so far behind the leader that its local state may be stale.
- * Clients that watch or send local queries should then use another node. */
+/* Returns true if this node lags so far behind the leader that its local state may be stale, or if
+ * its disk delays every entry. Clients that watch or send local queries should then use another
+ * node. */
 bool kz_readiness_is_behind(struct kz_core *core);
 
 #endif

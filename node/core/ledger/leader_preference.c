@@ -11,10 +11,12 @@
  * - An operator can choose a leader with `kezek leader move`. That choice overrides the option for
  *   MOVED_MS (one hour), or until the new or the previous leader is restarted. The previous leader
  *   announces the choice in its hello messages.
+ * - A leader with a slow disk hands over despite the option and the operator's choice.
  */
 #include "node/core/ledger/leader_preference.h"
 
 #include "node/core/diagnostics.h"
+#include "node/core/peers/disk_stall.h"
 #include "node/core/peers/membership_view.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
@@ -29,7 +31,7 @@ static bool can_lead(struct kz_core *core, const struct kz_peer *peer)
 {
     return kz_peers_is_connected(core, peer->id) && !peer->state.disk_full &&
            !peer->state.disk_stalled && !peer->state.memory_full &&
-           kz_driver_has_caught_up(core->driver, peer->id);
+           kz_driver_has_caught_up(core->driver, peer->id) && kz_progress_keeps_up(core, peer->id);
 }
 
 static bool is_preferred_to(struct kz_core *core, const struct kz_peer *a, const struct kz_peer *b)
@@ -81,11 +83,22 @@ static bool is_pinned_by_operator(const struct kz_core *core)
     return false;
 }
 
+static void yield_to_faster_disk(struct kz_core *core)
+{
+    const struct kz_peer *successor = kz_peers_find(core, kz_leader_preference_find(core));
+    if (successor == NULL || successor->state.lead == KZ_LEAD_NOT_NOW) return;
+    if (!kz_disk_stall_is_outpaced(core, core->own.disk_ms)) return;
+    if (!kz_leader_preference_yield(core)) return;
+    kz_core_log(core, KZ_LEVEL_INFO, "leader_hands_over to=%llu why=\"this node's disk is slow\"",
+                (unsigned long long)successor->id);
+}
+
 void kz_leader_preference_run(struct kz_core *core)
 {
     struct kz_leader_preference *preference = &core->leader_preference;
-    if (core->role != KZ_LEADER || core->options.lead == KZ_LEAD_PREFER) return;
-    if (core->stopping || !kz_driver_established(core->driver)) return;
+    if (core->role != KZ_LEADER || core->stopping || !kz_driver_established(core->driver)) return;
+    if (core->own.disk_slow) yield_to_faster_disk(core);
+    if (core->options.lead == KZ_LEAD_PREFER || kz_driver_successor(core->driver) != 0) return;
     if (core->now_ms < preference->next_transfer_ms || is_pinned_by_operator(core)) return;
 
     uint64_t successor = kz_leader_preference_find(core);

@@ -20,14 +20,15 @@ struct kz_leader_preference {
 };
 
 /* Returns the best voter to succeed this leader, or 0 if there is none. A candidate must be able to
- * lead at once: it is connected, has free disk space and memory, and has nearly caught up. */
+ * lead at once: it is connected, has free disk space and memory, and keeps up. */
 uint64_t kz_leader_preference_find(struct kz_core *core);
 
 /* Tries to transfer the leadership because this leader cannot work: its disk or memory is full, or
  * its clock is wrong. Returns true if a transfer has begun. Attempts are a few seconds apart, and
  * are repeated because this node may be elected again. */
 bool kz_leader_preference_yield(struct kz_core *core);
-/* Transfers the leadership if this node leads and another node has a higher `lead` setting. */
+/* Transfers the leadership if this node leads, and its disk is slow or another node has a higher
+ * `lead` setting. */
 void kz_leader_preference_run(struct kz_core *core);
 
 /* Records that an operator is moving the leadership from this node to NODE. */

@@ -10,6 +10,9 @@
 /* Latencies are rounded down to a multiple of this, so that a healthy disk causes no new hellos. */
 #define RESOLUTION_MS 50
 #define NO_QUORUM     UINT32_MAX
+/* The initial balance. It lasts until the first probe has shown whether the disk is slow. */
+#define UNMEASURED_MS  (KZ_DISK_PROBE_MS * 3 / 2)
+#define BALANCE_MS_MAX (2 * (uint64_t)KZ_DISK_SLOW_LASTING_MS)
 
 /* Returns the latency that the disks of the fastest connected quorum without node EXCLUDED do not
  * exceed, or NO_QUORUM. Nodes with stalled disks do not count. */
@@ -71,12 +74,53 @@ void kz_disk_stall_describe(const struct kz_core *core, char out[static KZ_HEALT
                    is_waiting ? "has not finished after" : "took", latency_of(timing) / 1000);
 }
 
+bool kz_disk_stall_is_outpaced(struct kz_core *core, uint32_t latency_ms)
+{
+    return latency_ms >=
+           KZ_DISK_STALL_FACTOR * (uint64_t)quorum_ms(core, core->options.id) + KZ_DISK_SLOW_MS;
+}
+
+bool kz_disk_stall_is_fast(const struct kz_core *core)
+{
+    return core->disk_slowness.timed_ms != 0 && core->disk_slowness.balance_ms == 0;
+}
+
+static void track_slowness(struct kz_core *core, const struct kz_disk_timing *timing)
+{
+    struct kz_disk_slowness *slowness = &core->disk_slowness;
+    uint64_t passed_ms = core->now_ms - slowness->timed_ms;
+    if (passed_ms > KZ_DISK_PROBE_MS) passed_ms = KZ_DISK_PROBE_MS; /* The process was paused. */
+    /* Reads delay no commit, and one stalled operation says nothing about the next ones. */
+    bool only_probes = timing->operation == KZ_DISK_READ || core->own.disk_stalled;
+    uint32_t latency_ms = only_probes ? timing->probe_ms : latency_of(timing);
+
+    if (slowness->timed_ms == 0)
+        slowness->balance_ms = UNMEASURED_MS;
+    else if (!kz_disk_stall_is_outpaced(core, latency_ms))
+        slowness->balance_ms -= passed_ms < slowness->balance_ms ? passed_ms : slowness->balance_ms;
+    else if (slowness->balance_ms < BALANCE_MS_MAX)
+        slowness->balance_ms += passed_ms;
+    slowness->timed_ms = core->now_ms;
+
+    if (!core->own.disk_slow && slowness->balance_ms >= KZ_DISK_SLOW_LASTING_MS) {
+        core->own.disk_slow = true;
+        kz_core_log(core, KZ_LEVEL_WARNING,
+                    "disk_slow disk_ms=%u quorum_ms=%u hint=\"this node avoids leading while its "
+                    "disk is much slower than the others: find out why it is slow\"",
+                    latency_ms, quorum_ms(core, core->options.id));
+    } else if (core->own.disk_slow && slowness->balance_ms == 0) {
+        core->own.disk_slow = false;
+        kz_core_log(core, KZ_LEVEL_INFO, "disk_no_longer_slow");
+    }
+}
+
 void kz_disk_stall_on_timing(struct kz_core *core, const struct kz_disk_timing *timing)
 {
     uint32_t latency_ms = latency_of(timing);
     if (latency_ms > KZ_DISK_STALL_MS_MAX) latency_ms = KZ_DISK_STALL_MS_MAX;
     core->own.disk_ms = (uint16_t)(latency_ms - latency_ms % RESOLUTION_MS);
     core->disk_timing = *timing;
+    track_slowness(core, timing);
     if (is_stalled(core, timing) == core->own.disk_stalled) return;
 
     core->own.disk_stalled = !core->own.disk_stalled;

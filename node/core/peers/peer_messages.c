@@ -19,6 +19,9 @@
 #define FLAG_KEEPS_LEADER 128
 #define MESSAGE_SIZE_MAX  512
 
+#define DISK_FLAG_STALLED 1
+#define DISK_FLAG_SLOW    2
+
 static const enum kz_lead leads[] = {KZ_LEAD_ANY, KZ_LEAD_PREFER, KZ_LEAD_NEVER, KZ_LEAD_NOT_NOW};
 
 static unsigned index_of_lead(enum kz_lead lead)
@@ -79,7 +82,8 @@ void kz_peer_hello_encode(struct kz_writer *writer, const struct kz_peer_hello *
     write_members(writer, &hello->members);
     if (hello->has_disk_state) {
         kz_write_u16(writer, hello->state.disk_ms);
-        kz_write_u8(writer, hello->state.disk_stalled);
+        kz_write_u8(writer, (hello->state.disk_stalled ? DISK_FLAG_STALLED : 0) |
+                                (hello->state.disk_slow ? DISK_FLAG_SLOW : 0));
     }
     kz_wire_seal_frame(writer, frame, KZ_PEER_HELLO, 0);
 }
@@ -117,7 +121,9 @@ enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer
         hello.state.version >= KZ_PEER_VERSION_WITH_DISK_STATE && !kz_reader_done(&reader);
     if (hello.has_disk_state) {
         hello.state.disk_ms = kz_read_u16(&reader);
-        hello.state.disk_stalled = (kz_read_u8(&reader) & 1) != 0;
+        uint8_t disk_flags = kz_read_u8(&reader);
+        hello.state.disk_stalled = (disk_flags & DISK_FLAG_STALLED) != 0;
+        hello.state.disk_slow = (disk_flags & DISK_FLAG_SLOW) != 0;
     }
     if (reader.failed || hello.id == 0 || hello.id > INT64_MAX) return KZ_MALFORMED;
     if (hello.state.rules == 0) return KZ_MALFORMED;

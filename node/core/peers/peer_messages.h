@@ -35,7 +35,7 @@
  *                           …    … the record of its last applied membership
  *                           …    2 latency of its disk in milliseconds; this field and the next
  *                                  go only to a node that has reported version 3 or later
- *                           …    1 bit 0: its disk is stalled
+ *                           …    1 bit 0: its disk is stalled; bit 1: it is slow
  *   0x62 refused            0    1 reason (enum kz_refusal)
  *                           1    1 reserved
  *                           2    2 size of the error message, followed by the message
@@ -157,6 +157,7 @@ struct kz_peer_state {
      * store the leader's entries. */
     bool disk_exhausted;
     bool disk_stalled; /* True if the node's disk does not respond (see disk_stall.h). */
+    bool disk_slow;    /* True if that disk stays much slower than a quorum's. */
     uint16_t disk_ms;  /* The latency of that disk. */
     /* True if the node's in-memory state has reached its limit, `state_bytes_max`. */
     bool memory_full;
@@ -180,7 +181,7 @@ struct kz_peer_hello {
     uint8_t list[KZ_ID_SIZE];
     uint8_t known[KZ_ID_SIZE];
     struct kz_peer_state state;
-    bool has_disk_state; /* True if the message includes `disk_ms` and `disk_stalled`. */
+    bool has_disk_state; /* True if the message includes the disk's latency and flags. */
     struct kz_text peer;
     struct kz_text client;
     uint64_t members_index;

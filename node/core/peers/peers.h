@@ -12,6 +12,7 @@
 #include "log/state_digest_tracker.h"
 #include "node/core/core.h"
 #include "node/core/peers/peer_messages.h"
+#include "node/core/peers/progress.h"
 #include "node/core/peers/round_trip.h"
 
 #define KZ_PEERS_MAX (2 * KZ_MEMBERS_MAX)
@@ -47,6 +48,7 @@ struct kz_peer {
     uint64_t clock_asked_ms;
     /* The round-trip times to the peer, measured with the periodic requests for its clock. */
     struct kz_round_trip round_trip;
+    struct kz_progress progress; /* Only a leader tracks this. */
     /* The hashes of its ledger and state that the peer last reported on the current link, for use
      * in a checkpoint. `reported.at` is the ledger index that they describe, or 0 if there was no
      * report. */

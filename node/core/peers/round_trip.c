@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Estimates round-trip times from recent samples, and logs warnings about congested links and
- * distant voters. */
+/* Estimates round-trip times from recent samples, and logs warnings about congested or unstable
+ * links and distant voters. */
 #include "node/core/peers/round_trip.h"
 
 #include "node/core/diagnostics.h"
@@ -19,6 +19,9 @@
 #define CONGESTED_CHECKS 2
 /* No geographic distance delays an answer for this long. */
 #define UNANSWERED_MS 1000
+/* A link is unstable if it breaks this often within this time. */
+#define UNSTABLE_BREAKS 5
+#define UNSTABLE_MS     60000
 
 static void stop_waiting(struct kz_round_trip *round_trip)
 {
@@ -26,9 +29,25 @@ static void stop_waiting(struct kz_round_trip *round_trip)
     round_trip->waited_ms = 0;
 }
 
+/* A link on which the peer never responded does not count, because a refusal has its own event. */
+static void count_break(struct kz_round_trip *round_trip, uint64_t now_ms)
+{
+    if (round_trip->count == round_trip->count_at_break) return;
+    round_trip->count_at_break = round_trip->count;
+    if (round_trip->break_count == 0 || now_ms - round_trip->breaks_since_ms > UNSTABLE_MS) {
+        round_trip->break_count = 0;
+        round_trip->breaks_since_ms = now_ms;
+        round_trip->is_break_logged = false;
+    }
+    round_trip->break_count++;
+}
+
 void kz_round_trip_asked(struct kz_round_trip *round_trip, uint64_t now_ms, bool is_first)
 {
-    if (is_first) stop_waiting(round_trip);
+    if (is_first) {
+        stop_waiting(round_trip);
+        count_break(round_trip, now_ms);
+    }
     if (round_trip->is_timing) return;
     round_trip->is_timing = true;
     round_trip->asked_ms = now_ms;
@@ -167,6 +186,16 @@ static void warn_if_congested(struct kz_core *core, struct kz_peer *peer)
                 (unsigned long long)peer->id, now_ms, (unsigned long long)peer->id);
 }
 
+static void warn_if_unstable(struct kz_core *core, struct kz_peer *peer)
+{
+    if (peer->round_trip.break_count < UNSTABLE_BREAKS || peer->round_trip.is_break_logged) return;
+    peer->round_trip.is_break_logged = true;
+    kz_core_log(core, KZ_LEVEL_WARNING,
+                "link_unstable peer=%llu breaks=%u hint=\"the link to that node keeps "
+                "breaking: " KZ_PROGRESS_HINT "\"",
+                (unsigned long long)peer->id, peer->round_trip.break_count);
+}
+
 /* Warns if an election would need the vote of a distant node. Only the leader logs this, so that
  * the warning appears in only one service log. */
 static void warn_if_voter_far(struct kz_core *core)
@@ -189,5 +218,6 @@ static void warn_if_voter_far(struct kz_core *core)
 void kz_round_trip_evaluate(struct kz_core *core, struct kz_peer *peer)
 {
     warn_if_congested(core, peer);
+    warn_if_unstable(core, peer);
     if (core->phase == KZ_RUNNING) warn_if_voter_far(core);
 }

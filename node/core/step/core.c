@@ -31,6 +31,7 @@
 #include "node/core/peers/clock_skew.h"
 #include "node/core/peers/connection_table.h"
 #include "node/core/peers/membership_view.h"
+#include "node/core/peers/progress.h"
 #include "node/core/peers/round_trip.h"
 #include "node/core/raft/driver.h"
 #include "node/core/repair/repair.h"
@@ -227,6 +228,7 @@ static void run_parts(struct kz_core *core)
         warn_if_leaderless(core);
         kz_agreement_evaluate(core);
         if (!core->halted) kz_committed_run(core);
+        kz_progress_run(core);
         kz_checkpoints_run(core);
         kz_timestamps_check(core);
         kz_storage_check(core);

@@ -216,8 +216,8 @@ def render(content, version: int) -> bytes | None:
     return b"".join(render(part, version) for part in content) if isinstance(content, tuple) else content
 
 
-def status(node: int = 1, role: int = 2, leader: int = 1) -> Thing:
-    return Thing(struct.pack("<8QB", node, leader, 3, 40, 41, 42, 43, 44, role) + b"\xd1" * 16 + CLUSTER)
+def status(node: int = 1, role: int = 2, leader: int = 1, commit_index: int = 41) -> Thing:
+    return Thing(struct.pack("<8QB", node, leader, 3, 40, commit_index, 42, 43, 44, role) + b"\xd1" * 16 + CLUSTER)
 
 
 def health(ready: bool, text: str) -> bytes:

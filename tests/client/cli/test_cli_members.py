@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """kezek against a fake node: each endpoint by itself, the members, the leader, the clock."""
+import itertools
 import json
 import unittest
 
@@ -46,11 +47,27 @@ class Endpoints(Case):
         self.assertFalse(wait_for(ask_for_a_moment, what="what the node says")["healthy"])
 
         told = [fake.health(False, why), fake.health(False, why), fake.health(True, "ready: all is well")]
-        self.node.contents[fake.STATUS] = lambda _: fake.status() + told.pop(0)
+        self.node.contents[fake.STATUS] = lambda _: fake.status() + (told.pop(0) if told else fake.health(True, "ready"))
         done = run("endpoint", "health", "-o", "json", endpoints=self.node.address)
         self.assertEqual(done.returncode, 0)
         row = json.loads(done.stdout)[0]
         self.assertEqual((row["healthy"], row["trouble"], told), (True, None, []))
+
+    def test_a_node_that_is_ready_only_at_times_is_not_healthy(self):
+        self.node.version = 2
+        readiness = itertools.cycle([False, True])
+        self.node.contents[fake.STATUS] = lambda _: fake.status() + fake.health(next(readiness), "some text")
+        done = run("endpoint", "health", "--timeout", "500ms", endpoints=self.node.address)
+        self.assertEqual(done.returncode, 3)
+
+    def test_a_ready_node_that_lacks_committed_entries_is_not_healthy(self):
+        with FakeNode(2) as other:
+            self.node.version = other.version = 2
+            self.node.contents[fake.STATUS] = fake.status(commit_index=300) + fake.health(True, "ready")
+            other.contents[fake.STATUS] = fake.status(node=2, role=0) + fake.health(True, "ready")
+            both = f"{self.node.address},{other.address}"
+            wait_for(lambda: "behind: node 2 has received only 40 of 300 entries"
+                     in run("endpoint", "health", "--timeout", "300ms", endpoints=both).stdout, what="the lag")
 
     def test_a_node_that_fails_while_another_recovers_is_not_healthy(self):
         with FakeNode(2) as other:

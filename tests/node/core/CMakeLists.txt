@@ -7,7 +7,8 @@ endforeach()
 foreach(name changes keys members succession)
     kz_test(test_core_${name} test_${name}.c changing.c LINKS kz_test_sim)
 endforeach()
-foreach(name checkpoints clocks commands confinement digests full health reads scheduled_batches stalls strangers transfers)
+foreach(name checkpoints clocks commands confinement digests full health progress reads scheduled_batches stalls strangers
+             transfers)
     kz_test(test_core_${name} test_${name}.c serving.c LINKS kz_test_sim)
 endforeach()
 kz_test(test_core_clock_steps test_clock_steps.c serving.c LINKS kz_test_sim)
@@ -19,6 +20,7 @@ foreach(name lost repair)
 endforeach()
 kz_shorten(test_core_members)
 kz_long_only(test_core_succession) # CI runs it under the address sanitizer.
+kz_long_only(test_core_progress)
 # Within 30 seeds, each number of nodes meets each other option. CI runs those under the sanitizer, and the long suite all.
 set(seeds 10)
 if(KZ_SANITIZE)

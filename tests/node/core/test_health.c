@@ -147,6 +147,8 @@ static void a_node_that_missed_much_is_not_ready_and_keeps_nobody_else_from_it(v
     sim.nodes[late].disk.slow_ms = 1500;
     kz_sim_start_all(&sim);
     assert_int_not_equal(kz_sim_elect(&sim, 10000), 0);
+    kz_sim_run(&sim,
+               20); /* A node that starts is ready once it has applied the leader's entries. */
     for (uint64_t id = 1; id <= 3; id++)
         if (id != late) is_ready(id);
     for (int ms = 0; ms < 10000 && kz_sim_figures(&sim, late).leader == 0; ms++)

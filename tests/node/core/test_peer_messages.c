@@ -84,6 +84,7 @@ static void the_state_of_the_disk_is_optional(void **state)
     struct kz_peer_hello hello = example;
     hello.state.disk_ms = 2350;
     hello.state.disk_stalled = true;
+    hello.state.disk_slow = true;
     for (int has = 0; has < 2; has++) {
         struct kz_peer_hello again;
         struct kz_writer writer = kz_writer_init(buffer, sizeof(buffer));
@@ -94,6 +95,7 @@ static void the_state_of_the_disk_is_optional(void **state)
         assert_int_equal(kz_peer_hello_decode(&frame, &again), KZ_OK);
         assert_int_equal(again.state.disk_ms, has ? 2350 : 0);
         assert_int_equal(again.state.disk_stalled, has);
+        assert_int_equal(again.state.disk_slow, has);
     }
 }
 

@@ -76,6 +76,8 @@ class Alarms(unittest.TestCase):
         self.assertEqual(set(self.rules), set(ALARMS) | OF_SEVERAL_SERIES)
         cases = [self.case(alarm, series, values, comes) for alarm, (series, well, ill) in ALARMS.items()
                  for values, comes in ((well, False), (ill, True))]
+        cases += [self.case("KezekNotReady", "kezek_ready", "0 1 " * 15, True),
+                  self.case("KezekNotReady", "kezek_ready", "1x12 0 1 1 0 1x13", False)]
         with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
             json.dump({"rule_files": [str(RULES)], "evaluation_interval": "1m", "tests": cases}, file)
             file.flush()
