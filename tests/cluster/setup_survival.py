@@ -213,7 +213,7 @@ def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
     demand("another invited node" in admin.type(third, printed_command(earlier)), "both nodes have become portals")
     admin.type(backup, admin.invite(first, "backup"))
     demand("Next," not in admin.type(first, "sudo kezek-setup town"), "a running town is called new")
-    kezek(first, f"actor add --role portal --key-hash {PARTNER_KEY}")
+    partner = kezek(first, f"actor add --role portal --key-hash {PARTNER_KEY}")["number"]
 
     late = invite_unnoticed(admin, first, [second, third, backup], "administrator", "standby", "gateway", "backup")
     admin.type(fourth, admin.invite(first, "node"))
@@ -241,6 +241,7 @@ def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
     admin.type(third, TAKE_OVER)
     third.run("sudo apt reinstall ./kezek_*.deb", LONG_S)
     third.run(WAIT_FOR_GATEWAY)
+    admin.type(third, f"sudo kezek-setup keys --confirm {partner}")  # Without a record, it may be an invitation.
     demand(len(unconfirmed_actors(admin, third)) == len(late) == 3, "an earlier release's leftovers are not listed")
 
     latest = invite_unnoticed(admin, third, [fourth, backup], "administrator")

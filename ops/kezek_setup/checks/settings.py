@@ -30,7 +30,7 @@ def problems_of_administrators(machine: Machine) -> Iterator[Problem]:
 def problems_of_rights(machine: Machine) -> Iterator[Problem]:
     if machine.state.recovery and (found := rights.load(machine.state, machine.cluster).unconfirmed()):
         named = ", ".join(f"actor {grant.number} ({grant.role})" for grant in found[:ACTORS_SHOWN])
-        yield Problem("rights from a lost machine are unconfirmed", "rights from a lost machine are unconfirmed: "
+        yield Problem("a lost machine has left rights", "rights from a lost machine are unconfirmed: "
                       f"{named}{' and others' if len(found) > ACTORS_SHOWN else ''}", rights.advice())
 
 
