@@ -32,6 +32,7 @@ PR_SET_THP_DISABLE = 41
 FILLING = ("--connections", "8", "--outstanding", "1024")
 SINGLE_REQUESTS = ("--connections", "64", "--outstanding", "1")
 SINGLE_REQUEST_SECONDS = 30
+IDLE_SECONDS = 20
 SATURATED, CRASH = "restart, crash at full load", "restart, after a crash"
 CLEAN, REPLAY = "restart, with an image", "restart, without"
 CRASH_ROWS = (("start after a crash, s", "seconds", 1), ("entries replayed, millions", "replayed", 1e6),
@@ -42,6 +43,7 @@ ROWS = (*((f"{load}: {title}", name, field, unit) for load, name in (("64 client
           for title, field, unit in CRASH_ROWS),
         ("State image, MB", CLEAN, "image_bytes", 1e6),
         ("Start after a clean stop, s", CLEAN, "seconds", 1),
+        ("CPU time while idle, % of a core", CLEAN, "idle_cpu", 0.01),
         ("Start without an image, s", REPLAY, "seconds", 1))
 
 Result = dict[str, Any]
@@ -101,6 +103,14 @@ def start(node: nodes.cluster.Node) -> Result:
             "resident_bytes": metrics["process_resident_memory_bytes"]}
 
 
+def idle_cpu(node: nodes.cluster.Node) -> float:
+    """Returns the share of a core that the event loop of the idle NODE uses, which includes the state check."""
+    statistics_file = pathlib.Path(f"/proc/{node.process.pid}/schedstat")
+    before_ns = int(statistics_file.read_text().split()[0])
+    time.sleep(IDLE_SECONDS)
+    return (int(statistics_file.read_text().split()[0]) - before_ns) / 1e9 / IDLE_SECONDS
+
+
 def crash_leader(bench: nodes.Bench) -> Result:
     node = bench.nodes.leader()
     node.kill()
@@ -120,6 +130,7 @@ def measure(build: pathlib.Path, directory: pathlib.Path, entries: int, count: i
         node.stop()
         clean = {"stop_seconds": round(time.monotonic() - begun, 3)} | start(node)
         clean["exit"] = int(clean["image"] == 0)
+        clean["idle_cpu"] = idle_cpu(node)
 
         node.kill()
         shutil.rmtree(node.directory / "state")

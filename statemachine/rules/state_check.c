@@ -4,8 +4,8 @@
  * pass's sum too. At the end, that sum must equal the machine's.
  *
  * An entry that changes a damaged record subtracts the wrong hash from the machine's sum, so the
- * damage is still found. A record's references are validated before they are followed. Damage to a
- * container's own structure can crash the process instead.
+ * damage is still found. Most references are validated before they are followed. Damage to the
+ * others, or to a container's own structure, can crash the process instead.
  */
 #include "statemachine/rules/state_check.h"
 
