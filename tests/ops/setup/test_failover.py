@@ -8,15 +8,18 @@ import subprocess
 import sys
 import threading
 import unittest
+from unittest import mock
 
 import sandbox
 from kezek_setup.base import paths
-from kezek_setup.parts import failover, portal, web
+from kezek_setup.base.state import State
+from kezek_setup.parts import failover, portal, roster, web
 
 sys.path.append(str(sandbox.OPS.parent / "tests/cluster"))
 import cluster  # noqa: E402
 
 FIRST, SECOND, VISITOR = "127.0.0.2", "127.0.0.3", "127.0.0.9"
+RELEASED_SITE = sandbox.OPS.parent / "tests/ops/setup/released_site.conf"  # FIRST's site, as 57999c4 wrote it.
 FAMILY_PATHS = ("/kk/", "/api/v1/applications", "/api/v1/applications/7/claim", "/api/v1/events")
 FIRST_MACHINE_PATHS = [f"/api/v1/{path}" for path in (
     "applications/7/decisions",
@@ -89,6 +92,45 @@ class Portals(sandbox.Sandbox):
         for path in FAMILY_PATHS:
             self.assert_served(SECOND, path, FIRST)
         self.assertEqual(self.gateways[SECOND].request_count, 1)
+
+    def test_a_restarted_gateway_serves_at_once_whatever_the_other_does(self):
+        self.start(FIRST, SECOND)
+        own, other = self.gateways.values()
+        for other.status in 503, "dead", "hung":
+            own.status, count = "dead", other.request_count
+            waiting = http.client.HTTPConnection(FIRST, self.port)
+            self.addCleanup(waiting.close)
+            waiting.request("POST", "/kk/", "body")
+            cluster.wait_for(lambda: other.request_count > count)
+            if other.status != "hung":
+                waiting.getresponse()
+            own.status, count = 200, other.request_count
+            for path in FAMILY_PATHS:
+                self.assert_served(FIRST, path, FIRST)
+            self.assertEqual(other.request_count, count)
+
+    def test_an_unknown_outcome_is_passed_on_and_never_becomes_a_refusal(self):
+        self.start(FIRST, SECOND)
+        self.gateways[FIRST].status = 504
+        self.assert_served(FIRST, "/kk/", SECOND)
+        for self.gateways[SECOND].status in 503, 504, "dead":
+            for language in ("kk", "ru", "en"):
+                words = json.loads((sandbox.OPS.parent / f"client/common/i18n/{language}.json").read_text())
+                status, problem = self.post(FIRST, "/kk/", **{"Accept-Language": language})
+                self.assertEqual((status, problem["type"], problem["title"]),
+                                 (504, "unknown", words["problem"]["unknown"]))
+
+    def test_the_upkeep_replaces_a_released_site(self):
+        state, site = State(), web.Site("a.kz", proxy="127.0.0.8/32", other_portals=(SECOND,))
+        state.write_configuration(paths.NGINX_SITE, RELEASED_SITE.read_bytes())
+        state.unapplied = []
+        self.patch(roster, "is_first", lambda state: True)
+        self.patch(roster, "other_portals", lambda state: [mock.Mock(address=SECOND)])
+        self.patch(web, "raise_connection_limit", lambda state: None)
+        system = self.patch(web, "system", mock.Mock())
+        web.maintain(state)
+        self.assertIn(paths.NGINX_SITE.read_text(), (web.render(site, True), web.render(site, False)))
+        system.run.assert_called_with("systemctl", "reload", "nginx")
 
     def test_a_request_that_both_gateways_refuse_does_not_circle(self):
         self.start(FIRST, SECOND)
