@@ -12,6 +12,7 @@
 #include "client/gateway/api/operations/forbidden_commands.h"
 #include "client/gateway/api/operations/preconditions.h"
 #include "client/gateway/api/routes.h"
+#include "client/gateway/api/services/write_probe.h"
 #include "client/gateway/api/state/read_your_writes.h"
 #include "client/gateway/api/state/response_cache.h"
 
@@ -127,6 +128,21 @@ static uint64_t read_seen(const struct kz_call *call)
     return seen == NULL ? 0 : strtoull(seen, NULL, 10);
 }
 
+/* A revoked gateway serves only reads from its last state, and not to a proxy with another portal.
+ */
+static bool check_own_key(struct kz_call *call)
+{
+    if (!kz_write_probe_is_revoked(call->gateway->write_probe) ||
+        strncmp(call->route->path, "/api/", 5) != 0)
+        return true;
+    if (call->route->method == KZ_HTTP_GET && call->route->request_class != KZ_CLASS_STREAM &&
+        kz_http_request_header(call->request, "Kezek-Has-Fallback") == NULL &&
+        read_seen(call) <= kz_mirror_applied(call->gateway->mirror))
+        return true;
+    kz_reply_lost_rights(call);
+    return false;
+}
+
 /* The request joins the queue again, because many waits can end in one step of the event loop. */
 static void on_caught_up(void *call, bool is_applied)
 {
@@ -156,7 +172,8 @@ static bool authenticate(struct kz_call *call)
 {
     const char *failure = kz_auth_authenticate(call);
 
-    if (failure != NULL) kz_reply_error(call, "unauthorized", failure);
+    if (failure != NULL)
+        kz_reply_error(call, failure == kz_auth_wrong_clock ? "busy" : "unauthorized", failure);
     return failure == NULL;
 }
 
@@ -224,6 +241,7 @@ static void run_route(struct kz_call *call)
 {
     static bool (*const phases[])(struct kz_call *) = {
         check_body_size,         /* 413, 503 */
+        check_own_key,           /* 503 */
         check_mirror,            /* 503 */
         check_delay,             /* 503 */
         catch_up,                /* 503 */

@@ -10,6 +10,7 @@
 #include <sys/queue.h>
 
 #define CONNECT_TIMEOUT_S 15
+#define SILENT_LOOKUP_US  1000000 /* The shortest timeout of a resolver. */
 
 struct kz_transfers {
     CURLM *multi;
@@ -177,6 +178,23 @@ void kz_transfers_abort(struct kz_transfers *transfers)
         next = LIST_NEXT(transfer, link);
         finish(transfers, transfer, CURLE_ABORTED_BY_CALLBACK);
     }
+}
+
+bool kz_transfers_is_resolver_silent(CURL *easy, CURLcode code)
+{
+    curl_off_t lookup_us = 0;
+    curl_off_t total_us = 0;
+
+    (void)curl_easy_getinfo(easy, CURLINFO_NAMELOOKUP_TIME_T, &lookup_us);
+    (void)curl_easy_getinfo(easy, CURLINFO_TOTAL_TIME_T, &total_us);
+    if (code == CURLE_OPERATION_TIMEDOUT) return lookup_us == 0;
+    return code == CURLE_COULDNT_RESOLVE_HOST && total_us >= SILENT_LOOKUP_US;
+}
+
+const char *kz_transfers_failure(CURL *easy, CURLcode code)
+{
+    return kz_transfers_is_resolver_silent(easy, code) ? "the name server (DNS) does not respond"
+                                                       : curl_easy_strerror(code);
 }
 
 /* ---- The outbound proxy ---- */

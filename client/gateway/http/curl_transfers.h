@@ -27,6 +27,11 @@ void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, uint64_t tim
 /* Ends all transfers with CURLE_ABORTED_BY_CALLBACK. Their callbacks must not start new ones. */
 void kz_transfers_abort(struct kz_transfers *transfers);
 
+/* These explain why EASY ended with CODE. libcurl reports a silent name server as a plain timeout
+ * or as an unknown host. */
+bool kz_transfers_is_resolver_silent(CURL *easy, CURLcode code);
+const char *kz_transfers_failure(CURL *easy, CURLcode code);
+
 /* Returns true if URL has the form http://[NAME:PASSWORD@]HOST:PORT. */
 bool kz_transfers_is_proxy_url(const char *url);
 

@@ -152,6 +152,9 @@ void kz_exchange_request_turn(struct kz_exchange *exchange);
  * and returns false. */
 bool kz_exchange_send(struct kz_exchange *exchange, const char *bytes, size_t size);
 
+/* Closes a stream, and calls its callback `on_end`. */
+void kz_exchange_end_stream(struct kz_exchange *exchange);
+
 /* Returns true if the kernel has accepted all bytes that were sent on a stream. */
 bool kz_exchange_is_drained(const struct kz_exchange *exchange);
 

@@ -89,6 +89,12 @@ bool kz_exchange_send(struct kz_exchange *exchange, const char *bytes, size_t si
     return false;
 }
 
+void kz_exchange_end_stream(struct kz_exchange *exchange)
+{
+    KZ_ASSERT(exchange->phase == PHASE_STREAMING);
+    kz_connection_close(exchange);
+}
+
 bool kz_exchange_is_drained(const struct kz_exchange *exchange)
 {
     return uv_stream_get_write_queue_size((const uv_stream_t *)&exchange->tcp) == 0;

@@ -50,8 +50,8 @@ static void on_done(void *data, CURL *easy, CURLcode code, long status)
     struct kz_witness_response response = {
         .old_size = pending->old_size,
         .status = code == CURLE_OK ? (unsigned)status : 0,
-        .failure =
-            code == CURLE_WRITE_ERROR ? "more than 64 KiB arrived" : curl_easy_strerror(code),
+        .failure = code == CURLE_WRITE_ERROR ? "more than 64 KiB arrived"
+                                             : kz_transfers_failure(easy, code),
         .body = pending->response,
         .body_size = pending->response_size,
     };

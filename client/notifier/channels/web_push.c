@@ -155,6 +155,7 @@ static struct kz_delivery classify(const struct push_delivery *delivery, CURL *e
                                  .retry_after_s = retry_after_s(easy, status)};
     /* Below a wildcard, the subscriber has chosen the host. */
     bool is_bad_host = code == CURLE_COULDNT_RESOLVE_HOST &&
+                       !kz_transfers_is_resolver_silent(easy, code) &&
                        delivery->push->services.names[delivery->target.service][0] == '*';
 
     if (status >= 200 && status < 300) {
@@ -175,6 +176,7 @@ static void on_done(void *data, CURL *easy, CURLcode code, long status)
     struct push_delivery *delivery = data;
     const char *origin = delivery->target.origin;
     char reason[2 * KZ_PUSH_HOST_SIZE];
+    const char *failure = kz_transfers_failure(easy, code);
     long proxy_status = 0;
 
     (void)curl_easy_getinfo(easy, CURLINFO_HTTP_CONNECTCODE, &proxy_status);
@@ -188,14 +190,14 @@ static void on_done(void *data, CURL *easy, CURLcode code, long status)
     } else {
         (void)snprintf(reason, sizeof reason, "%s%s: %s", origin,
                        delivery->push->proxy[0] == '\0' ? "" : " through the outbound proxy",
-                       curl_easy_strerror(code));
+                       failure);
     }
     struct kz_delivery report = classify(delivery, easy, code, status);
     curl_easy_cleanup(easy);
     if (report.result != KZ_DELIVERY_ACCEPTED) report.reason = reason;
     if (report.result == KZ_DELIVERY_RETRY)
         kz_logger_write(KZ_LEVEL_WARNING, "push_failed service=%s status=%ld reason=%s", origin,
-                        status, curl_easy_strerror(code));
+                        status, failure);
     delivery->sent(delivery->data, &report);
     curl_slist_free_all(delivery->headers);
     free(delivery);

@@ -27,7 +27,8 @@ json_t *kz_request_too_many(const char *detail, int64_t retry_ms)
 json_t *kz_request_behind(void)
 {
     return json_pack("{ss ss sb}", "problem", "busy", "detail",
-                     "the notifier is not ready, or is behind the cluster; try again later",
+                     "the notifier is starting, lags, or has lost its disk, its role or the nodes; "
+                     "the gateway's /readyz?of=notifier names the cause",
                      "behind", 1);
 }
 

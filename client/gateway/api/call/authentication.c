@@ -3,15 +3,22 @@
  * (JWS). The roles of a key are looked up in the gateway's mirror of the ledger. */
 #include "client/gateway/api/call/authentication.h"
 
+#include "client/gateway/base/cluster_clock.h"
 #include "client/gateway/base/jws.h"
 #include "client/replay/history/head_rights.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/hex.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <time.h>
+
+#define CLOCK_ERROR_MIN_S 60
+
+const char kz_auth_wrong_clock[] = "the gateway's clock differs from those of the cluster and of "
+                                   "this device; the operator must correct it";
 
 /* Returns NULL if CODE is the present family code of APPLICATION, or else an error message. */
 static const char *check_code(const struct kz_gateway *gateway, uint64_t application,
@@ -70,8 +77,16 @@ static const char *check_signature(const struct kz_call *call, const char *token
     const struct kz_jws_target target = {request->method, request->path, request->query,
                                          request->body == NULL ? "" : request->body,
                                          request->body_size};
+    int64_t own_s = (int64_t)time(NULL);
+    int64_t cluster_s = kz_call_view(call).now / 1000;
+    const char *failure = kz_jws_check(token, &target, own_s, out_key_hash);
+    uint8_t unused[KZ_HASH_SIZE];
 
-    return kz_jws_check(token, &target, (int64_t)time(NULL), out_key_hash);
+    if (failure != NULL && kz_cluster_clock_is_known(call->gateway->clock) &&
+        llabs(own_s - cluster_s) > CLOCK_ERROR_MIN_S &&
+        kz_jws_check(token, &target, cluster_s, unused) == NULL)
+        return kz_auth_wrong_clock;
+    return failure;
 }
 
 static const char *read_authorization(struct kz_call *call, const char *text)

@@ -6,6 +6,9 @@
 
 #include "client/gateway/api/call/call.h"
 
+/* The message for a signature that only the gateway's own clock makes invalid. */
+extern const char kz_auth_wrong_clock[];
+
 /* Verifies the headers Authorization and Kezek-Partner, if present, and records the authenticated
  * client in CALL. A family code (the family's secret) must belong to the application whose ID is in
  * the URL path. Returns NULL on success, or an error message for developers. It never sends a

@@ -4,6 +4,7 @@
 
 #include "client/gateway/api/call/access.h"
 #include "client/gateway/api/call/problem.h"
+#include "client/gateway/api/services/write_probe.h"
 #include "client/gateway/api/state/response_cache.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
@@ -84,6 +85,17 @@ static void send_problem(struct kz_call *call, const struct kz_problem *problem)
     free(text);
 }
 
+void kz_reply_lost_rights(struct kz_call *call)
+{
+    const struct kz_problem problem = {
+        .code = "busy",
+        .title_key = call->request->method == KZ_HTTP_POST ? "no_changes" : NULL,
+        .detail = "this gateway's own key is revoked, or lacks the role portal in this territory; "
+                  "use another portal, or ask an administrator to restore the role",
+    };
+    send_problem(call, &problem);
+}
+
 /* If the caller has lost its right since the router checked it, refuses CALL and returns true. */
 static bool refuse_if_revoked(struct kz_call *call)
 {
@@ -103,7 +115,12 @@ static bool refuse_if_revoked(struct kz_call *call)
 
 void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
 {
-    if (refuse_if_revoked(call)) {
+    /* A mirror that receives no entries cannot tell what exists, or who has which right. */
+    if (call->route != NULL && kz_problem_status(problem) > 400 &&
+        kz_write_probe_is_revoked(call->gateway->write_probe)) {
+        json_decref(problem->current_version);
+        kz_reply_lost_rights(call);
+    } else if (refuse_if_revoked(call)) {
         json_decref(problem->current_version);
     } else {
         send_problem(call, problem);

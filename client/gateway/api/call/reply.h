@@ -43,4 +43,7 @@ void kz_reply_unrouted(struct kz_call *call, const struct kz_http_response *resp
 void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem);
 void kz_reply_error(struct kz_call *call, const char *code, const char *detail);
 
+/* Responds with 503, because the gateway's own key lacks a right that CALL needs. */
+void kz_reply_lost_rights(struct kz_call *call);
+
 #endif

@@ -11,6 +11,10 @@
 
 #include <string.h>
 
+/* libkezek reports why a node denied a command only as text, which begins with these words. */
+#define UNKNOWN_KEY "no actor has this key"
+#define WRONG_CODE  "the family's code is"
+
 bool kz_write_begin_edit(struct kz_call *call, uint32_t territory, uint32_t kindergarten)
 {
     if (json_object_get(call->body, "seen") == NULL) return true;
@@ -47,10 +51,29 @@ static const char *find_reason(const struct kz_call *call, const struct kezek_ou
     return kz_refusal_reason(&view, &command, outcome->result);
 }
 
+static bool has_reason(const struct kezek_outcome *outcome, const char *text)
+{
+    return strncmp(outcome->text, text, strlen(text)) == 0;
+}
+
+bool kz_write_lacks_own_right(const struct kz_call *call, const struct kezek_outcome *outcome)
+{
+    if (has_reason(outcome, UNKNOWN_KEY)) return true;
+    /* The gateway is the author of a family's command. Only the code comes from the family. */
+    return call->command == NULL && outcome->result != NULL &&
+           strcmp(outcome->result, "not_allowed") == 0 && !has_reason(outcome, WRONG_CODE);
+}
+
 void kz_write_reply_outcome(struct kz_call *call, const struct kezek_outcome *outcome)
 {
     struct kz_problem problem = {.code = "busy", .retry_ms = outcome->retry_ms};
 
+    if (kz_write_lacks_own_right(call, outcome)) {
+        if (has_reason(outcome, UNKNOWN_KEY))
+            kz_write_probe_note_revoked(call->gateway->write_probe);
+        kz_reply_lost_rights(call);
+        return;
+    }
     /* The HTTP API explains the rules' other results in its own terms. */
     bool is_explained = outcome->result == NULL || strcmp(outcome->result, "not_allowed") == 0 ||
                         strcmp(outcome->result, "invalid") == 0;
@@ -111,6 +134,7 @@ void kz_write_conclude(struct kz_call *call, const struct kezek_outcome *outcome
         on_conflict(call);
         return;
     }
+    if (kz_write_lacks_own_right(call, outcome)) is_decided = false;
     if (is_decided && !outcome->repeated) spend_budget(call, outcome);
     if (outcome->code != KEZEK_OK) {
         kz_write_reply_outcome(call, outcome);
@@ -142,12 +166,29 @@ bool kz_write_reserve_refusals(struct kz_call *call, unsigned count)
     return true;
 }
 
+/* Returns true if the gateway's key is the portal of another territory than that of COMMAND. */
+static bool is_confined_elsewhere(const struct kz_call *call, const struct kezek_command *command)
+{
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+    struct kz_application_view application = {.queue.territory = command->territory};
+    struct kz_actor_fields actor = {.number = 0};
+
+    (void)kz_machine_application(machine, command->application, &application);
+    while (kz_machine_next_actor_of_key(machine, kezek_client_key_hash(call->write.client),
+                                        actor.number, &actor))
+        if (actor.role == KZ_PORTAL)
+            return actor.territory != 0 && actor.territory != application.queue.territory;
+    return false;
+}
+
 void kz_write_submit(struct kz_call *call, struct kezek_command *command,
                      void (*done)(struct kz_call *call))
 {
     struct kezek_error error;
 
-    command->independent = !kz_write_reserve_refusals(call, 1);
+    /* A refused entry would use up the request id, with which another portal can still succeed. */
+    command->independent =
+        is_confined_elsewhere(call, command) || !kz_write_reserve_refusals(call, 1);
     memcpy(command->request, call->write.request, sizeof command->request);
     call->write.done = done;
     if (kezek_client_submit(call->write.client, command, on_outcome, call, &error) != KEZEK_OK)

@@ -33,6 +33,9 @@ void kz_write_conclude(struct kz_call *call, const struct kezek_outcome *outcome
 /* Responds with the index of the new entry. It can be the callback DONE. */
 void kz_write_reply_index(struct kz_call *call);
 
+/* Returns true if OUTCOME refuses CALL's command because the gateway's own key lacks the right. */
+bool kz_write_lacks_own_right(const struct kz_call *call, const struct kezek_outcome *outcome);
+
 /* Sends the error response for OUTCOME, which is libkezek's report of a failed command. */
 void kz_write_reply_outcome(struct kz_call *call, const struct kezek_outcome *outcome);
 

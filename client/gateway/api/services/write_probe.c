@@ -35,6 +35,7 @@ struct kz_write_probe {
     struct kezek_client *client;
     struct kz_voter_probe *voters;
     bool has_wrong_role;
+    bool is_revoked;
     struct kz_error unanswered; /* Why the last linearizable query failed. */
     uint64_t awaited_index;     /* The leader's last index at `awaited_since_ms`. */
     uint64_t awaited_since_ms;
@@ -159,6 +160,8 @@ static void on_members(void *data, const struct kezek_answer *answer)
     struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS,
                                    .freshness = KEZEK_LOCAL};
 
+    if (answer->code == KEZEK_OK || answer->code == KEZEK_REFUSED)
+        probe->is_revoked = answer->code == KEZEK_REFUSED;
     if (answer->code == KEZEK_REFUSED || probe->has_wrong_role) {
         fail_for_role(probe);
     } else if (answer->code != KEZEK_OK) {
@@ -188,6 +191,16 @@ void kz_write_probe_note_state(struct kz_write_probe *probe, const struct kezek_
         state->role != NULL &&
         kz_enum_name_find(&kz_role_names, state->role, strlen(state->role), &role) &&
         !kz_machine_role_may_write(role, KZ_APPLICATION);
+}
+
+void kz_write_probe_note_revoked(struct kz_write_probe *probe)
+{
+    probe->is_revoked = true;
+}
+
+bool kz_write_probe_is_revoked(const struct kz_write_probe *probe)
+{
+    return probe->is_revoked;
 }
 
 void kz_write_probe_note_outcome(struct kz_write_probe *probe, const struct kezek_outcome *outcome)

@@ -26,6 +26,11 @@ void kz_write_probe_close(struct kz_write_probe *probe);
 /* These pass on the client's changes of state, and the outcomes of its commands. */
 void kz_write_probe_note_state(struct kz_write_probe *probe, const struct kezek_state *state);
 void kz_write_probe_note_outcome(struct kz_write_probe *probe, const struct kezek_outcome *outcome);
+void kz_write_probe_note_revoked(struct kz_write_probe *probe);
+
+/* Returns true if the leader last reported that the key has no role. The mirror then stays behind.
+ */
+bool kz_write_probe_is_revoked(const struct kz_write_probe *probe);
 
 /* Returns why the gateway cannot write, or NULL if a recent check has shown that it can. */
 const char *kz_write_probe_problem(const struct kz_write_probe *probe);

@@ -232,7 +232,8 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     if (outcome->code == KEZEK_OK) {
         claim->call->write.index = outcome->index;
         kz_await_written(gateway, outcome, on_claim_applied, claim);
-    } else if (outcome->code != KEZEK_REFUSED || outcome->result == NULL) {
+    } else if (outcome->code != KEZEK_REFUSED || outcome->result == NULL ||
+               kz_write_lacks_own_right(claim->call, outcome)) {
         kz_write_reply_outcome(finish(claim), outcome);
     } else if (strcmp(outcome->result, "wrong_state") == 0) {
         kz_await_entry(gateway, outcome->as_of, on_refusal_applied, claim);

@@ -6,6 +6,7 @@
 #include "client/gateway/api/handlers/public/entry_events.h"
 #include "client/gateway/api/handlers/public/event_query.h"
 #include "client/gateway/api/operations/application_details.h"
+#include "client/gateway/api/services/write_probe.h"
 #include "client/gateway/api/state/territory_watch.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -372,6 +373,11 @@ static void on_turn(void *data)
     struct listener *listener = data;
     uint64_t first = listener->next_index;
 
+    /* No entry will arrive here, so the client must connect to another gateway. */
+    if (kz_write_probe_is_revoked(listener->events->gateway->write_probe)) {
+        kz_exchange_end_stream(listener->exchange);
+        return;
+    }
     if (is_behind(listener) && !send_batch(listener)) return;
     /* A congested connection waits for the next tick, because too many queued bytes would close it.
      */

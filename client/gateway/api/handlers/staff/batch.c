@@ -9,6 +9,7 @@
  */
 #include "client/gateway/api/call/body.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/services/write_probe.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 
@@ -129,7 +130,12 @@ static void reply(struct command_batch *batch)
     (void)fputs("]}", out);
     bool is_written = !ferror(out) && fclose(out) == 0;
     KZ_ASSERT(is_written);
-    kz_reply_text(batch->call, text, size);
+    /* A proxy sees only the status of the whole batch. */
+    if (kz_write_probe_is_revoked(batch->call->gateway->write_probe)) {
+        kz_reply_lost_rights(batch->call);
+    } else {
+        kz_reply_text(batch->call, text, size);
+    }
     free(text);
     free(batch);
 }
