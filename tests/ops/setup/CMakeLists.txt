@@ -9,3 +9,6 @@ foreach(part failover rights succession)
     set_tests_properties(setup_${part} PROPERTIES SKIP_RETURN_CODE 77
         ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>")
 endforeach()
+add_test(NAME setup_portal_matrix COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/portal_matrix.py)
+set_tests_properties(setup_portal_matrix PROPERTIES SKIP_RETURN_CODE 77 LABELS release TIMEOUT 1200
+    ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>")
