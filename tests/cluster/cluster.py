@@ -130,7 +130,7 @@ def seal(kind: int, tag: int = 0, body: bytes = b"", version: int = 1) -> bytes:
 
 class Connection:
     """A blocking connection that speaks frames over TLS, with the key of that name. Reading past the other side's end raises
-    EOFError. Who is refused before the handshake finds the node's sentence in plaintext, by goodbye()."""
+    EOFError. If the node refuses the connection, goodbye() returns its reason."""
 
     def __init__(self, port: int, timeout: float = PATIENCE_S, source: str | None = None, host: str = "127.0.0.1",
                  name: str = "client"):

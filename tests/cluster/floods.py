@@ -70,9 +70,9 @@ class Crowd:
             connection.bind((f"127.1.{number // 250}.{number % 250 + 1}", 0))
             connection.connect((self.node.host, self.node.client))
             session = tls.Session(connection)
-            if session.refused:
-                raise EOFError
             session.send(data)
+            if session.receive()[5:6] != bytes([cluster.WELCOME]):
+                raise EOFError
         except (OSError, EOFError):
             connection.close()
             self.refused += 1
