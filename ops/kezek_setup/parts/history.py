@@ -9,13 +9,19 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from kezek_setup.base import files, paths, system
+from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.system import Failure
 from kezek_setup.parts import cluster
+from kezek_setup.parts.node import CLIENT_PORT
 
 SCAN_STEP = 200_000
 """The number of entries after which a scan is cached, so that one that is interrupted has still made progress."""
 ACTOR_FIELDS = ("index", "time", "actor", "number", "role", "territory", "kindergarten", "key_hash")
+
+
+def client_address(member: cluster.Row) -> str:
+    """The ledger has only the peer address of a node that a restore has made a member."""
+    return member.get("client") or network.endpoint(network.host_of(member["peer"]), CLIENT_PORT)
 
 
 @dataclass
@@ -39,8 +45,8 @@ class History:
             members = entry.get("members", [])
             self.cluster_id = entry.get("cluster", self.cluster_id)
             self.highest_node_id = max([self.highest_node_id, *(node["id"] for node in members)])
-            self.nodes = [{name: node[name] for name in ("id", "client", "key")}
-                          for node in members if node.get("client") and node.get("key")]
+            self.nodes = [{"id": node["id"], "client": client_address(node), "key": node["key"]}
+                          for node in members if node.get("key")]
 
     def read(self, *command: str | Path) -> None:
         """Adds the entries that a command prints as JSON Lines."""

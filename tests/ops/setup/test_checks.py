@@ -213,6 +213,11 @@ class Town(sandbox.Sandbox):
             cluster.adopt_restored_cluster(state)
             self.assertEqual(("new" in state.cluster_ids, state.may_replace(paths.NODE_CONFIG)), (is_own, is_own))
 
+    def test_the_nodes_of_a_restored_cluster_are_found_without_a_client_address(self):
+        found = history.History("")
+        found.add(b'{"type": "membership", "members": [{"id": 1, "peer": "m1:7002", "client": "", "key": "k"}]}')
+        self.assertEqual(found.nodes, [{"id": 1, "client": "m1:7001", "key": "k"}])
+
     def test_disks(self):
         usage = self.patch(shutil, "disk_usage", mock.Mock(return_value=mock.Mock(free=1 << 40)))()
         self.turns("disks", usage, {"free": 60 << 20}, "only 0.1 GiB")
