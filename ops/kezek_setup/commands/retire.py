@@ -9,7 +9,7 @@ from kezek_setup.base import files, paths
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import consent, move, questions
-from kezek_setup.parts import cluster, erasure, guests, node, roster
+from kezek_setup.parts import cluster, erasure, guests, node, quorum, roster
 
 SUMMARY = "Remove a machine from the town, and erase its data and keys."
 USAGE = "[ADDRESS] [--last-copy] [--yes]"
@@ -26,11 +26,12 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     consent.add_option(parser)
 
 
-def consequences(leaving: roster.Machine, town: roster.Roster, members: list[cluster.Row]) -> Iterator[str]:
+def consequences(leaving: roster.Machine, town: roster.Roster, client: cluster.Cluster) -> Iterator[str]:
     yield f"The keys of {leaving.address} are revoked, and it receives no more of the town's data."
     if leaving.node_id:
+        members = client.rows("member", "list")
         voters = [row for row in members if row["role"] == "voter" and row["id"] != leaving.node_id]
-        if 2 * sum(row["connected"] for row in voters) <= len(voters):
+        if 2 * quorum.count_working(client, voters) <= len(voters):
             raise Failure(f"without node {leaving.node_id}, the cluster would have no quorum, so nothing was changed. "
                           "First start or replace the nodes that `sudo kezek-setup check` names, or add one")
         yield f"Node {leaving.node_id} is removed. That leaves {node.describe_tolerance(len(voters))}."
@@ -64,7 +65,7 @@ def remove(address: str, is_confirmed: bool) -> None:
     if leaving == town.first:
         raise Failure(f"{address} is this machine, the town's first. Give the address of the one that leaves")
     with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:
-        consent.require(list(consequences(leaving, town, administrator.rows("member", "list"))), is_confirmed)
+        consent.require(list(consequences(leaving, town, administrator)), is_confirmed)
         with locked() as state:
             if leaving.node_id:
                 administrator.run("member", "remove", str(leaving.node_id), "--timeout", "90")

@@ -84,6 +84,13 @@ def troubles_of(client: cluster.Cluster, addresses: list[str]) -> dict[str, str]
     return {address: why for address in addresses if (why := answers.get(address, "no response")) is not None}
 
 
+def count_working(client: cluster.Cluster, members: list[cluster.Row]) -> int:
+    """Counts the members that are connected and keep up. A removal may repair a cluster that accepts no writes."""
+    connected = [row["client"] for row in members if row["connected"]]
+    return len(connected) - sum(not why.startswith(("no writes", "no applications"))
+                                for why in troubles_of(client, connected).values())
+
+
 def describe_cost(members: Members, troubles: dict[str, str]) -> str:
     if members.voter_count - 1 - len(troubles) > members.voter_count // 2:
         return ""

@@ -24,7 +24,7 @@ from kezek_setup.base.system import Failure
 from kezek_setup.checks import survey
 from kezek_setup.checks.peers import Peer
 from kezek_setup.checks.versions import check_versions
-from kezek_setup.commands import package_hooks, rules_switch, upgrade
+from kezek_setup.commands import package_hooks, retire, rules_switch, upgrade
 from kezek_setup.parts import facts, package, quorum, roster, statements, versions
 from kezek_setup.transfer import mailbox, server
 
@@ -104,6 +104,15 @@ class Quorum(sandbox.Sandbox):
                 quorum.wait_for_turn(self.client)
             else:
                 self.assertRaisesRegex(Failure, "2: down", quorum.wait_for_turn, self.client)
+
+    def test_a_retirement_does_not_rely_on_a_connected_node_that_is_behind(self):
+        leaving, town = mock.Mock(node_id=3, duties=[]), mock.Mock()
+        self.client.rows = lambda *_: [{"id": n, "client": str(n), "role": "voter", "connected": True}
+                                       for n in (1, 2, 3)]
+        self.patch(quorum, "troubles_of", lambda *_: {"2": "no writes: the nodes' clocks disagree"})
+        self.assertIn("Node 3 is removed", " ".join(retire.consequences(leaving, town, self.client)))
+        self.patch(quorum, "troubles_of", lambda *_: {"2": "behind: node 2 has applied entry 15 of 313"})
+        self.assertRaisesRegex(Failure, "no quorum", list, retire.consequences(leaving, town, self.client))
 
     def test_an_unavoidable_pause_is_announced(self):
         for self.voter_count, own, count in ((1, 1, 1), (2, 1, 1), (2, 3, 0), (3, 1, 0)):
