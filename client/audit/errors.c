@@ -31,7 +31,8 @@ int kz_report_error(const struct kz_error *error)
 int kz_report_verdict(const struct kz_verdict *verdict)
 {
     if (verdict->error.status != KZ_OK) kz_report("%s", verdict->error.text);
-    if (verdict->flaw == KZ_FLAW_CHECKPOINT && verdict->flaw_index > 0)
+    if (verdict->flaw == KZ_FLAW_CHECKPOINT && verdict->flaw_index > 0 &&
+        verdict->last_trusted.signers.nodes <= 1)
         kz_report("a signer's faulty memory is a possible cause, if the cluster had one node. Test "
                   "that machine, and restore the ledger with `--to %" PRIu64
                   "`, which drops the later entries",
