@@ -11,6 +11,7 @@
  *                                   line for each of the calls: its name and how many there were;
  *                                   and `place PLACE` for each place with a malloc
  *   KZ_SLOW_MS=N                    each fdatasync and fsync takes N milliseconds more
+ *   KZ_SLOW_WHILE=FILE              limits KZ_SLOW_MS to the time while FILE exists
  *   KZ_HANG=DIRECTORY               while it has a file with a thread's name, that thread's syncs
  *                                   and LMDB transactions do not return, or its TLS handshakes
  *   KZ_SYNCHRONIZED=0|1             what the kernel says of the wall clock (adjtimex)
@@ -75,6 +76,7 @@ static struct {
     unsigned long count;
     int error;
     long slow_ms;
+    const char *slow_while;
     const char *hanging;
     const char *counting;
     const char *file;           /* NULL: any */
@@ -156,6 +158,7 @@ __attribute__((constructor)) static void read_plan(void)
     const char *colon = text == NULL ? NULL : strchr(text, ':');
 
     plan.slow_ms = slow == NULL ? 0 : strtol(slow, NULL, 10);
+    plan.slow_while = getenv("KZ_SLOW_WHILE");
     plan.hanging = getenv("KZ_HANG");
     plan.counting = getenv("KZ_FAIL_COUNT");
     plan.file = getenv("KZ_FAIL_FILE");
@@ -364,7 +367,8 @@ int setpriority(__priority_which_t which, id_t who, int priority)
 static void dawdle(void)
 {
     struct timespec pause = {plan.slow_ms / 1000, plan.slow_ms % 1000 * 1000000};
-    if (plan.slow_ms > 0) (void)nanosleep(&pause, NULL);
+    bool is_slow = plan.slow_while == NULL || access(plan.slow_while, F_OK) == 0;
+    if (plan.slow_ms > 0 && is_slow) (void)nanosleep(&pause, NULL);
     hang();
 }
 

@@ -19,6 +19,12 @@ NODE_BURST, MIRROR_BURST = 25_000, 5_000
 """Applications of 150 bytes. A new node allocates 2 MiB in advance, and a new mirror 256 KiB."""
 
 
+def load_applications(town: Town, count: int) -> None:
+    file = town.directory / "burst.jsonl"
+    file.write_text("".join(json.dumps(line) + "\n" for line in applications(range(1, count + 1))))
+    town.kezek("load", file, "--key", town.key("gateway2"))
+
+
 def replace_node(town: Town, name: str, *options: object) -> None:
     """Starts an empty node with a new id on the same machine, and adds it to the cluster."""
     town.kill(name)
@@ -52,10 +58,7 @@ def disk_full(town: Town, name: str, disk: SmallDisk):
     """Also uses up the space that a ledger's file has allocated in advance, in which writes would still succeed."""
     for _ in range(2):  # A sync can release space.
         disk.fill()
-    file = town.directory / "burst.jsonl"
-    children = range(1, NODE_BURST if name.startswith("node") else MIRROR_BURST)
-    file.write_text("".join(json.dumps(line) + "\n" for line in applications(children)))
-    town.kezek("load", file, "--key", town.key("gateway2"))
+    load_applications(town, NODE_BURST if name.startswith("node") else MIRROR_BURST)
     yield
     disk.make_room()
 

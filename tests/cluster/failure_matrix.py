@@ -10,6 +10,7 @@ Every cell has a town of its own, and requires the following:
 2. Within a minute, the product reports the failure as the table says, and it keeps doing so.
 3. Afterwards, all processes are ready and do their work, and the notification that was due is sent.
 4. Everything that was acknowledged is on every node, in both gateways and in the backup.
+5. No entry is dated in the future.
 """
 from __future__ import annotations
 
@@ -30,8 +31,10 @@ import time
 import agreement
 import attack
 import cluster
+import failure_kinds
+import failure_wrong_answers
+import faulty_memory
 import network
-from failure_kinds import FAILURES
 from failure_town import HOSTS, Town
 from small_disk import SmallDisk
 
@@ -46,6 +49,8 @@ STALE_S = 30
 POLL_S = 0.5
 RATE = 10
 DISK_SIZE = 64 << 20
+CLOCK_TOLERANCE_S = 5
+FAILURES = failure_kinds.FAILURES | failure_wrong_answers.FAILURES
 
 EVERYTHING, POSITIONS, NOTHING = "everything", "positions", "nothing"
 HUNG = r"disk.*(respond|answer|finish|hung|hang|stall)|(write|sync).* not (finish|complet)"
@@ -54,6 +59,8 @@ DELETED = r"removed|deleted|replaced"
 UNREACHABLE = r"no node|reach|no leader|not respond|timed out"
 NO_ROLE = r"role|not.allowed|not authorized|revoked"
 NO_SERVER = r"pseudonym server"
+STUCK = r"no.progress"
+DAMAGED = faulty_memory.REPORT
 
 # What the first gateway still serves, and a pattern for each report. The names are those of Cell.read_NAME().
 NODE = {
@@ -64,10 +71,23 @@ NODE = {
     "files_deleted":  (EVERYTHING, {"health": r".", "log": DELETED}),
     "cut_off":        (EVERYTHING, {"health": UNREACHABLE, "readyz": UNREACHABLE, "log": r"no_leader"}),
     "rights_revoked": (EVERYTHING, {"log": r"removed"}),
+    "bit_flipped":          (EVERYTHING, {"log": DAMAGED}),
+    "handshakes_late":      (EVERYTHING, {}),
+    "killed_without_names": (EVERYTHING, {"health": r"DNS"}),
 }
 TABLE = {
-    "leader": NODE,
-    "follower": NODE,
+    "leader": NODE | {
+        "disk_slow":          (EVERYTHING, {"log": r"disk_slow", "leader": r"[23]"}),
+        "large_packets_lost": (EVERYTHING, {"leader": r"[23]"}),
+    },
+    "follower": NODE | {
+        "disk_slow":          (EVERYTHING, {"log": r"disk_slow"}),
+        "large_packets_lost": (EVERYTHING, {"health": r"behind|no leader", "readyz": STUCK, "log": STUCK}),
+    },
+    "nodes": {
+        "clocks_jumped":        (EVERYTHING, {"log": r"clock_unconfirmed", "clock": r"not confirmed"}),
+        "booted_in_local_time": (EVERYTHING, {"log": r"clock_unconfirmed", "clock": r"not confirmed"}),
+    },
     "gateway": {
         "killed":         (NOTHING, {"readyz": r"no response"}),
         "stopped":        (NOTHING, {"readyz": r"no response"}),
@@ -76,6 +96,8 @@ TABLE = {
         "files_deleted":  (POSITIONS, {"readyz": DELETED, "log": DELETED}),
         "cut_off":        (POSITIONS, {"readyz": UNREACHABLE, "log": UNREACHABLE}),
         "rights_revoked": (POSITIONS, {"readyz": NO_ROLE, "log": NO_ROLE}),
+        "bit_flipped":        (EVERYTHING, {"log": DAMAGED}),
+        "large_packets_lost": (POSITIONS, {"readyz": UNREACHABLE, "log": UNREACHABLE}),
     },
     "pseudonyms": {
         "killed":         (POSITIONS, {"readyz": NO_SERVER}),
@@ -94,6 +116,8 @@ TABLE = {
         "files_deleted":  (EVERYTHING, {"notifier": DELETED, "log": DELETED}),
         "cut_off":        (EVERYTHING, {"notifier": UNREACHABLE, "log": UNREACHABLE}),
         "rights_revoked": (EVERYTHING, {"notifier": NO_ROLE, "log": NO_ROLE}),
+        "bit_flipped":        (EVERYTHING, {"log": DAMAGED}),
+        "large_packets_lost": (EVERYTHING, {"notifier": UNREACHABLE, "log": UNREACHABLE}),
     },
     "backup": {
         "killed":         (EVERYTHING, {"status": r"stale"}),
@@ -103,9 +127,11 @@ TABLE = {
         "files_deleted":  (EVERYTHING, {"log": DELETED}),  # It exits, and downloads the ledger after its restart.
         "cut_off":        (EVERYTHING, {"status": UNREACHABLE, "log": UNREACHABLE}),
         "rights_revoked": (EVERYTHING, {"status": NO_ROLE, "log": NO_ROLE}),
+        "bit_flipped":        (EVERYTHING, {"log": DAMAGED}),
+        "large_packets_lost": (EVERYTHING, {"status": UNREACHABLE, "log": UNREACHABLE}),
     },
 }
-CELLS = [f"{process}/{failure}" for process in TABLE for failure in FAILURES]
+CELLS = [f"{process}/{failure}" for process, failures in TABLE.items() for failure in failures]
 GATEWAYS = ("gateway", "gateway2")
 
 
@@ -200,7 +226,15 @@ class Cell:
         """Returns the trouble that `kezek endpoint health` shows for the failed node."""
         done = self.town.try_run("kezek", "endpoint", "health", "-o", "json")
         troubles = {row["endpoint"]: row["trouble"] for row in json.loads(done.stdout)}
-        return troubles[self.town.processes[self.victim].endpoint] or ""
+        node = self.town.processes[self.victim]
+        return troubles[f"{node.name}:{node.client}"] or ""
+
+    def read_leader(self) -> str:
+        return str(self.town.nodes.leader().number)
+
+    def read_clock(self) -> str:
+        done = self.town.try_run("kezek", "clock", "show")
+        return done.stdout + done.stderr
 
     def wait_ready(self) -> None:
         for name in "node1", "node2", "node3", *GATEWAYS:
@@ -251,7 +285,7 @@ class Cell:
             text = getattr(self, f"read_{source}")()
             attack.demand(bool(re.search(pattern, text)), f"{source} no longer reports /{pattern}/, but {text!r}")
 
-    def run(self, process: str, failure: str, disk: SmallDisk | None) -> None:
+    def run(self, process: str, failure: str, equipment: object) -> None:
         self.wait_ready()
         waiting, subscriber = self.apply("gateway"), self.apply("gateway")
         self.subscribe(subscriber)
@@ -259,7 +293,7 @@ class Cell:
         with attack.Load(self.town.nodes, RATE, 1, key=self.town.key("gateway2")) as load:
             self.elect(1 if process == "leader" else 2)
             self.log_start = len(self.town.processes[self.victim].log())
-            with FAILURES[failure](self.town, self.victim, disk):
+            with FAILURES[failure](self.town, self.victim, equipment):
                 self.endure(*TABLE[process][failure], waiting, subscriber)
             self.wait_ready()
             for gateway in GATEWAYS:
@@ -271,23 +305,27 @@ class Cell:
         for gateway, family in itertools.product(GATEWAYS, self.families):
             self.look_up(gateway, family)
         self.check_backup()
-        agreement.check(self.town.nodes, load.answers)
+        export = agreement.check(self.town.nodes, load.answers)[0]
+        ahead_s = json.loads(export.read_text().splitlines()[-1])["time"] / 1000 - time.time() - self.town.ahead_s
+        attack.demand(ahead_s < CLOCK_TOLERANCE_S, f"the ledger's time is {ahead_s:.0f} s ahead")
 
 
 def run_here(name: str) -> None:
     """Runs a cell. This process must have network and mount namespaces of its own."""
     process, failure = name.split("/")
-    victim = "node1" if TABLE[process] is NODE else process
+    victim = "node1" if process in ("leader", "follower", "nodes") else process
     with contextlib.ExitStack() as stack:
         wire = stack.enter_context(network.Network(len(HOSTS)))
         nodes = stack.enter_context(cluster.Cluster(3, hosts=wire.hosts[:3]))
-        disk = None
-        if failure.startswith("disk_"):
-            disk = SmallDisk(nodes.directory, victim, DISK_SIZE, "ext4")
-            stack.callback(disk.unmount)
+        equipment = None
+        if failure in ("disk_hung", "disk_full"):
+            equipment = SmallDisk(nodes.directory, victim, DISK_SIZE, "ext4")
+            stack.callback(equipment.unmount)
         town = stack.enter_context(Town(nodes, wire))
+        if failure in failure_wrong_answers.EQUIPMENT:
+            equipment = failure_wrong_answers.EQUIPMENT[failure](town, victim)
         town.start()
-        Cell(town, victim).run(process, failure, disk)
+        Cell(town, victim).run(process, failure, equipment)
 
 
 def run_isolated(name: str) -> bool:
@@ -309,7 +347,7 @@ def main() -> int | str:
     options = parser.parse_args()
     for pattern in options.cells:
         if not fnmatch.filter(CELLS, pattern):
-            parser.error(f'no cell matches "{pattern}"; the cells are {{{",".join(TABLE)}}}/{{{",".join(FAILURES)}}}')
+            parser.error(f'no cell matches "{pattern}"; the cells are {", ".join(CELLS)}')
     names = [name for name in CELLS if any(fnmatch.fnmatch(name, pattern) for pattern in options.cells)]
 
     if network.ENTERED in os.environ:

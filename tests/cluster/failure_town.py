@@ -18,6 +18,7 @@ import time
 import attack
 import cluster
 import network
+import time_server
 
 HOSTS = {"node1": 1, "node2": 2, "node3": 3, "gateway": 4, "gateway2": 5, "notifier": 6, "backup": 7}
 ROLES = {"gateway": "portal", "gateway2": "portal", "notifier": "auditor", "backup": "auditor"}
@@ -61,6 +62,8 @@ class Town:
         self.processes: dict[str, Service | cluster.Node] = {}
         self.units: dict[str, str] = {}
         self.restarted = 0.0
+        self.time_server: time_server.TimeServer | None = None  # Without it, the nodes use --demo-clock.
+        self.ahead_s = 0.0  # The town's time minus this machine's.
 
     def __enter__(self) -> Town:
         return self
@@ -111,9 +114,13 @@ class Town:
 
     def _restart_nodes_at(self, instant: str) -> None:
         self.nodes.stop()
-        anchor = datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="milliseconds")
-        for node in self.nodes:
-            node.extra = ["--demo-clock", f"{instant}:00+05:00,1,{anchor}"]
+        now = datetime.datetime.now(datetime.timezone.utc)
+        self.ahead_s = (datetime.datetime.fromisoformat(f"{instant}+05:00") - now).total_seconds()
+        if self.time_server is not None:
+            self.time_server.set(self.ahead_s)
+        else:
+            for node in self.nodes:
+                node.extra = ["--demo-clock", f"{instant}:00+05:00,1,{now.isoformat(timespec='milliseconds')}"]
         self.nodes.start().wait_ready()
         attack.found_town(self.nodes)  # The leader writes the entries that are due before this one.
 
