@@ -44,7 +44,8 @@ static enum kz_mirror_condition diagnose(const char *data, const struct kz_mirro
     if (receiver->unconfirmed_s >= UNCONFIRMED_S) {
         (void)snprintf(out_text, size,
                        "no node has confirmed for %u s that this copy is current (%s): check the "
-                       "nodes and the network with `kezek endpoint health`",
+                       "nodes with `kezek endpoint health`, and whether the network drops large "
+                       "packets (MTU)",
                        receiver->unconfirmed_s, receiver->doubt.text);
         return KZ_MIRROR_UNCONFIRMED;
     }
