@@ -159,7 +159,8 @@ static void execute_update(struct node *node, const struct kz_update *update)
         begin_exit(node, status == KZ_OK ? KZ_CORRUPT : status);
         return;
     }
-    kz_clock_file_update(node->options->data, update->clock, &node->clock_record);
+    kz_clock_file_update(&node->vote_writer.worker, node->options->data, update->clock,
+                         &node->clock_record);
     atomic_store(&node->signature_pool.clock_held_ms, update->clock_held_ms);
     for (uint32_t i = 0; i < update->write_count; i++)
         kz_ledger_writer_submit(&node->writer, &update->writes[i]);

@@ -70,6 +70,20 @@ class TimeServer(unittest.TestCase):
         self.kezek("clock", "accept")
         self.assertGreater(self.nodes.leader().metrics()["kezek_ledger_time_seconds"], time.time() + clocks.HOUR_S / 2)
 
+    def test_a_node_serves_while_the_write_of_its_clock_file_hangs(self) -> None:
+        self.found(1)
+        path = self.nodes[1].directory / "clock"
+        cluster.wait_for(lambda: path.exists() and path.read_text() == "0 1\n", what="the clock file")
+        path.unlink()
+        os.mkfifo(path)  # Opening it for writing blocks until there is a reader.
+        try:
+            self.server.set(WEEKS_S)
+            self.assert_dated(time.time())
+        finally:
+            reader = os.open(path, os.O_RDONLY | os.O_NONBLOCK)
+            self.nodes.stop()
+            os.close(reader)
+
     def test_after_a_boot_the_time_waits_for_the_server(self) -> None:
         begun = time.time()
         self.found(1)

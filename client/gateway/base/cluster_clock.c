@@ -7,10 +7,12 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* The poll interval at startup, until the speed of the cluster's clock has been measured. */
 #define FIRST_MS 200
 #define LATER_MS 1000
+#define STEP_MS  900000
 
 struct kz_cluster_clock {
     uv_timer_t timer;
@@ -24,6 +26,7 @@ struct kz_cluster_clock {
     /* The clock's speed as a multiple of real time, or 0 if it is not known yet. */
     double rate;
     double last_rates[2]; /* The two previous measurements of the rate, newest first. */
+    bool is_confirmed;    /* True once a sample came from a node that knew a quorum's clocks. */
 };
 
 static void on_timer(uv_timer_t *timer);
@@ -53,12 +56,21 @@ static void on_answer(void *data, const struct kezek_answer *answer)
     uint64_t now_ns = uv_hrtime();
     uint64_t sample_ns = now_ns - (now_ns - clock->query_ns) / 2;
     int64_t sample_ms = 0;
+    int majority = 0; /* The voters whose clocks the node knows, minus the other voters. */
 
     for (uint32_t i = 0; answer->code == KEZEK_OK && i < answer->members->count; i++) {
         const struct kezek_member *member = &answer->members->members[i];
         if (member->id == answer->members->node) sample_ms = member->clock_ms;
+        if (strcmp(member->role, "voter") == 0) majority += member->clock_ms != 0 ? 1 : -1;
     }
-    if (sample_ms != 0) add_sample(clock, sample_ns, sample_ms);
+    /* A node that was down during a step of the clocks learns only from its peers to hold it back.
+     */
+    bool is_doubtful = clock->is_confirmed && majority <= 0 &&
+                       sample_ms > kz_cluster_clock_now(clock, 0) + STEP_MS;
+    if (sample_ms != 0 && !is_doubtful) {
+        add_sample(clock, sample_ns, sample_ms);
+        clock->is_confirmed |= majority > 0;
+    }
     (void)uv_timer_start(&clock->timer, on_timer, clock->rate > 0 ? LATER_MS : FIRST_MS, 0);
 }
 
@@ -110,7 +122,7 @@ int64_t kz_cluster_clock_now(const struct kz_cluster_clock *clock, int64_t ledge
 
 int64_t kz_cluster_clock_reached(const struct kz_cluster_clock *clock, int64_t ledger_time)
 {
-    return extrapolate(clock, ledger_time, 1);
+    return clock->is_confirmed ? extrapolate(clock, ledger_time, 1) : ledger_time;
 }
 
 double kz_cluster_clock_rate(const struct kz_cluster_clock *clock)

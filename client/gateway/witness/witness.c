@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #define PAUSE_MIN_MS 5000
 #define PAUSE_MAX_MS 40000 /* With the request timeout, retries stay less than a minute apart. */
@@ -59,7 +60,8 @@ uint64_t kz_witness_old_size(const struct kz_witness *witness, uint64_t size)
 
 int64_t kz_witness_silent_s(const struct kz_witness *witness, int64_t now_s)
 {
-    return now_s > witness->silent_since_s ? now_s - witness->silent_since_s : 0;
+    /* A time from a clock that was ahead must not hide the silence until it is reached. */
+    return llabs(now_s - witness->silent_since_s);
 }
 
 bool kz_witness_is_silent(const struct kz_witness *witness, int64_t now_s)
@@ -109,7 +111,8 @@ static void delay_retry(struct kz_witness *witness, int64_t pause_s, struct kz_w
 
 void kz_witness_resume(struct kz_witness *witness, struct kz_witness_time now)
 {
-    uint64_t elapsed_ms = 1000 * (uint64_t)kz_witness_silent_s(witness, now.wall_s);
+    int64_t elapsed_s = now.wall_s - witness->silent_since_s;
+    uint64_t elapsed_ms = elapsed_s > 0 ? 1000 * (uint64_t)elapsed_s : 0;
 
     if (witness->retry_time_s > now.wall_s) {
         witness->pause_ms = PAUSE_MIN_MS;

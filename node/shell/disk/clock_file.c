@@ -4,11 +4,20 @@
 
 #include "client/common/process/logger.h"
 #include "log/files/directory.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+
+struct clock_job {
+    struct kz_job job;
+    const char *directory;
+    struct kz_clock_record record;
+    int error;
+};
 
 static FILE *open_file(const char *directory, const char *mode)
 {
@@ -29,19 +38,39 @@ struct kz_clock_record kz_clock_file_read(const char *directory)
                     : (struct kz_clock_record){0};
 }
 
-void kz_clock_file_update(const char *directory, struct kz_clock_record record,
-                          struct kz_clock_record *stored)
+static void write_record(void *context, struct kz_job *job)
+{
+    struct clock_job *write = (struct clock_job *)job;
+    FILE *file = open_file(write->directory, "we");
+    (void)context;
+
+    if (file != NULL) {
+        (void)fprintf(file, "%" PRId64 " %d\n", write->record.held_origin_ms,
+                      write->record.expects_synchronization);
+        if (fclose(file) == 0) return;
+    }
+    write->error = errno;
+}
+
+static void on_written(void *context, struct kz_job *job)
+{
+    struct clock_job *write = (struct clock_job *)job;
+    (void)context;
+
+    if (write->error != 0)
+        kz_logger_write(KZ_LEVEL_WARNING, "write_failed reason=\"cannot write %s/clock: %s\"",
+                        write->directory, strerror(write->error));
+    free(write);
+}
+
+void kz_clock_file_update(struct kz_worker *worker, const char *directory,
+                          struct kz_clock_record record, struct kz_clock_record *stored)
 {
     if (record.held_origin_ms == stored->held_origin_ms &&
         record.expects_synchronization == stored->expects_synchronization)
         return;
-    *stored = record;
-    FILE *file = open_file(directory, "we");
-    if (file != NULL) {
-        (void)fprintf(file, "%" PRId64 " %d\n", record.held_origin_ms,
-                      record.expects_synchronization);
-        if (fclose(file) == 0) return;
-    }
-    kz_logger_write(KZ_LEVEL_WARNING, "write_failed reason=\"cannot write %s/clock: %s\"",
-                    directory, strerror(errno));
+    struct clock_job *write = kz_alloc_zeroed(sizeof *write);
+    write->directory = directory;
+    write->record = *stored = record;
+    kz_worker_submit(worker, &write->job, write_record, on_written);
 }

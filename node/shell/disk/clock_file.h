@@ -5,11 +5,12 @@
 #define KZ_DISK_CLOCK_FILE_H
 
 #include "node/core/core.h"
+#include "node/shell/base/worker.h"
 
 /* Returns the record in DIRECTORY, or an empty one if the file is missing or unreadable. */
 struct kz_clock_record kz_clock_file_read(const char *directory);
-/* Writes RECORD if it differs from *STORED, and updates *STORED. A failure is logged. */
-void kz_clock_file_update(const char *directory, struct kz_clock_record record,
-                          struct kz_clock_record *stored);
+/* Lets WORKER write RECORD if it differs from *STORED, and updates *STORED. A failure is logged. */
+void kz_clock_file_update(struct kz_worker *worker, const char *directory,
+                          struct kz_clock_record record, struct kz_clock_record *stored);
 
 #endif

@@ -99,7 +99,7 @@ def recent_statements(state: State) -> dict[str, statements.Statement]:
     found = {state.machine_id: statements.own()}
     for guest in linked_guests(state):
         report = latest_report(guest)
-        if report is not None and time.time() - report.received <= statements.SILENCE_S \
+        if report is not None and not statements.is_outdated(report.received) \
                 and (statement := statements.split(report.problem)[0]) is not None:
             found[guest.machine_id] = statement
     return found
@@ -133,7 +133,7 @@ def problem_of(guest: Guest) -> str:
     name = f"the {guest.kind} at {report.address if report else guest.address}"
     if report is None:
         return f"{name} has not joined this machine"
-    if time.time() - report.received > statements.SILENCE_S:
+    if statements.is_outdated(report.received):
         return f"{name} last reported {store.describe_age(report.received)}"
     _, problem = split_report(report)
     return f"{name} reports: {problem}" if problem else ""
@@ -148,7 +148,7 @@ def first_machine(state: State) -> client.Client:
 def fetch_parcel(state: State) -> ticket.Parcel:
     """Fails if the first machine is unreachable or has stopped its upkeep. It then watches the backup no longer."""
     parcel = first_machine(state).fetch_parcel()
-    if abs(time.time() - parcel["written"]) > statements.SILENCE_S:  # A wrong clock would misdate and delete archives.
+    if statements.is_outdated(parcel["written"]):  # A wrong clock would misdate and delete archives.
         raise Failure(f"the data from {state.link['address']} is dated {system.format_time(parcel['written'])}; check "
                       "both machines' clocks, and kezek-upkeep.timer on that one")
     return parcel

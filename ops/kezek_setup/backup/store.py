@@ -5,7 +5,7 @@ import os
 import time
 from pathlib import Path
 
-from kezek_setup.base import files, paths, system
+from kezek_setup.base import clock, files, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
 from kezek_setup.parts import cluster
@@ -14,6 +14,7 @@ from kezek_setup.transfer import client, ticket
 UNIT = USER = "kezek-backup"
 VERIFY_UNIT = "kezek-verify"
 DAYS_KEPT = 7
+PRUNE_STEADY_S = 3600
 CATCH_UP_TIMEOUT_S = 10
 STATUS_AGE_MAX_S = 30
 
@@ -62,12 +63,14 @@ def fetch(first_machine: client.Client, parcel: ticket.Parcel) -> None:
     fetch_archive(first_machine, parcel, path)
     # An archive from a time when the clock was ahead would count as the newest.
     for misdated in archives(paths.BACKUP_ARCHIVES):
-        if misdated.stem > path.stem:
+        if misdated.stem > path.stem and clock.is_steady():
             misdated.unlink()
 
 
 def prune(keep_newest: bool) -> None:
     """Deletes old archives, and with them the addresses and keys that have since been erased."""
+    if not clock.is_steady(PRUNE_STEADY_S):
+        return
     stored = archives(paths.BACKUP_ARCHIVES)
     for path in stored[:-1] if keep_newest else stored:
         if path.stem <= str(today() - datetime.timedelta(days=DAYS_KEPT)):
@@ -78,7 +81,7 @@ def status_problem() -> str:
     """Returns what the mirror itself reports, without touching its disk. Version 0.3 reports nothing."""
     if not paths.BACKUP_STATUS.exists():
         return ""
-    if time.time() - (written := paths.BACKUP_STATUS.lstat().st_mtime) > STATUS_AGE_MAX_S:
+    if abs(time.time() - (written := paths.BACKUP_STATUS.lstat().st_mtime)) > STATUS_AGE_MAX_S:
         return f"{UNIT} hangs: it last wrote its status {describe_age(written)}"
     status = files.read_untrusted(paths.BACKUP_STATUS, 4096).decode(errors="replace").strip()
     return "" if status == "ready" else f"{UNIT} is not ready: {status}"
@@ -109,7 +112,9 @@ def has_entry(index: str) -> bool:
 
 
 def describe_age(since: float) -> str:
-    seconds = max(0, int(time.time() - since))
+    seconds = int(time.time() - since)
+    if seconds < 0:
+        return f"at {system.format_time(since)}, which is in the future"
     for size, unit in ((86400, "days"), (3600, "hours"), (60, "minutes")):
         if seconds >= 2 * size:
             return f"{seconds // size} {unit} ago"

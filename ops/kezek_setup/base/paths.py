@@ -50,6 +50,7 @@ ALERTS_LOCK = RUNTIME / "alerts.lock"
 ALERT_ROUTE = RUNTIME / "route.json"
 OWN_STATEMENT = RUNTIME / "statement.json"
 RECEIVED_STATEMENTS = RUNTIME / "statements.json"
+CLOCK = RUNTIME / "clock"
 LAST_ROUND = RUNTIME / "round.json"
 UPKEEP_METRICS = Path("/run/kezek-upkeep.prom")
 BACKUP_STATUS = Path("/run/kezek-backup/status")

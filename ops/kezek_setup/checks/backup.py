@@ -53,7 +53,7 @@ def check_own_backup(machine: Machine) -> Finding:
         return verdict([Problem(NO_SECRETS, "the ledger is current, but the pseudonym keys and families' addresses are "
                                 "not backed up", [machine.on_first("sudo kezek-setup invite backup")], CHORE_GRACE_S)])
     success = links.last_success()
-    if success is None or time.time() - success > statements.SILENCE_S:
+    if success is None or statements.is_outdated(success):
         return verdict([stalled("the ledger is current, but the secrets are not being copied",
                                 ["sudo journalctl -e -u kezek-upkeep", machine.on_first("sudo kezek-setup check"),
                                  "If the town was restored, run `sudo kezek-setup invite backup` there."],

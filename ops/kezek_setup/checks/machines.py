@@ -135,7 +135,7 @@ def check_upkeep(machine: Machine) -> Finding:
         return unknown("it has not run since the boot")
     last = json.loads(paths.LAST_ROUND.read_bytes())
     text = f"it last ran {store.describe_age(last['written'])}"
-    if time.time() - last["written"] > statements.SILENCE_S:
+    if statements.is_outdated(last["written"]):
         return blocked(Problem(subject, f"{text}, so this machine sends no alerts", [log]))
     if not last["failures"]:
         return Finding("ok", text)
@@ -146,6 +146,6 @@ def check_upkeep(machine: Machine) -> Finding:
                              SLOW_GRACE_S, is_shared=True,
                              causes=[NO_WRITES, STALLED, disk_failed(), *machine.first_failed,
                                      *map(service_failed, (portal.GATEWAY, web.UNIT))])])
-    if time.time() - last["since"] < statements.SILENCE_S:  # The cause may have ended since that run.
+    if not statements.is_outdated(last["since"]):  # The cause may have ended since that run.
         found.status, found.text = "-", f"its last run failed, and will be repeated: {found.text}"
     return found

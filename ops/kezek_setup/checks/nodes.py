@@ -2,7 +2,7 @@
 """Checks the cluster's quorum, each of its nodes, and their clocks."""
 import time
 
-from kezek_setup.base import files, network, paths
+from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.system import Failure
 from kezek_setup.checks.finding import (CHORE_GRACE_S, NO_WRITES, UNREACHABLE, Finding, Problem, blocked, disk_failed,
                                         follow, here, machine_lost, node_failed, verdict)
@@ -99,6 +99,13 @@ def check_clocks(machine: Machine) -> Finding:
     if not members:
         raise Failure("no node reports its clock")
     subject, advice = "the clocks disagree", "sudo apt install systemd-timesyncd && sudo timedatectl set-ntp true"
+    times = [row["clock"] for row in members]
+    if clocks[0]["trouble"] and any("unconfirmed_ms" in row for row in members) \
+            and max(times) - min(times) <= CLOCK_DIFFERENCE_MAX_MS:
+        return blocked(Problem("the nodes' time is not confirmed", clocks[0]["trouble"],
+                               [f"The nodes' clocks show {system.format_time(times[0] / 1000)}. If that is wrong, "
+                                "correct them and their time server at once: timedatectl timesync-status"],
+                               is_shared=True))
     if clocks[0]["trouble"]:
         return blocked(Problem(subject, clocks[0]["trouble"],
                                [f"On each running node: {advice}", f"Then: {cluster.typed_command()} clock show"],

@@ -27,7 +27,7 @@ class Peer(roster.Machine):
 
     @property
     def is_silent(self) -> bool:
-        return self.heard is not None and time.time() - self.heard > statements.SILENCE_S
+        return self.heard is not None and statements.is_outdated(self.heard)
 
     @property
     def is_lost(self) -> bool:

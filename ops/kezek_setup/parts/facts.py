@@ -7,7 +7,6 @@ for a problem.
 """
 import json
 import re
-import time
 from typing import Any
 
 from kezek_setup.base import files, paths
@@ -36,7 +35,7 @@ def number(found: Facts, name: str) -> int:
 
 
 def is_recent(found: Facts) -> bool:
-    return time.time() - number(found, REPORTED) <= statements.SILENCE_S
+    return not statements.is_outdated(number(found, REPORTED))
 
 
 def read(name: str) -> dict[str, Any]:

@@ -8,7 +8,7 @@ import base64
 import re
 import time
 
-from kezek_setup.base import network, paths
+from kezek_setup.base import clock, network, paths
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import say
 from kezek_setup.parts import cluster, introductions, rights, web
@@ -120,6 +120,17 @@ def has_expired(guest: Guest) -> bool:
     return guest.expires != 0 and time.time() > guest.expires + (JOIN_TIME_S if is_joining else 0)
 
 
+def must_end(state: State, guest: Guest) -> bool:
+    """Returns true if a steady clock shows the expiry. Shortens an invitation from a time when the clock was ahead."""
+    if guest.expires == 0 or not clock.is_steady():
+        return False
+    latest = time.time() + (LINK_LIFETIME_S if guest.kind == "administrator" else INVITATION_LIFETIME_S)
+    if guest.expires > latest:
+        guest.expires = latest
+        state.save()
+    return has_expired(guest)
+
+
 def follow_addresses(state: State) -> None:
     """Notes the address from which each machine last reported, so that a gateway or the backup can simply move."""
     reports = [report for secret in filter(None, map(introductions.link_secret, state.guests))
@@ -134,7 +145,7 @@ def follow_addresses(state: State) -> None:
 def settle(state: State) -> None:
     """Brings the list of guests up to date. A guest whose key or node was removed is forgotten."""
     for guest in [guest for guest in state.guests if guest.kind == "restore"]:
-        if has_expired(guest) or mailbox.read_report(guest.invitation):
+        if must_end(state, guest) or mailbox.read_report(guest.invitation):
             state.guests.remove(guest)
             state.save()
     follow_addresses(state)
@@ -157,7 +168,7 @@ def settle_rights(state: State, administrator: cluster.Cluster) -> None:
         was_removed = guest.kind == "node" and guest.machine_id != "" and guest.node_id not in members
         if was_removed:
             dismiss_lost_portal(state, administrator, guest)
-        if guest.key_hash not in authorized or was_removed or (report is None and has_expired(guest)):
+        if guest.key_hash not in authorized or was_removed or (report is None and must_end(state, guest)):
             was_replaced = all(actor["key_hash"] != guest.key_hash for actor in actors)
             if guest.kind == "administrator" and was_replaced and not has_expired(guest):
                 state.has_administrator_browser = True

@@ -109,9 +109,10 @@ def cost_of_stopping(client: cluster.Cluster, members: Members) -> str:
 
 
 def clock_error_s(client: cluster.Cluster) -> float:
-    """Returns by how much at least this machine's clock is behind the median of the nodes', or 0 without a role."""
+    """Returns by how much at least this machine's clock is behind the nodes' confirmed time, or 0 without a role."""
     earliest = time.time()
-    clocks: list[float] = sorted(row["clock"] / 1000 for shown in client.rows_despite_failure("clock", "show")
+    clocks: list[float] = sorted((row["clock"] - row.get("unconfirmed_ms", 0)) / 1000
+                                 for shown in client.rows_despite_failure("clock", "show")
                                  for row in shown.get("members", []) if row["clock"] is not None)
     median = clocks[len(clocks) // 2] if clocks else earliest
     return median - min(max(median, earliest), time.time())

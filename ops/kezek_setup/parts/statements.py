@@ -20,6 +20,11 @@ CANNOT_MAIL = "alerts cannot be sent by e-mail"
 Statement = dict[str, str]
 
 
+def is_outdated(written: float) -> bool:
+    """A time in the future is outdated too, or a clock that was ahead would hide a failure for as long."""
+    return abs(time.time() - written) > SILENCE_S
+
+
 def encode(statement: Statement) -> str:
     """Shortens the texts until the statement fits, and then omits its last problems."""
     items, length = sorted(statement.items(), key=lambda item: (item[0] != CANNOT_MAIL, not item[1])), SIZE_MAX
@@ -52,7 +57,7 @@ def publish(statement: Statement) -> None:
 def own() -> Statement:
     if not paths.OWN_STATEMENT.exists():
         return {}
-    if time.time() - paths.OWN_STATEMENT.stat().st_mtime > SILENCE_S:
+    if is_outdated(paths.OWN_STATEMENT.stat().st_mtime):
         return {CANNOT_MAIL: "the upkeep does not finish its checks"}
     return split(paths.OWN_STATEMENT.read_text())[0] or {}
 

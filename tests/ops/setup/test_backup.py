@@ -120,6 +120,33 @@ class Archives(sandbox.Sandbox):
 
 
 class Retention(sandbox.Sandbox):
+    def setUp(self):
+        super().setUp()
+        self.uptime_s, self.origin = 86400, 1.8e9
+        self.patch(time, "monotonic", lambda: self.uptime_s)
+        self.patch(time, "time", lambda: self.origin + self.uptime_s)
+        self.patch(store, "today", lambda: datetime.date.fromtimestamp(time.time()))
+
+    def fetch(self, step_days=0, seconds=60):
+        """Does a round SECONDS after a step of all clocks, and returns the number of archives."""
+        self.origin, self.uptime_s = self.origin + step_days * 86400, self.uptime_s + seconds
+        store.prune(keep_newest=True)
+        with mock.patch.object(store, "fetch_archive", lambda machine, parcel, path: path.touch()):
+            store.fetch(mock.Mock(), {})
+        return len(store.archives(paths.BACKUP_ARCHIVES))
+
+    def test_a_step_of_the_clocks_that_returns_deletes_no_archive(self):
+        week = self.kept(range(7))
+        for days in 55, -4000:
+            self.assertEqual([self.fetch(days), self.fetch(seconds=240), self.fetch(-days)], [8, 8, 8])
+            self.fetch(seconds=3600)
+            self.assertEqual(self.kept([]), week)
+
+    def test_after_a_boot_or_a_step_archives_are_deleted_once_the_clock_has_been_steady(self):
+        self.uptime_s = 60
+        self.assertEqual(self.kept([8, 1, 0]), [8, 1, 0])
+        self.assertEqual([self.fetch(seconds=3600), self.fetch(55), self.fetch(seconds=3600)], [2, 3, 1])
+
     def kept(self, ages, keep_newest=True):
         for age in ages:
             self.create(paths.BACKUP_ARCHIVES / f"{store.today() - datetime.timedelta(days=age)}.age", "")

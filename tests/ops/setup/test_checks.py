@@ -100,6 +100,21 @@ class Town(sandbox.Sandbox):
         self.patch(holidays, "missing", lambda *_: [])
         self.turns("holidays", holidays, {"missing": lambda *_: ["2027-01-01"]}, "calendar set 2027-01-01")
 
+    def test_an_unconfirmed_step_is_not_a_disagreement(self):
+        self.rows["clock"][0]["trouble"] = "a forward step is not confirmed yet"
+        self.nodes[0]["unconfirmed_ms"] = 55 * DAY_S * 1000
+        self.assertEqual(self.found("clocks").problems[0].subject, "the nodes' time is not confirmed")
+        self.assertIn("timesync-status", self.found("clocks").advice[0])
+        self.nodes[0]["clock"] += self.nodes[0]["unconfirmed_ms"]
+        self.assertEqual(self.found("clocks").problems[0].subject, "the clocks disagree")
+
+    def test_a_time_from_a_clock_that_was_ahead_hides_no_failure(self):
+        machines.record_round({})
+        self.turns("upkeep", self, {"now": self.now - 55 * DAY_S}, "which is in the future")
+        self.assertTrue(Peer("4", "m4", ["backup"], heard=self.now + 5 * 3600).is_lost)
+        self.patch(links, "latest_report", lambda guest: mailbox.Report(self.now + 55 * DAY_S, "4", "m4", ""))
+        self.assertIn("last reported at", links.problem_of(self.machine.state.guests[0]))
+
     def test_protected_deadlines_are_recommended_without_an_alert(self):
         self.rows["territory"] = [{"territory": n, "protect_deadlines": True} for n in range(1, 100)]
         self.turns("deadlines", self.machine, {"has_quorum": False}, "cannot be checked", "-")

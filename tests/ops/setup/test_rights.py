@@ -188,5 +188,30 @@ class Invitations(FirstMachine):
                                    State(link={"address": "first:7005"}), None)
 
 
+class WrongClock(FirstMachine):
+    def setUp(self):
+        super().setUp()
+        self.ahead_s = self.passed_s = 0
+        true_time, monotonic = time.time, time.monotonic
+        self.patch(time, "time", lambda: true_time() + self.passed_s + self.ahead_s)
+        self.patch(time, "monotonic", lambda: monotonic() + self.passed_s + 3600)
+
+    def is_link_open(self, ahead_s, passed_s=0):
+        self.ahead_s, self.passed_s = ahead_s, self.passed_s + passed_s
+        guests.settle(self.state)
+        return any(guest.kind == "administrator" for guest in self.state.guests)
+
+    def test_only_a_step_that_lasts_ends_an_invitation(self):
+        guests.invite_browser(self.state, self.machine, "a.test")
+        for ahead_s, passed_s in (0, 0), (55 * 86400, 0), (55 * 86400, 240), (0, 0), (0, 600), (55 * 86400, 0):
+            self.assertTrue(self.is_link_open(ahead_s, passed_s))
+        self.assertFalse(self.is_link_open(55 * 86400, 300))
+
+    def test_an_invitation_that_was_issued_during_a_step_has_the_usual_lifetime(self):
+        self.ahead_s = 55 * 86400
+        guests.invite_browser(self.state, self.machine, "a.test")
+        self.assertEqual([self.is_link_open(0, passed_s) for passed_s in (0, 300, 86000, 500)], [True] * 3 + [False])
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -129,6 +129,13 @@ class Quorum(sandbox.Sandbox):
         for (one, _, stopped), (other, looked, _) in itertools.pairwise(sorted(stops, key=lambda stop: stop[1])):
             self.assertTrue(one == other or looked - stopped > 5)
 
+    def test_an_unconfirmed_step_of_all_clocks_moves_no_turn(self):
+        self.skew_s = 55 * 86400 + 8
+        self.client.rows_despite_failure = lambda *_: [{"members": [
+            {"clock": (self.now + self.skew_s) * 1000, "unconfirmed_ms": self.skew_s * 1000}]}]
+        quorum.wait_for_turn(self.client)
+        self.assertLess(self.now % (4 * quorum.TURN_S), quorum.WINDOW_S)
+
     def test_an_answer_that_outlasts_the_turn_is_not_relied_on(self):
         self.response_s = 4
         self.assertRaisesRegex(Failure, "to respond", quorum.wait_for_turn, self.client)

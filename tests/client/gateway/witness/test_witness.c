@@ -182,7 +182,8 @@ static void a_witness_is_silent_after_a_day(void **state)
     cosign();
     assert_false(kz_witness_is_silent(&witness, NOW_S + 86399));
     assert_true(kz_witness_is_silent(&witness, NOW_S + 86400));
-    assert_int_equal(kz_witness_silent_s(&witness, NOW_S - 10), 0);
+    assert_false(kz_witness_is_silent(&witness, NOW_S - 10));
+    assert_true(kz_witness_is_silent(&witness, NOW_S - 55 * 86400)); /* The clock was ahead. */
 }
 
 static void the_state_file_restores_the_configured_witnesses(void **state)
