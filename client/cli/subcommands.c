@@ -156,7 +156,7 @@ const struct subcommand kz_subcommands[] = {
      NULL, NULL},
     {"clock show", "", "Show the nodes' clocks, and whether they block writes.", kz_cli_clock_show,
      NULL, NULL, NULL},
-    {"clock accept", "", "Confirm the nodes' time after a step or a day without entries.",
+    {"clock accept", "", "Confirm the nodes' time after a jump or a long pause.",
      kz_cli_clock_accept, NULL, NULL, NULL},
 };
 
