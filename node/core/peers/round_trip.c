@@ -29,25 +29,9 @@ static void stop_waiting(struct kz_round_trip *round_trip)
     round_trip->waited_ms = 0;
 }
 
-/* A link on which the peer never responded does not count, because a refusal has its own event. */
-static void count_break(struct kz_round_trip *round_trip, uint64_t now_ms)
-{
-    if (round_trip->count == round_trip->count_at_break) return;
-    round_trip->count_at_break = round_trip->count;
-    if (round_trip->break_count == 0 || now_ms - round_trip->breaks_since_ms > UNSTABLE_MS) {
-        round_trip->break_count = 0;
-        round_trip->breaks_since_ms = now_ms;
-        round_trip->is_break_logged = false;
-    }
-    round_trip->break_count++;
-}
-
 void kz_round_trip_asked(struct kz_round_trip *round_trip, uint64_t now_ms, bool is_first)
 {
-    if (is_first) {
-        stop_waiting(round_trip);
-        count_break(round_trip, now_ms);
-    }
+    if (is_first) stop_waiting(round_trip);
     if (round_trip->is_timing) return;
     round_trip->is_timing = true;
     round_trip->asked_ms = now_ms;
@@ -186,16 +170,6 @@ static void warn_if_congested(struct kz_core *core, struct kz_peer *peer)
                 (unsigned long long)peer->id, now_ms, (unsigned long long)peer->id);
 }
 
-static void warn_if_unstable(struct kz_core *core, struct kz_peer *peer)
-{
-    if (peer->round_trip.break_count < UNSTABLE_BREAKS || peer->round_trip.is_break_logged) return;
-    peer->round_trip.is_break_logged = true;
-    kz_core_log(core, KZ_LEVEL_WARNING,
-                "link_unstable peer=%llu breaks=%u hint=\"the link to that node keeps "
-                "breaking: " KZ_PROGRESS_HINT "\"",
-                (unsigned long long)peer->id, peer->round_trip.break_count);
-}
-
 /* Warns if an election would need the vote of a distant node. Only the leader logs this, so that
  * the warning appears in only one service log. */
 static void warn_if_voter_far(struct kz_core *core)
@@ -215,9 +189,26 @@ static void warn_if_voter_far(struct kz_core *core)
                 (2 * least_ms + needed_ms) / 100 % 10);
 }
 
+void kz_round_trip_on_dialed(struct kz_core *core, struct kz_peer *peer)
+{
+    struct kz_round_trip *round_trip = &peer->round_trip;
+
+    /* A link without a response does not count, because a refusal has its own event. */
+    if (round_trip->count == round_trip->count_at_break) return;
+    round_trip->count_at_break = round_trip->count;
+    if (core->now_ms >= round_trip->breaks_until_ms) {
+        round_trip->break_count = 0;
+        round_trip->breaks_until_ms = core->now_ms + UNSTABLE_MS;
+    }
+    if (++round_trip->break_count != UNSTABLE_BREAKS) return;
+    kz_core_log(core, KZ_LEVEL_WARNING,
+                "link_unstable peer=%llu breaks=%u hint=\"the link to that node keeps "
+                "breaking: " KZ_PROGRESS_HINT "\"",
+                (unsigned long long)peer->id, round_trip->break_count);
+}
+
 void kz_round_trip_evaluate(struct kz_core *core, struct kz_peer *peer)
 {
     warn_if_congested(core, peer);
-    warn_if_unstable(core, peer);
     if (core->phase == KZ_RUNNING) warn_if_voter_far(core);
 }

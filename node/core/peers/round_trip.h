@@ -36,11 +36,10 @@ struct kz_round_trip {
      * the peer. */
     uint32_t waited_ms;
     uint32_t congested_checks; /* The number of consecutive checks that found the link congested. */
-    /* The number of working links that were replaced since `breaks_since_ms`. */
+    /* The number of working links that were replaced in the minute up to `breaks_until_ms`. */
     uint32_t break_count;
-    uint64_t breaks_since_ms;
+    uint64_t breaks_until_ms;
     uint64_t count_at_break; /* The value of `count` when the last one was replaced. */
-    bool is_break_logged;    /* True if these breaks have been logged. */
 };
 
 /* Records that a request for the peer's clock was sent at NOW_MS. Only one request is timed at a
@@ -79,9 +78,12 @@ uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id);
  * voters are connected. */
 uint32_t kz_round_trip_to_quorum(struct kz_core *core);
 
-/* Logs a warning if the link to PEER is congested or keeps breaking. Once per leadership, it also
- * logs a warning if an election would need the vote of a distant node. This function is called once
- * per second for each peer, and for each new link. */
+/* Counts a new outgoing link to PEER, and logs a warning if these links keep breaking. */
+void kz_round_trip_on_dialed(struct kz_core *core, struct kz_peer *peer);
+
+/* Logs a warning if the link to PEER is congested. Once per leadership, it also logs a warning if
+ * an election would need the vote of a distant node. This function is called once per second for
+ * each peer. */
 void kz_round_trip_evaluate(struct kz_core *core, struct kz_peer *peer);
 
 /* Passes the current round-trip times to the Raft driver, which computes the election timeout from

@@ -193,6 +193,17 @@ static void a_distant_member_of_a_busy_cluster_stays_ready(void **state)
     assert_false(is_logged("no_progress") || is_logged("link_unstable"));
 }
 
+static void steps_of_a_clock_are_not_reported_as_a_broken_link(void **state)
+{
+    (void)state;
+    for (int i = 0; i < 10; i++) {
+        sim.nodes[2].clock_off_ms = i % 2 == 0 ? 2 * KZ_CLOCK_JUMP_MS : 0;
+        kz_sim_run(&sim, 200);
+    }
+    assert_true(is_logged("node 2: clock_jumped"));
+    assert_false(is_logged("link_unstable"));
+}
+
 static void assert_leader_stays(uint64_t id, uint64_t duration_ms)
 {
     assert_int_equal(kz_sim_leader(&sim), id);
@@ -268,6 +279,7 @@ int main(void)
         CASE(no_node_is_ready_if_the_quorum_needs_a_stuck_voter),
         CASE(no_change_relies_on_a_stuck_member),
         CASE(a_distant_member_of_a_busy_cluster_stays_ready),
+        CASE(steps_of_a_clock_are_not_reported_as_a_broken_link),
         cmocka_unit_test(a_slow_preferred_leader_hands_over_until_its_disk_is_fast),
         CASE(a_slow_leader_hands_over_although_an_operator_chose_it),
         CASE(the_leader_stays_if_a_quorum_is_slow_too),
