@@ -105,6 +105,9 @@ static void ask(const struct fixture *it, uint32_t rank)
     struct kz_rank_key key = kz_ranked_at(it->pool, &it->set, rank);
     assert_key_equal(&key, &it->keys[rank]);
     assert_int_equal(kz_ranked_rank(it->pool, &it->set, key), rank);
+    assert_true(kz_ranked_has(it->pool, &it->set, key));
+    key.slot ^= 1;
+    assert_false(kz_ranked_has(it->pool, &it->set, key));
 
     struct kz_rank_key some[100];
     uint32_t count = kz_ranked_read(it->pool, &it->set, rank, some, 100);
@@ -149,6 +152,7 @@ static void random_history(uint64_t seed, uint32_t dates, uint32_t target)
         uint32_t rank = model_rank(it, &key);
         bool is_there = rank < it->count && compare(&key, &it->keys[rank]) == 0;
         assert_int_equal(kz_ranked_rank(it->pool, &it->set, key), rank);
+        if (!is_there) assert_false(kz_ranked_has(it->pool, &it->set, key));
         if (growing && !is_there) {
             insert(it, key);
         } else if (!growing && it->count > 0) {
