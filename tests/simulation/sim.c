@@ -5,6 +5,7 @@
 #include "node/core/state.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/base/xxh3_hash.h"
+#include "statemachine/rules/state_check.h"
 #include "tests/simulation/sim_disk.h"
 #include "tests/simulation/sim_image.h"
 #include "tests/simulation/sim_keys.h"
@@ -66,7 +67,7 @@ static void forget_events(struct kz_sim_node *node)
 static void check_digest(struct kz_sim *sim, const struct kz_sim_node *node)
 {
     if (node->damaged) return;
-    const struct kz_machine *machine = node->core->machine;
+    struct kz_machine *machine = node->core->machine;
     uint64_t applied = kz_machine_applied(machine);
     static const uint8_t unknown[KZ_ID_SIZE];
     if (applied >= sim->digests_capacity) {
@@ -78,8 +79,12 @@ static void check_digest(struct kz_sim *sim, const struct kz_sim_node *node)
     }
     uint8_t digest[KZ_ID_SIZE];
     kz_machine_digest(machine, digest);
-    if (memcmp(sim->digests[applied], unknown, KZ_ID_SIZE) == 0)
+    if (memcmp(sim->digests[applied], unknown, KZ_ID_SIZE) == 0) {
         memcpy(sim->digests[applied], digest, KZ_ID_SIZE);
+        /* A pass of the state check spans many entries, as it does in a large state. */
+        enum kz_state_check result = kz_machine_check(machine, 8);
+        KZ_ASSERT(result != KZ_STATE_DAMAGED);
+    }
     KZ_ASSERT(memcmp(sim->digests[applied], digest, KZ_ID_SIZE) == 0);
 }
 
