@@ -215,6 +215,7 @@ def put_back(operator: Operator, town: int) -> None:
     output = operator.nodes[0].run(f'{script.replace("best", "bets")} ! systemctl is-active kezekd')
     demand("bets holds no ledger" in output, f"a name with a typo was taken: {output}")
     operator.follow("Restore a cluster from a backup")
+    operator.follow("When all nodes were rolled back")
 
 
 def leave_one(operator: Operator) -> None:

@@ -58,7 +58,7 @@ def advise_on_rollback(report: str) -> list[str]:
     """A mirror that has entries which the nodes lack names the restore in its REPORT. A restart does not help it."""
     if "kezek snapshot restore" not in report:
         return []
-    return [f"The nodes have lost entries. Keep this copy, and {follow('When all nodes were rolled back')}"]
+    return [f"The nodes lack entries of that copy. Keep it, and {follow('When all nodes were rolled back')}"]
 
 
 def one_line(text: str) -> str:
