@@ -19,6 +19,8 @@ import setup_alerts
 import setup_by_hand
 import setup_changes
 import setup_failures
+import setup_keys
+import setup_recovery
 import setup_restores
 import setup_second_year
 import setup_survival
@@ -233,7 +235,28 @@ SCENARIOS = {function.__name__: function for function in (
     setup_survival.lose_each_machine, setup_survival.take_over_after_an_upgrade, setup_survival.empty_the_only_node,
     setup_alerts.tell_the_operator, setup_changes.change_the_settings, setup_changes.change_the_machines,
     setup_restores.rehearse_and_rewind, setup_upgrades.upgrade_and_downgrade, setup_second_year.live_a_second_year,
-    setup_survival.end_late_invitations, use_debian_13)}
+    setup_recovery.lose_nodes_and_disks, setup_keys.lose_files_and_keys, setup_survival.end_late_invitations,
+    use_debian_13)}
+# The scenarios that follow each row of the table in backup-and-recovery.md, and of "All keys" in keys.md.
+RECOVERY_ROWS = {
+    "All nodes lost power.": ["lose_nodes_and_disks"],
+    "The portal was down for hours.": ["lose_files_and_keys"],
+    "The first machine is lost.": ["lose_nodes_and_disks", "lose_each_machine"],
+    "Only the backup is left.": ["lose_everything", "use_debian_13"],
+    "The latest entries are wrong.": ["rehearse_and_rewind"],
+    "Pseudonym keys, the log key or notification addresses are lost.": ["lose_files_and_keys", "keep_a_witness"],
+    "Another node is lost.": ["lose_nodes_and_disks", "lose_each_machine"],
+    "A further gateway or the backup is lost.": ["lose_files_and_keys"],
+    "Two of three nodes are lost, or one of two.": ["lose_nodes_and_disks"],
+    "A ledger's files were deleted.": ["lose_files_and_keys", "empty_the_only_node"],
+    "All nodes' disks were rolled back.": ["lose_nodes_and_disks"],
+    "A key or the recovery file is lost or leaked.": ["lose_files_and_keys"]}
+KEY_ROWS = {
+    **dict.fromkeys(("Staff browser", "Administrator, operator", "Recovery file", "Partner", "Gateway",
+                     "Notifier, backup", "Push key", "Mail login", "TLS key", "Family code", "Pseudonym keys"),
+                    ["lose_files_and_keys"]),
+    "Machine": ["lose_the_first_machine", "lose_files_and_keys"], "Node": ["lose_nodes_and_disks"],
+    "Log key": ["keep_a_witness"]}
 # These start from a minimal Debian, to show that the package declares all that it needs.
 MINIMAL_ROOTS = {"lose_everything": THIS_RELEASE, "live_a_second_year": THIS_RELEASE, "use_debian_13": "trixie"}
 

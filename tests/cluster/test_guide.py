@@ -9,6 +9,7 @@ import unittest
 
 import cluster
 import guide_operator
+import setup_town
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SAMPLE = ROOT / "ops/systemd/kezekd.conf.example"
@@ -51,6 +52,15 @@ class Guide(unittest.TestCase):
         for page in ("install", "membership", "upgrade", "keys"):
             places = re.findall(r"^ *```sh\b ?(.*)", (guide_operator.MANUAL / f"{page}.md").read_text(), re.MULTILINE)
             self.assertLessEqual(set(places), {"leader", "near", "operator", "service", *guide_operator.PLACES}, page)
+
+    def test_a_scenario_claims_each_row_of_the_recovery_tables(self):
+        for page, heading, claims in (("backup-and-recovery", "situation", setup_town.RECOVERY_ROWS),
+                                      ("keys", "key", setup_town.KEY_ROWS)):
+            text = re.sub(r"\[(.*?)]\(.*?\)", r"\1", (guide_operator.MANUAL / f"{page}.md").read_text())
+            table = text.partition(f"\n| {heading} |")[2].partition("\n\n")[0]
+            self.assertCountEqual([row.split("|")[1].strip() for row in table.splitlines()[2:]], claims)
+            for row, names in claims.items():
+                self.assertTrue(names and set(names) <= setup_town.SCENARIOS.keys(), row)
 
     def test_the_sample_has_every_option(self):
         said = subprocess.run([cluster.PROGRAM, "--help"], check=True, capture_output=True, text=True).stdout
