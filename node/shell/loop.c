@@ -57,7 +57,6 @@ struct node {
     uv_check_t check;
     uv_timer_t wake;
     uv_timer_t state_check;
-    uint64_t state_check_due_ms;
     /* Active while the core wants to run again at once, so that the loop does not block. */
     uv_idle_t idle;
     uv_signal_t terminate;
@@ -114,8 +113,7 @@ static void on_state_check(uv_timer_t *timer)
     struct node *node = timer->loop->data;
     if (node->phase == PHASE_EXITING) return;
 
-    uint64_t delay_ms =
-        kz_state_check_pace_run(kz_core_machine(node->core), &node->state_check_due_ms);
+    uint64_t delay_ms = kz_state_check_pace_run(kz_core_machine(node->core));
     if (delay_ms == 0 || node->images.is_state_damaged)
         begin_exit(node, kz_error_set(&node->error, KZ_CORRUPT, KZ_STATE_DAMAGED_TEXT));
     else

@@ -59,8 +59,7 @@ static _Noreturn void exit_damaged(struct kz_mirror *mirror)
 static void check_state(uv_timer_t *timer)
 {
     struct kz_mirror *mirror = timer->data;
-    uint64_t delay_ms =
-        kz_state_check_pace_run(mirror->replica.state.machine, &mirror->check_due_ms);
+    uint64_t delay_ms = kz_state_check_pace_run(mirror->replica.state.machine);
     if (delay_ms == 0) exit_damaged(mirror);
     (void)uv_timer_start(timer, check_state, delay_ms, 0);
 }

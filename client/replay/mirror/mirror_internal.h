@@ -20,7 +20,6 @@ struct kz_mirror {
     uv_timer_t timer;
     uv_timer_t copy_timer; /* It runs while the replica's copy of the positions is incomplete. */
     uv_timer_t check_timer;
-    uint64_t check_due_ms;
     struct kz_mirror_directory directory;
     struct kz_replica replica;
     struct kz_mirror_reader reader;
