@@ -64,6 +64,7 @@ class Town:
     def demand_recovery(self, row: str) -> None:
         print(f"-- recovered: {row}", flush=True)
         self.first.run(WAIT_FOR_GATEWAY)
+        cluster.wait_for(lambda: self.first.attempt("systemctl is-active nginx")[0] == 0, what="nginx")
         self.visitors.demand_duplicate(self.children[-1])
         self.children.append(self.visitors.apply())
         others = [machine for machine in self.admin.town if machine is not self.first]
@@ -112,9 +113,8 @@ def boot(*chosen: Machine) -> None:
         machine.wait_until_up()
 
 
-def cut_the_power_and_roll_back(town: Town, nodes: list[Machine], backup: Machine) -> None:
-    """The disks are copied during the power cut. The gateways' mirrors are on them, so only the backup is newer."""
-    admin = town.admin
+def cut_the_power(town: Town, nodes: list[Machine], backup: Machine) -> None:
+    """The nodes' disks are copied meanwhile, for roll_back()."""
     for machine in (*nodes, backup):
         machine.power_off()
     for machine in nodes:
@@ -122,6 +122,10 @@ def cut_the_power_and_roll_back(town: Town, nodes: list[Machine], backup: Machin
     boot(*nodes, backup)
     town.demand_recovery("all nodes lost power")
 
+
+def roll_back(town: Town, nodes: list[Machine], backup: Machine) -> None:
+    """The gateways' mirrors are on the nodes' disks, so only the backup is newer."""
+    admin = town.admin
     for machine in nodes:
         machine.power_off()
     for machine in nodes:
@@ -204,7 +208,8 @@ def lose_nodes_and_disks(admin: Administrator, visitors: Visitors) -> None:
     second, third, backup = add(admin, first, "node", True), add(admin, first, "node"), add(admin, first, "backup")
     town.point(first, second)
     upkeep(first)
-    cut_the_power_and_roll_back(town, [first, second, third], backup)
+    cut_the_power(town, [first, second, third], backup)
+    roll_back(town, [first, second, third], backup)
     fourth = replace_machines(town, second, third)
     leave_one(town, second, first, fourth)
     town.restore(backup)  # It must recognize the restored cluster as the town's, and as running.
