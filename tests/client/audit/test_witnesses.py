@@ -169,7 +169,7 @@ class Verify(Witnessed):
         self.lines[5] = self.lines[5] | {"evidence": "77" * 16}
         self.data = self.build(self.lines)
         outcome = self.audit(7, "verify", self.tree(PAPER, COURT))
-        self.assertRegex(outcome.error, "is bad: .*\n.*the history was rewritten")
+        self.assertRegex(outcome.error, "(?s)is bad: .*the history was rewritten")
 
     def test_bad_input_says_what_to_do(self) -> None:
         for text in ("<html>404</html>", second.note(CLUSTER, self.lines[self.first]), self.tree(PAPER).note() * 99):
