@@ -53,7 +53,7 @@ static void log_change(struct kz_core *core)
 
     clock->is_logged = held_ms > 0;
     if (held_ms == 0) {
-        kz_core_log(core, KZ_LEVEL_INFO, "clock_confirmed now=%lld", (long long)core->wall_ms);
+        kz_core_log(core, KZ_LEVEL_INFO, "clock_hold_ended now=%lld", (long long)core->wall_ms);
         return;
     }
     kz_core_log(core, KZ_LEVEL_WARNING,

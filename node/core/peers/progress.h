@@ -13,7 +13,7 @@
 #include "node/core/core.h"
 
 #define KZ_PROGRESS_HINT \
-    "check the nodes' logs, and whether the network between them drops large packets (MTU)"
+    "check that it runs, its log, and whether the network drops large packets (MTU)"
 
 struct kz_progress {
     uint64_t index; /* The last entry that the member has. */
