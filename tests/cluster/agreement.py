@@ -70,9 +70,8 @@ def check_leaders(nodes: cluster.Cluster) -> int:
     """By the nodes' journals no term had two leaders. Returns: how many terms had one."""
     leaders: dict[int, set[int]] = collections.defaultdict(set)
     for node in nodes:
-        for match in LEADER.finditer(node.log()):
-            if match[1] != "0":
-                leaders[int(match[2])].add(int(match[1]))
+        for term in terms_of(node, 0):  # A follower that has just voted can still name the former leader.
+            leaders[term].add(node.number)
     twice = {term: sorted(ids) for term, ids in leaders.items() if len(ids) > 1}
     demand(not twice, f"terms with more than one leader: {twice}")
     demand(leaders, "no journal names a leader")
