@@ -22,10 +22,15 @@ WEEKS_S = 55 * clocks.DAY_S
 
 @unittest.skipUnless(time_server.IS_AVAILABLE, "needs libfaketime, and a build without sanitizers")
 class TimeServer(unittest.TestCase):
-    def found(self, node_count: int) -> None:
+    def found(self, node_count: int, is_booting: bool = False) -> None:
         self.nodes = self.enterContext(cluster.Cluster(node_count))
         self.enterContext(unittest.mock.patch.dict(os.environ, HOME=str(self.nodes.directory), XDG_CONFIG_HOME=""))
         self.server = time_server.TimeServer(self.nodes)
+        if is_booting:
+            self.server.set(0, is_synchronized=False)
+            for node in self.nodes:  # This file has the same effect as a short uptime.
+                node.directory.mkdir(mode=0o700)
+                (node.directory / "clock").write_text("0 1\n")
         self.children = itertools.count(1)
         self.start()
         self.kezek("territory", "set", 1, "--name", "Қала", "--utc-offset-minutes", 300)
@@ -83,6 +88,11 @@ class TimeServer(unittest.TestCase):
             reader = os.open(path, os.O_RDONLY | os.O_NONBLOCK)
             self.nodes.stop()
             os.close(reader)
+
+    def test_a_cluster_that_is_founded_during_the_boot_has_the_clocks_time(self) -> None:
+        begun = time.time()
+        self.found(3, is_booting=True)
+        self.assert_dated(begun)
 
     def test_after_a_boot_the_time_waits_for_the_server(self) -> None:
         begun = time.time()

@@ -40,6 +40,7 @@ int64_t kz_timestamps_last(const struct kz_core *core)
 /* Returns how much of the wall clock of READING a leader with that clock would hold back. */
 static int64_t held_of(const struct kz_core *core, const struct kz_clock_reading *reading)
 {
+    if (kz_timestamps_last(core) == 0) return 0; /* A new ledger has no time to continue from. */
     int64_t held = kz_clock_unconfirmed(&core->clock, core->now_ms, kz_core_members(core), reading);
     int64_t gap = core->wall_ms + reading->ahead_ms - kz_timestamps_last(core);
     if (held > gap) held = gap;
