@@ -52,7 +52,6 @@ void kz_peers_on_dialed(struct kz_core *core, struct kz_link_state *link, uint64
     peer->dialed = link;
     peer->clock_asked_ms = 0;
     peer->needs_first_entry = peer->state.empty;
-    kz_round_trip_on_dialed(core, peer);
 }
 
 void kz_peers_on_closed(struct kz_core *core, struct kz_link_state *link)

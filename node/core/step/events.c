@@ -247,12 +247,18 @@ static void on_stop(struct kz_core *core)
             kz_driver_transfer(core->driver, core->now_ms, kz_leader_preference_find(core));
 }
 
+static void on_dialed(struct kz_core *core, const struct kz_event *event)
+{
+    struct kz_link_state *link = add_link(core, event, KZ_LINK_DIALED);
+    kz_peers_on_dialed(core, link, event->peer);
+    struct kz_peer *peer = kz_peers_find(core, event->peer);
+    if (peer != NULL && peer->dialed == link) kz_round_trip_on_dialed(core, peer);
+}
+
 void kz_events_add(struct kz_core *core, const struct kz_event *event)
 {
     switch (event->type) {
-    case KZ_EVENT_PEER_DIALED:
-        kz_peers_on_dialed(core, add_link(core, event, KZ_LINK_DIALED), event->peer);
-        break;
+    case KZ_EVENT_PEER_DIALED: on_dialed(core, event); break;
     case KZ_EVENT_PEER_ACCEPTED: add_link(core, event, KZ_LINK_ACCEPTED); break;
     case KZ_EVENT_CLIENT_ACCEPTED: add_link(core, event, KZ_LINK_CLIENT); break;
     case KZ_EVENT_FRAME:
