@@ -70,8 +70,13 @@ def check_leaders(nodes: cluster.Cluster) -> int:
     """By the nodes' journals no term had two leaders. Returns: how many terms had one."""
     leaders: dict[int, set[int]] = collections.defaultdict(set)
     for node in nodes:
-        for term in terms_of(node, 0):  # A follower that has just voted can still name the former leader.
-            leaders[term].add(node.number)
+        former = None
+        for match in LEADER.finditer(node.log()):
+            leader = int(match[1])
+            # After its vote for a successor, a follower can name the former leader again, with the new term.
+            if leader != 0 and (leader != former or leader == node.number):
+                leaders[int(match[2])].add(leader)
+            former = leader
     twice = {term: sorted(ids) for term, ids in leaders.items() if len(ids) > 1}
     demand(not twice, f"terms with more than one leader: {twice}")
     demand(leaders, "no journal names a leader")
