@@ -41,6 +41,9 @@ class OpeningHour(unittest.TestCase):
         def claim():
             return town.post(f"/api/v1/applications/{created['application']}/claim", {"kindergartens": [1]}, code, key)
 
+        # The gateway believes a long step of the clock only from a node that knows a quorum's clocks.
+        town.set_clock("2026-11-25T06:46:00+05:00")
+        town.wait_for(lambda: town.now() >= datetime.datetime.fromisoformat("2026-11-25T06:46:00+05:00"))
         stopped = self.set_clock_without_quorum(town, "2026-11-25T07:00:01+05:00")
         begun = time.monotonic()
         status, problem = claim()
