@@ -88,13 +88,11 @@ def ask_positions(nodes: cluster.Cluster, leader: cluster.Node, last: int) -> No
 def burst(leader: cluster.Node, draw: random.Random, last: int, watchers: int) -> None:
     crowd = floods.Crowd(leader)
     hello = floods.HELLO + cluster.seal(floods.WATCH, 1, struct.pack("<Q", last + 1))
-    for _ in range(watchers):
-        crowd.add(hello)
+    crowd.grow(watchers, hello)
     cluster.wait_for(lambda: leader.metrics()["kezek_watchers"] >= 0.99 * watchers, PATIENCE_S, "the watchers")
     fill(leader, draw, BURST)
     time.sleep(3)
-    for connection in crowd.sockets:
-        connection.close()
+    crowd.close()
 
 
 def main() -> int:
