@@ -13,7 +13,7 @@
 static const struct kz_audit_command commands[] = {
     {"verify",
      "--data DIR [--cluster-file FILE] [--witnessed FILE] [--checkpoint FILE] [--all-signatures] "
-     "[--by role|actor] [--lang kk|ru|en]",
+     "[--by role|actor] [--lang kk|ru|en] [-o table|json]",
      "Verify the checksums, hashes, signatures and results, and count each author's entries.",
      kz_audit_verify, KZ_AUDIT_VERIFIES},
     {"proof", "--data DIR (--application N [--at WHEN] | --index N) [--witnessed FILE]",
@@ -91,10 +91,11 @@ static void print_usage(FILE *out)
     }
     (void)fputs("\npoint-in-time queries, as in `kezek` but with --data DIR [--at WHEN]:\n", out);
     kz_audit_print_queries(out);
-    (void)fputs("\n`kezek-audit COMMAND --help` shows a command's options.\n"
-                "\nexit codes: 0 success, 1 failed, 2 wrong usage, 4 not found,\n"
-                "            7 verification failed\n",
-                out);
+    (void)fputs(
+        "\n`kezek-audit COMMAND --help` shows a command's options. --output is the same as -o.\n"
+        "\nexit codes: 0 success, 1 failed, 2 wrong usage, 4 not found,\n"
+        "            7 verification failed\n",
+        out);
 }
 
 static int fail_unknown_command(const char *name)

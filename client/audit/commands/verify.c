@@ -5,8 +5,10 @@
 #include "client/audit/verification/author_counts.h"
 #include "client/audit/verification/verification.h"
 #include "client/audit/verification/verification_statement.h"
+#include "client/common/json/json_writer.h"
 #include "log/ledger_file/format.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -14,10 +16,36 @@
 struct verify_request {
     const char *data;
     bool by_actor;
+    bool is_json;
     bool checks_all_signatures;
     struct kz_verification_inputs inputs;
     struct kz_statement_style style;
 };
+
+static void print_json(const struct verify_request *request, const struct kz_verdict *verdict)
+{
+    char text[KZ_VERDICT_TEXT_SIZE];
+    bool has_passed = verdict->level != KZ_VERDICT_FAILED;
+    kz_verdict_format_status(verdict, request->style.catalogue, text);
+    kz_verdict_begin_json(verdict);
+    (void)printf(",\"entries\":%" PRIu64 ",\"flaw\":\"%s\",\"flaw_index\":%" PRIu64
+                 ",\"witnessed_up_to\":%" PRIu64 ",\"staff_unsigned\":%" PRIu64
+                 ",\"all_signatures\":%s,\"text\":",
+                 verdict->last, kz_verdict_flaw_name(verdict->flaw), verdict->flaw_index,
+                 has_passed ? kz_witness_verdict_seen(&verdict->witnesses) : 0,
+                 verdict->staff_unsigned_count,
+                 has_passed && request->checks_all_signatures ? "true" : "false");
+    kz_json_print_text(text, strlen(text), stdout);
+    (void)puts("}");
+}
+
+/* Returns EXIT_CODE. A file that is too damaged to be examined also gets a verdict in JSON. */
+static int fail(const struct verify_request *request, const char *flaw, int exit_code)
+{
+    if (request->is_json && exit_code == KZ_EXIT_NOT_VERIFIED)
+        (void)printf("{\"level\":\"failed\",\"flaw\":\"%s\"}\n", flaw);
+    return exit_code;
+}
 
 static int verify(struct kz_log *log, const struct verify_request *request,
                   struct kz_authors *authors)
@@ -32,7 +60,11 @@ static int verify(struct kz_log *log, const struct verify_request *request,
                                                  .authors = authors};
     if (kz_verification_run(&verification, &verdict, NULL, &error) != KZ_OK) {
         kz_statement_print_failure(&request->style, "unreadable_copy", &error);
-        return kz_report_error(&error);
+        return fail(request, "unreadable_copy", kz_report_error(&error));
+    }
+    if (request->is_json) {
+        print_json(request, &verdict);
+        return kz_report_verdict(&verdict);
     }
     const struct kz_statement statement = {.style = request->style,
                                            .log = log,
@@ -52,13 +84,13 @@ static int open_and_verify(struct verify_request *request)
     struct kz_error error = {.text = ""};
     if (kz_verification_read_inputs(&request->inputs, &error) != KZ_OK) {
         kz_statement_print_failure(&request->style, "bad_input", &error);
-        return kz_report_error(&error);
+        return fail(request, "bad_input", kz_report_error(&error));
     }
     int exit_code = kz_audit_open(request->data, KZ_LOG_READ_ONLY, &source);
     if (exit_code != KZ_EXIT_OK) {
         if (request->style.is_localized)
             kz_statement_print_line(&request->style, NULL, "unreadable_copy", NULL);
-        return exit_code;
+        return fail(request, "unreadable_copy", exit_code);
     }
     exit_code = verify(source.log, request, &authors);
     kz_authors_finish(&authors);
@@ -85,6 +117,7 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
     int exit_code = KZ_EXIT_OK;
     const char *saved = NULL;
     const char *by = "role";
+    const char *format = "table";
     struct verify_request request = {.data = NULL};
     const char *language = NULL;
     const struct kz_option options[] = {
@@ -99,7 +132,9 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
                  "several times as long"},
         {"--by", kz_option_text, .out = &by, .value_name = "role|actor",
          .help = "Count the entries for each role, or for each actor (default: role)"},
-        kz_audit_option_lang(&language)};
+        kz_audit_option_lang(&language),
+        {"-o", kz_option_text, .out = &format, .value_name = "table|json",
+         .help = "Format of the verdict. `json` has no counts of authors (default: table)"}};
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
@@ -113,8 +148,15 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
         kz_report("--by must be role or actor, not \"%s\"", by);
         return KZ_EXIT_USAGE;
     }
+    request.is_json = strcmp(format, "json") == 0 && !request.by_actor;
+    if (!request.is_json && strcmp(format, "table") != 0) {
+        kz_report("-o must be table %s, not \"%s\"",
+                  request.by_actor ? "with --by actor" : "or json", format);
+        return KZ_EXIT_USAGE;
+    }
     struct kz_catalogue *catalogue = kz_audit_open_statement(language, &request.style);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
+    if (request.is_json) request.style.is_localized = false; /* No sentence may precede it. */
     exit_code = open_and_verify(&request);
     kz_catalogue_close(catalogue);
     return exit_code;

@@ -4,7 +4,6 @@
 
 #include "client/common/json/details_content.h"
 #include "client/common/json/json_writer.h"
-#include "statemachine/base/hex.h"
 
 #include <inttypes.h>
 
@@ -164,16 +163,9 @@ static void print_list(const struct kz_machine *machine, const char *name,
 
 void kz_page_summary_print(const struct kz_verdict *verdict, const struct kz_machine *machine)
 {
-    char root[2 * KZ_HASH_SIZE + 1] = "";
-    if (verdict->error.status == KZ_OK) (void)kz_hex_write(verdict->root, KZ_HASH_SIZE, root);
-    (void)printf("{\"level\":\"%s\",\"last\":%" PRIu64 ",\"signed_up_to\":%" PRIu64
-                 ",\"intact_up_to\":%" PRIu64 ",\"root\":\"%s\",\"first_time\":%" PRId64
-                 ",\"last_time\":%" PRId64 ",\"signed_time\":%" PRId64 ",\"has_witnesses\":%s",
-                 kz_verdict_level_name(verdict->level), verdict->end, verdict->signed_up_to,
-                 verdict->intact_up_to, root, summary.first_time, summary.last_time,
-                 verdict->signed_time, verdict->has_witnesses ? "true" : "false");
-    (void)printf(",\"earlier_up_to\":%" PRIu64 ",\"earlier_time\":%" PRId64,
-                 verdict->continued.last, verdict->continued.time);
+    kz_verdict_begin_json(verdict);
+    (void)printf(",\"first_time\":%" PRId64 ",\"last_time\":%" PRId64, summary.first_time,
+                 summary.last_time);
     print_list(machine, "territories", print_territories);
     print_list(machine, "queues", print_queues);
     print_list(machine, "kindergartens", print_kindergartens);

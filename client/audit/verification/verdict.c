@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The sentences that summarize the verification of a ledger. */
+/* The sentences and the JSON that summarize the verification of a ledger. */
 #include "client/audit/verification/verdict.h"
 
 #include "client/audit/verification/statement_lines.h"
+#include "statemachine/base/hex.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -28,7 +29,7 @@ bool kz_verdict_has_tail(const struct kz_verdict *verdict)
     return verdict->last > verdict->signed_up_to + 1;
 }
 
-static const char *flaw_name(enum kz_flaw flaw)
+const char *kz_verdict_flaw_name(enum kz_flaw flaw)
 {
     switch (flaw) {
     case KZ_FLAW_NONE: break;
@@ -42,7 +43,20 @@ static const char *flaw_name(enum kz_flaw flaw)
     case KZ_FLAW_IDENTITY: return "bad_identity";
     case KZ_FLAW_WITNESSES: return "bad_witnesses";
     }
-    return NULL;
+    return "";
+}
+
+void kz_verdict_begin_json(const struct kz_verdict *verdict)
+{
+    char root[2 * KZ_HASH_SIZE + 1] = "";
+    if (verdict->error.status == KZ_OK) (void)kz_hex_write(verdict->root, KZ_HASH_SIZE, root);
+    (void)printf("{\"level\":\"%s\",\"last\":%" PRIu64 ",\"signed_up_to\":%" PRIu64
+                 ",\"intact_up_to\":%" PRIu64 ",\"root\":\"%s\",\"signed_time\":%" PRId64
+                 ",\"has_witnesses\":%s,\"earlier_up_to\":%" PRIu64 ",\"earlier_time\":%" PRId64,
+                 kz_verdict_level_name(verdict->level), verdict->end, verdict->signed_up_to,
+                 verdict->intact_up_to, root, verdict->signed_time,
+                 verdict->has_witnesses ? "true" : "false", verdict->continued.last,
+                 verdict->continued.time);
 }
 
 struct status_line {
@@ -87,7 +101,7 @@ void kz_verdict_format_status(const struct kz_verdict *verdict,
     out_text[0] = '\0';
     append_dated(&line, kz_verdict_level_name(verdict->level), verdict->end, verdict->signed_time);
     if (verdict->level == KZ_VERDICT_FAILED) {
-        append(&line, flaw_name(verdict->flaw), verdict->flaw_index);
+        append(&line, kz_verdict_flaw_name(verdict->flaw), verdict->flaw_index);
         if (verdict->intact_up_to > 0) append(&line, "intact", verdict->intact_up_to);
     } else {
         if (has_other_keys(&verdict->last_trusted)) append(&line, "other_keys", 0);

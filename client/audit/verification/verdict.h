@@ -77,8 +77,12 @@ struct kz_verdict {
     struct kz_tree_comparison witnessed_tree;
 };
 
-/* Returns the name of LEVEL in JSON. */
+/* These return the names in JSON. */
 const char *kz_verdict_level_name(enum kz_verdict_level level);
+const char *kz_verdict_flaw_name(enum kz_flaw flaw);
+
+/* Prints the members that `verify` and the page share. The caller closes the object. */
+void kz_verdict_begin_json(const struct kz_verdict *verdict);
 
 /* Returns true if a command may draw conclusions from the entries 1 to TO: either the ledger did
  * not fail, or those entries are intact. */

@@ -200,6 +200,8 @@ static enum kz_status read_argument(struct kz_option_parser *parser, int count,
 
     size_t size = strcspn(argument, "=");
     const struct kz_option *option = find(parser, "", argument, size);
+    if (size == strlen("--output") && memcmp(argument, "--output", size) == 0)
+        option = find(parser, "-", "o", 1);
     if (option == NULL) {
         return kz_error_set(error, KZ_USAGE, "unknown option \"%.*s\"; see `%s`",
                             size < QUOTED_MAX ? (int)size : QUOTED_MAX, argument,

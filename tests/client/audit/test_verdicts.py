@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """No command gives a better verdict on a copy than `verify` does: test_verdicts.py KEZEK-AUDIT"""
 
+import json
 import pathlib
 import re
 import sys
@@ -14,11 +15,16 @@ from test_witnesses import COURT, PAPER, Witnessed
 
 
 class Commands(Ledger):
+    def assert_json(self, code: int, *options: object, **members: object) -> None:
+        verdict = json.loads(self.expect(code, "verify", "--data", self.data, "-o", "json", *options).out)
+        self.assertEqual({name: verdict[name] for name in members}, members)
+
     def assert_rejected(self, reason: str, *options: object) -> None:
         """Every verifying command fails for the same reason, and none gives a conclusion."""
         page = self.place / "report.html"
         verify = self.expect(7, "verify", "--data", self.data, *options)
         self.assertIn(reason, verify.error)
+        self.assert_json(7, *options, level="failed", witnessed_up_to=0)
         self.assertIn(verify.error, self.expect(7, "report", "--data", self.data, "--out", page, *options).error)
         if page.exists():
             self.assertIn("--witnessed", options)
@@ -65,7 +71,34 @@ class Forgeries(Commands):
         line = self.expect(code, "verify", "--data", self.data, "--lang", "en", *options).out.splitlines()[0]
         findings = self.expect(code, "findings", "--data", self.data, *options)
         self.assertIn(line, findings.out + findings.error)
+        self.assert_json(code, *options, text=line)
         return line
+
+    def test_json_says_how_far_each_check_reaches(self) -> None:
+        earlier, self.data = self.build(self.lines[:self.first + 1]), self.build(self.lines)
+        self.assert_json(0, level="consistent", last=self.entry, signed_time=0, flaw="")
+        self.assert_json(0, *self.trusted, "--all-signatures", "--checkpoint", earlier, level="verified",
+                         entries=self.entry, last=self.second, earlier_up_to=self.first, all_signatures=True,
+                         has_witnesses=False, witnessed_up_to=0, staff_unsigned=0)
+        later, self.data = self.data, earlier
+        self.assert_json(7, *self.trusted, "--checkpoint", later, flaw="bad_earlier_copy", intact_up_to=0, root="")
+
+    def test_json_admits_that_covered_signatures_were_skipped(self) -> None:
+        at = self.checkpoint()
+        self.spoil()
+        self.checkpoint()
+        self.data = self.build(self.lines)
+        self.assert_json(0, *self.trusted, level="verified", all_signatures=False)
+        self.assert_json(7, "--all-signatures", flaw="bad_checkpoint", flaw_index=at + 1, all_signatures=False)
+
+    def test_unreadable_files_get_a_verdict_in_json_and_wrong_usage_gets_none(self) -> None:
+        self.expect(0, "pack", "--data", self.build(self.lines), "--out", self.data)
+        self.assertIn("level", json.loads(self.expect(0, "verify", "--data", self.data, "--output=json").out))
+        for wrong in ("xml",), ("json", "--by", "actor"), ("json", "--lang", "kk", "--checkpoint", self.data):
+            self.assertEqual(self.expect(2, "verify", "--data", self.data, "--output", *wrong).out, "")
+        self.data.write_bytes(self.data.read_bytes()[:40])
+        self.assert_json(7, "--lang", "ru", level="failed", flaw="unreadable_copy")
+        self.assert_json(7, *self.trusted, "--checkpoint", self.data, level="failed", flaw="bad_input")
 
     def test_an_honest_copy_is_verified_only_with_a_cluster_file(self) -> None:
         self.assertEqual(self.import_text(0, audit.lines_of(*self.lines)).error, "")
@@ -141,6 +174,14 @@ class Forgeries(Commands):
 
 
 class Witnesses(Witnessed, Commands):
+    def test_json_calls_only_cosigned_entries_witnessed(self) -> None:
+        options = "--cluster-file", self.cluster_file, "--witnessed", self.save(self.tree(PAPER, size=self.first))
+        self.assert_json(7, *options, flaw="bad_witnesses", witnessed_up_to=0)
+        self.pin(required=1)
+        self.assert_json(0, *options, witnessed_up_to=self.first)
+        self.pin(required=0)
+        self.assert_json(0, *options[:2], has_witnesses=True, witnessed_up_to=0)
+
     def test_a_rewritten_or_truncated_history_is_rejected(self) -> None:
         for reason, tree in ("was rewritten", self.rewritten(PAPER, COURT)), ("truncated", self.longer(PAPER, COURT)):
             self.assert_rejected(reason, "--cluster-file", self.cluster_file, "--witnessed", self.save(tree))
