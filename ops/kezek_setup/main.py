@@ -11,14 +11,14 @@ from typing import NoReturn
 
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.system import Failure
-from kezek_setup.commands import (check, invite, join, keys, move, questions, rehearse, renew, restore, retire,
-                                  take_over, town, upgrade, upkeep, witness)
+from kezek_setup.commands import (check, enter_holidays, invite, join, keys, move, questions, rehearse, renew, restore,
+                                  retire, take_over, town, upgrade, upkeep, witness)
 from kezek_setup.parts import recovery
 
 COMMANDS: dict[str, ModuleType] = {
     "town": town, "invite": invite, "join": join, "check": check, "keys": keys, "witness": witness, "upgrade": upgrade,
     "move": move, "retire": retire, "rehearse": rehearse, "take-over": take_over, "restore": restore, "renew": renew,
-    "upkeep": upkeep}
+    "holidays": enter_holidays, "upkeep": upkeep}
 HELP = """\
 kezek-setup: set up, change, check and restore a town
 

@@ -111,8 +111,7 @@ class Administrator:
             demand(self.check(machine) == {}, f"check finds faults on {machine.name}")
 
     def enter_holidays(self, machine: machines.Machine) -> None:
-        for command in re.findall(r"sudo kezek calendar set .*", self.check(machine).get("holidays", "")):
-            machine.run(command)
+        machine.run("sudo kezek-setup holidays --yes", LONG_S)
 
 
 def printed_command(output: str) -> str:

@@ -47,6 +47,7 @@ def create_town(admin: Administrator, visitors: Visitors) -> tuple[machines.Mach
         ("Mail server", ""), ("User name", ""), ("Password", "құпия secret"), ("Sender", ""),
         ("Your own e-mail", EMAIL), ("Continue?", "yes"))
     demand("құпия" not in output and "the queue is lost" in output, "the output of town is wrong")
+    demand("sudo kezek-setup holidays" in output, "town does not offer to enter the holidays")
     demand([mail["To"] for mail in outside.mails] == [EMAIL], "no test of the alert was sent")
     child = visitors.apply()
     visitors.subscribe(child)

@@ -98,8 +98,7 @@ def check_holidays(machine: Machine) -> Finding:
         return verdict([Problem(
             "public holidays are missing from the calendar",
             f"{len(missing)} public holidays in the next {holidays.HORIZON_DAYS} days count as working days",
-            [*(f"{cluster.typed_command()} calendar set {date} --working false" for date in missing),
-             "Also enter Kurban Ait, and the days off that a decree moves."], CHORE_GRACE_S)])
+            ["sudo kezek-setup holidays"], CHORE_GRACE_S)])
     return Finding("ok", f"the fixed public holidays of the next {holidays.HORIZON_DAYS} days are entered; "
                          "Kurban Ait and days off that a decree moves are not checked")
 

@@ -110,7 +110,9 @@ def conclude(state: State, administrator: cluster.Cluster, needs_link: bool, is_
         say("\nWhile this machine is down, the queue stands still. To avoid that, add two more nodes:\n\n"
             "  sudo kezek-setup invite node")
     if is_new:
-        say("\nNext, an administrator enters the kindergartens and the holidays in the browser, on the\nstaff pages.")
+        say("\nHolidays count as working days until they are entered. To enter those with a fixed date:\n\n"
+            "  sudo kezek-setup holidays\n\n"
+            "Next, an administrator enters the kindergartens and the other days off on the staff pages.")
     say("\n`sudo kezek-setup check` shows what is still missing.")
     if needs_link:
         guests.invite_browser(state, administrator, state.answers["domain"])

@@ -111,11 +111,11 @@ class Cluster:
             raise Failure("no node of the cluster responds")
         return max(indexes)
 
-    def refuses_key(self) -> bool:
-        return system.attempt(*self.command, "member", "list", "--timeout", "5").returncode == EXIT_NOT_ALLOWED
+    def refuses_key(self, table: str = "member") -> bool:
+        return system.attempt(*self.command, table, "list", "--timeout", "5").returncode == EXIT_NOT_ALLOWED
 
     def is_administered_by(self, key: Key) -> bool:
-        return not self.refuses_key() and is_administrator(self.rows("actor", "list"), key.hash)
+        return not self.refuses_key("actor") and is_administrator(self.rows("actor", "list"), key.hash)
 
     def grant(self, key_hash: str, *roles: str) -> None:
         for role in roles:

@@ -31,14 +31,17 @@ class History:
     highest_node_id: int = 0
     nodes: list[cluster.Row] = field(default_factory=list)  # The latest members, as a cluster file lists them.
     calendar: dict[str, bool] = field(default_factory=dict)  # For each date with an entry: is it a working day?
+    local_calendar: dict[str, dict[str, bool]] = field(default_factory=dict)  # The same by date and territory.
     actors: list[list[Any]] = field(default_factory=list)  # The ACTOR_FIELDS of each accepted `actor` entry.
 
     def add(self, line: bytes) -> None:
-        if b'"calendar"' not in line and b'"membership"' not in line and b'"key_hash"' not in line:
+        if b'calendar"' not in line and b'"membership"' not in line and b'"key_hash"' not in line:
             return
         entry = json.loads(line)
         if entry["type"] == "calendar" and entry["result"] == "ok":
             self.calendar[entry["date"]] = entry["working"]
+        elif entry["type"] == "local_calendar" and entry.get("result") == "ok":
+            self.local_calendar.setdefault(entry["date"], {})[str(entry["territory"])] = entry["working"]
         elif entry["type"] == "actor" and entry.get("result") == "ok":
             self.actors.append([entry[name] for name in ACTOR_FIELDS])
         elif entry["type"] == "membership":
@@ -67,7 +70,7 @@ def of_copy(ledger: Path) -> History:
 def cached(cluster_id: str, latest_index: int) -> History:
     try:
         stored = json.loads(paths.HISTORY.read_bytes())
-        history = History(actors=stored.pop("actors"), **stored)  # An older version's cache has no actors.
+        history = History(local_calendar=stored.pop("local_calendar"), **stored)  # Older caches lack this field.
     except (FileNotFoundError, ValueError, TypeError, KeyError):
         return History(cluster_id)
     return history if history.cluster_id == cluster_id and history.index <= latest_index else History(cluster_id)

@@ -25,7 +25,7 @@ def days_off(year: int) -> list[datetime.date]:
     return sorted(found)
 
 
-def missing(calendar: dict[str, bool], today: datetime.date) -> list[datetime.date]:
+def missing(calendar: dict[str, bool], today: datetime.date, days: int = HORIZON_DAYS) -> list[datetime.date]:
     """Returns the coming days off that have no entry. An entry that makes one a working day counts too."""
     return [date for date in days_off(today.year) + days_off(today.year + 1)
-            if 0 <= (date - today).days <= HORIZON_DAYS and str(date) not in calendar]
+            if 0 <= (date - today).days <= days and str(date) not in calendar]

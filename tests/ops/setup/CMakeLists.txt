@@ -4,7 +4,7 @@ foreach(part alerts backup changes checks command_line configuration confinement
              transfer upgrade witness)
     add_test(NAME setup_${part} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
 endforeach()
-foreach(part failover rights succession)
+foreach(part failover holidays rights succession)
     add_test(NAME setup_${part} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
     set_tests_properties(setup_${part} PROPERTIES SKIP_RETURN_CODE 77
         ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>")

@@ -98,7 +98,7 @@ class Town(sandbox.Sandbox):
         self.turns("keys", self.metrics, {"kezek_gateway_pseudonyms_ready": 0}, "not in use")
         self.patch(history, "scan", mock.Mock())
         self.patch(holidays, "missing", lambda *_: [])
-        self.turns("holidays", holidays, {"missing": lambda *_: ["2027-01-01"]}, "calendar set 2027-01-01")
+        self.turns("holidays", holidays, {"missing": lambda *_: ["2027-01-01"]}, "kezek-setup holidays")
 
     def test_an_unconfirmed_step_is_not_a_disagreement(self):
         self.rows["clock"][0]["trouble"] = "a forward step is not confirmed yet"
