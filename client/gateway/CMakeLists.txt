@@ -7,6 +7,16 @@ string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
 file(CONFIGURE OUTPUT include/client/gateway/openapi.h
     CONTENT "static const unsigned char openapi[] = {@bytes@};\n" @ONLY)
 
+# Embed the members of its request bodies too, so that the gateway need not parse the whole description.
+set(extractor ${PROJECT_SOURCE_DIR}/ops/cmake/request_members.py)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${extractor})
+execute_process(COMMAND ${KZ_PYTHON} ${extractor} ${CMAKE_CURRENT_SOURCE_DIR}/openapi.json
+    OUTPUT_VARIABLE members COMMAND_ERROR_IS_FATAL ANY)
+string(HEX "${members}" bytes)
+string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
+file(CONFIGURE OUTPUT include/client/gateway/request_members.h
+    CONTENT "static const char request_members[] = {@bytes@};\n" @ONLY)
+
 # The layers below the API. The notifier links only these.
 kz_library(kz_gateway_base
     options.c static_files.c
@@ -41,7 +51,7 @@ kz_library(kz_gateway_base
 kz_library(kz_gateway
     api/router.c api/routes.c
     api/call/access.c api/call/authentication.c api/call/body.c api/call/budget.c api/call/call.c api/call/problem.c
-    api/call/list_reply.c api/call/paging.c api/call/reply.c api/call/signed_commands.c
+    api/call/list_reply.c api/call/paging.c api/call/reply.c api/call/signed_commands.c api/call/unknown_members.c
     api/handlers/family/decline_and_stop.c api/handlers/family/family_commands.c api/handlers/family/new_application.c
     api/handlers/family/place_claims.c api/handlers/family/resting_application.c api/handlers/family/subscriptions.c
     api/handlers/public/demo.c api/handlers/public/entry_events.c api/handlers/public/event_query.c

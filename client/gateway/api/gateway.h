@@ -84,6 +84,7 @@ struct kz_gateway {
     struct kz_details_directory *directory;
     struct kz_territory_index *territory_index;
     struct kz_territory_list *territory_lists[KZ_LANGUAGE_END];
+    json_t *request_members;     /* The output of ops/cmake/request_members.py. */
     struct kz_call *edits;       /* The calls that kz_write_begin_edit() has admitted. */
     struct kz_call *ended_calls; /* The calls that `sweeper` is about to free. */
     uv_prepare_t sweeper;

@@ -8,6 +8,8 @@
 #include "client/gateway/api/call/authentication.h"
 #include "client/gateway/api/call/body.h"
 #include "client/gateway/api/call/budget.h"
+#include "client/gateway/api/call/unknown_members.h"
+#include "client/gateway/api/handlers/public/event_query.h"
 #include "client/gateway/api/handlers/public/pages.h"
 #include "client/gateway/api/operations/forbidden_commands.h"
 #include "client/gateway/api/operations/preconditions.h"
@@ -124,8 +126,10 @@ static uint64_t read_seen(const struct kz_call *call)
     if (call->route->caching == KZ_CACHING_SHARED &&
         kz_http_request_header(call->request, "Authorization") == NULL)
         return 0;
-    if (seen == NULL) seen = kz_http_request_header(call->request, "Last-Event-ID");
-    return seen == NULL ? 0 : strtoull(seen, NULL, 10);
+    uint64_t index = seen == NULL ? 0 : strtoull(seen, NULL, 10);
+    uint64_t resumed =
+        call->route->request_class == KZ_CLASS_STREAM ? kz_event_query_last_seen(call->request) : 0;
+    return index > resumed ? index : resumed;
 }
 
 /* A revoked gateway serves only reads from its last state, and not to a proxy with another portal.
@@ -150,7 +154,7 @@ static void on_caught_up(void *call, bool is_applied)
         kz_exchange_requeue(kz_call_end(call));
     } else {
         kz_reply_error(call, "busy",
-                       "the gateway has not yet received the entry named in Kezek-Index");
+                       "the gateway has not yet received an entry that the client has seen");
     }
 }
 
@@ -247,6 +251,7 @@ static void run_route(struct kz_call *call)
         catch_up,                /* 503 */
         authenticate,            /* 401 */
         authorize_and_read_body, /* 400, 401, 403, 404 */
+        kz_unknown_members_find, /* No response. */
         try_cache,               /* 200, 304 */
         kz_budget_reserve_route, /* 429 */
         kz_preconditions_check,  /* 409, 412 */

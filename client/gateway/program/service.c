@@ -25,6 +25,7 @@
 #include "client/gateway/ipc/client.h"
 #include "client/gateway/program/config_check.h"
 #include "client/gateway/pseudonyms/client.h"
+#include "client/gateway/request_members.h"
 #include "client/gateway/static_files.h"
 #include "client/gateway/views/queues/demand.h"
 #include "client/gateway/views/queues/wishless_counts.h"
@@ -344,6 +345,7 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->recent = kz_recent_create();
     gateway->events = kz_events_create(gateway);
     gateway->codes = kz_code_index_create();
+    gateway->request_members = json_loadb(request_members, sizeof request_members, 0, NULL);
     gateway->population = kz_population_create(&service.loop, gateway->limits, options);
     gateway->whatif = kz_whatif_launcher_create(&service.loop, options->data);
     watch_signals(&service);
@@ -381,6 +383,7 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_events_destroy(gateway->events);
     kz_recent_destroy(gateway->recent);
     kz_code_index_destroy(gateway->codes);
+    json_decref(gateway->request_members);
     kz_whatif_launcher_destroy(gateway->whatif);
     kz_files_close(gateway->pages);
     kz_directory_destroy(gateway->directory);

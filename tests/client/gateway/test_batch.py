@@ -63,6 +63,13 @@ class Batch(unittest.TestCase):
         self.assertEqual(responses[:4], first)
         self.assertEqual([response["body"].get("position") for response in responses], [1, 2, None, 3, 4])
 
+    def test_the_batch_and_each_request_name_their_own_unknown_members(self) -> None:
+        items = [with_members(self.application(), territory=1) | {"note": 1}, self.application() | {"note": 2}]
+        _, body = self.administrator.read(BATCH, {"requests": items, "ordered": True})
+        self.assertEqual(body["unknown_members"], ["requests.note", "ordered"])
+        self.assertEqual([(each["status"], each["body"].get("unknown_members")) for each in body["responses"]],
+                         [(201, ["territory"]), (201, None)])
+
     def test_each_request_passes_the_checks_of_its_own_route(self) -> None:
         self.town.kezek("territory", "set", 2, "--name", "Текелі", "--utc-offset-minutes", 300)
         good = self.application()

@@ -116,7 +116,9 @@ class RightsCase(unittest.TestCase):
     def check_allowed(self, row, cell, request):
         response = self.check_status(row, cell, request)
         shown = self.shown(row, response)
-        expected = sorted(name for name, cells in row.shows.items() if cell in cells and response.status == 200)
+        seen_as = row.cell_of(*cell)
+        expected = sorted(name for name, cells in row.shows.items() if seen_as in cells and response.status == 200)
+        self.expect(row.method == "GET" or "unknown_members" not in response.text, row, cell, "a member is unknown")
         self.expect(shown == expected, row, cell, f"the response shows {shown} instead of {expected}")
         if row.method == "GET" and response.status == 200 and (shown or not row.state_for("anonymous")):
             self.expect(re.search("Cache-Control: .*(private|no-store)", response.head), row, cell,
@@ -158,6 +160,21 @@ class RightsCase(unittest.TestCase):
 class Posts(RightsCase):
     def test_each_caller_may_post_exactly_what_the_table_says(self):
         self.check_table("POST")
+
+    def test_each_route_names_an_unknown_member_and_does_its_work(self):
+        # A trial refuses unknown settings, and the body of `unsubscribe` is not JSON.
+        rows = [row for row in ROWS if row.method == "POST" and not row.path.endswith(("/trial", "/unsubscribe"))]
+        for caller in "family", "country_administrator":
+            for row, cell, request, _ in self.accepted(caller, rows):
+                response = self.check_status(row, cell, request.but(body=request.body | {"stray": 1}))
+                names = response.json().get("unknown_members")
+                self.expect(names == ["stray"], row, cell, f"the response names {names}")
+
+    def test_a_code_may_have_spaces_on_each_route(self):
+        for row, cell, request, application in self.accepted("family"):
+            spaced = portal.Code(application.code.bytes)
+            spaced.digits = " ".join(re.findall("....", spaced.digits))
+            self.check_status(row, cell, request.but(code=spaced))
 
 
 class Rights(RightsCase):

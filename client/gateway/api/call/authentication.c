@@ -27,7 +27,7 @@ static const char *check_code(const struct kz_gateway *gateway, uint64_t applica
     uint8_t secret[KZ_ID_SIZE];
     uint8_t hash[KZ_HASH_SIZE];
 
-    if (strlen(code) >= KEZEK_CODE_SIZE || kezek_hash_code(code, hash, NULL) != KEZEK_OK)
+    if (kezek_hash_code(code, hash, NULL) != KEZEK_OK)
         return "Authorization: Receipt must be followed by a family code of 40 digits, including a "
                "valid check digit";
     if (!kz_machine_secret(kz_mirror_machine(gateway->mirror), application, secret) ||
@@ -45,13 +45,15 @@ bool kz_auth_has_family_code(const struct kz_gateway *gateway,
            check_code(gateway, application, text + 8) == NULL;
 }
 
+/* A route without an application ignores the code, so that a client can always send it. */
 static const char *read_code(struct kz_call *call, const char *code)
 {
-    uint64_t application = call->route->scope == KZ_SCOPE_APPLICATION ? call->numbers[0] : 0;
-    const char *failure = check_code(call->gateway, application, code);
+    if (call->route->scope != KZ_SCOPE_APPLICATION) return NULL;
+    const char *failure = check_code(call->gateway, call->numbers[0], code);
 
     if (failure != NULL) return failure;
-    memcpy(call->principal.code, code, strlen(code) + 1);
+    for (size_t size = 0; size < KEZEK_CODE_SIZE - 1; code++)
+        if (*code >= '0' && *code <= '9') call->principal.code[size++] = *code;
     call->principal.is_family = true;
     return NULL;
 }

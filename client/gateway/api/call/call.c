@@ -17,6 +17,7 @@ static void free_ended_calls(uv_prepare_t *sweeper)
         struct kz_call *call = gateway->ended_calls;
         gateway->ended_calls = call->next_ended;
         json_decref(call->body);
+        json_decref(call->unknown_members);
         free(call->command);
         free(call);
     }

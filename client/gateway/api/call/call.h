@@ -91,6 +91,7 @@ struct kz_call {
     struct kz_api_principal principal;
     uint64_t authorized_index; /* The mirror's last entry when the rights were checked, or 0. */
     json_t *body;              /* The parsed request body, or NULL if there is none. */
+    json_t *unknown_members;   /* An array of names that the response will list, or NULL. */
     struct kz_signed_command *command; /* The verified record in the body, or NULL. */
     struct kz_reservation reservations[KZ_CALL_RESERVATIONS_MAX];
     unsigned reservation_count;

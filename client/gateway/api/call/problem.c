@@ -74,6 +74,7 @@ static const char *title_key_of(const struct kz_call *call, const struct kz_prob
 {
     if (problem->title_key != NULL) return problem->title_key;
     if (strcmp(problem->code, "unauthorized") != 0) return problem->code;
+    if (call->route->scope != KZ_SCOPE_APPLICATION) return "signature_refused";
 
     const char *authorization = kz_http_request_header(call->request, "Authorization");
     bool is_about_code =

@@ -56,12 +56,25 @@ static char *serialize(json_t *json)
 static void deliver(struct kz_call *call, const struct kz_http_response *response)
 {
     struct kz_exchange *exchange = kz_call_end(call);
+    struct kz_http_response sent = *response;
+    char *text = NULL;
 
-    if (call->part.on_response != NULL) {
-        call->part.on_response(call->part.data, response);
-    } else {
-        kz_exchange_respond(exchange, response);
+    /* The member is inserted as text, because a response can be too large to parse again. */
+    if (json_array_size(call->unknown_members) > 0 && sent.size >= 2 && sent.body[0] == '{') {
+        char *names = serialize(json_incref(call->unknown_members));
+        int size = asprintf(&text, "{\"unknown_members\":%s%s%.*s", names, sent.size > 2 ? "," : "",
+                            (int)sent.size - 1, sent.body + 1);
+        KZ_ASSERT(size > 0);
+        sent.body = text;
+        sent.size = (size_t)size;
+        free(names);
     }
+    if (call->part.on_response != NULL) {
+        call->part.on_response(call->part.data, &sent);
+    } else {
+        kz_exchange_respond(exchange, &sent);
+    }
+    free(text);
 }
 
 /* ---- Errors ---- */

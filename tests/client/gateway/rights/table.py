@@ -5,6 +5,10 @@ import pathlib
 
 from rights.scene import CALLERS, STATES
 
+# What remains of a caller on a route that ignores family codes.
+WITHOUT_CODE = {"family": "anonymous", "other_family": "anonymous", "replaced_code": "anonymous",
+                "family_through_partner": "partner"}
+
 
 @dataclasses.dataclass
 class Row:
@@ -27,8 +31,11 @@ class Row:
     def states(self):
         return STATES if "{n}" in self.path else ["referred"]
 
+    def cell_of(self, caller, state):
+        return caller if "{n}" in self.path else WITHOUT_CODE.get(caller, caller), state
+
     def allows(self, caller, state):
-        return (caller, state) in self.allowed and ("{n}" in self.path or caller not in GROUPS["families"])
+        return self.cell_of(caller, state) in self.allowed
 
     def status_in(self, state):
         return self.status if state in self.accepting_states else self.other_status

@@ -23,7 +23,7 @@ static bool is_public(const struct kz_mirror *mirror, const struct kz_entry_summ
 
 /* Formats the event for an entry into OUT, and returns its length. */
 static size_t write_entry(const struct kz_machine *machine, const struct kz_entry_summary *summary,
-                          char *out, size_t capacity)
+                          const char *id, char *out, size_t capacity)
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
@@ -47,20 +47,20 @@ static size_t write_entry(const struct kz_machine *machine, const struct kz_entr
                        summary->application);
     return (size_t)snprintf(
         out, capacity,
-        "event: entry\nid: %" PRIu64 "\ndata: {\"index\":%" PRIu64
+        "event: entry\nid: %s\ndata: {\"index\":%" PRIu64
         ",\"type\":\"%s\",\"time\":\"%s\",\"result\":\"%s\"%s%s}\n\n",
-        summary->index, summary->index, kz_enum_name(&kz_entry_type_names, summary->type),
+        id, summary->index, kz_enum_name(&kz_entry_type_names, summary->type),
         kz_instant_write(summary->time, is_local ? territory.utc_offset_minutes : 0, time),
         summary->result == KZ_RESULT_NONE ? "ok" : kz_enum_name(&kz_result_names, summary->result),
         queue_json, application_json);
 }
 
 size_t kz_entry_event_write(const struct kz_mirror *mirror, struct kz_entry_summary summary,
-                            char out[static KZ_ENTRY_EVENT_SIZE])
+                            const char *id, char out[static KZ_ENTRY_EVENT_SIZE])
 {
     if (!is_public(mirror, &summary)) {
         summary.application = 0;
         summary.queue.birth_year = 0;
     }
-    return write_entry(kz_mirror_machine(mirror), &summary, out, KZ_ENTRY_EVENT_SIZE);
+    return write_entry(kz_mirror_machine(mirror), &summary, id, out, KZ_ENTRY_EVENT_SIZE);
 }

@@ -10,6 +10,6 @@
 /* Writes the event for the entry SUMMARY to OUT, without what is private, and returns its length.
  */
 size_t kz_entry_event_write(const struct kz_mirror *mirror, struct kz_entry_summary summary,
-                            char out[static KZ_ENTRY_EVENT_SIZE]);
+                            const char *id, char out[static KZ_ENTRY_EVENT_SIZE]);
 
 #endif

@@ -2,9 +2,44 @@
 /* Validates the parameters of GET /api/v1/events. */
 #include "client/gateway/api/handlers/public/event_query.h"
 
+#include "client/gateway/api/state/entry_times.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+
+uint64_t kz_event_query_last_seen(const struct kz_http_request *request)
+{
+    const char *last = kz_http_request_header(request, "Last-Event-ID");
+    int64_t from = 1;
+
+    if (last != NULL) return strtoull(last, NULL, 10);
+    return kz_http_query_number(request->query, "from", 1, INT64_MAX, &from) ? (uint64_t)from - 1
+                                                                             : 0;
+}
+
+/* Responds and returns false unless the ledger has the entry of the event id LAST. The router has
+ * already waited for a mirror that only lags. */
+static bool check_last_id(struct kz_call *call, const char *last)
+{
+    char *rest = NULL;
+    uint64_t index = strtoull(last, &rest, 10);
+
+    if (index <= kz_mirror_applied(call->gateway->mirror)) {
+        if (*rest != '@' || index == 0) return true;
+        int64_t time = kz_entry_time(call->gateway, index);
+        if (time / 1000 == strtoll(rest + 1, NULL, 10)) return true;
+        if (time == 0) {
+            kz_reply_error(call, "busy", "the gateway cannot read its mirror; see its log");
+            return false;
+        }
+    }
+    kz_reply_error(call, "not_found",
+                   "Last-Event-ID: the ledger no longer has this entry, because it was "
+                   "restored from a backup; discard your data and start again");
+    return false;
+}
 
 /* Reads the index of the first entry to send, which is 0 if the client wants no entries. On
  * failure, sends an error response and returns false. */
@@ -19,19 +54,8 @@ static bool read_from(struct kz_call *call, uint64_t *out_from)
         kz_reply_error(call, "invalid", "from: must be the index of a ledger entry");
         return false;
     }
-    if (last == NULL || from == 0) {
-        *out_from = (uint64_t)from;
-        return true;
-    }
-    uint64_t last_index = strtoull(last, NULL, 10);
-    if (last_index > kz_mirror_applied(call->gateway->mirror)) {
-        kz_reply_error(call, "not_found",
-                       "Last-Event-ID: the ledger ends before this entry, because it was "
-                       "restored from a backup; discard your data and start again");
-        return false;
-    }
-    *out_from = last_index + 1;
-    return true;
+    *out_from = from == 0 ? 0 : kz_event_query_last_seen(call->request) + 1;
+    return last == NULL || check_last_id(call, last);
 }
 
 /* Reads the list in the query parameter NAME, in which 0 stands for nothing. On failure, sends an
@@ -59,7 +83,13 @@ static bool read_numbers(struct kz_call *call, const char *name, uint32_t *out_n
 bool kz_event_query_read(struct kz_call *call, struct kz_event_query *out_query)
 {
     struct kz_event_query query = {.from = 0};
+    char ids[KZ_HTTP_HEAD_SIZE_MAX];
 
+    query.has_timed_ids = kz_http_request_field(call->request, "ids", ids, sizeof ids);
+    if (query.has_timed_ids && strcmp(ids, "timed") != 0) {
+        kz_reply_error(call, "invalid", "ids: must be timed, or be omitted");
+        return false;
+    }
     if (!read_numbers(call, "territory", query.territories, KZ_EVENT_TERRITORIES_MAX,
                       &query.territory_count) ||
         !read_numbers(call, "application", query.applications, KZ_EVENT_APPLICATIONS_MAX,

@@ -29,6 +29,7 @@
 #define BATCH_MAX 128
 /* The most applications whose state one turn reads. */
 #define POSITIONS_MAX 16
+#define ID_SIZE       48
 
 static const char alive[] = "event: alive\ndata:\n\n";
 
@@ -64,6 +65,8 @@ struct listener {
     uint64_t sent_ms;
     uint64_t states_due_ms; /* Its states are checked in the first round from this time on. */
     enum kz_language language;
+    bool has_timed_ids;
+    bool is_again_due; /* True if the client must be told to reload its data. */
     struct listener *next;
     struct listener *previous;
 };
@@ -123,9 +126,21 @@ static void join_watches(struct listener *listener, const struct kz_machine *mac
     }
 }
 
+/* The time tells an entry from one that took its index after a restore. It is in seconds, because
+ * only those are public, and optional, because released clients parse the id as a number. */
+static const char *write_id(const struct listener *listener, const struct kz_entry_summary *entry,
+                            char out[static ID_SIZE])
+{
+    int size = snprintf(out, ID_SIZE, "%" PRIu64, entry->index);
+
+    if (listener->has_timed_ids && entry->time != 0)
+        (void)snprintf(out + size, ID_SIZE - (size_t)size, "@%" PRId64, entry->time / 1000);
+    return out;
+}
+
 /* Sends the server-sent event NAME with DATA. Returns false if the listener has disconnected.
  *
- * The event's id is the index of the last ledger entry that the listener has been sent. A client
+ * The event's id names the last ledger entry that the listener has been sent. A client
  * that reconnects presents this id, and so resumes without missing an entry.
  */
 static bool send_event(struct listener *listener, const char *name, const char *data)
@@ -133,10 +148,15 @@ static bool send_event(struct listener *listener, const char *name, const char *
     const struct kz_gateway *gateway = listener->events->gateway;
     uint64_t last =
         listener->next_index > 0 ? listener->next_index - 1 : kz_mirror_applied(gateway->mirror);
+    struct kz_entry_summary entry = {.index = last};
+    char id[ID_SIZE];
+
+    if (listener->has_timed_ids && last > 0)
+        (void)kz_recent_read(gateway->recent, gateway->mirror, last, &entry, 1);
     size_t capacity = strlen(data) + 100;
     char *text = kz_allocator_system.allocate(NULL, capacity);
-    int size =
-        snprintf(text, capacity, "event: %s\nid: %" PRIu64 "\ndata: %s\n\n", name, last, data);
+    int size = snprintf(text, capacity, "event: %s\nid: %s\ndata: %s\n\n", name,
+                        write_id(listener, &entry, id), data);
 
     listener->sent_ms = uv_now(gateway->loop);
     bool is_connected = kz_exchange_send(listener->exchange, text, (size_t)size);
@@ -197,12 +217,14 @@ static bool send_batch(struct listener *listener)
     struct kz_mirror *mirror = listener->events->gateway->mirror;
     struct kz_entry_summary summary[BATCH_MAX];
     char text[BATCH_MAX * KZ_ENTRY_EVENT_SIZE];
+    char id[ID_SIZE];
     size_t size = 0;
     uint32_t count = read_entries(listener, summary);
 
     for (uint32_t i = 0; i < count; i++) {
         if (wants_entries_of(listener, summary[i].queue.territory))
-            size += kz_entry_event_write(mirror, summary[i], text + size);
+            size += kz_entry_event_write(mirror, summary[i], write_id(listener, &summary[i], id),
+                                         text + size);
     }
     if (size == 0) return true;
     listener->sent_ms = uv_now(listener->events->gateway->loop);
@@ -328,12 +350,14 @@ static bool check_states(struct listener *listener)
 static void report_divergence(struct kz_events *events)
 {
     bool has_diverged = kz_mirror_cluster_mismatch(events->gateway->mirror, NULL) != KZ_OK;
+    bool has_changed = has_diverged != events->has_diverged;
     struct listener *next;
 
-    if (has_diverged == events->has_diverged) return;
     events->has_diverged = has_diverged;
     for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
         next = listener->next;
+        if (!has_changed && !listener->is_again_due) continue;
+        listener->is_again_due = false;
         (void)send_event(listener, "again", "{}");
     }
 }
@@ -451,6 +475,8 @@ void kz_get_events(struct kz_call *call)
         .states_due_ms = events->states_ms + 1,
         .sent_ms = uv_now(gateway->loop),
         .language = call->language,
+        .has_timed_ids = query.has_timed_ids,
+        .is_again_due = query.from > kz_mirror_applied(gateway->mirror) + 1,
         .next = events->listeners,
     };
     follow(listener, &query);
