@@ -6,14 +6,14 @@ kz_library(kz_cli
     actors/single_administrator_warning.c
     arguments/completion.c arguments/global_options.c arguments/help.c arguments/parameter_help.c arguments/parser.c
     arguments/parameter_texts.c arguments/suggest.c arguments/values.c arguments/when_option.c
-    commands/bulk_load.c commands/bulk_load_report.c commands/checkpoint.c
+    commands/bulk_load.c commands/bulk_load_check.c commands/bulk_load_report.c commands/checkpoint.c
     commands/clock_show_and_accept.c commands/duplicate_refusal_explanation.c
     commands/key_and_cluster_describe.c commands/kindergarten_listing.c commands/member.c commands/member_common.c
     commands/member_replace.c commands/queue_and_place_listing.c commands/register_closure_prompt.c
     commands/request_status.c commands/restore.c commands/restore_point.c commands/show_and_position.c
     commands/snapshot_save_and_status.c commands/submit_entry.c commands/territory_listing.c commands/watch.c
     commands/closure_report.c commands/free_places.c commands/pseudonyms_accept.c commands/revocation.c
-    commands/section_report.c
+    commands/calendar_listing.c commands/section_report.c
     commands/children.c commands/details.c commands/twin_warnings.c attendance_refusals.c
     endpoints/endpoint_set.c endpoints/health_and_status.c endpoints/member_discovery.c
     territories/classifier.c territories/csv_reader.c territories/import.c territories/import_matching.c

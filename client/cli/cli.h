@@ -116,6 +116,9 @@ struct common_option {
 extern const struct common_option kz_common_options[];
 extern const int kz_common_option_count;
 
+/* Returns the global option whose name is the SIZE bytes at NAME, or NULL. */
+const struct common_option *kz_cli_find_global(const char *name, size_t size);
+
 /* ---- arguments/parameter_help.c: descriptions of the subcommands' parameters ---- */
 
 struct parameter_description {
@@ -178,6 +181,9 @@ bool kz_cli_bind(struct cli *cli, const struct subcommand *subcommand, int used)
 
 void kz_cli_print_help(FILE *out);
 void kz_cli_print_subcommand_help(const struct subcommand *subcommand);
+
+/* Prints the two-word commands that begin with WORD. Returns false if there are none. */
+bool kz_cli_print_group_help(const char *word);
 
 /* Prints the help of the global option NAME, such as "o", on standard output. */
 void kz_cli_print_global_option(const char *name);
@@ -312,6 +318,14 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
 int kz_cli_fail_refused(struct kezek_connection *connection, const struct kezek_command *command,
                         const struct kezek_outcome *outcome);
 
+/* The advice for a refused command whose request id the user chose (R29). */
+#define NEW_REQUEST_HINT                                                                         \
+    "a request id keeps its first result, even a refusal whose cause is gone. To try a refused " \
+    "command again, corrected or not, give it a new request id"
+
+/* Prints that advice if the refusal in OUTCOME is due to an earlier use of --request. */
+void kz_cli_warn_of_used_request(const struct cli *cli, const struct kezek_outcome *outcome);
+
 /* ---- commands/watch.c ---- */
 
 #define ENTRY_LINE_SIZE 24576
@@ -402,6 +416,10 @@ struct row_builder {
     json_t *rows;
 };
 
+/* Appends a row with the fields NAMES of SOURCE (see kz_cli_add_fields()), and returns it. */
+json_t *kz_cli_add_row(struct row_builder *builder, enum kz_item item, const void *source,
+                       const char *names);
+
 /* Connects to the cluster, runs the query QUESTION, and prints the result. The callback ADD
  * converts each page of the result into rows in BUILDER. If IS_SINGLE is true, the result is
  * printed as a single item and not as a list. WHAT names the queried object in a "not found" error,
@@ -410,9 +428,10 @@ int kz_cli_query(const struct cli *cli, struct kezek_question *question,
                  void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
                  struct row_builder *builder, bool is_single, const char *what);
 
-/* Runs a query of type WHAT about the territory that the command line names, and prints the result.
- * The callback ADD converts each page of the result into rows in BUILDER. If IS_SINGLE is true, the
- * result is printed as a single item and not as a list. Returns the exit code. */
+/* Runs a query of type WHAT about the territory that the command line names (0 if SELF takes
+ * none), and prints the result. The callback ADD converts each page of the result into rows in
+ * BUILDER. If IS_SINGLE is true, the result is printed as a single item and not as a list. Returns
+ * the exit code. */
 int kz_cli_query_in_territory(const struct cli *cli, const struct subcommand *self,
                               enum kezek_question_what what,
                               void (*add)(struct row_builder *builder,
@@ -435,6 +454,9 @@ int kz_cli_checkpoint(const struct cli *cli, const struct subcommand *self);
 int kz_cli_show(const struct cli *cli, const struct subcommand *self);
 int kz_cli_position(const struct cli *cli, const struct subcommand *self);
 int kz_cli_queue(const struct cli *cli, const struct subcommand *self);
+int kz_cli_queue_list(const struct cli *cli, const struct subcommand *self);
+int kz_cli_calendar_list(const struct cli *cli, const struct subcommand *self);
+int kz_cli_version(const struct cli *cli, const struct subcommand *self);
 int kz_cli_bulletins(const struct cli *cli, const struct subcommand *self);
 int kz_cli_places(const struct cli *cli, const struct subcommand *self);
 int kz_cli_request(const struct cli *cli, const struct subcommand *self);

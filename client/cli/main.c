@@ -3,7 +3,6 @@
  * subcommand. */
 #include "client/cli/cli.h"
 
-#include "client/common/process/version.h"
 #include "log/files/standard_streams.h"
 
 #include <stdio.h>
@@ -18,6 +17,7 @@ static int help(const char *const *arguments, int count)
         return EXIT_OK;
     }
     const struct subcommand *subcommand = kz_cli_find(arguments, count, &used);
+    if (subcommand == NULL && count == 1 && kz_cli_print_group_help(arguments[0])) return EXIT_OK;
     if (subcommand == NULL) return kz_cli_unknown_command(arguments, count);
 
     kz_cli_print_subcommand_help(subcommand);
@@ -38,13 +38,12 @@ static void suggest_sudo(const struct cli *cli)
 /* Only a command that writes exactly one entry uses --request, and `actor add` refuses it. */
 static void warn_of_unused_request(const struct cli *cli, const struct subcommand *subcommand)
 {
-    static const uint8_t none[sizeof cli->request];
     bool is_used =
         subcommand->run == kz_cli_entry || subcommand->run == kz_cli_details_set ||
         subcommand->run == kz_cli_details_remove || subcommand->run == kz_cli_territory_open ||
         subcommand->run == kz_cli_pseudonyms_accept || subcommand->run == kz_cli_actor_add;
 
-    if (!is_used && memcmp(cli->request, none, sizeof none) != 0)
+    if (!is_used && kz_has_request(cli->request))
         (void)kz_cli_fail(EXIT_OK, "--request is ignored, because `%s` takes no request id",
                           subcommand->name);
 }
@@ -55,10 +54,7 @@ static int run(int argc, char **argv)
     int used;
 
     if (!kz_cli_read(&cli, argc - 1, argv + 1)) return EXIT_USAGE;
-    if (cli.version) {
-        (void)printf("kezek %s\n", kz_version());
-        return EXIT_OK;
-    }
+    if (cli.version) return kz_cli_version(&cli, NULL);
     if (cli.help) return help(cli.arguments, cli.argument_count);
     if (cli.argument_count == 0) {
         kz_cli_print_help(stderr);

@@ -3,6 +3,8 @@
  * the rows. */
 #include "client/cli/cli.h"
 
+#include "client/common/protocol/messages.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -45,6 +47,14 @@ static int print(struct row_builder *builder, bool is_single)
     return code;
 }
 
+json_t *kz_cli_add_row(struct row_builder *builder, enum kz_item item, const void *source,
+                       const char *names)
+{
+    json_t *row = json_object();
+    kz_cli_add_fields(builder->cli, row, item, source, names, 0);
+    return json_array_append_new(builder->rows, row) == 0 ? row : NULL;
+}
+
 int kz_cli_query(const struct cli *cli, struct kezek_question *question,
                  void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
                  struct row_builder *builder, bool is_single, const char *what)
@@ -83,11 +93,13 @@ int kz_cli_query_in_territory(const struct cli *cli, const struct subcommand *se
                               struct row_builder *builder, bool is_single)
 {
     struct kezek_question question = {sizeof question, .what = what, .first = 1,
-                                      .count = KZ_CLI_PAGE};
+                                      .count = what == KEZEK_ASK_CALENDAR ? KZ_NUMBERS_MAX
+                                                                          : KZ_CLI_PAGE};
     uint64_t number = 0;
     char name[32];
 
-    if (kz_cli_value(cli, "territory") == NULL) return kz_cli_fail_usage(self);
+    if (self->positional != NULL && kz_cli_value(cli, "territory") == NULL)
+        return kz_cli_fail_usage(self);
     if (!kz_cli_number_value(cli, "territory", 1, UINT32_MAX, &number)) return EXIT_USAGE;
     question.territory = (uint32_t)number;
     (void)snprintf(name, sizeof name, "territory %u", question.territory);

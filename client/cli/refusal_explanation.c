@@ -398,6 +398,14 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
     return true;
 }
 
+void kz_cli_warn_of_used_request(const struct cli *cli, const struct kezek_outcome *outcome)
+{
+    if (kz_has_request(cli->request) &&
+        (outcome->repeated || strcmp(outcome->result, "conflict") == 0))
+        (void)kz_cli_fail(EXIT_OK,
+                          "this id was used before (see `kezek request`), and " NEW_REQUEST_HINT);
+}
+
 int kz_cli_fail_refused(struct kezek_connection *connection, const struct kezek_command *command,
                         const struct kezek_outcome *outcome)
 {
@@ -408,8 +416,9 @@ int kz_cli_fail_refused(struct kezek_connection *connection, const struct kezek_
     /* A node that denies the right to a command gives its reason, and the state adds nothing. */
     bool has_reason = strcmp(outcome->result, "not_allowed") == 0 &&
                       strcmp(outcome->text, kz_result_text(KZ_RESULT_NOT_ALLOWED)) != 0;
-    bool is_explained =
-        !has_reason && kz_cli_explain_refusal(connection, &sent, outcome->result, why);
+    /* The present state does not explain an earlier refusal. */
+    bool is_explained = !has_reason && !outcome->repeated &&
+                        kz_cli_explain_refusal(connection, &sent, outcome->result, why);
     return kz_cli_fail(kz_cli_exit_code(outcome->code, outcome->result), "%s: %s", outcome->result,
                        is_explained ? why : outcome->text);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of subcommands, in the order of `kezek --help`. A description has at most 58
+/* The table of subcommands, in the order of `kezek --help`. A description has at most 57
  * characters, so that the list fits in 80 columns. */
 #include "client/cli/cli.h"
 
@@ -20,11 +20,17 @@ const struct subcommand kz_subcommands[] = {
     {"policy set", "TERRITORY [--evening 18:00] [--morning 07:00] …",
      "Change a territory's settings; omitted ones are kept.", kz_cli_entry, "territory", NULL,
      "policy"},
+    {"policy show", "TERRITORY", "Same as `territory show`.", kz_cli_territory_show, "territory",
+     NULL, NULL},
     {"calendar set", "DATE --working true|false", "Declare a date a working day or a holiday.",
      kz_cli_entry, "date", NULL, "calendar"},
+    {"calendar list", "", "List the holidays and the working weekend days.", kz_cli_calendar_list,
+     NULL, NULL, NULL},
     {"local-calendar set", "TERRITORY DATE --working true|false",
      "Declare a working day or a day off in one territory.", kz_cli_entry, "territory date", NULL,
      "local_calendar"},
+    {"local-calendar list", "TERRITORY", "List a territory's calendar, including the shared dates.",
+     kz_cli_calendar_list, "territory", NULL, NULL},
     {"kindergarten set", "KINDERGARTEN --territory N --name NAME --open true|false",
      "Create, rename, close or reopen a kindergarten.", kz_cli_entry, "kindergarten", NULL,
      "kindergarten"},
@@ -45,8 +51,7 @@ const struct subcommand kz_subcommands[] = {
     {"actor revoke", "KEYHASH|NUMBER", "Revoke all roles of a key.", kz_cli_actor_revoke,
      "key_hash", NULL, NULL},
     {"actor set", "NUMBER --role ROLE --territory N [--kindergarten N] --key-hash HEX",
-     "Replace the role, scope or key of the actor with a number.", kz_cli_entry, "number", NULL,
-     "actor"},
+     "Replace the role, scope or key of an existing actor.", kz_cli_entry, "number", NULL, "actor"},
     {"actor list", "[--activity]", "List the actors with their roles and key hashes.",
      kz_cli_actor_list, NULL, "activity", NULL},
     {"apply", "--territory N --birth-year Y --kind KIND --category CATEGORY --child HEX",
@@ -58,6 +63,8 @@ const struct subcommand kz_subcommands[] = {
     {"queue", "TERRITORY YEAR KIND [FIRST [COUNT]]",
      "List the applications of a queue in calling order.", kz_cli_queue,
      "territory birth_year kind first count", NULL, NULL},
+    {"queue list", "TERRITORY", "List the queues with waiting children or open places.",
+     kz_cli_queue_list, "territory", NULL, NULL},
     {"reclassify", "APPLICATION CATEGORY [--evidence HEX] [--cancel]",
      "Change an application's category.", kz_cli_entry, "application category", NULL, "reclassify"},
     {"correct", "APPLICATION YEAR KIND [--cancel]", "Correct an application's birth year and kind.",
@@ -119,20 +126,19 @@ const struct subcommand kz_subcommands[] = {
      kz_cli_watch, NULL, "from to", NULL},
     {"checkpoint", "", "Print the latest checkpoint that the nodes signed.", kz_cli_checkpoint,
      NULL, NULL, NULL},
-    {"load", "FILE.jsonl", "Submit the commands in a JSON Lines file.", kz_cli_load, "file", NULL,
-     NULL},
+    {"load", "FILE.jsonl [--dry-run]", "Submit the commands in a JSON Lines file.", kz_cli_load,
+     "file", "dry_run", NULL},
     {"snapshot save", "NEWDIR [--data DIR]", "Copy the current ledger into a new directory.",
      kz_cli_snapshot_save, "directory", "data", NULL},
     {"snapshot status", "DIR", "Check a ledger's checksums, and show where it ends.",
      kz_cli_snapshot_status, "directory", NULL, NULL},
     {"snapshot restore", "DIR [--cluster 1=ADDR:PORT[#KEY],2=…] [--to WHEN]",
-     "Create a new cluster from a ledger. Run this on each node.", kz_cli_snapshot_restore,
+     "Create a new cluster from a ledger. Run it on each node.", kz_cli_snapshot_restore,
      "directory", "cluster config data cluster_id administrator to", NULL},
     {"key show", "", "Print the hash of your public key, for `actor add`.", kz_cli_key_show, NULL,
      NULL, NULL},
-    {"pseudonyms accept", "FINGERPRINT",
-     "Make the gateways use other pseudonym keys. A last resort.", kz_cli_pseudonyms_accept,
-     "fingerprint", NULL, NULL},
+    {"pseudonyms accept", "FINGERPRINT", "Make gateways use other pseudonym keys. A last resort.",
+     kz_cli_pseudonyms_accept, "fingerprint", NULL, NULL},
     {"cluster describe", "", "Print a cluster file with the nodes' addresses and keys.",
      kz_cli_cluster_describe, NULL, NULL, NULL},
     {"endpoint health", "[--all-members]",
@@ -158,13 +164,15 @@ const struct subcommand kz_subcommands[] = {
      NULL, NULL, NULL},
     {"clock accept", "", "Confirm the nodes' time after a jump or a long pause.",
      kz_cli_clock_accept, NULL, NULL, NULL},
+    {"version", "", "Print the version of this program.", kz_cli_version, NULL, NULL, NULL},
 };
 
 const int kz_subcommand_count = (int)(sizeof kz_subcommands / sizeof kz_subcommands[0]);
 
 const struct subcommand *kz_cli_find(const char *const *arguments, int count, int *out_used)
 {
-    for (int i = 0; i < kz_subcommand_count; i++) {
+    /* Search backwards, so that "queue list" is found before "queue". */
+    for (int i = kz_subcommand_count - 1; i >= 0; i--) {
         const char *name = kz_subcommands[i].name;
         size_t first = strcspn(name, " ");
         if (count < 1 || strlen(arguments[0]) != first || strncmp(arguments[0], name, first) != 0)

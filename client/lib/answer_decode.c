@@ -98,6 +98,7 @@ static const struct content table[] = {
     [KEZEK_ASK_CHILDREN] = CONTENT(KZ_ITEM_CHILD, kezek_child, children, PAGE),
     [KEZEK_ASK_DETAILS] = CONTENT(KZ_ITEM_DETAILS, kezek_details, details, ONE),
     [KEZEK_ASK_NODES] = CONTENT(KZ_ITEM_MEMBERS, kezek_members, members, ONE),
+    [KEZEK_ASK_CALENDAR] = CONTENT(KZ_ITEM_DAY, kezek_day, days, PAGE),
 };
 
 /* The state of decoding one answer. */

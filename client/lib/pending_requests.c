@@ -144,7 +144,9 @@ static void expire(const struct kezek_client *client, struct pending_request *pe
         (void)snprintf(text, sizeof text, "no answer in %u ms: %s has not completed the request",
                        pending->timeout_ms, client->address);
     } else {
-        (void)snprintf(text, sizeof text, "no answer in %u ms: %s", pending->timeout_ms, why);
+        bool is_deferred = pending->message == KZ_MESSAGE_CHANGE && pending->failure_text != NULL;
+        (void)snprintf(text, sizeof text, "%s in %u ms: %s",
+                       is_deferred ? "not completed" : "no answer", pending->timeout_ms, why);
     }
     bool is_foreign = client->failures > 0 && client->protocol_failures == client->failures;
     pending->fail(pending,

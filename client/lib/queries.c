@@ -36,12 +36,13 @@ static void fail(struct pending_request *pending, enum kezek_code code, const ch
 
 static enum kezek_code check(const struct kezek_question *question, struct kezek_error *error)
 {
-    if (question->what < KEZEK_ASK_STATUS || question->what > KEZEK_ASK_NODES) {
+    if (question->what < KEZEK_ASK_STATUS || question->what > KEZEK_ASK_CALENDAR) {
         return kz_fail(error, KEZEK_USAGE, "unknown kind of query: %d", (int)question->what);
     }
     bool is_list = question->what >= KEZEK_ASK_TERRITORIES && question->what <= KEZEK_ASK_CHILDREN;
-    bool counted =
-        is_list || question->what == KEZEK_ASK_POSITIONS || question->what == KEZEK_ASK_QUEUE;
+    bool is_paged =
+        is_list || question->what == KEZEK_ASK_QUEUE || question->what == KEZEK_ASK_CALENDAR;
+    bool counted = is_paged || question->what == KEZEK_ASK_POSITIONS;
     uint32_t max = is_list ? KZ_PAGE_MAX : KZ_NUMBERS_MAX;
     if (counted && (question->count == 0 || question->count > max)) {
         return kz_fail(error, KEZEK_USAGE, "`count` is %u, but must be between 1 and %u",
@@ -50,7 +51,7 @@ static enum kezek_code check(const struct kezek_question *question, struct kezek
     if (question->what == KEZEK_ASK_POSITIONS && question->numbers == NULL) {
         return kz_fail(error, KEZEK_USAGE, "`numbers` is NULL, but must list application numbers");
     }
-    if ((is_list || question->what == KEZEK_ASK_QUEUE) && question->first == 0) {
+    if (is_paged && question->first == 0) {
         return kz_fail(error, KEZEK_USAGE, "`first` is 0, but must be at least 1");
     }
     return KEZEK_OK;
@@ -100,6 +101,7 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
 /* Returns the first message version that has the query. */
 static uint8_t version_of(uint8_t what)
 {
+    if (what >= KZ_QUERY_CALENDAR) return KZ_VERSION_WITH_CALENDAR;
     if (what >= KZ_QUERY_NODES) return KZ_VERSION_WITH_NODES;
     return what >= KZ_QUERY_CHILDREN ? 3 : 1;
 }

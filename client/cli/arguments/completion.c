@@ -43,10 +43,9 @@ static bool find_value(const struct subcommand *subcommand, const char *option,
     const char *name = option + strspn(option, "-");
 
     if (option[0] != '-' || kz_cli_is_flag(name, strlen(name))) return false;
-    for (int i = 0; i < kz_common_option_count; i++) {
-        if (strcmp(kz_common_options[i].name, name) != 0) continue;
-        if (kz_common_options[i].value == NULL) return false;
-        (void)snprintf(out, VALUE_SIZE, "%s", kz_common_options[i].value);
+    const struct common_option *common = kz_cli_find_global(name, strlen(name));
+    if (common != NULL && common->value != NULL) {
+        (void)snprintf(out, VALUE_SIZE, "%s", common->value);
         return true;
     }
     for (int i = 0; subcommand != NULL && kz_cli_describe(subcommand, i, &parameter); i++) {
@@ -71,6 +70,7 @@ static void offer_options(const struct subcommand *subcommand, const char *prefi
         (void)snprintf(option, sizeof option, "%s%s", common->name[1] == '\0' ? "-" : "--",
                        common->name);
         offer(prefix, option, common->help);
+        if (strcmp(option, "-o") == 0) offer(prefix, "--output", common->help);
     }
 }
 
@@ -88,7 +88,8 @@ static void offer_commands(const char *first, const char *prefix)
             offer(prefix, command->name + size + 1, command->help);
         } else if (first == NULL && command->name[size] == '\0') {
             offer(prefix, word, command->help);
-        } else if (first == NULL && strncmp(last, command->name, size + 1) != 0) {
+        } else if (first == NULL &&
+                   (strcspn(last, " ") != size || strncmp(last, word, size) != 0)) {
             offer(prefix, word, "");
         }
         last = command->name;
@@ -127,7 +128,7 @@ int kz_cli_complete(const char *const *arguments, int count)
     for (int i = 0; i < count - 1; i++) {
         if (!is_value && arguments[i][0] != '-' && index < PARAMETERS_MAX) {
             positional[index++] = arguments[i];
-            if (subcommand == NULL) subcommand = kz_cli_find(positional, index, &used);
+            subcommand = kz_cli_find(positional, index, &used);
         }
         is_value = !is_value && find_value(subcommand, arguments[i], value);
     }
@@ -135,10 +136,9 @@ int kz_cli_complete(const char *const *arguments, int count)
         offer_value(prefix, value);
     } else if (prefix[0] == '-') {
         offer_options(subcommand, prefix);
-    } else if (subcommand != NULL) {
-        offer_positional(subcommand, index - used, prefix);
-    } else if (index < 2) {
-        offer_commands(index == 0 ? NULL : positional[0], prefix);
+    } else {
+        if (subcommand != NULL) offer_positional(subcommand, index - used, prefix);
+        if (index < 2) offer_commands(index == 0 ? NULL : positional[0], prefix);
     }
     return EXIT_OK;
 }

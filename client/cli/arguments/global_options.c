@@ -108,8 +108,8 @@ const struct common_option kz_common_options[] = {
      "~/.config/kezek/key).",
      read_key},
     {"o", "table|simple|json|jsonl",
-     "Format of the output. `simple` has tab-separated columns (default: table on a terminal, "
-     "otherwise simple).",
+     "Format of the output; also --output. `simple` has tab-separated columns (default: table on "
+     "a terminal, otherwise simple).",
      read_format},
     {"timeout", "SECONDS",
      "Time to wait for a response, in seconds, or in milliseconds as in 500ms (default: 10, but "

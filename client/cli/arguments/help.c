@@ -4,6 +4,7 @@
 #include "client/cli/cli.h"
 
 #include "client/common/process/option_parser.h"
+#include "client/common/process/version.h"
 #include "statemachine/base/assert.h"
 
 #include <errno.h>
@@ -27,11 +28,37 @@ static void print_option(FILE *out, const char *name, const char *value, const c
 
 void kz_cli_print_global_option(const char *name)
 {
-    for (int i = 0; i < kz_common_option_count; i++) {
-        const struct common_option *option = &kz_common_options[i];
-        if (strcmp(option->name, name) == 0)
-            print_option(stdout, name, option->value == NULL ? "" : option->value, option->help);
+    const struct common_option *option = kz_cli_find_global(name, strlen(name));
+    print_option(stdout, name, option->value == NULL ? "" : option->value, option->help);
+}
+
+int kz_cli_version(const struct cli *cli, const struct subcommand *self)
+{
+    bool is_json = self != NULL && kz_cli_is_json(cli); /* --version always prints text. */
+    (void)printf(is_json ? "{\"version\":\"%s\"}\n" : "kezek %s\n", kz_version());
+    return EXIT_OK;
+}
+
+static void print_command(FILE *out, const struct subcommand *command)
+{
+    (void)fprintf(out, "  %-19s  %s\n", command->name, command->help);
+}
+
+static bool is_in_group(const char *name, const char *word)
+{
+    return strncmp(name, word, strlen(word)) == 0 && name[strlen(word)] == ' ';
+}
+
+bool kz_cli_print_group_help(const char *word)
+{
+    bool any = false;
+
+    for (int i = 0; i < kz_subcommand_count; i++) {
+        if (!is_in_group(kz_subcommands[i].name, word)) continue;
+        print_command(stdout, &kz_subcommands[i]);
+        any = true;
     }
+    return any;
 }
 
 /* Returns the heading to print before COMMAND in the help's list of commands, or NULL if COMMAND is
@@ -61,7 +88,7 @@ void kz_cli_print_help(FILE *out)
     for (int i = 0; i < kz_subcommand_count; i++) {
         const char *heading = heading_of(kz_subcommands[i].name);
         if (heading != NULL) (void)fprintf(out, "\n%s:\n", heading);
-        (void)fprintf(out, "  %-18s  %s\n", kz_subcommands[i].name, kz_subcommands[i].help);
+        print_command(out, &kz_subcommands[i]);
     }
     (void)fputs("\n`kezek help COMMAND` shows a command's options.\n\nglobal options:\n", out);
     for (int i = 0; i < kz_common_option_count; i++) {
@@ -76,8 +103,8 @@ void kz_cli_print_help(FILE *out)
 
 static const char load_help[] =
     "\nEach line is one command, with its type, the fields of that type and a unique\n"
-    "request id. The request ids make it safe to load the same file again. This\n"
-    "example imports a child from a register:\n\n"
+    "request id. The request ids make it safe to load the same file again. A refused\n"
+    "line needs a new id. This example imports a child from a register:\n\n"
     "{\"request\": \"5b2d8e7f1a4c4d3e9f0b6c8a2d1e7f44\", \"type\": \"application\", "
     "\"territory\": 3, \"birth_year\": 2021, \"kind\": \"ordinary\", \"category\": \"general\", "
     "\"child\": \"000000000000000000000000000000c1\", \"applied_at\": 1756666800000}\n\n"
@@ -114,12 +141,11 @@ void kz_cli_print_subcommand_help(const struct subcommand *subcommand)
  * any. */
 static bool list_group(const char *word)
 {
-    size_t size = strlen(word);
     bool any = false;
 
     for (int i = 0; i < kz_subcommand_count; i++) {
         const char *name = kz_subcommands[i].name;
-        if (strncmp(name, word, size) != 0 || name[size] != ' ') continue;
+        if (!is_in_group(name, word)) continue;
         (void)fprintf(stderr, "%s %s", any ? "," : "; available commands:", name);
         any = true;
     }

@@ -34,8 +34,9 @@ static bool add_parameter(struct cli *cli, const char *name, size_t size, const 
     return true;
 }
 
-static const struct common_option *find_common(const char *name, size_t size)
+const struct common_option *kz_cli_find_global(const char *name, size_t size)
 {
+    if (size == 6 && memcmp(name, "output", size) == 0) size = 1; /* The long form of -o. */
     for (int i = 0; i < kz_common_option_count; i++) {
         const struct common_option *option = &kz_common_options[i];
         if (strlen(option->name) == size && memcmp(option->name, name, size) == 0) return option;
@@ -70,8 +71,9 @@ static bool read_option(struct cli *cli, int count, char **arguments, int *i)
     const char *name = argument + 1 + (argument[1] == '-');
     const char *value = argument[1] == '-' ? strchr(name, '=') : NULL;
     size_t size = value == NULL ? strlen(name) : (size_t)(value - name);
-    const struct common_option *option =
-        strcmp(argument, "-h") == 0 ? find_common("help", 4) : find_common(name, size);
+    const struct common_option *option = strcmp(argument, "-h") == 0
+                                             ? kz_cli_find_global("help", 4)
+                                             : kz_cli_find_global(name, size);
 
     if (option != NULL && option->value == NULL && value == NULL) return option->read(cli, NULL);
     if (kz_cli_is_flag(name, size)) {

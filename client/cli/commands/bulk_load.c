@@ -2,9 +2,10 @@
 /* The command `load`, which submits the commands in a JSON Lines file. It keeps the file's order,
  * and has many commands in flight at once.
  *
- * A regular file is validated first, and nothing is sent if any line is not a valid command. From a
- * pipe, all lines before the invalid one have already been sent. The load also stops when the
- * cluster does not respond. Commands that the rules refuse are reported, and the load continues.
+ * A regular file is validated first, and nothing is sent if any line is not a valid command, or
+ * names a missing territory or kindergarten. From a pipe, all lines before the invalid one have
+ * already been sent. The load also stops when the cluster does not respond. Commands that the rules
+ * refuse are reported, and the load continues.
  *
  * A file whose lines have request ids can safely be loaded again, because commands that are already
  * in the ledger are answered as `repeated`. Lines without a request id would be applied twice, so a
@@ -31,10 +32,12 @@
 /* The timeout for one command. A node temporarily blocks a user who has had too many commands
  * refused within a minute. The timeout is longer than such a block, so that the load waits and then
  * continues. */
-#define TIMEOUT_MS     120000
-#define LINES_PER_TURN 256
-#define TURN_MS        20
-#define PROGRESS_MS    200
+#define TIMEOUT_MS       120000
+#define CHECK_TIMEOUT_MS 10000
+#define LINES_PER_TURN   256
+#define TURN_MS          20
+#define PROGRESS_MS      200
+#define SAMPLE_SIZE      512
 
 static void on_outcome(void *data, const struct kezek_outcome *outcome)
 {
@@ -70,6 +73,7 @@ static size_t read_record(struct load *load, const char *text, size_t size,
     }
     if (line.entry.type == KZ_APPLICATION && load->territory == 0)
         load->territory = line.entry.application.territory;
+    if (!load->is_sending) kz_load_check_entry(load, &line.entry);
     line.entry.time = 0;
     /* Drop any signature that the line has from an export, because the user who loads the file is
      * the command's new author. */
@@ -88,7 +92,7 @@ static size_t read_record(struct load *load, const char *text, size_t size,
  * regular file never needs waiting. */
 static void wait_for_input(struct load *load, const struct input *input)
 {
-    while (!kz_input_ready(input, 0)) {
+    while (load->is_sending && !kz_input_ready(input, 0)) {
         bool busy = kezek_client_waiting(kezek_connection_client(load->connection)) > 0;
         if (!busy && kz_input_ready(input, TURN_MS)) return;
         kezek_connection_turn(load->connection, busy ? TURN_MS : 0);
@@ -96,8 +100,22 @@ static void wait_for_input(struct load *load, const struct input *input)
     }
 }
 
+/* Returns true if the input that begins with TEXT is not JSON in any encoding. It is then most
+ * likely a workbook or CSV. */
+static bool is_other_format(const char *text, size_t size)
+{
+    size_t at = 0;
+
+    if (size > SAMPLE_SIZE) size = SAMPLE_SIZE;
+    /* Skip white space, byte order marks, and the zero bytes of UTF-16. */
+    while (at < size && strchr(" \t\r\n\xef\xbb\xbf\xfe\xff", text[at]) != NULL)
+        at++;
+    return at < size && text[at] != '{' && text[at] != '[' &&
+           memmem(text, size, "\n{\"", 3) == NULL;
+}
+
 /* Takes the next line that is not blank. Returns false at the end of the input, or after reporting
- * a read error. */
+ * a read error or a file in another format. */
 static bool next_line(struct load *load, struct input *input, const char **out_text,
                       size_t *out_size)
 {
@@ -106,7 +124,14 @@ static bool next_line(struct load *load, struct input *input, const char **out_t
             load->lines++;
             load->bytes += *out_size;
             bool is_part = *out_size > KZ_LINE_INPUT_SIZE_MAX; /* The line is too long. */
-            if (is_part || !kz_line_is_blank(*out_text, *out_size)) return true;
+            if (!is_part && kz_line_is_blank(*out_text, *out_size)) continue;
+            size_t buffered = *out_size + input->end - input->start;
+            if (++load->commands > 1 || !is_other_format(*out_text, buffered)) return true;
+            kz_load_report_malformed(
+                load,
+                "the file is not JSON Lines. To import a spreadsheet or CSV, open \"The queue in "
+                "Excel\" on the portal's staff page (docs/using/import-register.md)");
+            return false;
         } else if (!input->ended) {
             wait_for_input(load, input);
             kz_input_read(input);
@@ -121,24 +146,18 @@ static bool next_line(struct load *load, struct input *input, const char **out_t
     return false;
 }
 
-/* Validates every line of a regular file, and rewinds the file. Reports an error and returns false
- * at the first invalid line. */
-static bool check_file(struct load *load, struct input *input)
+/* Validates the lines. Only a dry run continues after an invalid one. */
+static void check_lines(struct load *load, struct input *input)
 {
     uint8_t record[KZ_RECORD_SIZE_MAX];
     const char *text;
     size_t size;
     bool generated;
 
-    while (!load->malformed && next_line(load, input, &text, &size))
+    while ((load->is_dry_run || !load->malformed) && next_line(load, input, &text, &size)) {
         (void)read_record(load, text, size, record, &generated);
-    load->lines = load->bytes = 0;
-    input->start = input->end = 0;
-    input->ended = false;
-    if (load->malformed) return false;
-    if (lseek(input->file, 0, SEEK_SET) == 0) return true;
-    (void)kz_cli_fail(EXIT_REFUSED, "cannot rewind %s: %s", load->path, strerror(errno));
-    return false;
+        if (size > KZ_LINE_INPUT_SIZE_MAX) break; /* Its next part would count as a line. */
+    }
 }
 
 /* Parses one line and submits its command, or reports why it cannot. */
@@ -177,6 +196,10 @@ static void send_all(struct load *load, struct input *input)
     const char *text;
     size_t size;
 
+    load->is_sending = true;
+    load->lines = load->bytes = load->commands = 0;
+    input->start = input->end = 0;
+    input->ended = false;
     while (!load->malformed && load->unanswered == 0 && next_line(load, input, &text, &size)) {
         send_line(load, text, size);
         apply_backpressure(load);
@@ -186,18 +209,24 @@ static void send_all(struct load *load, struct input *input)
     kz_load_report_progress(load, true);
 }
 
-/* Fetches the territory's UTC offset, which is used to print the file's dates in messages. */
-static void fetch_utc_offset(struct load *load)
+/* Checks and submits the input. Returns the exit code. */
+static int run(struct load *load, struct input *input, bool is_regular)
 {
-    struct kezek_error error;
-    struct kezek_territory territory;
-    if (load->territory != 0 && kz_cli_fetch_territory(load->connection, load->cli, load->territory,
-                                                       &territory, &error) == KEZEK_OK)
-        load->utc_offset_minutes = territory.utc_offset_minutes;
-}
+    if (is_regular || load->is_dry_run) check_lines(load, input);
+    if (load->malformed && (!load->is_dry_run || json_object_size(load->references) == 0))
+        return EXIT_REFUSED;
+    load->connection =
+        kz_cli_connect(load->cli, false, load->is_dry_run ? CHECK_TIMEOUT_MS : TIMEOUT_MS);
+    if (load->connection == NULL) return EXIT_USAGE;
 
-static int exit_code_of(const struct load *load)
-{
+    int code = kz_load_check_references(load);
+    if (load->malformed) return EXIT_REFUSED;
+    if (load->is_dry_run) return code;
+    /* The rules decide about the references that could not be checked. */
+    if (is_regular && lseek(input->file, 0, SEEK_SET) != 0)
+        return kz_cli_fail(EXIT_REFUSED, "cannot rewind %s: %s", load->path, strerror(errno));
+    send_all(load, input);
+    kz_load_report_summary(load);
     if (load->unanswered > 0) return EXIT_UNAVAILABLE;
     return load->malformed || load->refused > 0 ? EXIT_REFUSED : EXIT_OK;
 }
@@ -208,6 +237,7 @@ int kz_cli_load(const struct cli *cli, const struct subcommand *self)
     struct load load = {
         .cli = cli,
         .path = kz_cli_value(cli, "file"),
+        .is_dry_run = kz_cli_value(cli, "dry_run") != NULL,
         .progress = isatty(STDERR_FILENO) != 0,
         .begun_ms = kezek_now_ms(),
     };
@@ -221,21 +251,13 @@ int kz_cli_load(const struct cli *cli, const struct subcommand *self)
         return kz_cli_fail(EXIT_USAGE, "%s: %s", load.path, strerror(errno));
 
     if (is_stdin) load.path = "<stdin>";
-    if (S_ISREG(status.st_mode)) {
-        load.bytes_total = (uint64_t)status.st_size;
-        if (!check_file(&load, &input)) {
-            (void)close(input.file);
-            return EXIT_REFUSED;
-        }
-    }
-    load.connection = kz_cli_connect(cli, false, TIMEOUT_MS);
-    if (load.connection != NULL) {
-        fetch_utc_offset(&load);
-        send_all(&load, &input);
-        kz_load_report_summary(&load);
-        kz_load_forget_children(&load);
-        kezek_disconnect(load.connection);
-    }
+    if (S_ISREG(status.st_mode)) load.bytes_total = (uint64_t)status.st_size;
+    load.references = json_object();
+    int code = run(&load, &input, S_ISREG(status.st_mode));
+    if (load.is_dry_run) kz_load_report_dry_run(&load, code == EXIT_OK);
+    json_decref(load.references);
+    kz_load_forget_children(&load);
+    kezek_disconnect(load.connection);
     (void)close(input.file);
-    return load.connection == NULL ? EXIT_USAGE : exit_code_of(&load);
+    return code;
 }

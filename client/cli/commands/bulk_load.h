@@ -17,6 +17,14 @@ struct load {
     uint64_t answered;
     uint64_t refused;
     uint64_t repeated;
+    uint64_t refused_before; /* The number of repeated commands whose first result was a refusal. */
+    bool needs_new_ids;      /* True if the ledger has the request id of a refused line. */
+    bool is_dry_run;
+    bool is_sending;   /* False while the file is being checked. */
+    uint64_t commands; /* The number of lines read that are not blank. */
+    /* The territories and kindergartens that the file names, such as "territory 3". Each maps to
+     * the first line that needs it, or to 0 if the file creates it first. */
+    json_t *references;
     /* The number of commands that were neither accepted nor refused, for example after a
      * timeout. */
     uint64_t unanswered;
@@ -43,6 +51,13 @@ struct loaded_line {
     bool is_request_generated; /* True if the request id was generated because the line had none. */
 };
 
+/* Notes the references of ENTRY, which is on the last line read. A dry run also checks ranges. */
+void kz_load_check_entry(struct load *load, const struct kz_entry *entry);
+
+/* Reports each reference that does not exist as an invalid line, and fetches the UTC offset.
+ * Returns the exit code of a query that failed, or EXIT_OK. */
+int kz_load_check_references(struct load *load);
+
 /* Counts the outcome of a line's command, and prints it if it failed or if the output is JSON. */
 void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_outcome *outcome);
 
@@ -68,5 +83,6 @@ void kz_load_report_malformed(struct load *load, const char *why);
 void kz_load_report_progress(struct load *load, bool last);
 
 void kz_load_report_summary(const struct load *load);
+void kz_load_report_dry_run(const struct load *load, bool has_passed);
 
 #endif

@@ -52,9 +52,15 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
     clear_bar(load);
     if (outcome->result != NULL) {
         char reason[LOAD_REASON_SIZE];
+        bool is_remembered = outcome->repeated && !line->is_request_generated;
+        load->refused_before += is_remembered;
+        load->needs_new_ids |= !line->is_request_generated &&
+                               (outcome->index > 0 || strcmp(outcome->result, "conflict") == 0);
         bool is_known = strcmp(outcome->result, "duplicate") == 0 &&
                         kz_load_explain_duplicate(load, outcome, reason);
-        (void)fprintf(stderr, "%s:%" PRIu64 ": %s: %s\n", load->path, line->number, outcome->result,
+        (void)fprintf(stderr, "%s:%" PRIu64 ": %s: %s%s\n", load->path, line->number,
+                      outcome->result,
+                      is_remembered ? "refused earlier, and not tried again: " : "",
                       is_known ? reason : outcome->text);
     } else {
         (void)fprintf(stderr, "%s:%" PRIu64 ": %s\n", load->path, line->number, outcome->text);
@@ -65,7 +71,7 @@ void kz_load_report_malformed(struct load *load, const char *why)
 {
     clear_bar(load);
     (void)fprintf(stderr, "%s:%" PRIu64 ": %s; nothing %swas sent\n", load->path, load->lines, why,
-                  load->connection == NULL ? "" : "after it ");
+                  load->is_sending ? "after it " : "");
     load->malformed = true;
 }
 
@@ -121,12 +127,25 @@ void kz_load_report_summary(const struct load *load)
                       kz_enum_name(&kz_result_names, result));
     }
     if (load->repeated > 0) {
-        (void)fprintf(out, " (%" PRIu64 " of them repeated: they were there already)",
-                      load->repeated);
+        (void)fprintf(out, " (%" PRIu64 " of them repeated: ", load->repeated);
+        if (load->refused_before > 0)
+            (void)fprintf(out, "%" PRIu64 " refused earlier)", load->refused_before);
+        else
+            (void)fputs("they were there already)", out);
     }
     if (load->unanswered > 0) {
         (void)fprintf(out, ", %" PRIu64 " without an answer", load->unanswered);
     }
     (void)fprintf(out, ", in %" PRIu64 ".%" PRIu64 " s\n", took_ms / 1000, took_ms / 100 % 10);
     if (load->unanswered > 0 || load->malformed) print_resume_hint(load);
+    if (load->needs_new_ids) (void)kz_cli_fail(EXIT_OK, NEW_REQUEST_HINT);
+}
+
+void kz_load_report_dry_run(const struct load *load, bool has_passed)
+{
+    (void)fprintf(kz_cli_is_json(load->cli) ? stderr : stdout,
+                  "%s: %" PRIu64 " commands read, none sent; the check %s\n"
+                  "not checked: permissions, used request ids, and the queue rules, such as "
+                  "duplicate children or a closed register\n",
+                  load->path, load->commands, has_passed ? "passed" : "failed");
 }

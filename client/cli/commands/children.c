@@ -8,9 +8,7 @@
 static void add_children(struct row_builder *builder, const struct kezek_answer *answer)
 {
     for (uint32_t i = 0; i < answer->count; i++) {
-        json_t *row = json_object();
-        kz_cli_add_fields(builder->cli, row, KZ_ITEM_CHILD, &answer->children[i], "…", 0);
-        (void)json_array_append_new(builder->rows, row);
+        kz_cli_add_row(builder, KZ_ITEM_CHILD, &answer->children[i], "…");
     }
 }
 

@@ -194,6 +194,10 @@ int kz_cli_clock_accept(const struct cli *cli, const struct subcommand *self)
     int code = kz_member_change(connection, &change, &changed);
     kezek_disconnect(connection);
     if (code != EXIT_OK) return code;
+    if (changed.index == 0) {
+        (void)kz_cli_fail(EXIT_OK, "the clocks need no confirmation");
+        if (cli->format == FORMAT_TABLE) return EXIT_OK;
+    }
 
     json_t *row = json_object();
     kz_cli_add(row, "accepted", json_true());

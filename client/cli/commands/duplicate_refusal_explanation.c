@@ -106,7 +106,7 @@ bool kz_load_explain_duplicate(const struct load *load, const struct kezek_outco
     if (is_earlier)
         (void)snprintf(out + size, LOAD_REASON_SIZE - (size_t)size,
                        ". If the earlier date is correct, run `kezek withdraw %" PRIu64
-                       "` and load this line again, before the register is closed",
+                       "` and load this line with a new request id, before the register is closed",
                        first->application);
     return true;
 }

@@ -79,10 +79,8 @@ enum kezek_code kz_cli_fetch_kindergarten(struct kezek_connection *connection, u
 static void add_kindergartens(struct row_builder *builder, const struct kezek_answer *answer)
 {
     for (uint32_t i = 0; i < answer->count; i++) {
-        json_t *row = json_object();
-        kz_cli_add_fields(builder->cli, row, KZ_ITEM_KINDERGARTEN, &answer->kindergartens[i],
-                          "kindergarten name open -territory …", 0);
-        (void)json_array_append_new(builder->rows, row);
+        kz_cli_add_row(builder, KZ_ITEM_KINDERGARTEN, &answer->kindergartens[i],
+                       "kindergarten name open -territory …");
     }
 }
 

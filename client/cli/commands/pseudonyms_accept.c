@@ -43,6 +43,8 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
 
     acceptance->is_done = true;
     acceptance->code = report(acceptance->cli, outcome);
+    if (acceptance->code != EXIT_OK && outcome->result != NULL)
+        kz_cli_warn_of_used_request(acceptance->cli, outcome);
 }
 
 static int submit(const struct cli *cli, struct kezek_connection *connection,

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands `queue`, `bulletins` and `places`. */
+/* The commands `queue`, `queue list`, `bulletins` and `places`. */
 #include "client/cli/cli.h"
+
+#include "client/cli/territories/stored_territory.h"
 
 #include <stdio.h>
 
@@ -144,26 +146,49 @@ int kz_cli_queue(const struct cli *cli, const struct subcommand *self)
     return code;
 }
 
+int kz_cli_queue_list(const struct cli *cli, const struct subcommand *self)
+{
+    struct kezek_queue queues[KZ_TERRITORY_QUEUES];
+    uint64_t territory = 0;
+
+    if (!kz_cli_number_value(cli, "territory", 1, UINT32_MAX, &territory)) return EXIT_USAGE;
+    if (territory == 0) return kz_cli_fail_usage(self);
+    struct kezek_connection *connection = kz_cli_connect(cli, cli->local, TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+    int code = kz_stored_territory_fetch_queues(connection, (uint32_t)territory,
+                                                kz_cli_freshness(cli), queues);
+    kezek_disconnect(connection);
+    if (code != EXIT_OK) return code;
+
+    json_t *rows = json_array();
+    for (unsigned i = 0; i < KZ_TERRITORY_QUEUES; i++) {
+        if (queues[i].count == 0 && queues[i].open_places == 0) continue;
+        json_t *row = json_pack("{siss}", "birth_year", KZ_BIRTH_YEAR_MIN + i / KZ_KIND_END, "kind",
+                                kz_enum_name(&kz_kind_names, i % KZ_KIND_END));
+        kz_cli_add_fields(cli, row, KZ_ITEM_QUEUE, &queues[i], "-cycle -calls_due …", 0);
+        (void)json_array_append_new(rows, row);
+    }
+    if (json_array_size(rows) == 0 && !kz_cli_is_json(cli))
+        (void)fputs("nobody is waiting in this territory\n", stderr);
+    return kz_cli_print(cli, rows, false);
+}
+
 /* ---- bulletins, places ---- */
 
 static void add_bulletins(struct row_builder *builder, const struct kezek_answer *answer)
 {
     for (uint32_t i = 0; i < answer->count; i++) {
         const struct kezek_bulletin *bulletin = &answer->bulletins[i];
-        json_t *row = json_object();
-        kz_cli_add_fields(builder->cli, row, KZ_ITEM_BULLETIN, bulletin,
-                          "index:bulletin birth_year kind in_priority:state …", 0);
+        json_t *row = kz_cli_add_row(builder, KZ_ITEM_BULLETIN, bulletin,
+                                     "index:bulletin birth_year kind in_priority:state …");
         kz_cli_add(row, "state", json_string(bulletin->in_priority ? "priority" : "published"));
-        (void)json_array_append_new(builder->rows, row);
     }
 }
 
 static void add_places(struct row_builder *builder, const struct kezek_answer *answer)
 {
     for (uint32_t i = 0; i < answer->count; i++) {
-        json_t *row = json_object();
-        kz_cli_add_fields(builder->cli, row, KZ_ITEM_PLACES, &answer->places[i], "…", 0);
-        (void)json_array_append_new(builder->rows, row);
+        kz_cli_add_row(builder, KZ_ITEM_PLACES, &answer->places[i], "…");
     }
 }
 

@@ -7,9 +7,8 @@
 
 static void add_request(struct row_builder *builder, const struct kezek_answer *answer)
 {
-    json_t *row = json_object();
-    kz_cli_add_fields(builder->cli, row, KZ_ITEM_REQUEST, answer->outcome, "result …", 0);
-    (void)json_array_append_new(builder->rows, row);
+    kz_cli_add_row(builder, KZ_ITEM_REQUEST, answer->outcome, "result …");
+    if (answer->outcome->code == KEZEK_REFUSED) (void)kz_cli_fail(EXIT_OK, NEW_REQUEST_HINT);
 }
 
 int kz_cli_request(const struct cli *cli, const struct subcommand *self)

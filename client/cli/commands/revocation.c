@@ -92,10 +92,9 @@ static int retract_if_allowed(struct kezek_connection *connection,
 /* Returns true if the request id of COMMAND is in the ledger, so that it will change nothing. */
 static bool is_retry(struct kezek_connection *connection, const struct kezek_command *command)
 {
-    static const uint8_t none[sizeof command->request];
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_REQUEST};
 
-    if (memcmp(command->request, none, sizeof none) == 0) return false;
+    if (!kz_has_request(command->request)) return false;
     memcpy(question.request, command->request, sizeof question.request);
     return kezek_ask(connection, &question)->code == KEZEK_OK;
 }

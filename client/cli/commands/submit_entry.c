@@ -345,8 +345,9 @@ static void print_outcome(const struct command_builder *builder,
         if (outcome->index > 0) (void)printf("%s%" PRIu64, before, outcome->index);
         (void)puts(outcome->repeated ? " repeated" : "");
     }
-    if (outcome->code != KEZEK_OK)
-        (void)kz_cli_fail_refused(builder->connection, &builder->command, outcome);
+    if (outcome->code == KEZEK_OK) return;
+    (void)kz_cli_fail_refused(builder->connection, &builder->command, outcome);
+    kz_cli_warn_of_used_request(builder->cli, outcome);
 }
 
 static int report_outcome(const struct command_builder *builder,

@@ -66,11 +66,8 @@ void kz_cli_warn_of_unopened(struct kezek_connection *connection,
 
 static void add_shown(struct row_builder *builder, const struct kezek_answer *answer)
 {
-    json_t *row = json_object();
-    kz_cli_add_fields(builder->cli, row, KZ_ITEM_TERRITORY, answer->territory, "territory name …",
-                      0);
+    json_t *row = kz_cli_add_row(builder, KZ_ITEM_TERRITORY, answer->territory, "territory name …");
     kz_cli_add(row, "as_of", json_integer((json_int_t)answer->applied));
-    (void)json_array_append_new(builder->rows, row);
 }
 
 int kz_cli_territory_show(const struct cli *cli, const struct subcommand *self)
@@ -87,10 +84,7 @@ static void add_territories(struct row_builder *builder, const struct kezek_answ
                               ? "territory name …"
                               : "territory name utc_offset_minutes evening morning";
     for (uint32_t i = 0; i < answer->count; i++) {
-        json_t *row = json_object();
-        kz_cli_add_fields(builder->cli, row, KZ_ITEM_TERRITORY, &answer->territories[i], columns,
-                          0);
-        (void)json_array_append_new(builder->rows, row);
+        kz_cli_add_row(builder, KZ_ITEM_TERRITORY, &answer->territories[i], columns);
     }
 }
 
@@ -98,8 +92,6 @@ int kz_cli_territory_list(const struct cli *cli, const struct subcommand *self)
 {
     struct row_builder builder = {.by_number = true,
                                   .empty_message = "there are no territories yet"};
-    struct kezek_question question = {sizeof question, .what = KEZEK_ASK_TERRITORIES, .first = 1,
-                                      .count = KZ_CLI_PAGE};
-    (void)self;
-    return kz_cli_query(cli, &question, add_territories, &builder, false, "territory");
+    return kz_cli_query_in_territory(cli, self, KEZEK_ASK_TERRITORIES, add_territories, &builder,
+                                     false);
 }

@@ -10,7 +10,7 @@
 struct territory_query {
     int *code; /* The exit code of the first query that failed, or EXIT_OK. */
     struct kz_stored_territory *territory;
-    bool has_children;
+    struct kezek_queue *queue;
 };
 
 json_t *kz_stored_territory_parse(const struct kezek_answer *answer)
@@ -26,11 +26,12 @@ static void on_answer(void *data, const struct kezek_answer *answer)
 {
     struct territory_query *query = data;
 
-    if (answer->code == KEZEK_NOT_FOUND || *query->code != EXIT_OK) return;
+    if ((answer->code == KEZEK_NOT_FOUND && query->queue == NULL) || *query->code != EXIT_OK)
+        return;
     if (answer->code != KEZEK_OK) {
         *query->code = kz_cli_fail_answer(answer);
     } else if (answer->queue != NULL) {
-        query->has_children |= answer->queue->count > 0;
+        *query->queue = *answer->queue;
     } else if (answer->territory != NULL) {
         query->territory->exists = true;
         query->territory->state = *answer->territory;
@@ -64,7 +65,7 @@ int kz_stored_territory_fetch(struct kezek_connection *connection,
                                           .territory = territories[i]->number};
         json_decref(territories[i]->details);
         *territories[i] = (struct kz_stored_territory){.number = question.territory};
-        queries[i] = (struct territory_query){&code, territories[i], false};
+        queries[i] = (struct territory_query){&code, territories[i], NULL};
         ask(connection, &question, &queries[i]);
         question.what = KEZEK_ASK_TERRITORY;
         ask(connection, &question, &queries[i]);
@@ -91,25 +92,38 @@ int kz_stored_territory_count_kindergartens(struct kezek_connection *connection,
     return EXIT_OK;
 }
 
+int kz_stored_territory_fetch_queues(struct kezek_connection *connection, uint32_t number,
+                                     enum kezek_freshness freshness,
+                                     struct kezek_queue out_queues[static KZ_TERRITORY_QUEUES])
+{
+    struct kezek_question question = {sizeof question, .what = KEZEK_ASK_QUEUE, .territory = number,
+                                      .first = 1, .count = 1};
+    struct territory_query queries[KZ_TERRITORY_QUEUES];
+    int code = EXIT_OK;
+
+    question.freshness = freshness;
+    for (unsigned i = 0; i < KZ_TERRITORY_QUEUES; i++) {
+        question.birth_year = (uint16_t)(KZ_BIRTH_YEAR_MIN + i / KZ_KIND_END);
+        question.kind = kz_enum_name(&kz_kind_names, i % KZ_KIND_END);
+        queries[i] = (struct territory_query){&code, NULL, &out_queues[i]};
+        ask(connection, &question, &queries[i]);
+    }
+    (void)kezek_connection_run(connection, 0, 0);
+    return code;
+}
+
 int kz_stored_territory_is_in_use(struct kezek_connection *connection, uint32_t number,
                                   bool *out_is_in_use)
 {
     uint32_t kindergartens = 0;
     int code = kz_stored_territory_count_kindergartens(connection, number, &kindergartens);
-    struct territory_query query = {.code = &code};
+    struct kezek_queue queues[KZ_TERRITORY_QUEUES] = {0};
+    bool is_in_use = kindergartens > 0;
 
-    /* No query lists a territory's queues. */
-    for (uint16_t year = KZ_BIRTH_YEAR_MIN; year <= KZ_BIRTH_YEAR_MAX && kindergartens == 0;
-         year++) {
-        struct kezek_question question = {sizeof question,     .what = KEZEK_ASK_QUEUE,
-                                          .territory = number, .birth_year = year,
-                                          .kind = "ordinary",  .first = 1,
-                                          .count = 1};
-        ask(connection, &question, &query);
-        question.kind = "correctional";
-        ask(connection, &question, &query);
-    }
-    (void)kezek_connection_run(connection, 0, 0);
-    if (code == EXIT_OK) *out_is_in_use = kindergartens > 0 || query.has_children;
+    if (code == EXIT_OK && !is_in_use)
+        code = kz_stored_territory_fetch_queues(connection, number, KEZEK_LINEARIZABLE, queues);
+    for (unsigned i = 0; i < KZ_TERRITORY_QUEUES; i++)
+        is_in_use |= queues[i].count > 0;
+    if (code == EXIT_OK) *out_is_in_use = is_in_use;
     return code;
 }

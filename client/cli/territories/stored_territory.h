@@ -33,4 +33,12 @@ int kz_stored_territory_count_kindergartens(struct kezek_connection *connection,
 int kz_stored_territory_is_in_use(struct kezek_connection *connection, uint32_t number,
                                   bool *out_is_in_use);
 
+#define KZ_TERRITORY_QUEUES ((KZ_BIRTH_YEAR_MAX - KZ_BIRTH_YEAR_MIN + 1) * KZ_KIND_END)
+
+/* Fetches the counts of every possible queue, ordered by birth year and kind, because no query
+ * lists a territory's queues. Reports any error, and returns an exit code. */
+int kz_stored_territory_fetch_queues(struct kezek_connection *connection, uint32_t number,
+                                     enum kezek_freshness freshness,
+                                     struct kezek_queue out_queues[static KZ_TERRITORY_QUEUES]);
+
 #endif

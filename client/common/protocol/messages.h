@@ -45,10 +45,11 @@ enum kz_message_type {
  * - In a WATCH, the hash of the entry before the first requested one.
  *
  * Version 3 adds the queries CHILDREN and DETAILS, version 4 adds KZ_REASON_TERRITORY, and version
- * 5 adds the query NODES and a territory's `protect_deadlines`. */
-#define KZ_PROTOCOL_VERSION              5
+ * 5 adds the query NODES and a territory's `protect_deadlines`. Version 6 adds CALENDAR. */
+#define KZ_PROTOCOL_VERSION              6
 #define KZ_VERSION_WITH_TERRITORY_REASON 4
 #define KZ_VERSION_WITH_NODES            5
+#define KZ_VERSION_WITH_CALENDAR         6
 
 struct kz_hello {
     uint8_t cluster[KZ_ID_SIZE]; /* The required cluster id, or all zeros for any cluster. */
@@ -264,8 +265,9 @@ enum kz_query_what {
     /* u32 kindergarten, u8 group (enum kz_child_group), u32 first and u32 count. The answer is one
      * page of the applications in that group. */
     KZ_QUERY_CHILDREN = 13,
-    KZ_QUERY_DETAILS = 14, /* u32 territory, and u32 kindergarten or 0. */
-    KZ_QUERY_NODES = 15,   /* No parameters. The public part of MEMBERS. */
+    KZ_QUERY_DETAILS = 14,  /* u32 territory, and u32 kindergarten or 0. */
+    KZ_QUERY_NODES = 15,    /* No parameters. The public part of MEMBERS. */
+    KZ_QUERY_CALENDAR = 16, /* u32 territory or 0, u32 first, u32 count. */
     KZ_QUERY_END,
 };
 

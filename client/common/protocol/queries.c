@@ -39,6 +39,7 @@ static const struct part {
     [KZ_QUERY_CHILDREN] = {PART(U32, kindergarten), PART(U8, group), PART(U32, first),
                            PART(U32, count)},
     [KZ_QUERY_DETAILS] = {PART(U32, territory), PART(U32, kindergarten)},
+    [KZ_QUERY_CALENDAR] = PAGE,
 };
 
 static const char *const child_groups[KZ_GROUP_END] = {"attending", "arriving", "wishing"};
@@ -66,6 +67,8 @@ static bool is_in_range(const struct kz_query *query)
     case KZ_QUERY_QUEUE:
         return query->kind < KZ_KIND_END && query->zero == 0 && query->first >= 1 &&
                query->count <= KZ_NUMBERS_MAX;
+    case KZ_QUERY_CALENDAR:
+        return query->first >= 1 && query->count >= 1 && query->count <= KZ_NUMBERS_MAX;
     case KZ_QUERY_TERRITORIES:
     case KZ_QUERY_KINDERGARTENS:
     case KZ_QUERY_ACTORS:

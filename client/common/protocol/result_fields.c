@@ -218,6 +218,12 @@ static const struct kz_item_field details_fields[] = {
          .max = KZ_DETAILS_SIZE_MAX),
 };
 
+static const struct kz_item_field day_fields[] = {
+    ITEM(kz_day_view, kezek_day, DATE, date, date, 1),
+    ITEM(kz_day_view, kezek_day, BOOL, working, working, 1),
+    ITEM(kz_day_view, kezek_day, BOOL, local, local, 1),
+};
+
 #define TABLE(name, node)                                                         \
     {                                                                             \
 #name, name##_fields, sizeof(name##_fields) / sizeof((name##_fields)[0]), \
@@ -239,6 +245,7 @@ const struct kz_item_table kz_items[KZ_ITEM_END] = {
     [KZ_ITEM_MEMBER] = TABLE(member, kz_member_view),
     [KZ_ITEM_CHILD] = TABLE(child, kz_child_view),
     [KZ_ITEM_DETAILS] = TABLE(details, kz_details_view),
+    [KZ_ITEM_DAY] = TABLE(day, kz_day_view),
 };
 
 /* ---- The codec ---- */

@@ -30,6 +30,7 @@ enum kz_item {
     KZ_ITEM_MEMBER,
     KZ_ITEM_CHILD,
     KZ_ITEM_DETAILS,
+    KZ_ITEM_DAY,
     KZ_ITEM_END,
 };
 
@@ -95,6 +96,11 @@ struct kz_details_view {
     struct kz_text content;
 };
 
+struct kz_day_view {
+    int32_t date;
+    bool working, local;
+};
+
 struct kz_member_view {
     struct kz_member member;
     /* True if the member and the responding node are connected in both directions, or are the same
@@ -139,6 +145,7 @@ union kz_item_view {
     struct kz_member_view member;
     struct kz_child_view child;
     struct kz_details_view details;
+    struct kz_day_view day;
 };
 
 /* Encodes VIEW, which is the internal struct of an item of the kind ITEM, in the message version

@@ -5,6 +5,7 @@
 
 #include "client/common/protocol/result_fields.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/record/date.h"
 
 #include <assert.h>
 #include <string.h>
@@ -106,6 +107,7 @@ static enum kz_item item_of(const struct kz_query *query)
         [KZ_QUERY_KINDERGARTENS] = KZ_ITEM_KINDERGARTEN,
         [KZ_QUERY_CHILDREN] = KZ_ITEM_CHILD,
         [KZ_QUERY_DETAILS] = KZ_ITEM_DETAILS,
+        [KZ_QUERY_CALENDAR] = KZ_ITEM_DAY,
     };
     return items[query->what];
 }
@@ -132,10 +134,10 @@ bool kz_query_answers_find(const struct kz_machine *machine, const struct kz_que
         return has_territory(machine, query->territory);
     case KZ_QUERY_KINDERGARTENS:
     case KZ_QUERY_TERRITORIES:
+    case KZ_QUERY_CALENDAR:
     case KZ_QUERY_ACTORS:
         *out_size = PAGE_SIZE + query->count * one;
-        return query->what != KZ_QUERY_KINDERGARTENS || query->territory == 0 ||
-               has_territory(machine, query->territory);
+        return query->territory == 0 || has_territory(machine, query->territory);
     case KZ_QUERY_CHILDREN:
         *out_size = PAGE_SIZE + query->count * one;
         return has_kindergarten(machine, query->kindergarten);
@@ -306,6 +308,25 @@ static void write_details(const struct kz_machine *machine, const struct kz_quer
     write_one(query, &view, writer);
 }
 
+static void write_calendar(const struct kz_machine *machine, const struct kz_query *query,
+                           struct kz_writer *writer)
+{
+    uint8_t *head = kz_write_reserve(writer, PAGE_SIZE);
+    int64_t date = KZ_DATE_MIN + (int64_t)query->first - 1;
+    uint32_t count = 0;
+
+    for (uint32_t i = 0; i < query->count && date <= KZ_DATE_MAX; i++, date++) {
+        struct kz_day_view day = {.date = (int32_t)date};
+        day.working = kz_machine_is_working_day(machine, query->territory, day.date);
+        day.local = day.working != kz_machine_is_working_day(machine, 0, day.date);
+        if (!day.local && day.working == (kz_date_weekday(day.date) < 5)) continue;
+        write_one(query, &day, writer);
+        count++;
+    }
+    kz_put_u32(head, date <= KZ_DATE_MAX ? query->first + query->count : 0);
+    kz_put_u32(head + 4, count);
+}
+
 void kz_query_answers_write(const struct kz_machine *machine, const struct kz_query *query,
                             const struct kz_page_filter *filter, struct kz_writer *writer)
 {
@@ -322,6 +343,7 @@ void kz_query_answers_write(const struct kz_machine *machine, const struct kz_qu
     case KZ_QUERY_ACTORS: write_page(machine, query, filter, writer); break;
     case KZ_QUERY_CHILDREN: write_children(machine, query, writer); break;
     case KZ_QUERY_DETAILS: write_details(machine, query, writer); break;
+    case KZ_QUERY_CALENDAR: write_calendar(machine, query, writer); break;
     case KZ_QUERY_STATUS:
     case KZ_QUERY_MEMBERS:
     case KZ_QUERY_NODES:

@@ -79,7 +79,7 @@ extern "C" {
 
 /* The version of this header. Later minor versions are backward compatible. */
 #define KEZEK_VERSION_MAJOR 1
-#define KEZEK_VERSION_MINOR 3
+#define KEZEK_VERSION_MINOR 4
 #define KEZEK_VERSION_PATCH 0
 
 /* Returns the version of the library that is loaded at run time, for example "1.2.0". */
@@ -415,6 +415,9 @@ enum kezek_question_what {
     /* Added in version 1.3 of the library. It is like KEZEK_ASK_MEMBERS, but needs no role, and
      * sets only `id`, `role`, `client` and `key` of each member. */
     KEZEK_ASK_NODES = 15,
+    /* Added in version 1.4. Takes `territory` (0 for the shared calendar), `first` (1 is
+     * 2000-01-01) and `count` (at most 4,096 dates to examine), and sets `days`. */
+    KEZEK_ASK_CALENDAR = 16,
 };
 
 /* A query. Set `what`, and the parameters that enum kezek_question_what lists for it. */
@@ -612,6 +615,14 @@ struct kezek_details {
     char content[3080];
 };
 
+/* An exception to the Monday-to-Friday week, or to the shared calendar (R3). */
+struct kezek_day {
+    int32_t date; /* In days since 1970-01-01. */
+    bool working;
+    bool local; /* True if the territory differs from the shared calendar. */
+    uint64_t reserved[2];
+};
+
 /* An actor, which is an identity with a role, a scope and a key (R30). */
 struct kezek_actor {
     uint32_t number;
@@ -684,6 +695,7 @@ struct kezek_answer {
     /* The following struct members were added in version 1.2 of the library. */
     const struct kezek_child *children; /* An array of `count` items. */
     const struct kezek_details *details;
+    const struct kezek_day *days; /* An array of `count` items. Added in version 1.4. */
 };
 
 /* Runs the query QUESTION and waits for its answer. Never returns NULL. */

@@ -2,11 +2,18 @@
 """What the tests of kezek share: a case with a fake node, and the program, which is KEZEK of the environment."""
 import contextlib
 import os
+import pathlib
 import socket
 import subprocess
+import sys
+import types
 import unittest
 
 from fake_node import ACTORS, FakeNode, page
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "cluster"))
+
+import cluster  # noqa: E402
 
 KEZEK = os.environ.get("KEZEK", "kezek")
 
@@ -47,3 +54,16 @@ class Case(unittest.TestCase):
         done = run(*words, endpoints=self.node.address, stdin=stdin)
         self.assertEqual(done.returncode, code, f"kezek {' '.join(words)}\n{done.stdout}{done.stderr}")
         return done
+
+
+class LiveCase(Case):
+    """A case with one real node, which has the territory 3."""
+
+    def setUp(self):
+        self.nodes = self.enterContext(cluster.Cluster(1)).start()
+        self.nodes.wait_ready()
+        self.node = types.SimpleNamespace(address=self.nodes.endpoints)
+        self.add_territory(3)
+
+    def add_territory(self, number: int) -> None:
+        self.kezek("territory", "set", str(number), "--name", "Алматы", "--utc-offset-minutes", "300")

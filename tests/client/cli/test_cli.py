@@ -127,7 +127,7 @@ class CommandLine(Case):
         overview = run("--help").stdout
         self.assertEqual(run("help").stdout, overview)
         names = re.findall(r"^  ([a-z][a-z-]*(?: [a-z]+)?)  ", overview, re.M)
-        self.assertEqual(len(names), 66)
+        self.assertEqual(len(names), 71)
         self.assertEqual([line for line in overview.splitlines() if len(line) > 80], [])
         for name in names:
             done = run("help", *name.split())

@@ -100,7 +100,7 @@ class Loading(Case):
         self.node.answers = [applied(1), applied(2, "wrong_state"), applied(3), result(fake.REFUSED, "not_allowed")]
         path = self.file("".join(self.line(i) for i in range(1, 6)))
         done = self.kezek("load", path, code=1)
-        self.assertRegex(done.stderr, rf"^{path}:2: wrong_state: .*\n{path}:4: not_allowed: .*\n$")
+        self.assertRegex(done.stderr, rf"^{path}:2: wrong_state: .*\n{path}:4: not_allowed: .*\n.*new request id\n$")
         self.assertIn("5 commands, 3 ok, 1 not_allowed, 1 wrong_state", done.stdout)
 
     def test_an_invalid_line_is_told_by_the_field_that_is_wrong(self):
@@ -131,7 +131,7 @@ class Loading(Case):
 
     def test_the_line_that_the_help_shows_can_be_loaded(self):
         shown = re.search(r"^\{.*\}$", run("help", "load").stdout, re.MULTILINE)[0]
-        self.kezek("load", self.file(shown))
+        self.kezek("load", "-", stdin=shown)
         self.assertEqual(self.node.records[0][-8:], struct.pack("<q", 1756666800000))
 
     def test_loading_again_says_what_was_there(self):
@@ -151,7 +151,7 @@ class Loading(Case):
     def test_what_apply_fills_in_may_be_missing(self):
         """No evidence and no secret yet; always the same, so that the file can be loaded again."""
         line = {"type": "application", "territory": 1, "birth_year": 2021, "kind": "ordinary", "category": "general", "child": ID}
-        self.kezek("load", self.file(json.dumps(line) + "\n"))
+        self.kezek("load", "-", stdin=json.dumps(line))
         self.assertEqual(self.node.records[0][32:], struct.pack("<IHBB", 1, 2021, 0, 2) + bytes(16) + bytes.fromhex(ID) + bytes(40))
 
     def test_lines_without_request_ids_get_different_ones(self):
@@ -193,7 +193,7 @@ class Loading(Case):
         self.assertNotIn("again", self.kezek("load", self.file(self.line(1) + "nonsense\n"), code=1).stderr)
 
     def test_a_line_that_is_too_long_is_said(self):
-        for text in (" " * 70000 + "{}\n", "x" * 1_000_000):
+        for text in (" " * 70000 + "{}\n", "{" * 1_000_000):
             done = self.kezek("load", self.file(text), code=1)
             self.assertIn(":1: the line is longer than the limit of 65536 bytes; nothing was sent", done.stderr)
 

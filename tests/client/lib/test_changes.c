@@ -188,7 +188,7 @@ static void a_time_that_is_over_says_what_is_known(void **state)
                                   .retry_ms = 2 * TIMEOUT,
                                   .message = {"node 4 has 3 of 9 entries", 25}});
     scripted_pass(&script, TIMEOUT);
-    assert_string_equal(got.changed.text, "no answer in 10000 ms: node 4 has 3 of 9 entries");
+    assert_string_equal(got.changed.text, "not completed in 10000 ms: node 4 has 3 of 9 entries");
     assert_true(got.changed.retry_ms > 0);
     end_with(KEZEK_UNAVAILABLE);
 

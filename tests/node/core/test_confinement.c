@@ -138,7 +138,7 @@ static void check_every_query(bool reads_other, bool is_administrator)
         [KZ_QUERY_PLACES] = REFUSED,      [KZ_QUERY_KINDERGARTENS] = REFUSED,
         [KZ_QUERY_CHILDREN] = REFUSED,    [KZ_QUERY_DETAILS] = REFUSED,
         [KZ_QUERY_NODES] = ANSWERED,      [KZ_QUERY_TERRITORIES] = FILTERED,
-        [KZ_QUERY_ACTORS] = FILTERED,
+        [KZ_QUERY_ACTORS] = FILTERED,     [KZ_QUERY_CALENDAR] = REFUSED,
     };
     for (enum kz_query_what what = KZ_QUERY_STATUS; what < KZ_QUERY_END; what++) {
         if (expected[what] == MISSING) fail_msg("the table has no row for query %d", what);
