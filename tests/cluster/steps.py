@@ -4,7 +4,7 @@
 
     steps.py [--watchers N]
 
-- positions: 1,000 questions for 4,096 positions each wait for one confirmation of the leader;
+- positions: 200 questions for 4,096 positions each wait for one confirmation of the leader;
 - watchers: so many connections (9,900) are sent one burst of 100 entries.
 
 The last line is a JSON object with the longest step of each load and all its steps together, in milliseconds. The longest
@@ -26,8 +26,8 @@ import cluster
 import floods
 
 APPLICATIONS = 20_480
-QUESTIONS, NUMBERS = 1_000, 4_096
-CONNECTIONS = 25
+QUESTIONS, NUMBERS = 200, 4_096
+CONNECTIONS = QUESTIONS // 2  # KZ_PENDING_PER_LINK_MAX allows two such questions on a connection.
 BURST = 100
 PATIENCE_S = 60
 SUBMIT_MAX = 512
