@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_cli
     connection_and_errors.c line_input.c output.c query.c refusal_explanation.c restore_config_update.c result_json.c
-    file_input.c subcommands.c voter_history_watch.c
+    cluster_choice.c file_input.c subcommands.c voter_history_watch.c
     actors/activity.c actors/actors.c actors/add.c actors/list.c actors/revoke.c actors/section_warning.c actors/set.c
     actors/single_administrator_warning.c
     arguments/completion.c arguments/global_options.c arguments/help.c arguments/parameter_help.c arguments/parser.c

@@ -7,6 +7,7 @@
 #define KZ_CLI_CLI_H
 
 #include "client/common/json/field_text.h"
+#include "client/common/process/trial_directory.h"
 #include "client/common/protocol/result_fields.h"
 
 #include <jansson.h>
@@ -27,9 +28,6 @@ enum exit_code {
 
 enum output_format { FORMAT_TABLE, FORMAT_SIMPLE, FORMAT_JSON, FORMAT_JSONL };
 
-/* The cluster file that is used if it exists and the user names no cluster. */
-#define DEFAULT_CLUSTER_FILE "/etc/kezek/cluster.kezek"
-
 #define PARAMETERS_MAX 32
 #define NAME_SIZE      32 /* The buffer size for a parameter's name. */
 #define VALUE_SIZE     KZ_ALLOWED_SIZE
@@ -46,7 +44,8 @@ struct cli {
     const char *endpoints; /* The nodes' addresses, or NULL to use those in the cluster file. */
     /* The path of the file that lists the nodes' addresses and keys, or NULL if none was given. */
     const char *cluster_file;
-    const char *key_file; /* The path of the private key, or NULL for libkezek's default. */
+    bool is_cluster_implied; /* True if no option named the endpoints or the cluster file. */
+    const char *key_file;    /* The path of the private key, or NULL for libkezek's default. */
     enum output_format format;
     uint32_t timeout_ms; /* The value of --timeout, or 0 if it was not given. */
     uint32_t actor;
@@ -213,6 +212,10 @@ int kz_cli_fail_usage(const struct subcommand *subcommand);
 /* Reports an error MESSAGE from libkezek. If the message begins with a field's name and a colon,
  * the name is replaced by the matching option. Returns EXIT_USAGE. */
 int kz_cli_fail_field(const char *message);
+
+/* Points CLUSTER_FILE to the trial node's file if that node runs and no cluster is configured.
+ * Returns false, after a message, if the user must choose between the two. */
+bool kz_cli_choose_cluster(const char **cluster_file);
 
 /* Connects to the cluster that the command line names: to any node if ANY_NODE is true, and
  * otherwise to the leader. DEFAULT_TIMEOUT_MS applies unless --timeout was given. Reports an error

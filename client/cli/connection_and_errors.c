@@ -74,12 +74,13 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
     struct kezek_error error;
 
     if (cli->connect != NULL) return cli->connect(cli->connect_data);
-    if (cli->cluster_file == NULL && (cli->endpoints == NULL || cli->endpoints[0] == '\0')) {
+    if (cli->is_cluster_implied && !kz_cli_choose_cluster(&options.cluster_file)) return NULL;
+    if (options.cluster_file == NULL && (cli->endpoints == NULL || cli->endpoints[0] == '\0')) {
         (void)kz_cli_fail(
             EXIT_USAGE,
             "no endpoint: specify --cluster-file FILE or --endpoints HOST:PORT,…, or set "
             "KEZEK_CLUSTER_FILE or KEZEK_ENDPOINTS, or install a cluster file "
-            "as " DEFAULT_CLUSTER_FILE);
+            "as " DEFAULT_CLUSTER_FILE ". To start a trial node, run `kezekd --dev`");
         return NULL;
     }
     const char *new_key = find_new_key(cli);

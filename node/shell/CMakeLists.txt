@@ -2,7 +2,7 @@
 
 # This library contains all of kezekd except main() and the core.
 kz_library(kz_shell
-    loop.c signature_pool.c state_images.c
+    loop.c signature_pool.c state_images.c trial_node.c
     admin/admin_request.c admin/http_server.c admin/metrics_and_health.c admin/systemd.c
     base/clocks_and_memory.c base/event_inbox.c base/worker.c
     disk/corruption_probe.c disk/data_directory.c disk/failure_marker.c disk/ledger_reader_threads.c

@@ -20,6 +20,7 @@
 #include "node/shell/signature_pool.h"
 #include "node/shell/sockets/sockets.h"
 #include "node/shell/state_images.h"
+#include "node/shell/trial_node.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <signal.h>
@@ -144,6 +145,7 @@ static void log_events(struct node *node, const struct kz_update *update)
     node->was_ready = true;
     kz_logger_write(KZ_LEVEL_INFO, "ready applied=%llu leader=%llu",
                     (unsigned long long)metrics.applied_index, (unsigned long long)metrics.leader);
+    if (node->options->dev) kz_trial_node_announce(node->options);
 }
 
 static void execute_update(struct node *node, const struct kz_update *update)

@@ -7,6 +7,7 @@
 #include "node/shell/admin/systemd.h"
 #include "node/shell/disk/lost_files.h"
 #include "node/shell/loop.h"
+#include "node/shell/trial_node.h"
 #include "statemachine/base/hex.h"
 
 #include <signal.h>
@@ -60,6 +61,17 @@ static int run(const struct kz_node_options *options)
     return exit_code_of(status, true);
 }
 
+static int run_trial(struct kz_node_options *options)
+{
+    struct kz_trial_node trial;
+    struct kz_error error;
+
+    if (kz_trial_node_open(&trial, options, &error) != KZ_OK) return refuse(&error, EXIT_FAILED);
+    int code = run(options);
+    kz_trial_node_close(&trial);
+    return code;
+}
+
 static int check_config(const struct kz_node_options *options)
 {
     struct kz_error error = {.text = ""};
@@ -91,7 +103,6 @@ static void ignore_signals(void)
 {
     (void)signal(SIGPIPE, SIG_IGN);
     (void)signal(SIGXFSZ, SIG_IGN);
-    (void)signal(SIGHUP, SIG_IGN); /* Keep running when the terminal is closed. */
 }
 
 int main(int argc, char **argv)
@@ -114,7 +125,10 @@ int main(int argc, char **argv)
         code = print_key(&options);
     } else if (options.check_config) {
         code = check_config(&options);
+    } else if (options.dev) {
+        code = run_trial(&options);
     } else {
+        (void)signal(SIGHUP, SIG_IGN); /* Keep running when the terminal is closed. */
         code = run(&options);
     }
     return kz_streams_finish("kezekd", code);

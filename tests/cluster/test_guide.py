@@ -16,7 +16,7 @@ SAMPLE = ROOT / "ops/systemd/kezekd.conf.example"
 NOTICE = re.compile(r'KZ_LEVEL_(?:WARNING|ERROR),\s*"([a-z_%]+)')
 GATEWAY_EVENT = re.compile(r'KZ_LEVEL_(?:WARNING|ERROR),\s*"([a-z_]+)')
 EVENT_PAGES = (ROOT / "docs/operating/monitoring.md", ROOT / "docs/reference/log-events.md")
-FLAGS_ALONE = {"config", "check-config", "help", "version", "demo-clock", "cluster"}
+FLAGS_ALONE = {"config", "check-config", "help", "version", "demo-clock", "dev", "speed", "cluster"}
 
 
 class Guide(unittest.TestCase):

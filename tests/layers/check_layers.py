@@ -103,7 +103,8 @@ FLOORS = {
     "client/gateway/views": ["base", "territories", "queues", "applications", "kindergartens", "staff"],
     "client/notifier": ["content", "store", "channels", "mail_command", "pacing", "push_key_check", "subscription_check",
                         "dispatch", "territory_pass", "change_feed", "metrics", "contacts", "requests", "process"],
-    "node/shell": ["base", "options", "disk", "state_images", "sockets", "admin", "signature_pool", "loop", "main"],
+    "node/shell": ["base", "options", "disk", "trial_node", "state_images", "sockets", "admin", "signature_pool", "loop",
+                   "main"],
 }
 
 # A library's header → the only folders or files that may include it.

@@ -101,7 +101,7 @@ const struct common_option kz_common_options[] = {
      read_endpoints},
     {"cluster-file", "FILE",
      "File with the nodes' addresses and keys (default: $KEZEK_CLUSTER_FILE, "
-     "or " DEFAULT_CLUSTER_FILE " if no nodes are named).",
+     "or " DEFAULT_CLUSTER_FILE " if no nodes are named, or else the file of `kezekd --dev`).",
      read_cluster_file},
     {"key", "FILE",
      "File with your private key. It is created if it does not exist (default: $KEZEK_KEY, or "

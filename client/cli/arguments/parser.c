@@ -114,16 +114,16 @@ bool kz_cli_read(struct cli *cli, int count, char **arguments)
             return false;
         }
     }
-    if (cli->endpoints == NULL && cli->cluster_file == NULL) {
+    cli->is_cluster_implied = cli->endpoints == NULL && cli->cluster_file == NULL;
+    if (cli->is_cluster_implied) {
+        const char *configured = kz_configured_cluster();
+        if (configured == NULL || configured[0] == '/') {
+            cli->cluster_file = configured;
+            return true;
+        }
         cli->endpoints = getenv("KEZEK_ENDPOINTS");
         cli->cluster_file = getenv("KEZEK_CLUSTER_FILE");
         if (cli->cluster_file != NULL && cli->cluster_file[0] == '\0') cli->cluster_file = NULL;
-        bool is_named =
-            cli->cluster_file != NULL || (cli->endpoints != NULL && cli->endpoints[0] != '\0');
-        if (!is_named && access(DEFAULT_CLUSTER_FILE, F_OK) == 0) {
-            cli->endpoints = NULL;
-            cli->cluster_file = DEFAULT_CLUSTER_FILE;
-        }
     }
     return true;
 }

@@ -83,6 +83,12 @@ static enum kz_status parse_demo_clock(const struct kz_option *option, const cha
 static void init_parser(struct kz_option_parser *parser, struct kz_node_options *options)
 {
     const struct kz_option table[] = {
+        {"--dev", kz_option_switch, &options->dev, .flags = KZ_OPTION_COMMAND_LINE_ONLY,
+         .help = "Start a trial node on loopback, which `kezek` finds without options. Its data is "
+                 "deleted when it stops"},
+        {"--speed", kz_option_number, &options->speed, .min = 1, .max = KZ_DEMO_RATE_MAX,
+         .flags = KZ_OPTION_COMMAND_LINE_ONLY, .default_value = "1", .value_name = "N",
+         .help = "Run the trial node's clock N times as fast as real time"},
         {"--id", kz_option_number, &options->id, .min = 1, .max = KZ_NODE_ID_MAX, .value_name = "N",
          .help = "ID of this node. Needed at the first start"},
         {"--data", kz_option_text_copy, options->data, .max = sizeof options->data,
@@ -278,6 +284,23 @@ static enum kz_status validate(const struct reading *reading, struct kz_error *e
     return options->check_config ? kz_node_options_check_cluster(options, error) : KZ_OK;
 }
 
+/* Keeps the options of a trial node apart from those of a node whose data must be kept. */
+static enum kz_status check_trial(const struct reading *reading, struct kz_error *error)
+{
+    const struct kz_node_options *options = reading->options;
+
+    for (size_t i = 0; i < reading->parser.count; i++) {
+        const struct kz_option *option = &reading->parser.options[i];
+        bool is_for_trial = option->out == &options->dev || option->out == &options->speed;
+        if (!reading->parser.on_command_line[i] || is_for_trial == options->dev) continue;
+        return kz_error_set(error, KZ_USAGE, "%s %s", option->name,
+                            is_for_trial ? "requires --dev"
+                                         : "cannot be combined with --dev, which chooses its own "
+                                           "settings and takes only --speed");
+    }
+    return KZ_OK;
+}
+
 enum kz_status kz_node_options_read(int argc, char *const *argv,
                                     struct kz_node_options *out_options, struct kz_error *error)
 {
@@ -288,9 +311,16 @@ enum kz_status kz_node_options_read(int argc, char *const *argv,
     int skipped = is_key ? 2 : 1;
 
     init_parser(parser, options);
+    if (argc == 1) {
+        return kz_error_set(error, KZ_USAGE,
+                            "--data is missing; see `kezekd --help`, or start a trial node with "
+                            "`kezekd --dev`");
+    }
     enum kz_status status =
         kz_option_parser_read_arguments(parser, argc - skipped, argv + skipped, error);
     if (status != KZ_OK || options->help || options->version) return status;
+    status = check_trial(&reading, error);
+    if (status != KZ_OK || (options->dev && !is_key)) return status;
     if (options->config[0] != '\0') {
         status = read_file(&reading, error);
         if (status == KZ_OK)
@@ -315,6 +345,7 @@ void kz_node_options_print_help(FILE *out)
     (void)fputs("usage: kezekd --id N --data DIR --client ADDR:PORT --peer ADDR:PORT\n"
                 "              --admin ADDR:PORT --cluster-id HEX --cluster 1=ADDR:PORT,…\n"
                 "       kezekd … --cluster-id HEX --join\n"
+                "       kezekd --dev [--speed N]\n"
                 "       kezekd key --data DIR\n\n"
                 "To restart a node, run the same command again. `kezekd key` prints the node's "
                 "public key, and\n"

@@ -57,6 +57,9 @@ struct kz_node_options {
     /* The maximum share of the machine's memory for the state machine, in percent. */
     uint64_t state_memory;
     char config[KZ_PATH_SIZE];
+    uint64_t speed;
+    const char *trial_cluster_file; /* kz_trial_node_open() sets it. */
+    bool dev;
     bool key; /* True for the subcommand `kezekd key`. */
     bool join;
     bool confine_reads;

@@ -32,7 +32,8 @@ if(TARGET kezekd)
         ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_FAILING_CALLS=${PROJECT_BINARY_DIR}/bin/libkezek-failing-calls.so;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
     add_test(NAME shell_lost_files COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_lost_files.py)
     add_test(NAME shell_image_saver COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_image_saver.py)
-    set_tests_properties(shell_lost_files shell_image_saver PROPERTIES SKIP_RETURN_CODE 77
+    add_test(NAME shell_trial_node COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_trial_node.py)
+    set_tests_properties(shell_lost_files shell_image_saver shell_trial_node PROPERTIES SKIP_RETURN_CODE 77
         ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KEZEK=$<TARGET_FILE:kezek>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
     set_tests_properties(shell_nodes PROPERTIES COST 20)
     set_tests_properties(shell_memory PROPERTIES LABELS release) # 2,000 TLS handshakes and 200,000 queries

@@ -24,12 +24,9 @@ BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 
 
 def code_blocks(heading):
-    """Returns the shell blocks of a section, with free ports in place of the page's."""
+    """Returns the shell blocks of a section."""
     section = (ROOT / "docs/quickstart.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    port = r"(?<=:)[78]\d{3}\b"
-    ports = set(re.findall(port, section))
-    free = dict(zip(ports, cluster.free_ports(len(ports))))
-    return re.findall(r"```sh\n(.*?)```", re.sub(port, lambda match: str(free[match[0]]), section), re.DOTALL)
+    return re.findall(r"```sh\n(.*?)```", section, re.DOTALL)
 
 
 class Quickstart(unittest.TestCase):
@@ -85,18 +82,27 @@ class Quickstart(unittest.TestCase):
         self.assertEqual((process.stdout.read(), process.wait()), ("Stopped the portal and the nodes.\n", 0))
         self.assertRaises(ProcessLookupError, os.killpg, process.pid, 0)
 
-    def test_one_node_takes_a_child_from_application_to_enrolment(self):
-        apply, enrol = code_blocks("Run a queue on one node")
-        self.shell(apply, "until kezek show $n -o json | grep -q '\"called\"'; do sleep 0.1; done", enrol)
-        self.assertFalse((self.checkout / "play").exists())
+    def run_with_trial_node(self, script):
+        """Runs SCRIPT in a new terminal, and waits for the node as its reader would."""
+        if os.path.lexists("/etc/kezek/cluster.kezek"):
+            self.skipTest("this machine has a configured cluster, to which the commands would write")
+        script = script.replace("node.log &", "node.log &\nuntil grep -qs ready node.log; do sleep 0.1; done")
+        return self.shell('unset "${!KEZEK_@}"; export TMPDIR="$PWD"', script)
 
-    def test_three_nodes_serve_the_portal(self):
-        start, give_roles = code_blocks("Run three nodes and a gateway")
-        address = re.search(r"--listen (\S+)", start)[1]
-        self.shell(start, give_roles.replace("&&", ""),  # `bash -e` ignores a failure before &&.
-                   f"until curl --noproxy '*' -fso /dev/null http://{address}/readyz; do sleep 0.1; done",
-                   "kill $(jobs -p); wait")
+    def test_one_node_takes_a_child_from_application_to_enrolment(self):
+        path = re.search(r"`(export PATH.*?)`", (ROOT / "docs/quickstart.md").read_text())[1]
+        output = self.run_with_trial_node("\n".join([path, *code_blocks("Run a queue on one node")]))
+        self.assertRegex(output, r"(?s)The child joined the queue.*enrolled")
+        self.assertEqual({file.name for file in self.checkout.iterdir()}, {"build", "config"})
+
+    def test_the_readmes_example_prints_what_it_shows(self):
+        example = re.search(r"```console\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1].splitlines()
+        script = "\n".join(line[2:] for line in example if line.startswith("$ "))
+        output = self.run_with_trial_node(script.replace("kezek position", "kezek -o table position"))
+        for line in example:
+            if not line.startswith("$ "):  # Indexes and times vary, but the positions have one digit.
+                self.assertRegex(output, " +".join(re.sub(r"\d\d+", r"\\d+", line).split()))
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -1,0 +1,156 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests `kezekd --dev`, and how `kezek` chooses between that node and a configured cluster."""
+
+import json
+import os
+import pathlib
+import pty
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+import cluster
+
+CREATE = "kezek territory set 7 --name Көктал --utc-offset-minutes 300"
+
+
+class Terminal:
+    """A user's environment, with its own temporary directory and therefore its own trial node."""
+
+    def __init__(self, test):
+        self.test = test
+        self.home = pathlib.Path(test.enterContext(tempfile.TemporaryDirectory(prefix="it's $a ")))
+        self.directory = self.home / f"kezekd-dev-{os.geteuid()}"
+        self.cluster_file = self.directory / "cluster.kezek"
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("KEZEK_")} | {
+            "TMPDIR": str(self.home), "XDG_CONFIG_HOME": str(self.home),
+            "PATH": f"{pathlib.Path(cluster.PROGRAM).parent}:{os.environ['PATH']}"}
+
+    def start(self, *options):
+        """Starts the trial node, and returns the command that it suggests."""
+        self.node = self.test.enterContext(subprocess.Popen(
+            [cluster.PROGRAM, "--dev", *options], env=self.environment, stdout=subprocess.PIPE, text=True))
+        self.test.addCleanup(self.node.kill)
+        return next(line for line in self.node.stdout if line.startswith("  kezek "))
+
+    def run(self, command, code=0, stderr=subprocess.PIPE):
+        done = subprocess.run(["sh", "-c", command], env=self.environment, cwd=self.home, stdout=subprocess.PIPE,
+                              stderr=stderr, text=True, timeout=cluster.PATIENCE_S)
+        self.test.assertEqual(done.returncode, code, done.stderr)
+        return done
+
+    def territories(self):
+        listing = self.run(f"kezek territory list --cluster-file {self.directory.name}/cluster.kezek").stdout
+        return [int(number) for number in re.findall(r"^\d+", listing, re.MULTILINE)]
+
+
+class TrialNode(unittest.TestCase):
+    def setUp(self):
+        self.user = Terminal(self)
+
+    def start_town(self):
+        town = Terminal(self)
+        town.start()
+        return town
+
+    def test_the_printed_command_works_and_a_stop_deletes_the_data(self):
+        self.assertEqual(self.user.run(self.user.start()).stderr, "")
+        self.assertEqual(self.user.territories(), [1])
+        self.assertRegex(self.user.run("kezek endpoint health").stdout, r"\n127\.0\.0\.1:\d+\tyes")
+        self.user.node.send_signal(signal.SIGINT)
+        self.assertEqual(self.user.node.wait(), 0)
+        self.assertFalse(self.user.directory.exists())
+
+    def test_a_killed_node_is_not_used_and_the_next_one_starts_empty(self):
+        self.user.run(self.user.start())
+        self.user.node.kill()
+        self.user.node.wait()
+        self.assertRegex(self.user.run(CREATE, 2).stderr, "no endpoint.*kezekd --dev")
+        self.user.start()
+        self.user.run(CREATE)
+        self.assertEqual(self.user.territories(), [7])
+
+    def test_a_second_start_names_the_first_node_and_keeps_its_data(self):
+        self.user.run(self.user.start())
+        self.assertRegex(self.user.run("kezekd --dev", 1).stderr, f"already running.*process {self.user.node.pid}:")
+        self.user.run(CREATE)
+        self.assertEqual(self.user.territories(), [1, 7])
+
+    def test_a_fast_clock_gets_days_ahead(self):
+        self.user.start("--speed", "100000")
+
+        def lead_in_days():
+            index = self.user.run(CREATE).stdout.split()[1]
+            entry = json.loads(self.user.run(f"kezek watch --from {index} --to {index}").stdout)
+            return (entry["time"] / 1000 - time.time()) / 86400
+
+        cluster.wait_for(lambda: lead_in_days() > 1)
+
+    def test_the_options_of_a_real_node_are_refused(self):
+        for options in "--data real", "--config real.conf", "--client 10.0.0.1:7001", "--join", "--check-config":
+            error = self.user.run(f"kezekd --dev {options}", 2).stderr
+            self.assertIn(f"{options.split()[0]} cannot be combined with --dev", error)
+        self.assertIn("--speed requires --dev", self.user.run("kezekd --speed 5", 2).stderr)
+        self.assertEqual(list(self.user.home.iterdir()), [])
+
+    def test_a_directory_that_others_control_is_neither_used_nor_emptied(self):
+        town = self.start_town()
+
+        def check_refusal(terminal):
+            self.assertIn("is not a private directory", terminal.run("kezekd --dev", 1).stderr)
+            self.assertIn("no endpoint", terminal.run(CREATE, 2).stderr)
+
+        self.user.directory.symlink_to(town.directory)
+        check_refusal(self.user)
+        town.directory.chmod(0o777)
+        check_refusal(town)
+        if os.geteuid() == 0:
+            town.directory.chmod(0o700)
+            os.chown(town.directory, 65534, -1)
+            check_refusal(town)
+        self.assertEqual(town.territories(), [])
+
+    def test_a_cluster_in_the_environment_is_never_confused_with_the_trial_node(self):
+        town = self.start_town()
+        self.user.environment["KEZEK_CLUSTER_FILE"] = str(town.cluster_file)
+        self.assertEqual(self.user.run(self.user.start()).stderr, "")
+        self.assertIn("uses the cluster in KEZEK_CLUSTER_FILE", self.user.run(CREATE).stderr)
+        self.assertEqual(town.territories(), [7])
+
+        town.node.terminate()
+        town.node.wait()
+        self.user.run(CREATE, 2)
+        self.user.run(f"KEZEK_CLUSTER_FILE= {CREATE} --endpoints ''", 2)
+        self.assertEqual(self.user.territories(), [1])
+
+    def test_on_a_towns_server_a_person_must_choose_and_a_script_reaches_the_town(self):
+        if os.geteuid() != 0 or subprocess.run(["unshare", "-m", "true"], capture_output=True).returncode != 0:
+            self.skipTest("a private /etc needs root and mount namespaces")
+        town = self.start_town()
+        self.user.start()
+        (self.user.home / "etc/kezek").mkdir(parents=True)
+        (self.user.home / "etc/kezek/cluster.kezek").symlink_to(town.cluster_file)
+        command = f"unshare -m sh -c 'mount --bind etc /etc && {CREATE}'"
+        screen, terminal = (self.enterContext(open(end, "r+b", 0)) for end in pty.openpty())
+
+        self.user.run(command, 2, stderr=terminal)
+        self.assertIn(b"nothing was sent", screen.readline())
+        self.assertEqual(town.territories(), [])
+        self.user.run(command)
+        self.assertEqual(town.territories(), [7])
+
+        town.cluster_file.unlink()
+        self.user.run(command, 2)
+        self.assertEqual(self.user.territories(), [])
+
+
+if __name__ == "__main__":
+    if os.path.lexists("/etc/kezek/cluster.kezek"):
+        print("This machine has a configured cluster, to which these tests would write.")
+        sys.exit(77)
+    unittest.main(verbosity=2)
