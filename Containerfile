@@ -56,6 +56,9 @@ COPY --from=build /staging/usr/local/bin /usr/local/bin
 COPY --from=build /staging/usr/local/sbin /usr/local/sbin
 COPY --from=build /staging/usr/local/share/kezek /usr/local/share/kezek
 RUN for program in kezekd kezek-gateway kezek kezek-audit; do $program --version || exit; done
+# For compose.yaml. A new volume gets the owner of the directory at which it is mounted.
+COPY --chmod=755 ops/compose-service /usr/local/bin/
+RUN install -d -o kezek -g kezek /etc/kezek /run/kezek-pseudonyms /var/lib/kezek-administrator
 USER kezek
 WORKDIR /var/lib/kezek
 VOLUME /var/lib/kezek

@@ -48,7 +48,7 @@ class Guide(unittest.TestCase):
             self.assertEqual(re.findall(r"actor set \d+", page.read_text()), [], page.name)
 
     def test_each_block_says_where_it_is_typed(self):
-        """guide.py types only those that do. with_podman.py types the `console` block about the container image."""
+        """guide.py types only those that do. with_compose.py types the `console` block about Compose."""
         for page in ("install", "membership", "upgrade", "keys"):
             places = re.findall(r"^ *```sh\b ?(.*)", (guide_operator.MANUAL / f"{page}.md").read_text(), re.MULTILINE)
             self.assertLessEqual(set(places), {"leader", "near", "operator", "service", *guide_operator.PLACES}, page)

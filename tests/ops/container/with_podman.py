@@ -67,23 +67,10 @@ def check_portal(port):
     assert listening == {f"127.0.0.1:{port}"}, listening
 
 
-def type_the_manuals_commands():
-    """Starts a node in the programs' image and writes to it. The runtime and the limits suit any machine."""
-    (block,) = re.findall(r"^```console\n(.*?)^```$", (ROOT / "docs/operating/install.md").read_text(), re.M | re.S)
-    name = f"kezek-test-{os.getpid()}"
-    options = "--runtime=runc --ulimit=nofile=1024:1024 --ulimit=nproc=1024:1024"
-    script = block.replace("$ ", "").replace("node1", name).replace("podman run", f"podman run {options}")
-    try:
-        print(output("sh", "-ec", script), end="")
-    finally:
-        succeeds("podman", "rm", "--force", name)
-        succeeds("podman", "volume", "rm", name)
-
-
 def main():
     os.environ["PATH"] += ":/usr/sbin:/sbin"
-    if os.geteuid() != 0 or not shutil.which("podman") or not shutil.which("debootstrap"):
-        skip("root, Podman and debootstrap (ops/setup long)")
+    if os.geteuid() != 0 or not all(map(shutil.which, ("podman", "podman-compose", "debootstrap"))):
+        skip("root, Podman, podman-compose and debootstrap (ops/setup long)")
     if not succeeds("unshare", "--mount", "--net", "true") or not succeeds("podman", "info"):
         skip("a machine on which Podman can run containers")
     CHECKOUT.mkdir(parents=True, exist_ok=True)
@@ -105,7 +92,7 @@ def main():
     assert process.returncode == 0, process.returncode
     assert not output("ss", "-Hltn", f"sport = :{port}"), "the container still runs"
     output(CHECKOUT / "ops/container", "image")
-    type_the_manuals_commands()
+    subprocess.run([sys.executable, pathlib.Path(__file__).with_name("with_compose.py")], check=True)
 
 
 if __name__ == "__main__":
