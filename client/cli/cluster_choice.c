@@ -35,9 +35,9 @@ bool kz_cli_choose_cluster(const char **cluster_file)
     if (has_warned || (*cluster_file != NULL && strcmp(*cluster_file, trial.cluster_file) == 0))
         return true;
 
-    /* A person who types the quickstart on a town's server must not write to the town's ledger.
-     * The scripts on that server must keep working. */
-    bool refuses = configured[0] == '/' && isatty(STDERR_FILENO);
+    /* A person who types the quickstart must not write to a real town, but that town's scheduled
+     * scripts must keep working. */
+    bool refuses = isatty(STDERR_FILENO);
     (void)kz_cli_fail(EXIT_OK, "%s the cluster in %s. For the trial node, add --cluster-file %s",
                       refuses
                           ? "nothing was sent; stop your trial node or use --cluster-file to reach"

@@ -62,6 +62,7 @@ struct node {
     uv_idle_t idle;
     uv_signal_t terminate;
     uv_signal_t interrupt;
+    uv_signal_t hangup;
     bool was_ready;
     struct kz_systemd systemd;
     bool is_stepping;
@@ -103,7 +104,10 @@ static void on_signal(uv_signal_t *handle, int number)
 
     if (node->phase != PHASE_RUNNING) return;
     node->phase = PHASE_STOPPING;
-    kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%s", number == SIGTERM ? "TERM" : "INT");
+    kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%s",
+                    number == SIGTERM  ? "TERM"
+                    : number == SIGINT ? "INT"
+                                       : "HUP");
     kz_systemd_notify_stopping();
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_STOP});
 }
@@ -461,6 +465,9 @@ static enum kz_status start(struct node *node, uint32_t connections)
     uv_signal_start(&node->terminate, on_signal, SIGTERM);
     uv_signal_init(&node->loop, &node->interrupt);
     uv_signal_start(&node->interrupt, on_signal, SIGINT);
+    uv_signal_init(&node->loop, &node->hangup);
+    /* A trial node stops when its terminal is closed, unless it was started with nohup. */
+    if (signal(SIGHUP, SIG_IGN) != SIG_IGN) uv_signal_start(&node->hangup, on_signal, SIGHUP);
     uv_timer_start(&node->wake, on_wake, 0, 0);
     uv_timer_init(&node->loop, &node->state_check);
     uv_timer_start(&node->state_check, on_state_check, 0, 0);

@@ -116,7 +116,7 @@ void kz_trial_node_announce(const struct kz_node_options *options)
            options->client.text, options->trial_cluster_file);
     if (configured != NULL)
         printf("%s also names a cluster, so give each command this file.\n", configured);
-    printf("Next, create a territory from another terminal:\n\n  kezek ");
+    printf("Next, create a territory:\n\n  kezek ");
     if (configured != NULL) {
         printf("--cluster-file '");
         for (const char *next = options->trial_cluster_file; *next != '\0'; next++)

@@ -128,9 +128,9 @@ static bool next_line(struct load *load, struct input *input, const char **out_t
             size_t buffered = *out_size + input->end - input->start;
             if (++load->commands > 1 || !is_other_format(*out_text, buffered)) return true;
             kz_load_report_malformed(
-                load,
-                "the file is not JSON Lines. To import a spreadsheet or CSV, open \"The queue in "
-                "Excel\" on the portal's staff page (docs/using/import-register.md)");
+                load, "the file is not JSON Lines. To import a register from a spreadsheet or CSV, "
+                      "open \"The queue in "
+                      "Excel\" on the portal's staff page (docs/using/import-register.md)");
             return false;
         } else if (!input->ended) {
             wait_for_input(load, input);
@@ -253,9 +253,11 @@ int kz_cli_load(const struct cli *cli, const struct subcommand *self)
     if (is_stdin) load.path = "<stdin>";
     if (S_ISREG(status.st_mode)) load.bytes_total = (uint64_t)status.st_size;
     load.references = json_object();
+    load.requests = json_object();
     int code = run(&load, &input, S_ISREG(status.st_mode));
     if (load.is_dry_run) kz_load_report_dry_run(&load, code == EXIT_OK);
     json_decref(load.references);
+    json_decref(load.requests);
     kz_load_forget_children(&load);
     kezek_disconnect(load.connection);
     (void)close(input.file);

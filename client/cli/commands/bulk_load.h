@@ -25,6 +25,7 @@ struct load {
     /* The territories and kindergartens that the file names, such as "territory 3". Each maps to
      * the first line that needs it, or to 0 if the file creates it first. */
     json_t *references;
+    json_t *requests; /* In a dry run, the first line that has each request id. */
     /* The number of commands that were neither accepted nor refused, for example after a
      * timeout. */
     uint64_t unanswered;

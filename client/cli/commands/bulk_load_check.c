@@ -3,6 +3,8 @@
  * up the line's request id (R29). */
 #include "client/cli/commands/bulk_load.h"
 
+#include "statemachine/base/hex.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,12 +23,29 @@ static void note_reference(struct load *load, const struct kz_entry *entry,
     kz_cli_add(load->references, name, json_integer(creates ? 0 : (json_int_t)load->lines));
 }
 
+static void check_request_is_new(struct load *load, const struct kz_entry *entry)
+{
+    char id[2 * KZ_ID_SIZE + 1];
+    char why[LOAD_REASON_SIZE];
+    const json_t *first =
+        json_object_get(load->requests, kz_hex_write(entry->request, KZ_ID_SIZE, id));
+
+    if (first == NULL) {
+        kz_cli_add(load->requests, id, json_integer((json_int_t)load->lines));
+        return;
+    }
+    (void)snprintf(why, sizeof why, "line %lld has the same request id; give each line its own",
+                   json_integer_value(first));
+    kz_load_report_malformed(load, why);
+}
+
 void kz_load_check_entry(struct load *load, const struct kz_entry *entry)
 {
     const struct kz_schema *schema = kz_schema_of(entry->type);
     char why[LOAD_REASON_SIZE];
     char allowed[KZ_ALLOWED_SIZE];
 
+    if (load->is_dry_run && kz_has_request(entry->request)) check_request_is_new(load, entry);
     if (entry->type == KZ_TERRITORY && load->territory == 0)
         load->utc_offset_minutes = entry->territory.utc_offset_minutes;
     for (const struct kz_field *field = schema->fields; field < schema->fields + schema->count;

@@ -143,9 +143,12 @@ void kz_load_report_summary(const struct load *load)
 
 void kz_load_report_dry_run(const struct load *load, bool has_passed)
 {
+    if (kz_cli_is_json(load->cli))
+        (void)printf("{\"commands\":%" PRIu64 ",\"passed\":%s}\n", load->commands,
+                     has_passed ? "true" : "false");
     (void)fprintf(kz_cli_is_json(load->cli) ? stderr : stdout,
                   "%s: %" PRIu64 " commands read, none sent; the check %s\n"
-                  "not checked: permissions, used request ids, and the queue rules, such as "
-                  "duplicate children or a closed register\n",
+                  "not checked: permissions, request ids in the ledger, and the queue rules, such "
+                  "as duplicate children, future dates or a closed register\n",
                   load->path, load->commands, has_passed ? "passed" : "failed");
 }

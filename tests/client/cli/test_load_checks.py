@@ -61,6 +61,8 @@ class LoadChecks(LiveCase):
         said = self.load(child(1) + "\n{\n" + child(2, 4) + vacancy(3, 0), "--dry-run", code=1)
         for expected in (":3: not JSON", ":4: there is no territory 4", ':5: "places" must be', "the check failed"):
             self.assertIn(expected, said)
+        self.assertIn(":2: line 1 has the same request id", self.load(child(1) + vacancy(1, 1), "--dry-run", code=1))
+        self.assertIn('{"commands":1,"passed":false}', self.load(child(1, 4), "--dry-run", "-o", "json", code=1))
         self.kezek("request", f"{1:032x}", code=4)
         done = run("load", "-", "--dry-run", "--timeout", "100ms", stdin=child(1), endpoints=nobody())
         self.assertEqual(done.returncode, 3)

@@ -66,6 +66,7 @@ class Resumed(unittest.TestCase):
             self.assertEqual(statuses, ["404", "200", "200"], query)
         self.assertEqual(self.open("from=1", kept)["id"], str(first + 1))
         self.assertEqual(self.open("ids=other")["status"], "400")
+        self.assertEqual(self.open("territory=1&ids=timed", f'"{kept}"')["status"], "400")
 
     def test_a_gateway_that_may_only_lag_reports_no_restore(self) -> None:
         number = self.apply(1)

@@ -58,12 +58,25 @@ class TrialNode(unittest.TestCase):
         town.start()
         return town
 
+    def check_that_a_person_must_choose(self, command, town):
+        screen, terminal = (self.enterContext(open(end, "r+b", 0)) for end in pty.openpty())
+        self.user.run(command, 2, stderr=terminal)
+        self.assertIn(b"nothing was sent", screen.readline())
+        self.assertEqual(town.territories(), [])
+
     def test_the_printed_command_works_and_a_stop_deletes_the_data(self):
         self.assertEqual(self.user.run(self.user.start()).stderr, "")
         self.assertEqual(self.user.territories(), [1])
         self.assertRegex(self.user.run("kezek endpoint health").stdout, r"\n127\.0\.0\.1:\d+\tyes")
         self.user.node.send_signal(signal.SIGINT)
         self.assertEqual(self.user.node.wait(), 0)
+        self.assertFalse(self.user.directory.exists())
+
+    def test_a_closed_terminal_stops_the_node(self):
+        self.addCleanup(signal.signal, signal.SIGHUP, signal.signal(signal.SIGHUP, signal.SIG_DFL))
+        self.user.start()
+        self.user.node.send_signal(signal.SIGHUP)
+        self.assertEqual(self.user.node.wait(cluster.PATIENCE_S), 0)
         self.assertFalse(self.user.directory.exists())
 
     def test_a_killed_node_is_not_used_and_the_next_one_starts_empty(self):
@@ -119,6 +132,7 @@ class TrialNode(unittest.TestCase):
         town = self.start_town()
         self.user.environment["KEZEK_CLUSTER_FILE"] = str(town.cluster_file)
         self.assertEqual(self.user.run(self.user.start()).stderr, "")
+        self.check_that_a_person_must_choose(CREATE, town)
         self.assertIn("uses the cluster in KEZEK_CLUSTER_FILE", self.user.run(CREATE).stderr)
         self.assertEqual(town.territories(), [7])
 
@@ -136,11 +150,7 @@ class TrialNode(unittest.TestCase):
         (self.user.home / "etc/kezek").mkdir(parents=True)
         (self.user.home / "etc/kezek/cluster.kezek").symlink_to(town.cluster_file)
         command = f"unshare -m sh -c 'mount --bind etc /etc && {CREATE}'"
-        screen, terminal = (self.enterContext(open(end, "r+b", 0)) for end in pty.openpty())
-
-        self.user.run(command, 2, stderr=terminal)
-        self.assertIn(b"nothing was sent", screen.readline())
-        self.assertEqual(town.territories(), [])
+        self.check_that_a_person_must_choose(command, town)
         self.user.run(command)
         self.assertEqual(town.territories(), [7])
 

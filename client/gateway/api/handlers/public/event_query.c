@@ -90,6 +90,11 @@ bool kz_event_query_read(struct kz_call *call, struct kz_event_query *out_query)
         kz_reply_error(call, "invalid", "ids: must be timed, or be omitted");
         return false;
     }
+    const char *last = kz_http_request_header(call->request, "Last-Event-ID");
+    if (query.has_timed_ids && last != NULL && last[strspn(last, "0123456789@")] != '\0') {
+        kz_reply_error(call, "invalid", "Last-Event-ID: must be the id of an event, unchanged");
+        return false;
+    }
     if (!read_numbers(call, "territory", query.territories, KZ_EVENT_TERRITORIES_MAX,
                       &query.territory_count) ||
         !read_numbers(call, "application", query.applications, KZ_EVENT_APPLICATIONS_MAX,
