@@ -6,7 +6,6 @@
 #include "log/files/atomic_file.h"
 #include "statemachine/base/hex.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

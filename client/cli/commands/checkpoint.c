@@ -6,7 +6,6 @@
 #include "client/replay/proof/signed_checkpoint.h"
 #include "statemachine/record/record.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -4,7 +4,6 @@
 #include "client/cli/cli.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* ---- Looking up one kindergarten ---- */
 

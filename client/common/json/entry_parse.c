@@ -4,7 +4,6 @@
 #include "client/common/json/value_parse.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 

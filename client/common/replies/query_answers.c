@@ -8,7 +8,6 @@
 #include "statemachine/record/date.h"
 
 #include <assert.h>
-#include <string.h>
 
 #define PREAMBLE_SIZE (KZ_FRAME_HEADER_SIZE + 24 + 4) /* Frame header, ANSWER header, count. */
 #define PAGE_SIZE     8                               /* A page's header: two u32 fields. */

@@ -38,7 +38,6 @@
 
 #include <signal.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/resource.h>
 
 #define GRACE_MS    10000 /* After this time, a shutdown closes the connections of slow clients. */

@@ -3,7 +3,7 @@
  * heap that is ordered by time. */
 #include "client/gateway/whatif/family_model.h"
 
-#include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 
@@ -20,11 +20,8 @@ static bool is_before(const struct kz_family_action *a, const struct kz_family_a
 
 static void push(struct kz_family_model *families, struct kz_family_action act)
 {
-    if (families->count == families->capacity) {
-        families->capacity = families->capacity == 0 ? 1024 : 2 * families->capacity;
-        families->acts = realloc(families->acts, families->capacity * sizeof *families->acts);
-        KZ_ASSERT(families->acts != NULL);
-    }
+    families->acts = kz_alloc_reserve(families->acts, families->count, &families->capacity,
+                                      sizeof *families->acts);
     uint32_t slot = families->count++;
     for (; slot > 0 && is_before(&act, &families->acts[(slot - 1) / 2]); slot = (slot - 1) / 2)
         families->acts[slot] = families->acts[(slot - 1) / 2];

@@ -2,18 +2,14 @@
 /* The timelines of applications, stored as one sorted array of events. */
 #include "client/gateway/whatif/recorded_timelines.h"
 
-#include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 
 static void add(struct kz_timelines *timelines, struct kz_timeline_event event)
 {
-    if (timelines->count == timelines->capacity) {
-        timelines->capacity = timelines->capacity == 0 ? 1024 : 2 * timelines->capacity;
-        timelines->events =
-            realloc(timelines->events, timelines->capacity * sizeof *timelines->events);
-        KZ_ASSERT(timelines->events != NULL);
-    }
+    timelines->events = kz_alloc_reserve(timelines->events, timelines->count, &timelines->capacity,
+                                         sizeof *timelines->events);
     timelines->events[timelines->count++] = event;
 }
 

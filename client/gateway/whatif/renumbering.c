@@ -2,18 +2,15 @@
 /* The mapping of application numbers, stored as a sorted array with binary search. */
 #include "client/gateway/whatif/renumbering.h"
 
-#include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdbool.h>
 #include <stdlib.h>
 
 void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t real, uint64_t simulated)
 {
-    if (numbers->count == numbers->capacity) {
-        numbers->capacity = numbers->capacity == 0 ? 1024 : 2 * numbers->capacity;
-        numbers->pairs = realloc(numbers->pairs, numbers->capacity * sizeof *numbers->pairs);
-        KZ_ASSERT(numbers->pairs != NULL);
-    }
+    numbers->pairs = kz_alloc_reserve(numbers->pairs, numbers->count, &numbers->capacity,
+                                      sizeof *numbers->pairs);
     numbers->pairs[numbers->count++] = (struct kz_number_pair){(uint32_t)real, (uint32_t)simulated};
 }
 

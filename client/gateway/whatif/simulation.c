@@ -6,7 +6,6 @@
 #include "client/gateway/whatif/rerun.h"
 #include "client/replay/history/state_at_entry.h"
 #include "client/replay/history/time_search.h"
-#include "statemachine/record/date.h"
 
 #include <inttypes.h>
 

@@ -6,7 +6,6 @@
 #include "client/notifier/contacts/contact_store.h"
 #include "client/notifier/contacts/staff_log.h"
 #include "client/notifier/store/decisions.h"
-#include "client/replay/history/reassignments.h"
 
 #define TICK_MS  1000
 #define SWEEP_MS INT64_C(86400000)

@@ -4,7 +4,6 @@
  * a deadline, because many families never add one. */
 #include "client/notifier/requests/unreached.h"
 
-#include "client/gateway/ipc/server.h"
 #include "client/gateway/views/staff/work_list.h"
 #include "client/notifier/content/due_notification.h"
 #include "client/notifier/requests/responses.h"

@@ -8,7 +8,6 @@
 #include "statemachine/record/schema.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 struct kz_step *kz_steps_push(struct kz_steps *steps)
 {
@@ -50,11 +49,6 @@ static uint8_t set_of(const struct kz_machine_standing *standing)
 {
     if (standing->state != KZ_WAITING) return KZ_NOT_WAITING;
     return standing->owed ? KZ_OWED : standing->category;
-}
-
-static bool is_same_queue(struct kz_queue_id a, struct kz_queue_id b)
-{
-    return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
 }
 
 static bool add_to(struct kz_steps *steps, const struct kz_machine *machine,
@@ -168,7 +162,7 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
     };
     bool is_new = before->queue.territory == 0;
     bool is_redated = !is_new && change->applied_at_before != change->applied_at;
-    if (is_same_queue(before->queue, after->queue) && !is_redated) {
+    if (kz_is_same_queue(before->queue, after->queue) && !is_redated) {
         /* A renewal always changes something, even if it is only the remembered lapse. */
         bool is_same = entry->type != KZ_RENEW && step.state_before == step.state_after &&
                        step.set_before == step.set_after && before->category == after->category &&

@@ -102,6 +102,11 @@ bool kz_step_is_note(const struct kz_step *step);
 /* Returns what STEP did to the attendance or the transfer of an application that stays enrolled. */
 enum kz_attendance_event kz_step_attendance_event(const struct kz_step *step);
 
+static inline bool kz_is_same_queue(struct kz_queue_id a, struct kz_queue_id b)
+{
+    return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
+}
+
 /* All steps of one queue, oldest first. It refers to the memory of its source, and is valid until
  * steps are added there. */
 struct kz_queue_history {

@@ -3,6 +3,7 @@
 #include "client/replay/history/rows_by_queue.h"
 
 #include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/containers/hash_index.h"
 
 #include <stdlib.h>
@@ -53,11 +54,7 @@ void kz_change_rows_add(struct kz_change_rows *lists, struct kz_queue_id queue, 
         list->queue = queue;
         lists->count++;
     }
-    if (list->count == list->capacity) {
-        list->capacity = list->capacity == 0 ? 16 : list->capacity + list->capacity / 2;
-        list->rows = realloc(list->rows, list->capacity * sizeof *list->rows);
-        KZ_ASSERT(list->rows != NULL);
-    }
+    list->rows = kz_alloc_reserve(list->rows, list->count, &list->capacity, sizeof *list->rows);
     KZ_ASSERT(list->count == 0 || list->rows[list->count - 1] < row);
     list->rows[list->count++] = row;
 }

@@ -2,17 +2,14 @@
 /* The list of callbacks that wait for an entry, implemented as an unordered array. */
 #include "client/replay/mirror/index_waits.h"
 
-#include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 
 void kz_index_waits_add(struct kz_index_waits *waits, struct kz_index_wait wait)
 {
-    if (waits->count == waits->capacity) {
-        waits->capacity = waits->capacity == 0 ? 16 : 2 * waits->capacity;
-        waits->items = realloc(waits->items, waits->capacity * sizeof *waits->items);
-        KZ_ASSERT(waits->items != NULL);
-    }
+    waits->items =
+        kz_alloc_reserve(waits->items, waits->count, &waits->capacity, sizeof *waits->items);
     waits->items[waits->count++] = wait;
 }
 

@@ -7,6 +7,7 @@
 #include "log/store/data_file_preallocation.h"
 #include "log/store/pinned_read.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -166,11 +167,8 @@ void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, co
  * after a restart. */
 static void reserve(struct kz_mirror_write_group *group, uint32_t result_count)
 {
-    if (group->count == group->capacity) {
-        group->capacity = group->capacity == 0 ? 64 : 2 * group->capacity;
-        group->batches = realloc(group->batches, group->capacity * sizeof *group->batches);
-        KZ_ASSERT(group->batches != NULL);
-    }
+    group->batches =
+        kz_alloc_reserve(group->batches, group->count, &group->capacity, sizeof *group->batches);
     if (group->result_capacity - group->result_count < result_count) {
         group->result_capacity = 2 * group->result_capacity + result_count;
         group->results = realloc(group->results, group->result_capacity);

@@ -7,7 +7,6 @@
 
 #include "client/common/process/state_check_pace.h"
 #include "client/replay/mirror/images.h"
-#include "statemachine/base/assert.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -7,7 +7,6 @@
 #include "client/replay/report/journal/entry_fields.h"
 #include "client/replay/report/phrase.h"
 #include "client/replay/report/transfer_counts.h"
-#include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>

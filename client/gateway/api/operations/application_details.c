@@ -12,7 +12,6 @@
 #include "client/replay/history/classifier.h"
 #include "statemachine/record/date.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -3,12 +3,9 @@
  * schedule and its bulletins (published lists of free places). */
 #include "client/gateway/api/operations/place_availability_times.h"
 
-#include <string.h>
+#include "client/replay/explain/entry_queue_changes.h"
 
-static bool is_same_queue(struct kz_queue_id a, struct kz_queue_id b)
-{
-    return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
-}
+#include <string.h>
 
 /* Finds the bulletin of QUEUE that was published by ledger entry INDEX. A bulletin is one evening's
  * list of free kindergarten places. Returns false if there is no such bulletin. */
@@ -18,7 +15,8 @@ static bool find_bulletin(const struct kz_machine *machine, struct kz_queue_id q
     uint64_t cursor = 0;
 
     while (kz_machine_next_bulletin(machine, queue.territory, &cursor, out_bulletin))
-        if (out_bulletin->index == index && is_same_queue(out_bulletin->queue, queue)) return true;
+        if (out_bulletin->index == index && kz_is_same_queue(out_bulletin->queue, queue))
+            return true;
     return false;
 }
 

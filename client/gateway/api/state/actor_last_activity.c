@@ -3,7 +3,7 @@
 #include "client/gateway/api/state/actor_last_activity.h"
 
 #include "statemachine/base/allocator.h"
-#include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdbool.h>
 #include <stdlib.h>
@@ -55,11 +55,8 @@ static struct device *find_or_add(struct kz_actor_activity *devices, uint32_t nu
 
     if (slot < devices->count && devices->items[slot].number == number)
         return &devices->items[slot];
-    if (devices->count == devices->capacity) {
-        devices->capacity = devices->capacity == 0 ? 64 : 2 * devices->capacity;
-        devices->items = realloc(devices->items, devices->capacity * sizeof *devices->items);
-        KZ_ASSERT(devices->items != NULL);
-    }
+    devices->items = kz_alloc_reserve(devices->items, devices->count, &devices->capacity,
+                                      sizeof *devices->items);
     struct device *found = devices->items + slot;
     memmove(found + 1, found, (devices->count - slot) * sizeof *found);
     devices->count++;

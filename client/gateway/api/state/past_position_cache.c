@@ -15,7 +15,6 @@
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 /* The past position of a child who was in another queue on the past date, or has since arrived
  * through a bulk operation. Only the child's own history determines that position. */

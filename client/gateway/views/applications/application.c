@@ -4,6 +4,7 @@
 
 #include "client/common/json/json_writer.h"
 #include "client/gateway/views/applications/ending.h"
+#include "client/replay/explain/entry_queue_changes.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"
 
@@ -220,11 +221,6 @@ static char *put_passed_over(char *out, const struct kz_passed_over *passed_over
     return end_object(stpcpy(out, "]"), brace);
 }
 
-static bool is_same_queue(const struct kz_queue_id *a, const struct kz_queue_id *b)
-{
-    return a->territory == b->territory && a->birth_year == b->birth_year && a->kind == b->kind;
-}
-
 /* Writes the JSON array "twins": the application IDs of the siblings that should get the same
  * kindergarten as APPLICATION (rule R35). The first sibling is the one in APPLICATION's `twin`
  * field, and the second is the one in the first sibling's `twin` field. */
@@ -239,7 +235,7 @@ static char *put_twins(char *out, const struct kz_machine *machine,
         uint64_t number = twin.twin;
         if (number == 0 || number == application->number) break;
         if (!kz_machine_application(machine, number, &twin)) break;
-        if (!is_same_queue(&twin.queue, &application->queue)) continue;
+        if (!kz_is_same_queue(twin.queue, application->queue)) continue;
         if (!is_first) *out++ = ',';
         out = kz_put_unsigned(out, number);
         is_first = false;
@@ -261,7 +257,7 @@ static bool are_parted(const struct kz_application_view *a, const struct kz_appl
     if (a->state == KZ_WITHDRAWN || (a->state == KZ_ENROLLED && a->attends == 0)) return false;
     if (b->state == KZ_WITHDRAWN || (b->state == KZ_ENROLLED && b->attends == 0)) return false;
     if (place_of(a) != place_of(b)) return true;
-    return place_of(a) == 0 && !is_same_queue(&a->queue, &b->queue);
+    return place_of(a) == 0 && !kz_is_same_queue(a->queue, b->queue);
 }
 
 /* Writes the JSON array "parted_twins", unless it is empty. Unlike "twins", it includes siblings

@@ -4,7 +4,7 @@
 #include "client/gateway/views/kindergartens/referrals.h"
 
 #include "client/replay/explain/application_map.h"
-#include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
@@ -35,11 +35,8 @@ static void begin_referral(struct referral_list *list, const struct kz_step *ste
     struct listed_referral *referral = find(list, step->application);
 
     if (referral == NULL) {
-        if (list->count == list->capacity) {
-            list->capacity = list->capacity == 0 ? 64 : 2 * list->capacity;
-            list->items = realloc(list->items, list->capacity * sizeof *list->items);
-        }
-        KZ_ASSERT(list->items != NULL);
+        list->items =
+            kz_alloc_reserve(list->items, list->count, &list->capacity, sizeof *list->items);
         referral = &list->items[list->count++];
         kz_application_map_set(&list->ordinals, step->application, list->count);
     } else if (referral->begin->index > step->index) {

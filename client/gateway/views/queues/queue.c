@@ -8,7 +8,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 static json_t *waiting(const uint32_t counts[static KZ_WAITING_SETS])
 {

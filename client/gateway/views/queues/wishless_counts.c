@@ -5,6 +5,7 @@
 
 #include "client/gateway/views/base/queue_map.h"
 #include "client/replay/explain/application_map.h"
+#include "client/replay/explain/entry_queue_changes.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
@@ -44,17 +45,12 @@ void kz_wishless_counts_destroy(struct kz_wishless_counts *counts)
     free(counts);
 }
 
-static bool is_same(struct kz_queue_id a, struct kz_queue_id b)
-{
-    return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
-}
-
 static void recount(struct wishless_queue *queue, const struct kz_machine *machine, uint32_t number)
 {
     struct kz_application_view application;
     uint32_t was = kz_application_map_get(&queue->counted, number);
     uint32_t is = kz_machine_application(machine, number, &application) &&
-                  is_same(application.queue, queue->id) && application.wishes[0] == 0 &&
+                  kz_is_same_queue(application.queue, queue->id) && application.wishes[0] == 0 &&
                   (application.state == KZ_WAITING || application.state == KZ_RESTING);
 
     if (is == was) return;

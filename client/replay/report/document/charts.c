@@ -3,7 +3,6 @@
 #include "client/replay/report/document/charts.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 /* The full width of a chart. Widths are in hundredths of a percent. */
 #define FULL_WIDTH 10000

@@ -6,7 +6,6 @@
 #include "client/replay/report/document/sections.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 /* The chart colour for each state of a kindergarten place. */
 enum { ENROLLED = 1, REFERRED = 2, FREE = 3, RETURNED = 4 };

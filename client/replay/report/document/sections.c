@@ -6,7 +6,6 @@
 #include "client/replay/report/document/charts.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 /* The maximum number of dates that are listed as having a late `morning` entry. */
 #define LATE_DATES_MAX 8

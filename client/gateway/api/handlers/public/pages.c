@@ -6,7 +6,6 @@
 #include "client/gateway/static_files.h"
 #include "client/gateway/views/territories/territory_search.h"
 #include "statemachine/base/xxh3_hash.h"
-#include "statemachine/record/date.h"
 
 #include <inttypes.h>
 #include <stdio.h>

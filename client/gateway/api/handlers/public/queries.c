@@ -21,7 +21,6 @@
 #include "statemachine/record/date.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define ORDER_ROWS   50 /* The default size of a page of a queue. */
