@@ -202,10 +202,6 @@ const char *kz_cli_suggest(const char *text, const char *const *names, int count
 
 /* ---- connection_and_errors.c ---- */
 
-/* Prints "kezek: MESSAGE" on standard error. Returns CODE, so that a caller can print the message
- * and return an exit code in one statement. For a warning, pass EXIT_OK. */
-int kz_cli_fail(int code, const char *format, ...) __attribute__((format(printf, 2, 3)));
-
 /* Prints the subcommand's usage line on standard error. Returns EXIT_USAGE. */
 int kz_cli_fail_usage(const struct subcommand *subcommand);
 
@@ -361,6 +357,10 @@ int kz_cli_fetch_applied_index(const struct cli *cli, struct kezek_connection *c
                                uint64_t *out_index);
 
 /* ---- output.c ---- */
+
+/* Prints "kezek: MESSAGE" on standard error. Returns CODE, so that a caller can print the message
+ * and return an exit code in one statement. For a warning, pass EXIT_OK. */
+int kz_cli_fail(int code, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 bool kz_cli_is_json(const struct cli *cli);
 

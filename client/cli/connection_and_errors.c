@@ -7,7 +7,6 @@
 #include "client/lib/lookup_wait.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,17 +15,6 @@
 /* A lookup takes 5 seconds if the first name server is silent (see resolv.conf(5)). Unless the user
  * has set a timeout, up to this much time for it comes on top of the default. */
 #define LOOKUP_MS 6000
-
-int kz_cli_fail(int code, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    (void)fprintf(stderr, "%s: ", program_invocation_short_name);
-    (void)vfprintf(stderr, format, arguments);
-    (void)fputc('\n', stderr);
-    va_end(arguments);
-    return code;
-}
 
 int kz_cli_fail_usage(const struct subcommand *subcommand)
 {

@@ -6,6 +6,8 @@
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 
+#include <errno.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
@@ -14,6 +16,17 @@
 #define COLUMNS_MAX 24
 #define CELL_SIZE   1200
 #define DAY_SECONDS 86400
+
+int kz_cli_fail(int code, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    (void)fprintf(stderr, "%s: ", program_invocation_short_name);
+    (void)vfprintf(stderr, format, arguments);
+    (void)fputc('\n', stderr);
+    va_end(arguments);
+    return code;
+}
 
 /* ---- Values ---- */
 
