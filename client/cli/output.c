@@ -3,6 +3,7 @@
  * `simple`, `json` or `jsonl`. */
 #include "client/cli/cli.h"
 
+#include "client/common/process/version.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
 
@@ -26,6 +27,13 @@ int kz_cli_fail(int code, const char *format, ...)
     (void)fputc('\n', stderr);
     va_end(arguments);
     return code;
+}
+
+int kz_cli_version(const struct cli *cli, const struct subcommand *self)
+{
+    bool is_json = self != NULL && kz_cli_is_json(cli); /* --version always prints text. */
+    (void)printf(is_json ? "{\"version\":\"%s\"}\n" : "kezek %s\n", kz_version());
+    return EXIT_OK;
 }
 
 /* ---- Values ---- */

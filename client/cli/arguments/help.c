@@ -4,7 +4,6 @@
 #include "client/cli/cli.h"
 
 #include "client/common/process/option_parser.h"
-#include "client/common/process/version.h"
 #include "statemachine/base/assert.h"
 
 #include <errno.h>
@@ -30,13 +29,6 @@ void kz_cli_print_global_option(const char *name)
 {
     const struct common_option *option = kz_cli_find_global(name, strlen(name));
     print_option(stdout, name, option->value == NULL ? "" : option->value, option->help);
-}
-
-int kz_cli_version(const struct cli *cli, const struct subcommand *self)
-{
-    bool is_json = self != NULL && kz_cli_is_json(cli); /* --version always prints text. */
-    (void)printf(is_json ? "{\"version\":\"%s\"}\n" : "kezek %s\n", kz_version());
-    return EXIT_OK;
 }
 
 static void print_command(FILE *out, const struct subcommand *command)
