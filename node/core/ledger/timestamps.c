@@ -30,6 +30,7 @@
 /* The time for which a leader's clock may be untrusted before it transfers its leadership. */
 #define UNTRUSTED_MS 1000
 #define PERSIST_MS   5000 /* The time for which a clock problem must persist before it is logged. */
+#define YEAR_2000_MS INT64_C(946684800000)
 
 int64_t kz_timestamps_last(const struct kz_core *core)
 {
@@ -40,9 +41,11 @@ int64_t kz_timestamps_last(const struct kz_core *core)
 /* Returns how much of the wall clock of READING a leader with that clock would hold back. */
 static int64_t held_of(const struct kz_core *core, const struct kz_clock_reading *reading)
 {
-    if (kz_timestamps_last(core) == 0) return 0; /* A new ledger has no time to continue from. */
     int64_t held = kz_clock_unconfirmed(&core->clock, core->now_ms, kz_core_members(core), reading);
     int64_t gap = core->wall_ms + reading->ahead_ms - kz_timestamps_last(core);
+    /* Nodes that wait after a boot have confirmed only a time in 1970, and a new ledger has no
+     * later time to continue from. */
+    if (kz_timestamps_last(core) == 0 && gap - held < YEAR_2000_MS) return 0;
     if (held > gap) held = gap;
     return held > KZ_CLOCK_AGREE_MS ? held : 0;
 }
