@@ -18,7 +18,7 @@ every date that an administrator has set."""
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--key", metavar="FILE", type=Path,
-                        help="An administrator's key (default: this machine's, or ~/.config/kezek/key).")
+                        help="File with an administrator's key (default: this machine's, or ~/.config/kezek/key).")
     consent.add_option(parser)
 
 
