@@ -47,6 +47,7 @@ set(CMAKE_UNITY_BUILD OFF)
 add_compile_options(-Wno-error)
 
 include(${CMAKE_CURRENT_LIST_DIR}/KezekTargets.cmake)
-foreach(part statemachine log client/common/crypto client/common/protocol client/common/json client/lib)
+foreach(part statemachine log client/common/crypto client/common/protocol client/common/json client/common/resolver
+        client/lib)
     add_subdirectory(${part})
 endforeach()

@@ -134,7 +134,7 @@ class Subproject(unittest.TestCase):
     def test_only_the_library_is_built(self):
         self.assertEqual(set(re.findall(r"CMakeFiles/(k\w+)\.dir/\S+\.o\b", self.steps)), {
             "kezek_client", "kz_base", "kz_crypto", "kz_fs", "kz_json", "kz_merkle", "kz_protocol", "kz_record",
-            "kz_trust"})
+            "kz_resolver", "kz_trust"})
         self.assertNotRegex(self.steps, r"\b(npm|python3|awk) ")
 
     def test_the_flags_of_the_parent_are_unchanged(self):
