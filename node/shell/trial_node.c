@@ -56,7 +56,8 @@ static enum kz_status complete_options(const struct kz_trial_directory *director
     options->id = 1;
     options->cluster = (struct kz_roster){1, {{.id = 1, .peer = options->peer}}};
     options->clock = (struct kz_demo_clock){true, now_ms, (uint32_t)options->speed, now_ms};
-    options->image_every = 0; /* The node never restarts. */
+    options->connections = options->connections_per_address; /* All clients are local. */
+    options->image_every = 0;                                /* The node never restarts. */
     options->trial_cluster_file = directory->cluster_file;
     return status;
 }
