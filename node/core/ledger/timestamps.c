@@ -73,7 +73,11 @@ static enum kz_reason check_leader_clock(const struct kz_core *core)
 
     int64_t last = kz_timestamps_last(core);
     const struct kz_clock_reading *reading = kz_clock_read(clock, core->now_ms, leader);
-    int64_t time = core->wall_ms + reading->ahead_ms - held_of(core, reading);
+    int64_t held = held_of(core, reading);
+    /* The clock may have been wrong before the step, and a new ledger has no entry that limits how
+     * far back that time lies. So the first timestamp waits until the step is confirmed. */
+    if (last == 0 && held > 0) return KZ_REASON_CLOCK_STEP;
+    int64_t time = core->wall_ms + reading->ahead_ms - held;
     if (last == 0 || core->options.demo_clock || time - last <= KZ_TIME_GAP_MS_MAX)
         return KZ_REASON_NONE;
     return kz_clock_agrees(clock, core->now_ms, members, leader, KZ_AGREE_SYNCHRONIZED)
