@@ -112,6 +112,10 @@ static bool is_whole(const struct attack *attack)
     for (unsigned id = 1; id <= attack->sim.options.nodes; id++) {
         const struct kz_core *core = attack->sim.nodes[id].core;
         bool runs = core != NULL && core->phase == KZ_RUNNING && takes_part(attack, id);
+        /* A new ledger also waits until a step of the clocks is confirmed. */
+        if (runs && core->clock_trouble == KZ_REASON_CLOCK_STEP &&
+            kz_machine_time(core->machine) == 0)
+            return false;
         count +=
             runs && !core->own.disk_stalled && kz_sim_figures(&attack->sim, id).damaged_index == 0;
     }

@@ -216,6 +216,9 @@ static void set_options(struct kz_plan *plan, uint64_t *chance)
     }
     plan->run_ms = 4000 + draw(chance, 6000);
     if (plan->mode == KZ_MODE_MEMBERS) plan->run_ms *= 2;
+    /* With shorter days, distant nodes never finish a checkpoint before the next daily entry. */
+    if (plan->mode == KZ_MODE_FAR && plan->options.demo_rate > 10000)
+        plan->options.demo_rate = 10000;
     if (plan->mode == KZ_MODE_LASTING) {
         plan->options.election_ms = 300;
         plan->options.demo_rate = 0;
