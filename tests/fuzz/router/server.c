@@ -299,6 +299,12 @@ bool kz_exchange_send(struct kz_exchange *exchange, const char *bytes, size_t si
     return false;
 }
 
+void kz_exchange_end_stream(struct kz_exchange *exchange)
+{
+    KZ_ASSERT(exchange->state == EXCHANGE_STREAMING);
+    close_stream(exchange);
+}
+
 bool kz_exchange_is_drained(const struct kz_exchange *exchange)
 {
     KZ_ASSERT(exchange->state == EXCHANGE_STREAMING);
