@@ -195,7 +195,7 @@ enum kezek_code __wrap_kezek_client_submit(struct kezek_client *client,
 static void complete_query(void *task)
 {
     const struct cluster_request *request = task;
-    const struct kezek_member member = {.id = 1, .clock_ms = ledger_now()};
+    const struct kezek_member member = {.id = 1, .role = "voter", .clock_ms = ledger_now()};
     const struct kezek_members members = {.node = 1, .count = 1, .members = &member};
     const struct kezek_status status = {.node = 1, .ready = true, .health = "ready"};
     struct kezek_answer answer = {.code = fault_codes[request->fault], .members = &members};
