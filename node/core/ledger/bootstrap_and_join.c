@@ -62,8 +62,8 @@ static enum kz_status check_key(const struct kz_core *core, struct kz_error *err
     kz_hex_write(core->options.self.key, KZ_PUBLIC_KEY_SIZE, own);
     return kz_error_set(error, KZ_MISMATCH,
                         "the cluster knows node %llu by the key %s, and the file `key` in its "
-                        "directory has the key %s: restore the correct file, or replace the node "
-                        "with one that has a new id",
+                        "directory has the key %s: put the correct file back. If it is "
+                        "lost, " KZ_LOST_LEDGER_ADVICE,
                         id, expected, own);
 }
 

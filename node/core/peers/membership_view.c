@@ -142,7 +142,7 @@ struct kz_members_hint kz_members_hint(const struct kz_core *core, uint64_t id, 
                                        struct kz_text client)
 {
     struct kz_members_hint hint = {""};
-    kz_replacement_hint(core->identity.cluster, id, kz_members_next_id(core), peer, client,
+    kz_replacement_hint("", core->identity.cluster, id, kz_members_next_id(core), peer, client,
                         hint.text);
     return hint;
 }
@@ -150,7 +150,12 @@ struct kz_members_hint kz_members_hint(const struct kz_core *core, uint64_t id, 
 struct kz_members_hint kz_members_own_hint(const struct kz_core *core)
 {
     const struct kz_member *self = &core->options.self;
-    return kz_members_hint(core, core->options.id, self->peer, self->client);
+    struct kz_members_hint hint = {KZ_LOST_LEDGER_ADVICE};
+    if (core->options.join || core->dialed.fields.count > 1) {
+        kz_replacement_hint(KZ_KEEP_ADVICE, core->identity.cluster, core->options.id,
+                            kz_members_next_id(core), self->peer, self->client, hint.text);
+    }
+    return hint;
 }
 
 void kz_members_address_mismatch(const struct kz_core *core, char out[static KZ_ELSEWHERE_SIZE])

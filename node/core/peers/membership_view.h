@@ -63,7 +63,7 @@ struct kz_members_hint {
  * replacement_hint.h). */
 struct kz_members_hint kz_members_hint(const struct kz_core *core, uint64_t id, struct kz_text peer,
                                        struct kz_text client);
-/* Returns the instructions for replacing this node. */
+/* Returns the advice for this node's own directory, which may hold the only copy of the ledger. */
 struct kz_members_hint kz_members_own_hint(const struct kz_core *core);
 
 #define KZ_ELSEWHERE_SIZE 512

@@ -155,8 +155,8 @@ static const char *damage_name(const struct kz_current_repair *repair)
     return is_results_repair(repair) ? "results" : "entry";
 }
 
-/* Halts the node, which must be replaced. WHY completes the message with the reason that entry
- * INDEX cannot be repaired. */
+/* Halts the node, whose directory cannot be used any more. WHY completes the message with the
+ * reason that entry INDEX cannot be repaired. */
 static void halt_to_be_replaced(struct kz_core *core, uint64_t index, const char *why)
 {
     kz_core_halt(core, KZ_MISMATCH, "entry %llu is damaged on this node's disk, and %s; %s",
@@ -195,7 +195,10 @@ void kz_repair_on_fault(struct kz_core *core, struct kz_pending_load *load,
     load->corrupted_index = fault->index;
     load->waits = true;
     if (fault->damage == KZ_DAMAGE_PAGES) {
-        halt_beyond_repair(core, load->request.first);
+        kz_core_halt(
+            core, KZ_MISMATCH,
+            "the ledger's pages are damaged on this node's disk, at or after entry %llu; %s",
+            (unsigned long long)load->request.first, kz_members_own_hint(core).text);
     } else if (load->failure_count > REPAIRS_PER_READ_MAX) {
         /* Repeated repairs have not fixed the entry, so the cause lies elsewhere. */
         halt_beyond_repair(core, fault->index);

@@ -94,7 +94,7 @@ static enum kz_status check_cluster(const struct kz_node_options *options, bool 
                         options->data, stored, given);
 }
 
-/* Writes to OUT the instructions for replacing this node with a new one. They suggest a new node id
+/* Writes to OUT the advice for a directory that this node cannot use. It suggests a new node id
  * that is one more than the highest known id. The current node id and the cluster id come from
  * IDENTITY, or from OPTIONS if IDENTITY lacks them. */
 static void make_hint(const struct kz_node_options *options, const struct kz_identity *identity,
@@ -108,8 +108,9 @@ static void make_hint(const struct kz_node_options *options, const struct kz_ide
         if (identity->peers[i].id > id_max) id_max = identity->peers[i].id;
     for (uint8_t i = 0; i < options->cluster.count; i++)
         if (options->cluster.members[i].id > id_max) id_max = options->cluster.members[i].id;
-    kz_replacement_hint(cluster, identity->id != 0 ? identity->id : options->id, id_max + 1,
-                        kz_address_text(&options->peer), kz_address_text(&options->client), out);
+    kz_replacement_hint(KZ_KEEP_ADVICE, cluster, identity->id != 0 ? identity->id : options->id,
+                        id_max + 1, kz_address_text(&options->peer),
+                        kz_address_text(&options->client), out);
 }
 
 /* Refuses to start a node whose identity file is unusable. The vote was stored in that file, so the
@@ -161,14 +162,15 @@ static enum kz_status open_identity(const struct kz_node_options *options, bool 
 static enum kz_status refuse_corrupted_ledger(const struct kz_node_options *options,
                                               struct kz_error *error)
 {
-    char hint[KZ_REPLACEMENT_HINT_SIZE];
+    char hint[KZ_REPLACEMENT_HINT_SIZE] = KZ_LOST_LEDGER_ADVICE;
     struct kz_error reason = *error;
     struct kz_identity identity = {0};
     struct kz_vote vote;
     (void)kz_identity_read(options->data, &identity, &vote, NULL);
-    make_hint(options, &identity, hint);
-    return kz_error_set(error, reason.status, "%.*s: the other nodes have its entries; %s",
-                        (int)(sizeof reason.text - strlen(hint) - 48), reason.text, hint);
+    if (identity.peer_count > 1 || options->cluster.count > 1 || options->join)
+        make_hint(options, &identity, hint);
+    return kz_error_set(error, reason.status, "%.*s; %s",
+                        (int)(sizeof reason.text - strlen(hint) - 3), reason.text, hint);
 }
 
 /* Returns false only if DATA/NAME certainly does not exist. */
@@ -240,8 +242,7 @@ static enum kz_status check_traces(const struct kz_node_options *options, struct
     return kz_error_set(error, KZ_MISMATCH,
                         "%s has no ledger, but `%s` shows that it had one. Put the files back or "
                         "mount their disk; a folder rescued-N holds what the node could save. If "
-                        "they are lost, " KZ_LOST_LEDGER_ADVICE
-                        ". A new node needs an empty directory",
+                        "they are lost, " KZ_LOST_LEDGER_ADVICE,
                         options->data, trace);
 }
 

@@ -9,10 +9,6 @@
 #include "log/log.h"
 #include "node/shell/options/options.h"
 
-#define KZ_LOST_LEDGER_ADVICE                                                                \
-    "replace the node (`kezek member add --replaces`) or, if no other node has the ledger, " \
-    "restore a backup (see backup-and-recovery.md)"
-
 struct kz_directory {
     int lock;
     struct kz_key *key;

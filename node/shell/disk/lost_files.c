@@ -3,6 +3,7 @@
 #include "node/shell/disk/lost_files.h"
 
 #include "client/common/process/logger.h"
+#include "node/core/peers/replacement_hint.h"
 
 /* The identity is written from memory, because the last vote may have gone to another file than the
  * one that is open. It is written last, so that no node starts on an incomplete copy. */

@@ -45,6 +45,17 @@ class LostFiles(unittest.TestCase):
         self.assertRegex(line, pattern)
         return line
 
+    def test_a_damaged_directory_is_kept_and_restored(self):
+        self.node.kill()
+        for name in "identity", "ledger/data.mdb":
+            original = (self.data / name).read_bytes()
+            (self.data / name).write_bytes(bytes(16384) + original[16384:])
+            self.node.start()
+            line = self.assert_exits("keep the directory. If no other node has the ledger, restore it")
+            self.assertNotIn("the other nodes have", line)
+            self.assertEqual("empty" in line, name == "identity", "only that file says whether there are other nodes")
+            (self.data / name).write_bytes(original)
+
     def assert_start_is_refused(self, pattern="has no ledger, but"):
         self.node.start()
         self.assert_exits(pattern)
