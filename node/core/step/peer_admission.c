@@ -135,6 +135,26 @@ static bool may_serve_repairs(const struct kz_core *core, const struct kz_peer_h
            kz_pins_key(core, hello->id) != NULL;
 }
 
+/* Returns true if node ID, which is not a member now, has been one. Only members receive entries,
+ * and `id_max` covers every id that was ever added. */
+static bool was_member(const struct kz_core *core, uint64_t id, const struct kz_peer_state *state)
+{
+    return id <= core->id_max && !state->empty;
+}
+
+/* Refuses LINK, whose node has never been a member, and listens at PEER and CLIENT. Always returns
+ * false. */
+static bool refuse_stranger(struct kz_core *core, struct kz_link_state *link, struct kz_text peer,
+                            struct kz_text client)
+{
+    unsigned long long other = link->peer;
+    return kz_peers_refuse(core, link, KZ_REFUSED_NOT_MEMBER,
+                           "node %llu is not a member of the cluster yet; run: kezek member add "
+                           "%llu=%.*s --client %.*s",
+                           other, other, (int)peer.size, peer.bytes, (int)client.size,
+                           client.bytes);
+}
+
 /* Returns true if this node's list of members allows the sender of HELLO to connect. If not, it
  * refuses LINK. This node must already have a ledger. PINNED is true if this node has recorded
  * the peer's identity before. */
@@ -152,16 +172,9 @@ static bool is_admitted(struct kz_core *core, struct kz_link_state *link,
     bool is_stranger = member == NULL && members.count > 0;
     if (is_stranger && hello->members_index > core->members_index)
         return is_confirmed_new_member(core, hello->id) || refuse_unknown(core, link, hello);
-    if (is_stranger && pinned) return kz_peers_refuse_removed(core, link); /* A former member. */
-    if (is_stranger) {
-        unsigned long long other = hello->id;
-        return kz_peers_refuse(
-            core, link, KZ_REFUSED_NOT_MEMBER,
-            "node %llu is not a member of the cluster yet; run: kezek member add %llu=%.*s "
-            "--client %.*s",
-            other, other, (int)hello->peer.size, hello->peer.bytes, (int)hello->client.size,
-            hello->client.bytes);
-    }
+    if (is_stranger && pinned && was_member(core, hello->id, &hello->state))
+        return kz_peers_refuse_removed(core, link);
+    if (is_stranger) return refuse_stranger(core, link, hello->peer, hello->client);
     if (hello->state.empty && !pinned && member != NULL && member->role == KZ_VOTER) {
         return kz_peers_refuse(
             core, link, KZ_REFUSED_LOST,
@@ -264,6 +277,7 @@ static bool may_admit(struct kz_core *core, struct kz_link_state *link,
  */
 static void check_own_incarnation(struct kz_core *core, const struct kz_peer_hello *hello)
 {
+    const struct kz_member *self = &core->options.self;
     if (core->phase != KZ_BOOTSTRAPPING || hello->state.empty || !kz_has_request(hello->known))
         return;
     if (memcmp(hello->known, core->identity.incarnation, KZ_ID_SIZE) == 0) return;
@@ -272,7 +286,7 @@ static void check_own_incarnation(struct kz_core *core, const struct kz_peer_hel
         "node %llu has a ledger, and knows node %llu with a different data directory than this "
         "empty one. Check --data and that its disk is mounted. If the data is lost, %s",
         (unsigned long long)hello->id, (unsigned long long)core->options.id,
-        kz_members_own_hint(core).text);
+        kz_members_hint(core, core->options.id, self->peer, self->client).text);
 }
 
 static void admit(struct kz_core *core, struct kz_link_state *link,
@@ -451,8 +465,8 @@ static void send_hello(struct kz_core *core, struct kz_peer *peer)
     kz_peers_send(core, peer->id, frame, kz_writer_size(&writer));
 }
 
-/* Closes the links of nodes that were removed from the cluster. */
-static void disconnect_removed(struct kz_core *core)
+/* Closes the links of nodes that are not members of the cluster. */
+static void disconnect_strangers(struct kz_core *core)
 {
     struct kz_membership_fields members;
     kz_members_known(core, &members);
@@ -461,8 +475,11 @@ static void disconnect_removed(struct kz_core *core)
     for (uint32_t i = 0; i < core->peer_count; i++) {
         struct kz_peer *peer = &core->peers[i];
         if (peer->accepted == NULL || is_confirmed_new_member(core, peer->id)) continue;
-        if (kz_member_find(&members, peer->id) == NULL)
+        if (kz_member_find(&members, peer->id) != NULL) continue;
+        if (was_member(core, peer->id, &peer->state))
             kz_peers_refuse_removed(core, peer->accepted);
+        else
+            refuse_stranger(core, peer->accepted, peer->peer, peer->client);
     }
 }
 
@@ -472,7 +489,7 @@ void kz_peer_admission_run(struct kz_core *core)
         core->phase != KZ_RUNNING || core->now_ms - core->hellos_checked_ms >= HELLO_INTERVAL_MS;
     if (is_due) {
         core->hellos_checked_ms = core->now_ms;
-        disconnect_removed(core);
+        disconnect_strangers(core);
     }
     for (uint32_t i = 0; i < core->peer_count; i++) {
         struct kz_peer *peer = &core->peers[i];
