@@ -386,8 +386,9 @@ struct kz_core_metrics {
     /* The reason (enum kz_reason) why the leader's clock is not trusted to timestamp entries, or 0
      * if it is trusted. */
     uint8_t clock_trouble;
-    bool disk_full;    /* True if commands are refused until disk space is freed. */
-    bool disk_stalled; /* True if the disk does not respond (see peers/disk_stall.h). */
+    bool waits_after_boot; /* True if that trouble is only the leader's wait after a boot. */
+    bool disk_full;        /* True if commands are refused until disk space is freed. */
+    bool disk_stalled;     /* True if the disk does not respond (see peers/disk_stall.h). */
     /* True if new applications are refused because the state has reached `state_bytes_max`. */
     bool memory_full;
     bool confines_reads;

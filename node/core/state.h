@@ -153,6 +153,7 @@ struct kz_core {
     /* The reason why the leader's clock is not trusted to timestamp entries, or KZ_REASON_NONE if
      * it is trusted. */
     enum kz_reason clock_trouble;
+    bool waits_after_boot; /* True if that trouble is only the leader's wait after a boot. */
     bool is_ledger_size_logged;
     bool is_join_logged;
 

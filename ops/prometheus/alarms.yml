@@ -25,15 +25,18 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "Half of the voters or more do not respond, so the cluster accepts no writes"}
+      # The wait after a boot ends by itself within three minutes, so it raises no alert.
       - alert: KezekNoWrites
-        expr: max by (job, cluster) (kezek_ready) == 0
-          or max by (job, cluster) (kezek_ready and on (job, cluster, instance) kezek_role{role="leader"} == 1) == 0
+        expr: (max by (job, cluster) (kezek_ready) == 0
+          or max by (job, cluster) (kezek_ready and on (job, cluster, instance) kezek_role{role="leader"} == 1) == 0)
+          unless on (job, cluster) kezek_clock_boot_wait == 1
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "The leader is not ready, or no node is, so writes are not acknowledged"}
       # A responding gateway of an earlier release lacks the metric, and counts as able to write.
       - alert: KezekNoGatewayWrites
         expr: max by (job, cluster) (kezek_gateway_writable or on (job, cluster, instance) kezek:gateway:up == 1) == 0
+          unless on (cluster) kezek_clock_boot_wait == 1
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "No gateway can write, so families cannot apply or claim"}
@@ -119,7 +122,7 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "A gateway cannot reach a voter, and could not write if that node led"}
       - alert: KezekGatewayCannotWrite
-        expr: kezek_gateway_writable == 0
+        expr: kezek_gateway_writable == 0 unless on (cluster) kezek_clock_boot_wait == 1
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "A gateway serves only reads"}
@@ -190,7 +193,7 @@ groups:
         annotations: {summary: "More than 5% of a gateway's responses are server errors"}
       # A node whose readiness keeps changing may never be unready for an unbroken minute.
       - alert: KezekNotReady
-        expr: kezek_ready == 0 or changes(kezek_ready[10m]) > 6
+        expr: (kezek_ready == 0 unless on (job, cluster) kezek_clock_boot_wait == 1) or changes(kezek_ready[10m]) > 6
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "A node cannot keep up, or the cluster accepts no writes"}

@@ -459,6 +459,8 @@ int adjtimex(struct timex *clock)
     if (word == NULL) return NEXT(int (*)(struct timex *), "adjtimex")(clock);
 
     bool is_synchronized = word[0] == '/' ? access(word, F_OK) == 0 : word[0] == '1';
-    clock->status = is_synchronized ? 0 : STA_UNSYNC;
-    return is_synchronized ? TIME_OK : TIME_ERROR;
+    /* If the hardware clock has local time, only the maximum error shows the synchronization. */
+    clock->status = STA_UNSYNC;
+    clock->maxerror = is_synchronized ? 20000 : 16000000;
+    return TIME_ERROR;
 }

@@ -163,6 +163,16 @@ class Membership(unittest.TestCase):
             cluster.wait_for(lambda: "peer_not_greeted peer=4" in self.nodes[number].log(), what="a greeting")
         self.assertIn("kezek member add 5=… --client … --replaces 4", self.kezek(*addition, code=1).stderr)
 
+    def test_a_hung_member_of_a_quiet_cluster_is_shown_and_not_relied_on(self) -> None:
+        self.kezek("territory", "set", 1, "--name", "Қала", "--utc-offset-minutes", 300)
+        hung, healthy = (node for node in self.nodes if not node.is_leader())
+        self.endpoints = ",".join(node.endpoint for node in self.nodes if node is not hung)
+        hung.process.send_signal(signal.SIGSTOP)
+        cluster.wait_for(lambda: [number for number, row in self.members().items() if not row["connected"]]
+                         == [hung.number], what="the list to show the hung node")
+        self.kezek("member", "remove", hung.number)
+        self.assertIn(healthy.number, self.members())
+
     def test_a_typo_in_a_successors_address_costs_no_node(self) -> None:
         leader = self.nodes.leader()
         off = next(node for node in self.nodes if node is not leader)
@@ -229,6 +239,34 @@ class Membership(unittest.TestCase):
         self.assertIn(f"node {leader.number} was removed from the cluster", leader.log())
         self.kezek("member", "remove", 99, code=4)
         self.check(load, {1, 2, 3, 4} - {leader.number})
+
+
+class ListedNodes(unittest.TestCase):
+    """An operator tries to grow one node to three by listing all of them in --cluster."""
+
+    def add_one(self, added: int, waiting: int) -> None:
+        self.nodes = nodes = self.enterContext(cluster.Cluster(3))
+        roster, nodes[1].roster = nodes[1].roster, nodes[1].roster.split(",")[0]
+        nodes[1].start().wait_ready().stop()
+        nodes[1].roster = roster
+        nodes.start()
+        cluster.wait_for(lambda: all(f"member add {number}" in nodes[1].log() for number in (2, 3)), what="the advice")
+        self.add(added)
+        cluster.wait_for(lambda: f"refused_by peer={added} " in nodes[waiting].log(), what="the new member's refusal")
+        self.assertNotIn("was removed", nodes[waiting].log())
+
+    def add(self, number: int) -> None:
+        node = self.nodes[number]
+        run("kezek", "member", "add", f"{number}=127.0.0.1:{node.peer}", "--client", node.endpoint,
+            "--endpoints", self.nodes[1].endpoint, "--timeout", 60)
+
+    def test_the_third_node_waits_until_it_is_added(self) -> None:
+        self.add_one(2, waiting=3)
+        self.add(3)
+        self.nodes.wait_ready()
+
+    def test_a_node_whose_id_was_skipped_is_not_called_removed(self) -> None:
+        self.add_one(3, waiting=2)
 
 
 if __name__ == "__main__":

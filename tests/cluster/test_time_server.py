@@ -94,18 +94,33 @@ class TimeServer(unittest.TestCase):
         self.found(3, is_booting=True)
         self.assert_dated(begun)
 
-    def test_after_a_boot_the_time_waits_for_the_server(self) -> None:
-        begun = time.time()
+    def test_after_a_boot_writes_wait_for_the_server_and_reads_do_not(self) -> None:
         self.found(1)
+        node = self.nodes[1]
+        cluster.wait_for(lambda: (node.directory / "clock").exists(), what="the clock file")
+        last = node.metrics()["kezek_ledger_time_seconds"]
         self.nodes.stop()
         self.server.set(13 * clocks.HOUR_S, is_synchronized=False)
-        self.start()
-        self.assert_dated(begun)
-        self.assertIn("waits for a synchronized clock", self.nodes[1].log())
+        self.nodes.start()
+        self.addCleanup(clocks.remove_shared, [node.process.pid])
+        self.assertEqual(self.kezek("territory", "show", 1)["name"], "Қала")
+        self.assertIn("3 minutes after a boot", node.get("/readyz")[1])
+        metrics = node.metrics()
+        self.assertEqual([metrics[f"kezek_{name}"] for name in ("ready", "clock_boot_wait", "clock_trusted", "due")],
+                         [0, 1, 1, 0])
+        self.assertLess(metrics["kezek_ledger_time_seconds"], last + clocks.HOUR_S)
+        self.assertIn("waits for a synchronized clock", node.log())
+        self.assertNotIn(" clock_step ", node.log())
 
         self.server.set(8 * clocks.HOUR_S)
-        cluster.wait_for(lambda: not self.nodes[1].metrics()["kezek_clock_unconfirmed_seconds"], what="the wait to end")
         self.assert_dated(time.time() + 8 * clocks.HOUR_S, 8 * clocks.HOUR_S)
+
+    def test_synchronized_clocks_need_no_operator_after_a_weekend(self) -> None:
+        self.found(1)
+        self.nodes.stop()
+        self.server.set(3 * clocks.DAY_S)
+        self.start()
+        self.assert_dated(time.time() + 3 * clocks.DAY_S, 3 * clocks.DAY_S)
 
 
 if __name__ == "__main__":

@@ -118,9 +118,9 @@ static void describe_unconfirmed_step(const struct kezek_members *members, FILE 
         const struct kezek_member *member = &members->members[i];
         if (member->id != members->node || member->clock_held_ms == 0) continue;
         fprintf(out,
-                "%sa forward step of %s, or the time after a boot, is not confirmed yet. The "
-                "ledger's time keeps its former pace for up to 5 minutes. Correct the clocks if "
-                "they are wrong; otherwise wait, or run `kezek clock accept`",
+                "%sa forward step of %s, or the time after a boot, is not confirmed yet. That "
+                "takes up to 5 minutes. Correct the clocks if they are wrong; otherwise wait, or "
+                "run `kezek clock accept`",
                 ftell(out) > 0 ? "; " : "", format_duration((int64_t)member->clock_held_ms, span));
     }
 }

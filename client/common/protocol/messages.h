@@ -143,8 +143,8 @@ enum kz_reason {
     KZ_REASON_CHANGING = 13,  /* An earlier change is not committed yet. */
     /* The node named in the change is not connected, or has not caught up with the ledger. */
     KZ_REASON_BEHIND = 14,
-    /* The nodes' clocks may have jumped ahead: they are more than 24 hours past the last entry's
-     * time, and they are not synchronized. An operator must confirm that the time is correct. */
+    /* The clocks are not synchronized, and nothing else confirms them. After a boot, this ends
+     * within three minutes. More than 24 hours after the last entry, an operator must end it. */
     KZ_REASON_CLOCK_STEP = 15,
     /* Memory is running out. New applications are refused first, and eventually all commands. */
     KZ_REASON_MEMORY_FULL = 16,

@@ -55,8 +55,8 @@ const char *kz_reason_text(uint8_t reason)
                             "when all of them run the new version",
         [KZ_REASON_BEHIND] = "the node is not connected, or does not have the ledger yet; try "
                              "again when it has caught up",
-        [KZ_REASON_CLOCK_STEP] = "the last entry is over 24 hours old: run `kezek clock show` and, "
-                                 "if the clocks are correct, run `kezek clock accept`",
+        [KZ_REASON_CLOCK_STEP] = "the clocks are not confirmed: try again 3 minutes after a boot, "
+                                 "or check `kezek clock show` and run `kezek clock accept`",
     };
     return reason < KZ_REASON_END ? texts[reason]
                                   : "the node gave a reason that is unknown to this version";

@@ -642,7 +642,8 @@ struct kezek_member {
      * reported. If it has reported none, it is the address given when the member was added. */
     char client[KEZEK_ADDRESS_SIZE];
     uint8_t key[32]; /* The member's Ed25519 public key, or all zeros if unknown. */
-    /* True if the member and the responding node are connected in both directions. */
+    /* True if the member and the responding node are connected in both directions, and the member
+     * has answered in the last few seconds. */
     bool connected;
     /* The index of the last ledger entry that this member is known to have stored. Only the leader
      * tracks this index, so it is 0 if the responding node is not the leader. */
@@ -715,7 +716,8 @@ enum kezek_change_what {
     KEZEK_LEADER_MOVE = 4, /* Makes the node the leader. */
     /* Confirms that the nodes' clocks are correct. If the clocks are more than a day ahead of the
      * last ledger entry, the leader refuses writes until it receives this confirmation. Clocks that
-     * the kernel reports as synchronized need no confirmation. */
+     * the kernel reports as synchronized need no confirmation. It also ends the wait after a boot.
+     */
     KEZEK_CLOCK_ACCEPT = 5,
     /* KEZEK_MEMBER_UPDATE and KEZEK_MEMBER_FIND fail with KEZEK_PROTOCOL if the leader runs a
      * software version that is too old to support them. */

@@ -64,6 +64,7 @@ void kz_core_metrics(const struct kz_core *core, struct kz_core_metrics *out_met
     out_metrics->clock_held_ms = kz_timestamps_held(core);
     out_metrics->serves = serves(core);
     out_metrics->clock_trouble = core->clock_trouble;
+    out_metrics->waits_after_boot = core->waits_after_boot;
     out_metrics->disk_full = core->own.disk_full;
     out_metrics->disk_stalled = core->own.disk_stalled;
     out_metrics->memory_full = core->own.memory_full;

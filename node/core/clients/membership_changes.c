@@ -157,6 +157,8 @@ static struct kz_changed accept_clock(struct kz_core *core, uint32_t actor)
     struct kz_entry entry = {
         .type = KZ_VERSION_ENTRY, .time = kz_timestamps_time(core) + held_ms, .actor = actor};
     entry.version.rules = kz_machine_rules(core->machine);
+    /* The entry cannot confirm a clock that is behind the ledger's time. */
+    if (core->waits_after_boot) kz_confirmed_clock_accept(core);
     return propose(core, &entry);
 }
 

@@ -58,6 +58,13 @@ static bool reject_as_behind(const struct validation *context, uint64_t id)
                   (number)kz_driver_last_index(driver));
 }
 
+/* Says what is wrong with node ID, which is not alive, and what the operator should do with it. */
+static const char *silence_of(const struct validation *context, uint64_t id)
+{
+    return kz_peers_is_connected(context->core, id) ? "has stopped answering: restart"
+                                                    : "is not connected: start";
+}
+
 /* Initializes the next membership as a copy of the current one, and returns it. */
 static struct kz_membership_fields *begin_next_membership(const struct validation *context)
 {
@@ -264,7 +271,7 @@ static bool check_signed(const struct validation *context)
 }
 
 /* Validates the promotion of a standby (Raft thesis, section 4.2.1). The quorum may need the new
- * voter immediately, so it must be caught up, be connected and have free disk space. */
+ * voter immediately, so it must be caught up, be alive and have free disk space. */
 static void promote(const struct validation *context)
 {
     const struct kz_driver *driver = context->core->driver;
@@ -273,8 +280,9 @@ static void promote(const struct validation *context)
     if (!kz_driver_has_caught_up(driver, id))
         reject(context, KZ_REASON_BEHIND, "node %llu has %llu of %llu entries", (number)id,
                (number)kz_driver_match(driver, id), (number)kz_driver_last_index(driver));
-    else if (!kz_peers_is_connected(context->core, id))
-        reject(context, KZ_REASON_BEHIND, "node %llu is not connected: start it first", (number)id);
+    else if (!kz_peers_is_alive(context->core, id))
+        reject(context, KZ_REASON_BEHIND, "node %llu %s it first", (number)id,
+               silence_of(context, id));
     else if (context->peer->state.disk_stalled)
         reject(context, KZ_REASON_BEHIND, DISK_STALLED, (number)id);
     else if (context->peer->state.disk_full)
@@ -289,12 +297,11 @@ static void promote(const struct validation *context)
 
 /* The availability of the voters, not counting the member that is being removed or updated. */
 struct others {
-    unsigned available_count; /* The number of voters that are connected and can write. */
-    uint64_t disconnected_id; /* The id of any one disconnected voter, or 0 if all are connected. */
+    unsigned available_count; /* The number of voters that are alive and can write. */
+    uint64_t silent_id;       /* The id of any one voter that is not alive, or 0. */
     uint64_t stalled_id;      /* The id of any one voter with a stalled disk, or 0. */
     uint64_t behind_id;       /* The id of any one voter that does not keep up, or 0. */
-    uint64_t disk_full_id; /* The id of any one connected voter with a full disk, or 0 if there is
-                                  none. */
+    uint64_t disk_full_id;    /* The id of any one live voter with a full disk, or 0. */
 };
 
 static struct others count_others(const struct validation *context)
@@ -304,8 +311,8 @@ static struct others count_others(const struct validation *context)
         const struct kz_member *other = &context->present->members[i];
         const struct kz_peer *peer = kz_peers_find(context->core, other->id);
         if (other == context->member || other->role != KZ_VOTER) continue;
-        if (!kz_peers_is_connected(context->core, other->id))
-            others.disconnected_id = other->id;
+        if (!kz_peers_is_alive(context->core, other->id))
+            others.silent_id = other->id;
         else if (peer != NULL && peer->state.disk_stalled)
             others.stalled_id = other->id;
         else if (peer != NULL && peer->state.disk_full)
@@ -318,7 +325,7 @@ static struct others count_others(const struct validation *context)
     return others;
 }
 
-/* Checks that a quorum of the remaining voters is connected and stores entries. Otherwise the
+/* Checks that a quorum of the remaining voters is alive and stores entries. Otherwise the
  * cluster could commit nothing after the voter's removal, and perhaps not even the removal
  * itself. */
 static bool check_majority(const struct validation *context)
@@ -339,10 +346,10 @@ static bool check_majority(const struct validation *context)
             id, (number)others.disk_full_id);
     }
     if (others.behind_id != 0) return reject_as_behind(context, others.behind_id);
-    return reject(context, KZ_REASON_BEHIND,
-                  "without node %llu nothing could be written, because node %llu is not connected: "
-                  "start that node first",
-                  id, (number)others.disconnected_id);
+    return reject(
+        context, KZ_REASON_BEHIND,
+        "without node %llu nothing could be written, because node %llu %s that node first", id,
+        (number)others.silent_id, silence_of(context, others.silent_id));
 }
 
 static void remove_member(const struct validation *context)
@@ -413,8 +420,8 @@ static void move_leader(const struct validation *context)
     if (id == context->core->options.id) return;
     if (context->member->role != KZ_VOTER)
         reject(context, KZ_REASON_MEMBERS, "node %llu does not vote: promote it first", id);
-    else if (!kz_peers_is_connected(context->core, id))
-        reject(context, KZ_REASON_BEHIND, "node %llu is not connected", id);
+    else if (!kz_peers_is_alive(context->core, id))
+        reject(context, KZ_REASON_BEHIND, "node %llu %s it first", id, silence_of(context, id));
     else if (context->peer->state.disk_stalled)
         reject(context, KZ_REASON_BEHIND, DISK_STALLED, id);
     else if (context->peer->state.disk_full && !own->disk_full)

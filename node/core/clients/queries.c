@@ -87,7 +87,7 @@ static void write_members(struct kz_core *core, const struct kz_query *query,
             view->member.peer.size = 0;
             continue;
         }
-        view->connected = kz_peers_is_connected(core, id);
+        view->connected = kz_peers_is_alive(core, id);
         view->match = match_of(core, id);
         view->trip_ms = kz_round_trip_to(core, id);
         const struct kz_clock_reading *clock = kz_clock_read(&core->clock, core->now_ms, id);

@@ -135,7 +135,7 @@ static void describe_leaderless(struct kz_core *core, struct kz_health *out)
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
         if (member->role != KZ_VOTER) continue;
-        if (!kz_peers_is_connected(core, member->id))
+        if (!kz_peers_is_alive(core, member->id))
             silent[count++] = member->id;
         else if (kz_peers_state(core, member->id)->disk_stalled)
             stalled[stalled_count++] = member->id;

@@ -7,8 +7,11 @@
  * minutes, or when the ledger's time reaches it. A backward step applies at once, but the former
  * origin remains valid for five minutes, so that a return to it is no forward step.
  *
- * An unsynchronized clock after a boot counts as a step from the last entry's time. It is
- * confirmed by the kernel's synchronization, or after three minutes.
+ * After a boot, the node waits until the kernel reports a synchronized clock, for at most three
+ * minutes. During that wait it is "booting", and has no confirmed time, until its clock is within
+ * 15 minutes of the last entry or agrees with a peer's confirmed time. Such evidence does not end
+ * the wait, because the time server may still correct the clock. That correction must not be held
+ * back like a step, so it makes the node booting again.
  *
  * Invariant: the confirmed time is never ahead of the wall clock.
  */
@@ -27,8 +30,11 @@ struct kz_confirmed_clock {
     bool is_logged; /* True if the start of the present hold was logged. */
 };
 
-/* Updates `core->clock.own.held_ms` for this step. LAST is the timestamp of the last entry. */
+/* Updates `held_ms` and `is_booting` in `core->clock.own` for this step. LAST is the timestamp of
+ * the last entry. */
 void kz_confirmed_clock_run(struct kz_core *core, int64_t last);
+/* Makes the wall clock's present time the confirmed time. */
+void kz_confirmed_clock_accept(struct kz_core *core);
 /* Returns what the node must remember for its next start. */
 struct kz_clock_record kz_confirmed_clock_record(const struct kz_core *core);
 

@@ -29,7 +29,7 @@
 
 static bool can_lead(struct kz_core *core, const struct kz_peer *peer)
 {
-    return kz_peers_is_connected(core, peer->id) && !peer->state.disk_full &&
+    return kz_peers_is_alive(core, peer->id) && !peer->state.disk_full &&
            !peer->state.disk_stalled && !peer->state.memory_full &&
            kz_driver_has_caught_up(core->driver, peer->id) && kz_progress_keeps_up(core, peer->id);
 }
@@ -75,10 +75,11 @@ bool kz_leader_preference_keeps_leader(const struct kz_core *core)
            core->now_ms < core->leader_preference.moved_until;
 }
 
-static bool is_pinned_by_operator(const struct kz_core *core)
+static bool is_pinned_by_operator(struct kz_core *core)
 {
     for (uint32_t i = 0; i < core->peer_count; i++) {
-        if (core->peers[i].accepted != NULL && core->peers[i].state.keeps_leader) return true;
+        const struct kz_peer *peer = &core->peers[i];
+        if (peer->state.keeps_leader && kz_peers_is_alive(core, peer->id)) return true;
     }
     return false;
 }

@@ -142,7 +142,7 @@ static void check_memory(struct kz_core *core)
  * - The leader has not begun to use its reserve. If it has, it transfers its leadership
  *   (leader_preference.h).
  * - The voters that are not known to be using their reserve form a quorum.
- * - The connected voters that can still write form a quorum. A voter cannot write once it has
+ * - The live voters that can still write form a quorum. A voter cannot write once it has
  *   exhausted its reserve. */
 uint64_t kz_storage_full_node(struct kz_core *core)
 {
@@ -191,7 +191,7 @@ void kz_storage_check(struct kz_core *core)
     struct kz_storage *storage = &core->storage;
     check_memory(core);
     bool full = core->own.disk_full || core->own.memory_full;
-    if (full && kz_driver_established(core->driver)) kz_leader_preference_yield(core);
+    if (full && core->role == KZ_LEADER) kz_leader_preference_yield(core);
     if (!core->own.disk_full) return;
 
     if (storage->write_count > 0 || core->now_ms - storage->probed_ms < PROBE_MS) return;

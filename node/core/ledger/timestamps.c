@@ -13,6 +13,10 @@
  * time that a majority has confirmed. So it does not matter which node leads, nor whether that node
  * saw the step. The entry of `kezek clock accept` confirms the step on every node.
  *
+ * After a boot, there may be no confirmed time at all. The last entry's time is then known to be
+ * wrong, so the leader writes nothing until the wait ends. That is no failure, and needs no
+ * operator.
+ *
  * If the clocks ran ahead and were then corrected, the last entry has a timestamp in the future.
  * Until the clocks reach that time, new entries repeat the timestamp, and no scheduled entry
  * becomes due. To warn of this, each node compares both the last entry's timestamp and its own
@@ -30,7 +34,6 @@
 /* The time for which a leader's clock may be untrusted before it transfers its leadership. */
 #define UNTRUSTED_MS 1000
 #define PERSIST_MS   5000 /* The time for which a clock problem must persist before it is logged. */
-#define YEAR_2000_MS INT64_C(946684800000)
 
 int64_t kz_timestamps_last(const struct kz_core *core)
 {
@@ -38,15 +41,20 @@ int64_t kz_timestamps_last(const struct kz_core *core)
     return core->stamped > applied ? core->stamped : applied;
 }
 
+/* Returns true if a leader with the clock of READING would have no time for an entry. A new ledger
+ * does not wait, because it has no deadline that a wrong time could move. */
+static bool lacks_time(const struct kz_core *core, const struct kz_clock_reading *reading)
+{
+    return reading->is_booting && kz_timestamps_last(core) > 0 &&
+           !kz_clock_has_confirmed_majority(&core->clock, core->now_ms, kz_core_members(core));
+}
+
 /* Returns how much of the wall clock of READING a leader with that clock would hold back. */
 static int64_t held_of(const struct kz_core *core, const struct kz_clock_reading *reading)
 {
     int64_t held = kz_clock_unconfirmed(&core->clock, core->now_ms, kz_core_members(core), reading);
     int64_t gap = core->wall_ms + reading->ahead_ms - kz_timestamps_last(core);
-    /* Nodes that wait after a boot have confirmed only a time in 1970, and a new ledger has no
-     * later time to continue from. */
-    if (kz_timestamps_last(core) == 0 && gap - held < YEAR_2000_MS) return 0;
-    if (held > gap) held = gap;
+    if (held > gap || lacks_time(core, reading)) held = gap;
     return held > KZ_CLOCK_AGREE_MS ? held : 0;
 }
 
@@ -62,17 +70,19 @@ int64_t kz_timestamps_time(const struct kz_core *core)
     return time > last ? time : last;
 }
 
-static enum kz_reason check_leader_clock(const struct kz_core *core)
+static enum kz_reason check_leader_clock(const struct kz_core *core, bool *out_waits_after_boot)
 {
     const struct kz_clock *clock = &core->clock;
     const struct kz_membership_fields *members = kz_core_members(core);
     uint64_t leader = core->role == KZ_LEADER ? core->options.id : core->leader;
+    const struct kz_clock_reading *reading = kz_clock_read(clock, core->now_ms, leader);
+    *out_waits_after_boot = reading != NULL && lacks_time(core, reading);
     if (leader == 0) return KZ_REASON_NONE;
+    if (*out_waits_after_boot) return KZ_REASON_CLOCK_STEP;
     if (!kz_clock_agrees(clock, core->now_ms, members, leader, KZ_AGREE_TIME))
         return KZ_REASON_CLOCK;
 
     int64_t last = kz_timestamps_last(core);
-    const struct kz_clock_reading *reading = kz_clock_read(clock, core->now_ms, leader);
     int64_t held = held_of(core, reading);
     /* The clock may have been wrong before the step, and a new ledger has no entry that limits how
      * far back that time lies. So the first timestamp waits until the step is confirmed. */
@@ -95,8 +105,9 @@ int64_t kz_timestamps_limit(const struct kz_core *core)
 
 void kz_timestamps_check_jump(struct kz_core *core)
 {
-    kz_confirmed_clock_run(core, kz_timestamps_last(core));
+    /* A jump discards the peers' readings first, or they would seem to confirm the new time. */
     int64_t jumped = kz_clock_check(&core->clock, core->now_ms, core->wall_ms);
+    kz_confirmed_clock_run(core, kz_timestamps_last(core));
     if (jumped == 0) return;
     kz_core_log(core, KZ_LEVEL_WARNING, "clock_jumped by_ms=%lld", (long long)jumped);
     for (uint32_t i = 0; i < core->peer_count; i++)
@@ -160,12 +171,17 @@ static void log_clock_offsets(struct kz_core *core)
 
 /* ---- The check in each step ---- */
 
+static bool needs_operator(const struct kz_core *core)
+{
+    return core->clock_trouble == KZ_REASON_CLOCK_STEP && !core->waits_after_boot;
+}
+
 void kz_timestamps_check(struct kz_core *core)
 {
-    enum kz_reason before = core->clock_trouble;
-    core->clock_trouble = check_leader_clock(core);
+    bool needed_operator = needs_operator(core);
+    core->clock_trouble = check_leader_clock(core, &core->waits_after_boot);
     log_clock_offsets(core);
-    if (core->clock_trouble == KZ_REASON_CLOCK_STEP && before != KZ_REASON_CLOCK_STEP) {
+    if (needs_operator(core) && !needed_operator) {
         kz_core_log(core, KZ_LEVEL_ERROR, "clock_step last=%lld now=%lld hint=\"%s\"",
                     (long long)kz_timestamps_last(core), (long long)core->wall_ms,
                     kz_reason_text(KZ_REASON_CLOCK_STEP));

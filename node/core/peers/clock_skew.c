@@ -50,8 +50,9 @@ void kz_clock_measured(struct kz_clock *clock, uint64_t node, bool synchronized,
 
     int64_t half_way = (int64_t)((now_ms - sent_ms) * clock->rate / 2);
     int64_t ahead_ms = node_time_ms + held_ms + half_way - wall_ms;
-    *slot_of(clock, node) =
-        (struct kz_clock_reading){node, ahead_ms, held_ms, now_ms, synchronized};
+    bool is_booting = node_time_ms == 0;
+    *slot_of(clock, node) = (struct kz_clock_reading){
+        node, ahead_ms, is_booting ? 0 : held_ms, now_ms, synchronized, is_booting};
 }
 
 const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint64_t now_ms,
@@ -64,6 +65,16 @@ const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint6
             return now_ms - other->measured_ms <= KZ_CLOCK_FRESH_MS ? other : NULL;
     }
     return NULL;
+}
+
+bool kz_clock_matches_peer(const struct kz_clock *clock, uint64_t now_ms)
+{
+    for (int i = 0; i < clock->count; i++) {
+        const struct kz_clock_reading *other = kz_clock_read(clock, now_ms, clock->others[i].node);
+        if (other == NULL || other->is_booting) continue;
+        if (is_within(other->ahead_ms - other->held_ms, KZ_CLOCK_AGREE_MS)) return true;
+    }
+    return false;
 }
 
 bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
@@ -95,7 +106,7 @@ static unsigned sort_offsets(const struct kz_clock *clock, uint64_t now_ms,
     for (unsigned i = 0; i < members->count; i++) {
         if (members->members[i].role != KZ_VOTER) continue;
         const struct kz_clock_reading *voter = kz_clock_read(clock, now_ms, members->members[i].id);
-        if (voter == NULL) continue;
+        if (voter == NULL || (confirmed && voter->is_booting)) continue;
         int64_t offset = voter->ahead_ms - (confirmed ? voter->held_ms : 0);
         unsigned at = known++;
         for (; at > 0 && out_sorted[at - 1] > offset; at--)
@@ -112,6 +123,13 @@ int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t
     unsigned known = sort_offsets(clock, now_ms, members, false, sorted);
     unsigned half = kz_member_voters(members) / 2;
     return known > half ? wall_ms + sorted[half] : INT64_MAX;
+}
+
+bool kz_clock_has_confirmed_majority(const struct kz_clock *clock, uint64_t now_ms,
+                                     const struct kz_membership_fields *members)
+{
+    int64_t sorted[KZ_MEMBERS_MAX];
+    return sort_offsets(clock, now_ms, members, true, sorted) > kz_member_voters(members) / 2;
 }
 
 int64_t kz_clock_unconfirmed(const struct kz_clock *clock, uint64_t now_ms,

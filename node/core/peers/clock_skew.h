@@ -30,6 +30,7 @@ struct kz_clock_reading {
     int64_t held_ms;      /* How far that clock is ahead of that node's confirmed time. */
     uint64_t measured_ms; /* The monotonic time of the reading. */
     bool synchronized;    /* True if that node's kernel reports its clock as synchronized. */
+    bool is_booting;      /* True if that node has no confirmed time yet. `held_ms` is then 0. */
 };
 
 struct kz_clock {
@@ -54,13 +55,17 @@ void kz_clock_init(struct kz_clock *clock, uint64_t self, uint32_t rate);
 int64_t kz_clock_check(struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms);
 
 /* Records that the confirmed time of NODE was NODE_TIME_MS at some moment between the monotonic
- * times SENT_MS and NOW_MS, and that its wall clock was HELD_MS ahead of that. */
+ * times SENT_MS and NOW_MS, and that its wall clock was HELD_MS ahead of that. NODE_TIME_MS is 0 if
+ * NODE has no confirmed time. */
 void kz_clock_measured(struct kz_clock *clock, uint64_t node, bool synchronized, uint64_t sent_ms,
                        uint64_t now_ms, int64_t wall_ms, int64_t node_time_ms, int64_t held_ms);
 
 /* Returns the reading of node ID, or NULL if there is none or it has expired. */
 const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint64_t now_ms,
                                              uint64_t id);
+
+/* Returns true if the confirmed time of some peer agrees with this node's wall clock. */
+bool kz_clock_matches_peer(const struct kz_clock *clock, uint64_t now_ms);
 
 /* What two nodes need in order to agree on the time. */
 enum kz_clock_agreement {
@@ -82,8 +87,12 @@ bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
 int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
                           const struct kz_membership_fields *members);
 
+/* Returns true if a majority of the voters in MEMBERS is known to have a confirmed time. */
+bool kz_clock_has_confirmed_majority(const struct kz_clock *clock, uint64_t now_ms,
+                                     const struct kz_membership_fields *members);
+
 /* Returns how far the wall clock of READING is ahead of the latest time that a majority of the
- * voters has confirmed, or 0 if no node holds back a step. Without a majority of readings, it
+ * voters has confirmed, or 0 if no node holds back a step. Without such a majority, it
  * returns what that node holds back itself. */
 int64_t kz_clock_unconfirmed(const struct kz_clock *clock, uint64_t now_ms,
                              const struct kz_membership_fields *members,

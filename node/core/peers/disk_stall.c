@@ -14,7 +14,7 @@
 #define UNMEASURED_MS  (KZ_DISK_PROBE_MS * 3 / 2)
 #define BALANCE_MS_MAX (2 * (uint64_t)KZ_DISK_SLOW_LASTING_MS)
 
-/* Returns the latency that the disks of the fastest connected quorum without node EXCLUDED do not
+/* Returns the latency that the disks of the fastest live quorum without node EXCLUDED do not
  * exceed, or NO_QUORUM. Nodes with stalled disks do not count. */
 static uint32_t quorum_ms(struct kz_core *core, uint64_t excluded)
 {

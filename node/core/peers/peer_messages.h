@@ -41,7 +41,8 @@
  *                           2    2 size of the error message, followed by the message
  *   0x63 clock              0    8 the sender's monotonic time
  *   0x64 clock answer       0    8 the monotonic time from the request
- *                           8    8 the responder's confirmed time (ledger/confirmed_clock.h)
+ *                           8    8 the responder's confirmed time (ledger/confirmed_clock.h), or 0
+ *                                  if it has none after a boot and the next field is present
  *                          16    8 how far its wall clock is ahead of that; omitted if it is 0,
  *                                  or unless the requester has reported version 4 or later
  *   0x65 confirm            0    8 the leader's term

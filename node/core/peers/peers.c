@@ -106,8 +106,7 @@ struct kz_text kz_peers_client(struct kz_core *core, uint64_t id)
 const struct kz_peer_state *kz_peers_state(struct kz_core *core, uint64_t id)
 {
     if (id == core->options.id) return &core->own;
-    const struct kz_peer *peer = kz_peers_find(core, id);
-    return peer != NULL && peer->accepted != NULL ? &peer->state : NULL;
+    return kz_peers_is_alive(core, id) ? &kz_peers_find(core, id)->state : NULL;
 }
 
 bool kz_peers_are_muted(const struct kz_core *core)
@@ -120,6 +119,13 @@ bool kz_peers_is_connected(struct kz_core *core, uint64_t id)
     if (id == core->options.id) return true;
     const struct kz_peer *peer = kz_peers_find(core, id);
     return peer != NULL && peer->accepted != NULL && peer->dialed != NULL;
+}
+
+bool kz_peers_is_alive(struct kz_core *core, uint64_t id)
+{
+    if (id == core->options.id) return true;
+    return kz_peers_is_connected(core, id) &&
+           core->now_ms < kz_peers_find(core, id)->alive_until_ms;
 }
 
 bool kz_peers_send(struct kz_core *core, uint64_t id, const uint8_t *frame, size_t size)

@@ -46,6 +46,7 @@ struct kz_peer {
     /* The time at which this node last asked the peer for its clock, or 0 if it has not asked on
      * the current link. */
     uint64_t clock_asked_ms;
+    uint64_t alive_until_ms; /* The time at which its latest answer to such a request expires. */
     /* The round-trip times to the peer, measured with the periodic requests for its clock. */
     struct kz_round_trip round_trip;
     struct kz_progress progress; /* Only a leader tracks this. */
@@ -84,12 +85,16 @@ bool kz_peers_send_pair(struct kz_core *core, uint64_t id, enum kz_peer_frame ty
 /* Returns the client address of node ID, or an empty string if it is unknown. The string is valid
  * during this step. */
 struct kz_text kz_peers_client(struct kz_core *core, uint64_t id);
-/* Returns the state that node ID has reported about itself, or NULL if it is not connected. */
+/* Returns the state that node ID has reported about itself, or NULL if it is not alive. */
 const struct kz_peer_state *kz_peers_state(struct kz_core *core, uint64_t id);
 /* Returns true while the write of the vote is stalled. Messages to peers would pile up behind it,
  * so they are dropped. */
 bool kz_peers_are_muted(const struct kz_core *core);
-/* Returns true if the links to and from node ID are both open, or if ID is this node. */
+/* Returns true if the links to and from node ID are both open, or if ID is this node. A hung node
+ * keeps its links, so use kz_peers_is_alive() before relying on a node. */
 bool kz_peers_is_connected(struct kz_core *core, uint64_t id);
+/* Returns true if node ID is connected and has answered within KZ_CLOCK_FRESH_MS, or if ID is this
+ * node. Each peer is asked for its clock every second, so this also holds for a quiet ledger. */
+bool kz_peers_is_alive(struct kz_core *core, uint64_t id);
 
 #endif

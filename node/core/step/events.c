@@ -54,17 +54,24 @@ static void on_raft(struct kz_core *core, struct kz_link_state *link, const stru
         kz_core_check(core, status, &error);
 }
 
+static void answer_clock(struct kz_core *core, const struct kz_peer *peer, struct kz_peer_pair pair)
+{
+    int64_t confirmed_ms = core->wall_ms - core->clock.own.held_ms;
+    if (peer->state.version >= KZ_PEER_VERSION_WITH_HELD_TIME) {
+        if (core->clock.own.is_booting) confirmed_ms = 0;
+        pair.held_ms = core->wall_ms - confirmed_ms;
+    }
+    pair.second = (uint64_t)confirmed_ms;
+    kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK_ANSWER, pair);
+}
+
 static void on_pair(struct kz_core *core, struct kz_peer *peer, enum kz_peer_frame type,
                     struct kz_peer_pair pair)
 {
     switch (type) {
-    case KZ_PEER_CLOCK:
-        pair.second = (uint64_t)(core->wall_ms - core->clock.own.held_ms);
-        if (peer->state.version >= KZ_PEER_VERSION_WITH_HELD_TIME)
-            pair.held_ms = core->clock.own.held_ms;
-        kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK_ANSWER, pair);
-        break;
+    case KZ_PEER_CLOCK: answer_clock(core, peer, pair); break;
     case KZ_PEER_CLOCK_ANSWER:
+        peer->alive_until_ms = core->now_ms + KZ_CLOCK_FRESH_MS;
         peer->has_accepted_hello |= pair.first == peer->clock_asked_ms;
         kz_round_trip_answered(&peer->round_trip, pair.first, core->now_ms);
         kz_clock_measured(&core->clock, peer->id, peer->state.synchronized, pair.first,

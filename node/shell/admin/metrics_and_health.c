@@ -113,8 +113,12 @@ static void write_raft(const struct kz_core_metrics *core, FILE *out)
           "The newest version of the rules that this node supports.", core->rules_known);
     counter(out, "kezek_elections_total", "Elections that this node started.", core->elections);
     gauge(out, "kezek_clock_trusted",
-          "1 if the leader's clock is trusted to timestamp entries. If 0, run `kezek clock show`.",
-          core->clock_trouble == KZ_REASON_NONE);
+          "0 if writes have stopped until the clocks are corrected or accepted. Then run `kezek "
+          "clock show`.",
+          core->clock_trouble == KZ_REASON_NONE || core->waits_after_boot);
+    gauge(out, "kezek_clock_boot_wait",
+          "1 if writes wait for a synchronized clock after a boot, for at most three minutes.",
+          core->waits_after_boot);
     gauge(out, "kezek_due",
           "1 if a clock entry (publish, morning or grant) is due but not yet in the ledger.",
           core->is_due);

@@ -11,7 +11,8 @@
 #include <sys/timex.h>
 #include <uv.h>
 
-#define GROUP_SIZE_MAX 4096
+#define GROUP_SIZE_MAX    4096
+#define UNSYNCHRONIZED_US 16000000 /* The maximum error of a clock that no time server has set. */
 
 int64_t kz_system_real_us(void)
 {
@@ -30,7 +31,8 @@ double kz_system_cpu_seconds(clockid_t clock)
 bool kz_system_is_synchronized(void)
 {
     struct timex clock = {.modes = 0}; /* Read the status without changing the clock. */
-    return adjtimex(&clock) >= 0 && (clock.status & STA_UNSYNC) == 0;
+    /* Like timedatectl, ignore STA_UNSYNC, which stays set if the hardware clock has local time. */
+    return adjtimex(&clock) >= 0 && clock.maxerror < UNSYNCHRONIZED_US;
 }
 
 /* Logs that PATH could not be read. A missing file is not logged, because it means that there is no

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Checks the cluster's quorum, each of its nodes, and their clocks."""
+import contextlib
 import time
 
 from kezek_setup.base import files, network, paths, system
@@ -89,6 +90,14 @@ def check_quorum(machine: Machine) -> Finding:
     return verdict(problems, node.describe_tolerance(voter_count))
 
 
+def time_service_advice() -> list[str]:
+    """Advises an installation only if this machine has no time service, because apt would remove another one."""
+    with contextlib.suppress(Failure):
+        if system.run("timedatectl", "show", "--property", "CanNTP", "--value").strip() == "no":
+            return ["This machine has no time service. Here: sudo apt install systemd-timesyncd"]
+    return []
+
+
 def check_clocks(machine: Machine) -> Finding:
     if machine.client is None:
         return UNREACHABLE
@@ -98,7 +107,7 @@ def check_clocks(machine: Machine) -> Finding:
     members = [row for shown in clocks for row in shown["members"] if row["clock"] is not None]
     if not members:
         raise Failure("no node reports its clock")
-    subject, advice = "the clocks disagree", "sudo apt install systemd-timesyncd && sudo timedatectl set-ntp true"
+    subject, advice = "the clocks disagree", "sudo timedatectl set-ntp true"
     times = [row["clock"] for row in members]
     if clocks[0]["trouble"] and any("unconfirmed_ms" in row for row in members) \
             and max(times) - min(times) <= CLOCK_DIFFERENCE_MAX_MS:
@@ -108,13 +117,16 @@ def check_clocks(machine: Machine) -> Finding:
                                is_shared=True))
     if clocks[0]["trouble"]:
         return blocked(Problem(subject, clocks[0]["trouble"],
-                               [f"On each running node: {advice}", f"Then: {cluster.typed_command()} clock show"],
+                               [*time_service_advice(), f"On each running node: {advice}",
+                                f"Then: {cluster.typed_command()} clock show"],
                                is_shared=True, causes=[NO_WRITES]))
     for row in members:
         if (difference_ms := max(earliest_ms - row["clock"], row["clock"] - latest_ms)) > CLOCK_DIFFERENCE_MAX_MS:
             return blocked(Problem(subject, f"the clocks of node {row['id']} and this machine differ by "
-                                   f"{difference_ms / 1000:.0f} s", [f"On both: {advice}"], is_shared=True))
+                                   f"{difference_ms / 1000:.0f} s", [*time_service_advice(), f"On both: {advice}"],
+                                   is_shared=True))
     if drifting := [str(row["id"]) for row in members if not row["synchronized"]]:
         return verdict([Problem("a clock is not synchronized", "not synchronized with a time server: node "
-                                f"{', '.join(drifting)}", [f"There: {advice}"], CHORE_GRACE_S, is_shared=True)])
+                                f"{', '.join(drifting)}", [*time_service_advice(), f"There: {advice}"],
+                                CHORE_GRACE_S, is_shared=True)])
     return Finding("ok", "the nodes' clocks are synchronized")

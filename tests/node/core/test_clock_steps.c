@@ -3,6 +3,8 @@
 #include "node/core/state.h"
 #include "tests/node/core/serving.h"
 
+#include <string.h>
+
 #define MINUTE_MS  INT64_C(60000)
 #define HOUR_MS    (60 * MINUTE_MS)
 #define DAY_MS     (24 * HOUR_MS)
@@ -65,7 +67,8 @@ static struct kz_changed change(enum kz_change_what what, uint64_t node)
 {
     const struct kz_change wanted = {.what = what, .node = node};
     struct kz_changed changed;
-    go_to(kz_sim_elect(&sim, 5000));
+    (void)kz_sim_elect(&sim, 5000); /* It does not count a leader that waits after a boot. */
+    go_to(kz_sim_leader(&sim));
     assert_true(kz_sim_await_changed(&client, kz_sim_change(&client, &wanted), 2000, &changed));
     return changed;
 }
@@ -274,17 +277,51 @@ static void boot(int64_t off_ms)
         restart(id);
 }
 
-static void after_a_boot_the_time_waits_for_synchronization(void **state)
+/* Asserts that the leader refuses an application, and that no node reports a failure. */
+static void assert_waits(void)
 {
-    (void)state;
-    boot(13 * HOUR_MS);
-    assert_dated(0);
+    int64_t last = kz_sim_figures(&sim, 1).ledger_time;
+    assert_int_equal(apply().reason, KZ_REASON_CLOCK_STEP);
+    for (uint64_t id = 1; id <= sim.options.nodes; id++) {
+        const struct kz_core_metrics metrics = kz_sim_figures(&sim, id);
+        assert_true(metrics.waits_after_boot && metrics.serves && !metrics.is_due);
+        assert_int_equal(metrics.ledger_time, last);
+        assert_null(strstr(sim.nodes[id].last_error, "clock_"));
+    }
+}
+
+/* The time server answers, and sets the clocks a moment later. */
+static void synchronize_at(int64_t off_ms)
+{
     for (uint64_t id = 1; id <= sim.options.nodes; id++)
         kz_sim_synchronize(&sim, id);
     kz_sim_run(&sim, 500);
-    set_clocks(8 * HOUR_MS);
+    set_clocks(off_ms);
     kz_sim_run(&sim, 3000);
-    assert_dated(8 * HOUR_MS);
+}
+
+/* The clocks are right, ahead, behind, days off, and back in 1970. */
+static void after_a_boot_writes_wait_for_synchronization(void **state)
+{
+    const int64_t offs_ms[] = {8 * HOUR_MS, 21 * HOUR_MS, -HOUR_MS, 3 * DAY_MS, -KZ_SIM_WALL_MS};
+    for (unsigned i = 0; i < 10; i++) {
+        begin_with(i < 5 ? 1 : 3);
+        boot(offs_ms[i % 5]);
+        assert_waits();
+        synchronize_at(i % 5 == 3 ? 5 * DAY_MS : 8 * HOUR_MS);
+        assert_dated(i % 5 == 3 ? 5 * DAY_MS : 8 * HOUR_MS);
+        end(state);
+    }
+}
+
+static void clocks_that_differ_after_a_boot_are_no_failure(void **state)
+{
+    (void)state;
+    boot(8 * HOUR_MS);
+    for (uint64_t id = 1; id <= 3; id++)
+        sim.nodes[id].clock_off_ms += (int64_t)id * MINUTE_MS;
+    kz_sim_run(&sim, 3000);
+    assert_waits();
 }
 
 static void without_a_time_server_the_wait_ends_after_three_minutes(void **state)
@@ -292,7 +329,7 @@ static void without_a_time_server_the_wait_ends_after_three_minutes(void **state
     (void)state;
     boot(8 * HOUR_MS);
     kz_sim_run(&sim, 3 * MINUTE_MS - 4000);
-    assert_dated(0);
+    assert_waits();
     kz_sim_run(&sim, 4000);
     assert_dated(8 * HOUR_MS);
 
@@ -302,11 +339,81 @@ static void without_a_time_server_the_wait_ends_after_three_minutes(void **state
     assert_dated(16 * HOUR_MS);
 }
 
-static void a_boot_after_days_accepts_no_entry_before_synchronization(void **state)
+static void a_boot_after_days_needs_an_operator_once_the_wait_has_ended(void **state)
 {
     (void)state;
     boot(3 * DAY_MS);
+    assert_waits();
+    kz_sim_run(&sim, 3 * MINUTE_MS);
     assert_int_equal(apply().reason, KZ_REASON_CLOCK_STEP);
+    assert_false(kz_sim_figures(&sim, 1).waits_after_boot);
+    assert_non_null(strstr(sim.nodes[1].last_error, "clock_step"));
+}
+
+/* A later correction belongs to the boot, so it is not held back like a step. */
+static void a_boot_soon_after_an_entry_refuses_nothing_until_the_clock_moves(void **state)
+{
+    (void)state;
+    boot(14 * MINUTE_MS);
+    assert_dated(14 * MINUTE_MS);
+    set_clocks(5 * HOUR_MS);
+    kz_sim_run(&sim, 2000);
+    assert_waits();
+    synchronize_at(5 * HOUR_MS);
+    assert_dated(5 * HOUR_MS);
+}
+
+static void accepting_the_clocks_ends_the_wait(void **state)
+{
+    for (unsigned i = 0; i < 4; i++) {
+        begin_with(i < 2 ? 1 : 3);
+        boot(i % 2 == 0 ? 8 * HOUR_MS : -HOUR_MS);
+        assert_true(change(KZ_CHANGE_CLOCK, 0).index > 0);
+        if (i % 2 == 0) assert_dated(8 * HOUR_MS);
+        assert_int_equal(apply().code, KZ_ANSWER_APPLIED);
+        end(state);
+    }
+}
+
+/* The last entry is hours old, so only the other nodes can confirm a node's clock. */
+static void a_rolling_reboot_of_a_quiet_cluster_stops_no_writes(void **state)
+{
+    (void)state;
+    set_clocks(5 * HOUR_MS);
+    kz_sim_run(&sim, CONFIRM_MS + 2000);
+    for (uint64_t i = 0; i < 3; i++) {
+        assert_true(kz_sim_figures(&sim, leader).ledger_time < kz_sim_wall(&sim, 0) + HOUR_MS);
+        uint64_t id = 1 + (leader + i) % 3; /* The leader is the last one. */
+        sim.nodes[id].synchronized = false;
+        restart(id);
+    }
+    assert_dated(5 * HOUR_MS);
+}
+
+static void a_booting_leader_hands_over_to_nodes_that_know_the_time(void **state)
+{
+    (void)state;
+    uint64_t wrong = 1 + leader % 3;
+    kz_sim_crash(&sim, wrong);
+    sim.nodes[wrong].synchronized = false;
+    sim.nodes[wrong].clock_off_ms = 5 * HOUR_MS;
+    restart(wrong);
+    assert_int_equal(change(KZ_CHANGE_LEADER, wrong).code, KZ_ANSWER_APPLIED);
+    kz_sim_run(&sim, 3000);
+    assert_dated(0);
+}
+
+static void a_power_cut_during_a_held_step_backdates_nothing(void **state)
+{
+    (void)state;
+    set_clocks(5 * HOUR_MS);
+    kz_sim_crash(&sim, 1);
+    sim.nodes[1].synchronized = false;
+    sim.nodes[1].clock_record.held_origin_ms -= DAY_MS; /* The machine had run for a day. */
+    restart(1);
+    assert_waits();
+    synchronize_at(5 * HOUR_MS);
+    assert_dated(5 * HOUR_MS);
 }
 
 #define ONE(test)   cmocka_unit_test_setup_teardown(test, begin_one, end)
@@ -330,10 +437,16 @@ int main(void)
         THREE(a_restart_does_not_confirm_a_step),
         THREE(a_node_that_missed_the_step_leads_at_the_former_pace),
         ONE(a_restart_with_a_later_clock_needs_no_confirmation),
-        ONE(after_a_boot_the_time_waits_for_synchronization),
-        THREE(after_a_boot_the_time_waits_for_synchronization),
+        cmocka_unit_test(after_a_boot_writes_wait_for_synchronization),
+        THREE(clocks_that_differ_after_a_boot_are_no_failure),
         ONE(without_a_time_server_the_wait_ends_after_three_minutes),
-        ONE(a_boot_after_days_accepts_no_entry_before_synchronization),
+        ONE(a_boot_after_days_needs_an_operator_once_the_wait_has_ended),
+        ONE(a_boot_soon_after_an_entry_refuses_nothing_until_the_clock_moves),
+        THREE(a_boot_soon_after_an_entry_refuses_nothing_until_the_clock_moves),
+        cmocka_unit_test(accepting_the_clocks_ends_the_wait),
+        THREE(a_rolling_reboot_of_a_quiet_cluster_stops_no_writes),
+        THREE(a_booting_leader_hands_over_to_nodes_that_know_the_time),
+        ONE(a_power_cut_during_a_held_step_backdates_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -181,6 +181,57 @@ static void no_change_relies_on_a_stuck_member(void **state)
                      KZ_ANSWER_APPLIED);
 }
 
+/* Stops node ID in a quiet cluster. It keeps its links, and has every entry. */
+static void hang(uint64_t id)
+{
+    sim.nodes[id].paused_until_ms = UINT64_MAX;
+    kz_sim_run(&sim, SOON_MS);
+}
+
+static void no_change_relies_on_a_hung_member_of_a_quiet_cluster(void **state)
+{
+    (void)state;
+    hang(2);
+    hang(4);
+    assert_refused((struct kz_change){.what = KZ_CHANGE_REMOVE, .node = 3},
+                   "node 2 has stopped answering: restart that node first");
+    assert_refused(
+        (struct kz_change){
+            .what = KZ_CHANGE_UPDATE, .node = 3, .peer = {"x:1", 3}, .client = {"y:1", 3}},
+        "without node 3 nothing could be written");
+    assert_refused((struct kz_change){.what = KZ_CHANGE_LEADER, .node = 2}, "stopped answering");
+    assert_refused((struct kz_change){.what = KZ_CHANGE_PROMOTE, .node = 4}, "stopped answering");
+    sim.nodes[4].paused_until_ms = 0;
+    kz_sim_run(&sim, 100);
+    assert_int_equal(ask_for((struct kz_change){.what = KZ_CHANGE_REMOVE, .node = 2}).code,
+                     KZ_ANSWER_APPLIED);
+    kz_sim_run(&sim, 2 * KZ_CHECKPOINT_DELAY_MS);
+    assert_int_equal(ask_for((struct kz_change){.what = KZ_CHANGE_PROMOTE, .node = 4}).code,
+                     KZ_ANSWER_APPLIED);
+}
+
+static void a_node_without_a_leader_names_the_hung_voters(void **state)
+{
+    (void)state;
+    hang(2);
+    hang(3);
+    assert_health(1, 100, false, "nodes 2 and 3 do not answer");
+}
+
+static void a_leader_with_a_wrong_clock_does_not_hand_over_to_a_hung_voter(void **state)
+{
+    (void)state;
+    serve(&(struct kz_sim_options){.seed = 5, .nodes = 5});
+    kz_sim_run(&sim, SOON_MS);
+    uint64_t first = kz_sim_leader(&sim);
+    hang(first == 1 ? 2 : 1);
+    sim.nodes[first].clock_off_ms = -MINUTE_MS;
+    kz_sim_run(&sim, SOON_MS);
+    go_to(kz_sim_leader(&sim));
+    struct kz_entry territory = kz_sim_territory(++requests);
+    assert_int_equal(kz_sim_ask(&client, &territory).code, KZ_ANSWER_APPLIED);
+}
+
 static void a_distant_member_of_a_busy_cluster_stays_ready(void **state)
 {
     (void)state;
@@ -257,6 +308,15 @@ static void the_leader_stays_if_a_quorum_is_slow_too(void **state)
     assert_false(is_logged("node 1: disk_slow"));
 }
 
+static void a_slow_leader_does_not_count_a_hung_voter_as_faster(void **state)
+{
+    (void)state;
+    hang(2);
+    sim.nodes[1].disk.slow_ms = 500;
+    assert_leader_stays(1, MINUTE_MS);
+    assert_false(is_logged("node 1: disk_slow"));
+}
+
 static void short_delays_of_a_disk_do_not_move_the_leader(void **state)
 {
     (void)state;
@@ -278,11 +338,16 @@ int main(void)
         CASE(a_member_that_the_leader_cannot_supply_is_not_ready),
         CASE(no_node_is_ready_if_the_quorum_needs_a_stuck_voter),
         CASE(no_change_relies_on_a_stuck_member),
+        CASE(no_change_relies_on_a_hung_member_of_a_quiet_cluster),
+        CASE(a_node_without_a_leader_names_the_hung_voters),
+        cmocka_unit_test_teardown(a_leader_with_a_wrong_clock_does_not_hand_over_to_a_hung_voter,
+                                  end),
         CASE(a_distant_member_of_a_busy_cluster_stays_ready),
         CASE(steps_of_a_clock_are_not_reported_as_a_broken_link),
         cmocka_unit_test(a_slow_preferred_leader_hands_over_until_its_disk_is_fast),
         CASE(a_slow_leader_hands_over_although_an_operator_chose_it),
         CASE(the_leader_stays_if_a_quorum_is_slow_too),
+        CASE(a_slow_leader_does_not_count_a_hung_voter_as_faster),
         CASE(short_delays_of_a_disk_do_not_move_the_leader),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -85,6 +85,18 @@ class Outages(unittest.TestCase):
                 "kezek_ready": int(number != 0), 'kezek_role role="leader"': int(number == leader)})]
             self.expect(series + gateways("+"), *alerts)
 
+    def test_the_wait_after_a_boot_raises_no_alert(self):
+        gateway = target(GATEWAYS, "+", {"kezek_gateway_writable": 0})
+        alerts = [("KezekNoWrites", NODES), ("KezekNotReady", NODES), ("KezekNoGatewayWrites", GATEWAYS),
+                  ("KezekGatewayCannotWrite", GATEWAYS)]
+        for waits in 0, 1:
+            self.expect(nodes("+", kezek_ready=0, kezek_clock_boot_wait=waits) + gateway, *alerts * (1 - waits),
+                        among='severity!=""')
+        self.expect(nodes("+", kezek_ready=0) + gateway
+                    + nodes("+", labels=NODES + ',cluster="b"', kezek_ready=0, kezek_clock_boot_wait=1)
+                    + target(GATEWAYS + ',cluster="b"', "+", {"kezek_gateway_writable": 0}),
+                    *alerts, among='severity!=""')
+
     def test_it_is_critical_when_no_gateway_can_write(self):
         stuck = nodes("+") + target(f'{GATEWAYS},instance="stuck"', "+", {"kezek_gateway_writable": 0})
         self.expect(stuck + gateways("+"))

@@ -108,6 +108,14 @@ class Town(sandbox.Sandbox):
         self.nodes[0]["clock"] += self.nodes[0]["unconfirmed_ms"]
         self.assertEqual(self.found("clocks").problems[0].subject, "the clocks disagree")
 
+    def test_a_time_service_is_installed_only_where_there_is_none(self):
+        self.nodes[0]["synchronized"] = False
+        for has_service in "yes\n", "no\n":
+            self.patch(system, "run", mock.Mock(return_value=has_service))
+            advice = " ".join(self.found("clocks").advice)
+            self.assertIn("timedatectl set-ntp true", advice)
+            self.assertEqual("apt install" in advice, has_service == "no\n", advice)
+
     def test_a_time_from_a_clock_that_was_ahead_hides_no_failure(self):
         machines.record_round({})
         self.turns("upkeep", self, {"now": self.now - 55 * DAY_S}, "which is in the future")
