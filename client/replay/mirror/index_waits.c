@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The list of callbacks that wait for an entry, implemented as an unordered array. */
+/* The list of callbacks that wait for an entry, as an array in the order of addition. A wait
+ * that has ended has no callback, and keeps its slot until no loop over the array is running. */
 #include "client/replay/mirror/index_waits.h"
 
 #include "statemachine/base/infallible_allocation.h"
@@ -13,27 +14,34 @@ void kz_index_waits_add(struct kz_index_waits *waits, struct kz_index_wait wait)
     waits->items[waits->count++] = wait;
 }
 
+static void remove_ended(struct kz_index_waits *waits)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < waits->count; i++) {
+        if (waits->items[i].callback != NULL) waits->items[kept++] = waits->items[i];
+    }
+    waits->count = kept;
+}
+
 void kz_index_waits_complete(struct kz_index_waits *waits, uint64_t applied)
 {
-    for (uint32_t i = 0; i < waits->count;) {
-        if (waits->items[i].index > applied) {
-            i++;
-            continue;
-        }
-        struct kz_index_wait wait = waits->items[i];
-        waits->items[i] = waits->items[--waits->count];
+    waits->is_completing = true;
+    for (uint32_t i = 0; i < waits->count; i++) {
+        const struct kz_index_wait wait = waits->items[i];
+        if (wait.callback == NULL || wait.index > applied) continue;
+        waits->items[i].callback = NULL;
         wait.callback(wait.data);
-        i = 0;
     }
+    waits->is_completing = false;
+    remove_ended(waits);
 }
 
 void kz_index_waits_cancel(struct kz_index_waits *waits, const void *data)
 {
-    uint32_t kept = 0;
     for (uint32_t i = 0; i < waits->count; i++) {
-        if (waits->items[i].data != data) waits->items[kept++] = waits->items[i];
+        if (waits->items[i].data == data) waits->items[i].callback = NULL;
     }
-    waits->count = kept;
+    if (!waits->is_completing) remove_ended(waits);
 }
 
 void kz_index_waits_finish(struct kz_index_waits *waits)

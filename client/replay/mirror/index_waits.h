@@ -3,6 +3,7 @@
 #ifndef KZ_MIRROR_INDEX_WAITS_H
 #define KZ_MIRROR_INDEX_WAITS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct kz_index_wait {
@@ -16,13 +17,14 @@ struct kz_index_waits {
     struct kz_index_wait *items;
     uint32_t count;
     uint32_t capacity;
+    bool is_completing;
 };
 
 /* Adds WAIT to the list. Aborts the process if memory runs out. */
 void kz_index_waits_add(struct kz_index_waits *waits, struct kz_index_wait wait);
 
-/* Removes and calls the callbacks that wait for an entry up to APPLIED. A callback may add or
- * cancel other waits. */
+/* Removes and calls the callbacks that wait for an entry up to APPLIED, in the order in which they
+ * were added. A callback may add or cancel other waits. */
 void kz_index_waits_complete(struct kz_index_waits *waits, uint64_t applied);
 
 /* Removes all waits whose `data` is DATA, without calling them. */

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+kz_test(test_mirror_index_waits test_index_waits.c LINKS kz_mirror)
 kz_test(test_mirror_replica test_replica.c LINKS kz_mirror)
 
 if(TARGET kezekd)
