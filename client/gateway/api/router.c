@@ -25,7 +25,7 @@
 #define FRESH_MS               1000 /* The maximum age of a cached response. */
 #define STALE_MS               5000 /* Its maximum age for a request that had to wait for its turn. */
 #define SHED_MS                10000 /* A request that has waited this long for its turn is refused. */
-#define PRIORITY_BODY_SIZE_MAX 512
+#define PRIORITY_BODY_SIZE_MAX 1024 /* It fits an indented claim with every member of `seen`. */
 
 #define OVERLOADED "the gateway is overloaded and gives priority to claims; retry later"
 
@@ -158,7 +158,8 @@ static void on_caught_up(void *call, bool is_applied)
     }
 }
 
-/* Waits until the mirror has what the client has seen, so that the client never gets older data. */
+/* Waits until the mirror has what the client has seen, so that the client never gets older data. A
+ * claim would lose its place in the order of arrival, so it waits only if its code is unknown. */
 static bool catch_up(struct kz_call *call)
 {
     const struct kz_exchange_turn turn = kz_exchange_turn_of(call->exchange);
@@ -166,8 +167,10 @@ static bool catch_up(struct kz_call *call)
 
     call->is_caught_up = turn.was_requeued || seen <= kz_mirror_applied(call->gateway->mirror);
     if (call->is_caught_up) return true;
-    if (turn.request_class == KZ_CLASS_CLAIM ||
-        kz_budget_reserve(call, KZ_LIMIT_MIRROR_WAITS, kz_budget_sender(call), 1))
+    if (call->route->request_class == KZ_CLASS_CLAIM &&
+        kz_auth_has_family_code(call->gateway, call->request, call->numbers[0]))
+        return true;
+    if (kz_budget_reserve(call, KZ_LIMIT_MIRROR_WAITS, kz_budget_sender(call), 1))
         kz_await_seen(call->gateway, seen, on_caught_up, call);
     return false;
 }

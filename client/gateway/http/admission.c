@@ -152,9 +152,12 @@ void kz_http_schedule(struct kz_exchange *exchange)
 
 void kz_exchange_requeue(struct kz_exchange *exchange)
 {
+    const struct kz_http_options *options = &exchange->server->options;
+
     KZ_ASSERT(exchange->phase == PHASE_HANDLING && !exchange->was_requeued);
     exchange->phase = PHASE_WAITING;
     exchange->was_requeued = true;
+    exchange->priority = options->classify(options->context, exchange);
     kz_connection_account(exchange);
     kz_http_schedule(exchange);
 }

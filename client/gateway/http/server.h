@@ -107,8 +107,8 @@ struct kz_exchange_turn {
 
 struct kz_exchange_turn kz_exchange_turn_of(const struct kz_exchange *exchange);
 
-/* Gives a request back without a response, so that `on_request` receives it again in its turn. A
- * request can be given back only once. */
+/* Gives a request back without a response, so that it is classified again and `on_request`
+ * receives it in its turn. A request can be given back only once. */
 void kz_exchange_requeue(struct kz_exchange *exchange);
 
 /* Has ON_TURN called with DATA in the client's next turn, so that a handler can divide long work.

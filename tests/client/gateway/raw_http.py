@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import secrets
 import socket
+import typing
 
 import portal
 
@@ -31,6 +32,18 @@ def shrink_buffers(unconnected: socket.socket) -> None:
 
 def receipt(code: portal.Code) -> Headers:
     return {"Authorization": f"Receipt {code.digits}"}
+
+
+def seen_of(view: dict[str, typing.Any], action: str = "claim") -> dict[str, object]:
+    """Returns the `seen` that client/portal/src/data/change.ts sends with ACTION from a page that shows VIEW."""
+    names = "referral", "attends", "until", "wishes" if action == "wish" else "transfer"
+    return {"index": view["index"], "state": view["state"]} | {name: view["family"][name] for name in names}
+
+
+def portal_claim(family: Family, kindergartens: list[int], view: dict[str, typing.Any]) -> bytes:
+    """Returns the claim that the portal sends from a page that shows VIEW."""
+    return encode(f"{APPLICATIONS}/{family[0]}/claim", {"kindergartens": kindergartens, "seen": seen_of(view)},
+                  receipt(family[1]) | {"Kezek-Index": str(view["index"])})
 
 
 def application_form(child: int, code: portal.Code | None = None) -> dict[str, object]:

@@ -202,6 +202,8 @@ class EventLoop(unittest.TestCase):
         forged = {"claims with a wrong code": command((family[0], portal.Code()), "claim", body)}
         repeated = {"another family's repeated claims": command(self.town.families[2], "claim", body)}
         self.assert_overtakes(command(family, "claim", body), 400, self.reads | forged | repeated)
+        # An indented body with every member of `seen` is about this large.
+        self.assert_overtakes(command(family, "claim", body | {"padding": " " * 700}), 400, repeated)
 
     def test_a_page_overtakes_the_reads_of_another_address(self):
         self.assert_overtakes(encode(page_of(self.town.families[1]), None, NEIGHBOUR), 200, self.reads)

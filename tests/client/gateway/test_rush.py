@@ -2,15 +2,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Thousands at once: they claim open places, and they listen."""
 import collections
+import http.client
 import json
 import pathlib
-import secrets
 import select
 import signal
 import sys
 import unittest
 
 import portal
+import raw_http
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "statemachine/rules"))
 
@@ -19,11 +20,11 @@ from model import stories  # noqa: E402
 FAMILIES, PLACES = 3000, 100
 
 
-def claim_of(number: int, code: portal.Code) -> bytes:
-    body = json.dumps({"kindergartens": [1]})
-    return (f"POST /api/v1/applications/{number}/claim HTTP/1.1\r\nHost: a\r\nConnection: close\r\n"
-            f"Authorization: Receipt {code.digits}\r\nIdempotency-Key: {secrets.token_hex(16)}\r\n"
-            f"Content-Length: {len(body)}\r\n\r\n{body}").encode()
+def claims_of(town: portal.Town, numbers: list[int]) -> list[bytes]:
+    """Returns the portal's claim for each application. All wait, so their pages have the same `seen`."""
+    families = [(number, portal.Code(i.to_bytes(16, "big"))) for i, number in enumerate(numbers)]
+    view = town.get(f"{raw_http.APPLICATIONS}/{numbers[-1]}", **raw_http.receipt(families[-1][1]))[1]
+    return [raw_http.portal_claim(family, [1], view) for family in families]
 
 
 def ask_at_once(town: portal.Town, requests: list[bytes]) -> dict[bytes, tuple[str, str | None]]:
@@ -34,7 +35,8 @@ def ask_at_once(town: portal.Town, requests: list[bytes]) -> dict[bytes, tuple[s
     answers = {}
     for request, line in lines.items():
         with line, line.makefile("rb") as answer:
-            status, body = answer.readline().split()[1], answer.read().partition(b"\r\n\r\n")[2]
+            status = answer.readline().split()[1]
+            body = answer.read(int(http.client.parse_headers(answer)["Content-Length"]))
             answers[request] = status.decode(), json.loads(body).get("type")
     return answers
 
@@ -45,7 +47,7 @@ class Rush(unittest.TestCase):
         entries = stories.open_places(FAMILIES, PLACES).entries
         numbers = [entry["index"] for entry in entries if entry["type"] == "application"]
         with portal.Town("2026-11-20T10:00:00+05:00", entries=entries) as town:
-            claims = [claim_of(number, portal.Code(i.to_bytes(16, "big"))) for i, number in enumerate(numbers)]
+            claims = claims_of(town, numbers)
             answers = ask_at_once(town, claims)
             # On a slow machine the time of some runs out. They ask again with the same key, as pages do.
             answers |= ask_at_once(town, [claim for claim, answer in answers.items() if answer == ("504", "unknown")])
@@ -55,21 +57,21 @@ class Rush(unittest.TestCase):
     def test_an_application_has_one_claim_in_flight(self):
         entries = stories.open_places(3, 2).entries
         numbers = [entry["index"] for entry in entries if entry["type"] == "application"]
-        code = portal.Code((2).to_bytes(16, "big"))
         with portal.Town("2026-11-20T10:00:00+05:00", entries=entries) as town:
             node, = town.nodes
             lines = [self.enterContext(town.connect()) for _ in range(2)]
+            *claims, last = (claims_of(town, numbers)[2] for _ in range(3))
             node.process.send_signal(signal.SIGSTOP)
             try:
-                for line in lines:
-                    line.sendall(claim_of(numbers[2], code))
+                for line, claim in zip(lines, claims):
+                    line.sendall(claim)
                 refused = select.select(lines, [], [])[0][0]
                 self.assertEqual(refused.recv(12), b"HTTP/1.1 429")
             finally:
                 node.process.send_signal(signal.SIGCONT)
             lines.remove(refused)
             self.assertIn(lines[0].recv(12), (b"HTTP/1.1 200", b"HTTP/1.1 504"))
-            self.assertNotIn(("429", "too_many"), ask_at_once(town, [claim_of(numbers[2], code)]).values())
+            self.assertNotIn(("429", "too_many"), ask_at_once(town, [last]).values())
 
     def test_who_listens_too_late_is_told_to_ask_instead(self):
         with portal.Town("2026-11-20T10:00:00+05:00") as town:

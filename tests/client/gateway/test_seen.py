@@ -4,17 +4,15 @@
 from __future__ import annotations
 
 import concurrent.futures
-import contextlib
-import copy
 import itertools
 import secrets
 import signal
-import socket
-import threading
-import time
 import unittest
 
 import portal
+import raw_http
+import second_gateway
+from crowded_town import Connection
 from office import refusal
 from test_events import Stream
 
@@ -38,41 +36,6 @@ class Family:
 
     def send(self, command: str, key: str | None = None, **body: object) -> tuple[int, dict]:
         return self.town.post(f"{self.path}/{command}", body, self.code, key)
-
-
-class SlowRelay:
-    """Relays connections to a node, and can delay what the node sends on the mirror's connection."""
-
-    def __init__(self, endpoint: str) -> None:
-        host, port = endpoint.rsplit(":", 1)
-        self.node = host, int(port)
-        self.listener = socket.create_server(("127.0.0.1", 0))
-        self.endpoint = f"127.0.0.1:{self.listener.getsockname()[1]}"
-        self.received: dict[socket.socket, int] = {}
-        self.slow: socket.socket | None = None
-        threading.Thread(target=self.accept, daemon=True).start()
-
-    def accept(self) -> None:
-        with contextlib.suppress(OSError):
-            while True:
-                client = self.listener.accept()[0]
-                node = socket.create_connection(self.node)
-                self.received[client] = 0
-                for pair in (client, node), (node, client):
-                    threading.Thread(target=self.copy, args=pair, daemon=True).start()
-
-    def copy(self, source: socket.socket, target: socket.socket) -> None:
-        with contextlib.suppress(OSError), target:
-            while data := source.recv(65536):
-                if target in self.received:
-                    self.received[target] += len(data)
-                if target is self.slow:
-                    time.sleep(0.5)
-                target.sendall(data)
-
-    def delay_mirror(self) -> None:
-        """The mirror has downloaded the ledger, so its connection has received the most."""
-        self.slow = max(self.received, key=self.received.get)
 
 
 class Seen(unittest.TestCase):
@@ -142,29 +105,23 @@ class Seen(unittest.TestCase):
             statuses = pool.map(lambda i: family.send("wish", kindergartens=[i % 3 + 1], seen=seen)[0], range(6))
         self.assertEqual(sorted(statuses), [200] + [412] * 5)
 
-    def start_second_gateway(self, endpoint: str) -> portal.Town:
-        """Returns the town as the clients of another gateway see it."""
-        second = copy.copy(self.town)
-        second.port = portal.cluster.free_ports(1)[0]
-        second.start("second", "--listen", f"127.0.0.1:{second.port}", "--endpoints", endpoint,
-                     "--key", second.directory / "gateway/kezek/key", "--data", second.directory / "second")
-        self.addCleanup(second.stop, "second")
-        second.wait_for(lambda: second.state() == b"ready\n")
-        return second
-
     def test_a_lagging_mirror_does_not_pass_a_stale_request(self) -> None:
-        family, relay = self.referred(2022), SlowRelay(self.town.nodes.endpoints)
-        self.addCleanup(relay.listener.close)
-        second, seen = self.start_second_gateway(relay.endpoint), family.look()
-        relay.delay_mirror()
-        family.send("decline")
-        referral = family.send("claim", kindergartens=[2])[1]["referral"]
-        self.assertEqual(refusal(second.post(f"{family.path}/decline", {"seen": seen}, family.code)), CHANGED)
+        family = self.referred(2022)
+        (second, relay), seen = self.enterContext(second_gateway.start(self.town)), family.look()
+        stale = Connection(second.port)
+        self.addCleanup(stale.close)
+        with relay.holding_mirror():
+            family.send("decline")
+            referral = family.send("claim", kindergartens=[2])[1]["referral"]
+            stale.send(raw_http.encode(f"{family.path}/decline", {"seen": seen}, raw_http.receipt(family.code)))
+            second.get("/livez")  # The gateway has now read the request.
+        response = stale.read()
+        self.assertEqual(refusal((response.status, response.body)), CHANGED)
         self.assertEqual(family.look()["referral"], referral)
 
     def test_an_event_reports_a_referral_that_replaces_another_at_once(self) -> None:
         family, other = self.referred(2023), Family(self.town, 2024)
-        second = self.start_second_gateway(self.town.nodes.endpoints)
+        second, _ = self.enterContext(second_gateway.start(self.town))
         stream = Stream(second, f"?application={family.number},{other.number}")
         self.addCleanup(stream.close)
         self.assertEqual([stream.next()[2]["state"] for _ in range(2)], ["referred", "waiting"])

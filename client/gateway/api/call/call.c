@@ -131,6 +131,15 @@ bool kz_call_is_in_ledger(const struct kz_call *call)
     return kz_call_find_request(call, call->write.request, NULL, NULL);
 }
 
+bool kz_call_conflicts(const struct kz_call *call, const struct kz_entry *command)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_outcome outcome;
+
+    return kz_machine_is_duplicate(view.machine, command, view.now, &outcome) &&
+           outcome.result == KZ_RESULT_CONFLICT;
+}
+
 bool kz_call_is_retry(const struct kz_call *call)
 {
     struct kz_entry_summary entry;

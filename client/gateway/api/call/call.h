@@ -175,4 +175,8 @@ bool kz_call_is_in_ledger(const struct kz_call *call);
  * application. */
 bool kz_call_is_retry(const struct kz_call *call);
 
+/* Returns true if the mirror has a different command with the request id of COMMAND (R29). A
+ * handler needs this only if it acts on a used id before the leader has compared the commands. */
+bool kz_call_conflicts(const struct kz_call *call, const struct kz_entry *command);
+
 #endif

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Refuses a write whose data has changed since the user viewed it.
  *
- * The comparison uses a mirror that has every entry that was acknowledged before the request
- * arrived. The ledger has no conditional entries, so an entry that is appended between the
- * comparison and the command goes unnoticed (docs/integrating/http-api.md). */
+ * Except for a family's claim, the comparison uses a mirror that has every entry that was
+ * acknowledged before the request arrived. The ledger has no conditional entries, so an entry that
+ * is appended between the comparison and the command goes unnoticed
+ * (docs/integrating/http-api.md). */
 #include "client/gateway/api/operations/preconditions.h"
 
 #include "client/gateway/api/call/authentication.h"
@@ -78,13 +79,9 @@ static json_t *read_compared(const struct kz_call *call)
     return json_loadb(text, size, 0, NULL);
 }
 
-/* Returns true if the application still has the values that the user saw on the screen. The request
- * body gives those values in the object `seen`. If there is no such object, nothing is compared.
- *
- * In a request from staff, `seen` must include the fields that the table below marks as required. A
- * missing one counts as a mismatch. Any other field is compared only if `seen` includes it.
- */
-static bool is_as_seen(const struct kz_call *call)
+/* In a request from staff, `seen` must include the fields that the table below marks as required. A
+ * missing one counts as a mismatch. Any other field is compared only if `seen` includes it. */
+bool kz_preconditions_is_as_seen(const struct kz_call *call)
 {
     static const struct {
         const char *name;
@@ -130,7 +127,7 @@ bool kz_preconditions_refuse_changed(struct kz_call *call)
         if (are_settings_as_seen(call, &call->command->entry.policy)) return false;
         problem.title_key = "changed_settings";
     } else {
-        if (is_as_seen(call)) return false;
+        if (kz_preconditions_is_as_seen(call)) return false;
         problem.current_version =
             kz_application_read(call, application, kz_auth_may_see_private(call, application));
     }
@@ -154,21 +151,25 @@ static bool take_turn(struct kz_call *call)
     return true;
 }
 
-static void on_current(void *data, bool is_current)
+void kz_preconditions_refuse_uncompared(struct kz_call *call)
 {
     static const struct kz_problem unavailable = {
         .code = "busy",
         .title_key = "no_changes",
         .detail = "the gateway cannot compare `seen` with the cluster's last entry; retry later",
     };
+    kz_reply_problem(call, &unavailable);
+}
+
+static void on_current(void *data, bool is_current)
+{
     struct kz_call *call = data;
-    bool is_family_claim = call->command == NULL && call->route->request_class == KZ_CLASS_CLAIM;
 
     if (!is_current) {
-        kz_reply_problem(call, &unavailable);
+        kz_preconditions_refuse_uncompared(call);
         return;
     }
-    bool is_compared = !is_family_claim && !kz_call_is_in_ledger(call);
+    bool is_compared = !kz_call_is_in_ledger(call);
     if (is_compared && !is_policy(call) && !take_turn(call)) {
         kz_await_current(call->gateway, TURN_MS, on_current, call);
     } else if (!is_compared || !kz_preconditions_refuse_changed(call)) {
@@ -199,6 +200,12 @@ bool kz_preconditions_check(struct kz_call *call)
     }
     /* A retry gets the answer of its first attempt, whatever has changed since. */
     if (kz_call_is_in_ledger(call)) return true;
+    const json_t *index = json_object_get(seen, "index");
+    if (call->principal.is_family && index != NULL && !json_is_integer(index)) {
+        kz_reply_error(call, "invalid", "seen.index: must be the application's index, an integer");
+        return false;
+    }
+    if (entry == NULL && route->request_class == KZ_CLASS_CLAIM) return true;
     kz_await_current(call->gateway, 0, on_current, call);
     return false;
 }

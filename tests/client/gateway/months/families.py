@@ -5,10 +5,12 @@ from __future__ import annotations
 import collections
 import dataclasses
 import datetime
+import json
 import random
 import secrets
 
 import portal
+import raw_http
 
 from .applications import Application, Subscription, describe, has_ended, offer_in
 from .checks import GIVING_UP, check_request
@@ -22,12 +24,6 @@ ACTIONS = {"waiting": ["wish", "wish", "rest", "postpone", "withdraw"],
            "called": ["claim"] * 4 + ["rest", "postpone", "withdraw"],
            "referred": ["decline"] * 4 + ["withdraw"],
            "resting": ["ready"] * 3 + ["wish", "postpone"], "paused": ["withdraw"], "enrolled": ["wish"]}
-
-
-def seen_on_page(view: Json, action: str) -> Json:
-    """Returns the precondition that client/portal/src/data/change.ts sends with ACTION."""
-    names = "referral", "attends", "until", "wishes" if action == "wish" else "transfer"
-    return {"index": view["index"], "state": view["state"]} | {name: view["family"][name] for name in names}
 
 
 @dataclasses.dataclass
@@ -114,7 +110,7 @@ class Families:
                 self.deliver(request)
 
     def compose(self, application: Application, device: int, view: Json, action: str) -> Request:
-        body: Json = {"seen": seen_on_page(view, action)}
+        body: Json = {"seen": raw_http.seen_of(view, action)}
         if action == "wish":
             body["kindergartens"] = self.kindergartens.choose_wishes(view["territory"], view["family"]["attends"])
         elif action == "claim":
@@ -127,8 +123,11 @@ class Families:
     def deliver(self, request: Request) -> None:
         application = request.application
         before = application.view
-        status, body = response = self.processes.post(f"{application.path}/{request.action}", request.body,
-                                                      request.code, request.key)
+        headers = {"Idempotency-Key": request.key, "Kezek-Index": str(request.view["index"])}
+        status, _, text = self.processes.ask("POST", f"{application.path}/{request.action}", request.body,
+                                             headers | raw_http.receipt(request.code))
+        body = json.loads(text)
+        response = status, body
         is_outdated = (status == 401 and request.code is not application.code) or (
             status == 400 and application.attends in request.body.get("kindergartens", []))
         assert status in (200, 409, 412) or is_outdated, response

@@ -81,12 +81,18 @@ static void fail(struct half *half, const struct kezek_error *error)
 }
 
 /* Returns the pair of commands for CALL. Only an enrolled application can be in a transfer, and
- * any other one would lose its wishes although the `decline` is refused. In that case, sends an
- * error response and returns NULL. */
+ * any other one would lose its wishes although the `decline` is refused. So would one whose key
+ * belongs to another command. In those cases, sends an error response and returns NULL. */
 static struct pair *begin_pair(struct kz_call *call, void (*done)(struct kz_call *call))
 {
     struct kz_application_view application;
+    struct kz_entry decline = {.type = KZ_DECLINE, .application_only = {call->numbers[0]}};
 
+    memcpy(decline.request, call->write.request, KZ_ID_SIZE);
+    if (kz_call_conflicts(call, &decline)) {
+        kz_reply_error(call, "conflict", NULL);
+        return NULL;
+    }
     if (kz_machine_application(kz_mirror_machine(call->gateway->mirror), call->numbers[0],
                                &application) &&
         application.state != KZ_ENROLLED && !kz_call_is_in_ledger(call)) {

@@ -29,11 +29,16 @@
  * this time, the request is submitted even if they have not opened. It includes five seconds for
  * the leader's pacing (KZ_SCHEDULED_PACED_MS). */
 #define WAIT_MS 10000
+/* The time that the leader then has to answer. With two portals, nginx waits for 12 seconds. */
+#define OVERDUE_TIMEOUT_MS 1000
 
 struct claim {
     struct kz_delayed_claim delayed; /* It is first, so that a pointer to it is one to the claim. */
     struct kz_call *call;
     uint64_t application;
+    uint32_t territory;
+    /* The mirror can be compared with `seen` only if it has this entry. It is 0 if unknown. */
+    json_int_t seen_index;
     unsigned count;
     unsigned wish_index; /* The index in `wishes` of the kindergarten that is being tried. */
     uint32_t wishes[KZ_WISHES_MAX];
@@ -95,45 +100,85 @@ static struct kz_call *finish(struct claim *claim)
     return call;
 }
 
-/* ---- Responses ---- */
+/* ---- What the mirror knows ---- */
 
-/* Sends the response for a claim that got a place at the kindergarten `wishes[AT]`. INDEX is the
- * index of the resulting ledger entry. */
-static void succeed(struct claim *claim, unsigned at, uint64_t index)
+static bool is_mirror_behind(const struct claim *claim)
 {
-    const struct kz_machine *machine = kz_mirror_machine(claim->call->gateway->mirror);
-    struct kz_application_view application = {.number = 0};
-    uint32_t kindergarten = claim->wishes[at];
-
-    (void)kz_machine_application(machine, claim->application, &application);
-    bool is_still_referred = application.state == KZ_REFERRED && application.referral == index;
-    if (is_still_referred && application.kindergarten != kindergarten) {
-        kz_reply_error(finish(claim), "conflict",
-                       "Idempotency-Key: already used with different kindergartens");
-        return;
-    }
-    json_t *response = json_pack(
-        "{sI ss sI sI sI so}", "application", (json_int_t)claim->application, "state",
-        kz_enum_name(&kz_application_state_names, application.state), "kindergarten",
-        (json_int_t)kindergarten, "wish", (json_int_t)at + 1, "referral", (json_int_t)index,
-        "last_day", kz_json_date(is_still_referred ? application.last_day : 0));
-    kz_reply(finish(claim), 200, response);
+    return claim->seen_index > (json_int_t)kz_mirror_applied(claim->call->gateway->mirror);
 }
 
-/* Looks for a successful entry from an earlier attempt of the same claim. If there is one, sends
- * the response and returns true. */
-static bool reply_if_succeeded_before(struct claim *claim)
+static bool is_wish_unopened(const struct claim *claim)
 {
-    for (unsigned i = 0; i < claim->count; i++) {
+    const struct kz_view view = kz_call_view(claim->call);
+
+    return kz_availability_waits_for_morning(&view, claim->application,
+                                             claim->wishes[claim->wish_index]);
+}
+
+/* Returns true if the leader must open today's new kindergarten places now or within EARLY_MS, and
+ * has not done so yet. EARLY_MS allows for small differences between clocks. Without that margin, a
+ * request sent exactly at the opening hour could be refused as too early. */
+static bool is_morning_due(void *gateway, uint32_t territory)
+{
+    struct kz_view view = kz_call_view(&(struct kz_call){.gateway = gateway});
+
+    view.now += EARLY_MS;
+    return kz_availability_is_opening_due(&view, territory);
+}
+
+/* ---- Responses ---- */
+
+/* Responds to CALL, whose wish of the rank WISH got a place at KINDERGARTEN in the entry INDEX. For
+ * a retry, that referral may have ended, and then has no last day. */
+static void reply_claimed(struct kz_call *call, uint32_t kindergarten, unsigned wish,
+                          uint64_t index)
+{
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+    struct kz_application_view application = {.number = 0};
+
+    (void)kz_machine_application(machine, call->numbers[0], &application);
+    bool is_still_referred = application.state == KZ_REFERRED && application.referral == index;
+    json_t *response =
+        json_pack("{sI ss sI sI sI so}", "application", (json_int_t)call->numbers[0], "state",
+                  kz_enum_name(&kz_application_state_names, application.state), "kindergarten",
+                  (json_int_t)kindergarten, "wish", (json_int_t)wish, "referral", (json_int_t)index,
+                  "last_day", kz_json_date(is_still_referred ? application.last_day : 0));
+    kz_reply(call, 200, response);
+}
+
+/* Looks for a successful entry under any request id of the claim's key. If there is one, responds
+ * and returns true. The claim is a retry only if that entry is its own wish of that rank. */
+static bool reply_if_key_is_used(struct claim *claim)
+{
+    for (unsigned i = 0; i < KZ_WISHES_MAX; i++) {
+        struct kz_entry wish = {.type = KZ_CLAIM, .claim = {claim->application, claim->wishes[i]}};
         enum kz_result result;
         uint64_t index;
-        if (kz_call_find_request(claim->call, claim->requests[i], &index, &result) &&
-            result == KZ_RESULT_OK) {
-            succeed(claim, i, index);
-            return true;
+
+        memcpy(wish.request, claim->requests[i], KZ_ID_SIZE);
+        if (!kz_call_find_request(claim->call, wish.request, &index, &result) ||
+            result != KZ_RESULT_OK)
+            continue;
+        if (kz_call_conflicts(claim->call, &wish)) {
+            kz_reply_error(finish(claim), "conflict",
+                           "Idempotency-Key: already used for another command; send a new key");
+        } else {
+            reply_claimed(finish(claim), wish.claim.kindergarten, i + 1, index);
         }
+        return true;
     }
     return false;
+}
+
+/* Responds with `changed` and returns true if the mirror shows a change since the family looked. A
+ * mirror that lacks what the family saw is not compared. */
+static bool reply_if_changed(struct claim *claim)
+{
+    struct kz_call *call = claim->call;
+
+    if (is_mirror_behind(claim) || !kz_preconditions_refuse_changed(call)) return false;
+    (void)finish(claim);
+    return true;
 }
 
 static void fail(struct claim *claim, const char *code)
@@ -202,9 +247,12 @@ static void reply_outcome_unknown(struct claim *claim)
 static void on_claim_applied(void *data, bool is_applied)
 {
     struct claim *claim = data;
+    uint32_t kindergarten = claim->wishes[claim->wish_index];
+    unsigned wish = claim->wish_index + 1;
+    uint64_t index = claim->call->write.index;
 
     if (is_applied) {
-        succeed(claim, claim->wish_index, claim->call->write.index);
+        reply_claimed(finish(claim), kindergarten, wish, index);
     } else {
         reply_outcome_unknown(claim);
     }
@@ -219,7 +267,7 @@ static void on_refusal_applied(void *data, bool is_applied)
 
     if (!is_applied) {
         reply_outcome_unknown(claim);
-    } else if (!reply_if_succeeded_before(claim)) {
+    } else if (!reply_if_key_is_used(claim) && !reply_if_changed(claim)) {
         refuse_wish(claim, "wrong_state");
     }
 }
@@ -231,6 +279,8 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
 
     if (outcome->code == KEZEK_OK) {
         claim->call->write.index = outcome->index;
+        /* A new entry follows everything that the client has seen. */
+        claim->call->is_caught_up |= !outcome->repeated;
         kz_await_written(gateway, outcome, on_claim_applied, claim);
     } else if (outcome->code != KEZEK_REFUSED || outcome->result == NULL ||
                kz_write_lacks_own_right(claim->call, outcome)) {
@@ -238,7 +288,8 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     } else if (strcmp(outcome->result, "wrong_state") == 0) {
         kz_await_entry(gateway, outcome->as_of, on_refusal_applied, claim);
     } else {
-        refuse_wish(claim, outcome->result);
+        bool is_early = can_try_next(outcome->result) && is_wish_unopened(claim);
+        refuse_wish(claim, is_early ? "not_yet" : outcome->result);
     }
 }
 
@@ -246,11 +297,12 @@ static void try_wish(struct claim *claim)
 {
     struct kz_call *call = claim->call;
     struct kezek_client *client = kezek_uv_client(call->gateway->kezek);
-    const struct kz_view view = kz_call_view(call);
     struct kezek_error error;
-    uint32_t kindergarten = claim->wishes[claim->wish_index];
+    bool is_unopened = is_wish_unopened(claim);
+    bool is_overdue = is_unopened && is_morning_due(call->gateway, claim->territory);
 
-    if (kz_availability_waits_for_morning(&view, claim->application, kindergarten)) {
+    /* If the mirror may lack the entries that opened the place, only the leader can refuse. */
+    if (is_unopened && !is_overdue && call->is_caught_up && !is_mirror_behind(claim)) {
         refuse_wish(claim, "not_yet");
         return;
     }
@@ -258,9 +310,10 @@ static void try_wish(struct claim *claim)
         .size = sizeof claim->command,
         .type = "claim",
         .application = claim->application,
-        .kindergarten = kindergarten,
+        .kindergarten = claim->wishes[claim->wish_index],
         .code = call->principal.code,
         .independent = true,
+        .timeout_ms = is_overdue ? OVERDUE_TIMEOUT_MS : 0,
     };
     memcpy(claim->command.request, claim->requests[claim->wish_index], KZ_ID_SIZE);
     if (kezek_client_submit(client, &claim->command, on_outcome, claim, &error) == KEZEK_OK) return;
@@ -269,30 +322,38 @@ static void try_wish(struct claim *claim)
     kz_write_reply_outcome(finish(claim), &outcome);
 }
 
+static void on_last_index(void *data, const struct kezek_answer *answer)
+{
+    struct claim *claim = data;
+
+    if (answer->code != KEZEK_OK) {
+        kz_preconditions_refuse_uncompared(finish(claim));
+        return;
+    }
+    claim->seen_index = (json_int_t)answer->applied;
+    if (!reply_if_key_is_used(claim) && !reply_if_changed(claim)) try_wish(claim);
+}
+
 /* Tries the first wish, unless the application has changed since the family saw it. The cause of
- * that change may be an earlier attempt of the same claim. */
+ * that change may be an earlier attempt of the same claim. Without `seen.index`, a difference may
+ * also mean that the mirror lags, so the cluster's last index takes its place. */
 static void try_first_wish(struct claim *claim)
 {
-    if (reply_if_succeeded_before(claim)) return;
-    if (kz_preconditions_refuse_changed(claim->call)) {
-        (void)finish(claim);
-    } else {
+    static const struct kezek_question status = {sizeof status, .what = KEZEK_ASK_STATUS};
+    struct kz_call *call = claim->call;
+
+    if (reply_if_key_is_used(claim)) return;
+    if (claim->seen_index != 0) {
+        if (!reply_if_changed(claim)) try_wish(claim);
+    } else if (!call->is_caught_up || kz_preconditions_is_as_seen(call)) {
         try_wish(claim);
+    } else if (kezek_client_ask(call->write.client, &status, on_last_index, claim, NULL) !=
+               KEZEK_OK) {
+        kz_preconditions_refuse_uncompared(finish(claim));
     }
 }
 
 /* ---- Waiting for the morning ---- */
-
-/* Returns true if the leader must open today's new kindergarten places now or within EARLY_MS, and
- * has not done so yet. EARLY_MS allows for small differences between clocks. Without that margin, a
- * request sent exactly at the opening hour could be refused as too early. */
-static bool is_morning_due(void *gateway, uint32_t territory)
-{
-    struct kz_view view = kz_call_view(&(struct kz_call){.gateway = gateway});
-
-    view.now += EARLY_MS;
-    return kz_availability_is_opening_due(&view, territory);
-}
 
 /* Submits the delayed requests, in order of arrival, once the leader has opened today's new places
  * in their territory. A request that has waited for WAIT_MS is submitted even if the places have
@@ -321,15 +382,15 @@ static void begin(struct claim *claim)
 
     (void)kz_machine_application(kz_mirror_machine(gateway->mirror), claim->application,
                                  &application);
-    uint32_t territory = application.queue.territory;
-    if (!kz_delayed_claims_has(&claims->delayed, territory) &&
-        !is_morning_due(gateway, territory)) {
+    claim->territory = application.queue.territory;
+    if (!kz_delayed_claims_has(&claims->delayed, claim->territory) &&
+        !is_morning_due(gateway, claim->territory)) {
         try_first_wish(claim);
         return;
     }
     if (claims->delayed.waiting == NULL)
         (void)uv_timer_start(&claims->timer, on_timer, POLL_MS, POLL_MS);
-    kz_delayed_claims_add(&claims->delayed, territory, &claim->delayed,
+    kz_delayed_claims_add(&claims->delayed, claim->territory, &claim->delayed,
                           uv_now(gateway->loop) + WAIT_MS);
 }
 
@@ -365,16 +426,7 @@ void kz_claims_request_id(const uint8_t key[static KZ_ID_SIZE], unsigned wish,
 
 static void on_signed(struct kz_call *call)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
-    struct kz_application_view application = {.number = 0};
-
-    (void)kz_machine_application(machine, call->numbers[0], &application);
-    kz_reply(call, 200,
-             json_pack("{sI ss sI si sI so}", "application", (json_int_t)application.number,
-                       "state", kz_enum_name(&kz_application_state_names, application.state),
-                       "kindergarten", (json_int_t)application.kindergarten, "wish", 1, "referral",
-                       (json_int_t)call->write.index, "last_day",
-                       kz_json_date(application.last_day)));
+    reply_claimed(call, call->command->entry.claim.kindergarten, 1, call->write.index);
 }
 
 void kz_post_claim(struct kz_call *call)
@@ -398,11 +450,13 @@ void kz_post_claim(struct kz_call *call)
         return;
     }
     struct claim *claim = add(gateway->claims, call, application);
+    claim->seen_index =
+        json_integer_value(json_object_get(json_object_get(call->body, "seen"), "index"));
     claim->count = (unsigned)count;
     memcpy(claim->wishes, wishes, claim->count * sizeof *wishes);
-    for (unsigned i = 0; i < claim->count; i++)
+    for (unsigned i = 0; i < KZ_WISHES_MAX; i++)
         kz_claims_request_id(call->write.request, i + 1, claim->requests[i]);
-    if (!reply_if_succeeded_before(claim)) begin(claim);
+    if (!reply_if_key_is_used(claim)) begin(claim);
 }
 
 /* ---- Setup and teardown ---- */

@@ -12,6 +12,7 @@
  *    leader has refused the command.
  * 4. The commands carry the flag `independent` (docs/reference/protocol.md), which lets the leader
  *    refuse them without appending an entry to the ledger.
+ * 5. First wishes are submitted in order of arrival. docs/internals/gateway.md has the exceptions.
  */
 #ifndef KZ_HANDLERS_PLACE_CLAIMS_H
 #define KZ_HANDLERS_PLACE_CLAIMS_H
