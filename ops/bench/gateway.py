@@ -36,6 +36,7 @@ sys.path[:0] = [str(ROOT / "tests/client/gateway"), str(ROOT / "tests/statemachi
 import gateway_import  # noqa: E402
 import nodes  # noqa: E402
 import portal  # noqa: E402  (the town that the tests use)
+import raw_http  # noqa: E402
 from model import stories  # noqa: E402
 
 EVENING, OPENING = "2026-11-16", "2026-11-20"  # of the bulletin, and of the fourth working day after it
@@ -107,15 +108,15 @@ def measure_listeners(town) -> None:
         listener.close()
 
 
-def claims(numbers: list[int], families: int) -> list[tuple[float, str, bytes]]:
-    """When each family taps, and its request. Any child may be first."""
+def claims(town, numbers: list[int], families: int) -> list[tuple[float, str, bytes]]:
+    """Returns when each family taps, and its request. Those who were called do not tap, because the morning ends their
+    turn, and their pages are then outdated."""
     asked = []
-    for place in random.sample(range(len(numbers)), families):
-        body = json.dumps({"kindergartens": random.sample(range(1, KINDERGARTENS + 1), WISHES)})
-        head = (f"POST /api/v1/applications/{numbers[place]}/claim HTTP/1.1\r\nHost: a\r\n"
-                f"Authorization: Receipt {portal.Code(place.to_bytes(16, 'big')).digits}\r\n"
-                f"Idempotency-Key: {random.randbytes(16).hex()}\r\nContent-Length: {len(body)}\r\n\r\n")
-        asked.append((random.expovariate(1 / TAP_S), "claim", (head + body).encode()))
+    for place in random.sample(range(KINDERGARTENS * PLACES, len(numbers)), families):
+        family = numbers[place], portal.Code(place.to_bytes(16, "big"))
+        view = town.get(f"{raw_http.APPLICATIONS}/{family[0]}", **raw_http.receipt(family[1]))[1]
+        request = raw_http.portal_claim(family, random.sample(range(1, KINDERGARTENS + 1), WISHES), view)
+        asked.append((random.expovariate(1 / TAP_S), "claim", request))
     return asked
 
 
@@ -179,8 +180,8 @@ def part(seconds: list[float], hundredth: int) -> float:
 
 def measure_rush(town, numbers: list[int], families: int) -> None:
     """The nodes open the places themselves, at their 07:00."""
+    asked = claims(town, numbers, families)
     town.set_clock(f"{OPENING}T06:59:50+05:00")
-    asked = claims(numbers, families)
     hour = datetime.datetime.fromisoformat(f"{OPENING}T07:00:00+05:00")
     time.sleep(max(0.0, (hour - town.now()).total_seconds()))
     before = cpu_seconds(town.processes["gateway"])
@@ -264,6 +265,8 @@ def main() -> int:
     portal.KEZEK, portal.AUDIT, portal.GATEWAY = (str(programs / name) for name in ("kezek", "kezek-audit", "kezek-gateway"))
     portal.cluster.PROGRAM = str(programs / "kezekd")
     options.wants = options.only.split(",").__contains__
+    if options.wants("rush") and options.children < options.families + KINDERGARTENS * PLACES:
+        parser.error(f"--children must exceed --families by at least {KINDERGARTENS * PLACES}, who are called")
     if any(map(options.wants, ("reads", "listeners", "rush"))):
         measure_town(options)
     if options.wants("proofs"):

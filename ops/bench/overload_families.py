@@ -11,6 +11,7 @@ import asyncio
 import collections
 import dataclasses
 import gc
+import json
 import re
 import time
 import typing
@@ -129,12 +130,13 @@ class Phone:
     def __init__(self, proxy: Proxy, family: raw_http.Family) -> None:
         self.proxy = proxy
         self.number = family[0]
-        self.receipt = raw_http.receipt(family[1])
+        self.headers = raw_http.receipt(family[1])
+        self.view: dict[str, typing.Any] | None = None  # The application as a page last showed it.
         self.cached_assets: set[bytes] = set()
         self.stream: Connection | None = None
 
     async def open_page(self, path: str, public: list[str], private: list[str], events: str) -> None:
-        """PRIVATE requests carry the family's code. EVENTS is the query of the page's stream."""
+        """PRIVATE requests carry the family's code, and the first reads the application. EVENTS is a stream's query."""
         proxy, begun = self.proxy, time.monotonic()
         if self.stream is not None:
             self.stream.transport.abort()
@@ -146,7 +148,10 @@ class Phone:
         self.cached_assets |= assets
         bodies = list(await asyncio.gather(*(proxy.fetch(asset.decode()) for asset in assets)))
         bodies += await asyncio.gather(*(proxy.fetch(path) for path in public),
-                                       *(proxy.fetch(path, None, self.receipt) for path in private))
+                                       *(proxy.fetch(path, None, self.headers) for path in private))
+        if (own := bodies[-len(private)]) is not None:
+            self.view = view = json.loads(own)
+            self.headers["Kezek-Index"] = str(view["index"])
         self.stream = await proxy.send(f"/api/v1/events?{events}")
         proxy.record("pages", None not in bodies and self.stream is not None, begun)
 
@@ -165,7 +170,10 @@ class Phone:
         places = [CONFIG, TERRITORY, "/api/v1/bulletins?territory=1", KINDERGARTENS, DEMAND]
         await self.open_page("/en/places/1", places, [own], "territory=1")
         await asyncio.sleep(READING_S)
-        await self.write("claims", f"{own}/claim", {"kindergartens": [turn % city.KINDERGARTENS + 1]}, self.receipt)
+        claim: dict[str, object] = {"kindergartens": [turn % city.KINDERGARTENS + 1]}
+        if self.view is not None:
+            claim["seen"] = raw_http.seen_of(self.view)
+        await self.write("claims", f"{own}/claim", claim, self.headers)
         await self.open_page(page, public, private, events)
         if turn % APPLYING_EVERY == 0:
             await self.write("applications", APPLICATIONS, raw_http.application_form(FIRST_CHILD + turn), {})
