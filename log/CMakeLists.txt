@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 add_subdirectory(merkle)
 # The file utilities are a separate library because libkezek links them too. They must not depend on LMDB.
-kz_library(kz_fs files/atomic_file.c files/directory.c files/file_io.c files/ownership.c LINKS kz_base)
+kz_library(kz_fs files/atomic_file.c files/directory.c files/file_io.c files/ownership.c files/private_keys.c
+    LINKS kz_base)
 if(NOT KZ_BUILD_ALL)
     return()
 endif()

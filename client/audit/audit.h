@@ -117,6 +117,9 @@ enum kz_status kz_audit_access(const char *path, enum kz_log_mode mode,
 
 /* ---- output_file.c ---- */
 
+/* Parses the name of a file that the command replaces, and refuses that of a private key. */
+kz_option_parse_fn kz_audit_parse_output;
+
 /* Returns true if both paths lead to one regular file. */
 bool kz_audit_is_same_file(const char *path, const char *other_path);
 

@@ -1,8 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The checks that keep a command from overwriting a file that it also uses. */
+/* The checks that keep a command from overwriting a private key, or a file that it also uses. */
 #include "client/audit/audit.h"
+#include "log/files/private_keys.h"
 
 #include <sys/stat.h>
+
+enum kz_status kz_audit_parse_output(const struct kz_option *option, const char *text,
+                                     struct kz_error *error)
+{
+    if (kz_private_keys_protect(text, error) == KZ_OK) return kz_option_text(option, text, error);
+    return kz_option_prefix_error(option->name, error);
+}
 
 bool kz_audit_is_same_file(const char *path, const char *other_path)
 {

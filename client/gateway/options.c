@@ -7,9 +7,11 @@
 #include "client/gateway/http/cors.h"
 #include "client/gateway/http/curl_transfers.h"
 #include "client/replay/proof/witnessed_checkpoint.h"
+#include "log/files/private_keys.h"
 
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -28,10 +30,11 @@ enum {
 /* Expands to the initializers of struct kz_option for a string option that is stored in
  * `options->member`: the parse function, the destination buffer, and the size of that buffer. */
 #define TEXT(member) kz_option_text_copy, options->member, .max = sizeof options->member
-/* The same for the path of a Unix socket. */
-#define SOCKET(member) parse_socket_path, options->member, .max = sizeof options->member
+/* The same for the path of another process's Unix socket, and for that of a socket to create. */
+#define SOCKET(member)     parse_socket_path, options->member, .max = sizeof options->member
+#define OWN_SOCKET(member) parse_own_socket, options->member, .max = sizeof options->member
 
-/* libuv would silently truncate a path that does not fit a socket's address. */
+/* A path that does not fit a socket's address would be truncated silently. */
 static enum kz_status parse_socket_path(const struct kz_option *option, const char *text,
                                         struct kz_error *error)
 {
@@ -42,6 +45,17 @@ static enum kz_status parse_socket_path(const struct kz_option *option, const ch
                         "%s: a socket's path may have at most %zu bytes, but this one has %zu; "
                         "choose a shorter or a relative path",
                         option->name, sizeof address.sun_path - 1, strlen(text));
+}
+
+static enum kz_status parse_own_socket(const struct kz_option *option, const char *text,
+                                       struct kz_error *error)
+{
+    struct stat file;
+
+    if (lstat(text, &file) != 0 || S_ISSOCK(file.st_mode))
+        return parse_socket_path(option, text, error);
+    return kz_error_set(error, KZ_USAGE, "%s: %s exists and is not a socket; correct the path",
+                        option->name, text);
 }
 
 static enum kz_status parse_listener(const struct kz_option *option, const char *text,
@@ -163,7 +177,7 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
                  "at the start"},
         {"--pseudonyms", SOCKET(pseudonyms), .commands = SERVE, .value_name = "PATH",
          .help = "Unix socket of `kezek-gateway keys`"},
-        {"--pseudonyms", SOCKET(pseudonyms), .commands = KEYS, .value_name = "PATH",
+        {"--pseudonyms", OWN_SOCKET(pseudonyms), .commands = KEYS, .value_name = "PATH",
          .help = "Unix socket to listen on"},
         {"--pseudonyms-a-day", kz_option_number, &options->pseudonyms_a_day, .min = 1,
          .max = RATE_LIMIT_MAX, .commands = SERVE, .default_value = "100000", .value_name = "N",
@@ -221,7 +235,7 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
          .help = "Rate limit for pseudonyms per second, with a burst of 100,000"},
         {"--messages", SOCKET(messages), .commands = SERVE, .value_name = "PATH",
          .help = "Unix socket of `kezek-gateway messages`"},
-        {"--messages", SOCKET(messages), .flags = KZ_OPTION_REQUIRED, .commands = MESSAGES,
+        {"--messages", OWN_SOCKET(messages), .flags = KZ_OPTION_REQUIRED, .commands = MESSAGES,
          .value_name = "PATH", .help = "Unix socket to listen on"},
         {"--addresses", TEXT(addresses), .flags = KZ_OPTION_REQUIRED, .commands = MESSAGES,
          .value_name = "DIR", .help = "Directory that stores families' notification addresses"},
@@ -339,6 +353,8 @@ static enum kz_status check_serve(const struct kz_gateway_options *options, stru
     if (options->demo && !kz_address_is_loopback(&options->listen))
         return kz_error_set(error, KZ_USAGE, "--demo needs a loopback address in --listen, not %s",
                             options->listen.text);
+    if (kz_private_keys_protect(options->demo_clock_file, error) != KZ_OK)
+        return kz_option_prefix_error("--demo-clock-file", error);
 
     const char *program = options->population_program;
     if (options->population_parent && program[0] == '\0')

@@ -328,8 +328,8 @@ int kz_notifier_run(const struct kz_gateway_options *options)
         kz_event_loop_init(&process.loop, &error) == KZ_OK &&
         kz_subscription_store_open(options->addresses, &process.store, &error) == KZ_OK &&
         open_cluster(&process, &error) && open_dispatcher(&process, &error) == KZ_OK &&
-        kz_ipc_server_open(&process.loop, options->messages, KZ_IPC_LINE_MAX, on_request, &process,
-                           &process.server, &error) == KZ_OK &&
+        kz_ipc_server_open(&process.loop, "--messages", options->messages, KZ_IPC_LINE_MAX,
+                           on_request, &process, &process.server, &error) == KZ_OK &&
         kz_store_probe_open(options->addresses, options->messages, &process.disk, &error) == KZ_OK;
     if (!is_open) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);

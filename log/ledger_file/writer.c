@@ -4,6 +4,7 @@
 
 #include "log/files/directory.h"
 #include "log/files/file_io.h"
+#include "log/files/private_keys.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/infallible_allocation.h"
 
@@ -107,6 +108,8 @@ static enum kz_status open_draft(struct ledger_file_draft *draft, const char *pa
     if (status != KZ_OK) return status;
     if (snprintf(draft->path, sizeof draft->path, "%s.part", path) >= (int)sizeof draft->path)
         return kz_error_set(error, KZ_IO, "the path %.64s… is too long: use a shorter one", path);
+    status = kz_private_keys_protect(draft->path, error);
+    if (status != KZ_OK) return status;
 
     draft->descriptor = open(draft->path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
     if (draft->descriptor < 0) return kz_file_fail("write", path, error);

@@ -14,7 +14,8 @@ import subprocess
 import sys
 
 # The headers of kz_fs, the part of log/files that does not need LMDB.
-FS = ["log/files/atomic_file.h", "log/files/directory.h", "log/files/file_io.h", "log/files/ownership.h"]
+FS = ["log/files/atomic_file.h", "log/files/directory.h", "log/files/file_io.h", "log/files/ownership.h",
+      "log/files/private_keys.h"]
 
 # Folder → the folders and headers of this project that its files may include. The longest folder that matches counts.
 ALLOWED = {

@@ -228,7 +228,7 @@ int kz_audit_export(const struct kz_audit_command *self, int count, char **argum
         kz_audit_option_data(&data),
         kz_audit_option_from(&first),
         kz_audit_option_to(&last),
-        {"--out", kz_option_text, .out = &out, .value_name = "FILE",
+        {"--out", kz_audit_parse_output, .out = &out, .value_name = "FILE",
          .help = "File to which the entries are written (default: standard output)"},
     };
     if (!kz_audit_read_options(self, options, 4, count, arguments, &exit_code)) return exit_code;

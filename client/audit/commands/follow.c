@@ -6,6 +6,7 @@
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/mirror/mirror.h"
 #include "log/files/directory.h"
+#include "log/files/private_keys.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -55,6 +56,10 @@ static enum kz_status replace_line(const char *path, const char *text, struct kz
     if (lstat(path, &old) == 0 && !S_ISREG(old.st_mode))
         return kz_error_set(error, KZ_USAGE, "%s is not a regular file", path);
     (void)snprintf(draft, sizeof draft, "%s.new", path);
+    /* The mirror may have generated its key since the options were checked. */
+    if (kz_private_keys_protect(path, error) != KZ_OK ||
+        kz_private_keys_protect(draft, error) != KZ_OK)
+        return error->status;
     (void)unlink(draft);
     FILE *file = fopen(draft, "wxe");
     if (file == NULL) return kz_file_fail("create", draft, error);
@@ -241,7 +246,7 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
          .max = UINT32_MAX, .value_name = "N",
          .help = "Number of entries between two state images, which speed up queries and the next "
                  "start (default: 500000)"},
-        {"--status-file", kz_option_text, .out = &status_file, .value_name = "FILE",
+        {"--status-file", kz_audit_parse_output, .out = &status_file, .value_name = "FILE",
          .help = "File that is replaced every second with `ready` or the current problem"},
         {"--to", kz_option_number, .out = &to, .min = 1, .max = UINT32_MAX, .value_name = "INDEX",
          .help = "Store the entries up to this index, and then exit (default: continue "

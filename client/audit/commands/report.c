@@ -268,11 +268,11 @@ int kz_audit_report(const struct kz_audit_command *self, int count, char **argum
     struct report_request request = {.language = "en", .window_days = KZ_FAVOUR_DAYS_DEFAULT};
     const struct kz_option options[] = {
         kz_audit_option_data(&request.data),
-        {"--out", kz_option_text, .out = &request.out, .flags = KZ_OPTION_REQUIRED,
+        {"--out", kz_audit_parse_output, .out = &request.out, .flags = KZ_OPTION_REQUIRED,
          .value_name = "FILE", .help = "File to which the HTML page is written"},
         kz_audit_option_cluster_file(&request.inputs.cluster_file),
         kz_audit_option_witnessed(&request.inputs.note.path),
-        {"--csv", kz_option_text, .out = &request.csv, .value_name = "FILE",
+        {"--csv", kz_audit_parse_output, .out = &request.csv, .value_name = "FILE",
          .help = "Also write the report's numbers to this file, as CSV"},
         kz_audit_option_lang(&request.language),
         kz_audit_option_from(&request.from),

@@ -6,9 +6,12 @@
 #include "client/gateway/ipc/line_output.h"
 #include "statemachine/base/allocator.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #define BACKLOG 16
@@ -21,7 +24,7 @@ struct kz_ipc_server {
     kz_ipc_server_handler handler;
     void *context;
     struct ipc_connection *connections;
-    char path[1024];
+    struct sockaddr_un address;
     char response[KZ_IPC_RESPONSE_SIZE];
 };
 
@@ -115,8 +118,37 @@ static void on_closed(uv_handle_t *handle)
     free(handle->data);
 }
 
-enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *path, size_t line_max,
-                                  kz_ipc_server_handler handler, void *context,
+/* Removes the file at ADDRESS if it is a socket on which nobody listens. */
+static void remove_stale_socket(const struct sockaddr_un *address)
+{
+    struct stat file;
+
+    if (lstat(address->sun_path, &file) != 0 || !S_ISSOCK(file.st_mode)) return;
+    int probe = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (probe < 0) return;
+    if (connect(probe, (const struct sockaddr *)address, sizeof *address) != 0 &&
+        errno == ECONNREFUSED)
+        (void)unlink(address->sun_path);
+    (void)close(probe);
+}
+
+/* Returns 0 or a libuv error. After uv_pipe_bind(), uv_close() would remove whatever has the path
+ * by then. */
+static int bind_socket(struct kz_ipc_server *server)
+{
+    int file = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (file < 0) return -errno;
+
+    mode_t mask = umask(0117);
+    int failed = bind(file, (const struct sockaddr *)&server->address, sizeof server->address);
+    failed = failed != 0 ? -errno : uv_pipe_open(&server->listener, file);
+    (void)umask(mask);
+    if (failed != 0) (void)close(file);
+    return failed;
+}
+
+enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *option, const char *path,
+                                  size_t line_max, kz_ipc_server_handler handler, void *context,
                                   struct kz_ipc_server **out_server, struct kz_error *error)
 {
     struct kz_ipc_server *server = kz_allocator_system.allocate(NULL, sizeof *server);
@@ -124,26 +156,27 @@ enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *path, size_t line
     server->line_max = line_max;
     server->handler = handler;
     server->context = context;
-    strncpy(server->path, path, sizeof server->path - 1);
+    server->address.sun_family = AF_UNIX;
+    strncpy(server->address.sun_path, path, sizeof server->address.sun_path - 1);
     (void)uv_pipe_init(loop, &server->listener, 0);
     server->listener.data = server;
-    (void)unlink(path);
-    mode_t mask = umask(0117);
-    int failed = uv_pipe_bind(&server->listener, path);
-    (void)umask(mask);
+    remove_stale_socket(&server->address);
+    int failed = bind_socket(server);
     if (failed == 0) failed = uv_listen((uv_stream_t *)&server->listener, BACKLOG, on_connection);
     if (failed == 0) {
         *out_server = server;
         return KZ_OK;
     }
     uv_close((uv_handle_t *)&server->listener, on_closed);
-    return kz_error_set(error, KZ_IO, "cannot listen on %s: %s", path, uv_strerror(failed));
+    return kz_error_set(error, KZ_IO, "cannot listen on %s: %s; %s %s", path, uv_strerror(failed),
+                        failed == UV_EADDRINUSE ? "stop the other server, or change" : "check",
+                        option);
 }
 
 void kz_ipc_server_close(struct kz_ipc_server *server)
 {
     while (server->connections != NULL)
         disconnect(server->connections);
-    (void)unlink(server->path);
     uv_close((uv_handle_t *)&server->listener, on_closed);
+    remove_stale_socket(&server->address);
 }

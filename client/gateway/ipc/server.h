@@ -25,13 +25,14 @@ struct kz_ipc_server;
 
 /* Creates the socket PATH, accessible to its owner and group, and listens on it. HANDLER is called
  * with CONTEXT for each request. A client that sends a line of more than LINE_MAX bytes is
- * disconnected.
+ * disconnected. Only a socket on which nobody listens is replaced. Errors name the option OPTION.
  * Errors: KZ_IO (cannot bind or listen). */
-enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *path, size_t line_max,
-                                  kz_ipc_server_handler handler, void *context,
+enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *option, const char *path,
+                                  size_t line_max, kz_ipc_server_handler handler, void *context,
                                   struct kz_ipc_server **out_server, struct kz_error *error);
 
-/* Removes the socket and disconnects all clients. The event loop frees the server later. */
+/* Disconnects all clients, and removes the socket unless something else has taken its path. The
+ * event loop frees the server later. */
 void kz_ipc_server_close(struct kz_ipc_server *server);
 
 #endif

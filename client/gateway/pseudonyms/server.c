@@ -183,8 +183,8 @@ int kz_pseudonym_server_run(const char *socket_path, const char *keys_path, uint
         (void)uv_signal_init(&server.loop, &server.signals[i]);
         (void)uv_signal_start(&server.signals[i], on_signal, numbers[i]);
     }
-    if (kz_ipc_server_open(&server.loop, socket_path, KZ_PSEUDONYM_REQUEST_SIZE, handle_request,
-                           &server, &server.ipc, &error) != KZ_OK) {
+    if (kz_ipc_server_open(&server.loop, "--pseudonyms", socket_path, KZ_PSEUDONYM_REQUEST_SIZE,
+                           handle_request, &server, &server.ipc, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return 1;
     }

@@ -4,6 +4,7 @@
 
 #include "client/common/json/value_parse.h"
 #include "log/files/atomic_file.h"
+#include "log/files/private_keys.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/base/utf8.h"
@@ -317,5 +318,6 @@ enum kz_status kz_cluster_file_write(const char *path, const struct kz_trusted_c
     const struct kz_atomic_file file = {
         .bytes = text, .size = size, .mode = FILE_MODE, .inherits_owner = true};
 
-    return kz_atomic_file_write(path, &file, error);
+    enum kz_status status = kz_private_keys_protect(path, error);
+    return status == KZ_OK ? kz_atomic_file_write(path, &file, error) : status;
 }

@@ -78,7 +78,7 @@ enum kz_status kz_cluster_file_read(const char *path, struct kz_trusted_cluster 
                                     struct kz_error *error);
 
 /* Replaces the cluster file at PATH atomically, so that a concurrent reader sees either the old or
- * the new file. Errors: those of kz_atomic_file_write(). */
+ * the new file. Errors: those of kz_private_keys_protect() and kz_atomic_file_write(). */
 enum kz_status kz_cluster_file_write(const char *path, const struct kz_trusted_cluster *cluster,
                                      struct kz_error *error);
 

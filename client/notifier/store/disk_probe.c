@@ -143,8 +143,8 @@ static void listen_beside(struct kz_store_probe *probe, const char *socket_path)
     struct kz_error error;
 
     (void)snprintf(path, sizeof path, "%s" KZ_NOTIFIER_DISK_SUFFIX, socket_path);
-    enum kz_status status =
-        kz_ipc_server_open(&probe->loop, path, 0, on_request, probe, &probe->server, &error);
+    enum kz_status status = kz_ipc_server_open(&probe->loop, "--messages", path, 0, on_request,
+                                               probe, &probe->server, &error);
     if (status != KZ_OK)
         kz_logger_write(KZ_LEVEL_WARNING, "disk_socket_failed reason=%s", error.text);
 }

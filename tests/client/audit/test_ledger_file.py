@@ -74,6 +74,20 @@ class Files(Witnessed, WithFile):
             self.assertIn("would replace the input", self.expect(2, *words, "--data", file).error)
         self.assertEqual((file.read_bytes(), self.cluster_file.read_bytes()), before)
 
+    def test_the_draft_of_a_pack_replaces_no_private_key(self):
+        key = self.place / "town.part"
+        key.write_text(text := f"22 {'ab' * 32}\n")
+        outcome = self.expect(2, "pack", "--data", self.data, "--out", self.place / "town")
+        self.assertIn("has a private key", outcome.error)
+        self.assertEqual(key.read_text(), text)
+
+    def test_an_export_replaces_an_earlier_one_that_quotes_a_key_and_writes_to_a_pipe(self):
+        out, expected = self.place / "export", self.expect(0, "export", "--data", self.data).out
+        out.write_text('{"name": "-----BEGIN PRIVATE KEY-----"}\n')
+        self.expect(0, "export", "--data", self.data, "--out", out)
+        self.assertEqual(out.read_text(), expected)
+        self.assertEqual(self.expect(0, "export", "--data", self.data, "--out", "/dev/stdout").out, expected)
+
     def test_a_failed_pack_leaves_no_file(self):
         file = self.place / "town.ledger"
         with open(f"{file}.part", "w") as other:

@@ -178,8 +178,8 @@ class Errors(Traced):
     def test_an_export_and_a_report_fail_when_their_file_is_not_stored(self):
         data = self.save("long", 6)
         for name in "export", "report":
-            self.assert_all_reported([AUDIT, name, "--data", data, "--out", self.place / "out"],
-                                     r"write.*/out>", r"fdatasync.*/out>", r"close.*/out>")
+            self.assert_all_reported([AUDIT, name, "--data", data, "--out", self.place / name],
+                                     *(f"{call}.*/{name}>" for call in ("write", "fdatasync", "close")))
 
     def test_a_restore_does_not_replace_a_newer_ledger_that_it_cannot_read(self):
         command = [KEZEK, "snapshot", "restore", self.save("short", 3), "--data", self.save("data", 6)]

@@ -281,6 +281,28 @@ static void the_first_that_was_retired_makes_room(void **state)
     assert_int_equal(known.cluster.nodes[2].id, 3);
 }
 
+static void a_private_key_that_took_the_place_of_the_cluster_file_is_kept(void **state)
+{
+    (void)state;
+    static const char key[] = "-----BEGIN PRIVATE KEY-----\n";
+    char path[sizeof folder + 32];
+    char text[sizeof key] = "";
+    struct kz_trust_store known;
+    const struct kz_trusted_cluster cluster = {.count = 1, .nodes = {node_of(1, "a:1", 11)}};
+    const struct kz_trusted_node added = node_of(2, "b:1", 12);
+
+    (void)snprintf(path, sizeof path, "%s/replaced.kezek", folder);
+    assert_int_equal(kz_cluster_file_write(path, &cluster, NULL), KZ_OK);
+    assert_int_equal(kz_trust_store_init(&known, path, NULL, NULL), KZ_OK);
+    FILE *file = fopen(path, "w");
+    assert_true(fputs(key, file) >= 0 && fclose(file) == 0);
+    kz_trust_store_add(&known, &added);
+
+    file = fopen(path, "r");
+    assert_true(fgets(text, sizeof text, file) != NULL && fclose(file) == 0);
+    assert_string_equal(text, key);
+}
+
 static void what_can_not_be_remembered_is_not_trusted(void **state)
 {
     (void)state;
@@ -319,6 +341,7 @@ int main(void)
         cmocka_unit_test(what_is_new_since_a_file_that_can_not_be_written_is_kept_beside_the_key),
         cmocka_unit_test(pinned_witnesses_stay_in_their_file_and_only_there),
         cmocka_unit_test(the_first_that_was_retired_makes_room),
+        cmocka_unit_test(a_private_key_that_took_the_place_of_the_cluster_file_is_kept),
         cmocka_unit_test(what_can_not_be_remembered_is_not_trusted),
     };
     return cmocka_run_group_tests(tests, make_folder, remove_folder);

@@ -5,6 +5,7 @@
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/views/staff/actors.h"
 #include "log/files/atomic_file.h"
+#include "log/files/private_keys.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/base64.h"
 
@@ -112,7 +113,8 @@ static enum kz_status write_clock_file(const char *path, const char *instant,
     int size = snprintf(line, sizeof line, "%s\n", instant);
     const struct kz_atomic_file file = {.bytes = line, .size = (size_t)size, .mode = 0644};
 
-    return kz_atomic_file_write(path, &file, error);
+    enum kz_status status = kz_private_keys_protect(path, error);
+    return status == KZ_OK ? kz_atomic_file_write(path, &file, error) : status;
 }
 
 void kz_post_demo_clock(struct kz_call *call)
