@@ -15,4 +15,5 @@ add_test(NAME dependencies COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_depe
 add_test(NAME line_ends COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_line_ends.py)
 add_test(NAME progress COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_progress.py)
 add_test(NAME second_opinion COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_second_opinion.py)
+add_test(NAME systemd_units COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_units.py)
 add_test(NAME version COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_version.py)

@@ -3,6 +3,7 @@
 """`kezek-gateway messages` beside a town: a family is told when it is its turn, once, and whatever ended meanwhile."""
 import base64
 import json
+import os
 import pathlib
 import re
 import signal
@@ -17,6 +18,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).with_name("notify")))
 import servers  # noqa: E402
 
 QUEUE = {"territory": 1, "birth_year": 2022, "kind": "ordinary"}
+UNITS = pathlib.Path(__file__).resolve().parents[3] / "ops/systemd"
 PROGRAM = """#!/bin/sh
 # A department's program: it appends its message to a file.
 cat >> "$0.told"
@@ -116,6 +118,23 @@ class Messages(unittest.TestCase):
         new = portal.Code()
         self.town.write("secret", number, "--secret-hash", new.hash)
         self.town.wait_for(lambda: self.ask(number, new).get("addresses") == [])
+
+    def test_a_stop_by_systemd_lets_the_program_finish(self):
+        notifier, program = self.town.processes["messages"], self.messenger.program
+        log = self.town.directory / "messages.log"
+        program.write_text(f'#!/bin/sh\necho $$ > "$0.pid"\ncat >> "$0.told"\n'
+                           f'until grep -q stopping "{log}"; do sleep 0.02; done\ntouch "$0.finished"\n')
+        number, code = self.join(1)
+        self.town.post(f"/api/v1/applications/{number}/addresses",
+                       {"way": "program", "address": "+77010000001", "language": "ru"}, code)
+        self.town.wait_for(self.messenger.told)
+        if "\nKillMode=mixed\n" not in (UNITS / "kezek-messages.service").read_text():
+            os.killpg(int(program.with_suffix(".pid").read_text()), signal.SIGTERM)  # The default signals every process.
+        notifier.terminate()
+        self.assertEqual(notifier.wait(), 0)
+        self.assertTrue(program.with_suffix(".finished").exists())
+        self.assertNotIn("program_failed", log.read_text())
+        self.messenger.start()
 
     def test_a_family_gets_mail_and_messages_in_its_browser(self):
         number, code = self.join(1)
