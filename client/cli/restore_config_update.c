@@ -19,12 +19,12 @@ static enum kz_status on_setting(void *context, const struct kz_config_setting *
 {
     struct kz_node_config *configuration = context;
     const char *value = setting->value;
-    (void)error;
 
     if (setting->section[0] != '\0' && strcmp(setting->section, "cluster") != 0) return KZ_OK;
     if (strcmp(setting->key, "id") == 0) {
         configuration->id = strtoull(value, NULL, 10);
     } else if (strcmp(setting->key, "data") == 0) {
+        if (kz_config_setting_check(setting, error) != KZ_OK) return KZ_USAGE;
         (void)snprintf(configuration->data, sizeof configuration->data, "%s", value);
     } else if (strcmp(setting->key, "peer") == 0) {
         (void)snprintf(configuration->peer, sizeof configuration->peer, "%s", value);
@@ -46,8 +46,8 @@ enum kz_status kz_node_config_read(const char *path, struct kz_node_config *out,
     enum kz_status status = kz_config_file_parse(file, path, on_setting, out, error);
     bool has_failed = ferror(file) != 0;
     (void)fclose(file);
-    if (has_failed) return status;
-    if (out->id != 0 && out->data[0] != '\0') return KZ_OK;
+    if (!has_failed && out->id != 0 && out->data[0] != '\0') return KZ_OK;
+    if (status != KZ_OK) return status;
     return kz_error_set(error, KZ_USAGE, "%s does not identify this node: it has no %s", path,
                         out->id == 0 ? "id" : "data");
 }

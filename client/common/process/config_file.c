@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <ini.h>
 #include <string.h>
+#include <unistd.h>
 
 struct parse {
     struct kz_ini_lines lines;
@@ -36,6 +37,43 @@ static enum kz_status fail_to_read(const char *verb, const char *path, struct kz
     int code = errno;
     return kz_error_set(error, kz_file_classify(code), "config: cannot %s %s: %s", verb, path,
                         strerror(code));
+}
+
+/* Returns true if the path VALUE exists up to the end of the name that contains MARK. */
+static bool is_in_existing_name(const char *value, const char *mark)
+{
+    char path[KZ_PATH_SIZE];
+
+    (void)snprintf(path, sizeof path, "%.*s", (int)(strchrnul(mark, '/') - value), value);
+    return access(path, F_OK) == 0;
+}
+
+/* Returns the remedy if a stray mark begins at TEXT, or NULL. Comments and quotations begin only
+ * with a word, so HOST:PORT#KEY and o'neil@example.kz have none. */
+static const char *find_remedy(const char *text, bool begins_word)
+{
+    static const char *const quotes[] = {"\"", "'", "«", "“", "„", "‘"};
+
+    if (strncmp(text, "\u00a0", 2) == 0) return "remove the no-break space";
+    if (!begins_word) return NULL;
+    for (size_t i = 0; i < sizeof quotes / sizeof quotes[0]; i++)
+        if (strncmp(text, quotes[i], strlen(quotes[i])) == 0) return "remove the quotation marks";
+    return *text == '#' ? "put the comment on a line of its own" : NULL;
+}
+
+/* The error does not repeat the value, which may contain a password. */
+enum kz_status kz_config_setting_check(const struct kz_config_setting *setting,
+                                       struct kz_error *error)
+{
+    const char *value = setting->value;
+
+    for (const char *c = value; *c != '\0'; c++) {
+        const char *remedy = find_remedy(c, c == value || strchr(" \t,", c[-1]) != NULL);
+        if (remedy != NULL && !is_in_existing_name(value, c))
+            return kz_error_set(error, KZ_USAGE, "%s: everything after \"=\" is the value; %s",
+                                setting->key, remedy);
+    }
+    return KZ_OK;
 }
 
 enum kz_status kz_config_file_locate(const char *path, unsigned line, struct kz_error *error)

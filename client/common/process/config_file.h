@@ -37,6 +37,12 @@ enum kz_status kz_config_file_parse(FILE *file, const char *path, kz_config_sett
 enum kz_status kz_config_file_read(const char *path, kz_config_setting_fn *on_setting,
                                    void *context, struct kz_error *error);
 
+/* Refuses a value with a `#` comment, quotation marks or a no-break space, which inih leaves in it.
+ * A path is accepted if the file or directory that has them in its name exists.
+ * Errors: KZ_USAGE. */
+enum kz_status kz_config_setting_check(const struct kz_config_setting *setting,
+                                       struct kz_error *error);
+
 /* Puts "PATH:LINE: " before the message in ERROR. Returns KZ_USAGE. */
 enum kz_status kz_config_file_locate(const char *path, unsigned line, struct kz_error *error);
 

@@ -51,9 +51,11 @@ static enum kz_status fail_without_value(const struct kz_option *option, struct 
 enum kz_status kz_option_switch(const struct kz_option *option, const char *text,
                                 struct kz_error *error)
 {
-    if (strcmp(text, "yes") != 0)
-        return kz_option_reject(option, text, "\"yes\" or omitted", error);
-    *(bool *)option->out = true;
+    bool is_on = strcmp(text, "yes") == 0;
+
+    if (!is_on && strcmp(text, "no") != 0)
+        return kz_option_reject(option, text, "yes or no", error);
+    *(bool *)option->out = is_on;
     return KZ_OK;
 }
 
@@ -246,7 +248,9 @@ enum kz_status kz_option_parser_read_setting(struct kz_option_parser *parser,
     option.name = setting->key; /* Errors show the key without the dashes. */
     if (check_repetition(&option, parser->lines[slot] != 0, error) != KZ_OK) return KZ_USAGE;
     parser->lines[slot] = setting->line;
-    return parser->on_command_line[slot] ? KZ_OK : option.parse(&option, setting->value, error);
+    if (parser->on_command_line[slot]) return KZ_OK;
+    if (kz_config_setting_check(setting, error) != KZ_OK) return KZ_USAGE;
+    return option.parse(&option, setting->value, error);
 }
 
 /* ---- Help ---- */

@@ -104,7 +104,7 @@ void kz_option_print_help(const char *name, const char *value_name, const char *
 /* ---- Parse functions ---- */
 
 /* Parses an on/off option into a bool. On the command line the option takes no value. In a
- * configuration file its value must be `yes`. */
+ * configuration file its value is `yes` or `no`. */
 kz_option_parse_fn kz_option_switch;
 
 /* Parses a decimal number between the option's `min` and `max` into a uint64_t. */

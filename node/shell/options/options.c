@@ -185,6 +185,7 @@ static enum kz_status add_node(struct reading *reading, const struct kz_config_s
                             "\"%.60s\" is not a node ID; a line in [cluster] is ID = HOST:PORT",
                             setting->key);
     }
+    if (kz_config_setting_check(setting, error) != KZ_OK) return KZ_USAGE;
     if (reading->section.count == 0) reading->section_line = setting->line;
     if (kz_roster_add(&reading->section, id, address, strlen(address), error) == KZ_OK)
         return KZ_OK;

@@ -2,10 +2,12 @@
 """Reads and writes files safely as root, also in directories that belong to a service."""
 import contextlib
 import grp
+import io
 import os
 import pwd
 import re
 import stat
+import string
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -15,6 +17,9 @@ from kezek_setup.base.system import Failure
 
 SERVICE_GROUPS = {"kezek-pseudonyms": "kezek-gateway", "kezek-messages": "kezek-gateway"}
 """The services that run with another group than their user's own; see their units."""
+FLAGS = ("join", "confine-reads", "population-parent", "open-entries", "demo")
+LISTS = ("origins", "trusted-proxies")
+"""The options whose lines add up to one list."""
 
 
 def owner_ids(owner: str | None) -> tuple[int, int]:
@@ -98,20 +103,39 @@ def read_untrusted(path: Path, size_max: int = -1) -> bytes:
         return file.read(size_max)
 
 
+def parse_settings(text: str) -> Iterator[tuple[int, str, str]]:
+    """Yields the line's index, the name and the value of each setting, as inih and ini_lines.c read them."""
+    name = ""
+    for index, line in enumerate(io.StringIO(text.removeprefix("\ufeff"))):
+        content = re.sub(r"\s;.*", "", line, flags=re.ASCII).strip(string.whitespace)
+        if content.startswith("["):
+            name = ""
+        elif name and line.startswith((" ", "\t")) and not re.match(r"[#;]|$|[a-z0-9-]+[ \t]*=", content):
+            yield index, name, content  # An indented line without a name gives the previous option another value.
+        elif setting := re.fullmatch(r"([a-z0-9-]+)\s*[=:]\s*(.*)", content, re.ASCII):
+            name = setting[1]
+            yield index, name, setting[2]
+
+
 def parse_options(text: str) -> dict[str, str]:
-    """Returns the `name = value` lines of a Kezek configuration file."""
-    return dict(re.findall(r"^[ \t]*([a-z][a-z-]*)[ \t]*=[ \t]*(.*?)[ \t\r]*$", text.lstrip("\ufeff"), re.MULTILINE))
+    """Returns the options of a Kezek configuration file. A flag that is set to `no` counts as omitted."""
+    options: dict[str, str] = {}
+    for _, name, value in parse_settings(text):
+        if not name.isdigit() and not (name in FLAGS and value == "no"):
+            options[name] = f"{options[name]},{value}" if name in LISTS and name in options else value
+    return options
 
 
 def read_options(path: Path) -> dict[str, str]:
     """Returns the options in a Kezek configuration file, or none if it does not exist."""
-    return parse_options(path.read_text(errors="replace")) if path.exists() else {}
+    return parse_options(path.read_bytes().decode(errors="replace")) if path.exists() else {}
 
 
 def change_options(text: str, changes: dict[str, str | None]) -> str:
     """Returns a configuration with some options set to new values, or removed if the value is None."""
     current = parse_options(text)
-    changes = {name: value for name, value in changes.items() if current.get(name) != value}
-    kept = [line for line in text.splitlines() if not changes.keys() & parse_options(line).keys()]
+    changes = {name: value for name, value in changes.items() if value is None or current.get(name) != value}
+    removed = {index for index, name, _ in parse_settings(text) if name in changes}
+    kept = [line.rstrip("\r\n") for index, line in enumerate(io.StringIO(text)) if index not in removed]
     added = [f"{name} = {value}" for name, value in changes.items() if value is not None]
     return "".join(f"{line}\n" for line in kept + added)

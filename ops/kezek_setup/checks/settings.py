@@ -129,7 +129,8 @@ def check_reads(machine: Machine) -> Finding:
     advice = [f"If this key is a gateway's, notifier's or backup's, first: {cluster.typed_command()} actor add "
               f"--role auditor --key-hash {key}" for key in confinement.keys_that_lose_the_ledger(machine.cluster)]
     if not confinement.is_configured():
-        advice.append(f"sudo sed -i '1i {confinement.OPTION} = yes' {paths.NODE_CONFIG}")
+        advice.append(f"sudo sed -i -e '1i {confinement.OPTION} = yes' -e '/^\\s*{confinement.OPTION}/d' "
+                      f"{paths.NODE_CONFIG}")
     advice += ["sudo kezek-setup upgrade", "Repeat this on the other nodes, one at a time."]
     if len(machine.cluster.rows("territory", "list")) > 1:
         return verdict([Problem("keys are not confined to their territories", "a key of one territory can read the "

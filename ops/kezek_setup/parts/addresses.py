@@ -39,7 +39,7 @@ def substitute(text: str, moves: Moves) -> str:
 
 def node_configuration(text: str, moves: Moves, nodes: dict[int, str], has_quorum: bool) -> str:
     """Without a quorum to record their addresses, a node needs the list [cluster] to find the moved NODES."""
-    text = re.sub(r"^(?!admin *= *(127\.|localhost|\[::1\])).+", lambda line: substitute(line[0], moves), text,
+    text = re.sub(r"^(?!\W*admin\s*[=:]\s*(127\.|localhost|\[::1\])).+", lambda line: substitute(line[0], moves), text,
                   flags=re.MULTILINE)
     hosts = {node_id: network.host_of(client) for node_id, client in nodes.items()}
     moved = {node_id for node_id, host in hosts.items() if host in {*moves, *moves.values()}}
@@ -48,10 +48,11 @@ def node_configuration(text: str, moves: Moves, nodes: dict[int, str], has_quoru
         return text
     port = int(own["peer"].rpartition(":")[2])
     peers = {node_id: network.endpoint(moves.get(host, host), port) for node_id, host in hosts.items()}
-    peers |= {int(node_id): peer for node_id, peer in re.findall(r"^(\d+) *= *(\S+)", text, re.MULTILINE)
+    listed = {name: peer for _, name, peer in files.parse_settings(text) if name.isdigit()}
+    peers |= {int(node_id): peer for node_id, peer in listed.items()
               if network.host_of(peer.partition("#")[0]) == network.host_of(peers.get(int(node_id), ""))}
-    text = re.sub(r"^(\[cluster\]|\d+ *=).*\n", "", files.change_options(text, {"join": None, "cluster": None}),
-                  flags=re.MULTILINE)
+    text = files.change_options(text, dict.fromkeys(["join", "cluster", *listed]))
+    text = re.sub(r"^[ \t]*\[cluster\].*\n", "", text, flags=re.MULTILINE)
     return text + "[cluster]\n" + "".join(f"{node_id} = {peer}\n" for node_id, peer in sorted(peers.items()))
 
 

@@ -61,7 +61,7 @@ class Identity:
         options = files.parse_options(configuration)
         if not options.get("log-key") or not options.get("log-origin"):
             return None
-        values = [files.parse_options(line).get("witness", "").split() for line in configuration.splitlines()]
+        values = [value.split() for _, name, value in files.parse_settings(configuration) if name == "witness"]
         return Identity(Path(options["log-key"]), options["log-origin"].split()[0],
                         tuple(Witness.of(*words[:3]) for words in values if len(words) > 1))
 

@@ -265,7 +265,8 @@ class Restore(Case):
         for text, words, said in (
                 (CONFIGURATION, ("--cluster", "2=127.0.0.1:9001"), "this is node 1, which the new cluster would not have"),
                 (CONFIGURATION, ("--cluster", "1=127.0.1.1:9001"), "node 1 is at 127.0.0.1:9001, and the new cluster would"),
-                ("data = /x\n", (), "it has no id"), ("id = 1\n", (), "it has no data")):
+                ("data = /x\n", (), "it has no id"), ("id = 1\n", (), "it has no data"),
+                ("id = 1\ndata = {data} # the ledger\n", (), "kezekd.conf:2: data: everything after")):
             with self.subTest(said):
                 done = self.restore(self.long, "--config", str(self.configure(text)), *words, code=2)
                 self.assertIn(said, done.stderr)

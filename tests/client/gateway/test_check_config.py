@@ -72,6 +72,8 @@ class Files(unittest.TestCase):
                 ("gateway", "data", "login", "login is not a directory"),
                 ("gateway", "origins", "portal.example", "such as https://portal.example"),
                 ("keys", "pseudonyms", "missing/socket", "cannot write in the directory missing"),
+                ("keys", "pseudonyms", "login", "login exists and is not a socket"),
+                ("messages", "messages", "login", "login exists and is not a socket"),
                 ("messages", "mail-login", "missing", "create it, or correct the path"),
                 ("messages", "mail-server", "mail.example", "allowed: smtp://"),
                 ("messages", "mail-from", "nobody", "an address such as kezek@example.kz"),
@@ -83,6 +85,35 @@ class Files(unittest.TestCase):
                 line = list(self.settings[program] | {key: value}).index(key) + 1
                 self.assertEqual(code, 2, said)
                 self.assertRegex(said, f": conf:{line}: (--)?{key}.*{re.escape(advice)}")
+
+    def test_a_comment_or_quotation_marks_do_not_become_a_part_of_a_value(self):
+        for program, key in (("node", "data"), ("node", "peer"), ("gateway", "data"), ("gateway", "key"),
+                             ("gateway", "endpoints"), ("keys", "pseudonyms"), ("keys", "pseudonym-keys"),
+                             ("messages", "addresses"), ("messages", "messages"), ("messages", "push-services")):
+            line = list(self.settings[program]).index(key) + 1
+            for form, advice in (("{}  # see /etc/kezek", "a line of its own"), ("{}\t#note", "a line of its own"),
+                                 ("# {}", "a line of its own"), ('"{}"', "quotation"), ("'{}'", "quotation"),
+                                 ("«{}»", "quotation"), ('{},"other"', "quotation"), ("{}\u00a0", "no-break space")):
+                with self.subTest(program=program, key=key, form=form):
+                    code, said = self.check(program, {key: form.format(self.settings[program][key])})
+                    self.assertEqual(code, 2, said)
+                    self.assertRegex(said, f"conf:{line}: {key}: .*{advice}")
+
+    def test_an_existing_name_may_look_like_a_comment_or_a_quotation(self):
+        for name in "disk #2", '"disk"':
+            (self.directory / name).mkdir()
+            self.assertEqual(self.check("node", {"data": name}), (0, ""))
+            self.assertEqual(self.check("messages", {"addresses": name, "messages": f"{name}/socket"}), (0, ""))
+            self.assertEqual(self.check("node", {"data": f"{name}/node # the ledger"})[0], 2)
+        self.assertEqual(self.check("node", {"data": "o'neil#2", "cluster": f"1=127.0.0.1:2#{'ab' * 32}"})[0], 0)
+
+    def test_a_flag_that_is_set_to_no_is_off(self):
+        for program, flag, others in (("node", "join", {"cluster": "1=127.0.0.1:2"}),
+                                      ("gateway", "population-parent", {}),
+                                      ("gateway", "demo", {"listen": "0.0.0.0:1"})):
+            with self.subTest(flag):
+                self.assertEqual(self.check(program, others | {flag: "yes"})[0], 2)
+                self.assertEqual(self.check(program, others | {flag: "no"}), (0, ""))
 
     def test_a_socket_path_that_would_be_truncated_is_refused(self):
         for program, key in (("gateway", "pseudonyms"), ("gateway", "messages"), ("keys", "pseudonyms"),

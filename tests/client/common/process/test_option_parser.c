@@ -129,7 +129,7 @@ static void the_first_wrong_line_of_a_file_is_named_in_the_error(void **state)
         {"\ncount = 0\nnonsense\n", "FILE:2: count must be a number from 1 to 9, not \"0\""},
         {"nonsense\ncount = 0\n", "FILE:1: expected key = value, a [section] or a comment"},
         {"count = 1\ncount = 1\n", "FILE:2: count is given twice"},
-        {"quiet = no\n", "FILE:1: quiet must be \"yes\" or omitted, not \"no\""},
+        {"quiet = off\n", "FILE:1: quiet must be yes or no, not \"off\""},
         {"help = yes\n", "FILE:1: --help is allowed only on the command line"},
         {"size = 1\n", "FILE:1: unknown key \"size\"; the keys are the options of `tool --help`"},
     };
