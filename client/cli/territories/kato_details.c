@@ -89,6 +89,19 @@ static void add_former_name(json_t *details, const char *name)
         (void)json_array_append_new(names, json_string(name));
 }
 
+static void keep_key(json_t *replacement, const json_t *stored, const char *key)
+{
+    json_t *value = json_object_get(stored, key);
+    if (value != NULL && json_object_get(replacement, key) == NULL)
+        (void)json_object_set(replacement, key, value);
+}
+
+static void omit_if_too_large(json_t *details, const char *key)
+{
+    char content[KZ_DETAILS_SIZE_MAX + 1];
+    if (!kz_kato_details_encode(details, content)) (void)json_object_del(details, key);
+}
+
 json_t *kz_kato_details_merge(const json_t *stored, const json_t *listed)
 {
     json_t *merged = stored == NULL ? json_object() : json_deep_copy(stored);
@@ -106,26 +119,22 @@ json_t *kz_kato_details_merge(const json_t *stored, const json_t *listed)
     }
     add_former_name(merged, kz_kato_details_text(stored, "name", "ru"));
     add_former_name(merged, kz_kato_details_text(stored, "name", "kk"));
-    if (kz_details_territory_type(json_object_get(listed, "type")) != KZ_TERRITORY_CITY)
-        return merged;
-    for (size_t i = 0; i < COUNT(city_names); i++) {
+    bool is_city = kz_details_territory_type(json_object_get(listed, "type")) == KZ_TERRITORY_CITY;
+    for (size_t i = 0; is_city && i < COUNT(city_names); i++) {
         if (!is_same_name(city_names[i][0], kz_kato_details_text(listed, "name", "kk"))) continue;
         for (size_t j = 1; j < COUNT(city_names[i]); j++)
             add_former_name(merged, city_names[i][j]);
     }
+    omit_if_too_large(merged, "city_districts");
+    omit_if_too_large(merged, "former_names");
+    keep_key(merged, stored, "former_names");
     return merged;
-}
-
-static void keep_key(json_t *replacement, const json_t *stored, const char *key)
-{
-    json_t *value = json_object_get(stored, key);
-    if (value != NULL && json_object_get(replacement, key) == NULL)
-        (void)json_object_set(replacement, key, value);
 }
 
 bool kz_kato_details_keep(json_t *replacement, const json_t *stored)
 {
     size_t count = json_object_size(replacement);
+    bool has_own_districts = json_object_get(replacement, "city_districts") != NULL;
 
     if (kz_kato_details_code(stored) != 0) {
         for (size_t i = 0; i < COUNT(classifier_keys); i++)
@@ -134,6 +143,7 @@ bool kz_kato_details_keep(json_t *replacement, const json_t *stored)
     }
     if (kz_details_territory_status(stored) == KZ_TERRITORY_UNOPENED)
         keep_key(replacement, stored, "closed");
+    if (!has_own_districts) omit_if_too_large(replacement, "city_districts");
     return json_object_size(replacement) > count;
 }
 

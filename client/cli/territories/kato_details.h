@@ -18,11 +18,12 @@ uint32_t kz_kato_details_code(const json_t *details);
 bool kz_kato_details_has_name(const json_t *details, const char *name);
 
 /* Returns a copy of STORED that has the keys of the classifier's row LISTED, and its former names.
- * Merging the same row into the result changes nothing. */
+ * It omits `city_districts` and new former names if they do not fit. Merging the same row into the
+ * result changes nothing. */
 json_t *kz_kato_details_merge(const json_t *stored, const json_t *listed);
 
-/* Adds to REPLACEMENT the keys that the import wrote to STORED, unless it has them. Returns true if
- * it added any. */
+/* Adds to REPLACEMENT the keys that the import wrote to STORED, unless it has them. It omits
+ * `city_districts` if that does not fit. Returns true if it added any. */
 bool kz_kato_details_keep(json_t *replacement, const json_t *stored);
 
 /* Encodes DETAILS as an entry's content. Returns false if they are too large. */

@@ -102,6 +102,31 @@ class TerritoryImport(unittest.TestCase):
         self.assertEqual([name for name in types if name in ("territory", "policy", "details")],
                          ["territory", "policy", "details"] * 10)
 
+    def fill(self, number: int, omitted: str) -> dict[str, Any]:
+        """Gives a territory details of the largest size, without the key OMITTED."""
+        details = self.details(number) | {"padding": ""}
+        del details[omitted]
+        details["padding"] = "x" * (3072 - len(json.dumps(details, ensure_ascii=False, separators=(",", ":")).encode()))
+        return details
+
+    def test_keys_for_the_search_never_make_details_too_large(self) -> None:
+        self.load()
+        full = self.fill(CAPITAL, "city_districts")
+        self.set_details(CAPITAL, **full)
+        self.assertEqual(self.load(text=CLASSIFIER + "960000000,г.Горный,Таулы қ.\n")["unchanged"], 10)
+        self.assertEqual(self.details(CAPITAL), full)
+        self.assertIn(960000000, self.territories())
+
+        self.set_details(CITY, former_names=["Старый"])
+        full = self.fill(CITY, "city_districts")
+        self.set_details(CITY, **full)
+        self.assertEqual(self.load()["unchanged"], 10)
+        self.assertEqual(self.details(CITY), full)
+
+        self.set_details(CAPITAL, phone="1")
+        self.load()
+        self.assertIn("city_districts", self.details(CAPITAL))
+
     def test_a_region_is_selected_by_code_or_name(self) -> None:
         for region in "90", "900000000", "ЛУГОВАЯ обл.", "шалгын облысы":
             self.assertEqual(self.load("--region", region, "--dry-run")["created"], 9)
