@@ -95,8 +95,9 @@ void kz_cli_print_help(FILE *out)
 
 static const char load_help[] =
     "\nEach line is one command, with its type, the fields of that type and a unique\n"
-    "request id. The request ids make it safe to load the same file again. A refused\n"
-    "line needs a new id. This example imports a child from a register:\n\n"
+    "request id. The request ids make it safe to load the same file again. A line that\n"
+    "names a missing territory or kindergarten is not sent, and keeps its id. Other\n"
+    "refused lines need new ids. This example imports a child from a register:\n\n"
     "{\"request\": \"5b2d8e7f1a4c4d3e9f0b6c8a2d1e7f44\", \"type\": \"application\", "
     "\"territory\": 3, \"birth_year\": 2021, \"kind\": \"ordinary\", \"category\": \"general\", "
     "\"child\": \"000000000000000000000000000000c1\", \"applied_at\": 1756666800000}\n\n"

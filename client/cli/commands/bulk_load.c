@@ -2,10 +2,12 @@
 /* The command `load`, which submits the commands in a JSON Lines file. It keeps the file's order,
  * and has many commands in flight at once.
  *
- * A regular file is validated first, and nothing is sent if any line is not a valid command, or
- * names a missing territory or kindergarten. From a pipe, all lines before the invalid one have
- * already been sent. The load also stops when the cluster does not respond. Commands that the rules
- * refuse are reported, and the load continues.
+ * A regular file is validated first, and nothing is sent if any line is not a valid command. From a
+ * pipe, all lines before the invalid one are sent. The load also stops when the cluster does not
+ * respond. Commands that are refused or held back are reported, and the load continues.
+ *
+ * Lines are read in batches, whose references are queried together. A batch ends early when the
+ * input pauses, so that no line waits for a later one.
  *
  * A file whose lines have request ids can safely be loaded again, because commands that are already
  * in the ledger are answered as `repeated`. Lines without a request id would be applied twice, so a
@@ -36,14 +38,12 @@
 #define CHECK_TIMEOUT_MS 10000
 #define LINES_PER_TURN   256
 #define TURN_MS          20
-#define PROGRESS_MS      200
 #define SAMPLE_SIZE      512
 
 static void on_outcome(void *data, const struct kezek_outcome *outcome)
 {
-    struct loaded_line *line = data;
-    kz_load_report_outcome(line, outcome);
-    free(line);
+    if (outcome->code == KEZEK_OK) kz_load_note_accepted(data);
+    kz_load_report_outcome(data, outcome);
 }
 
 /* Parses the JSON line TEXT, and writes the binary encoding of its command to OUT. If the line has
@@ -71,9 +71,7 @@ static size_t read_record(struct load *load, const char *text, size_t size,
         kz_load_report_malformed(load, "missing: \"key_hash\"; every role except none needs a key");
         return 0;
     }
-    if (line.entry.type == KZ_APPLICATION && load->territory == 0)
-        load->territory = line.entry.application.territory;
-    if (!load->is_sending) kz_load_check_entry(load, &line.entry);
+    if (load->is_sending || load->is_dry_run) kz_load_check_entry(load, &line.entry);
     line.entry.time = 0;
     /* Drop any signature that the line has from an export, because the user who loads the file is
      * the command's new author. */
@@ -88,11 +86,51 @@ static size_t read_record(struct load *load, const char *text, size_t size,
     return kz_record_encode(&line.entry, out, KZ_RECORD_SIZE_MAX);
 }
 
+/* Submits the command of LINE, or holds it back. */
+static void start_line(struct load *load, struct loaded_line *line)
+{
+    struct kezek_outcome outcome = load->failure;
+    struct kezek_error error;
+
+    *(load->first == NULL ? &load->first : &load->last->next) = line;
+    load->last = line;
+    if (outcome.code == KEZEK_OK && kz_load_may_send(line, &outcome)) {
+        outcome.code =
+            kezek_client_submit_record(kezek_connection_client(load->connection), line->record,
+                                       line->record_size, on_outcome, line, &error);
+        if (outcome.code == KEZEK_OK) return;
+        (void)snprintf(outcome.text, sizeof outcome.text, "%s", error.text);
+    }
+    kz_load_report_outcome(line, &outcome);
+}
+
+/* Starts the lines of the batch, without running too far ahead of the cluster. */
+static void send_batch(struct load *load)
+{
+    kz_load_check_references(load);
+    for (size_t i = 0; i < load->batch_count; i++) {
+        struct loaded_line *line = load->batch[i];
+        if (i % LINES_PER_TURN == 0) {
+            kezek_connection_turn(load->connection, 0);
+            kz_load_report_progress(load, false);
+            if (line->number > IN_FLIGHT_MAX)
+                kz_load_report_until(load, line->number - IN_FLIGHT_MAX);
+        }
+        if (load->unanswered == 0)
+            start_line(load, line);
+        else
+            free(line);
+    }
+    load->batch_count = 0;
+    (void)json_object_clear(load->references);
+}
+
 /* Waits for more input from a pipe, and meanwhile processes the responses to submitted commands. A
  * regular file never needs waiting. */
 static void wait_for_input(struct load *load, const struct input *input)
 {
     while (load->is_sending && !kz_input_ready(input, 0)) {
+        send_batch(load);
         bool busy = kezek_client_waiting(kezek_connection_client(load->connection)) > 0;
         if (!busy && kz_input_ready(input, TURN_MS)) return;
         kezek_connection_turn(load->connection, busy ? TURN_MS : 0);
@@ -160,35 +198,24 @@ static void check_lines(struct load *load, struct input *input)
     }
 }
 
-/* Parses one line and submits its command, or reports why it cannot. */
-static void send_line(struct load *load, const char *text, size_t text_size)
+/* Parses one line and adds it to the batch, or reports why it cannot. */
+static void add_line(struct load *load, const char *text, size_t text_size)
 {
     uint8_t record[KZ_RECORD_SIZE_MAX];
-    struct kezek_error error = {.text = "out of memory"};
     bool generated = false;
 
     size_t size = read_record(load, text, text_size, record, &generated);
     if (size == 0) return;
-    struct loaded_line *line = malloc(sizeof *line);
-    if (line != NULL) *line = (struct loaded_line){load, load->lines, generated};
-    if (line == NULL ||
-        kezek_client_submit_record(kezek_connection_client(load->connection), record, size,
-                                   on_outcome, line, &error) != KEZEK_OK) {
-        kz_load_report_malformed(load, error.text);
-        free(line);
+    struct loaded_line *line = malloc(sizeof *line + size + KZ_TRAILER_SIZE_MAX);
+    if (line == NULL) {
+        kz_load_report_malformed(load, "out of memory");
+        return;
     }
-}
-
-/* Keeps the load from running too far ahead of the cluster. After every LINES_PER_TURN lines, this
- * function performs the pending network I/O, and then waits while too many commands await a
- * response. */
-static void apply_backpressure(struct load *load)
-{
-    if (load->lines % LINES_PER_TURN != 0) return;
-
-    kezek_connection_turn(load->connection, 0);
-    (void)kezek_connection_run(load->connection, IN_FLIGHT_MAX, 0);
-    kz_load_report_progress(load, false);
+    *line = (struct loaded_line){load, .number = load->lines, .is_request_generated = generated,
+                                 .record_size = size};
+    memcpy(line->record, record, size);
+    load->batch[load->batch_count++] = line;
+    if (load->batch_count == LOAD_BATCH_MAX) send_batch(load);
 }
 
 static void send_all(struct load *load, struct input *input)
@@ -200,12 +227,10 @@ static void send_all(struct load *load, struct input *input)
     load->lines = load->bytes = load->commands = 0;
     input->start = input->end = 0;
     input->ended = false;
-    while (!load->malformed && load->unanswered == 0 && next_line(load, input, &text, &size)) {
-        send_line(load, text, size);
-        apply_backpressure(load);
-    }
-    while (kezek_connection_run(load->connection, 0, PROGRESS_MS) > 0)
-        kz_load_report_progress(load, false);
+    while (!load->malformed && load->unanswered == 0 && next_line(load, input, &text, &size))
+        add_line(load, text, size);
+    send_batch(load);
+    kz_load_report_until(load, UINT64_MAX);
     kz_load_report_progress(load, true);
 }
 
@@ -219,11 +244,11 @@ static int run(struct load *load, struct input *input, bool is_regular)
         kz_cli_connect(load->cli, false, load->is_dry_run ? CHECK_TIMEOUT_MS : TIMEOUT_MS);
     if (load->connection == NULL) return EXIT_USAGE;
 
-    int code = kz_load_check_references(load);
-    if (load->malformed) return EXIT_REFUSED;
-    if (load->is_dry_run) return code;
-    /* The rules decide about the references that could not be checked. */
-    if (is_regular && lseek(input->file, 0, SEEK_SET) != 0)
+    if (load->is_dry_run) {
+        kz_load_check_references(load);
+        return load->malformed ? EXIT_REFUSED : load->check_code;
+    }
+    if (is_regular && lseek(input->file, -(off_t)load->bytes, SEEK_CUR) < 0)
         return kz_cli_fail(EXIT_REFUSED, "cannot rewind %s: %s", load->path, strerror(errno));
     send_all(load, input);
     kz_load_report_summary(load);
@@ -253,10 +278,14 @@ int kz_cli_load(const struct cli *cli, const struct subcommand *self)
     if (is_stdin) load.path = "<stdin>";
     if (S_ISREG(status.st_mode)) load.bytes_total = (uint64_t)status.st_size;
     load.references = json_object();
+    load.known = json_object();
+    load.creators = json_object();
     load.requests = json_object();
     int code = run(&load, &input, S_ISREG(status.st_mode));
     if (load.is_dry_run) kz_load_report_dry_run(&load, code == EXIT_OK);
     json_decref(load.references);
+    json_decref(load.known);
+    json_decref(load.creators);
     json_decref(load.requests);
     kz_load_forget_children(&load);
     kezek_disconnect(load.connection);

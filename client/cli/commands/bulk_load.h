@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of a running `kezek load`, which submits the commands in a file. bulk_load.c reads and
- * submits the commands, bulk_load_report.c prints the outcomes, and duplicate_refusal_explanation.c
- * explains applications that were refused because the child already has one. */
+ * submits the commands, bulk_load_check.c checks them, bulk_load_report.c prints the outcomes, and
+ * duplicate_refusal_explanation.c explains applications for a child that already has one. */
 #ifndef KZ_COMMANDS_BULK_LOAD_H
 #define KZ_COMMANDS_BULK_LOAD_H
 
 #include "client/cli/cli.h"
+
+#define LOAD_BATCH_MAX 4096
 
 struct load {
     const struct cli *cli;
@@ -20,12 +22,22 @@ struct load {
     uint64_t refused_before; /* The number of repeated commands whose first result was a refusal. */
     bool needs_new_ids;      /* True if the ledger has the request id of a refused line. */
     bool is_dry_run;
-    bool is_sending;   /* False while the file is being checked. */
-    uint64_t commands; /* The number of lines read that are not blank. */
-    /* The territories and kindergartens that the file names, such as "territory 3". Each maps to
-     * the first line that needs it, or to 0 if the file creates it first. */
+    bool is_sending;                           /* False while the file is being checked. */
+    uint64_t commands;                         /* The number of lines read that are not blank. */
+    struct loaded_line *batch[LOAD_BATCH_MAX]; /* The lines that are read, but not yet started. */
+    size_t batch_count;
+    struct loaded_line *first; /* The list of lines that are started, but not yet reported. */
+    struct loaded_line *last;
+    /* The references to query next, such as "territory 3". Each maps to the first line that needs
+     * it, or in a dry run to 0 if the file creates it first. */
     json_t *references;
-    json_t *requests; /* In a dry run, the first line that has each request id. */
+    /* Maps a reference to true unless it is missing, or to a started line that may create it. */
+    json_t *known;
+    /* Maps an actor to the territory in which it has created something, or to 0 for all. */
+    json_t *creators;
+    int check_code;               /* The exit code of a query that failed, or EXIT_OK. */
+    struct kezek_outcome failure; /* Why a query had no answer, unless its code is KEZEK_OK. */
+    json_t *requests;             /* In a dry run, the first line that has each request id. */
     /* The number of commands that were neither accepted nor refused, for example after a
      * timeout. */
     uint64_t unanswered;
@@ -45,22 +57,36 @@ struct load {
     uint64_t shown_ms;
 };
 
-/* An input line whose command has been submitted and is awaiting its outcome. */
+/* A valid input line, until its outcome is reported. */
 struct loaded_line {
     struct load *load;
+    struct loaded_line *next;
     uint64_t number;
     bool is_request_generated; /* True if the request id was generated because the line had none. */
+    bool has_outcome;
+    struct kezek_outcome outcome;
+    size_t record_size;
+    uint8_t record[]; /* The command, with room for a signature. */
 };
 
 /* Notes the references of ENTRY, which is on the last line read. A dry run also checks ranges. */
 void kz_load_check_entry(struct load *load, const struct kz_entry *entry);
 
-/* Reports each reference that does not exist as an invalid line, and fetches the UTC offset.
- * Returns the exit code of a query that failed, or EXIT_OK. */
-int kz_load_check_references(struct load *load);
+/* Queries the noted references together, and the UTC offset. A dry run reports each missing one. */
+void kz_load_check_references(struct load *load);
 
-/* Counts the outcome of a line's command, and prints it if it failed or if the output is JSON. */
-void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_outcome *outcome);
+/* Returns false if LINE needs something missing, and fills OUT_REFUSAL. It may first wait for an
+ * earlier line. Call it for each line in order, after kz_load_check_references(). */
+bool kz_load_may_send(const struct loaded_line *line, struct kezek_outcome *out_refusal);
+
+/* Notes what the accepted command of LINE has created. */
+void kz_load_note_accepted(const struct loaded_line *line);
+
+/* Waits for the outcomes of the started lines up to line NUMBER, and reports them in order. */
+void kz_load_report_until(struct load *load, uint64_t number);
+
+/* Stores the OUTCOME of the started LINE, and reports and frees the lines that are due. */
+void kz_load_report_outcome(struct loaded_line *line, const struct kezek_outcome *outcome);
 
 #define LOAD_REASON_SIZE 320
 

@@ -1,26 +1,69 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the lines that the rules would refuse before `kezek load` sends any, because a refusal uses
- * up the line's request id (R29). */
+/* Finds the lines of `kezek load` that name a missing territory or kindergarten. They are held
+ * back, because a refusal by the rules would use up their request ids (R29).
+ *
+ * 1. Nothing is ever deleted, so only a missing reference is queried again, once for each batch.
+ * 2. A reference that the key may not query counts as present, so that the rules decide.
+ * 3. A line waits for the outcome of an earlier line that creates what it needs, unless that
+ *    line is sure to succeed: its fields are in range, its request id is unused, and its author
+ *    has the right. Always waiting would cost a round trip for each creation. */
 #include "client/cli/commands/bulk_load.h"
 
+#include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-static void note_reference(struct load *load, const struct kz_entry *entry,
-                           const struct kz_field *field)
+#define QUERIES_MAX    1536 /* With the commands in flight, this is below the node's limit. */
+#define REFERENCE_SIZE (2 * KZ_ID_SIZE + 1) /* A request id is a reference too. */
+
+enum use { USE_NONE, USE_NEEDS, USE_CREATES };
+
+struct reference_query {
+    struct load *load;
+    const char *name;
+    uint64_t line;
+};
+
+/* Returns what ENTRY does with a territory or kindergarten in FIELD, and writes its name to OUT. */
+static enum use read_reference(const struct kz_entry *entry, const struct kz_field *field,
+                               char out[static REFERENCE_SIZE])
 {
     const char *kind =
         entry->type == KZ_WISH && !field->is_application ? "kindergarten" : field->name;
-    char name[NAME_SIZE];
 
-    if (strcmp(kind, "territory") != 0 && strcmp(kind, "kindergarten") != 0) return;
+    if (strcmp(kind, "territory") != 0 && strcmp(kind, "kindergarten") != 0) return USE_NONE;
     long long number = kz_field_type_get(field->type, (const uint8_t *)entry + field->offset);
-    (void)snprintf(name, sizeof name, "%s %lld", kind, number);
-    if (number == 0 || json_object_get(load->references, name) != NULL) return;
-    bool creates = strcmp(kind, kz_enum_name(&kz_entry_type_names, entry->type)) == 0;
-    kz_cli_add(load->references, name, json_integer(creates ? 0 : (json_int_t)load->lines));
+    (void)snprintf(out, REFERENCE_SIZE, "%s %lld", kind, number);
+    if (number == 0) return USE_NONE;
+    return strcmp(kind, kz_enum_name(&kz_entry_type_names, entry->type)) == 0 ? USE_CREATES
+                                                                              : USE_NEEDS;
+}
+
+static bool is_present(const struct load *load, const char *name)
+{
+    return json_is_true(json_object_get(load->known, name));
+}
+
+static void note_reference(struct load *load, const struct kz_entry *entry,
+                           const struct kz_field *field)
+{
+    char name[REFERENCE_SIZE];
+    enum use use = read_reference(entry, field, name);
+
+    if (use == USE_CREATES && !load->is_dry_run) { /* It would fail with a used request id. */
+        use = kz_has_request(entry->request) ? USE_NEEDS : USE_NONE;
+        kz_hex_write(entry->request, KZ_ID_SIZE, name);
+    }
+    if (use == USE_NEEDS && entry->type == KZ_APPLICATION && load->territory == 0) {
+        load->territory = entry->application.territory; /* Its query returns the UTC offset. */
+    } else if (use == USE_NONE || is_present(load, name)) {
+        return;
+    }
+    if (json_object_get(load->references, name) == NULL)
+        kz_cli_add(load->references, name,
+                   json_integer(use == USE_CREATES ? 0 : (json_int_t)load->lines));
 }
 
 static void check_request_is_new(struct load *load, const struct kz_entry *entry)
@@ -58,39 +101,148 @@ void kz_load_check_entry(struct load *load, const struct kz_entry *entry)
     }
 }
 
-int kz_load_check_references(struct load *load)
+/* ---- Queries ---- */
+
+static void on_answer(void *data, const struct kezek_answer *answer)
 {
-    int code = EXIT_OK;
-    const char *name;
-    json_t *line;
+    const struct reference_query *query = data;
+    struct load *load = query->load;
     char why[LOAD_REASON_SIZE];
 
-    json_object_foreach(load->references, name, line)
-    {
-        uint32_t number = (uint32_t)strtoul(strchr(name, ' '), NULL, 10);
-        /* CHILDREN is the only query that looks up one kindergarten. */
-        const struct kezek_question question = {
-            sizeof question,     .what = name[0] == 't' ? KEZEK_ASK_TERRITORY : KEZEK_ASK_CHILDREN,
-            .territory = number, .kindergarten = number,
-            .group = "arriving", .first = 1,
-            .count = 1};
-        load->lines = (uint64_t)json_integer_value(line);
-        if (load->lines == 0) continue;
-
-        const struct kezek_answer *answer = kezek_ask(load->connection, &question);
-        if (answer->code == KEZEK_NOT_FOUND) {
-            (void)snprintf(why, sizeof why,
-                           "there is no %s; create it first, or correct each line that names it",
-                           name);
-            kz_load_report_malformed(load, why);
-        } else if (answer->code != KEZEK_OK) {
-            code = kz_cli_exit_code(answer->code, NULL);
-            if (load->is_dry_run)
-                (void)kz_cli_fail(code, "cannot check %s: %s", name, answer->text);
-            if (answer->code != KEZEK_REFUSED && answer->code != KEZEK_PROTOCOL) break;
-        } else if (answer->territory != NULL && number == load->territory) {
-            load->utc_offset_minutes = answer->territory->utc_offset_minutes;
-        }
+    if (answer->code == KEZEK_NOT_FOUND) {
+        if (!load->is_dry_run) return;
+        (void)snprintf(why, sizeof why,
+                       "there is no %s; create it first, or correct each line that names it",
+                       query->name);
+        load->lines = query->line;
+        kz_load_report_malformed(load, why);
+        return;
     }
-    return code;
+    kz_cli_add(load->known, query->name, json_true());
+    if (answer->territory != NULL && answer->territory->territory == load->territory)
+        load->utc_offset_minutes = answer->territory->utc_offset_minutes;
+    if (answer->code == KEZEK_OK || load->failure.code != KEZEK_OK) return;
+
+    load->check_code = kz_cli_exit_code(answer->code, NULL);
+    if (load->is_dry_run)
+        (void)kz_cli_fail(EXIT_OK, "cannot check %s: %s", query->name, answer->text);
+    if (answer->code == KEZEK_REFUSED || answer->code == KEZEK_PROTOCOL) return;
+    load->failure.code = answer->code;
+    (void)snprintf(load->failure.text, sizeof load->failure.text, "%s", answer->text);
+}
+
+static void ask(struct reference_query *query)
+{
+    /* CHILDREN is the only query that looks up one kindergarten. */
+    struct kezek_question question = {sizeof question, .what = KEZEK_ASK_REQUEST,
+                                      .group = "arriving", .first = 1, .count = 1};
+    struct kezek_error error;
+
+    if (!kz_hex_read(query->name, question.request, KZ_ID_SIZE)) {
+        question.what = query->name[0] == 't' ? KEZEK_ASK_TERRITORY : KEZEK_ASK_CHILDREN;
+        question.territory = (uint32_t)strtoul(strchr(query->name, ' '), NULL, 10);
+        question.kindergarten = question.territory;
+    }
+    if (kezek_client_ask(kezek_connection_client(query->load->connection), &question, on_answer,
+                         query, &error) != KEZEK_OK)
+        on_answer(query, &(struct kezek_answer){.code = error.code, .text = "out of memory"});
+}
+
+void kz_load_check_references(struct load *load)
+{
+    static struct reference_query queries[QUERIES_MAX];
+    void *next = json_object_iter(load->references);
+
+    while (next != NULL && load->failure.code == KEZEK_OK) {
+        for (size_t i = 0; i < QUERIES_MAX && next != NULL; i++) {
+            json_int_t line = json_integer_value(json_object_iter_value(next));
+            queries[i] = (struct reference_query){load, json_object_iter_key(next), (uint64_t)line};
+            if (line != 0) ask(&queries[i]);
+            next = json_object_iter_next(load->references, next);
+        }
+        (void)kezek_connection_run(load->connection, 0, 0);
+    }
+}
+
+/* ---- Holding lines back ---- */
+
+static void decode(const struct loaded_line *line, struct kz_entry *out_entry)
+{
+    enum kz_status status = kz_record_decode(line->record, line->record_size, out_entry);
+    KZ_ASSERT(status == KZ_OK);
+}
+
+/* Returns the territory in which ENTRY creates something, or 0 if it needs the rights in all. */
+static json_int_t scope_of(const struct kz_entry *entry, char out_actor[static NAME_SIZE])
+{
+    (void)snprintf(out_actor, NAME_SIZE, "%u", entry->actor);
+    return entry->type == KZ_KINDERGARTEN ? entry->kindergarten.territory : 0;
+}
+
+/* An administrator has the rights either in one territory or in all (R30). */
+void kz_load_note_accepted(const struct loaded_line *line)
+{
+    struct kz_entry entry;
+    char name[REFERENCE_SIZE];
+    char actor[NAME_SIZE];
+
+    decode(line, &entry);
+    if (read_reference(&entry, kz_schema_of(entry.type)->fields, name) != USE_CREATES) return;
+    kz_cli_add(line->load->known, name, json_true());
+    json_int_t scope = scope_of(&entry, actor);
+    const json_t *earlier = json_object_get(line->load->creators, actor);
+    if (earlier != NULL && json_integer_value(earlier) != scope) scope = 0;
+    kz_cli_add(line->load->creators, actor, json_integer(scope));
+}
+
+/* Returns true if an accepted line has shown that the author of ENTRY has the right to write it. */
+static bool may_create(const struct load *load, const struct kz_entry *entry)
+{
+    char actor[NAME_SIZE];
+    json_int_t scope = scope_of(entry, actor);
+    const json_t *proven = json_object_get(load->creators, actor);
+
+    return proven != NULL &&
+           (json_integer_value(proven) == 0 || json_integer_value(proven) == scope);
+}
+
+static bool is_missing(struct load *load, const char *name)
+{
+    kz_load_report_until(load, (uint64_t)json_integer_value(json_object_get(load->known, name)));
+    return !is_present(load, name);
+}
+
+bool kz_load_may_send(const struct loaded_line *line, struct kezek_outcome *out_refusal)
+{
+    struct load *load = line->load;
+    struct kz_entry entry;
+    char name[REFERENCE_SIZE];
+    char created[REFERENCE_SIZE] = "";
+    bool is_predictable = true;
+
+    decode(line, &entry);
+    const struct kz_schema *schema = kz_schema_of(entry.type);
+    for (unsigned i = 0; i < schema->count; i++) {
+        enum use use = read_reference(&entry, &schema->fields[i], name);
+        is_predictable &= kz_field_in_range(&schema->fields[i], &entry);
+        if (use == USE_CREATES) memcpy(created, name, sizeof created);
+        if (use != USE_NEEDS || !is_missing(load, name)) continue;
+        *out_refusal = (struct kezek_outcome){.code = KEZEK_UNAVAILABLE};
+        if (load->unanswered > 0) return false; /* The earlier line may have created it. */
+        *out_refusal = (struct kezek_outcome){
+            KEZEK_REFUSED, .result = name[0] == 't' ? "unknown_territory" : "unknown_kindergarten"};
+        (void)snprintf(out_refusal->text, sizeof out_refusal->text,
+                       "there is no %s, so this line was not sent; create it or correct the line, "
+                       "and keep the request id",
+                       name);
+        return false;
+    }
+    is_predictable &= !is_present(load, kz_hex_write(entry.request, KZ_ID_SIZE, name));
+    if (json_object_get(load->references, name) != NULL) kz_cli_add(load->known, name, json_true());
+    if (created[0] != '\0' && !is_present(load, created))
+        kz_cli_add(load->known, created,
+                   is_predictable && may_create(load, &entry)
+                       ? json_true()
+                       : json_integer((json_int_t)line->number));
+    return true;
 }

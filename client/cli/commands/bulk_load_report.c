@@ -2,8 +2,11 @@
 /* The output of `kezek load`: errors for individual lines, a progress bar and a summary. */
 #include "client/cli/commands/bulk_load.h"
 
+#include "statemachine/base/assert.h"
+
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define PROGRESS_MS 200
@@ -32,7 +35,8 @@ static void note_result(const struct loaded_line *line, const struct kezek_outco
     if (kz_cli_outcome_line(outcome, text)) (void)puts(text);
 }
 
-void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_outcome *outcome)
+/* Counts the outcome of a line's command, and prints it if it failed or if the output is JSON. */
+static void report_line(const struct loaded_line *line, const struct kezek_outcome *outcome)
 {
     struct load *load = line->load;
 
@@ -64,6 +68,34 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
                       is_known ? reason : outcome->text);
     } else {
         (void)fprintf(stderr, "%s:%" PRIu64 ": %s\n", load->path, line->number, outcome->text);
+    }
+}
+
+void kz_load_report_outcome(struct loaded_line *line, const struct kezek_outcome *outcome)
+{
+    struct load *load = line->load;
+
+    KZ_ASSERT(outcome->record_size <= line->record_size + KZ_TRAILER_SIZE_MAX);
+    if (outcome->record_size > 0) {
+        memcpy(line->record, outcome->record, outcome->record_size);
+        line->record_size = outcome->record_size;
+    }
+    line->outcome = *outcome;
+    line->outcome.record = line->record;
+    line->outcome.record_size = line->record_size;
+    line->has_outcome = true;
+    while ((line = load->first) != NULL && line->has_outcome) {
+        load->first = line->next;
+        report_line(line, &line->outcome);
+        free(line);
+    }
+}
+
+void kz_load_report_until(struct load *load, uint64_t number)
+{
+    while (load->first != NULL && load->first->number <= number) {
+        kezek_connection_turn(load->connection, PROGRESS_MS);
+        kz_load_report_progress(load, false);
     }
 }
 

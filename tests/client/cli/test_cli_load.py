@@ -131,6 +131,7 @@ class Loading(Case):
 
     def test_the_line_that_the_help_shows_can_be_loaded(self):
         shown = re.search(r"^\{.*\}$", run("help", "load").stdout, re.MULTILINE)[0]
+        self.node.contents[fake.TERRITORY] = fake.territory()
         self.kezek("load", "-", stdin=shown)
         self.assertEqual(self.node.records[0][-8:], struct.pack("<q", 1756666800000))
 
@@ -151,6 +152,7 @@ class Loading(Case):
     def test_what_apply_fills_in_may_be_missing(self):
         """No evidence and no secret yet; always the same, so that the file can be loaded again."""
         line = {"type": "application", "territory": 1, "birth_year": 2021, "kind": "ordinary", "category": "general", "child": ID}
+        self.node.contents[fake.TERRITORY] = fake.territory()
         self.kezek("load", "-", stdin=json.dumps(line))
         self.assertEqual(self.node.records[0][32:], struct.pack("<IHBB", 1, 2021, 0, 2) + bytes(16) + bytes.fromhex(ID) + bytes(40))
 
@@ -219,6 +221,57 @@ class Loading(Case):
         self.assertEqual(self.applications(), [1, 2])
         self.assertIn("<stdin>: 2 commands, 2 ok", output)
         self.assertEqual(child.returncode, 0)
+
+    def application(self, territory: int) -> str:
+        return json.dumps({"type": "application", "territory": territory, "birth_year": 2021, "kind": "ordinary",
+                           "category": "general", "child": ID}) + "\n"
+
+    def test_references_are_queried_together(self) -> None:
+        """The node answers no query until it has them all."""
+        handle, withheld = self.node._handle, []
+
+        def withhold(connection: fake.Connection, kind: int, tag: int, body: bytes) -> bool:
+            if kind != fake.QUERY or body[0] != fake.TERRITORY:
+                return handle(connection, kind, tag, body)
+            withheld.append((connection, kind, tag, body))
+            if len(withheld) == 100:
+                while withheld:
+                    handle(*withheld.pop(0))
+            return True
+
+        self.node._handle = withhold
+        self.node.contents[fake.TERRITORY] = fake.territory()
+        path = self.file("".join(map(self.application, range(1, 101))))
+        self.kezek("load", path, "--dry-run")
+        self.assertIn("100 commands, 100 ok", self.kezek("load", path).stdout)
+
+    def test_neither_held_lines_nor_creations_cost_a_round_trip_each(self) -> None:
+        creation = {"type": "territory", "name": "Алматы", "utc_offset_minutes": 300}
+        text = "".join(json.dumps(creation | {"territory": number, "request": f"{number:032x}"}) + "\n"
+                       + self.application(number) + self.application(9999) for number in range(1, 1501))
+        done = self.kezek("load", self.file(text), "-o", "jsonl", code=1)
+        self.assertEqual([json.loads(line)["result"] for line in done.stdout.splitlines()],
+                         ["ok", "ok", "unknown_territory"] * 1500)
+        self.assertEqual(len(self.node.records), 3000)
+        self.assertLess(len(self.node.submits), 30)
+
+    def test_a_line_whose_creation_has_no_answer_is_not_called_unknown(self) -> None:
+        self.node.silent = True
+        creation = {"type": "territory", "territory": 4, "name": "Алматы", "utc_offset_minutes": 300}
+        done = self.kezek("load", self.file(json.dumps(creation) + "\n" + self.application(4)), "--timeout", "1", code=3)
+        self.assertNotIn("unknown_territory", done.stdout + done.stderr)
+        self.assertLessEqual(len(self.node.records), 1)
+
+    def test_an_unanswered_query_stops_it_with_3(self) -> None:
+        done = run("load", "-", "--timeout", "100ms", stdin=self.application(4), endpoints=nobody())
+        self.assertEqual(done.returncode, 3)
+        self.assertRegex(done.stderr, "<stdin>:1: no answer.*\nload the file again")
+
+    def test_a_redirected_file_is_loaded_from_its_position(self) -> None:
+        with open(self.file(self.line(1) + self.line(2)), "rb", 0) as file:
+            file.seek(len(self.line(1)))
+            subprocess.run([KEZEK, "load", "-", "--endpoints", self.node.address], stdin=file, capture_output=True, check=True)
+        self.assertEqual(self.applications(), [2])
 
     def test_a_terminal_gets_a_bar(self):
         path = self.file("".join(self.line(i) for i in range(1, 101)))
