@@ -209,9 +209,9 @@ int kz_cli_fail_usage(const struct subcommand *subcommand);
  * the name is replaced by the matching option. Returns EXIT_USAGE. */
 int kz_cli_fail_field(const char *message);
 
-/* Points CLUSTER_FILE to the trial node's file if that node runs and no cluster is configured.
- * Returns false, after a message, if the user must choose between the two. */
-bool kz_cli_choose_cluster(const char **cluster_file);
+/* Waits for the trial node if CLUSTER_FILE is its file, or if no cluster is configured, and points
+ * CLUSTER_FILE to that file. Returns false, after a message, if it is named but does not run. */
+bool kz_cli_choose_cluster(const struct cli *cli, const char **cluster_file);
 
 /* Connects to the cluster that the command line names: to any node if ANY_NODE is true, and
  * otherwise to the leader. DEFAULT_TIMEOUT_MS applies unless --timeout was given. Reports an error

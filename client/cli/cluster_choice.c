@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Chooses between a configured cluster and the user's trial node, if no option names a cluster. */
+/* Finds the user's trial node, and waits for it to start. */
 #include "client/cli/cli.h"
 
 #include <string.h>
 #include <sys/file.h>
 #include <unistd.h>
 
-/* A script may run `kezek` directly after `kezekd --dev &`. */
-#define START_WAIT_MS 1000
-#define POLL_MS       20
+/* A script may run `kezek` directly after `kezekd --dev &`. The wait is short if no cluster is
+ * named, because the user may only have forgotten to name one. */
+#define NAMED_WAIT_MS   10000
+#define UNNAMED_WAIT_MS 1000
+#define POLL_MS         20
 
 static bool is_running(struct kz_trial_directory *trial)
 {
@@ -18,31 +20,26 @@ static bool is_running(struct kz_trial_directory *trial)
     return is_locked;
 }
 
-bool kz_cli_choose_cluster(const char **cluster_file)
+bool kz_cli_choose_cluster(const struct cli *cli, const char **cluster_file)
 {
     static struct kz_trial_directory trial;
-    static bool has_warned; /* Some commands open several connections. */
-    const char *configured = kz_configured_cluster();
+    bool is_ready = is_running(&trial);
+    bool is_named = *cluster_file != NULL && strcmp(*cluster_file, trial.cluster_file) == 0;
+    uint32_t wait_ms = cli->timeout_ms != 0 ? cli->timeout_ms : NAMED_WAIT_MS;
 
-    for (int waited_ms = 0; !is_running(&trial); waited_ms += POLL_MS) {
-        if (configured != NULL || waited_ms >= START_WAIT_MS) return true;
+    if (!is_named) {
+        if (!cli->is_cluster_implied || kz_configured_cluster() != NULL) return true;
+        wait_ms = UNNAMED_WAIT_MS;
+    }
+    for (uint32_t waited_ms = 0; !is_ready && waited_ms < wait_ms; waited_ms += POLL_MS) {
         (void)usleep(POLL_MS * 1000);
+        is_ready = is_running(&trial);
     }
-    if (configured == NULL) {
-        *cluster_file = trial.cluster_file;
-        return true;
-    }
-    if (has_warned || (*cluster_file != NULL && strcmp(*cluster_file, trial.cluster_file) == 0))
-        return true;
-
-    /* A person who types the quickstart must not write to a real town, but that town's scheduled
-     * scripts must keep working. */
-    bool refuses = isatty(STDERR_FILENO);
-    (void)kz_cli_fail(EXIT_OK, "%s the cluster in %s. For the trial node, add --cluster-file %s",
-                      refuses
-                          ? "nothing was sent; stop your trial node or use --cluster-file to reach"
-                          : "a trial node is running, but this command uses",
-                      configured, trial.cluster_file);
-    has_warned = !refuses;
-    return !refuses;
+    if (is_ready) *cluster_file = trial.cluster_file;
+    if (is_ready || !is_named) return true;
+    (void)kz_cli_fail(EXIT_USAGE,
+                      "no trial node is running in %s; start it with `kezekd --dev`, and read its "
+                      "log if it exits",
+                      trial.path);
+    return false;
 }

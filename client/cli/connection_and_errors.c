@@ -62,7 +62,7 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
     struct kezek_error error;
 
     if (cli->connect != NULL) return cli->connect(cli->connect_data);
-    if (cli->is_cluster_implied && !kz_cli_choose_cluster(&options.cluster_file)) return NULL;
+    if (!kz_cli_choose_cluster(cli, &options.cluster_file)) return NULL;
     if (options.cluster_file == NULL && (cli->endpoints == NULL || cli->endpoints[0] == '\0')) {
         (void)kz_cli_fail(
             EXIT_USAGE,

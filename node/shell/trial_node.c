@@ -110,21 +110,13 @@ enum kz_status kz_trial_node_open(struct kz_trial_node *trial, struct kz_node_op
 
 void kz_trial_node_announce(const struct kz_node_options *options)
 {
-    const char *configured = kz_configured_cluster();
-
     printf("\nThe trial node is ready at %s. Stopping it deletes its data.\n"
-           "Its cluster file is %s.\n",
+           "Its cluster file is %s.\n"
+           "Next, create a territory:\n\n  kezek --cluster-file '",
            options->client.text, options->trial_cluster_file);
-    if (configured != NULL)
-        printf("%s also names a cluster, so give each command this file.\n", configured);
-    printf("Next, create a territory:\n\n  kezek ");
-    if (configured != NULL) {
-        printf("--cluster-file '");
-        for (const char *next = options->trial_cluster_file; *next != '\0'; next++)
-            printf(*next == '\'' ? "'\\%c'" : "%c", *next);
-        printf("' ");
-    }
-    puts("territory set 1 --name Алматы --utc-offset-minutes 300\n");
+    for (const char *next = options->trial_cluster_file; *next != '\0'; next++)
+        printf(*next == '\'' ? "'\\%c'" : "%c", *next);
+    puts("' territory set 1 --name Алматы --utc-offset-minutes 300\n");
     (void)fflush(stdout);
 }
 

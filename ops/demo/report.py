@@ -61,6 +61,7 @@ To try any staff role, open {town.address}/en/staff.
 
 Query the cluster from another terminal. If the demonstration runs in a container, first run `ops/container shell`.
 
+  unset KEZEK_ENDPOINTS
   export KEZEK_CLUSTER_FILE={shlex.quote(os.path.relpath(town.known))} KEZEK_KEY={directory}/{town.key.name}
   {programs}/kezek endpoint status
   {programs}/kezek queue {village} 2018 ordinary 1 10

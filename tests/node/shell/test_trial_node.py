@@ -5,7 +5,6 @@
 import json
 import os
 import pathlib
-import pty
 import re
 import signal
 import subprocess
@@ -38,9 +37,9 @@ class Terminal:
         self.test.addCleanup(self.node.kill)
         return next(line for line in self.node.stdout if line.startswith("  kezek "))
 
-    def run(self, command, code=0, stderr=subprocess.PIPE):
-        done = subprocess.run(["sh", "-c", command], env=self.environment, cwd=self.home, stdout=subprocess.PIPE,
-                              stderr=stderr, text=True, timeout=cluster.PATIENCE_S)
+    def run(self, command, code=0):
+        done = subprocess.run(["sh", "-c", command], env=self.environment, cwd=self.home, capture_output=True,
+                              text=True, timeout=cluster.PATIENCE_S)
         self.test.assertEqual(done.returncode, code, done.stderr)
         return done
 
@@ -58,12 +57,6 @@ class TrialNode(unittest.TestCase):
         town.start()
         return town
 
-    def check_that_a_person_must_choose(self, command, town):
-        screen, terminal = (self.enterContext(open(end, "r+b", 0)) for end in pty.openpty())
-        self.user.run(command, 2, stderr=terminal)
-        self.assertIn(b"nothing was sent", screen.readline())
-        self.assertEqual(town.territories(), [])
-
     def test_the_printed_command_works_and_a_stop_deletes_the_data(self):
         self.assertEqual(self.user.run(self.user.start()).stderr, "")
         self.assertEqual(self.user.territories(), [1])
@@ -71,6 +64,21 @@ class TrialNode(unittest.TestCase):
         self.user.node.send_signal(signal.SIGINT)
         self.assertEqual(self.user.node.wait(), 0)
         self.assertFalse(self.user.directory.exists())
+
+    def test_the_printed_command_never_reaches_a_cluster_that_another_terminal_configures(self) -> None:
+        town, command = self.start_town(), self.user.start()
+        self.user.environment["KEZEK_CLUSTER_FILE"] = str(town.cluster_file)
+        self.user.run(command)
+        self.assertEqual((self.user.territories(), town.territories()), ([1], []))
+
+    def test_a_command_that_names_the_node_waits_for_it(self) -> None:
+        self.user.environment["KEZEK_CLUSTER_FILE"] = str(self.user.cluster_file)
+        with subprocess.Popen([*CREATE.split(), "--timeout", str(int(cluster.PATIENCE_S))],
+                              env=self.user.environment) as command:
+            state = pathlib.Path(f"/proc/{command.pid}/stat")
+            cluster.wait_for(lambda: state.read_text().split()[2] in "SZ")
+            self.user.start()
+        self.assertEqual(self.user.territories(), [7])
 
     def test_a_closed_terminal_stops_the_node(self):
         self.addCleanup(signal.signal, signal.SIGHUP, signal.signal(signal.SIGHUP, signal.SIG_DFL))
@@ -117,6 +125,8 @@ class TrialNode(unittest.TestCase):
         def check_refusal(terminal):
             self.assertIn("is not a private directory", terminal.run("kezekd --dev", 1).stderr)
             self.assertIn("no endpoint", terminal.run(CREATE, 2).stderr)
+            named = f'{CREATE} --timeout 100ms --cluster-file "$TMPDIR/{terminal.directory.name}/cluster.kezek"'
+            self.assertIn("no trial node is running", terminal.run(named, 2).stderr)
 
         self.user.directory.symlink_to(town.directory)
         check_refusal(self.user)
@@ -132,8 +142,7 @@ class TrialNode(unittest.TestCase):
         town = self.start_town()
         self.user.environment["KEZEK_CLUSTER_FILE"] = str(town.cluster_file)
         self.assertEqual(self.user.run(self.user.start()).stderr, "")
-        self.check_that_a_person_must_choose(CREATE, town)
-        self.assertIn("uses the cluster in KEZEK_CLUSTER_FILE", self.user.run(CREATE).stderr)
+        self.assertEqual(self.user.run(CREATE).stderr, "")
         self.assertEqual(town.territories(), [7])
 
         town.node.terminate()
@@ -142,7 +151,7 @@ class TrialNode(unittest.TestCase):
         self.user.run(f"KEZEK_CLUSTER_FILE= {CREATE} --endpoints ''", 2)
         self.assertEqual(self.user.territories(), [1])
 
-    def test_on_a_towns_server_a_person_must_choose_and_a_script_reaches_the_town(self):
+    def test_on_a_towns_server_a_command_without_options_reaches_the_town(self):
         if os.geteuid() != 0 or subprocess.run(["unshare", "-m", "true"], capture_output=True).returncode != 0:
             self.skipTest("a private /etc needs root and mount namespaces")
         town = self.start_town()
@@ -150,7 +159,6 @@ class TrialNode(unittest.TestCase):
         (self.user.home / "etc/kezek").mkdir(parents=True)
         (self.user.home / "etc/kezek/cluster.kezek").symlink_to(town.cluster_file)
         command = f"unshare -m sh -c 'mount --bind etc /etc && {CREATE}'"
-        self.check_that_a_person_must_choose(command, town)
         self.user.run(command)
         self.assertEqual(town.territories(), [7])
 

@@ -21,12 +21,23 @@ sys.path.insert(0, str(ROOT / "tests/cluster"))
 import cluster  # noqa: E402
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
+cluster.PROGRAM = str(BUILD / "bin/kezekd")
+README_EXAMPLE = re.search(r"```console\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1].splitlines()
 
 
 def code_blocks(heading):
     """Returns the shell blocks of a section."""
     section = (ROOT / "docs/quickstart.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
     return re.findall(r"```sh\n(.*?)```", section, re.DOTALL)
+
+
+def quickstart_script() -> str:
+    path = re.search(r"`(export PATH.*?)`", (ROOT / "docs/quickstart.md").read_text())[1]
+    return "\n".join([path, *code_blocks("Run a queue on one node")])
+
+
+def readme_script() -> str:
+    return "\n".join(line[2:] for line in README_EXAMPLE if line.startswith("$ "))
 
 
 class Quickstart(unittest.TestCase):
@@ -74,32 +85,40 @@ class Quickstart(unittest.TestCase):
         for address in re.findall(r"http://\S*[^\s.]", report):
             with browser.open(address, timeout=cluster.PATIENCE_S) as response:
                 self.assertEqual(response.status, 200)
-        commands = re.findall(r"^  (export .*|.*/bin'?/kezek.*)$", report, re.MULTILINE)
-        self.assertEqual(len(commands), 4)
-        self.shell(*commands)
+        commands = re.findall(r"^  (unset .*|export .*|.*/bin'?/kezek.*)$", report, re.MULTILINE)
+        self.assertEqual(len(commands), 5)
+        self.shell("export KEZEK_ENDPOINTS=none", *commands)
 
         os.killpg(process.pid, signal.SIGINT)
         self.assertEqual((process.stdout.read(), process.wait()), ("Stopped the portal and the nodes.\n", 0))
         self.assertRaises(ProcessLookupError, os.killpg, process.pid, 0)
 
-    def run_with_trial_node(self, script):
-        """Runs SCRIPT in a new terminal, and waits for the node as its reader would."""
-        if os.path.lexists("/etc/kezek/cluster.kezek"):
-            self.skipTest("this machine has a configured cluster, to which the commands would write")
-        script = script.replace("node.log &", "node.log &\nuntil grep -qs ready node.log; do sleep 0.1; done")
-        return self.shell('unset "${!KEZEK_@}"; export TMPDIR="$PWD"', script)
+    def run_beside_a_town(self, script: str, has_failed: bool = False) -> str:
+        """Runs SCRIPT in a terminal whose environment names a real town, and checks that the town stays empty."""
+        town = self.enterContext(cluster.Cluster(1)).start().wait_ready()
+        real = f"XDG_CONFIG_HOME={town.directory} {BUILD}/bin/kezek --endpoints {town.endpoints}"
+        file = town.directory / "real.kezek"
+        file.write_text(self.shell(f"{real} cluster describe"))
+        output = self.shell(
+            f'export TMPDIR="$PWD" KEZEK_ENDPOINTS={town.endpoints} KEZEK_CLUSTER_FILE={file}; unset KEZEK_KEY',
+            f'kezek() {{ command kezek --timeout {"50ms" if has_failed else int(cluster.PATIENCE_S)} "$@"; }}',
+            "set +e; kezekd() { false; }; sleep() { :; }" if has_failed else "",
+            script, 'test -z "$KEZEK_CLUSTER_FILE"')
+        self.assertEqual(self.shell(f"{real} territory list -o json").strip(), "[]")
+        return output
 
     def test_one_node_takes_a_child_from_application_to_enrolment(self):
-        path = re.search(r"`(export PATH.*?)`", (ROOT / "docs/quickstart.md").read_text())[1]
-        output = self.run_with_trial_node("\n".join([path, *code_blocks("Run a queue on one node")]))
+        output = self.run_beside_a_town(quickstart_script())
         self.assertRegex(output, r"(?s)The child joined the queue.*enrolled")
         self.assertEqual({file.name for file in self.checkout.iterdir()}, {"build", "config"})
 
+    def test_the_examples_leave_a_town_alone_if_the_trial_node_does_not_start(self) -> None:
+        for script in readme_script(), quickstart_script().replace("do sleep 1;", "do break;"):
+            self.assertIn("no trial node is running", self.run_beside_a_town(script, has_failed=True))
+
     def test_the_readmes_example_prints_what_it_shows(self):
-        example = re.search(r"```console\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1].splitlines()
-        script = "\n".join(line[2:] for line in example if line.startswith("$ "))
-        output = self.run_with_trial_node(script.replace("kezek position", "kezek -o table position"))
-        for line in example:
+        output = self.run_beside_a_town(readme_script().replace("kezek position", "kezek -o table position"))
+        for line in README_EXAMPLE:
             if not line.startswith("$ "):  # Indexes and times vary, but the positions have one digit.
                 self.assertRegex(output, " +".join(re.sub(r"\d\d+", r"\\d+", line).split()))
 
