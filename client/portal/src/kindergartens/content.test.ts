@@ -10,6 +10,13 @@ test("tidying keeps unknown keys and other languages, and drops only what is emp
   assert.deepEqual(tidy(content, KINDERGARTEN_TEXTS), { later: [1], phone: "250312", address: { kk: "Абай 1", de: "x" }, groups: [{ name: "A", later: 1 }] });
 });
 
+test("a city's districts give way to the department's own texts", () => {
+  const city_districts = "Алатау, Медеу";
+  assert.deepEqual(tidyTerritory({ city_districts }), { city_districts });
+  const later = "x".repeat(3050);
+  assert.deepEqual(tidyTerritory({ city_districts, later }), { later });
+});
+
 test("what the gateway would refuse is found with its field", () => {
   const content = { address: "ә".repeat(301), phone: "<b>", languages: ["kk", "kk"], groups: [{ name: "A" }, {}, { name: "B", capacity: "x" }] };
   assert.deepEqual(kindergartenFaults(content).map(String), ["address,long", "phone,signs", "languages,languages", "groups.1,group_name", "groups.2,group"]);

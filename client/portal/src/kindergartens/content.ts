@@ -92,12 +92,19 @@ export function tidy(content: Content, texts: readonly TextKey[]): Content {
   return JSON.parse(JSON.stringify(tidied)) as Content;
 }
 
+/** Omits `city_districts`, which only the search uses, if CONTENT would be too large with it. */
+export function omitDistrictsIfLarge(content: Content): Content {
+  if (sizeOf(content) <= CONTENT_SIZE_MAX) return content;
+  return Object.fromEntries(Object.entries(content).filter(([key]) => key !== "city_districts"));
+}
+
 /** Like tidy(), for the details of a territory. */
 export function tidyTerritory(content: Content): Content {
   const objections = { ...objectionsOf(content), where: tidyText(objectionsOf(content).where) };
   const grounds = storedGroundsOf(content).map((ground) => ({ ...ground, name: tidyText(ground.name), document: tidyText(ground.document) }));
   const names = formerNamesOf(content).map(oneLine).filter(Boolean);
-  return tidy({ ...content, former_names: names.length > 0 ? names : undefined, objections: isSame(objections, {}) ? undefined : objections, grounds: Array.isArray(content.grounds) ? grounds : content.grounds }, TERRITORY_TEXTS);
+  const tidied = tidy({ ...content, former_names: names.length > 0 ? names : undefined, objections: isSame(objections, {}) ? undefined : objections, grounds: Array.isArray(content.grounds) ? grounds : content.grounds }, TERRITORY_TEXTS);
+  return omitDistrictsIfLarge(tidied);
 }
 
 /** Returns the fault of a tidied text. */

@@ -4,6 +4,7 @@ import { reorganising as words } from "words/reorganising";
 
 import { fromText } from "../bytes";
 import { ask, Problem } from "../data/ask";
+import { CONTENT_SIZE_MAX, omitDistrictsIfLarge } from "../kindergartens/content";
 import type { Content, StoredDetails } from "../kindergartens/stored";
 import type { Command } from "../record/record";
 import type { Actor } from "../staff/answers";
@@ -11,8 +12,6 @@ import { isRefusal, patiently, type Tell, writeOnce } from "../staff/bulk";
 import type { Session } from "../staff/session";
 import { t } from "../words/say";
 import type { Listed } from "./listing";
-
-const DETAILS_SIZE_MAX = 3072;
 
 /** One run of an action, in the name of the administrator of one territory. */
 export interface Job {
@@ -52,9 +51,9 @@ export function end(job: Job, { application, state, category, birth_year, kind, 
 /** Replaces the details STORED of the object NAME with CONTENT. Throws: a Problem. */
 export async function writeDetails(job: Job, name: string, stored: StoredDetails, content: Content): Promise<void> {
   const { territory, kindergarten, entry } = stored;
-  const text = JSON.stringify(content);
+  const text = JSON.stringify(omitDistrictsIfLarge(content));
   const unusable = new Problem("bad_details", t(words.bad_details, { name }));
-  if (fromText(text).length > DETAILS_SIZE_MAX) throw unusable;
+  if (fromText(text).length > CONTENT_SIZE_MAX) throw unusable;
   try {
     await writeOnce("details", { type: "details", territory, kindergarten, content: text }, job, job.occasion, { seen: { entry } });
   } catch (problem) {
