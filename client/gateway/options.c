@@ -208,7 +208,8 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
         {"--log-key", TEXT(log_key), .commands = SERVE, .value_name = "FILE",
          .help = "Private key that signs checkpoints for witnesses. All gateways use the same one, "
                  "and it survives a restore"},
-        {"--log-origin", TEXT(log_origin), .commands = SERVE, .value_name = "NAME",
+        {"--log-origin", TEXT(log_origin), .flags = KZ_OPTION_VERBATIM, .commands = SERVE,
+         .value_name = "NAME",
          .help = "Permanent name under which witnesses know the ledger, such as kezek.example.kz"},
         {"--witness", parse_witness, &options->witnesses, .flags = KZ_OPTION_REPEATABLE,
          .commands = SERVE, .value_name = "'VKEY URL [SECONDS]'",
@@ -271,7 +272,8 @@ static void init_parser(struct kz_option_parser *parser, enum kz_gateway_command
          .help = "Public URL of the portal, for the default of --mail-helo"},
         {"--to", TEXT(to), .flags = KZ_OPTION_REQUIRED, .commands = MAIL, .value_name = "ADDRESS",
          .help = "Recipient of the e-mail"},
-        {"--subject", TEXT(subject), .commands = MAIL, .value_name = "TEXT",
+        {"--subject", TEXT(subject), .flags = KZ_OPTION_VERBATIM, .commands = MAIL,
+         .value_name = "TEXT",
          .help = "Subject of the e-mail, whose text is read from standard input. Without it, the "
                  "login, the sender and the recipient are tested, and nothing is sent"},
         {"--downgrade-store", kz_option_switch, &options->downgrade_store,

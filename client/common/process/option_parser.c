@@ -249,7 +249,8 @@ enum kz_status kz_option_parser_read_setting(struct kz_option_parser *parser,
     if (check_repetition(&option, parser->lines[slot] != 0, error) != KZ_OK) return KZ_USAGE;
     parser->lines[slot] = setting->line;
     if (parser->on_command_line[slot]) return KZ_OK;
-    if (kz_config_setting_check(setting, error) != KZ_OK) return KZ_USAGE;
+    if (!(option.flags & KZ_OPTION_VERBATIM) && kz_config_setting_check(setting, error) != KZ_OK)
+        return KZ_USAGE;
     return option.parse(&option, setting->value, error);
 }
 

@@ -32,6 +32,8 @@ enum kz_option_flag {
     KZ_OPTION_REPEATABLE = 1 << 2,
     /* The value may be given without the option's name. At most one option has this flag. */
     KZ_OPTION_POSITIONAL = 1 << 3,
+    /* The value is not a path or an address, so quotation marks and `#` are a part of it. */
+    KZ_OPTION_VERBATIM = 1 << 4,
 };
 
 struct kz_option {

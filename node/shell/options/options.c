@@ -84,7 +84,7 @@ static void init_parser(struct kz_option_parser *parser, struct kz_node_options 
 {
     const struct kz_option table[] = {
         {"--dev", kz_option_switch, &options->dev, .flags = KZ_OPTION_COMMAND_LINE_ONLY,
-         .help = "Start a trial node on loopback, which `kezek` finds without options. Its data is "
+         .help = "Start a trial node on loopback, and print how to reach it. Its data is "
                  "deleted when it stops"},
         {"--speed", kz_option_number, &options->speed, .min = 1, .max = KZ_DEMO_RATE_MAX,
          .flags = KZ_OPTION_COMMAND_LINE_ONLY, .default_value = "1", .value_name = "N",

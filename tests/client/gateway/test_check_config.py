@@ -107,6 +107,11 @@ class Files(unittest.TestCase):
             self.assertEqual(self.check("node", {"data": f"{name}/node # the ledger"})[0], 2)
         self.assertEqual(self.check("node", {"data": "o'neil#2", "cluster": f"1=127.0.0.1:2#{'ab' * 32}"})[0], 0)
 
+    def test_the_permanent_name_of_a_ledger_is_taken_as_it_is(self):
+        subprocess.run([portal.KEZEK, "--key", self.directory / "log.key", "key", "show"], check=True,
+                       capture_output=True)
+        self.assertEqual(self.check("gateway", {"log-key": "log.key", "log-origin": "'kezek.example'"}), (0, ""))
+
     def test_a_flag_that_is_set_to_no_is_off(self):
         for program, flag, others in (("node", "join", {"cluster": "1=127.0.0.1:2"}),
                                       ("gateway", "population-parent", {}),
