@@ -80,7 +80,7 @@ test("the phone forgets the parent's number with the child's", async () => {
 
 test("the clerk's card says whether the child was checked", async () => {
   const answers = office([actor("clerk")]);
-  const texts = { checked: /was confirmed/, unchecked: /Unchecked/, staff: /Staff entered/, unknown: /could not be read/ };
+  const texts = { checked: /original details were confirmed/, unchecked: /Unchecked/, staff: /Staff entered/, unknown: /could not be read/ };
   await work("/en/staff/desk", answers, async (page) => {
     for (const population of [undefined, ...Object.keys(texts)]) {
       answers["applications/search"] = { child: "00".repeat(16), applications: [{ ...found, family: { ...nobody, population } }] };

@@ -55,7 +55,7 @@ export function Attending(form: FormProps) {
       paper={[words.place_paper, `${attended.attends}: ${kindergarten && kindergartens.nameOf(kindergarten)}`]}
       then={paragraphs([
         kindergarten !== undefined && t(words.attends, { name: kindergartens.labelOf(kindergarten) }),
-        needsCheck && words.retract,
+        words.retract,
         ...outcomeOf({ type: "attend" }, form),
         settings?.transfers && words.may_wish,
         words.audited,

@@ -99,7 +99,9 @@ function renew(circumstances: Circumstances): Sentences {
 
 function reinstate(circumstances: Circumstances): Sentences {
   const { application, hasNotifier } = circumstances;
+  const { territory, ending } = application;
   return [
+    (ending?.territory ?? territory) !== territory && outcome.two_towns,
     then.ready,
     application.state === "enrolled" && outcome.place_not_freed,
     application.family?.wishes?.length === 0 && outcome.list_gone,

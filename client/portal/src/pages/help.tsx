@@ -2,7 +2,8 @@
 import { language } from "calendar";
 import { apply, help, how, objecting, privileges, receipt, town_search } from "words/families";
 
-import { useRules } from "../data/config";
+import { useAsk } from "../data/ask";
+import type { Config } from "../data/config";
 import { Button } from "../parts/button";
 import { Frame } from "../parts/frame";
 import { Grounds } from "../parts/grounds";
@@ -17,12 +18,13 @@ export function Page() {
   const { town, question } = useTownQuestion(town_search.for_help);
   const { department, phone, address: place, hours, url, objections } = town?.contacts ?? {};
   const code = <a href={`/${language}/receipt`}>{receipt.enter}</a>;
-  const rules = useRules();
+  const { rules = 0, population_check } = useAsk<Config>("config").value ?? {};
   const points = [
     [help.number, help.number_how, code],
     [help.code, help.code_how],
     [help.stranger, help.stranger_how],
     [help.iin, rules > 0 && rules < 5 ? help.iin_how : help.iin_correct],
+    ...(population_check ? [[help.unconfirmed, help.unconfirmed_how]] : []),
     [apply.no_iin, apply.no_iin_how],
     [help.twins, help.twins_how],
     [help.offline, help.offline_how],
