@@ -41,6 +41,8 @@ async function confirm(page) {
   await page.check("#seen");
   await page.locator("form.card .filled").click();
   await page.getByText(desk.written).waitFor();
+  await settle(page);
+  await page.evaluate(() => dispatchEvent(new Event("afterprint"))); // Unprinted slips would hold up the next search.
 }
 
 async function apply(name, year, ...wishes) {

@@ -211,6 +211,7 @@ test("a clerk reassigns a birth year, and a child who has only left is shown and
   assert.deepEqual([entries[6].first, entries[6].second ?? 0], [3, 0]);
   assert.match(await clerk.innerText(".slip"), new RegExp(`Order 17.*${entries[1].evidence}`, "s"));
   await press(clerk, reassigning.close);
+  await clerk.locator("#discarding button").first().click();
   await clerk.reload();
   await clerk.locator("#from").waitFor();
   await clerk.context().close();

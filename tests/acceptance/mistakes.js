@@ -272,6 +272,7 @@ test("all lapses of a morning are undone once, despite a lost response and a col
   const evidence = await clerk.locator(".hex").first().innerText();
   const renewals = (await town.entries(first)).filter(({ type, result }) => type === "renew" && result === "ok");
   assert.deepEqual(renewals.map((entry) => entry.evidence), [evidence, evidence]);
+  await press(clerk, desk.print);
   await press(clerk, lapses.back);
   await sees(clerk, `${lapses.title}: 0`);
 

@@ -19,13 +19,13 @@ if(TARGET kezekd)
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
 endif()
 # COST: the longest tests of all begin first, so that no core idles at the end.
-foreach(name attendance country decisions desk desk_actions desk_transfers families head live moving pages population public push register second_tap settings staff staff_country steps telling unopened witnesses)
+foreach(name attendance country decisions desk desk_actions desk_transfers families head live moving one_child pages population public push register second_tap settings staff staff_country steps telling unopened witnesses)
     add_test(NAME portal_${name} COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/${name}.test.js)
     set_tests_properties(portal_${name} PROPERTIES COST 100
         ENVIRONMENT "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")
 endforeach()
 # The long suite runs the part of each matrix that the tests above leave out (matrix.js).
-foreach(name attendance decisions desk desk_actions desk_transfers head moving pages public settings staff steps telling witnesses)
+foreach(name attendance decisions desk desk_actions desk_transfers head moving one_child pages public settings staff steps telling witnesses)
     add_test(NAME portal_${name}_matrix
         COMMAND ${NODE} --test "--test-name-pattern=[(]matrix[)]$" ${CMAKE_CURRENT_SOURCE_DIR}/${name}.test.js)
     set_tests_properties(portal_${name}_matrix PROPERTIES LABELS release

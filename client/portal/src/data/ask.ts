@@ -78,6 +78,20 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
   return value;
 }
 
+/** Seconds after which an unanswered write is repeated. A working gateway answers sooner, even without a leader. */
+const SILENCE_MAX_S = 20;
+
+/** Starts the timer of a request, because a connection may be dead without an error. */
+export const afterSilence = (act: () => void): number => Number(setTimeout(act, 1000 * SILENCE_MAX_S));
+
+/** Returns RESPONSE. Throws: its Problem, or one of the type `silent` if it does not arrive in time. */
+export function unlessSilent<T>(response: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = afterSilence(() => reject(new Problem("silent", network.offline, 504)));
+    response.then(resolve, reject).then(() => clearTimeout(timer));
+  });
+}
+
 /** A new request id. */
 export function newKey(): string {
   return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join("");

@@ -6,7 +6,7 @@
 import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import type { Application } from "./answers";
-import { ask, newKey, Problem, WAIT_MAX_S } from "./ask";
+import { afterSilence, ask, newKey, Problem, WAIT_MAX_S } from "./ask";
 import { type Change, changeOf, type Command, describe, seenOf } from "./change";
 import { childOf, FIND, keepChild } from "./children";
 import { convertRefusals, keepNotice, notices, receiptNoticeName, receiptPath } from "./notices";
@@ -47,8 +47,6 @@ const KEPT = "sending.";
 
 /** Seconds between two tries when nothing says how long to wait. */
 const PAUSE = 5;
-/** Seconds after which an unanswered write is repeated. A working gateway answers sooner, even without a leader. */
-const SILENCE_MAX_S = 20;
 /** Minutes after which a change that is still unsent needs to be confirmed again. */
 export const FRESH_MINUTES = 30;
 
@@ -116,7 +114,6 @@ function announce(name: string, { written, state }: Delivery, ended: Ended): voi
   }
 }
 
-/** A connection may be dead without an error. */
 function onSilence(name: string, delivery: Delivery): void {
   if (delivery.state === "sending") delivery.state = "unsent";
   attempt(name);
@@ -132,7 +129,7 @@ async function attempt(name: string) {
   const ended: Ended = {};
   let wait = 0;
   clearTimeout(delivery.timer);
-  delivery.timer = window.setTimeout(onSilence, 1000 * SILENCE_MAX_S, name, delivery);
+  delivery.timer = afterSilence(() => onSilence(name, delivery));
   try {
     ended.answer = await request(written, isLookup);
   } catch (error) {

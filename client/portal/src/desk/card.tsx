@@ -65,7 +65,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
   return (
     <div class="desk">
       <div class="screen">
-        <Known application={application} town={town} kindergartens={kindergartens} onOpen={onOpen} />
+        <Known application={application} town={town} kindergartens={kindergartens} onOpen={writing.isPending ? undefined : onOpen} />
         {hasList && <WishList {...common} />}
       </div>
       {isOurs ? (
@@ -107,7 +107,7 @@ interface KnownProps {
   application: Application;
   town?: Territory;
   kindergartens: Places;
-  onOpen: (application: number) => void;
+  onOpen?: (application: number) => void;
 }
 
 function Known({ application, town, kindergartens, onOpen }: KnownProps) {
@@ -148,8 +148,8 @@ function Known({ application, town, kindergartens, onOpen }: KnownProps) {
   );
 }
 
-const Twin = ({ number, onOpen }: { number: number; onOpen: (application: number) => void }) => (
-  <button class="plain twin" type="button" onClick={() => onOpen(number)}>
+const Twin = ({ number, onOpen }: { number: number; onOpen?: (application: number) => void }) => (
+  <button class="plain twin" type="button" disabled={!onOpen} onClick={() => onOpen?.(number)}>
     {number}
   </button>
 );

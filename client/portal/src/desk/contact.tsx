@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { contact as words, desk } from "words/desk";
 
 import type { Contact } from "../data/answers";
-import { ask, Problem, useAsk } from "../data/ask";
+import { ask, Problem, unlessSilent, useAsk } from "../data/ask";
 import { Way } from "../parts/button";
 import { Field } from "../parts/field";
 import type { ReachStatus } from "../staff/answers";
@@ -23,7 +23,7 @@ export const wrongInContact = ({ name, phone }: Contact) => ({
 
 /** Throws: a Problem. */
 export const saveContact = (application: number, { name, phone }: Contact, { authorize }: Session) =>
-  ask(`applications/${application}/addresses/contact`, { authorize, body: { name: name.trim(), phone: phonesIn(phone)[0] } });
+  unlessSilent(ask(`applications/${application}/addresses/contact`, { authorize, body: { name: name.trim(), phone: phonesIn(phone)[0] } }));
 
 interface ContactFieldsProps {
   value: Contact;
@@ -54,7 +54,7 @@ export function ContactForm({ application: { application }, session, writing, on
     onDone({ application, outcome: words.saved, isForFamily: true, hasContact: true });
   }
   async function erase() {
-    await ask(`applications/${application}/addresses/contact/erase`, { authorize, body: {} }).catch(failsWith(words.not_erased));
+    await unlessSilent(ask(`applications/${application}/addresses/contact/erase`, { authorize, body: {} })).catch(failsWith(words.not_erased));
     onDone({ application, outcome: words.erased, hasContact: false });
   }
 

@@ -46,6 +46,12 @@ export function DeskForm({ title, writing, town, wrong, paper, then, seen, bette
   const { errors, errorOf, isRight } = useErrors(mistakes.flatMap(([id, text]) => (text ? { id, text } : [])));
 
   useLayoutEffect(() => heading.current?.focus(), []);
+  // A form drops its statement when it no longer knows which children it is about.
+  useLayoutEffect(() => {
+    if (seen) return;
+    setSeen(false);
+    setTyped("");
+  }, [!seen]);
 
   function submit(event: Event): void {
     event.preventDefault();

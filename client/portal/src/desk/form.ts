@@ -46,6 +46,8 @@ export interface Printed {
   mustInform?: boolean;
   /** The application is new, so a parent signs the consent. */
   needsConsent?: boolean;
+  /** All slips have been sent to the printer. */
+  isPrinted?: boolean;
 }
 
 export interface FormProps {

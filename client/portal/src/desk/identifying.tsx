@@ -4,11 +4,12 @@ import { useState } from "preact/hooks";
 import { desk, identity as words } from "words/desk";
 import { other_document as otherDocument } from "words/staff";
 
-import { ask, Problem } from "../data/ask";
+import { ask, unlessSilent } from "../data/ask";
 import { birthOf, isAdult, isPlaceholder } from "../data/iin";
 import { Checkbox } from "../parts/checkbox";
 import type { Found } from "../staff/answers";
 import { IdentityField, readIdentity, type Typed } from "../staff/identity";
+import { Alert } from "../staff/refused";
 import { t } from "../words/say";
 import { ActForm, type Decided } from "./actForm";
 import { seenOf } from "./acts";
@@ -19,6 +20,7 @@ export function Identifying(form: FormProps) {
   const { application, session, writing, onDone } = form;
   const [typed, setTyped] = useState<Typed>({ text: "" });
   const [isChild, setChild] = useState(false);
+  const [isSame, setSame] = useState(false);
   const identity = readIdentity(typed);
   const iin = identity?.iin;
   const seemsAdult = iin !== undefined && isAdult(iin);
@@ -29,14 +31,15 @@ export function Identifying(form: FormProps) {
   /** Only the gateway can turn an identity number into a pseudonym, so the form searches for the number first. */
   async function write({ mark }: Decided): Promise<void> {
     const number = application.application;
-    const found = await ask<Found>("applications/search", { body: identity, authorize: session.authorize });
-    if (found.applications.some((one) => one.application === number)) throw new Problem("same_child", words.same);
+    const found = await unlessSilent(ask<Found>("applications/search", { body: identity, authorize: session.authorize }));
+    if (found.applications.some((one) => one.application === number)) return setSame(true);
     const command = { type: "identify", application: number, child: found.child, evidence: mark!.evidence } as const;
     if (await writing.send(`applications/${number}/identify`, command, seenOf(application))) onDone({ application: number, mark, isIdentified: true });
   }
   function change(next: Typed): void {
     setTyped(next);
     setChild(false);
+    setSame(false);
     writing.forget();
   }
   return (
@@ -55,7 +58,8 @@ export function Identifying(form: FormProps) {
     >
       {(errorOf) => (
         <>
-          <IdentityField id="iin" label={words.iin} value={typed} onChange={change} error={errorOf("iin")} />
+          <IdentityField id="iin" label={words.iin} value={typed} onChange={change} error={errorOf("iin")} readOnly={writing.isBusy} />
+          <Alert text={isSame && words.same} />
           {seemsAdult && <Checkbox id="child" label={words.is_child} isChecked={isChild} onChange={setChild} error={errorOf("child")} />}
         </>
       )}

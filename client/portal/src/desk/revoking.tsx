@@ -8,11 +8,11 @@
 import { desk, phantom, act_step as step, unsuitable } from "words/desk";
 
 import type { Application } from "../data/answers";
-import { ask, Problem, useAsk } from "../data/ask";
+import { ask, Problem, unlessSilent, useAsk } from "../data/ask";
 import { listAfter } from "../losses/losses";
 import { Failed } from "../parts/failed";
 import type { Arriving, OwnKindergarten } from "../staff/answers";
-import { useWriting } from "../staff/writing";
+import type { Writing } from "../staff/writing";
 import { t } from "../words/say";
 import { ActForm, type Decided } from "./actForm";
 import { seenOf } from "./acts";
@@ -71,11 +71,13 @@ function unlisting(application: Application): Step[] {
 }
 
 export function Revoking({ act, ...form }: FormProps & { act: "revoke" | "unsuitable" }) {
-  const { application, session, settings, onDone, onClose } = form;
+  const { application, session, settings, onDone } = form;
   const { authorize } = session;
   const administrator = session.actors.find(({ role, territory }) => role === "administrator" && [0, application.territory].includes(territory));
-  const asAdministrator = useWriting(session, administrator ?? session.actors[0]);
-  const writing = administrator ? asAdministrator : form.writing;
+  const writing: Writing = {
+    ...form.writing,
+    send: (...rest) => form.writing.sendAs(administrator ?? form.actor, ...rest),
+  };
   const path = `kindergartens/${destinationOf(application)}`;
   const asked = useAsk<OwnKindergarten>(path, { authorize });
   const { unfinished, write } = useSteps(writing, onDone);
@@ -89,7 +91,7 @@ export function Revoking({ act, ...form }: FormProps & { act: "revoke" | "unsuit
   /** Reads the places and the referral again, so that nothing is written that the form did not announce. */
   async function revoke({ request, ...decided }: Decided) {
     const number = application.application;
-    const now = await ask<OwnKindergarten>(path, { authorize });
+    const now = await unlessSilent(ask<OwnKindergarten>(path, { authorize }));
     asked.take(now);
     const freeNow = countIn(now);
     if ((freeNow > 0 || isUnsuitable) && freeNow !== free) throw new Problem("places_changed", phantom.changed);
@@ -108,7 +110,7 @@ export function Revoking({ act, ...form }: FormProps & { act: "revoke" | "unsuit
     : own && warningsOf(own, application, Boolean(administrator), settings?.by_wishes);
   return (
     <ActForm
-      form={{ ...form, writing, onClose: () => onClose(Boolean(writing.problem)) }}
+      form={form}
       title={desk[act]}
       adverse="change"
       wrong={{ then: isBlocked && phantom.must_retract }}

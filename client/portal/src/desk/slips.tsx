@@ -10,7 +10,6 @@ import { useNotifications } from "../data/config";
 import { useKindergartens } from "../data/kindergartens";
 import type { Site } from "../data/site";
 import { useTerritory } from "../data/territories";
-import { Button } from "../parts/button";
 import { CodeDigits } from "../parts/code";
 import { Qr } from "../parts/qr";
 import { PublicAddress, useSite } from "../staff/publicAddress";
@@ -21,16 +20,18 @@ import { FileSlip } from "./fileSlip";
 import type { Printed } from "./form";
 import { marksOf } from "./printed";
 import { isAttending, isReachable, wishesOf } from "./related";
+import { PrintButton } from "./unprinted";
 import { Names } from "./wishList";
 
 interface SlipsProps {
   printed: Printed;
   /** As it is now; missing while it is asked for. The code is on paper all the same. */
   application?: Application;
+  onPrint: () => void;
 }
 
 /** What is on paper only: the family's code, and the line behind a document's mark with its key. */
-export function Slips({ printed, application }: SlipsProps) {
+export function Slips({ printed, application, onPrint }: SlipsProps) {
   const { application: number } = printed;
   const [site, setSite] = useSite();
   const isForFamily = printed.code || printed.isForFamily;
@@ -42,9 +43,8 @@ export function Slips({ printed, application }: SlipsProps) {
         <FileSlip key={mark.evidence} numbers={[number]} mark={mark} />
       ))}
       {isForFamily && <PublicAddress site={site} onChange={setSite} />}
-      <Button filled icon="print" onClick={() => print()}>
-        {desk.print}
-      </Button>
+      {/* The consent is missing until the application has been read. */}
+      <PrintButton onPrint={() => (application || !printed.needsConsent) && onPrint()} />
     </section>
   );
 }

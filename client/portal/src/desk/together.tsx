@@ -4,7 +4,7 @@ import { kind, listed } from "words";
 import { desk, list as listWords, outcome, then } from "words/desk";
 
 import type { Application } from "../data/answers";
-import { Problem } from "../data/ask";
+import { Problem, unlessSilent } from "../data/ask";
 import { Facts } from "../parts/facts";
 import { Field } from "../parts/field";
 import type { Session } from "../staff/session";
@@ -23,7 +23,7 @@ const queueOf = ({ birth_year, kind: its }: Application) => `${birth_year} · ${
 /** Finds the child that somebody typed in FIRST's queue. Returns: why there is none, if so. */
 async function findBeside(first: Application, typed: string, session: Session): Promise<Application | string> {
   try {
-    const result = await search({ text: typed }, session);
+    const result = await unlessSilent(search({ text: typed }, session));
     if (!result) return desk.wrong_number;
     const { territory } = first;
     const found = result.applications.find((one) => one.territory === territory && queueOf(one) === queueOf(first) && isLive(one));
@@ -47,8 +47,9 @@ function whyApart({ application, family }: Application, ring: Application[]): st
 export function Together(form: FormProps) {
   const { application: first, kindergartens, session, settings, writing, onDone } = form;
   const [typed, setTyped] = useState(["", ""]);
+  const [answer, setAnswer] = useState<{ typed: string[]; found: (Application | string)[] }>();
   /** For each field the child, or why there is none. */
-  const [found, setFound] = useState<(Application | string)[]>();
+  const found = answer?.typed === typed ? answer.found : undefined;
   const [edited, setEdited] = useState<number[]>();
   const others = found?.filter((one): one is Application => typeof one !== "string") ?? [];
   const isFound = found !== undefined && others.length === found.length;
@@ -59,7 +60,7 @@ export function Together(form: FormProps) {
 
   function type(place: number, text: string) {
     setTyped(typed.map((old, i) => (i === place ? text : old)));
-    setFound(undefined);
+    writing.forget();
     setEdited(undefined);
   }
   async function find() {
@@ -70,7 +71,7 @@ export function Together(form: FormProps) {
     if (typeof one !== "string" && typeof other === "object" && one.application === other.application) all[1] = desk.same_child;
     const ring = [first, ...all.filter((child): child is Application => typeof child !== "string")];
     const why = whyApart(first, ring);
-    setFound(why ? [why] : all.map((child) => (typeof child === "string" ? child : (whyApart(child, ring) ?? child))));
+    setAnswer({ typed, found: why ? [why] : all.map((child) => (typeof child === "string" ? child : (whyApart(child, ring) ?? child))) });
   }
   /** The lists come last, because a list can lead to a referral at once. */
   const join = ({ mark }: Decided) => write({ steps: [...twinSteps(ringOf(sharing), mark!.evidence), ...wishSteps(sharing, list!)], printed: { application: first.application, mark } });
@@ -95,8 +96,8 @@ export function Together(form: FormProps) {
     >
       {(errorOf) => (
         <>
-          <Field id="twin" label={desk.twin_number} value={typed[0]} onInput={(text) => type(0, text)} error={wrong(0)} digits />
-          <Field id="third" label={desk.third_number} value={typed[1]} onInput={(text) => type(1, text)} error={wrong(1)} digits />
+          <Field id="twin" label={desk.twin_number} value={typed[0]} onInput={(text) => type(0, text)} error={wrong(0)} readOnly={isFound && writing.isBusy} digits />
+          <Field id="third" label={desk.third_number} value={typed[1]} onInput={(text) => type(1, text)} error={wrong(1)} readOnly={isFound && writing.isBusy} digits />
           {isFound && <Facts facts={others.map(({ application, state }) => [`${desk.number} ${application}`, begin(listed[state])])} />}
           {isFound && hasLists && <WishFields sharing={sharing} list={list} kindergartens={kindergartens} onChange={setEdited} error={errorOf("whose")} />}
         </>

@@ -21,7 +21,11 @@ export function Unfinished({ progress, writing, onFinish, onDone }: UnfinishedPr
   const { steps, written, printed } = progress;
   const heading = useRef<HTMLHeadingElement>(null);
   const isFinal = FINAL.includes(writing.problem?.type ?? "");
-  useLayoutEffect(() => heading.current?.focus(), []);
+  useLayoutEffect(() => {
+    heading.current?.focus();
+    writing.setUnfinished(true);
+    return () => writing.setUnfinished(false);
+  }, []);
   return (
     <div class="card edged" id="unfinished">
       <h3 tabIndex={-1} ref={heading}>

@@ -10,6 +10,7 @@ import { Problem, useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
 import { Failed, Pending } from "../parts/failed";
+import { useLeaveWarning } from "../parts/leaving";
 import { Refused } from "../staff/refused";
 import { type Scope, staffPage } from "../staff/territoryGate";
 import { useWork, Working } from "../staff/working";
@@ -55,6 +56,7 @@ export function Heads({ scope: { session, actor, territory }, held, revision, on
   const [outcome, setOutcome] = useState<Outcome>();
   const status = useRef<HTMLDivElement>(null);
   const isBusy = work.sentence !== undefined;
+  useLeaveWarning(isBusy); // The secrets of new links exist only on this page.
   const job: Job = { session, actor, territory: territory.territory, tell: ({ problem }) => setStall(problem) };
 
   useEffect(() => {

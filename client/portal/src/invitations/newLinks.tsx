@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The links that this page has created and that are still unused, to be printed or saved. */
 import type { JSX } from "preact";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { invitations as words } from "words/invitations";
 
 import type { Kindergarten, Territory } from "../data/answers";
@@ -27,18 +27,6 @@ export const loadSheet = (): Promise<typeof import("./sheet")> =>
   import("./sheet").catch(() => {
     throw new Problem("not_loaded", words.not_loaded);
   });
-
-/** Makes the browser ask before it leaves the page, while IS_NEEDED. */
-export function useLeaveWarning(isNeeded: boolean): void {
-  useEffect(() => {
-    const warn = (event: BeforeUnloadEvent): void => {
-      event.preventDefault();
-      event.returnValue = ""; // Chromium before version 119 needs this.
-    };
-    if (isNeeded) addEventListener("beforeunload", warn);
-    return () => removeEventListener("beforeunload", warn);
-  }, [isNeeded]);
-}
 
 export function NewLinks({ links, details, territory, onHandedOut }: NewLinksProps): JSX.Element {
   const [site, setSite] = useSite();

@@ -14,13 +14,14 @@ interface FieldProps {
   /** Shows the keyboard for such an address. */
   keyboard?: "email" | "tel";
   maxLength?: number;
+  readOnly?: boolean;
   /** Takes the focus when it appears. */
   focused?: boolean;
   /** Shows what is longer than a phone's line in two. */
   long?: boolean;
 }
 
-export function Field({ id, label, hint, error, value, onInput, digits, keyboard, maxLength, focused, long }: FieldProps) {
+export function Field({ id, label, hint, error, value, onInput, digits, keyboard, maxLength, readOnly, focused, long }: FieldProps) {
   const input = useRef<HTMLInputElement & HTMLTextAreaElement>(null);
   const Input = long ? "textarea" : "input";
   useLayoutEffect(() => {
@@ -48,7 +49,8 @@ export function Field({ id, label, hint, error, value, onInput, digits, keyboard
         onInput={(event: Event) => onInput((event.currentTarget as HTMLInputElement).value)}
         onKeyDown={long ? sendByEnter : undefined}
         inputMode={digits ? "numeric" : keyboard}
-        maxLength={maxLength}
+        maxlength={maxLength} // Unlike the attribute, the property `maxLength` becomes 0 when it is removed.
+        readOnly={readOnly}
         autocomplete="off"
         aria-invalid={error ? "true" : undefined}
         aria-describedby={notes || undefined}

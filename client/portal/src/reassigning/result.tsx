@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The outcome of a finished or interrupted reassignment, as the ledger has it now, and the slip for the paper file. */
 import type { JSX } from "preact";
-import { useLayoutEffect, useRef } from "preact/hooks";
-import { button } from "words";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { reassigning as words } from "words/kindergartens";
 
 import { useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import { FileSlip } from "../desk/fileSlip";
+import { PrintButton, useDiscarding } from "../desk/unprinted";
 import { Button } from "../parts/button";
 import { Pending } from "../parts/failed";
 import { Alert } from "../staff/refused";
@@ -30,10 +30,13 @@ export function Result({ session, plan, title, onFinish, onClose }: ResultProps)
   const asked = useAsk<Schemas["Attendance"]>(`kindergartens/${plan.to}/attendance`, { authorize: session.authorize });
   const heading = useRef<HTMLHeadingElement>(null);
   useLayoutEffect(() => heading.current?.focus(), [asked.isAnswered]);
+  const [isPrinted, setPrinted] = useState(false);
+  const discarding = useDiscarding(!isPrinted);
   if (!asked.value) return <Pending {...asked} />;
 
   const { moved, unmoved, unrecorded, wishless } = outcomeOf(plan, asked.value.attending);
   const isInterrupted = !plan.isComplete && unmoved.length + unrecorded.length + wishless.length > 0;
+  const close = (): void => (moved.length > 0 ? discarding.ask(onClose) : onClose());
   return (
     <section id="result">
       <h2 tabIndex={-1} ref={heading}>
@@ -58,13 +61,12 @@ export function Result({ session, plan, title, onFinish, onClose }: ResultProps)
         <div class="slips note">
           <FileSlip numbers={moved} mark={plan.mark} />
           <p class="screen note">{words.print_first}</p>
-          <Button filled={!isInterrupted} icon="print" onClick={() => print()}>
-            {button.print}
-          </Button>
+          <PrintButton filled={!isInterrupted} onPrint={() => setPrinted(true)} />
         </div>
       )}
+      {discarding.question}
       {/* Stopping must not leave a child half written. */}
-      {(!isInterrupted || unrecorded.length + wishless.length === 0) && <Button onClick={onClose}>{isInterrupted ? words.stop : words.close}</Button>}
+      {(!isInterrupted || unrecorded.length + wishless.length === 0) && <Button onClick={close}>{isInterrupted ? words.stop : words.close}</Button>}
     </section>
   );
 }

@@ -16,6 +16,7 @@ import { EndedRows } from "./ended";
 import { Enrolment } from "./enrolment";
 import type { Identity } from "./identity";
 import type * as Later from "./later";
+import { Refused } from "./refused";
 import { queueName } from "./report";
 import { type Matches, Search } from "./search";
 import type { Session } from "./session";
@@ -104,8 +105,8 @@ export function Coming({ session, own, town, writing, onChange, reload, later }:
     return (
       <li key={application}>
         <div class="entry">
-          <Name child={child} isOpen={part === "reach"} onToggle={canReach ? () => toggle(application, "reach") : undefined} />
-          {!isConfirmed && <Button onClick={() => toggle(application, "enrolment")}>{part === "enrolment" ? button.cancel : act}</Button>}
+          <Name child={child} isOpen={part === "reach"} disabled={writing.isBusy} onToggle={canReach ? () => toggle(application, "reach") : undefined} />
+          {!isConfirmed && <Button disabled={writing.isBusy} onClick={() => toggle(application, "enrolment")}>{part === "enrolment" ? button.cancel : act}</Button>}
         </div>
         {isTransfer && <p class="quiet remark">{transferRemark(child, own)}</p>}
         {part === "reach" && later && <later.Reach session={session} application={application} now={own.now} isReferred={!isConfirmed} />}
@@ -127,17 +128,21 @@ export function Coming({ session, own, town, writing, onChange, reload, later }:
     <section class="coming roll" id="coming">
       <h2>{title}</h2>
       {referred.length + own.ended.length > 0 && (
-        <Search key={searchKey} id="find" name={title} session={session} number={own.parts[0].own.kindergarten} listed={referred} reload={reload} onResult={showMatches} />
+        <Search key={searchKey} id="find" name={title} session={session} number={own.parts[0].own.kindergarten} listed={referred} reload={reload} onResult={showMatches} isLocked={writing.isBusy} />
       )}
       <p class={matches ? "screen" : "forward screen"} role="status">
         {matches ? outcome : done || (pending && t(arrival.confirmed, { application: String(pending.application) }))}
       </p>
+      {/* The list loses an enrolled child even if the answer to its write never comes. */}
+      {writing.isBusy && !shown.some(({ application }) => application === opened?.application) && (
+        <Refused problem={writing.problem} />
+      )}
       {later && <later.TransferNews own={own} />}
       {referred.length === 0 && !matches && <p class="quiet">{own.withheld.length > 0 ? kindergarten.none_visible : kindergarten.nobody}</p>}
       <div class="screen">
         <Days referred={shown} now={own.now} row={row} />
         {endedMatches.length > 0 && <EndedRows ended={endedMatches} own={own} />}
-        {(matches || shown.length < referred.length) && <Button onClick={showAll}>{kindergarten.all}</Button>}
+        {(matches || shown.length < referred.length) && <Button disabled={writing.isBusy} onClick={showAll}>{kindergarten.all}</Button>}
       </div>
       {referred.length > 0 && (
         <>
@@ -158,7 +163,7 @@ function transferRemark({ application, confirmed }: Arriving, { attending }: Who
   return confirmed ? arrival.waits : arrival.transfer;
 }
 
-function Name({ child, isOpen, onToggle }: { child: Expected; isOpen?: boolean; onToggle?: () => void }) {
+function Name({ child, isOpen, disabled, onToggle }: { child: Expected; isOpen?: boolean; disabled?: boolean; onToggle?: () => void }) {
   const name = (
     <span>
       <b>{child.application}</b> <span class="quiet whole">{queueName(child)}</span>
@@ -166,7 +171,7 @@ function Name({ child, isOpen, onToggle }: { child: Expected; isOpen?: boolean; 
   );
   if (!onToggle) return <div>{name}</div>;
   return (
-    <button class="way" type="button" aria-expanded={isOpen} onClick={onToggle}>
+    <button class="way" type="button" aria-expanded={isOpen} disabled={disabled} onClick={onToggle}>
       <Icon name={isOpen ? "open" : "forward"} size={20} />
       {name}
     </button>

@@ -10,6 +10,7 @@ import { attendance as words } from "words/staff";
 import { newKey } from "../data/ask";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
+import { useLeaveWarning } from "../parts/leaving";
 import { t } from "../words/say";
 import type { Attending } from "./answers";
 import type { SectionProps } from "./coming";
@@ -41,6 +42,7 @@ export function Departure({ child, own, town, writing, onClose }: DepartureProps
   const say = (sentence: string): string => t(sentence, { application: String(application), queue: queueName(child) });
   const refusal = writing.problem?.type;
 
+  useLeaveWarning(hasLeft);
   useLayoutEffect(() => heading.current?.focus(), []);
   useEffect(() => {
     if (hasLeft && refusal === "was_written") onClose({ text: say(words.done_reported) });

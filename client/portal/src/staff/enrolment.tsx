@@ -54,6 +54,7 @@ export function Enrolment({ year, iin: found = "", isTransfer, isInternal, town,
   }
   function change(next: Typed) {
     setTyped(next);
+    writing.forget();
     setDoubt(undefined);
   }
   function insist() {
@@ -62,7 +63,7 @@ export function Enrolment({ year, iin: found = "", isTransfer, isInternal, town,
   }
   return (
     <form class="opened screen" onSubmit={submit}>
-      <IdentityField id="iin" label={kindergarten.iin} value={typed} onChange={change} error={isWrong ? unreadable : refusal} focused />
+      <IdentityField id="iin" label={kindergarten.iin} value={typed} onChange={change} error={isWrong ? unreadable : refusal} readOnly={writing.isBusy} focused />
       {isTransfer && <p class="notice">{isInternal ? arrival.how_internal : arrival.how}</p>}
       <Again problem={problem} />
       {doubt ? (

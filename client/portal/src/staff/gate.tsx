@@ -10,6 +10,7 @@ import { useFragment } from "../data/fragment";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { Frame } from "../parts/frame";
+import { isAtRisk } from "../parts/leaving";
 import type { Actor, Role } from "./answers";
 import { hasRole } from "./scope";
 import { openSession, type Session } from "./session";
@@ -43,17 +44,18 @@ interface GateProps {
 export const isGlobalAdministrator = ({ role, territory }: Actor) => role === "administrator" && territory === 0;
 
 /** The actor whose number is in the address (#41), for who has more than one; else the first with the role. */
-function actorOf({ actors }: Session, role: Role): Actor | undefined {
+function actorOf({ actors }: Session, role: Role, fragment: string): Actor | undefined {
   const fitting = actors.filter((actor) => hasRole(actor, role));
-  return fitting.find(({ number }) => location.hash === `#${number}`) ?? fitting[0];
+  return fitting.find(({ number }) => fragment === `#${number}`) ?? fitting[0];
 }
 
 /** Lets devices in that may do what the role does, and leads others to the page that makes them known. */
 export function Gate({ role, title, children }: GateProps) {
   const { session, problem, again } = useSession();
-  const [, draw] = useState({});
-  useFragment(() => draw({}));
-  const actor = session ? actorOf(session, role) : undefined;
+  const [fragment, setFragment] = useState("");
+  // A link within the page, such as #coming, keeps the actor. A reload lets the browser ask before anything is lost.
+  useFragment(() => /^#\d+$/.test(location.hash) && (isAtRisk() ? location.reload() : setFragment(location.hash)));
+  const actor = session ? actorOf(session, role, fragment) : undefined;
   if (session && actor) return <Fragment key={actor.number}>{children(session, actor)}</Fragment>;
 
   const isRefused = session !== undefined;

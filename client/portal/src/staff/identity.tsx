@@ -38,6 +38,7 @@ interface IdentityFieldProps {
   onChange: (value: Typed) => void;
   error?: string;
   focused?: boolean;
+  readOnly?: boolean;
   /** A button beside the field. */
   children?: ComponentChildren;
 }
@@ -50,7 +51,7 @@ export function IdentityField({ label, value: { text, isDocument = false }, onCh
         <Field {...field} {...kind} value={text} onInput={(next) => onChange({ text: next, isDocument })} />
         {children}
       </div>
-      <Checkbox id={`${field.id}-document`} label={words.choose} isChecked={isDocument} onChange={(next) => onChange({ text, isDocument: next })} />
+      <Checkbox id={`${field.id}-document`} label={words.choose} isChecked={isDocument} disabled={field.readOnly} onChange={(next) => onChange({ text, isDocument: next })} />
     </>
   );
 }

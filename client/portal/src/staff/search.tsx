@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The head's search among the children of all sections of one kindergarten. */
-import { useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
 import { kindergarten } from "words/staff";
 
@@ -28,15 +28,18 @@ interface SearchProps {
   reload: () => Promise<unknown>;
   /** Gets undefined when the earlier result no longer belongs to what is typed. */
   onResult: (matches?: Matches) => void;
+  /** It also cancels a search that is under way. */
+  isLocked?: boolean;
 }
 
 const APPLICATION = /^\d{1,10}$/;
 
-export function Search({ id, name, session: { authorize }, number, listed, reload, onResult }: SearchProps) {
+export function Search({ id, name, session: { authorize }, number, listed, reload, onResult, isLocked }: SearchProps) {
   const [typed, setTyped] = useState("");
   const [error, setError] = useState<string>();
   /** Counts the edits and the searches, so that a late answer is not taken for that of another child. */
   const version = useRef(0);
+  useLayoutEffect(() => () => void version.current++, [isLocked]);
 
   function change(text: string) {
     version.current++;
@@ -64,8 +67,8 @@ export function Search({ id, name, session: { authorize }, number, listed, reloa
   }
   return (
     <form class="asking" role="search" aria-label={name} onSubmit={submit}>
-      <Field id={id} label={kindergarten.find} value={typed} onInput={change} error={error} digits />
-      <Button>{button.find}</Button>
+      <Field id={id} label={kindergarten.find} value={typed} onInput={change} error={error} readOnly={isLocked} digits />
+      <Button disabled={isLocked}>{button.find}</Button>
     </form>
   );
 }

@@ -2,7 +2,7 @@
 /** What a staff member's page does in the name of this device: reads that it signs, and commands that it signs. */
 import { staff } from "words/staff";
 
-import { ask, newKey, Problem } from "../data/ask";
+import { ask, newKey, Problem, unlessSilent } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import type { Command } from "../record/record";
 import type { Actor, Staff } from "./answers";
@@ -60,7 +60,7 @@ export const mayHaveArrived = (problem: unknown) =>
 
 /** Asks what became of a write that is too old to be sent again. Returns: the application that it was about. */
 async function askFate<T>(key: string): Promise<T> {
-  const told = await ask<Schemas["Request"]>(`requests/${key}`, { isAgain: true }).catch((problem) => {
+  const told = await unlessSilent(ask<Schemas["Request"]>(`requests/${key}`, { isAgain: true })).catch((problem) => {
     throw problem.status === 404 ? new Problem("not_written", staff.not_written) : problem;
   });
   if (told.result !== "ok") throw new Problem("not_written", staff.not_written);
@@ -80,11 +80,15 @@ export function prepareWrite<T>(session: Session, actor: Actor, path: string, co
   const now = Date.now() + session.ahead;
   let cluster = session.cluster;
   let signed: SignedCommand | undefined;
+  /** A late answer to an earlier call counts too, or a slow connection would never finish. */
+  let accept: (answer: T) => void;
+  const accepted = new Promise<T>((resolve) => (accept = resolve));
 
   return async function send(): Promise<T> {
     signed ??= await signCommand(session.key, command, { actor: actor.number, cluster, request, now });
     try {
-      return await ask<T>(path, { body: { ...signed, ...besides }, key: request });
+      const response = ask<T>(path, { body: { ...signed, ...besides }, key: request }).then(accept);
+      return await unlessSilent(Promise.race([accepted, response.then(() => accepted)]));
     } catch (problem) {
       if (!(problem instanceof Problem) || problem.type !== "unauthorized") throw problem;
       if (!(await wasRestored(session, cluster))) throw problem;
@@ -108,6 +112,7 @@ export async function write<T>(
   besides: object,
   waitForAgain: () => Promise<void>,
   key = newKey(),
+  onSilence?: () => void,
 ): Promise<T> {
   const now = Date.now() + session.ahead;
   const send = prepareWrite<T>(session, actor, path, command, key, besides);
@@ -120,9 +125,11 @@ export async function write<T>(
     } catch (problem) {
       if (!(problem instanceof Problem) || !mayHaveArrived(problem)) throw problem;
       mayBeWritten = mayBeWritten || problem.status !== 503;
-      if (sent % REPEATS > 0) await new Promise((resolve) => setTimeout(resolve, problem.wait * 1000 || PAUSE_MS));
-      else if (mayBeWritten) await waitForAgain();
-      else throw problem;
+      if (sent % REPEATS === 0) {
+        if (!mayBeWritten) throw problem;
+        await waitForAgain();
+      } else if (problem.type === "silent") onSilence?.();
+      else await new Promise((resolve) => setTimeout(resolve, problem.wait * 1000 || PAUSE_MS));
     }
   }
 }

@@ -12,6 +12,7 @@ import { useTerritory } from "../data/territories";
 import { Failed, NotLoaded } from "../parts/failed";
 import { Frame } from "../parts/frame";
 import { useLater } from "../parts/later";
+import { useIsAtRisk } from "../parts/leaving";
 import type { TownChooser } from "../parts/towns";
 import type { Actor, Role } from "./answers";
 import { Gate } from "./gate";
@@ -125,6 +126,7 @@ export const HomeLink = ({ territory }: { territory?: Territory }): JSX.Element 
 
 function Choice({ role, title, intro, belowChoice, children, session }: TerritoryGateProps & { session: Session }): JSX.Element {
   const { scope, choice, failure } = useChosenTerritory(session, role, belowChoice);
+  const isAtRisk = useIsAtRisk();
   return (
     <Frame
       territory={scope?.territory ?? null}
@@ -134,7 +136,7 @@ function Choice({ role, title, intro, belowChoice, children, session }: Territor
           <p class="quiet">{scope?.territory.name}</p>
           <h1>{title}</h1>
           {intro && <p class="screen">{intro}</p>}
-          {choice}
+          <fieldset disabled={isAtRisk}>{choice}</fieldset>
         </>
       }
     >

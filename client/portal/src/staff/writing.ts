@@ -3,12 +3,16 @@ import { useRef, useState } from "preact/hooks";
 import { staff } from "words/staff";
 
 import { Problem } from "../data/ask";
+import { useLeaveWarning } from "../parts/leaving";
 import type { Command } from "../record/record";
 import type { Actor } from "./answers";
 import { type Session, write } from "./session";
 
 export interface Writing {
   isBusy: boolean;
+  /** It is busy, or an act is half written. The page must not turn to another child. */
+  isPending: boolean;
+  setUnfinished: (isUnfinished: boolean) => void;
   /** Why the last command was refused; or that nobody knows what became of it. */
   problem?: Problem;
   /** Returns: nothing if it was refused. */
@@ -25,7 +29,10 @@ export interface Writing {
 export function useWriting(session: Session, actor: Actor): Writing {
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem>();
+  const [isUnfinished, setUnfinished] = useState(false);
   const isActing = useRef(false);
+  const isPending = isBusy || isUnfinished;
+  useLeaveWarning(isPending);
 
   const waitForAgain = () =>
     new Promise<void>((resolve) => {
@@ -42,7 +49,10 @@ export function useWriting(session: Session, actor: Actor): Writing {
     setBusy(true);
     setProblem(undefined);
     try {
-      return await write<T>(session, signer, path, command, besides, waitForAgain, request);
+      const onSilence = () => setProblem(new Problem("unsure", staff.repeating));
+      const answer = await write<T>(session, signer, path, command, besides, waitForAgain, request, onSilence);
+      setProblem(undefined);
+      return answer;
     } catch (error) {
       if (!(error instanceof Problem)) throw error;
       setProblem(error);
@@ -62,5 +72,6 @@ export function useWriting(session: Session, actor: Actor): Writing {
       setBusy(false);
     }
   }
-  return { isBusy, problem, send: (...rest) => sendAs(actor, ...rest), sendAs, once, forget: () => setProblem((last) => (last?.more.again ? last : undefined)) };
+  const forget = () => setProblem((last) => (last?.type === "unsure" ? last : undefined));
+  return { isBusy, isPending, setUnfinished, problem, send: (...rest) => sendAs(actor, ...rest), sendAs, once, forget };
 }

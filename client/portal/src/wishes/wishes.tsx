@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { network } from "words";
 import { filtering, wishes } from "words/families";
 
@@ -9,6 +9,7 @@ import { isSection } from "../data/sections";
 import { SendingList } from "../losses/sendingList";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
+import { useLeaveWarning } from "../parts/leaving";
 import { labelOf } from "../parts/teaching";
 import { t } from "../words/say";
 import { Adding } from "./adding";
@@ -31,18 +32,9 @@ interface WishesProps {
 }
 
 /** Makes the browser ask before the family leaves a list that it changed on this page and did not send. */
-function useLeaveWarning({ list, isSent, isOnWay }: Wished) {
+function useUnsentWarning({ list, isSent, isOnWay }: Wished) {
   const first = useRef(list.join()).current;
-  const isAtRisk = !isSent && !isOnWay && list.join() !== first;
-  useLayoutEffect(() => {
-    if (!isAtRisk) return;
-    const warn = (event: BeforeUnloadEvent) => {
-      event.preventDefault();
-      event.returnValue = wishes.here; // Chromium before version 119 needs it.
-    };
-    addEventListener("beforeunload", warn);
-    return () => removeEventListener("beforeunload", warn);
-  }, [isAtRisk]);
+  useLeaveWarning(!isSent && !isOnWay && list.join() !== first);
 }
 
 /** The list, what happens with it, and whether the town has it. */
@@ -68,7 +60,7 @@ export function ListForm({ application, wished, kindergartens, twins, hasNotific
   const isEmpty = isSent && list.length === 0;
   const [isAdding, setAdding] = useState<boolean>();
   const demand = useDemand(application);
-  useLeaveWarning(wished);
+  useUnsentWarning(wished);
 
   const show = (picker: boolean) => {
     setAdding(picker);

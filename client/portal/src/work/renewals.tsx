@@ -15,8 +15,10 @@ import { DeskForm } from "../desk/deskForm";
 import { type Mark, markOf } from "../desk/evidence";
 import { textOf } from "../desk/fields";
 import { FileSlip } from "../desk/fileSlip";
+import { PrintButton, useDiscarding } from "../desk/unprinted";
 import { Button } from "../parts/button";
 import { Facts } from "../parts/facts";
+import { useLeaveWarning } from "../parts/leaving";
 import { forAll, isRefusal, writeOnce, WRITES } from "../staff/bulk";
 import { Refused } from "../staff/refused";
 import type { Scope } from "../staff/territoryGate";
@@ -47,6 +49,9 @@ export function Renewals({ rows, scope, onClose }: RenewalsProps): JSX.Element {
   const heading = useRef<HTMLHeadingElement>(null);
   const isBusy = work.sentence !== undefined;
   const skipped = numbers.filter((number) => !renewed.has(number));
+  const [isPrinted, setPrinted] = useState(false);
+  const discarding = useDiscarding(!isPrinted);
+  useLeaveWarning(mark !== undefined && !isPrinted);
   useLayoutEffect(() => heading.current?.focus(), [mark]);
 
   async function renewAll(begin: (sentence: string) => void): Promise<void> {
@@ -96,11 +101,10 @@ export function Renewals({ rows, scope, onClose }: RenewalsProps): JSX.Element {
       {work.problem && <Button onClick={() => work.run(renewAll)}>{button.again}</Button>}
       <div class="slips">
         <FileSlip numbers={numbers} mark={mark} />
-        <Button filled icon="print" onClick={() => print()}>
-          {desk.print}
-        </Button>
+        <PrintButton onPrint={() => setPrinted(true)} />
       </div>
-      <Button disabled={isBusy} onClick={onClose}>
+      {discarding.question}
+      <Button disabled={isBusy} onClick={() => discarding.ask(onClose)}>
         {words.back}
       </Button>
     </section>

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For clerks and administrators: find a child, see its application and history, act, print. */
-import { useEffect, useRef, useState } from "preact/hooks";
+/** For clerks and administrators: find a child, see its application and history, act, print.
+ *
+ * Invariants:
+ * 1. A result, with its card and forms, is shown only until the search field is edited.
+ * 2. While a write is pending, the field is locked and no search is answered, so its form stays.
+ * 3. What is unprinted or unsent is dropped only after a confirmation, and no other child is shown before that. */
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { kind, listed } from "words";
 import { desk } from "words/desk";
 import { allow, other_document as otherDocument } from "words/staff";
@@ -13,11 +18,13 @@ import { Card } from "../../desk/card";
 import { bornOn } from "../../desk/day";
 import type { Printed } from "../../desk/form";
 import { useForms, WithForms } from "../../desk/later";
-import { carryOver, marksOf } from "../../desk/printed";
+import { carryOver, isUnsaved, marksOf } from "../../desk/printed";
 import { type Result, search } from "../../desk/search";
 import { Slips } from "../../desk/slips";
+import { useDiscarding } from "../../desk/unprinted";
 import { Button, Way } from "../../parts/button";
 import { Frame } from "../../parts/frame";
+import { useLeaveWarning } from "../../parts/leaving";
 import type { Actor } from "../../staff/answers";
 import { Gate } from "../../staff/gate";
 import { IdentityField, type Typed } from "../../staff/identity";
@@ -46,16 +53,16 @@ const byNumber = (application: number): Typed => ({ text: String(application) })
 /** FIRST is the actor that the link named. A device that serves several territories uses another one where FIRST has no rights. */
 function Desk({ session, first }: { session: Session; first: Actor }) {
   const [typed, setTyped] = useState<Typed>({ text: "" });
-  const [result, setResult] = useState<Result>();
+  const [lastResult, setResult] = useState<Result>();
+  const result = lastResult?.typed === typed ? lastResult : undefined;
   const [chosen, choose] = useState<number>();
-  const [isNew, setNew] = useState(false);
+  const [step, setStep] = useState<"new" | "written">();
+  const isNew = step === "new";
   const [error, setError] = useState("");
   const [printed, setPrinted] = useState<Printed>();
   const [revision, setRevision] = useState(0);
   const forms = useForms(result !== undefined || printed !== undefined);
-  const current = useRef<number | undefined>(undefined);
-  current.current = printed?.application;
-  /** Counts the searches, so that a slow response cannot replace that of a later search. */
+  /** Counts the searches, edits and writes, so that a response is ignored once the clerk has gone on. */
   const searches = useRef(0);
   const towns = useServedTowns(session.actors, "clerk");
   const place = first.territory === 0 ? begin(allow.everywhere) : (towns.few?.map(({ name }) => name).join(", ") ?? (towns.value ? desk.own_towns : ""));
@@ -63,23 +70,48 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
   /** A clerk of the whole country has to choose it. */
   const newTerritory = chosenTerritory || towns.few?.[0]?.territory;
   const newTown = useTerritory(newTerritory);
-  const shown = result?.applications.find(({ application }) => application === chosen);
-  const territory = (isNew ? undefined : shown?.territory) ?? newTerritory ?? 0;
+  const lastRead = (number?: number) => lastResult?.applications.find(({ application }) => application === number);
+  const shown = result && lastRead(chosen);
+  const territory = (isNew ? undefined : lastRead(chosen)?.territory) ?? newTerritory ?? 0;
   const actor = actorIn([first], "clerk", territory) ?? actorIn(session.actors, "clerk", territory) ?? first;
   const writing = useWriting(session, actor);
   const hasSlips = Boolean(printed && (printed.code || marksOf(printed).length > 0 || printed.isForFamily));
   const isAbsent = result && !result.applications.some(({ territory }) => actorIn(session.actors, "clerk", territory));
+  const isAtRisk = printed !== undefined && isUnsaved(printed);
+  const discarding = useDiscarding(isAtRisk);
+  useLeaveWarning(isAtRisk);
+  /** The handlers of responses, which must see the state of the moment at which they arrive. */
+  const latest = useRef({ turnTo, added });
+  latest.current = { turnTo, added };
+
+  /** Calls SHOW, which shows APPLICATIONS. The slips stay if they belong to one of them. */
+  function turnTo(applications: number[], show: () => void) {
+    if (printed && applications.includes(printed.application)) return show();
+    discarding.ask(() => {
+      setPrinted(undefined);
+      show();
+    });
+  }
+  function interrupt() {
+    searches.current++;
+    discarding.dismiss();
+  }
+  useLayoutEffect(() => void (writing.isPending && interrupt()), [writing.isPending]);
 
   async function find(wanted: Typed, keepChosen?: number) {
-    const turn = ++searches.current;
+    interrupt();
+    const turn = searches.current;
     setError("");
     try {
       const found = await search(wanted, session);
       if (turn !== searches.current) return;
-      setResult(found);
-      setRevision((last) => last + 1);
-      if (!found) setError(wanted.isDocument ? otherDocument.wrong : desk.wrong_number);
-      choose(keepChosen ?? (found?.applications.length === 1 ? found.applications[0].application : undefined));
+      if (!found) return setError(wanted.isDocument ? otherDocument.wrong : desk.wrong_number);
+      const numbers = found.applications.map(({ application }) => application);
+      latest.current.turnTo(keepChosen ? [keepChosen] : numbers, () => {
+        setResult(found);
+        setRevision((last) => last + 1);
+        choose(keepChosen ?? (numbers.length === 1 ? numbers[0] : undefined));
+      });
     } catch (reason) {
       if (!(reason instanceof Problem)) throw reason;
       if (turn !== searches.current) return;
@@ -89,32 +121,41 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
       setError(reason.status !== 404 ? reason.title : isLong ? desk.wrong_number : desk.unknown);
     }
   }
-  const findAgain = (application: number) => find(result?.identity ? result.typed : byNumber(application), application);
+  function edit(next: Typed) {
+    interrupt();
+    setTyped(next);
+    setError("");
+    setStep(undefined);
+    if (!isAtRisk) setPrinted(undefined);
+  }
   function submit(event: Event) {
     event.preventDefault();
-    setPrinted(undefined);
-    setNew(false);
+    if (result) setStep(undefined);
     find(typed);
   }
   function finish(what: Printed) {
+    const wanted = what.isIdentified ? byNumber(what.application) : typed;
     setPrinted((last) => carryOver(last, what));
-    setNew(false);
+    setStep("written");
+    if (isNew) setResult(undefined); // It says that the child is not in the queue.
+    setTyped(wanted);
     scrollTo(0, 0);
-    if (!what.isIdentified) return void findAgain(what.application);
-    setTyped(byNumber(what.application));
-    find(byNumber(what.application));
+    find(wanted, what.application);
   }
   function added(application: number, change: Partial<Printed>) {
     setPrinted((last) => (last?.application === application ? { ...last, ...change } : last));
-    if (current.current === application) findAgain(application);
+    const isShown = printed?.application === application && (step === "written" || shown?.application === application);
+    if (isShown && !writing.isPending) find(typed, application);
   }
 
   function open(application: number) {
-    setPrinted(undefined);
-    setTyped(byNumber(application));
+    const wanted = byNumber(application);
+    edit(wanted);
     scrollTo(0, 0);
-    find(byNumber(application));
+    find(wanted);
   }
+  // A refusal belongs to the form that was open.
+  useLayoutEffect(writing.forget, [typed, chosen, isNew]);
   useEffect(() => {
     const linked = readNumber(new URLSearchParams(location.search).get("application") ?? "");
     if (linked) open(linked);
@@ -128,8 +169,8 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
           <p class="quiet">{place}</p>
           <h1>{desk.title}</h1>
           <form onSubmit={submit}>
-            <IdentityField id="find" label={desk.find} value={typed} onChange={setTyped} error={error}>
-              <Button filled={!result} disabled={writing.isBusy}>
+            <IdentityField id="find" label={desk.find} value={typed} onChange={edit} error={error} readOnly={writing.isPending}>
+              <Button filled={!result && !hasSlips} disabled={writing.isPending}>
                 {desk.search}
               </Button>
             </IdentityField>
@@ -137,23 +178,36 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
         </div>
       }
     >
-      {printed && (
+      {printed && (step === "written" || hasSlips || isAtRisk || discarding.question) && (
         <section>
-          <p class="forward bold screen" role="status">
-            {printed.outcome ?? desk.written}
-          </p>
-          {printed.became && <p class="screen">{printed.became}</p>}
+          {step === "written" ? (
+            <p class="forward bold screen" role="status">
+              {printed.outcome ?? desk.written}
+            </p>
+          ) : (
+            <h2 class="screen">{t(desk.slips_of, { number: String(printed.application) })}</h2>
+          )}
+          {discarding.question}
+          {step === "written" && printed.became && <p class="screen">{printed.became}</p>}
           {printed.mustInform && <p class="bold screen">{desk.must_inform}</p>}
           {(printed.unsentList || printed.unsentContact || printed.unsentReasons || printed.givenReason) && (
             <WithForms forms={forms}>
-              {({ Additions }) => <Additions printed={printed} session={session} actor={actor} onAdded={(change) => added(printed.application, change)} />}
+              {({ Additions }) => <Additions printed={printed} session={session} actor={actor} onAdded={(change) => latest.current.added(printed.application, change)} />}
             </WithForms>
           )}
-          {hasSlips && <Slips printed={printed} application={shown} />}
+          {hasSlips && (
+            <Slips
+              printed={printed}
+              application={lastRead(printed.application)}
+              onPrint={() => setPrinted((last) => last && { ...last, isPrinted: true })}
+            />
+          )}
         </section>
       )}
       {isAbsent && !isNew && <h2 class="screen">{t(desk.none, { town: place })}</h2>}
-      {result && !shown && !isNew && <Applications {...result} onChoose={choose} />}
+      {result && !shown && !isNew && (
+        <Applications {...result} onChoose={(number) => turnTo([number], () => choose(number))} />
+      )}
       {shown && !isNew && (
         <Card
           key={shown.application}
@@ -166,11 +220,11 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
           revision={revision}
           hasSlips={hasSlips}
           onPrinted={finish}
-          onChanged={() => findAgain(shown.application)}
+          onChanged={() => find(typed, shown.application)}
           onOpen={open}
         />
       )}
-      {result?.identity && result.child && towns.few?.length !== 0 && !printed && (
+      {result?.identity && result.child && towns.few?.length !== 0 && step !== "written" && (
         <section class="screen">
           {result.identity.iin && isPlaceholder(result.identity.iin) ? (
             <p>{otherDocument.placeholder}</p>
@@ -186,12 +240,12 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
                   writing={writing}
                   onTown={chooseTerritory}
                   onDone={finish}
-                  onClose={() => setNew(false)}
+                  onClose={() => setStep(undefined)}
                 />
               )}
             </WithForms>
           ) : (
-            <Button icon="plus" filled={isAbsent} onClick={() => setNew(true)}>
+            <Button icon="plus" filled={isAbsent} disabled={writing.isPending} onClick={() => turnTo([], () => setStep("new"))}>
               {desk.new}
             </Button>
           )}
