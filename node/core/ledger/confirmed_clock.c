@@ -46,7 +46,7 @@ static void run_wait(struct kz_core *core, int64_t origin, int64_t last)
     bool is_near = core->phase == KZ_RUNNING && llabs(core->wall_ms - last) <= STEP_MS_MAX;
     if (clock->wait_until_ms == 0 || is_near || kz_clock_matches_peer(&core->clock, core->now_ms))
         kz_confirmed_clock_accept(core);
-    else if (llabs(origin - clock->confirmed_origin_ms) > STEP_MS_MAX)
+    else if (origin - clock->confirmed_origin_ms > STEP_MS_MAX)
         core->clock.own.is_booting = true;
 }
 

@@ -10,8 +10,8 @@
  * After a boot, the node waits until the kernel reports a synchronized clock, for at most three
  * minutes. During that wait it is "booting", and has no confirmed time, until its clock is within
  * 15 minutes of the last entry or agrees with a peer's confirmed time. Such evidence does not end
- * the wait, because the time server may still correct the clock. That correction must not be held
- * back like a step, so it makes the node booting again.
+ * the wait, because the time server may still correct the clock. A forward correction must not be
+ * held back like a step, so it makes the node booting again.
  *
  * Invariant: the confirmed time is never ahead of the wall clock.
  */

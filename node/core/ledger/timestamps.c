@@ -41,11 +41,13 @@ int64_t kz_timestamps_last(const struct kz_core *core)
     return core->stamped > applied ? core->stamped : applied;
 }
 
-/* Returns true if a leader with the clock of READING would have no time for an entry. A new ledger
- * does not wait, because it has no deadline that a wrong time could move. */
+/* Returns true if a leader with the clock of READING must wait after a boot. A new ledger never
+ * does, and after more than 24 hours, the second condition applies instead. */
 static bool lacks_time(const struct kz_core *core, const struct kz_clock_reading *reading)
 {
-    return reading->is_booting && kz_timestamps_last(core) > 0 &&
+    int64_t last = kz_timestamps_last(core);
+    return reading->is_booting && last > 0 &&
+           core->wall_ms + reading->ahead_ms - last <= KZ_TIME_GAP_MS_MAX &&
            !kz_clock_has_confirmed_majority(&core->clock, core->now_ms, kz_core_members(core));
 }
 

@@ -300,16 +300,16 @@ static void synchronize_at(int64_t off_ms)
     kz_sim_run(&sim, 3000);
 }
 
-/* The clocks are right, ahead, behind, days off, and back in 1970. */
+/* The clocks are right, ahead, behind, and back in 1970. */
 static void after_a_boot_writes_wait_for_synchronization(void **state)
 {
-    const int64_t offs_ms[] = {8 * HOUR_MS, 21 * HOUR_MS, -HOUR_MS, 3 * DAY_MS, -KZ_SIM_WALL_MS};
-    for (unsigned i = 0; i < 10; i++) {
-        begin_with(i < 5 ? 1 : 3);
-        boot(offs_ms[i % 5]);
+    const int64_t offs_ms[] = {8 * HOUR_MS, 21 * HOUR_MS, -HOUR_MS, -KZ_SIM_WALL_MS};
+    for (unsigned i = 0; i < 8; i++) {
+        begin_with(i < 4 ? 1 : 3);
+        boot(offs_ms[i % 4]);
         assert_waits();
-        synchronize_at(i % 5 == 3 ? 5 * DAY_MS : 8 * HOUR_MS);
-        assert_dated(i % 5 == 3 ? 5 * DAY_MS : 8 * HOUR_MS);
+        synchronize_at(8 * HOUR_MS);
+        assert_dated(8 * HOUR_MS);
         end(state);
     }
 }
@@ -339,15 +339,16 @@ static void without_a_time_server_the_wait_ends_after_three_minutes(void **state
     assert_dated(16 * HOUR_MS);
 }
 
-static void a_boot_after_days_needs_an_operator_once_the_wait_has_ended(void **state)
+static void a_boot_after_days_is_reported_and_follows_the_time_server(void **state)
 {
     (void)state;
     boot(3 * DAY_MS);
-    assert_waits();
-    kz_sim_run(&sim, 3 * MINUTE_MS);
     assert_int_equal(apply().reason, KZ_REASON_CLOCK_STEP);
     assert_false(kz_sim_figures(&sim, 1).waits_after_boot);
     assert_non_null(strstr(sim.nodes[1].last_error, "clock_step"));
+    set_clocks(5 * DAY_MS);
+    synchronize_at(5 * DAY_MS);
+    assert_dated(5 * DAY_MS);
 }
 
 /* A later correction belongs to the boot, so it is not held back like a step. */
@@ -440,7 +441,7 @@ int main(void)
         cmocka_unit_test(after_a_boot_writes_wait_for_synchronization),
         THREE(clocks_that_differ_after_a_boot_are_no_failure),
         ONE(without_a_time_server_the_wait_ends_after_three_minutes),
-        ONE(a_boot_after_days_needs_an_operator_once_the_wait_has_ended),
+        ONE(a_boot_after_days_is_reported_and_follows_the_time_server),
         ONE(a_boot_soon_after_an_entry_refuses_nothing_until_the_clock_moves),
         THREE(a_boot_soon_after_an_entry_refuses_nothing_until_the_clock_moves),
         cmocka_unit_test(accepting_the_clocks_ends_the_wait),
