@@ -39,10 +39,10 @@ class Service:
         return int(fields[11]) / 100
 
     def wait_for(self, problem: Callable[[], str]) -> None:
-        """Waits until PROBLEM returns nothing, for as long as the program is busy replaying the ledger."""
+        """Waits until PROBLEM returns nothing, for as long as the program replays the ledger or the node waits."""
         used_s = 0.0
         while not system.wait_until(lambda: self.process.poll() is not None or not problem(), portal.STALL_TIMEOUT_S):
-            if self.processor_s() - used_s < portal.STALL_TIMEOUT_S / 10:
+            if self.processor_s() - used_s < portal.STALL_TIMEOUT_S / 10 and not node.waits_after_boot():
                 raise Failure(f"the copy's {self.user} does not work: {problem()}")
             used_s = self.processor_s()
         if self.process.poll() is not None:

@@ -26,7 +26,7 @@ Checks the package, the configuration and the quorum. It then installs the packa
 services that need it, and waits until they are ready. Run it on each machine, beginning with those
 that have no node."""
 
-READY_TIMEOUT_S = 180
+READY_TIMEOUT_S = node.BOOT_WAIT_S + node.READY_TIMEOUT_S
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:

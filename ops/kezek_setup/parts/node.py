@@ -7,7 +7,7 @@ from kezek_setup.parts import cluster
 
 UNIT, USER = "kezekd", "kezek"
 CLIENT_PORT, PEER_PORT, ADMIN_PORT = 7001, 7002, 7003
-READY_TIMEOUT_S = 60
+READY_TIMEOUT_S, BOOT_WAIT_S = 60, 180
 FIREWALL_ADVICE = f"All nodes must reach each other on the ports {CLIENT_PORT} and {PEER_PORT}"
 IDENTITY_OPTIONS = ("id", "data", "client", "peer", "admin", "cluster-id", "cluster", "join")
 
@@ -56,13 +56,23 @@ def is_ready() -> bool:
     return admin is not None and network.get_status_page(admin, "/readyz")[0] == 200
 
 
+def waits_after_boot() -> bool:
+    """Returns true while the node waits for a synchronized clock. That ends by itself within BOOT_WAIT_S."""
+    admin = files.read_options(paths.NODE_CONFIG).get("admin")
+    return admin is not None and "kezek_clock_boot_wait 1" in network.get_status_page(admin, "/metrics")[1].split("\n")
+
+
 def start() -> str:
     """Starts the node and waits until its cluster accepts writes. Returns the node's client address."""
     if network.is_foreign_address(own_host()):
         raise Failure(f"this machine no longer has the address {own_host()}; run `sudo kezek-setup move` first")
     system.start_service(UNIT)
     options = files.read_options(paths.NODE_CONFIG)
-    if not system.wait_until(is_ready, READY_TIMEOUT_S):
+    has_started = system.wait_until(is_ready, READY_TIMEOUT_S)
+    if not has_started and waits_after_boot():
+        system.say("The clock is not synchronized, so the node waits for up to two more minutes")
+        has_started = system.wait_until(is_ready, BOOT_WAIT_S)
+    if not has_started:
         raise Failure(f"the node is not ready: {network.get_status_page(options['admin'], '/readyz')[1]}. Correct the "
                       "cause, and run this command again")
     return options["client"]

@@ -6,11 +6,11 @@ import re
 import unittest
 
 import sandbox
-from kezek_setup.base import files, paths
+from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
 from kezek_setup.commands import questions
-from kezek_setup.parts import cluster, mail, portal, web
+from kezek_setup.parts import cluster, mail, node, portal, web
 
 
 class Ownership(sandbox.Sandbox):
@@ -77,6 +77,17 @@ class Ownership(sandbox.Sandbox):
         for text, message in (("{", "corrupted"), ("[]", "corrupted"), ('{"version": 2}', "newer version")):
             self.create(paths.STATE, text)
             self.assertRaisesRegex(Failure, message, State.load)
+
+
+class Start(sandbox.Sandbox):
+    def test_only_the_wait_after_a_boot_extends_the_time_limit(self):
+        self.create(paths.NODE_CONFIG, "client = 127.0.0.1:7001\npeer = 127.0.0.1:7002\nadmin = node\n")
+        self.patch(system, "start_service", lambda unit: None)
+        self.patch(system, "wait_until", lambda condition, timeout_s: timeout_s > 120)
+        self.patch(network, "get_status_page", lambda address, path: (200, "kezek_clock_boot_wait 1\n"))
+        self.assertEqual(node.start(), "127.0.0.1:7001")
+        self.patch(network, "get_status_page", lambda address, path: (200, "kezek_clock_boot_wait 0\n"))
+        self.assertRaisesRegex(Failure, "the node is not ready", node.start)
 
 
 class Options(unittest.TestCase):
