@@ -267,6 +267,7 @@ class ListedNodes(unittest.TestCase):
 
     def test_a_node_whose_id_was_skipped_is_not_called_removed(self) -> None:
         self.add_one(3, waiting=2)
+        cluster.wait_for(lambda: "start it with --id 4 --join" in self.nodes[2].log(), what="the advice")
 
 
 if __name__ == "__main__":

@@ -142,12 +142,18 @@ static bool was_member(const struct kz_core *core, uint64_t id, const struct kz_
     return id <= core->id_max && !state->empty;
 }
 
-/* Refuses LINK, whose node has never been a member, and listens at PEER and CLIENT. Always returns
- * false. */
+/* Refuses LINK, whose node is not known as a former member, and listens at PEER and CLIENT. Always
+ * returns false. */
 static bool refuse_stranger(struct kz_core *core, struct kz_link_state *link, struct kz_text peer,
                             struct kz_text client)
 {
     unsigned long long other = link->peer;
+    if (other <= core->id_max) {
+        return kz_peers_refuse(core, link, KZ_REFUSED_NOT_MEMBER,
+                               "node %llu is not a member of the cluster, and its id can no longer "
+                               "be added; start it with --id %llu --join",
+                               other, (unsigned long long)kz_members_next_id(core));
+    }
     return kz_peers_refuse(core, link, KZ_REFUSED_NOT_MEMBER,
                            "node %llu is not a member of the cluster yet; run: kezek member add "
                            "%llu=%.*s --client %.*s",
