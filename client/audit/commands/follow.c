@@ -12,6 +12,7 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -255,5 +256,8 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
+    const char *cluster_file =
+        request.cluster_file != NULL ? request.cluster_file : getenv("KEZEK_CLUSTER_FILE");
+    if (!kz_audit_check_output(status_file, cluster_file)) return KZ_EXIT_USAGE;
     return follow(&request, to, status_file);
 }

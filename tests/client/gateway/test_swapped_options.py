@@ -117,6 +117,12 @@ class Outputs(Case):
                     self.assertIn(f"{command[-1]}: {path.name} has a private key", self.expect(2, *command, path.name))
         self.assertEqual(self.snapshot(), before)
 
+    def test_the_status_does_not_replace_the_cluster_file(self) -> None:
+        (self.directory / "cluster").write_text("the nodes' keys")
+        self.assertIn("would replace the input", self.expect(2, portal.AUDIT, *FOLLOW, "--cluster-file", "cluster",
+                                                             "--status-file", "./cluster"))
+        self.assertEqual((self.directory / "cluster").read_text(), "the nodes' keys")
+
     def test_the_status_replaces_no_key_that_the_mirror_has_just_generated(self) -> None:
         for status, key in ("same", "same"), ("status", "status.new"):
             mirror = self.start("has a private key", portal.AUDIT, *FOLLOW, "--key", key, "--status-file", status)
