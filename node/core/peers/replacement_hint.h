@@ -13,7 +13,8 @@
 
 /* A node that cannot use its directory does not know whether the others have the ledger, so its
  * advice always begins with KZ_KEEP_ADVICE. */
-#define KZ_KEEP_ADVICE "keep the directory. If no other node has the ledger, restore it; otherwise "
+#define KZ_KEEP_ADVICE \
+    "keep the directory. If no other node has the ledger, restore it or a backup; otherwise "
 #define KZ_LOST_LEDGER_ADVICE \
     KZ_KEEP_ADVICE "replace the node (`kezek member add --replaces`). See backup-and-recovery.md"
 

@@ -425,12 +425,11 @@ static void halt_hopeless(struct kz_core *core, struct kz_current_repair *repair
                      "export, import and bootstrap",
                      index);
     } else {
-        kz_core_halt(
-            core, KZ_CORRUPT,
-            "entry %llu is damaged (%s) on every node that has it, and the cluster cannot "
-            "continue without it: keep all directories as they are, and restore from a "
-            "copy of the ledger or an export with kezek-audit export, import and bootstrap",
-            index, damage_name(repair));
+        kz_core_halt(core, KZ_CORRUPT,
+                     "entry %llu is damaged (%s) on every node that has it, and the cluster cannot "
+                     "continue without it: keep all directories as they are, and restore a backup, "
+                     "or the entries before it (see backup-and-recovery.md)",
+                     index, damage_name(repair));
     }
 }
 

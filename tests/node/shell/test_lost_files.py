@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A town's only node halts when its files are lost, and does not start again without them."""
 import contextlib
+import json
 import os
 import re
 import shutil
@@ -55,6 +56,18 @@ class LostFiles(unittest.TestCase):
             self.assertNotIn("the other nodes have", line)
             self.assertEqual("empty" in line, name == "identity", "only that file says whether there are other nodes")
             (self.data / name).write_bytes(original)
+
+    def test_a_copy_of_the_directory_restores_a_node_that_lost_its_key(self):
+        self.node.stop()
+        (self.data / "key").unlink()
+        self.assert_start_is_refused("keep the directory. If no other node has the ledger, restore it")
+        shutil.copytree(self.data, self.other)
+        restored = subprocess.run([os.environ["KEZEK"], "snapshot", "restore", self.other, "--data", self.data,
+                                   "--cluster", self.node.roster, "-o", "json"], capture_output=True, check=True)
+        self.node.cluster_id = json.loads(restored.stdout)["cluster_id"]
+        shutil.rmtree(os.environ["XDG_CONFIG_HOME"])  # The client has remembered the former key.
+        self.node.start().wait_ready()
+        self.assertIn("Town-1", self.kezek("territory", "show", "1").stdout)
 
     def assert_start_is_refused(self, pattern="has no ledger, but"):
         self.node.start()
