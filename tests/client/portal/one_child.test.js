@@ -225,20 +225,58 @@ test("the twins' form forgets the child, the document and the statement when a n
   });
 });
 
-test("a list that is written late does not bring its child back", async () => {
-  const answers = makeTown();
-  const wish = delay(answers, `applications/${NUMBER}/wish`);
-  await work(DESK, answers, async (page) => {
-    await fillNew(page);
+const ADDITIONS = {
+  async wish(page) {
     await button(page, wordsOf("en").list.add).click();
     await page.locator("form.card .way", { hasText: "Айгөлек" }).click();
-    await submit(page);
+  },
+  async "addresses/contact"(page) {
+    await page.fill("#contact-name", "Айгүл");
+    await page.fill("#contact-phone", "+7 701 000 00 00");
+  },
+};
+
+for (const [path, fill] of Object.entries(ADDITIONS)) {
+  test(`the desk offers no action and no other child while a new application's ${path} is pending`, async () => {
+    const answers = makeTown();
+    answers.config.notifications = true;
+    answers[`applications/${NUMBER}/addresses/contact`] = { ways: [], push_key: null, addresses: [] };
+    const addition = delay(answers, `applications/${NUMBER}/${path}`);
+    await work(DESK, answers, async (page) => {
+      const offered = async () => [await page.isEditable("#find"), await page.isEnabled(".band form .button")];
+      await fillNew(page);
+      await fill(page);
+      await submit(page);
+      await addition.asked;
+      await page.locator(".found").waitFor();
+      assert.deepEqual([...(await offered()), await page.locator("#acts").count()], [false, false, 0]);
+      addition.release();
+      await page.locator("#acts").waitFor();
+      assert.deepEqual(await offered(), [true, true]);
+    });
+  });
+}
+
+test("printed slips stay until another child is found", () =>
+  work(DESK, makeTown(), async (page) => {
+    await fillNew(page);
+    await write(page);
     await button(page, desk.print).click();
-    await page.fill("#find", String(TWIN));
-    assert.ok(await warns(page));
-    wish.release();
-    await settle(page);
-    assert.deepEqual([await page.locator(".found").count(), await warns(page)], [0, false]);
+    await page.fill("#find", "1");
+    assert.equal((await secrets(page)).length, 4);
+    await find(page, TWIN);
+    assert.deepEqual(await secrets(page), []);
+  }));
+
+test("a failed search takes nothing from the slips", async () => {
+  const answers = makeTown();
+  answers["applications/99999"] = refusal(404, "not_found");
+  await work(DESK, answers, async (page) => {
+    await fillNew(page);
+    await write(page);
+    const complete = await page.locator(".slip").allInnerTexts();
+    await find(page, 99999);
+    assert.deepEqual(await page.locator(".slip").allInnerTexts(), complete);
   });
 });
 
@@ -312,6 +350,20 @@ test("a link within the head's page does not open the device's other kindergarte
   });
 });
 
+test("going back to the same actor's address does not reload a page with unprinted slips", () =>
+  work(`${DESK}#41`, makeTown(), async (page) => {
+    await fillNew(page);
+    await write(page);
+    const dialogs = [];
+    const refuse = (dialog) => (dialogs.push(dialog.type()), dialog.dismiss());
+    page.on("dialog", refuse);
+    await page.evaluate(() => void (location.hash = "find"));
+    await page.goBack();
+    await settle(page);
+    page.off("dialog", refuse);
+    assert.deepEqual([dialogs, (await secrets(page)).length], [[], 4]);
+  }));
+
 /** The work list of a clerk of two towns, with one lapse. */
 function withLapse() {
   const lapse = { kindergarten: 3, date: "2026-11-23", last_day: "2026-12-07", outcome: "waiting" };
@@ -324,9 +376,13 @@ function withLapse() {
   });
 }
 
-async function undoLapses(page) {
+async function fillLapses(page) {
   await page.click("#lapses .button");
   await page.fill("#paper", "№ 8");
+}
+
+async function undoLapses(page) {
+  await fillLapses(page);
   await write(page);
   await page.click("#renewals > .button");
 }
@@ -340,6 +396,26 @@ test("the slip of undone lapses is not lost to the work list, another town or an
     await page.locator("#lapses").waitFor();
     assert.ok(await page.isEnabled("#town"));
   }));
+
+test("a bulk write reports silence, is repeated with the same bytes, and its late answer counts", async () => {
+  const answers = withLapse();
+  const path = `applications/${NUMBER}/renew`;
+  const first = delay(answers, path);
+  await work("/en/staff/work?territory=1", answers, async (page) => {
+    await page.clock.install();
+    await fillLapses(page);
+    await submit(page);
+    await first.asked;
+    const second = delay(answers, path);
+    await page.clock.fastForward(20_000);
+    await page.locator("#renewals [role=alert]").waitFor();
+    await page.clock.fastForward(3000);
+    await second.asked;
+    assert.equal(second.requests[0].body, first.requests[0].body);
+    first.release();
+    await page.locator("#renewals div[role=status]").waitFor();
+  });
+});
 
 const moved = () => child(NUMBER, {}, { state: "withdrawn", position: 0, ending: { reason: "moved", territory: 2, application: 7 } });
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Saves what follows an act: the list of wishes and the contact of a new application, and reasons that could not be stored
  * beforehand. The act and its slip exist already, so a failure here loses neither, and the clerk can try again. */
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { button, network } from "words";
 import { contact as words, deciding, list as listWords } from "words/desk";
 
@@ -23,16 +23,23 @@ interface AdditionsProps {
   actor: Actor;
   /** Reports what has been added, as a change to `printed`. */
   onAdded: (change: Partial<Printed>) => void;
+  /** Gets 1 when a list or a contact is being sent, and -1 afterwards. A newer act could be overwritten meanwhile. */
+  onPending: (change: number) => void;
 }
 
 export function Additions({ printed: { application, unsentList, unsentContact, unsentReasons = [], givenReason }, ...props }: AdditionsProps) {
-  const { session, onAdded } = props;
+  const { session, onAdded, onPending } = props;
   const saveReasons = () => Promise.all(unsentReasons.map((reason) => saveReason(application, reason, session)));
   return (
     <>
       {unsentList && <AddList application={application} list={unsentList} {...props} />}
       {unsentContact && (
-        <Saving save={() => saveContact(application, unsentContact, session)} failure={words.not_saved_with_application} onSaved={() => onAdded({ unsentContact: undefined, hasContact: true })} />
+        <Saving
+          save={() => saveContact(application, unsentContact, session)}
+          failure={words.not_saved_with_application}
+          onSaved={() => onAdded({ unsentContact: undefined, hasContact: true })}
+          onPending={onPending}
+        />
       )}
       {unsentReasons.length > 0 && <Saving key={unsentReasons.length} save={saveReasons} failure={deciding.unsent} onSaved={() => onAdded({ unsentReasons: undefined })} />}
       {unsentReasons.length === 0 && givenReason && (
@@ -42,18 +49,20 @@ export function Additions({ printed: { application, unsentList, unsentContact, u
   );
 }
 
-function AddList({ application, list, session, actor, onAdded }: Omit<AdditionsProps, "printed"> & { application: number; list: number[] }) {
+function AddList({ application, list, session, actor, onAdded, onPending }: Omit<AdditionsProps, "printed"> & { application: number; list: number[] }) {
   const writing = useWriting(session, actor);
   const write = () =>
     writing.once(async () => {
       if (await writing.send(`applications/${application}/wish`, wishCommand(application, list))) onAdded({ unsentList: undefined });
     });
   useEffect(() => void write(), []);
-  return <Outcome failure={listWords.not_written} problem={writing.problem} again={write} />;
+  return <Outcome failure={listWords.not_written} problem={writing.problem} again={write} onPending={onPending} />;
 }
 
+type StepProps = { failure: string } & Partial<Pick<AdditionsProps, "onPending">>;
+
 /** Calls SAVE at once, and again on request. */
-function Saving({ save, failure, onSaved }: { save: () => Promise<unknown>; failure: string; onSaved: () => void }) {
+function Saving({ save, onSaved, ...step }: StepProps & { save: () => Promise<unknown>; onSaved: () => void }) {
   const [problem, setProblem] = useState<Problem>();
   const [attempt, setAttempt] = useState(0);
   useEffect(() => {
@@ -62,12 +71,18 @@ function Saving({ save, failure, onSaved }: { save: () => Promise<unknown>; fail
     save().then(() => isCurrent && onSaved(), setProblem);
     return () => void (isCurrent = false);
   }, [attempt]);
-  return <Outcome failure={failure} problem={problem} again={() => setAttempt(attempt + 1)} />;
+  return <Outcome {...step} problem={problem} again={() => setAttempt(attempt + 1)} />;
 }
 
-function Outcome({ failure, problem, again }: { failure: string; problem?: Problem; again: () => void }) {
+function Outcome({ failure, problem, again, onPending }: StepProps & { problem?: Problem; again: () => void }) {
+  const isUnknown = problem?.type === "unsure";
+  const isPending = !problem || isUnknown;
+  useLayoutEffect(() => {
+    if (!isPending) return;
+    onPending?.(1);
+    return () => onPending?.(-1);
+  }, [isPending]);
   if (!problem) return <p class="screen">{network.sending}</p>;
-  const isUnknown = problem.type === "unsure";
   return (
     <div class="summary screen" role="alert">
       {!isUnknown && <p class="bold">{failure}</p>}

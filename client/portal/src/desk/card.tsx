@@ -29,6 +29,8 @@ interface CardProps extends Pick<FormProps, "application" | "born" | "session" |
   /** Changes each time the application is read again. */
   revision: number;
   hasSlips: boolean;
+  /** A list or a contact is being sent, so no action may begin. */
+  isAdding: boolean;
   onPrinted: (printed: Printed) => void;
   onChanged: () => void;
   /** Shows another application. */
@@ -38,11 +40,12 @@ interface CardProps extends Pick<FormProps, "application" | "born" | "session" |
 const townName = (town?: Territory): string => (town ? fullName(town.name, town.contacts) : "");
 
 /** All that a clerk sees of an application, what can be done to it, and its history. */
-export function Card({ application, born, session, actor, writing, forms, revision, hasSlips, onPrinted, onChanged, onOpen }: CardProps) {
+export function Card({ application, born, session, actor, writing, forms, revision, hasSlips, isAdding, onPrinted, onChanged, onOpen }: CardProps) {
   const { exists } = useNotifier();
   const hasNotifier = exists === true;
   const rules = useRules();
   const [act, setAct] = useState<Act>();
+  useLayoutEffect(() => void (isAdding && setAct(undefined)), [isAdding]);
   const town = useTerritory(application.territory).value;
   const isOurs = actor.territory === 0 || actor.territory === application.territory;
   const heading = useRef<HTMLHeadingElement>(null);
@@ -65,7 +68,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
   return (
     <div class="desk">
       <div class="screen">
-        <Known application={application} town={town} kindergartens={kindergartens} onOpen={writing.isPending ? undefined : onOpen} />
+        <Known application={application} town={town} kindergartens={kindergartens} onOpen={writing.isPending || isAdding ? undefined : onOpen} />
         {hasList && <WishList {...common} />}
       </div>
       {isOurs ? (
@@ -73,7 +76,8 @@ export function Card({ application, born, session, actor, writing, forms, revisi
           <h2 tabIndex={-1} ref={heading}>
             {desk.acts}
           </h2>
-          {act ? <WithForms forms={forms}>{({ Form }) => <Form key={act} act={act} {...form} />}</WithForms> : <ActList key={revision} {...common} hasSlips={hasSlips} onChoose={setAct} />}
+          {act && <WithForms forms={forms}>{({ Form }) => <Form key={act} act={act} {...form} />}</WithForms>}
+          {!act && !isAdding && <ActList key={revision} {...common} hasSlips={hasSlips} onChoose={setAct} />}
           {!act && mayReassign && <Way icon="info" href={`${staffPage("reassign", application.territory)}#${attends}`}>{attended.reassign}</Way>}
         </section>
       ) : (

@@ -2,12 +2,13 @@
 /** Writes a reassignment, one request for each child. The gateway writes all entries of a request that it has received,
  * even if the page is closed. If the gateway fails in between, the stored plan finishes that child. */
 import { fromText, sha256, toHex } from "../bytes";
-import { ask, Problem, unlessSilent } from "../data/ask";
+import { Problem } from "../data/ask";
 import { keep, namesOf, recall } from "../data/store";
 import type { Author } from "../kindergartens/create";
 import type { Command } from "../record/record";
 import { forAll, isRefusal, type Tell } from "../staff/bulk";
 import { signCommand, type SignedCommand } from "../staff/key";
+import { postSigned } from "../staff/session";
 import { type Child, commandsOf, type Plan } from "./plan";
 
 const prefixOf = (territory: number): string => `reassigning.${territory}.`;
@@ -25,7 +26,7 @@ async function reassign({ session, actor }: Author, plan: Plan, child: Child): P
   const sign = async (command: Command): Promise<SignedCommand> => signCommand(session.key, command, { ...signer, request: await requestOf(command) });
   const seen = { state: "enrolled", category, birth_year, kind, attends, wishes, transfer: null };
   const body = { ...(await sign(leave)), attend: await sign(attend), wish: wish && (await sign(wish)), seen };
-  await unlessSilent(ask(`applications/${application}/reassign`, { body, key: await requestOf(leave) }));
+  await postSigned(`applications/${application}/reassign`, leave, await requestOf(leave), body);
 }
 
 /** Writes what is left of PLAN, and skips a child whose application has changed since the preview. Throws: a Problem. */

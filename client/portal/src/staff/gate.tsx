@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
 import { type ComponentChildren, Fragment } from "preact";
-import { useCallback, useEffect, useState } from "preact/hooks";
+import { useCallback, useEffect, useRef, useState } from "preact/hooks";
 import { network } from "words";
 import { staff } from "words/staff";
 
@@ -53,8 +53,14 @@ function actorOf({ actors }: Session, role: Role, fragment: string): Actor | und
 export function Gate({ role, title, children }: GateProps) {
   const { session, problem, again } = useSession();
   const [fragment, setFragment] = useState("");
+  const current = useRef(fragment);
+  current.current = fragment;
   // A link within the page, such as #coming, keeps the actor. A reload lets the browser ask before anything is lost.
-  useFragment(() => /^#\d+$/.test(location.hash) && (isAtRisk() ? location.reload() : setFragment(location.hash)));
+  useFragment(() => {
+    if (!/^#\d+$/.test(location.hash) || location.hash === current.current) return;
+    if (isAtRisk()) location.reload();
+    else setFragment(location.hash);
+  });
   const actor = session ? actorOf(session, role, fragment) : undefined;
   if (session && actor) return <Fragment key={actor.number}>{children(session, actor)}</Fragment>;
 

@@ -74,21 +74,35 @@ export async function wasRestored(session: Session, cluster: string): Promise<bo
   return session.cluster !== cluster;
 }
 
+/** The writes that were silent. An answered one stays, because a job may repeat its earlier steps. */
+const overdue = new Map<string, { body: object; until: number; response: Promise<unknown> }>();
+
+/** Posts BODY, which contains the signed COMMAND. A silent write is repeated with its first body while that is valid, and
+ * a late answer counts, or a slow connection would never finish. Throws: a Problem. */
+export function postSigned<T>(path: string, command: Command, key: string, body: object): Promise<T> {
+  const name = key + JSON.stringify(command);
+  const earlier = overdue.get(name);
+  const sent = earlier && Date.now() < earlier.until ? earlier : { body, until: Date.now() + SIGNED_MS };
+  const asked = ask<T>(path, { body: sent.body, key });
+  const response = Promise.race([earlier?.response ?? asked, asked]) as Promise<T>;
+  return unlessSilent(response).catch((problem) => {
+    if (problem.type === "silent") overdue.set(name, { ...sent, response });
+    else overdue.delete(name);
+    throw problem;
+  });
+}
+
 /** Returns a function that posts COMMAND to PATH, signed as ACTOR, with the same bytes at each call. Only if the cluster
  * was restored under a new id, it signs again. The REQUEST id stays, so the ledger still takes the command once. */
 export function prepareWrite<T>(session: Session, actor: Actor, path: string, command: Command, request: string, besides = {}) {
   const now = Date.now() + session.ahead;
   let cluster = session.cluster;
   let signed: SignedCommand | undefined;
-  /** A late answer to an earlier call counts too, or a slow connection would never finish. */
-  let accept: (answer: T) => void;
-  const accepted = new Promise<T>((resolve) => (accept = resolve));
 
   return async function send(): Promise<T> {
     signed ??= await signCommand(session.key, command, { actor: actor.number, cluster, request, now });
     try {
-      const response = ask<T>(path, { body: { ...signed, ...besides }, key: request }).then(accept);
-      return await unlessSilent(Promise.race([accepted, response.then(() => accepted)]));
+      return await postSigned<T>(path, command, request, { ...signed, ...besides });
     } catch (problem) {
       if (!(problem instanceof Problem) || problem.type !== "unauthorized") throw problem;
       if (!(await wasRestored(session, cluster))) throw problem;

@@ -3,9 +3,9 @@
  *
  * Invariants:
  * 1. A result, with its card and forms, is shown only until the search field is edited.
- * 2. While a write is pending, the field is locked and no search is answered, so its form stays.
+ * 2. While a write is pending, the field is locked and no other child is shown, so its form stays.
  * 3. What is unprinted or unsent is dropped only after a confirmation, and no other child is shown before that. */
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useReducer, useRef, useState } from "preact/hooks";
 import { kind, listed } from "words";
 import { desk } from "words/desk";
 import { allow, other_document as otherDocument } from "words/staff";
@@ -54,11 +54,11 @@ const byNumber = (application: number): Typed => ({ text: String(application) })
 function Desk({ session, first }: { session: Session; first: Actor }) {
   const [typed, setTyped] = useState<Typed>({ text: "" });
   const [lastResult, setResult] = useState<Result>();
-  const result = lastResult?.typed === typed ? lastResult : undefined;
+  const [error, setError] = useState("");
+  const result = lastResult?.typed === typed && !error ? lastResult : undefined;
   const [chosen, choose] = useState<number>();
   const [step, setStep] = useState<"new" | "written">();
   const isNew = step === "new";
-  const [error, setError] = useState("");
   const [printed, setPrinted] = useState<Printed>();
   const [revision, setRevision] = useState(0);
   const forms = useForms(result !== undefined || printed !== undefined);
@@ -75,6 +75,9 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
   const territory = (isNew ? undefined : lastRead(chosen)?.territory) ?? newTerritory ?? 0;
   const actor = actorIn([first], "clerk", territory) ?? actorIn(session.actors, "clerk", territory) ?? first;
   const writing = useWriting(session, actor);
+  const [additions, countAdditions] = useReducer((count: number, change: number) => count + change, 0);
+  const isAdding = additions > 0;
+  const isLocked = writing.isPending || isAdding;
   const hasSlips = Boolean(printed && (printed.code || marksOf(printed).length > 0 || printed.isForFamily));
   const isAbsent = result && !result.applications.some(({ territory }) => actorIn(session.actors, "clerk", territory));
   const isAtRisk = printed !== undefined && isUnsaved(printed);
@@ -87,6 +90,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
   /** Calls SHOW, which shows APPLICATIONS. The slips stay if they belong to one of them. */
   function turnTo(applications: number[], show: () => void) {
     if (printed && applications.includes(printed.application)) return show();
+    if (isAdding) return;
     discarding.ask(() => {
       setPrinted(undefined);
       show();
@@ -97,6 +101,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
     discarding.dismiss();
   }
   useLayoutEffect(() => void (writing.isPending && interrupt()), [writing.isPending]);
+  useLayoutEffect(discarding.dismiss, [isAdding]);
 
   async function find(wanted: Typed, keepChosen?: number) {
     interrupt();
@@ -115,7 +120,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
     } catch (reason) {
       if (!(reason instanceof Problem)) throw reason;
       if (turn !== searches.current) return;
-      setResult(undefined);
+      if (keepChosen) setResult(undefined); // It is outdated. Otherwise the slips still need it.
       const isLong = wanted.text.replace(/\D/g, "").length > DIGITS_MAX;
       if (reason.more.reason === "placeholder") return setError(otherDocument.placeholder);
       setError(reason.status !== 404 ? reason.title : isLong ? desk.wrong_number : desk.unknown);
@@ -126,7 +131,6 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
     setTyped(next);
     setError("");
     setStep(undefined);
-    if (!isAtRisk) setPrinted(undefined);
   }
   function submit(event: Event) {
     event.preventDefault();
@@ -169,8 +173,8 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
           <p class="quiet">{place}</p>
           <h1>{desk.title}</h1>
           <form onSubmit={submit}>
-            <IdentityField id="find" label={desk.find} value={typed} onChange={edit} error={error} readOnly={writing.isPending}>
-              <Button filled={!result && !hasSlips} disabled={writing.isPending}>
+            <IdentityField id="find" label={desk.find} value={typed} onChange={edit} error={error} readOnly={isLocked}>
+              <Button filled={!result && !hasSlips} disabled={isLocked}>
                 {desk.search}
               </Button>
             </IdentityField>
@@ -192,7 +196,17 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
           {printed.mustInform && <p class="bold screen">{desk.must_inform}</p>}
           {(printed.unsentList || printed.unsentContact || printed.unsentReasons || printed.givenReason) && (
             <WithForms forms={forms}>
-              {({ Additions }) => <Additions printed={printed} session={session} actor={actor} onAdded={(change) => latest.current.added(printed.application, change)} />}
+              {({ Additions }) => (
+                <fieldset disabled={writing.isPending}>
+                  <Additions
+                    printed={printed}
+                    session={session}
+                    actor={actor}
+                    onAdded={(change) => latest.current.added(printed.application, change)}
+                    onPending={countAdditions}
+                  />
+                </fieldset>
+              )}
             </WithForms>
           )}
           {hasSlips && (
@@ -219,6 +233,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
           forms={forms}
           revision={revision}
           hasSlips={hasSlips}
+          isAdding={isAdding}
           onPrinted={finish}
           onChanged={() => find(typed, shown.application)}
           onOpen={open}
@@ -245,7 +260,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
               )}
             </WithForms>
           ) : (
-            <Button icon="plus" filled={isAbsent} disabled={writing.isPending} onClick={() => turnTo([], () => setStep("new"))}>
+            <Button icon="plus" filled={isAbsent} disabled={isLocked} onClick={() => turnTo([], () => setStep("new"))}>
               {desk.new}
             </Button>
           )}
