@@ -80,6 +80,7 @@ static enum kz_reason check_leader_clock(const struct kz_core *core, bool *out_w
     const struct kz_clock_reading *reading = kz_clock_read(clock, core->now_ms, leader);
     *out_waits_after_boot = reading != NULL && lacks_time(core, reading);
     if (leader == 0) return KZ_REASON_NONE;
+    if (reading == NULL) return KZ_REASON_CLOCK;
     if (*out_waits_after_boot) return KZ_REASON_CLOCK_STEP;
     if (!kz_clock_agrees(clock, core->now_ms, members, leader, KZ_AGREE_TIME))
         return KZ_REASON_CLOCK;
