@@ -138,6 +138,8 @@ static enum kz_status read_history(const json_t *json, struct kz_voter_history *
             return kz_error_set(error, status, "node %u of \"" HISTORY "\": %.400s", out->count + 1,
                                 inner.text);
         if (period->until > out->last) out->last = period->until;
+        out->is_outdated |=
+            json_is_true(json_object_get(json_array_get(json, out->count), "outdated"));
     }
     return KZ_OK;
 }
@@ -227,10 +229,11 @@ static size_t format_history(struct kz_voter_history *history,
                              char text[static KZ_CLUSTER_FILE_SIZE_MAX], size_t size)
 {
     static const char head[] = ",\n \"" HISTORY "\": [";
+    static const char mark[] = ", \"outdated\": true";
 
-    while (history->count > 0 &&
-           size + sizeof head + (size_t)history->count * PERIOD_SIZE_MAX + sizeof "]}\n" >
-               KZ_CLUSTER_FILE_SIZE_MAX)
+    while (history->count > 0 && size + sizeof head + sizeof mark +
+                                         (size_t)history->count * PERIOD_SIZE_MAX + sizeof "]}\n" >
+                                     KZ_CLUSTER_FILE_SIZE_MAX)
         kz_voter_history_forget_oldest(history);
     for (unsigned i = 0; i < history->count; i++) {
         const struct kz_voter_period *period = &history->periods[i];
@@ -239,9 +242,10 @@ static size_t format_history(struct kz_voter_history *history,
         size += (size_t)sprintf(
             text + size,
             "%s\n  {\"cluster\": \"%s\", \"id\": %" PRIu64 ", \"key\": \"%s\", \"from\": %" PRIu64
-            ", \"until\": %" PRIu64 "}",
+            ", \"until\": %" PRIu64 "%s}",
             i == 0 ? head : ",", kz_hex_write(period->cluster, KZ_ID_SIZE, cluster), period->id,
-            kz_hex_write(period->key, KZ_KEY_SIZE, key), period->from, period->until);
+            kz_hex_write(period->key, KZ_KEY_SIZE, key), period->from, period->until,
+            history->is_outdated && i + 1 == history->count ? mark : "");
     }
     if (history->count > 0) text[size++] = ']';
     return size;

@@ -9,12 +9,13 @@
  * A key with `until` is retired, because the node was removed or has changed its key. The key's
  * signatures up to that ledger index remain valid, but a connection with the key is rejected.
  *
- * The optional member "cluster nodes" holds the voter history, which only verifies proofs:
+ * The optional member "cluster nodes" holds the voter history, which only audits use:
  *
  *   "cluster nodes": [{"cluster": "<32 hex>", "id": 1, "key": "<64 hex>", "from": 2, "until": 907}]
  *
  * It must have exactly that name. Released programs reject unknown members, but they look a name up
  * in the string "cluster nodes", so this is the one additional name that they accept and ignore.
+ * They also ignore unknown members of its elements, such as "outdated".
  *
  * The optional member "witnesses" is an auditor's own addition (see witness_policy.h). Released
  * programs reject it, so no file that a program creates for others may have it.

@@ -113,12 +113,14 @@ static struct kz_trusted_node *find_key(struct kz_trusted_cluster *cluster,
     return NULL;
 }
 
-/* Returns a slot for another node. If the array is full, reuses the slot of the key that was
- * retired first. Returns NULL if the array is full and no key is retired. */
+/* Returns a slot for another node, which the voter history does not know. If the array is full,
+ * reuses the slot of the key that was retired first. Returns NULL if the array is full and no key
+ * is retired. */
 static struct kz_trusted_node *find_slot(struct kz_trusted_cluster *cluster)
 {
     struct kz_trusted_node *first = NULL;
 
+    cluster->history.is_outdated = true;
     if (cluster->count < KZ_TRUSTED_NODES_MAX) return &cluster->nodes[cluster->count++];
     for (unsigned i = 0; i < cluster->count; i++) {
         struct kz_trusted_node *node = &cluster->nodes[i];
@@ -166,13 +168,16 @@ static enum kz_status merge_file(struct kz_trusted_cluster *cluster, const char 
     if (kz_cluster_file_read(path, &present, error) == KZ_IO) return KZ_IO;
     if (present.count > 0 && memcmp(present.id, cluster->id, KZ_ID_SIZE) != 0) return KZ_MISMATCH;
     if (present.count > 0) *out_witnesses = present.witnesses;
-    if (present.history.last > cluster->history.last) cluster->history = present.history;
     for (unsigned i = 0; i < present.count; i++) {
         const struct kz_trusted_node *node = &present.nodes[i];
         struct kz_trusted_node *ours = find_key(cluster, node->key);
         if (ours != NULL && (node->until == 0 || node->id < ours->id)) continue;
         if (ours == NULL) ours = find_slot(cluster);
         if (ours != NULL) *ours = *node;
+    }
+    if (present.history.last > cluster->history.last) {
+        cluster->history = present.history;
+        cluster->history.is_outdated |= cluster->count > present.count;
     }
     return KZ_OK;
 }

@@ -72,6 +72,14 @@ void kz_voter_history_extend(struct kz_voter_history *history, uint64_t last)
     history->last = last;
 }
 
+bool kz_voter_history_covers(const struct kz_voter_history *history, uint64_t at)
+{
+    for (unsigned i = 0; i < history->count; i++) {
+        if (history->periods[i].from <= at) return at <= history->last;
+    }
+    return false;
+}
+
 void kz_voter_history_forget_oldest(struct kz_voter_history *history)
 {
     uint64_t end = UINT64_MAX;

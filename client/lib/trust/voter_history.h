@@ -29,6 +29,8 @@ struct kz_voter_history {
     uint64_t last; /* The last entry that the history covers. */
     /* The cluster id at that entry. It is set only by kz_voter_history_take(). */
     uint8_t cluster[KZ_ID_SIZE];
+    /* True if nodes were added to the cluster file after its history was made. */
+    bool is_outdated;
     unsigned count;
     struct kz_voter_period periods[KZ_VOTER_PERIODS_MAX];
 };
@@ -40,6 +42,9 @@ void kz_voter_history_take(struct kz_voter_history *history, uint64_t index,
 
 /* Records that the voters stayed the same up to entry LAST. */
 void kz_voter_history_extend(struct kz_voter_history *history, uint64_t last);
+
+/* Returns true if entry AT is between the first and the last entry of HISTORY. */
+bool kz_voter_history_covers(const struct kz_voter_history *history, uint64_t at);
 
 /* Forgets the entries up to the end of the period that ended first. HISTORY must not be empty. */
 void kz_voter_history_forget_oldest(struct kz_voter_history *history);

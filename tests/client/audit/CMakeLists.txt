@@ -15,11 +15,11 @@ add_test(NAME test_audit_format
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_format.py $<TARGET_FILE:kezek-audit>)
 
 foreach(name checkpoints compare findings journal_values ledger_file overview passing points sections signed_part table
-        transfers witnesses)
+        transfers voter_histories witnesses)
     add_test(NAME test_audit_${name}
         COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py $<TARGET_FILE:kezek-audit>)
 endforeach()
-kz_shorten(test_audit_overview test_audit_signed_part)
+kz_shorten(test_audit_overview test_audit_signed_part test_audit_voter_histories)
 
 add_test(NAME test_audit_verdicts
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_verdicts.py $<TARGET_FILE:kezek-audit>)

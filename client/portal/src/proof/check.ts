@@ -46,8 +46,8 @@ export async function checkContent(proof: Proof): Promise<Finding> {
     : { what: proof.called ? "call" : "entry", right: await entryIsRight(proof), size: proof.checkpoint.size };
 }
 
-export async function checkSignatures(checkpoint: Checkpoint, signers: Signer[]): Promise<Finding> {
-  const count = await countSigners(checkpoint, signers);
+export async function checkSignatures(checkpoint: Checkpoint, signers: Signer[], otherKeys?: string[]): Promise<Finding> {
+  const count = await countSigners(checkpoint, signers, otherKeys);
   return { what: "signed", right: 2 * count.signed > count.of, ...count };
 }
 

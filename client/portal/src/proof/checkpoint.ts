@@ -87,14 +87,21 @@ async function isSigned(checkpoint: Checkpoint, key: Bytes): Promise<boolean> {
   return own.length > 0;
 }
 
-/** Returns how many nodes there are now, and how many of SIGNERS signed CHECKPOINT: none if a signature was changed. A
- * node that was replaced since counts too, as for kezek-audit (client/replay/proof/signed_checkpoint.c). */
-export async function countSigners(checkpoint: Checkpoint, signers: Signer[]): Promise<{ signed: number; of: number }> {
+/** Returns how many nodes there are now, and how many of SIGNERS signed CHECKPOINT: none if a signature of theirs or of
+ * OTHER_KEYS was changed. A node that was replaced since counts too. */
+export async function countSigners(
+  checkpoint: Checkpoint,
+  signers: Signer[],
+  otherKeys: string[] = [],
+): Promise<{ signed: number; of: number }> {
   const of = signers.filter(({ until }) => !until).length;
   const nodes = new Set<number>();
   try {
     for (const { id, key, until } of signers) {
       if ((await isSigned(checkpoint, fromHex(key))) && (!until || checkpoint.size <= until)) nodes.add(id);
+    }
+    for (const key of otherKeys) {
+      if (!signers.some((signer) => signer.key === key)) await isSigned(checkpoint, fromHex(key));
     }
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;

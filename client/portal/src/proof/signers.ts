@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a cluster file: whose signatures count for a checkpoint, and what the file says about restores.
+// It is independent of client/replay/proof/signers.c. Both must pass tests/client/replay/proof/signers.json.
 import type { Schemas } from "../data/schemas";
-import type { Signer } from "./checkpoint";
+import { checkSignatures, type Finding } from "./check";
+import type { Checkpoint, Signer } from "./checkpoint";
 
 /** A key that was a voter of CLUSTER for the entries FROM to UNTIL. */
 type Period = NonNullable<Cluster["cluster nodes"]>[number];
@@ -15,8 +17,9 @@ interface Extent {
   size: number;
 }
 
-const periodsOf = (file: Cluster, cluster: string) =>
-  (file["cluster nodes"] ?? []).filter((period) => period.cluster === cluster);
+const historyOf = (file: Cluster) => file["cluster nodes"] ?? [];
+
+const periodsOf = (file: Cluster, cluster: string) => historyOf(file).filter((period) => period.cluster === cluster);
 
 const endOf = (periods: Period[]) => Math.max(0, ...periods.map(({ until }) => until));
 
@@ -31,27 +34,56 @@ export function isLost(file: Cluster, { cluster, size }: Extent): boolean {
   return cluster !== file.cluster && kept > 0 && size > kept;
 }
 
+const votersAt = (periods: Period[], at: number): Signer[] =>
+  periods.filter(({ from, until }) => from <= at && at <= until).map(({ id, key }) => ({ id, key }));
+
+/** Returns the nodes of FILE. The history knows more exactly than their list when a key was retired. */
+function nodesOf(file: Cluster): Signer[] {
+  return file.nodes.map((node) => {
+    const end = endOf(historyOf(file).filter(({ key }) => key === node.key));
+    return node.until && end > 0 && end < endOf(historyOf(file)) ? { ...node, until: Math.min(node.until, end) } : node;
+  });
+}
+
 /** Returns the nodes of which a majority must have signed CHECKPOINT. For lost entries, they are the last known ones. */
 export function signersOf(file: Cluster, checkpoint: Extent): Signer[] {
-  const periods = periodsOf(file, checkpoint.cluster);
-  const at = isLost(file, checkpoint) ? endOf(periods) : checkpoint.size;
-  const voters = periods.filter(({ from, until }) => from <= at && at <= until);
-  if (voters.length > 0) return voters.map(({ id, key }) => ({ id, key }));
-  return checkpoint.cluster === file.cluster ? file.nodes : [];
+  const { cluster, size } = checkpoint;
+  const periods = periodsOf(file, cluster);
+  const voters = votersAt(periods, isLost(file, checkpoint) ? endOf(periods) : size);
+  const precedesCluster = size < endOf(periods) && historyOf(file).some(({ from }) => from <= size);
+  return voters.length === 0 && cluster === file.cluster && !precedesCluster ? nodesOf(file) : voters;
 }
 
 /**
  * A voter can be removed between a checkpoint's last entry and its signing, and a majority of the others then signs.
  * Returns those others if the first change of the voters after CHECKPOINT was a removal, and otherwise none.
  */
-export function remainingSignersOf(file: Cluster, checkpoint: Extent): Signer[] {
-  const periods = periodsOf(file, checkpoint.cluster);
-  const later = periods.filter(({ until }) => until >= checkpoint.size);
-  const next = Math.min(...later.map(({ from, until }) => (from > checkpoint.size ? from : until + 1)));
-  const before = signersOf(file, checkpoint);
-  const after = periods.filter(({ from, until }) => from <= next && next <= until);
-  const remaining = before.filter(({ key }) => after.some((period) => period.key === key));
-  return remaining.length === after.length && after.length + 1 === before.length ? remaining : [];
+function remainingSignersOf(file: Cluster, { cluster, size }: Extent): Signer[] {
+  const later = periodsOf(file, cluster).filter(({ until }) => until >= size);
+  const after = votersAt(later, Math.min(...later.map(({ from, until }) => (from > size ? from : until + 1))));
+  return after.length + 1 === votersAt(later, size).length ? after : [];
+}
+
+/** Checks that a majority of those who could sign CHECKPOINT did. */
+export async function checkVoters(file: Cluster, checkpoint: Checkpoint): Promise<Finding> {
+  const keys = [...new Set([...file.nodes, ...historyOf(file)].map(({ key }) => key))];
+  const finding = await checkSignatures(checkpoint, signersOf(file, checkpoint), keys);
+  const retried = finding.right ? finding : await checkSignatures(checkpoint, remainingSignersOf(file, checkpoint), keys);
+  return retried.right ? retried : finding;
+}
+
+/** Whether a majority of FILE's present voters signed CHECKPOINT. If not, former keys could have made it. */
+export async function isSignedByPresent(file: Cluster, checkpoint: Checkpoint): Promise<boolean> {
+  const isSignedBy = async (signers: Signer[]) => (await checkSignatures(checkpoint, signers)).right === true;
+  const last = endOf(historyOf(file));
+  const nodes = file.nodes.filter(({ until }) => !until);
+  const voters = votersAt(periodsOf(file, file.cluster), last);
+  const hasLostVoter = file.nodes.some((node) => node.until && voters.some(({ key }) => key === node.key));
+
+  if (checkpoint.cluster !== file.cluster) return false;
+  if (voters.length === 0 || hasLostVoter) return isSignedBy(nodes);
+  // The other nodes are standbys, unless they may have been promoted after the history ends.
+  return (await isSignedBy(voters)) && (checkpoint.size <= last || isSignedBy(nodes));
 }
 
 /** Whether NOW is a later file of the cluster that KNOWN describes. A key may retire, but it stays in the file. */
@@ -66,7 +98,7 @@ export function continues(known: Cluster, now: Cluster): boolean {
  * The backup may be older than the cluster that KNOWN describes.
  */
 export function keptBy(now: Cluster, known: Cluster): number {
-  const earlier = (now["cluster nodes"] ?? []).filter(({ cluster }) => cluster !== now.cluster);
+  const earlier = historyOf(now).filter(({ cluster }) => cluster !== now.cluster);
   const isOlder = now.cluster !== known.cluster && keysOf(known, now.cluster).length > 0;
   const shared = earlier.filter(({ cluster, key }) => keysOf(known, cluster).includes(key));
   return isOlder ? 0 : Math.max(0, ...shared.map(({ cluster }) => endOf(periodsOf(now, cluster))));

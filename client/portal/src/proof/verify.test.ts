@@ -116,6 +116,22 @@ test("nodes that were all replaced need no retired keys among the nodes of the f
   assert.equal(await check([A, old, 30]), "signed grown");
 });
 
+test("a proof that former keys signed says so, and is compared with today's ledger", async () => {
+  const reportOn = async (era: Era, leaves = ledger) => {
+    forget();
+    const { right, hasFormerKeys } = await verify([await proofOf(era, leaves)], "2026-11-24");
+    return { right, hasFormerKeys };
+  };
+  serve(ledger, [A, old, 45], [A, three, 60]);
+  assert.deepEqual(await reportOn([A, three, 60]), { right: true, hasFormerKeys: false });
+  assert.deepEqual(await reportOn([A, old, 30]), { right: true, hasFormerKeys: true });
+  assert.equal((await reportOn([A, old, 30], branch(20))).right, false);
+  assert.equal(recall("checkpoint"), undefined);
+  gateway.hasTiles = false;
+  assert.deepEqual(await reportOn([A, old, 30], branch(20)), { right: true, hasFormerKeys: true });
+  assert.equal(recall("checkpoint"), undefined);
+});
+
 test("a checkpoint that was signed just after a voter's removal is right", async () => {
   const [first, second] = three;
   forget();

@@ -5,9 +5,9 @@ import { check, network } from "words";
 import { ask, Problem } from "../data/ask";
 import { type Config, mayBeDemo } from "../data/config";
 import { keep, recall } from "../data/store";
-import { checkContent, checkGrowth, checkSignatures, type Finding, newest, type Proof, readProof, type Seen } from "./check";
+import { checkContent, checkGrowth, type Finding, newest, type Proof, readProof, type Seen } from "./check";
 import { type Checkpoint, readCheckpoint } from "./checkpoint";
-import { type Cluster, continues, isLost, keptBy, keysOf, remainingSignersOf, signersOf } from "./signers";
+import { checkVoters, type Cluster, continues, isLost, isSignedByPresent, keptBy, keysOf, signersOf } from "./signers";
 import { hasBrokenLink } from "./witnessLink";
 
 export interface Report {
@@ -15,6 +15,8 @@ export interface Report {
   proof: Proof;
   findings: Finding[];
   right: boolean;
+  /** The proof is right, but the present nodes did not sign it. */
+  hasFormerKeys: boolean;
 }
 
 /** The cluster was restored from a backup, and lost entries that this device saw or that a proof covers. */
@@ -85,12 +87,6 @@ async function agree(checkpoint: Checkpoint, seen: Seen): Promise<boolean | unde
   }
 }
 
-async function checkVoters(file: Cluster, checkpoint: Checkpoint): Promise<Finding> {
-  const finding = await checkSignatures(checkpoint, signersOf(file, checkpoint));
-  const retried = finding.right ? finding : await checkSignatures(checkpoint, remainingSignersOf(file, checkpoint));
-  return retried.right ? retried : finding;
-}
-
 /** Checks that CHECKPOINT, the one that this device saw last, and HEAD, the newest one, are all of one ledger. */
 async function compareAll({ file, seen, isRestored }: Trust, checkpoint: Checkpoint, head?: Checkpoint): Promise<Finding[]> {
   const results: (boolean | undefined)[] = [];
@@ -140,7 +136,9 @@ export async function verify(texts: string[], today: string, application?: numbe
   if (isLost(file, checkpoint) && findings.every((finding) => finding.right)) throw new Loss();
 
   const isEarlier = isNamed && checkpoint.cluster !== file.cluster;
-  const head = isEarlier ? await fetchNewest() : checkpoint;
+  const arePresent = await Promise.all(proofs.map((proof) => isSignedByPresent(file, proof.checkpoint)));
+  const isFormer = findings.every((finding) => finding.right) && arePresent.includes(false);
+  const head = isEarlier || isFormer ? await fetchNewest() : checkpoint;
   findings.push(...(await compareAll(trust, checkpoint, head)));
   const brokenLinks = await Promise.all(proofs.map((proof) => hasBrokenLink(proof.checkpoint)));
   if (brokenLinks.includes(true)) findings.push({ what: "link", right: false });
@@ -150,5 +148,5 @@ export async function verify(texts: string[], today: string, application?: numbe
   if (isCompared && (isEarlier || trust.isRestored)) findings.push({ what: "restored", right: true });
   if (right && (!trust.isRestored || head?.cluster === file.cluster)) keep("cluster", file);
   if (isCompared) keep("checkpoint", newest(checkpoint, seen ?? null, today));
-  return { proof: proofs[0], findings, right };
+  return { proof: proofs[0], findings, right, hasFormerKeys: right && isFormer };
 }

@@ -200,6 +200,38 @@ static void a_cluster_file_refreshes_itself(void **state)
     assert_int_equal(known.cluster.nodes[2].until, 100); /* though none is newer */
 }
 
+static void a_new_node_marks_the_history_as_outdated_until_a_newer_one_comes(void **state)
+{
+    (void)state;
+    char path[sizeof folder + 32];
+    struct kz_trust_store known;
+    struct kz_trusted_cluster read;
+    struct kz_trusted_cluster file = {
+        .count = 1,
+        .nodes = {node_of(1, "a:1", 11)},
+        .history = {.count = 1, .periods = {{.id = 1, .from = 2, .until = 20}}}};
+    const struct kz_trusted_node nodes[] = {node_of(1, "a:2", 11), node_of(2, "b:1", 12),
+                                            node_of(2, "b:2", 12), node_of(2, "b:3", 12)};
+    const struct {
+        uint64_t printed_until; /* If not 0, the operator first prints a new file. */
+        unsigned printed_nodes;
+        bool is_outdated;
+    } steps[] = {{0, 0, false}, {0, 0, true}, {30, 1, true}, {40, 2, false}};
+
+    (void)snprintf(path, sizeof path, "%s/grown.kezek", folder);
+    assert_int_equal(kz_cluster_file_write(path, &file, NULL), KZ_OK);
+    assert_int_equal(kz_trust_store_init(&known, path, NULL, NULL), KZ_OK);
+    file.nodes[1] = nodes[1];
+    for (unsigned i = 0; i < COUNT_OF(steps); i++) {
+        file.count = steps[i].printed_nodes;
+        file.history.periods[0].until = steps[i].printed_until;
+        if (file.count > 0) assert_int_equal(kz_cluster_file_write(path, &file, NULL), KZ_OK);
+        kz_trust_store_add(&known, &nodes[i]);
+        assert_int_equal(kz_cluster_file_read(path, &read, NULL), KZ_OK);
+        assert_int_equal(read.history.is_outdated, steps[i].is_outdated);
+    }
+}
+
 static void what_is_new_since_a_file_that_can_not_be_written_is_kept_beside_the_key(void **state)
 {
     (void)state;
@@ -338,6 +370,7 @@ int main(void)
         cmocka_unit_test(a_node_that_is_to_join_is_no_removed_one),
         cmocka_unit_test(two_programs_forget_nothing),
         cmocka_unit_test(a_cluster_file_refreshes_itself),
+        cmocka_unit_test(a_new_node_marks_the_history_as_outdated_until_a_newer_one_comes),
         cmocka_unit_test(what_is_new_since_a_file_that_can_not_be_written_is_kept_beside_the_key),
         cmocka_unit_test(pinned_witnesses_stay_in_their_file_and_only_there),
         cmocka_unit_test(the_first_that_was_retired_makes_room),
