@@ -1,13 +1,14 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""A released kezek-audit accepts a proof with a witness link, and its own proofs and cluster files still work."""
+"""Released programs accept today's proofs and cluster files, and their own proofs and cluster files still work."""
 from __future__ import annotations
 
 import json
+import subprocess
 import sys
 import unittest
 
-from released import BUILDS, HAS_RULES_5, ROOT
+from released import BUILDS, HAS_RULES_5, ROOT, cluster
 
 sys.path.append(str(ROOT / "tests/client/audit"))
 
@@ -58,6 +59,63 @@ class Proofs(Ledger):
             self.assertIn("by 8 of 8 pinned witnesses", self.check("then", proof + self.tree.link(self.first)))
         else:
             self.check("then", proof, code=2)  # It rejects a policy that it cannot enforce.
+
+
+class ChangedVoters(unittest.TestCase):
+    """A cluster of released nodes grows from one voter to three, and then replaces the first."""
+
+    def run_program(self, build: str, program: str, *words: object, may_fail: bool = False) -> str:
+        done = subprocess.run([BUILDS[build] / "bin" / program, *map(str, words)], cwd=self.nodes.directory,
+                              capture_output=True, text=True, timeout=cluster.PATIENCE_S)
+        self.assertTrue(may_fail or done.returncode == 0, f"{build}: {words}: {done.stderr}")
+        return done.stdout
+
+    def kezek(self, build: str, *words: object, may_fail: bool = False) -> str:
+        endpoints = ",".join(node.endpoint for node in self.nodes if node.is_running())
+        return self.run_program(build, "kezek", *words, "--endpoints", endpoints, may_fail=may_fail)
+
+    def save(self, name: str) -> None:
+        """Saves a signed copy as NAME, a proof as NAME.proof, and each build's cluster file as NAME.BUILD."""
+        index = json.loads(self.kezek("then", "territory", "set", 1, "--name", name, "--utc-offset-minutes", 300,
+                                      "-o", "json"))["index"]
+        cluster.wait_for(lambda: int((self.kezek("then", "checkpoint", may_fail=True).split() or [0, 0])[1]) > index,
+                         what=f"a checkpoint of entry {index}")
+        self.kezek("then", "snapshot", "save", name)
+        files = {build: self.kezek(build, "cluster", "describe") for build in BUILDS}
+        files["proof"] = self.run_program("then", "kezek-audit", "proof", "--data", name, "--index", index)
+        self.assertIn("cluster nodes", json.loads(files["now"]))
+        for ending, text in files.items():
+            (self.nodes.directory / f"{name}.{ending}").write_text(text)
+
+    def test_each_build_reads_the_cluster_files_of_the_other(self) -> None:
+        self.nodes = self.enterContext(cluster.Cluster(1))
+        self.nodes[1].program = str(BUILDS["then"] / "bin/kezekd")
+        self.nodes.start().wait_ready()
+        self.save("first")
+        for number in 2, 3, 4:
+            node = self.nodes.joiner(number)
+            node.program = self.nodes[1].program
+            node.start().wait_live()
+            self.kezek("now", "member", "add", f"{number}={node.host}:{node.peer}", "--client", node.endpoint)
+            self.kezek("now", "member", "promote", number)
+        self.kezek("now", "member", "remove", 1)
+        self.nodes[1].kill()
+        self.save("last")
+
+        for build, file, copy, proof in [("then", "last.now", "last", "last"), ("then", "first.now", "first", "first"),
+                                         ("now", "last.then", "last", "last"), ("now", "first.then", "last", "first"),
+                                         ("then", "first.now", "last", "first"), ("now", "last.now", "first", "first")]:
+            self.run_program(build, "kezek-audit", "check", f"{proof}.proof", "--cluster-file", file)
+            self.run_program(build, "kezek-audit", "verify", "--data", copy, "--cluster-file", file,
+                             "--checkpoint", f"{proof}.proof")
+
+        # The released libkezek reads the first file, and writes the new nodes into it.
+        file = self.nodes.directory / "first.now"
+        nodes = json.loads((self.nodes.directory / "last.now").read_text())["nodes"][:2]
+        file.write_text(json.dumps(json.loads(file.read_text()) | {"nodes": nodes}))
+        self.run_program("then", "kezek", "member", "list", "--cluster-file", file)
+        self.assertEqual(len(json.loads(file.read_text())["nodes"]), 4)
+        self.run_program("now", "kezek-audit", "verify", "--data", "last", "--cluster-file", file)
 
 
 if __name__ == "__main__":

@@ -193,6 +193,10 @@ static const struct kz_parameter_text texts[] = {
      "attending|arriving|wishing"},
     {"halted",
      "Whether the publication of places and new transfers are suspended (initially false).", NULL},
+    {"history",
+     "When to include the voter history, which auditors need: always (the default), only if the "
+     "cluster was ever restored, or never. Including it reads the whole ledger.",
+     "always|restored|never"},
     {"id", "Request id of the command to look up, as 32 hex digits.", "HEX"},
     {"key_hash", "Hash of the actor's key, as the 64 hex digits that `kezek key show` prints.",
      "HEX"},
