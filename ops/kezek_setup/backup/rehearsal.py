@@ -103,7 +103,7 @@ def grant_rights(state: State, key: cluster.Key, endpoint: str) -> None:
                           "with `sudo kezek-setup renew` on the town's first machine")
         administrator.grant(key.hash, "operator")
         portal.grant_rights(administrator)
-        cluster.install_cluster_file(state, administrator.run("cluster", "describe"))
+        cluster.install_cluster_file(state, administrator.describe("never"))
     say("The recovery file's key is an administrator's, and has written to the copy")
 
 

@@ -91,7 +91,7 @@ def is_ahead(mirror: Path, nodes: cluster.Cluster) -> bool:
         first, last, cluster_id = last_entry(mirror, "1"), last_entry(mirror), history.of_copy(mirror).cluster_id
     except Failure:  # The mirror's service reports a damaged copy, and fills a missing one.
         return False
-    return cluster_id != cluster.id_in(nodes.run("cluster", "describe")) and is_shared(first) and not is_shared(last)
+    return cluster_id != cluster.id_in(nodes.describe("never")) and is_shared(first) and not is_shared(last)
 
 
 def set_mirror_aside(unit: str, key: Path, reader: Path | None = None) -> None:

@@ -65,7 +65,7 @@ def authorize_machine(state: State, given: Path | None) -> cluster.Key:
         key = cluster.ensure_key(paths.MACHINE_KEY)
         administrator.grant(key.hash, "administrator", "operator")
         if not paths.CLUSTER_FILE.exists():
-            cluster.install_cluster_file(state, administrator.run("cluster", "describe"))
+            cluster.install_cluster_file(state, administrator.describe())
     cluster.offer_key_to_root()
     say(f"This machine now has its own administrator's key, {paths.MACHINE_KEY}, which only root can read.\n"
         "It grants the rights of invited machines, and revokes those of expired invitations.")
@@ -146,7 +146,7 @@ def invite_machine(state: State, administrator: cluster.Cluster, kind: str, addr
     with contextlib.suppress(Failure):  # The upkeep repeats this, and reports a failure.
         guests.record_rights(state, administrator)
         links.serve(state)
-    parcel["cluster_file"] = administrator.run("cluster", "describe")
+    parcel["cluster_file"] = administrator.describe()
     return guests.deposit(state, guest, secret, address, parcel)
 
 

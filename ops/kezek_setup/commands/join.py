@@ -101,7 +101,7 @@ def join_as_node(state: State, parcel: ticket.Parcel, arguments: argparse.Namesp
                 if not rivals or is_member(rivals, cluster.id_in(parcel["cluster_file"])):
                     raise
                 say("Another node has joined at the same time, so this one needs a higher ID")
-        cluster.install_cluster_file(state, operator.run("cluster", "describe"))
+        cluster.install_cluster_file(state, operator.describe())
         if not is_first_machine():
             install_key(state, paths.MACHINE_KEY, parcel)
         cluster.offer_key_to_root()

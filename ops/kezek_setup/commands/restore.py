@@ -108,7 +108,7 @@ def surviving_cluster(found: source.Source, backup: Secrets, former: history.His
                           "can be started, start it. Otherwise stop these for good, with `sudo systemctl disable --now "
                           "kezekd`, and restore with a new invitation. Their ledger may be newer than the backup's: "
                           f"see {paths.MANUAL}/backup-and-recovery.md")
-        return old.run("cluster", "describe")
+        return old.describe()
 
 
 def require_room(state: State, found: source.Source, end: int | None) -> None:
@@ -154,7 +154,7 @@ def start_new_cluster(state: State, found: source.Source, backup: Secrets, addre
             rewind.revoke_again(new, key, ledger, end)
             if is_valid[None]:  # The recovery file may be newer than that entry.
                 new.grant(spare.hash, "administrator")
-        cluster.install_cluster_file(state, new.run("cluster", "describe"))
+        cluster.install_cluster_file(state, new.describe())
     if end is not None:
         rewind.set_mirror_aside(portal.GATEWAY, paths.GATEWAY_KEY, paths.MACHINE_KEY)
         rewind.set_mirror_aside(portal.NOTIFIER, paths.NOTIFIER_KEY, paths.MACHINE_KEY)

@@ -58,7 +58,7 @@ def create_cluster(state: State, address: str) -> None:
     key = cluster.ensure_key(paths.MACHINE_KEY)
     with cluster.connect(key, endpoint=node.start()) as new:
         new.grant(key.hash, "administrator", "operator")
-        cluster.install_cluster_file(state, new.run("cluster", "describe"))
+        cluster.install_cluster_file(state, new.describe())
 
 
 def name_territory(administrator: cluster.Cluster, answers: questions.Answers, arguments: argparse.Namespace) -> None:

@@ -106,7 +106,7 @@ def finish(state: State) -> None:
             if exit_code != 0:
                 raise Waiting("the nodes have no quorum at their new addresses")
             if not (remaining := record(client, moves)):
-                files.write(paths.CLUSTER_FILE, client.run("cluster", "describe").encode(), 0o644)
+                files.write(paths.CLUSTER_FILE, client.describe().encode(), 0o644)
                 break
             if path == paths.MACHINE_KEY or not roster.is_first(state):  # The first machine cannot wait for itself.
                 failure = Waiting("; ".join(remaining))

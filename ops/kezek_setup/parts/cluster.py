@@ -16,7 +16,7 @@ from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State, digest
 from kezek_setup.base.system import Failure
 
-EXIT_NOT_FOUND, EXIT_CONFLICT, EXIT_NOT_ALLOWED = 4, 5, 6
+EXIT_USAGE, EXIT_NOT_FOUND, EXIT_CONFLICT, EXIT_NOT_ALLOWED = 2, 4, 5, 6
 NO_KEY = "the cluster accepts no key of this machine; give one with --key FILE"
 
 Row = dict[str, Any]
@@ -90,6 +90,11 @@ class Cluster:
         if result.returncode not in allowed:
             raise Failure(f"`kezek {' '.join(words[:2])}` failed:{system.complaint(result)}")
         return result.stdout.decode()
+
+    def describe(self, history: str = "restored") -> str:
+        """Returns a cluster file. An older `kezek` lacks the option, and prints the history only after a restore."""
+        return (self.run("cluster", "describe", "--history", history, allowed=(0, EXIT_USAGE))
+                or self.run("cluster", "describe"))
 
     def rows(self, *words: str) -> list[Row]:
         rows: list[Row] = json.loads(self.run(*words, "-o", "json"))
@@ -238,7 +243,7 @@ def refresh_cluster_file(state: State) -> None:
     with contextlib.ExitStack() as stack:
         client = connect_to_read(stack, None)
         if client is not None and listed != {row["id"]: row["client"] for row in client.rows("member", "list")}:
-            install_cluster_file(state, client.run("cluster", "describe"))
+            install_cluster_file(state, client.describe())
 
 
 def offer_key_to_root() -> None:

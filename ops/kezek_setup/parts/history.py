@@ -78,7 +78,7 @@ def cached(cluster_id: str, latest_index: int) -> History:
 
 def scan(client: cluster.Cluster) -> History:
     latest = client.latest_index()
-    history = cached(cluster.id_in(client.run("cluster", "describe")), latest)
+    history = cached(cluster.id_in(client.describe("never")), latest)
     while history.index < latest:
         last = min(latest, history.index + SCAN_STEP)
         history.read(*client.command, "watch", "--from", str(history.index + 1), "--to", str(last))

@@ -36,7 +36,31 @@ class Town(sandbox.Sandbox):
         for key in (recovery, self.first):
             self.administrator.grant(key.hash, "administrator", "auditor")
         self.state = State()
-        cluster.install_cluster_file(self.state, self.administrator.run("cluster", "describe"))
+        cluster.install_cluster_file(self.state, self.administrator.describe())
+
+
+class ClusterFile(Town):
+    def test_it_has_no_history_before_a_restore(self):
+        self.assertEqual(set(json.loads(paths.CLUSTER_FILE.read_text())), {"cluster", "nodes"})
+
+    def test_a_refreshed_file_keeps_the_history_of_a_restore(self):
+        self.administrator.run("snapshot", "save", str(self.root / "backup"))
+        node = self.enterContext(real.Cluster(1))[1]
+        node.cluster_id = "5e" * 16
+        cluster.Cluster([]).run("snapshot", "restore", str(self.root / "backup"), "--data", str(node.directory),
+                                "--cluster", node.roster, "--cluster-id", node.cluster_id)
+        node.start().wait_ready()
+        with cluster.connect(self.first, endpoint=node.endpoint) as restored:
+            cluster.install_cluster_file(self.state, restored.describe("never"))
+        self.patch(cluster, "listed_nodes", lambda: {9: "gone:7001"})
+        cluster.refresh_cluster_file(self.state)
+        self.assertEqual({period["cluster"] for period in json.loads(paths.CLUSTER_FILE.read_text())["cluster nodes"]},
+                         {real.CLUSTER_ID, node.cluster_id})
+
+    def test_a_kezek_that_lacks_the_option_is_asked_without_it(self):
+        older = cluster.Cluster([])
+        older.command = ["sh", "-c", '[ "$*" = "cluster describe" ] || exit 2; echo file', "kezek"]
+        self.assertEqual(older.describe(), "file\n")
 
 
 class Claims(Town):
