@@ -3,7 +3,7 @@ kz_test(test_mirror_index_waits test_index_waits.c LINKS kz_mirror)
 kz_test(test_mirror_replica test_replica.c LINKS kz_mirror)
 
 if(TARGET kezekd)
-    foreach(name follow lies past story)
+    foreach(name follow lies past story voters)
         add_test(NAME follower_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
         set_tests_properties(follower_${name} PROPERTIES
             ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
