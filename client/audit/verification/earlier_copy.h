@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Proves that a ledger continues the signed part of an earlier copy. The earlier copy is only
- * hashed: if the ledger begins with the same entries, its own verification covers them. */
+ * hashed: if the ledger begins with the same entries, its own verification covers them. If it does
+ * not, the entries are compared, so that a restore explains only the loss of the later ones. */
 #ifndef KZ_AUDIT_VERIFICATION_EARLIER_COPY_H
 #define KZ_AUDIT_VERIFICATION_EARLIER_COPY_H
 

@@ -50,7 +50,8 @@ struct kz_saved_proof {
 };
 
 /* Checks that no restore which LOG records has lost entries that the saved proof covers.
- * Errors: KZ_CORRUPT if one has, and those of kz_ledger_voters_read(). */
+ * Errors: KZ_CORRUPT if one has, or has kept a different entry than the proved one, and those of
+ * kz_ledger_voters_read(). */
 enum kz_status kz_saved_proof_check_kept(const struct kz_saved_proof *saved, struct kz_log *log,
                                          struct kz_error *error);
 
