@@ -64,6 +64,15 @@ int kz_audit_fetch(const struct kz_audit_command *self, int count, char **argume
 int kz_audit_follow(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_bootstrap(const struct kz_audit_command *self, int count, char **arguments);
 
+struct kz_proof_check {
+    bool is_beside_ledger; /* Leaves witnesses and former keys to the ledger's verdict. */
+    bool has_former_keys;  /* The command sets it if it prints that warning. */
+};
+
+/* Runs `check` for the audit page. */
+int kz_audit_check_for(const struct kz_audit_command *self, int count, char **arguments,
+                       struct kz_proof_check *use);
+
 /* ---- errors.c ---- */
 
 /* Prints a line that begins with "kezek-audit: " to standard error. */

@@ -68,6 +68,7 @@ static int verify_and_print(const struct kz_verification *verification, const ch
                   verdict.intact_up_to);
     }
     if (verdict.level == KZ_VERDICT_VERIFIED) listing->signed_up_to = verdict.signed_up_to;
+    listing->has_former_keys = verdict.has_former_keys;
     kz_listing_write(listing, format, kz_verdict_level_name(verdict.level), status, stdout);
     kz_machine_destroy(machine);
     return exit_code;

@@ -29,10 +29,8 @@ static void print_json(const struct verify_request *request, const struct kz_ver
     kz_verdict_format_status(verdict, request->style.catalogue, text);
     kz_verdict_begin_json(verdict);
     (void)printf(",\"entries\":%" PRIu64 ",\"flaw\":\"%s\",\"flaw_index\":%" PRIu64
-                 ",\"witnessed_up_to\":%" PRIu64 ",\"staff_unsigned\":%" PRIu64
-                 ",\"all_signatures\":%s,\"text\":",
+                 ",\"staff_unsigned\":%" PRIu64 ",\"all_signatures\":%s,\"text\":",
                  verdict->last, kz_verdict_flaw_name(verdict->flaw), verdict->flaw_index,
-                 has_passed ? kz_witness_verdict_seen(&verdict->witnesses) : 0,
                  verdict->staff_unsigned_count,
                  has_passed && request->checks_all_signatures ? "true" : "false");
     kz_json_print_text(text, strlen(text), stdout);

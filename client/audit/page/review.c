@@ -81,6 +81,7 @@ static int verify(const char *data, uint32_t days)
     if (review.machine != NULL) kz_listing_conclude(&review.listing, review.machine, NULL);
     if (review.verdict.level == KZ_VERDICT_VERIFIED)
         review.listing.signed_up_to = review.verdict.signed_up_to;
+    review.listing.has_former_keys = review.verdict.has_former_keys;
     kz_page_summary_print(&review.verdict, review.machine);
     return kz_report_verdict(&review.verdict);
 }

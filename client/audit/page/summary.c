@@ -164,6 +164,7 @@ static void print_list(const struct kz_machine *machine, const char *name,
 void kz_page_summary_print(const struct kz_verdict *verdict, const struct kz_machine *machine)
 {
     kz_verdict_begin_json(verdict);
+    if (kz_verdict_lacks_cosignatures(verdict)) (void)fputs(",\"lacks_cosignatures\":true", stdout);
     (void)printf(",\"first_time\":%" PRId64 ",\"last_time\":%" PRId64, summary.first_time,
                  summary.last_time);
     print_list(machine, "territories", print_territories);

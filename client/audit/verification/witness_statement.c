@@ -121,12 +121,13 @@ static enum kz_status fail(const struct kz_witness_verdict *verdict, const char 
     for (unsigned i = 0; i < verdict->finding_count; i++)
         untimely += verdict->findings[i].time_ms > 0 &&
                     verdict->findings[i].state != KZ_COSIGNATURE_COUNTED;
-    return kz_error_set(error, KZ_CORRUPT,
-                        "too few witnesses: %s has valid cosignatures%s by %u of %u pinned "
-                        "witnesses, but the cluster file requires %u. Ask the witnesses whether "
-                        "they refused this history, or %s",
-                        path, untimely > 0 ? " within max_age_hours" : "", verdict->counted,
-                        policy->witnesses.count, policy->required, advice);
+    return kz_error_set(
+        error, KZ_CORRUPT,
+        "too few witnesses: %s has valid cosignatures%s by %u of %u pinned "
+        "witnesses, but the cluster file requires %u. A witness may have had an outage, so first "
+        "%s. If that fails too, ask the witnesses whether they refused this history",
+        path, untimely > 0 ? " within max_age_hours" : "", verdict->counted,
+        policy->witnesses.count, policy->required, advice);
 }
 
 enum kz_status kz_witness_statement_check_ledger(const struct kz_witness_verdict *verdict,
@@ -159,8 +160,7 @@ enum kz_status kz_witness_statement_check_ledger(const struct kz_witness_verdict
                             "every day, so later ones may have been withheld from the witnesses. "
                             "Ask the department for the reason",
                             path, verdict->size);
-    return fail(verdict, path, "save GET /witnessed/checkpoint again and then take a new copy",
-                error);
+    return fail(verdict, path, "get a new copy with a new note (GET /witnessed/checkpoint)", error);
 }
 
 enum kz_status kz_witness_statement_check_proof(const struct kz_witness_verdict *verdict,

@@ -40,17 +40,21 @@ static uint64_t find_restart(const struct kz_witness_verdict *verdict)
     return 0;
 }
 
-static bool has_name(const struct kz_witnessed_checkpoint *checkpoint, const char *name)
+static bool names_key(const struct kz_witnessed_checkpoint *checkpoint,
+                      const struct kz_verifier_key *key)
 {
     for (unsigned i = 0; i < checkpoint->count; i++) {
-        if (strcmp(checkpoint->cosignatures[i].name, name) == 0) return true;
+        const struct kz_cosignature *line = &checkpoint->cosignatures[i];
+        if (strcmp(line->name, key->name) == 0 &&
+            memcmp(line->key_id, key->id, KZ_KEY_ID_SIZE) == 0)
+            return true;
     }
     return false;
 }
 
 static enum kz_cosignature_state state_by_age(int64_t time_s, uint32_t max_age_hours, int64_t now_s)
 {
-    if (max_age_hours == 0) return KZ_COSIGNATURE_COUNTED;
+    if (max_age_hours == 0 || now_s == KZ_WITNESS_ANY_AGE) return KZ_COSIGNATURE_COUNTED;
     if (now_s - time_s > (int64_t)max_age_hours * 3600) return KZ_COSIGNATURE_TOO_OLD;
     return time_s - now_s > KZ_WITNESS_CLOCK_SKEW_S ? KZ_COSIGNATURE_IN_FUTURE
                                                     : KZ_COSIGNATURE_COUNTED;
@@ -63,7 +67,7 @@ static struct kz_witness_finding examine(const struct kz_witnessed_checkpoint *c
     struct kz_witness_finding finding = {.state = KZ_COSIGNATURE_MISSING};
     const struct kz_cosignature *cosignature = kz_cosignature_find(checkpoint, witness);
     if (cosignature == NULL) {
-        if (has_name(checkpoint, witness->name)) finding.state = KZ_COSIGNATURE_INVALID;
+        if (names_key(checkpoint, witness)) finding.state = KZ_COSIGNATURE_INVALID;
         return finding;
     }
 

@@ -14,6 +14,7 @@
 
 /* How far a witness's clock may be ahead if the policy limits the age. */
 #define KZ_WITNESS_CLOCK_SKEW_S 3600
+#define KZ_WITNESS_ANY_AGE      INT64_MIN
 #define KZ_RESTARTS_MAX         (KZ_KEY_NAME_SIZE_MAX / (sizeof "/restart-1" - 1))
 
 /* How the witnessed tree relates to the history that is being verified. */
@@ -47,7 +48,7 @@ enum kz_witnessed_outcome {
 
 enum kz_cosignature_state {
     KZ_COSIGNATURE_MISSING,
-    KZ_COSIGNATURE_INVALID, /* It has the witness's name, but the pinned key did not make it. */
+    KZ_COSIGNATURE_INVALID, /* It has the pinned key's name and id, but does not verify. */
     KZ_COSIGNATURE_COUNTED,
     KZ_COSIGNATURE_TOO_OLD,
     KZ_COSIGNATURE_IN_FUTURE,
@@ -76,7 +77,7 @@ struct kz_witness_verdict {
 };
 
 /* Evaluates the pinned POLICY. CHECKPOINT's size is 0 if there is none. NOW_S, in seconds since
- * 1970, matters only if POLICY limits the age. */
+ * 1970, matters only if POLICY limits the age. KZ_WITNESS_ANY_AGE in its place lifts that limit. */
 void kz_witness_verdict_evaluate(const struct kz_witness_policy *policy,
                                  const struct kz_witnessed_checkpoint *checkpoint,
                                  struct kz_tree_comparison tree, int64_t now_s,

@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 import json
 import pathlib
+import re
 import sys
 
 import audit
@@ -118,11 +119,19 @@ def write_files(out: pathlib.Path, town: DeskTown) -> None:
     cluster = second.cluster_file(CLUSTER, SIGNERS)
     position = town.expect(0, "proof", "--data", data, "--application", children[5]).out
     tree = Tree(ORIGIN, [golden.record(line) for line in ledger.lines[:signed]], [(witness, town.time // 1000)])
+    early = Tree(ORIGIN, tree.records[:children[-1]], tree.cosigners)
+    retired = [(signer, 1000) for signer in SIGNERS]
+    successors = [second.Signer(node, bytes([node]) * 32) for node in (4, 5)]
     texts = {
         "town.cluster": cluster,
         "other.cluster": second.cluster_file(CLUSTER, STRANGERS),
         "witnessed.cluster": json.dumps(json.loads(cluster) | {"witnesses": {"origin": ORIGIN, "keys": [witness.key]}}),
+        "one-new.cluster": second.cluster_file(CLUSTER, SIGNERS[:2] + successors[:1], retired[2:]),
+        "two-new.cluster": second.cluster_file(CLUSTER, SIGNERS[:1] + successors, retired[1:]),
         "town.note": tree.note(),
+        "early.note": early.note(),
+        "outage.note": Tree(ORIGIN, tree.records, []).note(),
+        "former.proof": re.sub("— .*\n", "", position, count=1),  # Only the nodes 2 and 3 remain.
         "town.jsonl": town.export(data),
         "position.proof": position,
         "linked.proof": position + tree.link(signed),

@@ -8,7 +8,7 @@ import sys
 import unittest
 
 import audit
-from test_checkpoints import OTHER, Ledger, membership, second
+from test_checkpoints import CLUSTER, OTHER, Ledger, membership, second
 from signing import Key
 from test_signatures import CLERK
 from test_witnesses import COURT, PAPER, Witnessed
@@ -185,6 +185,72 @@ class Witnesses(Witnessed, Commands):
     def test_a_rewritten_or_truncated_history_is_rejected(self) -> None:
         for reason, tree in ("was rewritten", self.rewritten(PAPER, COURT)), ("truncated", self.longer(PAPER, COURT)):
             self.assert_rejected(reason, "--cluster-file", self.cluster_file, "--witnessed", self.save(tree))
+
+
+class FormerKeys(Commands):
+    """Nodes 1 and 2 signed both checkpoints. Node 4 replaced node 1 long after the copy ends."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.data = self.build(self.lines)
+        self.trusted = "--cluster-file", self.cluster_file
+        self.original = self.cluster_file.read_text()
+        self.cluster_file.write_text(second.cluster_file(CLUSTER, self.signers[1:4], [(self.signers[0], 100)]))
+
+    def outputs(self) -> dict[str, str]:
+        page, table, proof = self.place / "page", self.place / "table", self.place / "proof"
+        copy = "--data", self.data, *self.trusted
+        self.expect(0, "report", *copy, "--out", page, "--csv", table)
+        proof.write_text(self.expect(0, "proof", "--data", self.data, "--index", 4).out)
+        return {"statement": self.expect(0, "verify", *copy).out,
+                "status": self.expect(0, "verify", *copy, "--lang", "en").out.splitlines()[0],
+                "findings": self.expect(0, "findings", *copy).error,
+                "check": self.expect(0, "check", proof, *self.trusted).out,
+                "title": page.read_text().split("</style>")[1].split("</h1>")[0], "table": table.read_text()}
+
+    def test_every_verdict_warns_unless_the_present_nodes_signed(self) -> None:
+        for is_former in True, False:
+            outputs = self.outputs()
+            for name, text in outputs.items():
+                self.assertEqual("former keys" in text.lower(), is_former, name)
+            self.assertIn(f'<header class="{"question" if is_former else "good"}">', outputs["title"])
+            self.assertEqual("The ledger is intact" in outputs["title"], not is_former)
+            self.assert_json(0, *self.trusted, level="verified", former_keys=is_former)
+            findings = json.loads(self.expect(0, "findings", "--data", self.data, *self.trusted, "-o", "json").out)
+            self.assertIs(findings["verification"]["former_keys"], is_former)
+            self.cluster_file.write_text(self.original)
+
+    def test_only_a_key_that_the_file_lacks_is_called_unlisted(self) -> None:
+        self.assertNotIn("does not list", self.outputs()["status"])
+        self.checkpoint(self.signers[:3])
+        self.data = self.build(self.lines)
+        self.cluster_file.write_text(second.cluster_file(CLUSTER, self.signers[1:2] + self.signers[3:5],
+                                                         [(self.signers[0], 100)]))
+        self.assertRegex(self.outputs()["status"], "former keys.*does not list")
+
+    def test_a_later_restore_is_named_and_the_keys_of_the_history_are_listed(self) -> None:
+        periods = [{"cluster": CLUSTER, "id": one.node, "key": one.key.hex(), "from": 1, "until": 100}
+                   for one in self.signers[:3]]
+        periods.append({"cluster": OTHER, "id": 4, "key": self.signers[3].key.hex(), "from": 101, "until": 200})
+        file = json.loads(second.cluster_file(OTHER, self.signers[3:4])) | {"cluster nodes": periods}
+        self.cluster_file.write_text(json.dumps(file))
+        outputs = self.outputs()
+        for name in "statement", "status", "findings":
+            self.assertIn("later restored from a backup of entries 1 to 100.", outputs[name])
+            self.assertNotIn("does not list", outputs[name])
+        self.assertIn("The last entry that was kept:\u00a0100.", (self.place / "page").read_text())
+
+    def test_a_ledger_confirms_a_proof_only_as_far_as_the_present_nodes_signed_it(self) -> None:
+        proof = self.place / "proof"
+        self.checkpoint(self.signers[1:3])
+        self.data = self.build(self.lines)
+        proof.write_text(second.note(CLUSTER, self.lines[self.first]))
+        self.assert_json(0, *self.trusted, "--checkpoint", proof, former_keys=False, proof_former_keys=False)
+        proof.write_text(second.note(CLUSTER, self.lines[self.checkpoint()]))
+        self.data = self.build(self.lines[:-1])
+        self.assert_json(0, *self.trusted, "--checkpoint", proof, former_keys=False, proof_former_keys=True)
+        self.assertIn("this copy does not confirm it",
+                      self.expect(0, "verify", "--data", self.data, *self.trusted, "--checkpoint", proof).out)
 
 
 class Warnings(Ledger):

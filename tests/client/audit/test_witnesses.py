@@ -101,6 +101,30 @@ class Verify(Witnessed):
         moved = self.tree(PAPER).note() + self.tree(COURT, size=self.first).cosignatures("")
         self.assertIn("court.example: the cosignature is not valid for the pinned key", self.assert_fails(moved, few))
 
+    def test_an_unknown_key_under_a_pinned_name_is_ignored(self) -> None:
+        said = self.audit(0, "verify", self.tree(PAPER, Witness(COURT.name, 104), TOWN)).out
+        self.assertIn("court.example: no cosignature", said)
+
+    def test_too_few_cosignatures_may_be_an_outage_but_a_rewrite_is_none(self) -> None:
+        outcome = self.audit(7, "verify", self.tree(PAPER), "--lang", "en")
+        self.assertIn("outage, so first verify a new copy", outcome.out.splitlines()[0])
+        self.assertRegex(outcome.error, "outage, so first get a new copy.*whether they refused")
+        self.assertNotIn("outage", self.audit(7, "verify", self.rewritten(PAPER), "--lang", "en").out)
+
+    def test_the_headline_says_how_far_the_witnesses_confirm_the_verdict(self) -> None:
+        def verdict(note: Tree | None) -> dict:
+            return json.loads(self.audit(0, "verify", note, "-o", "json").out)
+
+        whole, part = verdict(self.tree(PAPER, COURT)), verdict(self.tree(PAPER, COURT, size=5))
+        self.assertNotIn("itness", whole["text"])
+        self.assertIn("Witnesses confirm it only up to 2026-10-24 05:00 (entry 5).", part["text"])
+        self.assertEqual(part, whole | {"text": part["text"], "witnessed_up_to": 5,
+                                        "witnessed_time": self.lines[4]["time"]})
+        self.assertIn(part["text"], self.audit(0, "findings", self.tree(PAPER, COURT, size=5)).error)
+        self.pin(required=0)
+        for note in None, self.tree(), self.tree(PAPER, origin="other.kz"):
+            self.assertRegex(verdict(note)["text"], "No witness confirms this copy.*rewrote")
+
     def test_a_policy_without_a_majority_gets_a_warning(self) -> None:
         self.pin(required=1)
         self.assertIn("requires no majority", self.audit(0, "verify", self.tree(PAPER)).out)
@@ -230,10 +254,14 @@ class Proofs(Witnessed):
         self.pin(required=0)
         self.assertIn("witnessed   nothing", self.check(0, proof).out)
 
-    def test_the_last_link_counts(self) -> None:
+    def test_age_never_fails_a_proof(self) -> None:
         self.pin(max_age_hours=48)
-        now = int(time.time())
-        old, new = (self.tree(PAPER, COURT, time_s=time_s).link(self.first) for time_s in (now - 49 * 3600, now))
+        for hours in -49, 2:
+            link = self.tree(PAPER, COURT, time_s=int(time.time()) + hours * 3600).link(self.first)
+            self.assertNotIn("which is", self.check(0, self.old_proof() + link).out)
+
+    def test_the_last_link_counts(self) -> None:
+        old, new = self.tree(PAPER).link(self.first), self.tree(PAPER, COURT).link(self.first)
         proof = self.old_proof()
         self.assertIn(f"/witnessed/link/{self.first} ", self.check(7, proof + old).error)
         self.check(0, proof + old + new)
@@ -295,6 +323,15 @@ class Report(Witnessed):
             [ORIGIN, "The observers have not seen the last entries yet", str(self.second - self.first)]])
         for language, says in (("kk", "сыртқы бақылаушылар көрді"), ("ru", "видели внешние наблюдатели")):
             self.assertIn(says, self.report(0, tree, language)[0])
+
+    def test_the_title_says_how_far_the_witnesses_confirm_the_report(self) -> None:
+        def title(note: Tree | None) -> str:
+            return self.report(0, note)[0].split("<h1>")[1].split("</h1>")[0]
+
+        self.assertRegex(title(self.tree(PAPER, COURT, size=5)), "(?s)only up to entry 5<.*24 October 2026, 05:00")
+        self.assertNotIn("bserver", title(self.tree(PAPER, COURT)))
+        self.pin(required=0)
+        self.assertIn("Too few observers saw", title(None))
 
     def test_a_report_is_red_if_the_witnesses_fail(self) -> None:
         for note, says in ((None, "signatures are not checked"), (self.tree(PAPER), "Too few observers"),

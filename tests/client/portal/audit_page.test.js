@@ -369,6 +369,34 @@ describe("the audit page", () => {
     await assertShows(".band", verdicts.witnesses);
   });
 
+  it("says in the title how far the witnesses confirm a ledger, and requires none of a proof beside it", async () => {
+    assert.equal(await verify("town.ledger", "witnessed.cluster", "early.note", "position.proof"), "good");
+    for (const title of ["h1", ".statement h3"]) {
+      const shown = plain(await page.locator(title).first().textContent());
+      assert.match(shown, new RegExp(`intact up to 2026-10-26.*only up to 2026-10-26 08:00 .entry ${children[29]}`));
+    }
+    await assertShows(".band", verdicts.proof_matches, "the proof needs none of its own");
+    assert.equal(await verify("town.note"), "good");
+    assert.deepEqual(await textsOf("h1"), ["The ledger is signed and intact up to 2026-10-29"]);
+    assert.equal(await verify("outage.note"), "bad");
+    await assertShows(".band", "outage, so first verify a new copy");
+    assert.doesNotMatch(await page.innerText(".band"), /ask the department/);
+  });
+
+  it("is yellow for former keys, unless the present nodes' ledger confirms the proof", async () => {
+    for (const [sky, title, ...files] of [
+      ["turn", verdicts.former_proof, "former.proof", "one-new.cluster"],
+      ["turn", verdicts.former_proof, "signed.ledger"],
+      ["good", "signed and intact", "town.ledger"],
+      ["turn", verdicts.former_keys, "two-new.cluster"],
+    ]) {
+      if (files[0] === "town.ledger") await page.goto(ADDRESS).then(() => choose("former.proof", "one-new.cluster"));
+      assert.equal(await verify(...files), sky);
+      await assertShows("h1", title);
+      assert.equal(/former keys/.test(await page.innerText(".band")), sky === "turn");
+    }
+  });
+
   it("explains each file that it cannot verify", async () => {
     await choose("town.cluster");
     for (const [problem, ...files] of [

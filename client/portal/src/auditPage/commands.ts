@@ -40,7 +40,7 @@ export interface LedgerResult {
 export interface Result {
   /** The SHA-256 of the cluster file, in hexadecimal. */
   clusterHash?: string;
-  proof?: { isValid: boolean; text: string };
+  proof?: { isValid: boolean; hasFormerKeys: boolean; text: string };
   /** Absent without a ledger, or if the proof is invalid. */
   ledger?: LedgerResult;
 }
@@ -116,8 +116,11 @@ export class Commands {
   }
 
   private async checkProof(language: Language): Promise<Result["proof"]> {
-    const { exitCode, stdout, stderr } = await this.run(["check", "proof", "--cluster-file", "cluster", "--lang", language]);
-    if (exitCode === 0 || exitCode === EXIT_NOT_VERIFIED) return { isValid: exitCode === 0, text: await stdout.text() };
+    const command = this.files.ledger ? "check-beside-ledger" : "check";
+    const { exitCode, stdout, stderr } = await this.run([command, "proof", "--cluster-file", "cluster", "--lang", language]);
+    if (exitCode === 0 || exitCode === EXIT_NOT_VERIFIED) {
+      return { isValid: exitCode === 0, hasFormerKeys: stderr === "former_keys", text: await stdout.text() };
+    }
     throw new CommandError(exitCode === EXIT_USAGE ? "bad_cluster_file" : "bad_proof", stderr);
   }
 

@@ -32,6 +32,11 @@ export interface Review {
   first_time: number;
   last_time: number;
   has_witnesses: boolean;
+  witnessed_up_to: number;
+  witnessed_time: number;
+  lacks_cosignatures?: true;
+  former_keys: boolean;
+  proof_former_keys: boolean;
   territories: Territory[];
   queues: QueueKey[];
   kindergartens: { kindergarten: number; name: string }[];

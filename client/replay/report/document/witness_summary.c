@@ -39,6 +39,17 @@ static uint64_t count_later(const struct kz_report_data *data)
 
 /* ---- HTML ---- */
 
+void kz_witness_summary_write_headline(const struct kz_html *html,
+                                       const struct kz_report_data *data)
+{
+    if (data->witnesses == NULL || kz_witness_verdict_fails(data->witnesses)) return;
+    if (kz_witness_verdict_seen(data->witnesses) == 0)
+        kz_html_message(html, "small", "witnessed_few");
+    if (count_later(data) == 0) return;
+    kz_html_count(html, "small", "witnessed_part", data->witnesses->size);
+    kz_section_time(html, data, "small", "witnessed_until", data->witnessed_time);
+}
+
 static void write_detail(const struct kz_html *html, const struct kz_witness_verdict *verdict)
 {
     char size[KZ_PHRASE_SIZE];

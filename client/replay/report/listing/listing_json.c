@@ -150,8 +150,9 @@ void kz_listing_write_json(const struct kz_listing *listing, const char *level, 
                            FILE *out)
 {
     const struct kz_favour_list *list = listing->list;
-    (void)fprintf(out, "{\"verification\":{\"level\":\"%s\",\"signed_up_to\":%" PRIu64, level,
-                  listing->signed_up_to);
+    (void)fprintf(
+        out, "{\"verification\":{\"level\":\"%s\",\"signed_up_to\":%" PRIu64 ",\"former_keys\":%s",
+        level, listing->signed_up_to, listing->has_former_keys ? "true" : "false");
     write_last_text(status, out);
     if (list == NULL) {
         (void)fputs("}\n", out);

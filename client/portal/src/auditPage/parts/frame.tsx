@@ -23,11 +23,12 @@ interface FrameProps {
   /** The colour of the band: green, yellow or red. It is pale blue without a verdict. */
   sky?: keyof typeof ICONS;
   title: string;
+  subtitle?: string;
   band: ComponentChildren;
   children?: ComponentChildren;
 }
 
-export function Frame({ sky, title, band, children }: FrameProps) {
+export function Frame({ sky, title, subtitle, band, children }: FrameProps) {
   const switchTo = useContext(SwitchLanguage);
   const heading = useRef<HTMLHeadingElement>(null);
   useLayoutEffect(() => {
@@ -50,7 +51,10 @@ export function Frame({ sky, title, band, children }: FrameProps) {
         <div class="band stack">
           <h1 ref={heading} tabIndex={-1}>
             {sky && <Icon name={ICONS[sky]} size={36} />}
-            {title}
+            <span>
+              {title}
+              {subtitle && <small>{subtitle}</small>}
+            </span>
           </h1>
           {band}
         </div>

@@ -10,7 +10,7 @@ import { words } from "../language";
 import type { Entry, Favour, Review } from "../outputs";
 import { version } from "../parts/frame";
 import { Output } from "../parts/task";
-import { countsText, headline, limitsOf, placesText, type VerdictProps } from "./verdict";
+import { countsText, headline, limitsOf, matchText, placesText, type VerdictProps } from "./verdict";
 
 const FAVOURS_MAX = 3;
 
@@ -18,6 +18,7 @@ export function Statement({ result, files }: VerdictProps) {
   const text = words.audit_statement;
   const { ledger, proof } = result;
   const findings = ledger?.findings;
+  const { title, subtitle } = headline(result);
   const now = new Date();
   const facts: Fact[] = [
     ...KINDS.map((kind): Fact => [words.audit_files[kind], escapeControls(files[kind]?.name ?? "")]),
@@ -33,13 +34,16 @@ export function Statement({ result, files }: VerdictProps) {
       </Button>
       <article class="statement stack" tabIndex={0}>
         <h2>{ledger ? text.title : text.proof_title}</h2>
-        <h3>{headline(result).title}</h3>
+        <h3>
+          {title}
+          {subtitle && <small>{subtitle}</small>}
+        </h3>
         <Output text={ledger?.statement ?? proof!.text} />
         <p>{limitsOf({ result, files }).join(" ")}</p>
         {isOrderDoubtful(files) && <p>{words.audit_files.saved_later}</p>}
         {ledger && proof && (
           <>
-            <h3>{findings ? words.audit_verdict.proof_matches : words.audit_files.proof}</h3>
+            <h3>{findings ? matchText(ledger.review) : words.audit_files.proof}</h3>
             <Output text={proof.text} />
           </>
         )}

@@ -4,29 +4,41 @@ import { t } from "../../words/say";
 import { type Area, WHOLE_LEDGER } from "../areas";
 import type { Result } from "../commands";
 import { type ChosenFiles, isOrderDoubtful, KINDS, type Selection } from "../files/selection";
-import { escapeControls, formatDate, localTime } from "../format";
+import { escapeControls, formatDate, formatTime, isoTime } from "../format";
 import { words } from "../language";
 import { newsText } from "../news";
 import type { Findings, Review } from "../outputs";
 import { Output } from "../parts/task";
 
 const DAY_MS = 86_400_000;
-const SKIES = { verified: "good", consistent: "turn", failed: "bad" } as const;
+const SKIES = { consistent: "turn", failed: "bad" } as const;
 
 export interface VerdictProps {
   result: Result;
   files: ChosenFiles;
 }
 
-export function headline({ ledger, proof }: Result) {
+/** Returns the colour and the title. The subtitle says how far the witnesses confirm the ledger, if not to its end. */
+export function headline({ ledger, proof }: Result): { sky: "good" | "turn" | "bad"; title: string; subtitle?: string } {
   const text = words.audit_verdict;
-  if (ledger) {
-    const { review } = ledger;
-    const date = formatDate(localTime(review, 0, review.signed_time));
-    return { sky: SKIES[review.level], title: t(text[review.level], { date }) };
+  if (!ledger) {
+    if (!proof?.isValid) return { sky: "bad", title: text.proof_invalid };
+    return proof.hasFormerKeys ? { sky: "turn", title: text.former_proof } : { sky: "good", title: text.proof_valid };
   }
-  return proof?.isValid ? { sky: SKIES.verified, title: text.proof_valid } : { sky: SKIES.failed, title: text.proof_invalid };
+  const { review } = ledger;
+  if (review.level !== "verified") return { sky: SKIES[review.level], title: text[review.level] };
+  const seen = review.witnessed_up_to;
+  const isPartial = review.has_witnesses && seen < review.last;
+  const time = isPartial && seen > 0 ? review.witnessed_time : review.signed_time;
+  const until = isoTime(time, review.territories[0]?.utc_offset_minutes ?? 0); // The status uses this offset too.
+  const limit = seen > 0 ? t(text.witnessed_part, { index: String(seen), time: formatTime(until) }) : text.not_witnessed;
+  const warning = review.former_keys ? text.former_keys : review.proof_former_keys && text.former_proof;
+  const title = warning || t(text.verified, { date: formatDate(until) });
+  return { sky: warning ? "turn" : "good", title, subtitle: isPartial ? limit : undefined };
 }
+
+export const matchText = (review: Review): string =>
+  review.proof_former_keys ? words.audit_verdict.former_proof : words.audit_verdict.proof_matches;
 
 export function placesText({ territories }: Area, { places }: Findings): string {
   const text = words.audit_verdict;
@@ -60,6 +72,7 @@ function adviceOn({ result: { ledger, proof }, files }: VerdictProps): string[] 
     case "consistent":
       return [text.add_cluster];
     case "failed":
+      if (ledger.review.lacks_cosignatures) return []; // The status has the advice.
       return [...(proof ? [text.newer_proof] : []), ...(files.earlier ? [text.check_order] : []), text.keep_files];
   }
 }
@@ -86,7 +99,7 @@ export function Verdict({ result, files, refused }: VerdictProps & Selection) {
         </p>
         {findings && proof && (
           <div class="card">
-            <h2>{words.audit_verdict.proof_matches}</h2>
+            <h2>{matchText(ledger.review)}</h2>
             <Output text={proof.text} />
           </div>
         )}
