@@ -18,10 +18,11 @@ struct kz_earlier_copy {
 enum kz_status kz_earlier_copy_read(struct kz_earlier_copy *copy, struct kz_error *error);
 
 /* Checks that LOG, which is signed up to SIGNED_UP_TO, continues COPY. HAS_SAME_ROOT says whether
- * the replay of LOG reached the root of the copy's signed part.
+ * the replay of LOG reached the root of the copy's signed part. OUT_CHANGED is set only if an entry
+ * differs that no restore lost, and receives the first one.
  * Errors: KZ_CORRUPT if it does not continue it, and those of kz_ledger_voters_read(). */
 enum kz_status kz_earlier_copy_check(const struct kz_earlier_copy *copy, struct kz_log *log,
                                      uint64_t signed_up_to, bool has_same_root,
-                                     struct kz_error *error);
+                                     uint64_t *out_changed, struct kz_error *error);
 
 #endif
