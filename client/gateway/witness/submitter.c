@@ -174,6 +174,40 @@ static void log_changes(struct witness_peer *peer, int64_t now_s)
                         kz_witness_state_names[witness->state], witness->problem);
 }
 
+/* ---- The published note ---- */
+
+/* Returns the index of WITNESS's cosignature in CHECKPOINT, or the number of cosignatures. */
+static unsigned index_of(const struct kz_witnessed_checkpoint *checkpoint,
+                         const struct kz_witness *witness)
+{
+    unsigned i = 0;
+
+    while (i < checkpoint->count &&
+           strcmp(checkpoint->cosignatures[i].name, witness->key.name) != 0)
+        i++;
+    return i;
+}
+
+/* Removes the published cosignatures if all of their witnesses report a fork, because they would
+ * vouch for a ledger that those witnesses refuse. A note that contradicts the ledger is evidence,
+ * and stays. */
+static void withdraw_if_refused(struct kz_submitter *submitter)
+{
+    struct kz_witnessed_checkpoint *published = &submitter->published.checkpoint;
+    struct kz_witness_link link;
+
+    for (unsigned i = 0; i < submitter->count; i++) {
+        const struct kz_witness *witness = &submitter->witnesses[i];
+        if (witness->state != KZ_WITNESS_FORK && index_of(published, witness) < published->count)
+            return;
+    }
+    if (kz_submitter_link(submitter, published->size, &link) != KZ_OK) return;
+    published->count = 0;
+    sign(submitter, &submitter->published);
+    submitter->saver.has_changes = true;
+    submitter->saver.next_ms = 0;
+}
+
 /* ---- Witnesses that are ahead ---- */
 
 /* Returns true if the ledger's first APPLIED entries are known to have no checkpoint that covers
@@ -212,18 +246,6 @@ static void check_larger_tree(struct witness_peer *peer)
 }
 
 /* ---- Rounds ---- */
-
-/* Returns the index of WITNESS's cosignature in CHECKPOINT, or the number of cosignatures. */
-static unsigned index_of(const struct kz_witnessed_checkpoint *checkpoint,
-                         const struct kz_witness *witness)
-{
-    unsigned i = 0;
-
-    while (i < checkpoint->count &&
-           strcmp(checkpoint->cosignatures[i].name, witness->key.name) != 0)
-        i++;
-    return i;
-}
 
 static void publish(struct kz_submitter *submitter)
 {
@@ -294,6 +316,7 @@ static void on_response(void *data, struct kz_witness_response *response)
     }
     if (round->pending_count > 0) return;
     publish(submitter);
+    withdraw_if_refused(submitter);
     submitter->saver.has_changes = true;
 }
 
@@ -365,6 +388,7 @@ static void on_tick(uv_timer_t *timer)
 
     for (unsigned i = 0; i < submitter->count; i++)
         log_changes(&submitter->peers[i], now.wall_s);
+    withdraw_if_refused(submitter);
     begin_round_if_due(submitter, now.monotonic_ms);
     save_state_if_due(submitter, now.monotonic_ms);
 }

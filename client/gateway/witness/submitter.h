@@ -11,6 +11,7 @@
  * 2. No command and no response waits for a witness. Each has at most one pending request.
  * 3. A published note that has cosignatures is replaced only by another one that has some, and
  *    only by that of a joint round. An auditor can therefore require a witness with any interval.
+ *    The exception is a note whose cosigners all refuse the ledger that continues it.
  */
 #ifndef KZ_WITNESS_SUBMITTER_H
 #define KZ_WITNESS_SUBMITTER_H

@@ -211,7 +211,7 @@ class WitnessClient(WitnessedTown):
         witness.reply = 422, ""
         self.town.start_gateway()
         self.wait_for_states({"one": "fork"})
-        self.assertIn(root, self.note())
+        self.assertEqual(self.note().split("\n")[2::3], [root, cosignature.strip()])
         self.assertEqual(self.town.get("/witnessed/link/1")[0], 503)
 
         self.town.stop("gateway")
@@ -221,6 +221,37 @@ class WitnessClient(WitnessedTown):
         self.wait_for_states({"one": "cosigned"})
         self.assertFalse(self.report()["one"]["is_silent"])
         self.assertIn("witness_state_lost", self.log())
+
+    def test_cosignatures_are_withdrawn_once_all_their_witnesses_refuse_the_ledger(self):
+        one, two = self.witness("one"), self.witness("two")
+        self.start(one, two, self.witness("never", (404, "")))
+        self.town.wait_for(lambda: "\n— one " in self.note() and "\n— two " in self.note())
+        self.town.stop("gateway")
+        file = self.town.directory / "copy/witnesses"
+        cosigned = file.read_text().split("\n\n", 1)[1]
+
+        one.reply, two.reply = (422, ""), (503, "")
+        self.town.start_gateway()
+        self.wait_for_states({"one": "fork", "two": "unreachable", "never": "unknown_log"})
+        self.assertCountEqual(self.note().splitlines(), cosigned.splitlines())
+
+        self.town.stop("gateway")
+        two.reply = 422, ""
+        self.town.start_gateway()
+        self.town.wait_for(lambda: re.findall("^— (\\S+)", self.note(), re.MULTILINE) == [ORIGIN])
+        self.assertEqual(self.town.get("/witnessed/link/1")[0], 503)
+
+        # Earlier releases saved the cosignatures beside the forks. No witness needs to repeat its refusal.
+        self.town.stop("gateway")
+        file.write_text(file.read_text().split("\n\n")[0] + "\n\n" + cosigned)
+        one.reply = two.reply = 503, ""
+        self.town.start_gateway()
+        self.assertEqual(re.findall("^— (\\S+)", self.note(), re.MULTILINE), [ORIGIN])
+
+        self.town.stop("gateway")
+        one.reply = None
+        self.town.start_gateway()
+        self.town.wait_for(lambda: "\n— one " in self.note())
 
     def test_a_log_without_witnesses_signs_the_tree_of_the_nodes(self):
         self.start()
