@@ -23,10 +23,10 @@
 #define LINE_SIZE(size) \
     (sizeof KZ_SIGNATURE_LINE COSIGNATURE_PREFIX + KZ_KEY_NAME_SIZE_MAX + KZ_BASE64_SIZE(size) + 2)
 
-static_assert(TEXT_SIZE + (KZ_WITNESSES_MAX + 1) * LINE_SIZE(COSIGNATURE_SIZE) <
+static_assert(TEXT_SIZE + (KZ_COSIGNATURES_MAX + 1) * LINE_SIZE(COSIGNATURE_SIZE) <
                   KZ_WITNESSED_NOTE_SIZE,
               "a note must fit all cosignatures");
-static_assert(LINE_SIZE(LINK_SIZE_MAX) + KZ_WITNESSES_MAX * LINE_SIZE(COSIGNATURE_SIZE) <
+static_assert(LINE_SIZE(LINK_SIZE_MAX) + KZ_COSIGNATURES_MAX * LINE_SIZE(COSIGNATURE_SIZE) <
                   KZ_WITNESS_LINK_SIZE,
               "a link must fit all cosignatures");
 
@@ -59,7 +59,7 @@ static char *write_line(char *out, const char *prefix, const char *name, const u
 static char *write_cosignatures(char *out, const char *prefix,
                                 const struct kz_witnessed_checkpoint *checkpoint)
 {
-    KZ_ASSERT(checkpoint->count <= KZ_WITNESSES_MAX);
+    KZ_ASSERT(checkpoint->count <= KZ_COSIGNATURES_MAX);
     for (unsigned i = 0; i < checkpoint->count; i++) {
         const struct kz_cosignature *cosignature = &checkpoint->cosignatures[i];
         uint8_t value[COSIGNATURE_SIZE];
@@ -167,11 +167,11 @@ enum kz_status kz_witnessed_note_parse(const char *text, size_t size,
             return kz_error_set(error, KZ_MALFORMED, "line %u is not a complete signature line",
                                 line);
         if (!is_cosignature) continue;
-        if (checkpoint.count == KZ_WITNESSES_MAX)
+        if (checkpoint.count == KZ_COSIGNATURES_MAX)
             return kz_error_set(error, KZ_MALFORMED,
                                 "line %u exceeds the limit of %d cosignatures; delete the lines of "
                                 "witnesses that you do not need",
-                                line, KZ_WITNESSES_MAX);
+                                line, KZ_COSIGNATURES_MAX);
         checkpoint.cosignatures[checkpoint.count++] = cosignature;
     }
     *out_checkpoint = checkpoint;
@@ -180,6 +180,12 @@ enum kz_status kz_witnessed_note_parse(const char *text, size_t size,
 
 /* ---- Cosignatures ---- */
 
+static bool has_key(const struct kz_cosignature *cosignature, const struct kz_verifier_key *witness)
+{
+    return strcmp(cosignature->name, witness->name) == 0 &&
+           memcmp(cosignature->key_id, witness->id, KZ_KEY_ID_SIZE) == 0;
+}
+
 static bool is_cosigned(const struct kz_witnessed_checkpoint *checkpoint,
                         const struct kz_cosignature *cosignature,
                         const struct kz_verifier_key *witness)
@@ -187,9 +193,7 @@ static bool is_cosigned(const struct kz_witnessed_checkpoint *checkpoint,
     char text[TEXT_SIZE];
     uint8_t spki[KZ_KEY_SPKI_SIZE];
 
-    if (strcmp(cosignature->name, witness->name) != 0 ||
-        memcmp(cosignature->key_id, witness->id, KZ_KEY_ID_SIZE) != 0)
-        return false;
+    if (!has_key(cosignature, witness)) return false;
     int header_size = sprintf(text, "cosignature/v1\ntime %" PRId64 "\n", cosignature->time_s);
     const char *end = write_text(text + header_size, checkpoint);
     kz_key_spki(witness->key, spki);
@@ -216,9 +220,7 @@ bool kz_cosignature_read_response(const char *text, size_t size,
 
     while (!reader.failed && reader.next != reader.end) {
         kz_proof_reader_skip(&reader, KZ_SIGNATURE_LINE);
-        if (!read_cosignature(&reader, &cosignature) ||
-            memcmp(cosignature.key_id, witness->id, KZ_KEY_ID_SIZE) != 0)
-            continue;
+        if (!read_cosignature(&reader, &cosignature) || !has_key(&cosignature, witness)) continue;
         /* Only the first line with the witness's key is verified, so that a hostile response
          * costs at most one verification. */
         if (!is_cosigned(checkpoint, &cosignature, witness)) return false;
@@ -283,7 +285,7 @@ bool kz_witness_link_read_line(struct kz_proof_reader *reader, struct kz_witness
         is_valid = read_link_head(reader, link);
     } else if (kz_proof_reader_starts_with(reader, KZ_SIGNATURE_LINE COSIGNATURE_PREFIX)) {
         kz_proof_reader_skip(reader, KZ_SIGNATURE_LINE COSIGNATURE_PREFIX);
-        is_valid = checkpoint->size > 0 && checkpoint->count < KZ_WITNESSES_MAX &&
+        is_valid = checkpoint->size > 0 && checkpoint->count < KZ_COSIGNATURES_MAX &&
                    read_cosignature(reader, &checkpoint->cosignatures[checkpoint->count]);
         checkpoint->count += is_valid;
     } else {

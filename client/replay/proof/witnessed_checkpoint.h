@@ -24,9 +24,11 @@
 
 #define KZ_SIGNATURE_LINE "\xe2\x80\x94 " /* Each begins with an em dash (U+2014) and a space. */
 
+#define KZ_COSIGNATURES_MAX 16 /* C2SP signed-note requires verifiers to accept this many. */
+
 /* Buffer sizes that are enough for any note and for any link, including the terminating zero. */
-#define KZ_WITNESSED_NOTE_SIZE 4096
-#define KZ_WITNESS_LINK_SIZE   5120
+#define KZ_WITNESSED_NOTE_SIZE 4352
+#define KZ_WITNESS_LINK_SIZE   6656
 
 struct kz_cosignature {
     char name[KZ_KEY_NAME_SIZE_MAX + 1];
@@ -42,7 +44,7 @@ struct kz_witnessed_checkpoint {
     uint64_t size; /* The number of entries in the tree, or 0 if there is no checkpoint. */
     uint8_t root[KZ_LEAF_HASH_SIZE];
     unsigned count;
-    struct kz_cosignature cosignatures[KZ_WITNESSES_MAX];
+    struct kz_cosignature cosignatures[KZ_COSIGNATURES_MAX];
 };
 
 struct kz_witness_link {

@@ -54,11 +54,15 @@ test("unknown keys and times beyond the calendar count for nothing and break not
   assert.deepEqual(await namesOf(await makeLink(ledger, 13, [paper], ORIGIN, 2n ** 63n - 1n)), []);
 });
 
+test("a witness is found as the last of 16 cosigners", async () => {
+  assert.deepEqual(await namesOf(await makeLink(ledger, 13, [...Array<typeof stranger>(15).fill(stranger), court])), [court.name]);
+});
+
 test("each kind of malformed line is a syntax error", async () => {
   const [tree, cosignature] = good;
   const malformed = [
     [cosignature],
-    [tree, ...Array<string>(9).fill(cosignature)],
+    [tree, ...Array<string>(17).fill(cosignature)],
     [`${tree} more`],
     [`${tree}=`],
     ...["", "a+b", 'a"b', "a\\b", "қ", "x".repeat(101)].map((origin) => [tree.replace(ORIGIN, origin)]),

@@ -34,7 +34,7 @@ const HASH_SIZE = 32;
 const KEY_ID_SIZE = 4;
 const SIGNATURE_SIZE = 64;
 const HASHES_MAX = 64;
-const COSIGNATURES_MAX = 8;
+const COSIGNATURES_MAX = 16;
 const TIME_MAX_MS = Date.UTC(9999, 0);
 
 const numberAt = (bytes: Bytes, offset: number): bigint => new DataView(bytes.buffer).getBigInt64(offset);

@@ -110,6 +110,30 @@ static void the_last_link_of_a_proof_counts(void **state)
     assert_string_equal(error.text, "line 49 is not valid in a Kezek proof");
 }
 
+static void notes_and_links_may_have_16_cosignatures(void **state)
+{
+    static struct kz_proof_text proof;
+    char text[KZ_PROOF_TEXT_SIZE];
+    const struct kz_witness_link link = make_link(100000005, 9, 16);
+    struct kz_witnessed_checkpoint checkpoint;
+    struct kz_error error;
+    (void)state;
+
+    size_t size = write_large_proof(text);
+    size += kz_witness_link_format(&link, text + size);
+    assert_int_equal(kz_proof_text_parse(text, size, &proof, NULL), KZ_OK);
+    assert_int_equal(proof.checkpoint.link.checkpoint.count, 16);
+
+    size = (size_t)sprintf(text, "log\n5\n%042dA=\n\n", 0);
+    for (int i = 0; i < 16; i++)
+        size += (size_t)sprintf(text + size, KZ_SIGNATURE_LINE "w%d AAAAAAAA%093dA==\n", i, 0);
+    assert_int_equal(kz_witnessed_note_parse(text, size, &checkpoint, NULL), KZ_OK);
+    assert_int_equal(checkpoint.count, 16);
+    size += (size_t)sprintf(text + size, KZ_SIGNATURE_LINE "last AAAAAAAA%093dA==\n", 0);
+    assert_int_equal(kz_witnessed_note_parse(text, size, &checkpoint, &error), KZ_MALFORMED);
+    assert_non_null(strstr(error.text, "line 21 exceeds the limit of 16"));
+}
+
 static void a_note_with_extension_lines_is_refused(void **state)
 {
     static const char text[] = "log\n5\nAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=\nstate 1\n\n";
@@ -135,6 +159,7 @@ int main(void)
         cmocka_unit_test(a_wrong_or_repeated_witness_key_is_refused),
         cmocka_unit_test(a_country_has_position_proofs_under_4_kb_with_three_witnesses),
         cmocka_unit_test(the_last_link_of_a_proof_counts),
+        cmocka_unit_test(notes_and_links_may_have_16_cosignatures),
         cmocka_unit_test(a_note_with_extension_lines_is_refused),
         cmocka_unit_test(an_origin_names_its_last_restart),
     };
