@@ -166,6 +166,25 @@ test("a download survives a restart and a wrong clock, can be cancelled, and end
     }),
   ));
 
+test("a ledger that stays shorter than its note is saved with a warning", () =>
+  inTown(STORY, () =>
+    onPhone(async (page) => {
+      await town.use_witnesses("kezek.example", []);
+      await appoint(page, 10, "--role", "auditor", "--territory", 0);
+      const note = `kezek.example\n99000\n${"A".repeat(43)}=\n\n— kezek.example AAAA\n`;
+      await page.route("**/witnessed/checkpoint", (route) => route.fulfill({ body: note }));
+      for (const language of ["kk", "en", "ru"]) {
+        const words = wordsIn(language).download;
+        await goTo(page, `/${language}/staff/ledger`);
+        const saving = saveWith(page, words.start);
+        await page.getByText(words.retrying).waitFor();
+        await page.evaluate(() => (performance.now = () => 1e9));
+        assert.ok(readFileSync(await saving).includes(note));
+        await inspect(page, `short-${language}`, words.short.split("{total}")[1]);
+      }
+    }),
+  ));
+
 test("a bundle that the browser has cached for ever is requested again", () =>
   inTown(STORY, () =>
     onPhone(async (page, context) => {

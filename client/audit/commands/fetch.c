@@ -65,6 +65,11 @@ static int fetch(const struct kz_portal_options *portal, const char *out)
             "trust, run:\n  kezek-audit verify --data %s --cluster-file FILE\n",
             outcome.entry_count, out,
             outcome.has_note ? ", with the witnessed note" : "; the portal has no witnesses", out);
+        if (outcome.witnessed_count > outcome.entry_count)
+            kz_report("warning: the witnessed note covers %" PRIu64
+                      " entries, so entries were lost or the portal is behind. Keep this file as "
+                      "evidence, and fetch another one later",
+                      outcome.witnessed_count);
     } else if (is_interrupted != 0) {
         kz_report("the download was interrupted, and %s was not written", out);
         exit_code = KZ_EXIT_FAILED;

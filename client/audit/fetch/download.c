@@ -136,6 +136,20 @@ static enum kz_status read_note(struct ledger_download *download, struct kz_erro
     return KZ_OK;
 }
 
+/* Reads the size, and gives the gateway time to reach the note. If entries were lost, it never
+ * does, and the shorter ledger with that note is the evidence. */
+static enum kz_status read_size(struct ledger_download *download, struct kz_error *error)
+{
+    struct kz_portal_retries retries = {0};
+    enum kz_status status;
+
+    do {
+        status = await_head(download, 0, &download->header.entry_count, error);
+    } while (status == KZ_OK && download->header.entry_count < download->witnessed_count &&
+             wait_for_entry(download, download->witnessed_count, &retries, error) == KZ_OK);
+    return status;
+}
+
 /* ---- Bundles ---- */
 
 /* Writes a path such as /tile/entries/x001/234.p/17. NUMBER has at most nine digits. */
@@ -220,8 +234,7 @@ enum kz_status kz_download_ledger(struct kz_portal_client *client, const char *p
     if (status == KZ_OK)
         status = read_head(&download, download.cluster, &header->entry_count, error);
     if (status == KZ_OK) status = read_note(&download, error);
-    if (status == KZ_OK)
-        status = await_head(&download, download.witnessed_count, &header->entry_count, error);
+    if (status == KZ_OK) status = read_size(&download, error);
     if (status == KZ_OK) status = pin_last_bundle(&download, error);
     if (status == KZ_OK) {
         download.progress = kz_progress_line_start("fetched", header->entry_count);
@@ -229,6 +242,7 @@ enum kz_status kz_download_ledger(struct kz_portal_client *client, const char *p
         kz_progress_line_end(&download.progress);
     }
     *outcome = (struct kz_download_outcome){.entry_count = header->entry_count,
+                                            .witnessed_count = download.witnessed_count,
                                             .has_note = header->note_size > 0,
                                             .lacks_role = download.lacks_role};
     return status;

@@ -7,6 +7,7 @@
 
 struct kz_download_outcome {
     uint64_t entry_count;
+    uint64_t witnessed_count; /* The size in the note, which can exceed `entry_count`. */
     bool has_note;
     bool lacks_role; /* True if the portal refused the entries to the client's key. */
 };

@@ -230,7 +230,16 @@ class Fetch(FetchCase):
     def test_a_gateway_that_is_behind_the_note_is_awaited(self):
         body = json.dumps({"cluster": self.town.nodes[1].cluster_id}).encode()
         self.proxy.faults[STAFF] = in_turn(None, (200, {"Kezek-Index": 300}, body))
-        self.assert_fetches()
+        self.assertNotIn("warning", self.assert_fetches())
+
+    def test_a_ledger_that_stays_shorter_than_the_note_is_saved_with_it(self):
+        self.proxy.faults[STAFF] = ending_at(300)
+        code, output = self.fetch("--timeout", "1")
+        self.assertEqual(code, 0, output)
+        note_size, count = struct.unpack_from("<IQ", self.out.read_bytes(), 12)
+        note = self.out.read_bytes()[32:32 + note_size].decode().splitlines()
+        self.assertEqual(count, 300)
+        self.assertIn(f"warning: the witnessed note covers {note[1]} entries", output)
 
     def test_a_wrong_clock_is_corrected_from_the_response(self):
         tomorrow = time.time() + 86400

@@ -56,6 +56,13 @@ test("a ledger that ends with a full bundle needs no further one", async () => {
   assert.equal((await download({ [STAFF]: [null, head(256)] }, { retryMs: 0 })).entryCount, 256);
 });
 
+test("a ledger that stays shorter than the note is saved with it, unless it is replaced meanwhile", async () => {
+  const bundles = { "/tile/entries/000.p/1": [reply(RECORD), reply(RECORD)] };
+  const { file, entryCount, witnessedCount } = await download({ [STAFF]: Array<Step>(4).fill(head(1)), ...bundles }, { retryMs: 0 });
+  assert.deepEqual([entryCount, witnessedCount, (await file.text()).includes(NOTE_TEXT)], [1, 200, true]);
+  await assert.rejects(download({ [STAFF]: [head(1), head(1), head(1, "two")] }, { retryMs: 0 }), { reason: "replaced" });
+});
+
 test("a portal without witnesses gives a file without a note", async () => {
   for (const step of [reply('{"origin":null}'), reply("", 404)]) assert.equal((await download({ [WITNESSES]: [step] })).hasNote, false);
 });

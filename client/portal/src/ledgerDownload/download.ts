@@ -14,6 +14,8 @@ export interface Downloaded {
   file: Blob;
   entryCount: number;
   hasNote: boolean;
+  /** The size in the note, which can exceed `entryCount`. */
+  witnessedCount: number;
 }
 
 /** The ledger that a gateway has. */
@@ -80,7 +82,11 @@ async function readBundle(client: PortalClient, head: Head, number: number): Pro
 export async function downloadLedger(client: PortalClient, onProgress: (done: number, total: number) => void): Promise<Downloaded> {
   const { cluster } = await client.retry(() => readHead(client));
   const note = await client.retry(() => readNote(client));
-  const head = await client.retry(() => readHead(client, { cluster, entryCount: note.entryCount }));
+  const awaitHead = (entryCount: number): Promise<Head> => client.retry(() => readHead(client, { cluster, entryCount }));
+  const head = await awaitHead(note.entryCount).catch((failure: DownloadFailure) => {
+    if (failure.reason !== "behind") throw failure;
+    return awaitHead(0);
+  });
   const last = Math.ceil(head.entryCount / WIDTH) - 1;
   const lastBundle = await client.retry(() => readBundle(client, head, last));
   const writer = new LedgerFileWriter();
@@ -93,5 +99,5 @@ export async function downloadLedger(client: PortalClient, onProgress: (done: nu
     await writer.writeBundle(bundle);
   }
   await client.retry(() => readHead(client, head));
-  return { file: await writer.finish(), entryCount: head.entryCount, hasNote: note.bytes.length > 0 };
+  return { file: await writer.finish(), entryCount: head.entryCount, hasNote: note.bytes.length > 0, witnessedCount: note.entryCount };
 }

@@ -104,6 +104,9 @@ function Result(result: Downloaded): JSX.Element {
       <p>
         {t(words.file, { name: nameOf(result), total: count(result.entryCount) })} {result.hasNote ? words.with_note : words.without_note}
       </p>
+      {result.witnessedCount > result.entryCount && (
+        <p class="error note">{t(words.short, { total: count(result.witnessedCount) })}</p>
+      )}
       <p class="quiet note">{words.not_saved}</p>
     </>
   );
