@@ -31,6 +31,7 @@ enum kz_audit_trust {
     KZ_AUDIT_VERIFIES, /* It runs the checks of verification.h, and reports their outcome. */
     /* It opens no copy, or only prints data for programs, which may read both streams as one. */
     KZ_AUDIT_NO_CONCLUSION,
+    KZ_AUDIT_WARNS_OF_TAIL, /* It has only the warning of kz_audit_warn_of_tail(). */
 };
 
 /* A subcommand. Each has a file in commands/. `run` receives the arguments that follow the
@@ -137,7 +138,7 @@ bool kz_audit_check_output(const char *output, const char *input);
 
 /* ---- open_ledger.c ---- */
 
-/* These two functions control the warning of kz_audit_open() for the rest of the process. LANGUAGE
+/* These two functions control the warnings below for the rest of the process. LANGUAGE
  * must stay valid. */
 void kz_audit_set_trust(enum kz_audit_trust trust);
 void kz_audit_set_warning_language(const char *language);
@@ -145,5 +146,9 @@ void kz_audit_set_warning_language(const char *language);
 /* Opens the copy of the ledger at PATH. Unless the subcommand is exempt, the first call warns on
  * standard error that the copy is unverified. Returns an exit code, and prints any error. */
 int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_ledger_access *out_source);
+
+/* Unless the subcommand is exempt, warns if an answer that ends with the entry END includes entries
+ * after the last checkpoint, which no verdict covers. */
+void kz_audit_warn_of_tail(struct kz_log *log, uint64_t end);
 
 #endif

@@ -187,6 +187,7 @@ int kz_when_find_last(const struct kz_ledger_access *source, const struct kz_whe
     }
     if (!when->is_time) {
         *out_index = when->index != 0 ? when->index : last;
+        kz_audit_warn_of_tail(source->log, *out_index);
         return KZ_EXIT_OK;
     }
     uint64_t next = 0;
@@ -200,6 +201,7 @@ int kz_when_find_last(const struct kz_ledger_access *source, const struct kz_whe
     }
     if (next > last) warn_if_past_end(source, when);
     *out_index = next - 1;
+    kz_audit_warn_of_tail(source->log, *out_index);
     return KZ_EXIT_OK;
 }
 
