@@ -23,15 +23,15 @@ static struct kz_action summarize(const struct kz_author_scan *scan, uint64_t in
 {
     struct kz_actor_fields writer;
     bool has_writer = kz_machine_actor(scan->actors, entry->actor, &writer);
-    return (struct kz_action){
+    struct kz_action action = {
         .index = index,
         .time = entry->time,
         .type = (uint8_t)entry->type,
-        .author =
-            kz_author_of(entry, has_writer ? &writer : NULL, kz_machine_has_actors(scan->actors)),
-        .actor = entry->actor,
         .application = kz_record_application(entry),
     };
+    kz_action_attribute(&action, entry, has_writer ? &writer : NULL,
+                        kz_machine_has_actors(scan->actors), scan->has_signatures);
+    return action;
 }
 
 static void take_code(struct kz_author_scan *scan, uint64_t index, const struct kz_entry *entry)
@@ -69,6 +69,7 @@ static enum kz_status take_record(struct kz_author_scan *scan, const struct kz_b
     uint32_t size = 0;
     const uint8_t *record = kz_batch_record(batch, offset, &size);
     uint64_t index = ++scan->scanned;
+    scan->has_signatures |= size >= KZ_RECORD_HEADER_SIZE && kz_record_is_signed(record);
     if (size >= KZ_RECORD_HEADER_SIZE && kz_record_type(record) != KZ_SECRET &&
         !decides_roles(kz_record_type(record)))
         return KZ_OK;

@@ -14,7 +14,8 @@ struct kz_author_scan {
     struct kz_log *log;
     const struct kz_change_index *changes;
     struct kz_result_finder results;
-    uint64_t scanned;          /* The index of the last entry that was read. */
+    uint64_t scanned; /* The index of the last entry that was read. */
+    bool has_signatures;
     struct kz_machine *actors; /* It has applied only the entries that decide who has a role. */
     struct kz_action *codes;   /* The accepted `secret` entries. */
     uint32_t code_count;

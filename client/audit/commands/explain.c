@@ -85,6 +85,11 @@ static void describe_move(const struct kz_catalogue *catalogue, const struct kz_
     kz_catalogue_format(catalogue, "note", "between", NULL, 0, out + size, TEXT_SIZE - size);
 }
 
+static bool has_author(const struct kz_authorship *authorship)
+{
+    return authorship->entry.author < KZ_ROLE_END || authorship->entry.author == KZ_AUTHOR_UNSIGNED;
+}
+
 /* Writes a suffix such as " [clerk 12]". It is empty for an import, and for what the clock did
  * to other applications. */
 static void describe_author(const struct kz_catalogue *catalogue, const struct kz_move *move,
@@ -100,7 +105,7 @@ static void describe_author(const struct kz_catalogue *catalogue, const struct k
                             TEXT_SIZE - 1);
         return;
     }
-    if (authorship->entry.author >= KZ_ROLE_END) return;
+    if (!has_author(authorship)) return;
     kz_action_text_author(catalogue, &authorship->entry, author, sizeof author);
     kz_action_text_author(catalogue, &authorship->new_code, issuer, sizeof issuer);
     (void)snprintf(index, sizeof index, "%" PRIu64, authorship->new_code.index);
@@ -122,15 +127,6 @@ static void print_explained(const struct kz_catalogue *catalogue, const char *na
     (void)puts(text);
 }
 
-static void print_author_json(const struct kz_authorship *authorship)
-{
-    (void)printf(",\"author\":{\"actor\":%" PRIu32 ",\"role\":\"%s\"", authorship->entry.actor,
-                 kz_enum_name(&kz_role_names, authorship->entry.author));
-    if (authorship->new_code.index != 0)
-        (void)printf(",\"new_code_index\":%" PRIu64, authorship->new_code.index);
-    (void)putchar('}');
-}
-
 /* Programs parse `-o json`, so it has only the causes that released versions printed. */
 static void print_json(const struct kz_step *step, const struct kz_move *move, const char *text,
                        const struct kz_authorship *authorship, bool has_all_causes)
@@ -145,7 +141,8 @@ static void print_json(const struct kz_step *step, const struct kz_move *move, c
     if (has_all_causes) (void)printf(",\"territory\":%" PRIu32, step->territory);
     if (has_all_causes && move->author != KZ_AUTHOR_UNKNOWN)
         (void)printf(",\"acted\":\"%s\"", kz_enum_name(&kz_author_names, move->author));
-    if (authorship->entry.author < KZ_ROLE_END) print_author_json(authorship);
+    if (has_author(authorship))
+        kz_action_text_author_json(&authorship->entry, authorship->new_code.index, stdout);
     (void)puts("}");
 }
 

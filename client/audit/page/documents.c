@@ -22,12 +22,11 @@ static void print_entry(const struct kz_action *action, const uint8_t *evidence,
 {
     static const uint8_t empty[KZ_ID_SIZE];
     char hex[2 * KZ_ID_SIZE + 1] = "";
-    unsigned role = action->author < KZ_ROLE_END ? action->author : KZ_ROLE_NONE;
-    (void)printf(
-        "{\"index\":%" PRIu64 ",\"time\":%" PRId64 ",\"type\":\"%s\",\"territory\":%" PRIu32
-        ",\"application\":%" PRIu64 ",\"author\":{\"actor\":%" PRIu32 ",\"role\":\"%s\"}",
-        action->index, action->time, kz_enum_name(&kz_entry_type_names, action->type),
-        action->territory, action->application, action->actor, kz_enum_name(&kz_role_names, role));
+    (void)printf("{\"index\":%" PRIu64 ",\"time\":%" PRId64
+                 ",\"type\":\"%s\",\"territory\":%" PRIu32 ",\"application\":%" PRIu64,
+                 action->index, action->time, kz_enum_name(&kz_entry_type_names, action->type),
+                 action->territory, action->application);
+    kz_action_text_author_json(action, 0, stdout);
     (void)kz_hex_write(evidence, KZ_ID_SIZE, hex);
     if (memcmp(evidence, empty, KZ_ID_SIZE) != 0) (void)printf(",\"evidence\":\"%s\"", hex);
     (void)fputs(",\"text\":", stdout);

@@ -29,6 +29,14 @@ struct kz_tenures {
     struct kz_application_map by_key;
 };
 
+/* Returns true if ENTRY lacks the signature that its actor's ROLE requires. Only a portal does not
+ * sign. Before a ledger's first signature, such entries are an imported history. After it, they
+ * are attributed to nobody. */
+static inline bool kz_entry_lacks_signature(const struct kz_entry *entry, uint8_t role)
+{
+    return entry->signature.key_size == 0 && role < KZ_ROLE_END && role != KZ_PORTAL;
+}
+
 /* Takes an accepted `actor` ENTRY. IS_SETUP is true before the ledger's first application. */
 void kz_tenures_take(struct kz_tenures *tenures, const struct kz_entry *entry, uint32_t index,
                      bool is_setup);

@@ -28,6 +28,8 @@ static void translate_author(const struct kz_catalogue *catalogue, uint8_t autho
     static const char *const others[] = {"clock", "cluster", "before", "unknown"};
     if (author < KZ_ROLE_END)
         translate(catalogue, "role", kz_enum_name(&kz_role_names, author), out);
+    else if (author == KZ_AUTHOR_UNSIGNED)
+        translate(catalogue, "favour", "unsigned", out);
     else
         translate(catalogue, "author", others[author - KZ_AUTHOR_CLOCK], out);
 }
@@ -191,6 +193,15 @@ void kz_action_text_author(const struct kz_catalogue *catalogue, const struct kz
         (void)snprintf(out, size, "%s", author);
     else
         (void)snprintf(out, size, "%s %" PRIu32, author, action->actor);
+}
+
+void kz_action_text_author_json(const struct kz_action *action, uint64_t new_code_index, FILE *out)
+{
+    unsigned role = action->author < KZ_ROLE_END ? action->author : KZ_ROLE_NONE;
+    (void)fprintf(out, ",\"author\":{\"actor\":%" PRIu32 ",\"role\":\"%s\"", action->actor,
+                  kz_enum_name(&kz_role_names, role));
+    if (new_code_index != 0) (void)fprintf(out, ",\"new_code_index\":%" PRIu64, new_code_index);
+    (void)fputs(action->author == KZ_AUTHOR_UNSIGNED ? ",\"unsigned\":true}" : "}", out);
 }
 
 /* Begins the next of the comma-separated parts of LINE, and returns LINE. */

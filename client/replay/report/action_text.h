@@ -25,6 +25,9 @@ void kz_action_text_evidence(struct kz_csv *csv, const struct kz_action *action)
 void kz_action_text_author(const struct kz_catalogue *catalogue, const struct kz_action *action,
                            char *out, size_t size);
 
+/* Writes a comma and the JSON member `author`. NEW_CODE_INDEX is omitted if it is 0. */
+void kz_action_text_author_json(const struct kz_action *action, uint64_t new_code_index, FILE *out);
+
 /* A buffer of this size holds any text of kz_action_text_effect(). */
 #define KZ_ACTION_EFFECT_SIZE 8192
 

@@ -3,6 +3,7 @@
  * remaining details in the state machine. */
 #include "client/replay/report/entry_summary.h"
 
+#include "client/replay/favour/tenures.h"
 #include "statemachine/record/evidence.h"
 #include "statemachine/record/key_fingerprint.h"
 #include "statemachine/record/schema.h"
@@ -18,6 +19,15 @@ uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields 
     if (kz_type_is_cluster(entry->type)) return KZ_AUTHOR_CLUSTER;
     if (writer != NULL) return writer->role;
     return has_actors ? KZ_AUTHOR_UNREGISTERED : KZ_AUTHOR_IMPORT;
+}
+
+void kz_action_attribute(struct kz_action *action, const struct kz_entry *entry,
+                         const struct kz_actor_fields *writer, bool has_actors, bool has_signatures)
+{
+    uint8_t author = kz_author_of(entry, writer, has_actors);
+    bool is_unsigned = has_signatures && kz_entry_lacks_signature(entry, author);
+    action->author = is_unsigned ? KZ_AUTHOR_UNSIGNED : author;
+    action->actor = is_unsigned ? 0 : entry->actor;
 }
 
 bool kz_action_follows_new_code(const struct kz_action *action, const struct kz_action *earlier)
@@ -195,12 +205,12 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
         .time = entry->time,
         .type = (uint8_t)entry->type,
         .result = (uint8_t)result,
-        .author = kz_author_of(entry, writer, actions->has_actors),
-        .actor = entry->actor,
         .old_category = KZ_CATEGORY_END,
         .new_category = KZ_CATEGORY_END,
         .application = kz_record_application(entry),
     };
+    actions->has_signatures |= entry->signature.key_size > 0;
+    kz_action_attribute(&action, entry, writer, actions->has_actors, actions->has_signatures);
     if (entry->type == KZ_APPLICATION && result == KZ_RESULT_OK) action.application = action.index;
     action.is_fingerprint = kz_fingerprint_follow(&actions->has_fingerprint, entry, result);
     if (action.is_fingerprint) action.result = KZ_RESULT_OK;

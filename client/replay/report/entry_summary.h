@@ -22,6 +22,7 @@ enum kz_author_kind {
      * write. */
     KZ_AUTHOR_IMPORT,
     KZ_AUTHOR_UNREGISTERED, /* An unregistered actor. The rules refuse such entries (R30). */
+    KZ_AUTHOR_UNSIGNED,     /* See kz_entry_lacks_signature(). */
 };
 
 /* Returns the author of ENTRY, as a value of enum kz_role or enum kz_author_kind. WRITER is the
@@ -87,6 +88,12 @@ struct kz_action {
     bool is_declined_call; /* True only in a finding that counts a call as a decline. */
 };
 
+/* Sets the author and the actor of ACTION as kz_author_of() does, unless ENTRY is unsigned although
+ * the ledger already HAS_SIGNATURES. */
+void kz_action_attribute(struct kz_action *action, const struct kz_entry *entry,
+                         const struct kz_actor_fields *writer, bool has_actors,
+                         bool has_signatures);
+
 /* Returns true if ACTION came through a portal at most 30 days after the accepted entry EARLIER had
  * replaced the code of its application. Staff knew that code, so the family may not be the
  * author. */
@@ -96,6 +103,7 @@ bool kz_action_follows_new_code(const struct kz_action *action, const struct kz_
  * state before the first entry. */
 struct kz_actions {
     bool has_actors;
+    bool has_signatures;
     bool has_fingerprint;
     /* Maps each application that has been assigned a place to the id of that kindergarten. */
     struct kz_count_map referrals;

@@ -45,7 +45,8 @@ void kz_section_findings_check_details(struct kz_finding_check *check)
     struct kz_action action = *check->action;
     uint32_t cursor = 0;
 
-    if (action.author == KZ_ROLE_KINDERGARTEN) check_claim(check);
+    if (action.author == KZ_ROLE_KINDERGARTEN || action.author == KZ_AUTHOR_UNSIGNED)
+        check_claim(check);
     if (kz_section_is_same(action.change.section[0], action.change.section[1])) return;
     while (kz_machine_next_kindergarten(check->machine, action.territory, &cursor, &fields)) {
         const struct kz_section_record *record =

@@ -8,6 +8,7 @@ import sys
 import unittest
 
 import audit
+from desk_town import CHIEF, PAPER, DeskTown
 from signing import CLUSTER, Key
 
 MEMBERSHIP = audit.MEMBERSHIP | {"cluster": CLUSTER}
@@ -115,6 +116,49 @@ class Signatures(audit.Case):
         for index in (4000, 4150):
             self.lines[index - 1] = self.lines[index - 1] | {"evidence": "01" * 16}
         self.assertIn("entry 4000 is bad", self.verify(7).error)
+
+
+class Unsigned(DeskTown):
+    """Clerk 15 has a new key. The administrator has signed an entry, so the ledger's import is over."""
+
+    def setUp(self):
+        super().setUp()
+        self.lines[0] |= {"cluster": CLUSTER}
+        chief, self.clerk = Key("Ed25519"), Key("Ed25519")
+        self.lines[3] |= {"key_hash": chief.hash}
+        self.children = [self.apply(7) for _ in range(3)]
+        self.add(CHIEF, "actor", number=15, role="clerk", territory=1, kindergarten=0, key_hash=self.clerk.hash)
+        self.lines[-1] = chief.sign_entry(self.lines[-1])
+        self.apply(8, actor=15)
+        self.add(15, "reclassify", self.children[2], category="out_of_turn", evidence=PAPER)
+        self.call(self.children[2])
+
+    def outputs(self):
+        """Returns the texts that name authors, the favour, and the author of the move in `explain`."""
+        self.import_text(0, audit.lines_of(*self.lines))
+        first, _, third = self.children
+        commands = (("findings",), ("findings", "-o", "csv"), ("journal",), ("table",), ("explain", first),
+                    ("explain", first, "--by", "day"), ("explain", first, "--passed-by", third))
+        findings, moves = (self.expect(0, *words, "--data", self.data, "-o", "json").out
+                           for words in (("findings",), ("explain", first)))
+        return ([self.expect(0, *words, "--data", self.data).out for words in commands],
+                json.loads(findings)["favours"][0], json.loads(moves.splitlines()[1])["author"])
+
+    def test_an_unsigned_entry_of_staff_is_attributed_to_nobody(self):
+        texts, favour, author = self.outputs()
+        for text in texts:
+            self.assertIn("unsigned (author unknown)", text)
+            self.assertNotRegex(text, r"clerk.{1,8}15")
+        nobody = {"actor": 0, "role": "none", "unsigned": True}
+        self.assertEqual((favour["author"], favour["admissions"], author), (nobody, [], nobody))
+
+    def test_a_signed_one_is_attributed_to_its_key(self):
+        self.lines = [self.clerk.sign_entry(line) if line.get("actor") == 15 else line for line in self.lines]
+        texts, favour, author = self.outputs()
+        for text in texts:
+            self.assertRegex(text, r"clerk.{1,8}15")
+        clerk = {"actor": 15, "role": "clerk"}
+        self.assertEqual((favour["author"], len(favour["admissions"]), author), (clerk, 1, clerk))
 
 
 if __name__ == "__main__":

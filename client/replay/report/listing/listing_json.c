@@ -7,12 +7,6 @@
 
 #include <inttypes.h>
 
-static void write_author(uint32_t actor, unsigned role, FILE *out)
-{
-    (void)fprintf(out, ",\"author\":{\"actor\":%" PRIu32 ",\"role\":\"%s\"}", actor,
-                  kz_enum_name(&kz_role_names, role < KZ_ROLE_END ? role : KZ_ROLE_NONE));
-}
-
 /* Writes the member `text`, and ends the object. */
 static void write_last_text(const char *text, FILE *out)
 {
@@ -44,7 +38,7 @@ static void begin_entry(enum kz_finding_kind kind, const struct kz_action *actio
                   "\"index\":%" PRIu64 ",\"time\":%" PRId64 ",\"type\":\"%s\",\"result\":\"%s\"",
                   action->index, action->time, kz_enum_name(&kz_entry_type_names, action->type),
                   kz_enum_name(&kz_result_names, action->result));
-    write_author(action->actor, action->author, out);
+    kz_action_text_author_json(action, 0, out);
     (void)fprintf(out, ",\"territory\":%" PRIu32 ",\"application\":%" PRIu64, action->territory,
                   action->application);
     write_evidence(action->evidence_bytes, out);
@@ -124,8 +118,7 @@ static void write_favour(const struct kz_listing *listing, uint32_t rank,
         separator = ",";
     }
     (void)fprintf(out, "],\"territory\":%" PRIu32, favour->territory);
-    const struct kz_action *own = kz_listing_action(listing, favour->author_entry);
-    write_author(own->actor, own->author, out);
+    kz_action_text_author_json(kz_listing_action(listing, favour->author_entry), 0, out);
     if (favour->reversal_index != 0)
         (void)fprintf(out, ",\"undone_by\":{\"index\":%" PRIu32 ",\"time\":%" PRId64 "}",
                       favour->reversal_index, favour->reversal_time);

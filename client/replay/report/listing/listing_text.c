@@ -120,10 +120,11 @@ static void write_authors(const struct kz_listing *listing, const struct kz_favo
     for (uint32_t i = 0; i <= favour->entries.count; i++) {
         const struct kz_action *action = kz_listing_action(
             listing, i == 0 ? favour->author_entry : favour->entries.items[i - 1]);
-        if (i > 0 && (action->actor == 0 || action->author == KZ_PORTAL ||
-                      kz_application_map_get(&named, action->actor) != 0))
+        uint32_t actor = action->author == KZ_AUTHOR_UNSIGNED ? UINT32_MAX : action->actor;
+        if (i > 0 && (actor == 0 || action->author == KZ_PORTAL ||
+                      kz_application_map_get(&named, actor) != 0))
             continue;
-        if (action->actor != 0) kz_application_map_set(&named, action->actor, 1);
+        if (actor != 0) kz_application_map_set(&named, actor, 1);
         kz_listing_format_author(listing, action, text);
         (void)fprintf(out, ", %s", text);
     }
