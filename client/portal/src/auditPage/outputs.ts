@@ -46,6 +46,7 @@ export interface Author {
   actor: number;
   role: keyof Words["role"];
   new_code_index?: number;
+  unsigned?: true;
 }
 
 export interface Entry {
