@@ -2,6 +2,7 @@
 /** Compares a desk's paper slip, as an auditor typed it, with the evidence in an entry. */
 import { fromHex, fromText, toHex } from "../bytes";
 import { evidenceOf } from "../desk/evidence";
+import { oneLine } from "../words/line";
 
 /** Earlier desks hashed these spaces, which look like an ordinary one on paper. A date has up to three. */
 const HIDDEN_SPACES = ["\u00a0", "  "];
@@ -27,19 +28,27 @@ function* spacings(text: string, count: number, start = 0): Generator<string> {
 
 /** Yields the texts that are printed like TYPED, the likeliest first. An asterisk can stand for the separator. */
 function* readings(typed: string): Generator<string> {
-  yield typed;
   const text = typed.replace(/[*•·]/g, " · ").replace(/\s+/g, " ").trim();
-  for (let count = 0; count <= HIDDEN_COUNT_MAX; count++) yield* spacings(text, count);
+  const line = oneLine(text);
+  yield* [typed, oneLine(typed)];
+  // Earlier desks hashed a pasted name of a document as it came, with invisible characters or decomposed letters.
+  for (const form of new Set([line, text, line.replace(/^[^·]*/, (paper) => paper.normalize("NFD"))])) {
+    let attempts = 0;
+    for (let count = 0; count <= HIDDEN_COUNT_MAX; count++) {
+      for (const spaced of spacings(form, count)) {
+        if (attempts++ >= ATTEMPTS_MAX) break;
+        yield spaced;
+      }
+    }
+  }
 }
 
 export async function checkSlip(evidence: string, text: string, typedSalt: string) {
   const digits = typedSalt.replace(/[\s-]/g, "").toLowerCase();
   if (!/^[0-9a-f]{64}$/.test(digits)) return "bad_salt";
   const salt = fromHex(digits);
-  let attempts = 0;
   for (const reading of readings(text)) {
     if ((await evidenceOf(salt, reading)) === evidence) return "matches";
-    if (++attempts === ATTEMPTS_MAX) break;
   }
   return "differs";
 }

@@ -11,6 +11,7 @@ import { Errors, useErrors } from "../parts/errors";
 import { useAction } from "../staff/action";
 import { Refused } from "../staff/refused";
 import type { Writing } from "../staff/writing";
+import { oneLine } from "../words/line";
 import { Paper } from "./fields";
 
 export interface DeskFormProps {
@@ -42,7 +43,7 @@ export function DeskForm({ title, writing, town, wrong, paper, then, seen, bette
   const [isSeen, setSeen] = useState(false);
   const { problem, run } = useAction();
   const heading = useRef<HTMLHeadingElement>(null);
-  const mistakes = Object.entries({ ...wrong, ...(paper && { paper: !typed.trim() && desk.paper_missing }), seen: seen && !isSeen && desk.seen_missing });
+  const mistakes = Object.entries({ ...wrong, ...(paper && { paper: !oneLine(typed) && desk.paper_missing }), seen: seen && !isSeen && desk.seen_missing });
   const { errors, errorOf, isRight } = useErrors(mistakes.flatMap(([id, text]) => (text ? { id, text } : [])));
 
   useLayoutEffect(() => heading.current?.focus(), []);

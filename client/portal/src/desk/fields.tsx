@@ -9,6 +9,7 @@ import { groundsOf } from "../data/grounds";
 import { birthYears } from "../data/years";
 import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
+import { oneLine } from "../words/line";
 import { begin } from "../words/say";
 import { CATEGORIES } from "./related";
 
@@ -95,7 +96,7 @@ export const Paper = ({ label, value, onInput, error }: PaperProps) => (
   <Field id="paper" label={label} hint={desk.paper_note} value={value} onInput={onInput} error={error} maxLength={120} />
 );
 
-/** The line whose salted hash enters the ledger, as it is printed: the paper, and WHAT it proves. It has only
- * single ordinary spaces, because an auditor types it again from the slip. */
+/** The line whose salted hash enters the ledger, as it is printed: the paper, and WHAT it proves. An auditor
+ * types it again from the slip. */
 export const textOf = (paper: string, what: string, now: string) =>
-  `${paper.trim()} · ${what} · ${now.slice(0, 10)}`.replace(/\s+/g, " ");
+  oneLine(`${paper} · ${what} · ${now.slice(0, 10)}`);

@@ -21,6 +21,7 @@ import { TownChooser } from "../parts/towns";
 import type { Identity } from "../staff/identity";
 import type { Writing } from "../staff/writing";
 import { fullDate } from "../words/dates";
+import { oneLine } from "../words/line";
 import { t } from "../words/say";
 import { whyNot } from "./applied";
 import { paragraphs, WillBe } from "./consequence";
@@ -107,7 +108,7 @@ function Form({ identity, child, town, isLoading, choice, writing, onDone, onClo
     child: seemsAdult && !isChild && identityWords.adult,
     year: !queue.birth_year && desk.choose_year,
     born: isOtherYear && !isConfirmed && identityWords.check_year,
-    paper: needsPaper && !paper.trim() && desk.paper_missing,
+    paper: needsPaper && !oneLine(paper) && desk.paper_missing,
     date: wrongDay,
     ...(hasContact && wrongInContact(contact)),
   };

@@ -5,6 +5,7 @@ import { profile as profiles, speech } from "words";
 
 import { fromText } from "../bytes";
 import { BUILT_IN_GROUNDS } from "../data/grounds";
+import { oneLine } from "../words/line";
 import type { Content } from "./stored";
 
 /** The languages in which a text can be written. A group can be taught in any language. */
@@ -71,10 +72,6 @@ export const languageName = (code: string, content: Content): string =>
 
 /** Returns the language that TEXT appears to be in. Kazakh without any of its own letters counts as Russian. */
 export const languageOf = (text: string): Language => (/[әғқңөұүһі]/i.test(text) ? "kk" : /[а-я]/i.test(text) ? "ru" : "en");
-
-/** Removes line breaks, repeated spaces and the invisible characters that come with pasted text. */
-export const oneLine = (text: string): string =>
-  text.normalize().replace(/\p{Cf}/gu, "").replace(/[\s\p{Cc}]+/gu, " ").trim();
 
 function tidyText(text: unknown): unknown {
   if (!isObject(text)) return oneLine(stringOf(text)) || undefined;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The short name of a kindergarten, which families see: its limit, its comparison, and its derivation from a legal name. */
+import { oneLine } from "../words/line";
 import { fold } from "../words/names";
 import { begin } from "../words/say";
-import { oneLine } from "./content";
 
 /** KZ_NAME_SIZE_MAX of the rules. */
 const NAME_SIZE_MAX = 120;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds districts that are spelled in several ways. Families filter by the exact spelling. */
+import { oneLine } from "../../words/line";
 import { fold } from "../../words/names";
-import { oneLine } from "../content";
 import { keyOf } from "../names";
 import type { StoredKindergarten } from "../stored";
 import type { Account, Row } from "./rows";

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies the cells of a listing to a kindergarten's details. An empty or unreadable cell changes nothing. */
+import { oneLine } from "../../words/line";
 import { fold } from "../../words/names";
-import { groupFault, groupsOf, isObject, isPhone, isSame, type Language, languageOf, LANGUAGES, NAMED_LANGUAGES, oneLine, stringOf, textFault, versionsOf } from "../content";
+import { groupFault, groupsOf, isObject, isPhone, isSame, type Language, languageOf, LANGUAGES, NAMED_LANGUAGES, stringOf, textFault, versionsOf } from "../content";
 import { factText, isSpecial, readYears } from "../groups";
 import type { Content } from "../stored";
 import type { Whole } from "../whole";

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads groups, and the profiles of special groups, from the text of cells and headings. */
+import { oneLine } from "../../words/line";
 import { fold } from "../../words/names";
-import { oneLine, type Profile, PROFILES, stringOf, versionsOf } from "../content";
+import { type Profile, PROFILES, stringOf, versionsOf } from "../content";
 import { isSpecial, readYears } from "../groups";
 import type { Content } from "../stored";
 import { type OwnName, readLanguages } from "./languageWords";

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Guesses the role of each column in a table of kindergartens from its heading, in Kazakh, Russian or English. */
+import { oneLine } from "../../words/line";
 import { fold } from "../../words/names";
-import { type Language, LANGUAGES, oneLine } from "../content";
+import { type Language, LANGUAGES } from "../content";
 import { SPECIAL } from "./groupWords";
 
 export const TRANSLATED = ["legal_name", "address", "phone", "district"] as const;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The languages of a listing, and the sections that they call for. */
-import { groupsOf, isSame, languageName, languageNamesOf, languagesOf, NAMED_LANGUAGES, oneLine, shown, stringOf, versionsOf } from "../content";
+import { oneLine } from "../../words/line";
+import { groupsOf, isSame, languageName, languageNamesOf, languagesOf, NAMED_LANGUAGES, shown, stringOf, versionsOf } from "../content";
 import { isSpecial, ordinaryLanguagesOf } from "../groups";
 import { keyOf } from "../names";
 import type { Content } from "../stored";

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Gathers the rows of a file into one listing for each kindergarten. A kindergarten may have a row for each of its groups or
  * languages. */
-import { oneLine } from "../content";
+import { oneLine } from "../../words/line";
 import { fitted, isLegalName, keyOf, shortNameOf } from "../names";
 import type { Account, Row } from "./rows";
 

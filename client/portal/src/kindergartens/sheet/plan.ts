@@ -5,7 +5,8 @@
  * 1. Every row with text is in exactly one item of the plan, or is left out with a reason.
  * 2. The plan depends only on the file, the decisions and the ledger. Once it is written, the same file changes nothing.
  * 3. A listing describes a whole kindergarten, whose facts are its parent's. No section is changed, closed or removed. */
-import { differingKeys, isObject, KINDERGARTEN_TEXTS, kindergartenFaults, oneLine, tidy, versionsOf } from "../content";
+import { oneLine } from "../../words/line";
+import { differingKeys, isObject, KINDERGARTEN_TEXTS, kindergartenFaults, tidy, versionsOf } from "../content";
 import { excessOf, keyOf } from "../names";
 import type { Content, StoredKindergarten, StoredKindergartens } from "../stored";
 import { type Whole, wholesOf } from "../whole";

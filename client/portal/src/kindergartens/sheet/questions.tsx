@@ -7,8 +7,9 @@ import { answer as answerWords, question as questionWords, role as roleWords, sh
 import { Field } from "../../parts/field";
 import { Select } from "../../parts/select";
 import { letterOf } from "../../register/faults";
+import { oneLine } from "../../words/line";
 import { t } from "../../words/say";
-import { type Language, languageName, oneLine } from "../content";
+import { type Language, languageName } from "../content";
 import { DIFFERENT } from "./districts";
 import { type PlainRole, type Role, ROLES } from "./headings";
 import { UNDIVIDED, UNLISTED } from "./languages";

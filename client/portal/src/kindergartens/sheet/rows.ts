@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides which rows of the tables describe kindergartens. Every other row is left out with a reason. */
 import { lookAt, type Sheet } from "../../register/grid";
+import { oneLine } from "../../words/line";
 import { fold } from "../../words/names";
-import { isLanguageCode, oneLine } from "../content";
+import { isLanguageCode } from "../content";
 import { isAboutChildren, type Role } from "./headings";
 import { looksLikeName, type Table } from "./tables";
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Divides the sheets of a workbook into tables. Every row that has text belongs to exactly one, as a heading or in its body. */
 import type { Sheet } from "../../register/grid";
+import { oneLine } from "../../words/line";
 import { fold } from "../../words/names";
-import { oneLine } from "../content";
 import { guessRoles, isAboutChildren, type Role, roleOf } from "./headings";
 
 export interface Table {
