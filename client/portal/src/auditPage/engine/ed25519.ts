@@ -5,15 +5,9 @@ import { Point } from "@noble/ed25519";
 
 import { areEqual, type Bytes, join, toHex } from "../../bytes";
 
-const { p: PRIME, n: ORDER } = Point.CURVE();
+const ORDER = Point.CURVE().n;
 
 const readNumber = (littleEndian: Uint8Array) => BigInt(`0x${toHex(littleEndian.slice().reverse())}`);
-
-/** Returns true if KEY has an unreduced y, or a y whose x is zero and may have a sign. Firefox rejects such encodings. */
-export function mayBeNonCanonical(key: Bytes): boolean {
-  const y = BigInt.asUintN(255, readNumber(key));
-  return y === 1n || y >= PRIME - 1n;
-}
 
 function decode(key: Bytes): Point | undefined {
   try {
@@ -21,6 +15,13 @@ function decode(key: Bytes): Point | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Returns true if KEY is the canonical encoding of a point of prime order, as every generated key is. Browsers
+ * disagree about other keys, and some of those crash WebKitGTK. */
+export function isOrdinary(key: Bytes): boolean {
+  const point = decode(key);
+  return point !== undefined && areEqual(point.toBytes(), key) && !point.is0() && point.isTorsionFree();
 }
 
 /** Returns a function that checks R = [S]B - [k]A (RFC 8032, section 5.1.7). */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Verifies signatures with WebCrypto, for the keys that client/common/crypto/signature.c accepts. */
 import { areEqual, type Bytes, fromHex } from "../../bytes";
-import { createLibraryVerifier, mayBeNonCanonical } from "./ed25519";
+import { createLibraryVerifier, isOrdinary } from "./ed25519";
 import type { Signed } from "./signatureBatch";
 
 const ED25519_PREFIX = fromHex("302a300506032b6570032100");
@@ -16,8 +16,12 @@ async function createVerifier(key: Bytes): Promise<Verifier> {
     const point = key.slice(-32);
     const imported = await crypto.subtle.importKey("raw", point, "Ed25519", false, ["verify"]).catch(() => null);
     // Chromium has Ed25519 only from version 137 on, and Firefox from version 129 on.
-    if (!imported || mayBeNonCanonical(point)) return createLibraryVerifier(point);
-    return (signature, text) => crypto.subtle.verify("Ed25519", imported, signature, text);
+    if (!imported || !isOrdinary(point)) return createLibraryVerifier(point);
+    // WebKitGTK accepts an unreduced S, so WebCrypto gets only an S below 2^252.
+    return (signature, text) =>
+      signature[63] < 16
+        ? crypto.subtle.verify("Ed25519", imported, signature, text)
+        : createLibraryVerifier(point)(signature, text);
   }
   if (!areEqual(key.subarray(0, -64), P256_PREFIX)) return () => false;
   const imported = await crypto.subtle.importKey("spki", key, P256, false, ["verify"]).catch(() => null);
