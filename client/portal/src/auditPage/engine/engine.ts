@@ -9,6 +9,7 @@
  * the engine stops for good, because the worker may hold a review that depends on them. */
 import type { Bytes } from "../../bytes";
 import { checkLimits } from "./limits";
+import { loadFiles } from "./loadedFile";
 import { EngineError, type Files, type Outcome, type Progress, type Reply, type Request } from "./messages";
 import { identify, readBatch } from "./signatureBatch";
 import { SignatureVerifier } from "./signatures";
@@ -16,7 +17,7 @@ import { SignatureVerifier } from "./signatures";
 export { ENTRY_COUNT_MAX, LEDGER_SIZE_MAX } from "./limits";
 export { EngineError, type Files, type Outcome, type Progress };
 
-type Options = { onProgress?(progress: Progress): void; files?: Files };
+type Options = { onProgress?(progress: Progress): void };
 
 /** A second round normally settles a command, because verification stops at the first invalid signature. */
 const ROUNDS_MAX = 8;
@@ -36,7 +37,7 @@ export class Engine {
 
   constructor(private readonly files: Files) {}
 
-  /** Runs a command after all earlier ones. OPTIONS.files are added for this command only. Rejects with an EngineError. */
+  /** Runs a command after all earlier ones. Rejects with an EngineError. */
   run(args: string[], options: Options = {}): Promise<Outcome> {
     const outcome = this.queue.then(() => this.settle(args, options));
     this.queue = outcome.catch(() => {});
@@ -55,28 +56,32 @@ export class Engine {
     return this.stopped;
   }
 
-  private async startWorker(): Promise<Worker> {
+  private async startWorker(onProgress: Options["onProgress"]): Promise<Worker> {
     if (!(crypto.subtle as unknown)) {
       throw new EngineError("old_browser", "WebCrypto is unavailable. Open this page from a file or over HTTPS.");
     }
     await checkLimits(this.files.ledger);
     await checkLimits(this.files.earlier);
+    const files = await loadFiles(this.files, (done, total) => {
+      if (this.stopped) throw this.stopped;
+      onProgress?.({ phase: "reading", done, total });
+    });
     try {
       const worker = new Worker((workerUrl ??= URL.createObjectURL(new Blob([WORKER_SOURCE], { type: "text/javascript" }))));
       worker.onerror = ({ message }) => void this.stop(new EngineError("crashed", message));
       worker.onmessageerror = () => this.stop(new EngineError("crashed", "A message from the worker was lost."));
+      // The buffers are transferred, so no file is in memory twice.
+      worker.postMessage(files, [...files.values()].flatMap(({ chunks }) => chunks.map(({ buffer }) => buffer)));
       return worker;
     } catch (error) {
       throw new EngineError("old_browser", String(error));
     }
   }
 
-  private async settle(args: string[], { files: extraFiles = {}, onProgress }: Options): Promise<Outcome> {
+  private async settle(args: string[], { onProgress }: Options): Promise<Outcome> {
     if (this.stopped) throw this.stopped;
-    const worker = await (this.worker ??= this.startWorker());
-    await checkLimits(extraFiles.ledger);
-    await checkLimits(extraFiles.earlier);
-    const request = { args, files: this.files, extraFiles, invalid: new Set<string>() };
+    const worker = await (this.worker ??= this.startWorker(onProgress));
+    const request = { args, invalid: new Set<string>() };
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const outcome = await this.runRound(worker, request, onProgress);
       if (outcome) return outcome;

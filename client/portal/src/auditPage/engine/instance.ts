@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One instance of the WebAssembly module, with the imports of client/audit/page/platform/host.h. */
 import { fromText } from "../../bytes";
-import type { LoadedFile } from "./loadedFile";
+import type { LoadedFiles } from "./loadedFile";
 import { EngineError, type Outcome } from "./messages";
 import { SIGNATURE_SIZE, type Signed } from "./signatureBatch";
 import { Wasi } from "./wasi";
 
 /** What one command can reach. */
 export type Host = {
-  files: Map<string, LoadedFile>;
+  files: LoadedFiles;
   progress(done: number, total: number): void;
   /** SIGNED is valid only during the call. */
   verify(signed: Signed): boolean;
@@ -52,18 +52,18 @@ export class Instance {
     return address;
   }
 
-  /** Runs a command. If this rejects, the instance must not be used again. */
-  async run(args: string[], host: Host): Promise<Outcome> {
+  /** Runs a command. If this throws, the instance must not be used again. */
+  run(args: string[], host: Host): Outcome {
     const { wasi, exports } = this;
     this.host = host;
     wasi.files = host.files;
     try {
       const addresses = Uint32Array.of(...args.map((text) => this.copyIn(fromText(`${text}\0`))), 0);
       const exitCode = exports.kz_page_run(args.length, this.copyIn(new Uint8Array(addresses.buffer)));
-      return { exitCode, stdout: wasi.stdout.take(), stderr: await wasi.stderr.take().text() };
+      return { exitCode, stdout: new Blob(wasi.stdout.take()), stderr: wasi.stderr.takeText() };
     } catch (error) {
       if (!(error instanceof WebAssembly.RuntimeError)) throw error;
-      throw new EngineError("crashed", `${await wasi.stderr.take().text()}${error}`);
+      throw new EngineError("crashed", `${wasi.stderr.takeText()}${error}`);
     }
   }
 }

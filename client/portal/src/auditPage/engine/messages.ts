@@ -19,12 +19,9 @@ export class EngineError extends Error {
   }
 }
 
+/** The worker's first message has the loaded files. Each further one is a request. */
 export type Request = {
   args: string[];
-  /** The engine's files. The worker reads them once. */
-  files: Files;
-  /** Files for this command only, which take precedence. */
-  extraFiles: Files;
   /** The signatures that are known to be invalid, by identify(). */
   invalid: Set<string>;
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The part of WASI preview 1 that the module uses: one directory of read-only files, two output streams and a clock. */
-import type { Bytes } from "../../bytes";
-import type { LoadedFile } from "./loadedFile";
+import { type Bytes, join } from "../../bytes";
+import { type LoadedFile, readFile } from "./loadedFile";
 
 const [STDOUT, STDERR, DIRECTORY] = [1, 2, 3];
 const [SUCCESS, EBADF, EINVAL, ENOENT, EROFS] = [0, 8, 28, 44, 69];
@@ -29,11 +29,16 @@ class Output {
   }
 
   /** Returns and forgets what was written. */
-  take(): Blob {
-    const blob = new Blob(this.parts.map((part, i) => (i + 1 < this.parts.length ? part : part.subarray(0, this.size))));
+  take(): Bytes[] {
+    const parts = this.parts.map((part, i) => (i + 1 < this.parts.length ? part : part.subarray(0, this.size)));
     this.parts = [];
     this.size = OUTPUT_CHUNK_SIZE;
-    return blob;
+    return parts;
+  }
+
+  /** Uses no Blob, which a worker cannot always read. */
+  takeText(): string {
+    return new TextDecoder().decode(join(...this.take()));
   }
 }
 
@@ -88,7 +93,7 @@ export class Wasi {
     fd_pread: (descriptor: number, vectors: number, count: number, offset: bigint, out: number) => {
       const open = this.opened.get(descriptor);
       if (!open) return EBADF;
-      this.transfer(vectors, count, out, (buffer, done) => open.file.read(Number(offset) + done, buffer));
+      this.transfer(vectors, count, out, (buffer, done) => readFile(open.file, Number(offset) + done, buffer));
       return SUCCESS;
     },
     fd_prestat_dir_name: (_descriptor: number, out: number) => {
@@ -104,7 +109,7 @@ export class Wasi {
     fd_read: (descriptor: number, vectors: number, count: number, out: number) => {
       const open = this.opened.get(descriptor);
       if (!open) return EBADF;
-      open.offset += this.transfer(vectors, count, out, (buffer, done) => open.file.read(open.offset + done, buffer));
+      open.offset += this.transfer(vectors, count, out, (buffer, done) => readFile(open.file, open.offset + done, buffer));
       return SUCCESS;
     },
     fd_seek: (descriptor: number, distance: bigint, whence: number, out: number) => {

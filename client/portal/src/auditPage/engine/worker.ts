@@ -1,28 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The worker that runs the module, so that the page stays responsive. It gets one request at a time. */
 import { Instance } from "./instance";
-import { isOutOfMemory, LoadedFile } from "./loadedFile";
-import { EngineError, type Files, type Outcome, type Progress, type Reply, type Request } from "./messages";
+import { isOutOfMemory, type LoadedFiles } from "./loadedFile";
+import { EngineError, type Outcome, type Reply, type Request } from "./messages";
 import { BatchWriter, identify } from "./signatureBatch";
 
 /** These commands print what `review` has left in its instance. Every other command gets a new instance. */
 const AFTER_REVIEW = ["statement", "findings"];
-/** Every file except a ledger is cut here, which is far more than the module reads of it. */
-const TEXT_SIZE_MAX = 4 << 20;
 const PROGRESS_PERIOD_MS = 100;
 
 let module: WebAssembly.Module | undefined;
-let loaded: Map<string, LoadedFile> | undefined;
+let files: LoadedFiles;
 let reviewed: Instance | undefined;
-let lastProgress = { phase: "", timeMs: 0 };
+let nextReportMs = 0;
 
 const reply = (message: Reply, ...transfer: Transferable[]) => postMessage(message, { transfer });
 
-function report(phase: Progress["phase"], done: number, total: number) {
+function progress(done: number, total: number) {
   const timeMs = performance.now();
-  if (phase === lastProgress.phase && timeMs < lastProgress.timeMs + PROGRESS_PERIOD_MS) return;
-  lastProgress = { phase, timeMs };
-  reply({ type: "progress", progress: { phase, done, total } });
+  if (timeMs < nextReportMs) return;
+  nextReportMs = timeMs + PROGRESS_PERIOD_MS;
+  reply({ type: "progress", progress: { phase: "replaying", done, total } });
 }
 
 async function compile() {
@@ -36,23 +34,10 @@ async function compile() {
   }
 }
 
-async function load({ ledger, earlier, ...texts }: Files) {
-  const files = new Map<string, LoadedFile>();
-  for (const [name, blob] of Object.entries(texts)) {
-    if (blob) files.set(name, await LoadedFile.load(blob.slice(0, TEXT_SIZE_MAX)));
-  }
-  for (const [name, blob] of Object.entries({ ledger, earlier })) {
-    if (blob) files.set(name, await LoadedFile.load(blob, (done) => report("reading", done, blob.size)));
-  }
-  return files;
-}
-
-async function run({ args, files, extraFiles, invalid }: Request): Promise<Outcome> {
+async function run({ args, invalid }: Request): Promise<Outcome> {
   // The earlier review may rest on a wrong assumption, so it is dropped before anything can fail.
   if (args[0] === "review") reviewed = undefined;
   module ??= await compile();
-  loaded ??= await load(files);
-  const reachable = new Map([...loaded, ...(await load(extraFiles))]);
   const followsReview = AFTER_REVIEW.includes(args[0]);
   const isKept = followsReview || args[0] === "review";
   const instance = (followsReview && reviewed) || new Instance(module);
@@ -60,9 +45,9 @@ async function run({ args, files, extraFiles, invalid }: Request): Promise<Outco
 
   const assumed = new BatchWriter((batch, count) => reply({ type: "assumed", batch, count }, batch.buffer));
   try {
-    const outcome = await instance.run(args, {
-      files: reachable,
-      progress: (done, total) => report("replaying", done, total),
+    const outcome = instance.run(args, {
+      files,
+      progress,
       verify(signed) {
         if (invalid.size > 0 && invalid.has(identify(signed))) return false;
         assumed.add(signed);
@@ -76,8 +61,9 @@ async function run({ args, files, extraFiles, invalid }: Request): Promise<Outco
   }
 }
 
-onmessage = async ({ data }: MessageEvent<Request>) => {
-  lastProgress.phase = "";
+onmessage = async ({ data }: MessageEvent<LoadedFiles | Request>) => {
+  if (data instanceof Map) return void (files = data);
+  nextReportMs = 0;
   try {
     reply({ type: "outcome", outcome: await run(data) });
   } catch (error) {
