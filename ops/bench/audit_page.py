@@ -6,7 +6,7 @@ Each run starts a new browser. Its CPU time is that of all its processes, from t
 includes reading the file and compiling the module. Its memory is how much the peaks of those processes grew. A baseline
 needs the target kz_audit_driver.
 
-rows: chromium, firefox
+rows: chromium, firefox, webkit
 """
 from __future__ import annotations
 

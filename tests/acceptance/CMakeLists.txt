@@ -52,6 +52,10 @@ if(TARGET kezek-audit-page)
     get_test_property(acceptance ENVIRONMENT environment)
     set_tests_properties(acceptance_audit_page_firefox PROPERTIES LABELS release SKIP_RETURN_CODE 77 ENVIRONMENT
         "${environment};KEZEK_AUDIT_PAGE=${PROJECT_BINARY_DIR}/kezek-audit.html")
+
+    add_test(NAME acceptance_webkit COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_webkit.py)
+    get_test_property(acceptance_audit_page_firefox ENVIRONMENT environment)
+    set_tests_properties(acceptance_webkit PROPERTIES LABELS release ENVIRONMENT "${environment}")
 endif()
 
 kz_suite(quick acceptance NEEDS kezekd kezek kezek-audit kezek-gateway kezek-portal)

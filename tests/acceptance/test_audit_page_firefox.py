@@ -10,15 +10,18 @@ import tempfile
 import unittest
 
 import firefox
+import webdriver
 from test_firefox import ENTERED, ROOT, enter_namespace, say
 
 
 class AuditPage(unittest.TestCase):
+    browser_class: type[webdriver.Browser] = firefox.Firefox
+
     def setUp(self) -> None:
         self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="kz-audit-page-")))
         subprocess.run([sys.executable, ROOT / "tests/client/audit/page_files.py", os.environ["KEZEK_AUDIT"],
                         self.directory], check=True)
-        self.browser = self.enterContext(firefox.Firefox(self.directory / "profile"))
+        self.browser = self.enterContext(self.browser_class(self.directory / "profile"))
         self.browser.open(pathlib.Path(os.environ["KEZEK_AUDIT_PAGE"]).as_uri())
         self.browser.press("РУС")
 
@@ -29,6 +32,9 @@ class AuditPage(unittest.TestCase):
             self.browser.read(name, ".files")
         self.browser.press(say("audit_page.verify"), "button.filled")
         return self.browser.read(selector=":is(.good, .turn, .bad) h1")
+
+    def read_saved(self, name: str) -> list[bytes]:
+        return [file.read_bytes() for file in self.browser.profile.rglob(name)]
 
     def test_an_auditor_rejects_bad_files_and_finds_the_abuse(self) -> None:
         browser = self.browser
@@ -53,9 +59,7 @@ class AuditPage(unittest.TestCase):
         browser.press(say("audit_tables.journal"))
         expected = subprocess.run([os.environ["KEZEK_AUDIT"], "journal", "--data", "signed.ledger", "--lang", "ru"],
                                   cwd=self.directory, capture_output=True, check=True).stdout
-        firefox.cluster.wait_for(
-            lambda: any(file.read_bytes() == expected for file in browser.profile.rglob("kezek-journal.csv")),
-            what="the saved table")
+        webdriver.cluster.wait_for(lambda: expected in self.read_saved("kezek-journal.csv"), what="the saved table")
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ import sys
 import unittest
 
 import firefox
+import webdriver
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests/client/gateway"))
@@ -35,6 +36,8 @@ def say(name: str, **values: object) -> str:
 
 
 class MainPath(unittest.TestCase):
+    browser_class: type[webdriver.Browser] = firefox.Firefox
+
     def setUp(self) -> None:
         self.town = portal.Town("2026-11-24T10:00:00+05:00", 1, 3, "--demo", *portal.PAGES)
         self.town.options += ["--messages", str(self.town.directory / "messages.socket")]
@@ -50,7 +53,7 @@ class MainPath(unittest.TestCase):
         self.assertEqual(self.messenger.mail.envelopes[ordinal][1], ADDRESS)
         return self.site + re.search(rf"https://[^/]+(/{LANGUAGE}/n/{pattern})\s", mail.get_content())[1]
 
-    def apply(self, family: firefox.Firefox) -> int:
+    def apply(self, family: webdriver.Browser) -> int:
         family.open(f"{self.site}/{LANGUAGE}/apply")
         family.submit("#iin", IIN)
         family.read(selector="#kind")
@@ -60,7 +63,7 @@ class MainPath(unittest.TestCase):
         self.assertRegex("".join(family.read(selector=".digits").split()), r"\d{40}")
         return int(family.read(selector=".application"))
 
-    def choose_kindergartens(self, family: firefox.Firefox, number: int) -> None:
+    def choose_kindergartens(self, family: webdriver.Browser, number: int) -> None:
         family.press(say("receipt.to_wishes"))
         for name in FIRST_CHOICE, SECOND_CHOICE:
             family.press(name, "#wishes button.way")
@@ -69,7 +72,7 @@ class MainPath(unittest.TestCase):
         family.read(say("wishes.sent"))
         self.assertEqual(self.town.write("show", number)["wishes"], [2, 1])
 
-    def leave_addresses(self, family: firefox.Firefox, number: int) -> None:
+    def leave_addresses(self, family: webdriver.Browser, number: int) -> None:
         family.press(say("receipt.to_telling"))
         family.type("#contact-mail", ADDRESS)
         family.press(say("contact.calls"), "#telling label")
@@ -79,7 +82,7 @@ class MainPath(unittest.TestCase):
         family.open(self.link_in_mail(0, rf"{number}#confirm=\w+"))
         family.read(say("telling.confirmed"))
 
-    def get_a_place(self, family: firefox.Firefox, number: int) -> None:
+    def get_a_place(self, family: webdriver.Browser, number: int) -> None:
         town = self.town
         town.write("vacancy", 1, 2022, "ordinary", 1)
         town.set_clock("2026-11-24T18:00:05+05:00")
@@ -88,7 +91,7 @@ class MainPath(unittest.TestCase):
         family.open(self.link_in_mail(1, rf"{number}(?:#(?!stop=)\S*)?"))
         family.read(SECOND_CHOICE, ".where")
 
-    def enrol(self, head: firefox.Firefox, number: int) -> None:
+    def enrol(self, head: webdriver.Browser, number: int) -> None:
         head.open(f"{self.site}/{LANGUAGE}/staff")
         head.press(say("staff.as_kindergarten"))
         head.press(say("staff.to_kindergarten"))
@@ -100,12 +103,12 @@ class MainPath(unittest.TestCase):
         head.read(say("kindergarten.enrolled", application=number))
 
     def test_a_family_applies_is_notified_of_its_place_and_is_enrolled(self) -> None:
-        with firefox.Firefox(self.town.directory / "family") as family:
+        with self.browser_class(self.town.directory / "family") as family:
             number = self.apply(family)
             self.choose_kindergartens(family, number)
             self.leave_addresses(family, number)
             self.get_a_place(family, number)
-            with firefox.Firefox(self.town.directory / "head") as head:
+            with self.browser_class(self.town.directory / "head") as head:
                 self.enrol(head, number)
             family.read(say("standing.enrolled"))  # The open page learns it without a reload.
         self.assertEqual(self.town.write("show", number)["state"], "enrolled")

@@ -29,7 +29,7 @@ kz_stages(quiet_faults AFTER release_build)
 # Each of these keeps all cores busy.
 kz_stages(address_sanitizer thread_sanitizer mutants AFTER release_build LANE processor)
 kz_stages(fuzzing AFTER fuzzing_build LANE processor)
-kz_stages(release_tests demonstration AFTER release_build LANE processor)
+kz_stages(release_tests webkit demonstration AFTER release_build LANE processor)
 
 # These lower their own priority.
 kz_stages(fuzzing_build analyzers equal_traces AFTER release_build LANE background)

@@ -9,7 +9,7 @@ if(NOT TARGET kezek-audit-page)
     return()
 endif()
 kz_audit_page(kz_audit_driver audit-driver.html ${CMAKE_CURRENT_SOURCE_DIR}/driver.js)
-foreach(browser chromium firefox)
+foreach(browser chromium firefox webkit)
     add_test(NAME page_engine_${browser}
         COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_engine.py ${PROJECT_BINARY_DIR} ${browser} Engine)
 endforeach()
@@ -17,7 +17,8 @@ add_test(NAME page_limited_memory
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_engine.py ${PROJECT_BINARY_DIR} chromium LimitedMemory)
 add_test(NAME page_reproducible
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_reproducible.py ${PROJECT_BINARY_DIR}/kezek-audit.html)
-set_tests_properties(page_engine_firefox page_limited_memory page_reproducible PROPERTIES LABELS release)
+set_tests_properties(page_engine_firefox page_engine_webkit page_limited_memory page_reproducible
+    PROPERTIES LABELS release)
 
 # kz_agreement(NAME BROWSER LABEL SCRIPT arguments...) repeats in the page whatever SCRIPT verifies.
 function(kz_agreement name browser label script)

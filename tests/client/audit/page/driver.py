@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import json
 import os
 import pathlib
@@ -24,7 +25,8 @@ from typing import Any
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.append(str(HERE.parents[2] / "acceptance"))
 
-import firefox as marionette  # noqa: E402
+import firefox  # noqa: E402
+import webkit  # noqa: E402
 
 HANG_MS = 600_000
 
@@ -78,13 +80,16 @@ def chromium(build: pathlib.Path, *flags: str) -> Iterator[Page]:
 
 
 @contextlib.contextmanager
-def firefox(build: pathlib.Path) -> Iterator[Page]:
+def through_webdriver(browser_class: type[firefox.Firefox | webkit.WebKit], build: pathlib.Path) -> Iterator[Page]:
     with tempfile.TemporaryDirectory(prefix="kz-page-") as place:
-        with marionette.Firefox(pathlib.Path(place) / "profile") as browser:
+        with browser_class(pathlib.Path(place) / "profile") as browser:
             browser.call("WebDriver:SetTimeouts", script=HANG_MS)
             browser.open(address(build))
             yield Page(browser.process.pid, lambda script: browser.run(f"return {script}"), browser.type)
 
 
 BROWSERS: dict[str, Callable[[pathlib.Path], contextlib.AbstractContextManager[Page]]] = {
-    "chromium": chromium, "firefox": firefox}
+    "chromium": chromium,
+    "firefox": functools.partial(through_webdriver, firefox.Firefox),
+    "webkit": functools.partial(through_webdriver, webkit.WebKit),
+}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the audit page's engine in a browser: test_engine.py BUILD chromium|firefox CLASS."""
+"""Tests the audit page's engine in a browser: test_engine.py BUILD chromium|firefox|webkit CLASS."""
 import hashlib
 import json
 import pathlib
