@@ -96,6 +96,7 @@ test("a start date and a place are recorded, and a child with a place elsewhere 
     await submit(page);
 
     await open(page, desk.attend);
+    await page.fill("#paper", " \u200b\u00ad");
     await submit(page);
     for (const text of [desk.choose_kindergarten, desk.paper_missing]) await sees(page.locator(".summary"), text);
     await page.selectOption("#garden", "2");
