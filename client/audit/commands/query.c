@@ -181,13 +181,12 @@ static void warn_of_cluster_options(int count, char **arguments)
 }
 
 /* A program that reads both streams as one must not find a warning among the rows. */
-static bool may_warn(const struct cli *cli)
+static bool may_warn(void)
 {
     struct stat out;
     struct stat err;
-    return cli->format == FORMAT_TABLE ||
-           (fstat(STDOUT_FILENO, &out) == 0 && fstat(STDERR_FILENO, &err) == 0 &&
-            out.st_ino != err.st_ino);
+    return isatty(STDOUT_FILENO) || (fstat(STDOUT_FILENO, &out) == 0 &&
+                                     fstat(STDERR_FILENO, &err) == 0 && out.st_ino != err.st_ino);
 }
 
 int kz_audit_query(int count, char **arguments)
@@ -214,7 +213,7 @@ int kz_audit_query(int count, char **arguments)
     const char *data = kz_cli_value(&cli, "data");
     if (data == NULL) return kz_cli_fail_usage(&query);
     warn_of_cluster_options(count, arguments);
-    if (may_warn(&cli)) kz_audit_set_trust(KZ_AUDIT_WARNS_OF_TAIL);
+    if (may_warn()) kz_audit_set_trust(KZ_AUDIT_WARNS_OF_TAIL);
 
     struct kz_ledger_access source;
     int exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);

@@ -2,7 +2,6 @@
 /* Finds the last checkpoint of a ledger, and measures the tail after it. */
 #include "client/audit/verification/signed_part.h"
 
-#include "client/audit/read_ahead.h"
 #include "client/replay/history/time_search.h"
 #include "log/tlog_tiles.h"
 
@@ -18,8 +17,10 @@ static void take_checkpoints(const struct kz_batch *batch, struct kz_signed_part
     struct kz_entry entry;
     for (uint32_t i = 0; i < batch->count; i++) {
         uint64_t index = batch->first_index + i;
-        if (kz_read_ahead_decode(batch, i, &entry, NULL) != KZ_OK || entry.type != KZ_CHECKPOINT ||
-            entry.checkpoint.at >= index)
+        uint32_t size = 0;
+        const uint8_t *record = kz_batch_record(batch, i, &size);
+        if (size < KZ_RECORD_HEADER_SIZE || kz_record_type(record) != KZ_CHECKPOINT ||
+            kz_record_decode(record, size, &entry) != KZ_OK || entry.checkpoint.at >= index)
             continue;
         part->checkpoint_index = index;
         part->last = entry.checkpoint.at;

@@ -115,8 +115,10 @@ class Tail(SignedTown):
                     self.assertIn(f"pass {end} as", self.expect(0, *words, "--data", forged, *bound).error)
                 self.assertEqual(self.expect(0, *words, "--data", forged, option, end).error, "")
         self.assertIn(f"укажите {end} ", self.expect(0, "table", "--data", forged, "--lang", "ru").error)
-        merged = subprocess.check_output([audit.PROGRAM, *map(str, queue), "--data", forged], stderr=subprocess.STDOUT)
-        self.assertEqual(merged.decode(), self.expect(0, *queue, "--data", forged).out)
+        for form in "json", "table":
+            words = *queue, "--data", forged, "-o", form
+            merged = subprocess.check_output([audit.PROGRAM, *map(str, words)], stderr=subprocess.STDOUT)
+            self.assertEqual(merged.decode(), self.expect(0, *words).out)
         self.assertEqual(self.expect(0, "table", "--data", self.write(self.lines[:self.ends[1] + 1])).error, "")
 
     def test_a_period_that_begins_in_the_tail_is_not_called_clean(self):

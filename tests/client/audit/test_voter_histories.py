@@ -67,6 +67,7 @@ class SharedCases(Verdicts):
     def test_each_proof_has_its_verdict(self):
         for case in json.loads((TESTS / "client/replay/proof/signers.json").read_text()):
             history = [{"cluster": cluster * 32, "id": node, "from": first, "until": until}
+                       | ({"outdated": True} if "outdated" in case else {})
                        for cluster, nodes, first, until in case["history"] for node in nodes]
             file = cluster_file("b" * 32, {int(node): until for node, until in case["nodes"].items()}, history)
             for cluster, at, nodes, verdict in case["proofs"]:
@@ -118,6 +119,16 @@ class Chain(Verdicts):
         ledger = Ledger([1, 2, 3]).sign().change([1, 2, 3], [4])
         file = ledger.file()
         self.assertNotEqual(self.verify(ledger.sign([1, 2]), file), REFUSED)
+
+    def test_a_standby_of_an_updated_file_may_be_promoted_after_its_history(self):
+        first = Ledger([1, 2, 3]).sign().change([1, 2]).sign().change([1, 2], [4]).sign()
+        ledger = first.copy().change([1, 2, 4]).sign([1, 4]).change([1, 2, 4], [5]).sign([1, 4])
+        self.assertNotEqual(self.verify(ledger, ledger.file(first.history(), with_retired=True)), REFUSED)
+
+    def test_a_proof_that_is_newer_than_the_history_asks_for_a_newer_file(self):
+        first, ledger = grown()
+        self.assertEqual(self.check(first.copy().sign().proof, ledger.file(first.history())), REFUSED)
+        self.assertIn("try a newer file", self.said.error)
 
     def test_standbys_neither_help_a_forger_nor_hinder_a_voter(self):
         ledger = Ledger([1, 2, 3]).sign().change([1, 2, 3], [4, 5]).sign()

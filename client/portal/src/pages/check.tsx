@@ -216,7 +216,7 @@ function Result({ isDisputed, warning, ...checked }: Checked & { isDisputed: boo
         {right ? check.by_device : check.what_now}
       </p>
       {time && since ? <Since time={time} now={since} /> : time && <p class="quiet">{`${dayMonth(time)}, ${hour(time)}`}</p>}
-      {right && report.hasFormerKeys && <p>{check.former_keys}</p>}
+      {right && report.hasFormerKeys && <p class="card">{check.former_keys}</p>}
       {warning}
       <ul class="card rows open findings">
         {findings.map((finding) => (

@@ -10,6 +10,7 @@ import { checkVoters, type Cluster, isLost, isSignedByPresent } from "./signers"
 
 interface Case {
   name: string;
+  outdated?: true;
   /** The last entry of each node of the cluster "b", or 0. */
   nodes: Record<string, number>;
   history: [cluster: string, ids: number[], from: number, until: number][];
@@ -27,13 +28,13 @@ async function verdictOf(file: Cluster, note: string): Promise<string> {
   return (await isSignedByPresent(file, checkpoint)) ? "green" : "former keys";
 }
 
-for (const { name, nodes: listed, history, proofs } of cases) {
+for (const { name, nodes: listed, history, outdated, proofs } of cases) {
   test(`the phone agrees with kezek-audit: ${name}`, async () => {
     const file: Cluster = {
       cluster: "b".repeat(32),
       nodes: Object.entries(listed).map(([id, until]) => ({ id: +id, key: nodes[+id].key, ...(until > 0 && { until }) })),
       "cluster nodes": history.flatMap(([cluster, ids, from, until]) =>
-        ids.map((id) => ({ cluster: cluster.repeat(32), id, key: nodes[id].key, from, until })),
+        ids.map((id) => ({ cluster: cluster.repeat(32), id, key: nodes[id].key, from, until, outdated })),
       ),
     };
     for (const [cluster, at, ids, verdict] of proofs) {

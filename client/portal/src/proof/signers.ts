@@ -78,12 +78,13 @@ export async function isSignedByPresent(file: Cluster, checkpoint: Checkpoint): 
   const last = endOf(historyOf(file));
   const nodes = file.nodes.filter(({ until }) => !until);
   const voters = votersAt(periodsOf(file, file.cluster), last);
+  const isOutdated = historyOf(file).some((period) => "outdated" in period && period.outdated === true);
   const hasLostVoter = file.nodes.some((node) => node.until && voters.some(({ key }) => key === node.key));
 
   if (checkpoint.cluster !== file.cluster) return false;
   if (voters.length === 0 || hasLostVoter) return isSignedBy(nodes);
   // The other nodes are standbys, unless they may have been promoted after the history ends.
-  return (await isSignedBy(voters)) && (checkpoint.size <= last || isSignedBy(nodes));
+  return (await isSignedBy(voters)) && ((checkpoint.size <= last && !isOutdated) || isSignedBy(nodes));
 }
 
 /** Whether NOW is a later file of the cluster that KNOWN describes. A key may retire, but it stays in the file. */

@@ -127,6 +127,9 @@ test("a proof that former keys signed says so, and is compared with today's ledg
   assert.deepEqual(await reportOn([A, old, 30]), { right: true, hasFormerKeys: true });
   assert.equal((await reportOn([A, old, 30], branch(20))).right, false);
   assert.equal(recall("checkpoint"), undefined);
+  gateway.head = [A, strangers, 70];
+  assert.deepEqual(await reportOn([A, old, 30]), { right: true, hasFormerKeys: true });
+  gateway.head = [A, three, 60];
   gateway.hasTiles = false;
   assert.deepEqual(await reportOn([A, old, 30], branch(20)), { right: true, hasFormerKeys: true });
   assert.equal(recall("checkpoint"), undefined);

@@ -94,7 +94,9 @@ async function compareAll({ file, seen, isRestored }: Trust, checkpoint: Checkpo
   if (seen && isRestored && head?.cluster === file!.cluster && head.size <= seen.size) results.push(false);
   if (head !== checkpoint) {
     const isSigned = head && (await checkVoters(file!, head)).right;
-    results.push(isSigned && (await agree(head!, newest(checkpoint, seen ?? null, ""))));
+    if (isSigned) results.push(await agree(head!, newest(checkpoint, seen ?? null, "")));
+    // A head that is newer than the file says nothing against a proof of the same cluster.
+    else results.push(checkpoint.cluster === file!.cluster ? undefined : isSigned);
   }
   if (results.length === 0) return [];
   const right = !results.includes(false) && (results.includes(undefined) ? undefined : true);

@@ -53,8 +53,9 @@ class Voters(Case):
         shutil.copytree(first.directory, place / "stolen")
         first.start().wait_ready()
 
-        for change, number in [(self.add, 2), (self.add, 3), (self.add, 4), (self.remove, 1),  # growth, a replacement
-                               (self.remove, 2), (self.remove, 3), (self.add, 5), (self.remove, 4)]:  # one voter, another
+        # The cluster grows, replaces a node, shrinks to one voter, and replaces that one.
+        for change, number in [(self.add, 2), (self.add, 3), (self.add, 4), (self.remove, 1),
+                               (self.remove, 2), (self.remove, 3), (self.add, 5), (self.remove, 4)]:
             change(number)
 
         last = self.nodes[5]
