@@ -52,7 +52,9 @@ test("a restore that lost nothing is right, and one that lost entries says so", 
     await proofOf(first.application);
     await checkNumber(page, first, check.right);
     await page.getByText(check.restored).waitFor();
+    assert.equal(await page.getByText(check.former_keys).count(), 0);
     await checkFile(page, first, check.right);
+    await page.getByText(check.former_keys).waitFor();
     await onPhone((other) => checkFile(other, first, check.right));
 
     await town.back_up("older");
