@@ -71,7 +71,8 @@ class SharedCases(Verdicts):
                        for cluster, nodes, first, until in case["history"] for node in nodes]
             file = cluster_file("b" * 32, {int(node): until for node, until in case["nodes"].items()}, history)
             for cluster, at, nodes, verdict in case["proofs"]:
-                line = {"at": at, "version": 3, "queues": 0, "root": "00" * 32, "state": "00" * 16, "results": "00" * 32}
+                line = {"at": at, "version": 3, "queues": 0, "root": "00" * 32, "state": "00" * 16,
+                        "results": "00" * 32}
                 line = second.signed_by(cluster * 32, line, [signer(abs(node)) for node in nodes])
                 for node, signature in zip(nodes, line["signatures"]):
                     if node < 0:  # A negative id stands for a wrong signature.
@@ -106,7 +107,7 @@ class Chain(Verdicts):
             for file in ledger.file(), ledger.file(history=[], with_retired=True):
                 self.assertEqual(self.both(before.copy().pad(last).sign([1, 2]), file), (REFUSED, REFUSED))
                 self.verify(before.copy().pad(last).sign([1, 2]), file)
-                self.assertRegex(self.said.error, "0 of 3 nodes.* node 1 signed with was retired after entry [45]. Keep")
+                self.assertRegex(self.said.error, "0 of 3 nodes.* 1 signed with was retired after entry [45]. Keep")
 
     def test_former_voters_cannot_appoint_those_who_sign_after_the_history(self):
         _, ledger = grown()

@@ -79,7 +79,8 @@ class Ledger:
         ends = [change[0] - 1 for change in self.changes[1:]] + [len(self.records)]
         for (first, cluster, voters, _), until in zip(self.changes, ends):
             for node in voters:
-                same = [one for one in periods if (one["cluster"], one["id"], one["until"]) == (cluster, node, first - 1)]
+                same = [one for one in periods
+                        if (one["cluster"], one["id"], one["until"]) == (cluster, node, first - 1)]
                 if same:
                     same[0]["until"] = until
                 else:

@@ -77,7 +77,8 @@ class Describe(unittest.TestCase):
 
     def test_only_the_history_needs_the_whole_ledger_and_a_part_of_it_is_not_printed(self) -> None:
         self.kezek("territory", "set", 1, "--name", "Семей", "--utc-offset-minutes", 300)
-        application = {"type": "application", "territory": 1, "birth_year": 2023, "kind": "ordinary", "category": "general"}
+        application = {"type": "application", "territory": 1, "birth_year": 2023, "kind": "ordinary",
+                       "category": "general"}
         self.kezek("load", "-", stdin="".join(json.dumps(application | {"child": f"{n + 1:032x}"}) + "\n"
                                               for n in range(CHILDREN)))
         for when, warning in ("never", "^$"), ("restored", "^$"), ("always", "warning: cannot read the voter history"):

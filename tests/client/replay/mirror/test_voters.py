@@ -15,7 +15,8 @@ class Voters(Case):
         return self.run_program(KEZEK, *map(str, words), "--endpoints", endpoints)
 
     def write(self, name: str) -> int:
-        return json.loads(self.kezek("territory", "set", 1, "--name", name, "--utc-offset-minutes", 300, "-o", "json"))["index"]
+        said = self.kezek("territory", "set", 1, "--name", name, "--utc-offset-minutes", 300, "-o", "json")
+        return json.loads(said)["index"]
 
     def export(self, mirror: Follower) -> str:
         return self.run_program(KEZEK_AUDIT, "export", "--data", str(mirror.data))
