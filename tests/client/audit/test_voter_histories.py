@@ -109,6 +109,12 @@ class Chain(Verdicts):
                 self.verify(before.copy().pad(last).sign([1, 2]), file)
                 self.assertRegex(self.said.error, "0 of 3 nodes.* 1 signed with was retired after entry [45]. Keep")
 
+    def test_the_chain_does_not_overrule_the_history(self):
+        ledger = Ledger([1, 2, 3, 4]).sign()
+        forged = ledger.copy().change([1, 2, 3]).sign([1, 2])
+        self.assertEqual(self.verify(forged, ledger.file()), FORMER)
+        self.assertEqual(self.verify(forged, ledger.pad(30).file()), REFUSED)
+
     def test_former_voters_cannot_appoint_those_who_sign_after_the_history(self):
         _, ledger = grown()
         forged = Ledger([1]).change([1], [2, 3, 100]).sign()
