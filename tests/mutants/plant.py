@@ -8,7 +8,7 @@ import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PLACE = ROOT / "build" / "mutants"
-PARTS = ("CMakeLists.txt", "client", "log", "node", "ops", "statemachine", "tests")
+PARTS = ("CMakeLists.txt", "client", "docs", "log", "node", "ops", "statemachine", "tests")
 PRODUCT = ("client", "log", "node", "statemachine")
 
 Mutant = tuple[str, ...]
@@ -35,22 +35,23 @@ def plant(texts: dict[pathlib.Path, str], mutant: Mutant) -> dict[pathlib.Path, 
 
 
 class Copy:
-    """The sources in build/mutants. It stays there, so that the next run builds only what has changed."""
+    """The sources in a folder under build. It stays there, so that the next run builds only what has changed."""
 
-    def __init__(self) -> None:
+    def __init__(self, place: pathlib.Path = PLACE, changed: dict[pathlib.Path, str] | None = None) -> None:
+        self.place = place
         self.texts = sources()
         for part in PARTS:
             files = [ROOT / part] if (ROOT / part).is_file() else (ROOT / part).rglob("*")
             for file in files:
                 if file.is_file() and not {"__pycache__", "node_modules"} & set(file.parts):
-                    self.write(file.relative_to(ROOT), file.read_bytes())
-        self.run("cmake", "-G", "Ninja", "-S", PLACE / "tree", "-B", PLACE / "build", "-DCMAKE_BUILD_TYPE=Debug",
+                    path = file.relative_to(ROOT)
+                    self.write(path, changed[path].encode() if changed and path in changed else file.read_bytes())
+        self.run("cmake", "-G", "Ninja", "-S", place / "tree", "-B", place / "build", "-DCMAKE_BUILD_TYPE=Debug",
                  "-DCMAKE_C_FLAGS_DEBUG=-O1")
 
-    @staticmethod
-    def write(path: pathlib.Path, data: bytes) -> None:
+    def write(self, path: pathlib.Path, data: bytes) -> None:
         """Writes a file only where it differs, so that what has not changed is not built again."""
-        copy = PLACE / "tree" / path
+        copy = self.place / "tree" / path
         if not copy.exists() or copy.read_bytes() != data:
             copy.parent.mkdir(parents=True, exist_ok=True)
             copy.write_bytes(data)
@@ -68,14 +69,14 @@ class Copy:
         for path, text in changed.items():
             self.write(path, text.encode())
         try:
-            self.run("cmake", "--build", PLACE / "build", "--target", *programs)
+            self.run("cmake", "--build", self.place / "build", "--target", *programs)
         finally:
             for path in changed:
                 self.write(path, self.texts[path].encode())
-        folder = PLACE / "programs" / programs[0] / mutant[0].split(":")[0]
+        folder = self.place / "programs" / programs[0] / mutant[0].split(":")[0]
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
         for program in programs:
-            library = PLACE / "build" / "bin" / f"lib{program}.so"
+            library = self.place / "build" / "bin" / f"lib{program}.so"
             shutil.copy2(library if library.exists() else library.with_name(program), folder)
         return folder

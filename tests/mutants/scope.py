@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The functions on which G1, G2, G8 and G9 rest, by area. Timers, pacing, rate limits and messages are left out.
+
+Each file lists the functions that are mutated, or after "except" those that are not. An empty list means all of them.
+The area "storage" also has every sync in the product.
+"""
+
+AREAS = {
+    "raft": {
+        "node/core/raft/driver.c": """except timeout_deadline kz_driver_tick kz_driver_postpone_election
+            kz_driver_set_round_trips kz_driver_deadline""",
+        "node/core/raft/driver_append_entries.c": "end_of_run send_entries matches_own_log kz_driver_loaded",
+        "node/core/raft/driver_receive.c": "",
+        "node/core/raft/driver_start.c": "adopt_log make_entries start_libraft",
+        "node/core/raft/driver_step.c": "",
+        "node/core/raft/entry_term_history.c": "",
+        "node/core/raft/member_lookup.c": "kz_member_find kz_member_votes kz_member_voters kz_member_is_key",
+        "node/core/raft/membership_history.c": "except kz_memberships_finish",
+        "node/core/raft/tail_cache.c": "",
+    },
+    "reads": {
+        "node/core/clients/answers.c": "",
+        "node/core/clients/membership_changes.c": "is_settled evaluate",
+        "node/core/clients/membership_checks.c": "check_signed count_others check_majority",
+        "node/core/clients/proposals.c": "decide is_confirmed process_deferred kz_proposals_run",
+        "node/core/clients/read_requests.c": "except kz_reads_finish add is_late",
+        "node/core/ledger/storage_requests.c": "kz_storage_write kz_storage_on_stored kz_storage_on_failed",
+        "node/core/peers/connection_table.c": "kz_links_end_step",
+        "node/core/peers/membership_view.c": "kz_core_members",
+        "node/core/step/committed_entries.c": "",
+        "node/core/step/core.c": "request_vote_write end_step",
+        "node/core/step/events.c": "on_pair on_stored",
+    },
+    "storage": {
+        "log/append.c": """update_term_index update_high_water_mark refuse_poisoned poisons kz_log_end_change
+            apply_write append_to_lmdb append_to_wal confirm_record store kz_log_append kz_log_flush_wal""",
+        "log/files/identity_and_vote_file.c": "",
+        "log/files/wal_and_mark_io.c": "clear kz_wal_file_open kz_wal_file_sync",
+        "log/ledger/wal.c": "",
+        "node/shell/disk/ledger_writer.c": "report_write on_written append write_group",
+        "node/shell/disk/vote_writer.c": "",
+    },
+    "checkpoints": {
+        "client/audit/verification/checkpoint_checks.c": "compare kz_checkpoint_checks_take",
+        "client/replay/proof/checkpoint_verifier.c": """except kz_checkpoint_verifier_create
+            kz_checkpoint_verifier_destroy kz_verifier_report_root_mismatch""",
+        "client/replay/proof/signed_checkpoint.c": "verify_node verify_all kz_signed_checkpoint_check",
+        "client/replay/proof/signers.c": "except kz_signers_explain",
+        "node/core/ledger/checkpoints.c": "",
+        "node/core/ledger/digest_and_version_agreement.c": """hashes_in_entry verify_hashes verify_entry
+            kz_agreement_applied kz_agreement_on_hashed kz_agreement_on_report count_reports majority_of
+            kz_agreement_evaluate""",
+    },
+    "rights": {
+        "node/core/clients/authorization.c": "except deny kz_authorization_refused counter_of kz_quota_count "
+                                             "kz_quota_wait_ms",
+        "node/core/clients/proposals.c": "find_denial",
+        "node/core/clients/read_access.c": "",
+        "node/core/clients/session_handshake.c": "kz_sessions_admit_watch refresh_principal",
+        "node/core/peers/identity_pins.c": "kz_durable_has_regressed kz_pins_match",
+        "node/core/step/events.c": "on_peer_frame on_client_frame",
+        "node/core/step/peer_admission.c": "is_same_cluster names_key is_admitted check_no_rollback may_admit",
+        "node/shell/signature_pool.c": "verify_command verify_commands",
+        "statemachine/rules/entry_authorization.c": "",
+    },
+}
