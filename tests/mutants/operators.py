@@ -85,7 +85,8 @@ class Source:
             elif word == "if" and not any(at < other < self.partner[at + 1] for other in logical):
                 yield "skip", at + 2, self.partner[at + 1] - 1, at
             elif SYNC.fullmatch(word) and self.words[at + 1] == "(":
-                yield "unsync", self.operand_limit(at, -1) if self.words[at - 1] == "->" else at, self.partner[at + 1], at
+                first = self.operand_limit(at, -1) if self.words[at - 1] == "->" else at
+                yield "unsync", first, self.partner[at + 1], at
             elif word in ("&&", "||"):
                 first = self.operand_limit(at, -1)
                 if self.words[first - 1] != word:
