@@ -72,6 +72,10 @@ class Resume(unittest.TestCase):
                 self.assertTrue(select.select([orphan], [], [], TIMEOUT_S)[0], "a process was left behind")
                 self.check(["--resume"], 0, ALL[1:], COMPLETE)
 
+    def test_a_skipped_case_does_not_hide_a_failed_one(self) -> None:
+        self.write(slice1="echo SKIPPED: one case; exit 1")
+        self.check(["--only", "sliced"], 1, ALL[:3], "VIOLATED")
+
     def test_a_second_program_cannot_use_a_running_run(self) -> None:
         self.hang_in_second_slice()
         self.check([], 2, [], "another ops/torture is using")
