@@ -20,6 +20,7 @@ import traceback
 from collections.abc import Callable
 
 import cluster
+import crashes
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAMS = pathlib.Path(cluster.PROGRAM).parent
@@ -27,7 +28,12 @@ NOT_RUN = 77
 
 
 class Violation(AssertionError):
-    """A promise was broken."""
+    """A guarantee was broken. A wait that merely took too long raises TimeoutError instead, which CI may repeat."""
+
+    def __init__(self, what: str) -> None:
+        super().__init__(what)
+        # unittest reports only after its last case, so a later case that hangs would hide this.
+        print(f"Violation: {what}", file=sys.stderr, flush=True)
 
 
 class Skip(Exception):
@@ -100,8 +106,8 @@ class Load:
         self.answers = nodes.directory / f"{name}.jsonl"
         arguments = [nodes.endpoints, "1", str(rate), str(seed % 2**64), str(self.answers)]
         self.answers.unlink(missing_ok=True)
-        self.process = subprocess.Popen([str(PROGRAMS / "kezek-loader"), *arguments], stdout=subprocess.PIPE, text=True,
-                                        env=os.environ | ({"KEZEK_KEY": str(key)} if key else {}))
+        self.process = crashes.start("the loader", [PROGRAMS / "kezek-loader", *arguments], stdout=subprocess.PIPE,
+                                     text=True, env=os.environ | ({"KEZEK_KEY": str(key)} if key else {}))
         self.acknowledged = self.unknown = 0
         cluster.wait_for(lambda: self.answers.exists() or self.process.poll() is not None, what="the loader's start")
 

@@ -27,6 +27,7 @@ import sys
 import tempfile
 import time
 
+import crashes
 import tls
 
 os.environ["PATH"] += ":/usr/sbin:/sbin"  # An ordinary user's PATH lacks tools such as tc.
@@ -205,6 +206,7 @@ class Node:
         self.roster = roster
         self.cluster_id = CLUSTER_ID
         self.extra: list[str] = []
+        self.crash_signals: tuple[int, ...] = crashes.SIGNALS
         self.process: subprocess.Popen | None = None
 
     @property
@@ -221,10 +223,8 @@ class Node:
     def start(self, *extra: str) -> "Node":
         """Starts the process with these flags beside the usual; does not wait for anything."""
         assert self.process is None, f"node {self.number} is running already"
-        with self.journal.open("ab") as journal:
-            self.process = subprocess.Popen([*self.arguments(), *extra], stderr=journal,
-                                            stdout=subprocess.DEVNULL, stdin=subprocess.DEVNULL,
-                                            env=os.environ | self.environment)
+        self.process = crashes.start(f"node {self.number}", [*self.arguments(), *extra], self.journal,
+                                     self.crash_signals, stdout=subprocess.DEVNULL, env=os.environ | self.environment)
         return self
 
     def is_running(self) -> bool:
@@ -336,7 +336,8 @@ class Notified:
 
 
 class Cluster:
-    """COUNT nodes that know of each other. Leaving the context ends them; after a failure the directory stays."""
+    """COUNT nodes that know of each other. Leaving the context ends them, and raises crashes.Crash if any watched
+    program has crashed. After a failure the directory stays."""
 
     def __init__(self, count: int = 3, *extra: str, directory: pathlib.Path | None = None, hosts: list[str] | None = None):
         hosts = hosts or ["127.0.0.1"] * count
@@ -357,10 +358,15 @@ class Cluster:
         for node in self.nodes:
             if node.is_running():
                 node.kill()
-        if failure is None:
+            elif node.process is not None and node.process.returncode > 0:  # This may explain a time-out.
+                print(f"\nnode {node.number} stopped by itself:\n{node.log()[-2000:]}", file=sys.stderr)
+        crashed = crashes.collect()
+        if failure is None and not crashed:
             shutil.rmtree(self.directory)
         else:
             print(f"kept: {self.directory}", file=sys.stderr)
+        if crashed:
+            raise crashes.Crash(f"{', '.join(crashed)}; the report is printed above")
 
     def joiner(self, number: int, in_place_of: Node | None = None) -> Node:
         """A further node, empty, that waits to be added; with the ports of a node that is gone."""

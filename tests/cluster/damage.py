@@ -189,6 +189,7 @@ class Damage:
         said = HINT.search(last_line(lost))
         joiner = self.nodes.joiner(int(said[1]), in_place_of=lost)
         self.nodes.nodes.remove(lost)
+        joiner.crash_signals = lost.crash_signals
         joiner.start(*SCRUB)
         attack.run("kezek", *said[2].split()[1:], "--endpoints", self.nodes.endpoints, stderr=subprocess.DEVNULL)
         joiner.wait_ready()
@@ -278,6 +279,8 @@ class Damage:
 def attack_files(options: argparse.Namespace, draw: random.Random, figures: dict) -> None:
     """The attack."""
     with cluster.Cluster(3) as nodes:
+        for node in nodes:
+            node.crash_signals = ()  # LMDB may crash on a damaged page. await_outcome() checks what follows.
         damage = Damage(nodes, draw, options.seed)
         nodes.start(*SCRUB).wait_ready()
         attack.found_town(nodes)

@@ -17,6 +17,7 @@ import unittest
 
 import agreement
 import cluster
+import crashes
 
 PROGRAMS = pathlib.Path(cluster.PROGRAM).parent
 RATE = 300  # commands a second: a cluster that has something to do
@@ -37,8 +38,8 @@ class Load:
     def __init__(self, nodes: cluster.Cluster, endpoints: str):
         self.path = nodes.directory / "answers.jsonl"
         run("kezek", "territory", "set", 1, "--name", "Қала", "--utc-offset-minutes", 300, "--endpoints", endpoints)
-        self.process = subprocess.Popen([str(PROGRAMS / "kezek-loader"), endpoints, "1", str(RATE), "7", str(self.path)],
-                                        stdout=subprocess.PIPE, text=True)
+        self.process = crashes.start("the loader", [PROGRAMS / "kezek-loader", endpoints, "1", str(RATE), "7", self.path],
+                                     stdout=subprocess.PIPE, text=True)
 
     def end(self) -> int:
         """Returns: how many were acknowledged; the fate of all is known."""

@@ -15,6 +15,7 @@ import subprocess
 import unittest
 
 import cluster
+import crashes
 from founding import run
 
 PROGRAMS = pathlib.Path(cluster.PROGRAM).parent
@@ -41,8 +42,8 @@ class Snapshot(unittest.TestCase):
     def save_under_load(self) -> dict:
         """Saves while a loader writes. Returns: what the save told; what was acknowledged before is in it."""
         answers = self.old.directory / "answers.jsonl"
-        loader = subprocess.Popen([str(PROGRAMS / "kezek-loader"), self.endpoints, "1", str(RATE), "7", str(answers)],
-                                  stdout=subprocess.DEVNULL)
+        loader = crashes.start("the loader", [PROGRAMS / "kezek-loader", self.endpoints, "1", str(RATE), "7", answers],
+                               stdout=subprocess.DEVNULL)
         self.addCleanup(loader.kill)
         cluster.wait_for(lambda: answers.exists() and len(acknowledged(answers)) >= BEFORE, what="acknowledgements")
         before = acknowledged(answers)

@@ -25,6 +25,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "cluster"))
 
 import cluster  # noqa: E402
 import contract  # noqa: E402
+import crashes  # noqa: E402
 
 KEZEK = os.environ.get("KEZEK", "kezek")
 AUDIT = os.environ.get("KEZEK_AUDIT", "kezek-audit")
@@ -153,8 +154,7 @@ class Town:
     # ---- The gateway ----
 
     def start(self, name: str, *words: object) -> None:
-        with (self.directory / f"{name}.log").open("ab") as journal:
-            self.processes[name] = subprocess.Popen([GATEWAY, *map(str, words)], stderr=journal, stdin=subprocess.DEVNULL)
+        self.processes[name] = crashes.start(name, [GATEWAY, *map(str, words)], self.directory / f"{name}.log")
 
     def start_keys(self) -> None:
         socket = self.directory / "keys.socket"
@@ -212,7 +212,8 @@ class Town:
             process.terminate()
         wrong = {name: process.returncode for name, process in self.processes.items() if process.wait() != 0}
         self.nodes.__exit__(failure or (AssertionError if wrong else None))
-        assert not wrong, f"these ended with a fault: {wrong}"
+        if wrong:
+            raise crashes.Crash(f"these ended with a fault: {wrong}")
 
     def fill_listeners(self) -> None:
         """Takes all places of those who listen to events, and keeps them in `listeners`."""

@@ -15,6 +15,7 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "cluster"))
 
 import cluster  # noqa: E402
+import crashes  # noqa: E402
 
 KEZEK = os.environ.get("KEZEK", "kezek")
 KEZEK_AUDIT = os.environ.get("KEZEK_AUDIT", "kezek-audit")
@@ -31,9 +32,8 @@ class Follower:
         self.process = None
 
     def start(self, *extra: str) -> "Follower":
-        with self.journal.open("a") as journal:
-            self.process = subprocess.Popen([KEZEK_AUDIT, "follow", "--data", str(self.data), *self.cluster, *extra],
-                                            stderr=journal, stdin=subprocess.DEVNULL)
+        command = [KEZEK_AUDIT, "follow", "--data", str(self.data), *self.cluster, *extra]
+        self.process = crashes.start("the follower", command, self.journal)
         return self
 
     def log(self) -> str:
