@@ -1,33 +1,47 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Runs a test command for CI, repeats failed tests that start processes, and ends with the reason for a failure.
+"""Runs a test command for CI, repeats time-outs and browser tests, and ends with the reason for a failure.
 
     retry.py BUILD COMMAND...
 
 COMMAND must end with one run of ctest in the directory BUILD, with `--output-junit results.xml`. If that file is
 missing afterwards, the command failed before the tests, and nothing is repeated.
+
+A failure is final unless reason_not_to_repeat() recognizes it as harmless. A race is exactly the kind of bug that
+disappears when its test runs again alone, so evidence of a bug is never repeated.
 """
 import collections
 import dataclasses
+import enum
 import json
 import pathlib
 import re
 import subprocess
 import sys
-from xml.etree import ElementTree
+
+import evidence
 
 RESULTS = "results.xml"
 # A test can start a node, a client or a browser only if it is told where the program is.
 PROGRAM_VARIABLE = re.compile(r"(KEZEK|KEZEKD|KEZEK_AUDIT|KEZEK_GATEWAY|CHROMIUM)=")
+# A test's name and output in ctest's log. Unlike the JUnit file, the log does not truncate a long output.
+LOGGED_TEST = re.compile(r"^\d+/\d+ Test: (\S+)\n.*?^Output:\n-+\n(.*?)<end of output>\nTest time =",
+                         re.MULTILINE | re.DOTALL)
 # A line of ctest's summary, such as "  12 - cluster_names (Timeout)". Newer versions append the labels.
 SUMMARY_LINE = re.compile(r"^\s+\d+ - (\S+) \((.+?)\)", re.MULTILINE)
 # The first line of a failure in the output of TAP, Node's test runner, unittest, Python, cmocka or a sanitizer.
 FAILURE_LINE = re.compile(r"\s*not ok |✖ failing tests|FAIL: |ERROR: |Traceback |\[  (ERROR   |FAILED  )\]"
-                          r"|==\d+==ERROR|.*: runtime error: ")
+                          r"|==\d+==ERROR|.*: runtime error: |(# )?Crash: ")
 EXCERPT_LINES = 50
 TAIL_LINES = 12
 LINE_SIZE_MAX = 400
 EXPLAINED_TESTS_MAX = 3
+
+
+class Kind(enum.Enum):
+    UNIT = enum.auto()
+    PROCESSES = enum.auto()
+    BROWSER = enum.auto()
 
 
 @dataclasses.dataclass
@@ -38,26 +52,42 @@ class Failure:
 
 
 def read_failures(build: pathlib.Path, console: str) -> list[Failure]:
-    """Combines ctest's summary, which has each verdict, with its JUnit file, which has each test's output."""
+    """Combines ctest's summary, which has each verdict, with its log, which has each test's output."""
     if not (build / RESULTS).exists():
         return []
-    outputs = {case.get("name"): case.findtext("system-out", "")
-               for case in ElementTree.parse(build / RESULTS).iter("testcase")}
+    outputs = dict(LOGGED_TEST.findall((build / "Testing/Temporary/LastTest.log").read_text(errors="replace")))
     summary = console.rpartition("tests failed out of")[2]
     listed = summary.partition("The following tests FAILED:")[2]
     return [Failure(name, verdict, outputs[name]) for name, verdict in SUMMARY_LINE.findall(listed)]
 
 
-def find_process_tests(build: pathlib.Path) -> set[str]:
-    """Returns the tests that may be repeated. A test that declares nothing counts as a unit test."""
+def read_kinds(build: pathlib.Path) -> dict[str, Kind]:
+    """Returns the kind of each test. A test that declares nothing counts as a unit test."""
     listing = subprocess.run(["ctest", "--show-only=json-v1"], cwd=build, stdout=subprocess.PIPE, check=True).stdout
-    names = set()
+    kinds = {}
     for test in json.loads(listing)["tests"]:
         properties = {item["name"]: item["value"] for item in test.get("properties", [])}
-        has_program = any(PROGRAM_VARIABLE.match(variable) for variable in properties.get("ENVIRONMENT", []))
-        if has_program or "processes" in properties.get("LABELS", []):
-            names.add(test["name"])
-    return names
+        programs = {match[1] for match in map(PROGRAM_VARIABLE.match, properties.get("ENVIRONMENT", [])) if match}
+        if "CHROMIUM" in programs:
+            kinds[test["name"]] = Kind.BROWSER
+        elif programs or "processes" in properties.get("LABELS", []):
+            kinds[test["name"]] = Kind.PROCESSES
+        else:
+            kinds[test["name"]] = Kind.UNIT
+    return kinds
+
+
+def reason_not_to_repeat(failure: Failure, kind: Kind) -> str | None:
+    """Returns why FAILURE is final, or None if the test may be repeated."""
+    if line := evidence.find_evidence(failure.output):
+        return f"shows a bug: {line[:LINE_SIZE_MAX]}"
+    if failure.verdict not in ("Failed", "Timeout"):
+        return "crashed or did not start"
+    if kind == Kind.UNIT:
+        return "is a unit test"
+    if kind == Kind.BROWSER or evidence.is_only_timeout(failure.verdict, failure.output):
+        return None
+    return "has a failure that is not a time-out"
 
 
 def excerpt(output: str) -> str:
@@ -112,10 +142,11 @@ def main(build: pathlib.Path, command: list[str]) -> int:
         print(f"\nCI FAILED: {' '.join(command)} exited with status {process.returncode} outside the tests. "
               "The reason is printed above.")
         return 1
-    process_tests = find_process_tests(build)
-    if any(failure.name not in process_tests for failure in failures):
-        report(sorted(failures, key=lambda failure: failure.name in process_tests),
-               "Nothing was repeated, because a unit test failed (see docs/internals/testing.md).")
+    kinds = read_kinds(build)
+    reasons = {failure.name: reason_not_to_repeat(failure, kinds[failure.name]) for failure in failures}
+    failures.sort(key=lambda failure: reasons[failure.name] is None)
+    if reason := reasons[failures[0].name]:
+        report(failures, f"Nothing was repeated (see docs/internals/testing.md), because {failures[0].name} {reason}")
         return 1
     return 0 if all(repeat(build, failure) for failure in failures) else 1
 
