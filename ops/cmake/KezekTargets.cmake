@@ -123,6 +123,13 @@ function(kz_shorten)
     endif()
 endfunction()
 
+# kz_mostly_waits(tests...)
+# Runs these tests one after the other from the start of a run, beside the browser tests. Those keep the cores busy, so
+# the waiting costs no time there. Later in the run, it would leave cores idle.
+function(kz_mostly_waits)
+    set_tests_properties(${ARGN} PROPERTIES COST 150 RESOURCE_LOCK waiting_${ARGV0})
+endfunction()
+
 # kz_long_only(tests...)
 # Excludes these tests from the debug build's runs. The long suite runs them in the release build and with sanitizers.
 function(kz_long_only)
@@ -150,15 +157,20 @@ endfunction()
 
 # kz_fuzz(NAME source DECODER files... [LINKS libraries...])
 # Declares a libFuzzer program whose corpus is tests/fuzz/corpus/NAME. DECODER lists the source files for which
-# tests/fuzz/run reports line coverage. The target exists only if KZ_FUZZ is on.
+# tests/fuzz/run reports line coverage. A plain debug build links the target with tests/fuzz/replay.c instead of
+# libFuzzer, so that CI notices a target that no longer builds. Other builds do not have the target.
 function(kz_fuzz name)
-    if(NOT KZ_FUZZ)
+    if(NOT KZ_FUZZ AND NOT TARGET kz_fuzz_replay)
         return()
     endif()
     cmake_parse_arguments(arg "" "" "DECODER;LINKS" ${ARGN})
     add_executable(${name} ${arg_UNPARSED_ARGUMENTS})
     target_link_libraries(${name} PRIVATE kz_options ${arg_LINKS})
-    target_link_options(${name} PRIVATE -fsanitize=fuzzer)
+    if(KZ_FUZZ)
+        target_link_options(${name} PRIVATE -fsanitize=fuzzer)
+    else()
+        target_link_libraries(${name} PRIVATE kz_fuzz_replay)
+    endif()
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/fuzz)
     list(JOIN arg_DECODER " " decoder)
     set_property(TARGET kz_options APPEND PROPERTY KZ_FUZZ_TARGETS "${name} ${decoder}")

@@ -24,7 +24,7 @@ foreach(name checkpoints faulty_peer founding hostile_portal leading membership 
 endforeach()
 kz_cluster_test(cluster_disk_full disk_full.py DiskFull)
 kz_cluster_test(cluster_map_full disk_full.py MapFull)
-set_tests_properties(cluster_disk_full cluster_membership cluster_stuck_reader PROPERTIES COST 100)
+set_tests_properties(cluster_disk_full cluster_stuck_reader PROPERTIES COST 100)
 kz_cluster_test(cluster_btrfs file_systems.py Btrfs)
 kz_cluster_test(cluster_ext4 file_systems.py Ext4)
 kz_cluster_test(cluster_xfs file_systems.py Xfs)
@@ -33,8 +33,10 @@ kz_cluster_test(cluster_agreement test_agreement.py)
 kz_cluster_test(cluster_memory_saving test_faulty_memory.py Saving)
 kz_cluster_test(cluster_memory_running test_faulty_memory.py Running)
 set_tests_properties(cluster_memory_running PROPERTIES LABELS release)
+kz_cluster_test(cluster_crashes test_crashes.py)
 kz_cluster_test(cluster_guide test_guide.py)
 kz_cluster_test(cluster_names test_names.py)
+kz_mostly_waits(cluster_membership cluster_names cluster_weekend)
 kz_cluster_test(cluster_outage test_outage.py)
 kz_long_only(cluster_outage)
 kz_cluster_test(cluster_port_locks test_port_locks.py)
@@ -47,6 +49,14 @@ if(TARGET kezek-failing-calls)
     kz_cluster_test(cluster_stalled_threads test_stalled_disk.py OtherThreads)
     set_tests_properties(cluster_stalled_threads PROPERTIES LABELS release)
 endif()
+
+# Short rounds of the fault injection that the long suite runs at full size (below): a killed leader and a killed
+# follower, a leader that is cut off together with one follower, and one history, whose seed begins with a pause, a
+# cut and a kill of the leader.
+kz_cluster_test(cluster_short_kills kill_rounds.py --seed 1 --rounds 2 --entries 1000 --rate 500)
+kz_cluster_test(cluster_short_partition partitions.py --seed 1 --rounds 1 --shape 8 --hold 1)
+kz_cluster_test(cluster_short_linearizability linearizability.py --seed 1 --rounds 1)
+set_tests_properties(cluster_short_linearizability PROPERTIES COST 10)
 
 # kz_witness_test(NAME FILE [arguments...]): nodes, a gateway and stock witnesses.
 function(kz_witness_test name file)

@@ -35,6 +35,9 @@ DAY_BEGINS = "2026-12-01T17:30:00+05:00"
 RATE = 30_000
 HISTORY_S = 9.0
 CHECK_S = 60.0
+ESSENTIAL = "answered_writes", "reads", "grants", "claims_ok", "kills", "pauses"
+"""A run in which one of these figures is zero has tested too little."""
+EXTRA_HISTORIES_MAX = 10
 POLICY = {"type": "policy", "territory": 1, "evening": "18:00", "morning": "07:00", "first_priority": 1, "general": 3,
           "access_days": 1, "access_unit": "calendar", "referral_days": 1, "stop_list_days": 0, "unused_limit": 2,
           "register_closed": False, "protect_deadlines": True}
@@ -48,8 +51,15 @@ class Faults(threading.Thread):
         self.shared, self.wire, self.draw = shared, wire, random.Random(seed)
         self.ending = threading.Event()
         self.kills = self.pauses = self.cuts = 0
+        self.failure: Exception | None = None
 
     def run(self) -> None:
+        try:
+            self.inject()
+        except Exception as failure:  # join() raises it in the main thread.
+            self.failure = failure
+
+    def inject(self) -> None:
         nodes = self.shared.nodes
         while not self.ending.wait(self.draw.uniform(0.3, 2.0)):
             leader = next((node for node in nodes if node.is_leader()), nodes[1])
@@ -79,6 +89,15 @@ class Faults(threading.Thread):
         self.cuts += 1
 
 
+def join(thread: Faults | recorder.Client) -> None:
+    """Waits for a thread, and raises its exception, if it had one."""
+    thread.join(HISTORY_S + cluster.PATIENCE_S)
+    if thread.is_alive():
+        raise TimeoutError(f"the thread of {thread.name} does not end")
+    if thread.failure is not None:
+        raise thread.failure
+
+
 def record(nodes: cluster.Cluster, wire: network.Network | None, draw: random.Random, operations: int, figures: dict) -> list[dict]:
     """Lets the clients live. Returns: the history."""
     shared = recorder.Shared(nodes)
@@ -95,11 +114,12 @@ def record(nodes: cluster.Cluster, wire: network.Network | None, draw: random.Ra
                for number in range(1, CLIENTS + 1)]
     for thread in (*clients, faults):
         thread.start()
-    for thread in clients:
-        thread.join(HISTORY_S + 120)
-        attack.demand(not thread.is_alive() and thread.failure is None, f"{thread.name}: {thread.failure or 'does not end'}")
-    faults.ending.set()
-    faults.join()
+    try:
+        for thread in clients:
+            join(thread)
+    finally:
+        faults.ending.set()
+        join(faults)
     figures["kills"] += faults.kills
     figures["pauses"] += faults.pauses
     figures["cuts"] += faults.cuts
@@ -133,7 +153,13 @@ def judge_all(options: argparse.Namespace, draw: random.Random, figures: dict) -
             print(f"without cuts: {reason}")
         for _ in attack.Budget(options):
             judge_one(wire, draw, options.operations, figures)
-    attack.demand(figures["claims_ok"] > 0 and figures["grants"] > 0, "nobody was called, or nobody claimed: a test of nothing")
+        # The days pass in real time, so on a slow machine a single history may end before anybody has claimed a place.
+        essential = [*ESSENTIAL, *(["cuts"] if wire else [])]
+        limit = figures["histories"] + EXTRA_HISTORIES_MAX
+        while missing := [name for name in essential if figures[name] == 0]:
+            if figures["histories"] == limit:
+                raise RuntimeError(f"{limit} histories had no {', '.join(missing)}, so they tested too little")
+            judge_one(wire, draw, options.operations, figures)
 
 
 def judge_one(wire: network.Network | None, draw: random.Random, operations: int, figures: dict) -> None:

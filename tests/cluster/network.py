@@ -117,7 +117,9 @@ class Network:
             node.prefix = self.prefix(node.number)
 
     def _aim(self, sender: int, receiver: int, address: str) -> None:
-        shell(f"ip neigh replace {host(receiver)} lladdr {address} dev wire nud permanent", self.holders[sender - 1].pid)
+        """The network exists by now, so a failure must fail the test rather than skip it."""
+        subprocess.run([*self.prefix(sender), "ip", "neigh", "replace", host(receiver), "lladdr", address, "dev", "wire",
+                        "nud", "permanent"], check=True)
 
     def cut(self, sender: int, receiver: int) -> None:
         """From here on what the sender says to the receiver is lost."""

@@ -5,7 +5,8 @@
     partitions.py --rounds 12 --hold 20
 
 Each round takes the next way of SHAPES to cut the wire between five nodes, holds it so many seconds, heals it, and waits
-until all nodes serve. Where a majority can still speak, commits must go on during the cut.
+until all nodes serve. Where a majority can still speak, commits must go on during the cut. --shape is the
+index of the first shape; without it, the seed chooses.
 """
 from __future__ import annotations
 
@@ -104,6 +105,8 @@ def flapping(scene: Scene) -> None:
 SHAPES: list[tuple[Callable[[Scene], None], bool]] = [
     (leader_cut_off, True), (one_way, True), (all_apart, False), (ring, True), (half_open, True), (flapping, False),
     (leader_mute, True), (leader_deaf, True), (minority_with_leader, True), (one_way_back, True)]
+# After these shapes, another node must become the leader, which also proves that the cut has an effect.
+DEPOSING = leader_cut_off, minority_with_leader
 
 
 def wait_caught_up(nodes: cluster.Cluster) -> float:
@@ -120,7 +123,7 @@ def cut(options: argparse.Namespace, draw: random.Random, figures: dict) -> None
     healing: dict[str, float] = {}
     going_on: dict[str, float] = {}
     caught_up: dict[str, float] = {}
-    first = draw.randrange(len(SHAPES))
+    first = options.shape if options.shape >= 0 else draw.randrange(len(SHAPES))
     rounded = {"commit_after_cut_s": going_on, "commit_after_healing_s": healing, "all_caught_up_s": caught_up}
     with network.Network(COUNT) as wire, cluster.Cluster(COUNT, hosts=wire.hosts) as nodes:
         wire.attach(nodes)
@@ -131,9 +134,14 @@ def cut(options: argparse.Namespace, draw: random.Random, figures: dict) -> None
                 shape, goes_on = SHAPES[(first + number) % len(SHAPES)]
                 name = shape.__name__
                 begun = time.monotonic()
-                shape(Scene(nodes, wire, draw))
+                scene = Scene(nodes, wire, draw)
+                shape(scene)
                 if goes_on:
                     going_on[name] = max(going_on.get(name, 0), attack.wait_progress(nodes))
+                if shape in DEPOSING:
+                    cluster.wait_for(lambda: any(nodes[other].is_leader() for other in scene.others),
+                                     what="a new leader")
+                    attack.wait_progress(nodes)
                 time.sleep(max(0.0, options.hold - (time.monotonic() - begun)))
                 wire.heal_all()
                 healing[name] = max(healing.get(name, 0), attack.wait_progress(nodes))
@@ -143,8 +151,9 @@ def cut(options: argparse.Namespace, draw: random.Random, figures: dict) -> None
                     "terms": agreement.check_leaders(nodes)}
         figures |= {figure: {name: round(value, 2) for name, value in values.items()} for figure, values in rounded.items()}
         agreement.check(nodes, load.answers)
+    attack.demand(load.acknowledged > 0, "no command was acknowledged")
 
 
 if __name__ == "__main__":
     network.enter()
-    sys.exit(attack.main("partitions", cut, __doc__, rounds=12, hold=3))
+    sys.exit(attack.main("partitions", cut, __doc__, rounds=12, hold=3, shape=-1))

@@ -1,4 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
+if(CMAKE_BUILD_TYPE STREQUAL Debug AND NOT KZ_SANITIZE AND NOT KZ_FUZZ)
+    kz_library(kz_fuzz_replay replay.c)
+endif()
+
 kz_fuzz(fuzz_frame fuzz_frame.c DECODER client/common/protocol/frame.c LINKS kz_protocol)
 kz_fuzz(fuzz_messages fuzz_messages.c DECODER client/common/protocol/messages.c client/common/protocol/queries.c client/common/protocol/result_fields.c client/common/protocol/membership_messages.c LINKS kz_protocol)
 kz_fuzz(fuzz_record fuzz_record.c DECODER statemachine/record/record.c statemachine/base/utf8.c LINKS kz_record)
@@ -39,8 +43,8 @@ kz_fuzz(fuzz_witness_state fuzz_witness_state.c DECODER client/gateway/witness/s
 # A "multiple definition" error means that a replaced object has a new function, which its stand-in needs too.
 set(sources fuzz_router.c router/cluster.c router/credentials.c router/ledger.c router/mutator.c router/process.c
     router/schedule.c router/server.c router/services.c router/town.c)
-if(KZ_FUZZ)
-    kz_fuzz(fuzz_router ${sources} DECODER client/gateway/api/router.c client/gateway/api/routes.c LINKS kz_gateway)
+kz_fuzz(fuzz_router ${sources} DECODER client/gateway/api/router.c client/gateway/api/routes.c LINKS kz_gateway)
+if(TARGET fuzz_router)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${sources})
     foreach(source IN LISTS sources)
         file(READ ${source} text)
@@ -48,9 +52,9 @@ if(KZ_FUZZ)
         list(TRANSFORM wraps REPLACE "WRAP\\(" "-Wl,--wrap=")
         target_link_options(fuzz_router PRIVATE ${wraps})
     endforeach()
-else()
-    # This target is never built. It gives clang-tidy the include paths of these files.
-    add_library(fuzz_router_lint OBJECT EXCLUDE_FROM_ALL ${sources})
-    target_link_libraries(fuzz_router_lint PRIVATE kz_options kz_gateway)
 endif()
 kz_fuzz(fuzz_page_json fuzz_page_json.c DECODER client/audit/page/platform/json_parse.c LINKS kz_json_comparison)
+
+if(TARGET kz_fuzz_replay)
+    add_test(NAME fuzz_corpus COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/replay_corpus ${PROJECT_BINARY_DIR})
+endif()

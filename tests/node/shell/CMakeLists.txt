@@ -2,6 +2,7 @@
 foreach(noun bounds checker clocks machine_memory metrics options systemd)
     kz_test(test_shell_${noun} test_${noun}.c LINKS kz_shell)
 endforeach()
+kz_test(test_shell_listener test_listener.c LINKS kz_shell)
 kz_test(test_shell_writer test_writer.c ../../log/failing.c LINKS kz_shell)
 kz_test(test_shell_loader test_loader.c ../../log/fixture.c LINKS kz_shell)
 
@@ -14,7 +15,7 @@ add_test(NAME shell_admin COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/t
 add_test(NAME shell_start COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_start.py)
 set_tests_properties(shell_ports shell_floods shell_strangers shell_admin shell_start PROPERTIES
     ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd_fake>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
-set_tests_properties(shell_ports shell_strangers shell_admin PROPERTIES COST 20)
+set_tests_properties(shell_ports PROPERTIES COST 20)
 kz_long_only(shell_floods shell_ports)
 
 # The same on the real program: a node that nobody else answers.
@@ -35,6 +36,6 @@ if(TARGET kezekd)
     add_test(NAME shell_trial_node COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_trial_node.py)
     set_tests_properties(shell_lost_files shell_image_saver shell_trial_node PROPERTIES SKIP_RETURN_CODE 77
         ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KEZEK=$<TARGET_FILE:kezek>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
-    set_tests_properties(shell_nodes PROPERTIES COST 20)
+    kz_mostly_waits(shell_image_saver shell_strangers shell_nodes shell_admin)
     set_tests_properties(shell_memory PROPERTIES LABELS release) # 2,000 TLS handshakes and 200,000 queries
 endif()
