@@ -17,6 +17,7 @@ import time
 
 import attack
 import cluster
+import crashes
 import network
 import time_server
 
@@ -40,7 +41,7 @@ class Service:
     def start(self) -> None:
         self.directory.mkdir(mode=0o700, exist_ok=True)
         with self.journal.open("ab") as journal:
-            self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=journal, stderr=journal)
+            self.process = crashes.start(self.journal.stem, self.command, self.journal, stdout=journal)
 
     def log(self) -> str:
         return self.journal.read_text()

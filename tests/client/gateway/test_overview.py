@@ -71,9 +71,10 @@ class Overview(unittest.TestCase):
         town.stop("gateway")
         mirror = town.directory / "copy"
         shutil.rmtree(mirror)
-        follower = subprocess.Popen([portal.AUDIT, "follow", "--data", mirror, "--endpoints", town.nodes.endpoints,
-                                     "--key", town.directory / "gateway/kezek/key", "--image-every", "500"],
-                                    stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        follower = portal.crashes.start(
+            "the mirror", [portal.AUDIT, "follow", "--data", mirror, "--endpoints", town.nodes.endpoints,
+                           "--key", town.directory / "gateway/kezek/key", "--image-every", "500"],
+            town.directory / "mirror.log", stdout=subprocess.DEVNULL)
         try:
             town.wait_for(lambda: list(mirror.glob("state/image-*")))
         finally:

@@ -37,8 +37,10 @@ class PutBack(unittest.TestCase):
     def begin(self, name: str, *words: object) -> subprocess.Popen:
         """Starts a program. What it says goes to NAME.log."""
         words = (*words, "--endpoints", self.town.nodes.endpoints, "--key", self.town.directory / "gateway/kezek/key")
-        with (self.town.directory / f"{name}.log").open("wb") as log:
-            process = subprocess.Popen(list(map(str, words)), stdout=log, stderr=log)
+        log = self.town.directory / f"{name}.log"
+        log.write_bytes(b"")
+        with log.open("ab") as output:
+            process = portal.crashes.start(name, list(map(str, words)), log, stdout=output)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
         return process

@@ -3,7 +3,6 @@
 """Tests that a second signal does not kill a program while it saves its last state image."""
 import pathlib
 import signal
-import subprocess
 import sys
 import time
 import unittest
@@ -30,9 +29,10 @@ class SecondSignal(unittest.TestCase):
     def test_nodes_and_mirrors_finish_their_stop(self):
         town = self.enterContext(MailingTown())
         backup, status = town.directory / "backup", town.directory / "backup.status"
-        follower = self.enterContext(subprocess.Popen(
+        follower = self.enterContext(portal.crashes.start(
+            "the backup",
             [portal.AUDIT, "follow", "--data", backup, "--endpoints", town.nodes.endpoints, "--status-file", status,
-             "--key", town.directory / "messages/kezek/key"], stderr=subprocess.DEVNULL))
+             "--key", town.directory / "messages/kezek/key"], town.directory / "backup.log"))
         self.addCleanup(follower.kill)
         town.wait_for(lambda: status.exists() and status.read_text().startswith("ready"))
 

@@ -215,9 +215,10 @@ class Declines(TownCase):
 
         town.stop("gateway")
         mirror = town.directory / "copy"
-        with subprocess.Popen([portal.AUDIT, "follow", "--data", mirror, "--endpoints", town.nodes.endpoints,
+        with portal.crashes.start(
+                "the mirror", [portal.AUDIT, "follow", "--data", mirror, "--endpoints", town.nodes.endpoints,
                                "--key", town.directory / "gateway/kezek/key", "--image-every", str(last)],
-                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as follower:
+                town.directory / "mirror.log", stdout=subprocess.DEVNULL) as follower:
             try:
                 self.appoint("clerk")
                 town.wait_for(lambda: list(mirror.glob("state/image-*")))
