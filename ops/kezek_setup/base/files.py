@@ -39,9 +39,17 @@ def owner_of(path: Path) -> str:
         return "root:root"
 
 
+def make_path(path: Path) -> None:
+    """Durably creates each missing directory of PATH."""
+    if not path.is_dir():
+        make_path(path.parent)
+        path.mkdir(exist_ok=True)
+        sync_directory(path.parent)
+
+
 def make_directory(path: Path, mode: int = 0o700, owner: str | None = None) -> None:
     """Creates a directory and its parents. An existing one is left as it is, unless it is empty."""
-    path.mkdir(parents=True, exist_ok=True)
+    make_path(path)
     if not path.is_symlink() and not has_content(path):
         os.chown(path, *owner_ids(owner))
         path.chmod(mode)
@@ -54,7 +62,7 @@ def has_content(directory: Path) -> bool:
 @contextlib.contextmanager
 def replacing(path: Path, mode: int = 0o600, owner: str | None = None) -> Iterator[IO[bytes]]:
     """Yields a temporary file that atomically and durably becomes PATH, unless the block raises an exception."""
-    path.parent.mkdir(parents=True, exist_ok=True)
+    make_path(path.parent)
     for leftover in path.parent.glob(f".{path.name}.*.tmp"):  # It may hold secrets that have since been erased.
         leftover.unlink()
     descriptor, temporary = tempfile.mkstemp(prefix=f".{path.name}.", suffix=".tmp", dir=path.parent)

@@ -17,7 +17,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from kezek_setup.base import paths
+from kezek_setup.base import files, paths
 from kezek_setup.transfer import mailbox, ticket
 
 AUTHENTICATION_TIMEOUT_S = 15
@@ -25,7 +25,7 @@ IDLE_TIMEOUT_S = 60
 
 
 def publish(directory: Path, name: str, content: str, replace: bool) -> None:
-    """Creates a file atomically. Without REPLACE, the first of several concurrent writers wins."""
+    """Creates a file atomically and durably. Without REPLACE, the first of several concurrent writers wins."""
     with tempfile.NamedTemporaryFile("w", dir=directory, delete=False) as file:
         file.write(content)
         file.flush()
@@ -39,6 +39,7 @@ def publish(directory: Path, name: str, content: str, replace: bool) -> None:
         pass
     finally:
         Path(file.name).unlink(missing_ok=True)
+    files.sync_directory(directory)
 
 
 class Handler(http.server.BaseHTTPRequestHandler):

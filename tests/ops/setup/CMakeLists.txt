@@ -4,6 +4,8 @@ foreach(part alerts backup changes checks command_line configuration confinement
              transfer upgrade witness)
     add_test(NAME setup_${part} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
 endforeach()
+add_test(NAME syncs_setup COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_syncs.py)
+kz_suite(quick syncs_setup)
 foreach(part failover holidays rights succession)
     add_test(NAME setup_${part} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
     set_tests_properties(setup_${part} PROPERTIES SKIP_RETURN_CODE 77
