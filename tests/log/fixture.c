@@ -68,14 +68,22 @@ struct kz_batch *make_batch(uint64_t first, uint32_t count, uint64_t term)
     return batch;
 }
 
+enum kz_status try_write(struct kz_log *log, uint64_t drop_from, uint32_t count, uint64_t term,
+                         struct kz_error *error)
+{
+    uint64_t first = drop_from == 0 ? kz_log_last_index(log) + 1 : drop_from;
+    struct kz_batch *batch = make_batch(first, count, term);
+    const struct kz_batch *batches[] = {batch};
+    struct kz_log_write write = {.drop_from = drop_from, .batches = batches, .batch_count = 1};
+    enum kz_status status = kz_log_append(log, &write, error);
+    kz_batch_release(batch);
+    return status;
+}
+
 void append(struct kz_log *log, uint32_t count, uint64_t term)
 {
     struct kz_error error = {.text = ""};
-    struct kz_batch *batch = make_batch(kz_log_last_index(log) + 1, count, term);
-    const struct kz_batch *batches[] = {batch};
-    struct kz_log_write write = {.batches = batches, .batch_count = 1};
-    assert_int_equal(kz_log_append(log, &write, &error), KZ_OK);
-    kz_batch_release(batch);
+    assert_int_equal(try_write(log, 0, count, term, &error), KZ_OK);
 }
 
 struct kz_log *open_log(const char *path)

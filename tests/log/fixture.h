@@ -31,6 +31,10 @@ size_t make_record(uint64_t index, uint8_t out[static KZ_RECORD_SIZE_MAX]);
 /* Entries FIRST … FIRST + COUNT − 1, all of TERM. */
 struct kz_batch *make_batch(uint64_t first, uint32_t count, uint64_t term);
 
+/* Appends such a batch, after dropping the entries from DROP_FROM on unless that is 0. */
+enum kz_status try_write(struct kz_log *log, uint64_t drop_from, uint32_t count, uint64_t term,
+                         struct kz_error *error);
+
 /* Appends such a batch and asserts that it is KZ_OK. */
 void append(struct kz_log *log, uint32_t count, uint64_t term);
 

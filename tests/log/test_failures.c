@@ -46,18 +46,6 @@ int fallocate(int file, int mode, off_t offset, off_t size)
     return call_fails() ? -1 : real(file, mode, offset, size);
 }
 
-static enum kz_status try_append(struct kz_log *log, uint64_t drop_from, uint32_t count,
-                                 uint64_t term, struct kz_error *error)
-{
-    uint64_t first = drop_from == 0 ? kz_log_last_index(log) + 1 : drop_from;
-    struct kz_batch *batch = make_batch(first, count, term);
-    const struct kz_batch *batches[] = {batch};
-    struct kz_log_write write = {.drop_from = drop_from, .batches = batches, .batch_count = 1};
-    enum kz_status status = kz_log_append(log, &write, error);
-    kz_batch_release(batch);
-    return status;
-}
-
 /* Appends behind entry 50 while the n-th call fails. Returns: whether a call did fail. */
 static bool fail_a_call(int n, int code, enum kz_status expected)
 {
@@ -65,7 +53,7 @@ static bool fail_a_call(int n, int code, enum kz_status expected)
     struct kz_log *log = open_log(directory);
     call_errno = code;
     calls_left = n;
-    enum kz_status status = try_append(log, 51, 50, 3, &error);
+    enum kz_status status = try_write(log, 51, 50, 3, &error);
     bool failed = calls_left < 0;
     calls_left = -1;
     if (!failed) {
@@ -78,7 +66,7 @@ static bool fail_a_call(int n, int code, enum kz_status expected)
         assert_int_equal(status, KZ_IO);
         assert_non_null(strstr(error.text, strerror(code))); /* a full disk is named as such */
         assert_int_equal(kz_log_last_term(log), 2);
-        assert_int_equal(try_append(log, 0, 1, 3, &error), KZ_POISONED);
+        assert_int_equal(try_write(log, 0, 1, 3, &error), KZ_POISONED);
     }
     kz_log_close(log);
     return failed;
@@ -122,7 +110,7 @@ static void a_full_disk_changes_nothing_and_the_log_goes_on(void **state)
         struct kz_error error = {.text = ""};
         uint64_t last = kz_log_last_index(log);
         calls_left = n;
-        enum kz_status status = try_append(log, 0, 20, 4, &error);
+        enum kz_status status = try_write(log, 0, 20, 4, &error);
         calls_left = -1;
         if (status != KZ_OK) {
             assert_int_equal(status, KZ_NO_SPACE);
@@ -142,7 +130,7 @@ static void a_full_map_changes_nothing_and_the_log_goes_on(void **state)
     enum kz_status status = KZ_OK;
     assert_int_equal(kz_log_open(directory, KZ_LOG_CREATE, 400 * 1024, &log, &error), KZ_OK);
     uint64_t last = 0;
-    while ((status = try_append(log, 0, 100, 1, &error)) == KZ_OK)
+    while ((status = try_write(log, 0, 100, 1, &error)) == KZ_OK)
         last += 100;
     assert_int_equal(status, KZ_NO_SPACE);
     assert_true(last >= 500);
@@ -171,7 +159,7 @@ static void a_disk_without_room_for_the_file_is_no_space(void **state)
     struct rlimit limit = {1 << 20, old_limit.rlim_max};
     (void)signal(SIGXFSZ, SIG_IGN);
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &limit), 0);
-    while ((status = try_append(log, 0, 100, 1, &error)) == KZ_OK)
+    while ((status = try_write(log, 0, 100, 1, &error)) == KZ_OK)
         last += 100;
 
     kz_log_close(log); /* a start writes nothing, and syncs what a killed process wrote */
@@ -200,7 +188,7 @@ static void write_for_ever(void)
         struct kz_log_write apply = {
             .result_first = kz_log_applied_index(log) + 1, .results = results, .result_count = 5};
         uint64_t drop_from = kz_log_last_index(log) > 10 ? kz_log_last_index(log) - 3 : 0;
-        if (try_append(log, drop_from, 20, term, &error) != KZ_OK) _exit(1);
+        if (try_write(log, drop_from, 20, term, &error) != KZ_OK) _exit(1);
         if (kz_log_append(log, &apply, &error) != KZ_OK) _exit(1);
     }
 }
@@ -248,7 +236,7 @@ static void the_room_for_a_full_disk_is_used_and_made_whole_again(void **state)
     uint32_t taken = 0;
     while (kz_log_has_reserve(log))
         append(log, 100, 1);
-    while (try_append(log, 0, 100, 1, &error) == KZ_OK) {
+    while (try_write(log, 0, 100, 1, &error) == KZ_OK) {
         assert_false(kz_log_has_reserve(log));
         taken += 100;
     }

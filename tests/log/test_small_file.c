@@ -12,6 +12,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define NAME "vote"
@@ -220,6 +221,71 @@ static void a_later_format_is_told(void **state)
     kz_put_u64(copy + KZ_COPY_SIZE - 8, kz_checksum(copy, KZ_COPY_SIZE - 8));
     put_bytes(copy, sizeof copy);
     assert_int_equal(status_of_reading(found), KZ_NEWER);
+    struct kz_error error;
+    assert_int_equal(kz_metadata_file_read(directory, NAME, found, &error), KZ_NEWER);
+    assert_non_null(strstr(error.text, "later version"));
+}
+
+static const char *path_of_file(void)
+{
+    static char path[PATH_SIZE + 32];
+    (void)snprintf(path, sizeof path, "%s/" NAME, directory);
+    return path;
+}
+
+static ino_t inode_of_file(void)
+{
+    struct stat file;
+    assert_int_equal(lstat(path_of_file(), &file), 0);
+    return file.st_ino;
+}
+
+/* A process without standard input gets the descriptor 0 for the file. */
+static void only_a_file_without_an_intact_copy_needs_new_space(void **state)
+{
+    (void)state;
+    (void)close(STDIN_FILENO);
+    put_content(old_content);
+    ino_t inode = inode_of_file();
+    errno = ENOENT;
+    put_content(new_content);
+    assert_true(holds(new_content));
+    assert_int_equal(inode_of_file(), inode);
+
+    put_bytes(old_content, sizeof old_content);
+    put_content(new_content);
+    assert_true(holds(new_content));
+    assert_int_not_equal(inode_of_file(), inode);
+}
+
+/* A link to itself cannot be opened, and a directory or a named pipe cannot be read. */
+static void a_file_that_cannot_be_read_is_neither_damaged_nor_replaced(void **state)
+{
+    (void)state;
+    uint8_t found[KZ_CONTENT_SIZE];
+    struct kz_error error;
+    assert_int_equal(symlink(NAME, path_of_file()), 0);
+    assert_int_equal(status_of_reading(found), KZ_IO);
+    assert_int_equal(kz_metadata_file_write(directory, NAME, new_content, &error), KZ_IO);
+    assert_non_null(strstr(error.text, "cannot open"));
+
+    assert_int_equal(remove(path_of_file()) | mkdir(path_of_file(), 0700), 0);
+    assert_int_equal(status_of_reading(found), KZ_IO);
+
+    assert_int_equal(remove(path_of_file()) | mkfifo(path_of_file(), 0600), 0);
+    assert_int_equal(kz_metadata_file_write(directory, NAME, new_content, &error), KZ_IO);
+    assert_non_null(strstr(error.text, "cannot read"));
+}
+
+static void an_identity_with_a_right_checksum_can_still_be_damaged(void **state)
+{
+    (void)state;
+    uint8_t content[KZ_CONTENT_SIZE];
+    struct kz_identity identity;
+    struct kz_vote vote;
+    memset(content, 0xff, sizeof content);
+    assert_int_equal(kz_metadata_file_write(directory, "identity", content, NULL), KZ_OK);
+    assert_int_equal(kz_identity_read(directory, &identity, &vote, NULL), KZ_CORRUPT);
 }
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -234,6 +300,9 @@ int main(void)
         CASE(damage_to_either_copy_loses_nothing_and_the_next_write_heals_it),
         CASE(damage_to_both_copies_is_told),
         CASE(a_later_format_is_told),
+        CASE(only_a_file_without_an_intact_copy_needs_new_space),
+        CASE(a_file_that_cannot_be_read_is_neither_damaged_nor_replaced),
+        CASE(an_identity_with_a_right_checksum_can_still_be_damaged),
         CASE(a_file_of_another_name_is_damaged),
     };
     return cmocka_run_group_tests_name("small_file", tests, NULL, NULL);

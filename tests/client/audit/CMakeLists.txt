@@ -37,6 +37,12 @@ add_test(NAME test_audit_honest_year
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_honest_year.py $<TARGET_FILE:kezek-audit> $<TARGET_FILE:kz_leader>)
 kz_shorten(test_audit_honest_year)
 
+# The test calls the commands directly, so it links the program's objects without its main().
+kz_program(test_audit_syncs test_syncs.c "$<FILTER:$<TARGET_OBJECTS:kezek-audit>,EXCLUDE,/main\\.c>"
+    LINKS $<TARGET_PROPERTY:kezek-audit,LINK_LIBRARIES> kz_durable_operation)
+add_test(NAME test_audit_syncs COMMAND test_audit_syncs)
+kz_suite(quick test_audit_syncs NEEDS test_audit_syncs)
+
 add_subdirectory(page)
 
 kz_suite(quick test_audit test_audit_findings test_audit_ledger_file test_audit_signatures test_audit_verdicts

@@ -4,6 +4,7 @@
 
 #include "log/files/directory.h"
 #include "statemachine/base/xxh3_hash.h"
+#include "tests/log/faulty_disk.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -31,6 +32,7 @@ void store_remove_directory(const char *directory)
 int store_teardown(void **state)
 {
     (void)state;
+    faulty_disk_stop();
     store_remove_directory(store_directory);
     return 0;
 }

@@ -3,7 +3,7 @@
 #include "tests/client/notifier/store_fixture.h"
 
 #include "client/notifier/push_key_check.h"
-#include "tests/client/notifier/faulty_disk.h"
+#include "tests/log/faulty_disk.h"
 
 #include <stdlib.h>
 #include <sys/stat.h>

@@ -3,7 +3,7 @@
 #include "tests/client/notifier/store_fixture.h"
 
 #include "log/files/directory.h"
-#include "tests/client/notifier/faulty_disk.h"
+#include "tests/log/faulty_disk.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -54,12 +54,13 @@ static const char *crash_directory(unsigned index)
 {
     static char path[96];
 
-    (void)snprintf(path, sizeof path, "%s/crash-%u", store_directory, index);
+    (void)snprintf(path, sizeof path, "%s.crash-%u", store_directory, index);
     return path;
 }
 
-static int crash_in_every_way(void)
+static int crash_in_every_way(enum disk_call call)
 {
+    (void)call;
     for (enum crash_kind kind = CRASH_KILL; kind <= CRASH_LOSES_SOME; kind++) {
         assert_true(crash_count < COUNT_OF(crashes));
         faulty_disk_crash(crash_directory(crash_count), kind, crash_count);
@@ -92,7 +93,7 @@ static void a_kill_loses_no_write_and_a_power_cut_no_durable_write(void **state)
         assert_int_equal(run_step(store, steps_done), KZ_OK);
         if (STEPS[steps_done++] < 'a') steps_durable = steps_done;
         hashes[steps_done] = store_hash(store);
-        (void)crash_in_every_way();
+        (void)crash_in_every_way(DISK_SYNC);
     }
     kz_subscription_store_close(store);
     faulty_disk_stop();
@@ -142,10 +143,12 @@ static struct {
     int code;
 } failure;
 
-static int fail_some_calls(void)
+static int fail_some_calls(enum disk_call call)
 {
-    unsigned call = failure.calls++;
-    return call >= failure.first && call <= failure.last ? failure.code : 0;
+    unsigned number = failure.calls++;
+
+    (void)call;
+    return number >= failure.first && number <= failure.last ? failure.code : 0;
 }
 
 /* Runs all steps although some fail, repairs the disk, and expects one compaction to heal the

@@ -5,6 +5,8 @@ endforeach()
 kz_test(test_shell_listener test_listener.c LINKS kz_shell)
 kz_test(test_shell_writer test_writer.c ../../log/failing.c LINKS kz_shell)
 kz_test(test_shell_loader test_loader.c ../../log/fixture.c LINKS kz_shell)
+kz_test(test_shell_acknowledgements test_acknowledgements.c LINKS kz_shell kz_durable_operation)
+kz_test(test_shell_syncs test_syncs.c LINKS kz_shell kz_durable_operation)
 
 # The shell around a core that does what a client's frame tells it.
 kz_program(kezekd_fake ../../../node/shell/main.c fake_core.c LINKS kz_shell)

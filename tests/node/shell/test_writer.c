@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -219,6 +220,16 @@ static void a_repair_takes_its_turn_and_stops_nothing(void **state)
     tear_down(&fixture);
 }
 
+static atomic_uint sleep_count;
+
+/* Replaces libuv's function, with which the writer waits for free space. */
+void uv_sleep(unsigned msec)
+{
+    (void)msec;
+    sleep_count++;
+    usleep(1000);
+}
+
 static void a_full_map_is_reported_once_and_nothing_overtakes(void **state)
 {
     struct fixture fixture;
@@ -238,9 +249,9 @@ static void a_full_map_is_reported_once_and_nothing_overtakes(void **state)
     assert_int_equal(failed.ticket, fixture.next_ticket - 1);
 
     give(&fixture, 0, first, 1, 1, 0, 0);
-    uint64_t until_ms = uv_now(&fixture.loop) + 1500; /* two more tries */
-    while (uv_now(&fixture.loop) < until_ms)
-        uv_run(&fixture.loop, UV_RUN_NOWAIT);
+    for (unsigned until = sleep_count + 3; sleep_count < until;) /* two more tries */
+        usleep(1000);
+    uv_run(&fixture.loop, UV_RUN_NOWAIT);
     assert_int_equal(fixture.inbox.count, told);
     assert_int_equal(fixture.figures.waiting, 2);
     tear_down(&fixture);

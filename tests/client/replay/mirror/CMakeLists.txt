@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_test(test_mirror_index_waits test_index_waits.c LINKS kz_mirror)
 kz_test(test_mirror_replica test_replica.c LINKS kz_mirror)
+kz_test(test_mirror_syncs test_syncs.c LINKS kz_mirror kz_durable_operation)
 
 if(TARGET kezekd)
     foreach(name follow lies past story voters)
