@@ -17,6 +17,7 @@ foreach(name image_syncs power_cuts syncs wal write_path)
     kz_test(test_log_${name} test_${name}.c LINKS kz_durable_operation kz_backup)
 endforeach()
 target_link_options(test_log_image_syncs PRIVATE -Wl,--wrap=fork,--wrap=getppid,--wrap=closefrom,--wrap=_exit)
+target_link_options(test_log_write_path PRIVATE -Wl,--wrap=kz_entries_append,--wrap=kz_summary_row_write)
 # An odd step still meets each bit of a byte, and every third byte each number of four bytes.
 # The long suite damages every byte.
 if(KZ_SANITIZE)

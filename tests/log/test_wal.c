@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -42,6 +43,7 @@ static enum kz_status append_record(size_t size)
 static enum kz_status read_record(struct kz_wal_record *out_record)
 {
     *out_record = (struct kz_wal_record){.entries = NULL};
+    memset(wal.buffer, 0, sizeof wal.buffer);
     enum kz_status status = kz_wal_next(&wal, SEED, out_record, NULL);
     kz_batch_release(out_record->entries);
     return status;
@@ -188,7 +190,7 @@ static void damage_is_the_end_only_if_no_valid_record_follows(void **state)
 
 static void a_file_that_shrinks_while_it_is_read_is_an_error_and_not_the_end(void **state)
 {
-    static const off_t sizes[] = {BLOCK - 1, 2 * BLOCK - 1};
+    static const off_t sizes[] = {0, BLOCK - 1, 2 * BLOCK - 1};
 
     (void)state;
     for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
@@ -239,11 +241,14 @@ static void a_wal_that_cannot_be_allocated_is_closed_and_takes_no_space(void **s
     (void)state;
     faulty_disk_start(".", fail_one_call);
     for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++) {
+        uint64_t sync_count = faulty_disk_syncs();
         calls_left = calls[i];
         assert_int_equal(kz_wal_open(".", true, &wal, NULL), KZ_NO_SPACE);
         assert_int_equal(wal.file.descriptor, -1);
         assert_int_equal(size_of_wal(), 0);
+        assert_int_equal(faulty_disk_syncs() - sync_count, calls[i] == 64);
     }
+    assert_int_equal(kz_wal_open("missing", true, &wal, NULL), KZ_NOT_FOUND);
     assert_int_equal(kz_wal_open(".", true, &wal, NULL), KZ_OK);
     assert_int_equal(wal.file.size, 4 << 20);
     assert_int_equal(size_of_wal(), 4 << 20);
@@ -326,7 +331,8 @@ static void a_path_that_is_too_long_is_refused(void **state)
     memset(path + 1, '/', sizeof path - 4);
     write_text("j", "");
     write_text("r", "");
-    write_text("v", "");
+    assert_int_equal(kz_metadata_file_write(".", "vote", content, NULL), KZ_OK);
+    assert_int_equal(rename("vote", "v"), 0);
     assert_int_equal(kz_wal_open(path, false, &wal, NULL), KZ_IO);
     assert_int_equal(kz_high_water_mark_remove(path, NULL), KZ_IO);
     assert_true(path_exists("r"));

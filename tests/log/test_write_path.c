@@ -19,6 +19,7 @@ static struct {
     unsigned count;
     int code;
     const char *removed_in_sync;
+    unsigned failing_step; /* Unless this is 0, that step of a transaction runs out of memory. */
 } fault;
 
 static int before_call(enum disk_call call)
@@ -35,6 +36,27 @@ static void fail_calls(enum disk_call call, unsigned count, int code)
     fault.call = call;
     fault.count = count;
     fault.code = code;
+}
+
+__typeof__(kz_entries_append) real_append __asm__("__real_kz_entries_append");
+__typeof__(kz_entries_append) fake_append __asm__("__wrap_kz_entries_append");
+__typeof__(kz_summary_row_write) real_write __asm__("__real_kz_summary_row_write");
+__typeof__(kz_summary_row_write) fake_write __asm__("__wrap_kz_summary_row_write");
+
+static bool step_fails(void)
+{
+    return fault.failing_step > 0 && --fault.failing_step == 0;
+}
+
+enum kz_status fake_append(struct kz_transaction *transaction, struct kz_summary_row *head,
+                           const struct kz_batch *batch)
+{
+    return step_fails() ? KZ_NO_MEMORY : real_append(transaction, head, batch);
+}
+
+enum kz_status fake_write(struct kz_transaction *transaction, struct kz_summary_row *head)
+{
+    return step_fails() ? KZ_NO_MEMORY : real_write(transaction, head);
 }
 
 /* Opens a ledger whose entries are all in LMDB, and whose WAL is ready. */
@@ -105,12 +127,14 @@ static void only_a_write_that_drops_nothing_goes_to_the_wal(void **state)
     assert_entries(ledger, 0);
 }
 
-static void a_large_write_may_name_the_end_as_its_drop(void **state)
+static void a_drop_after_the_last_entry_changes_nothing_in_lmdb(void **state)
 {
     (void)state;
-    assert_int_equal(try_write(ledger, LAST_INDEX + 1, 2000, 3, NULL), KZ_OK);
-    assert_int_equal(ledger->wal.count, 0);
-    assert_entries(ledger, LAST_INDEX + 2000);
+    assert_int_equal(kz_log_disable_wal(ledger, NULL), KZ_OK);
+    for (uint64_t drop_from = LAST_INDEX + 1; drop_from <= LAST_INDEX + 2; drop_from++) {
+        assert_int_equal(store_results(drop_from, 0), TO_LMDB);
+        assert_entries(ledger, LAST_INDEX);
+    }
 }
 
 static void an_empty_write_commits_only_what_the_wal_holds(void **state)
@@ -257,6 +281,28 @@ static void only_a_commit_with_an_unknown_outcome_poisons_the_log(void **state)
     assert_int_equal(kz_log_last_index(ledger), LAST_INDEX + 2);
 }
 
+/* The steps store the WAL's entries, each of the two batches, and the summary row. */
+static void a_transaction_whose_step_fails_stores_nothing(void **state)
+{
+    struct kz_batch *first = make_batch(LAST_INDEX, 1, 3);
+    struct kz_batch *second = make_batch(LAST_INDEX + 1, 2, 3);
+    const struct kz_batch *batches[] = {first, second};
+    const struct kz_log_write write = {
+        .drop_from = LAST_INDEX, .batches = batches, .batch_count = 2};
+
+    (void)state;
+    append(ledger, 1, 2);
+    for (unsigned step = 1; step <= 4; step++) {
+        fault.failing_step = step;
+        assert_int_equal(kz_log_append(ledger, &write, NULL), KZ_NO_MEMORY);
+        assert_entries(ledger, LAST_INDEX + 1);
+    }
+    assert_int_equal(kz_log_append(ledger, &write, NULL), KZ_OK);
+    assert_entries(ledger, LAST_INDEX + 2);
+    kz_batch_release(first);
+    kz_batch_release(second);
+}
+
 static void a_flush_of_an_empty_wal_does_nothing(void **state)
 {
     (void)state;
@@ -348,7 +394,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(only_a_write_that_drops_nothing_goes_to_the_wal),
-        TEST(a_large_write_may_name_the_end_as_its_drop),
+        TEST(a_drop_after_the_last_entry_changes_nothing_in_lmdb),
         TEST(an_empty_write_commits_only_what_the_wal_holds),
         TEST(the_wal_holds_at_most_a_quarter_of_the_reserve),
         TEST(a_full_disk_keeps_writes_from_the_wal_until_lmdb_has_space),
@@ -357,6 +403,7 @@ int main(void)
         TEST(the_cache_has_limits),
         TEST(a_write_that_overflows_the_cache_goes_to_lmdb),
         TEST(only_a_commit_with_an_unknown_outcome_poisons_the_log),
+        TEST(a_transaction_whose_step_fails_stores_nothing),
         TEST(a_flush_of_an_empty_wal_does_nothing),
         TEST(a_write_fails_if_its_file_is_removed_during_the_sync),
         TEST(no_transaction_begins_on_a_removed_file),

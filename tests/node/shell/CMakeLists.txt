@@ -6,6 +6,7 @@ kz_test(test_shell_listener test_listener.c LINKS kz_shell)
 kz_test(test_shell_writer test_writer.c ../../log/failing.c LINKS kz_shell)
 kz_test(test_shell_loader test_loader.c ../../log/fixture.c LINKS kz_shell)
 kz_test(test_shell_acknowledgements test_acknowledgements.c LINKS kz_shell kz_durable_operation)
+target_link_options(test_shell_acknowledgements PRIVATE -Wl,--wrap=kz_logger_write)
 kz_test(test_shell_syncs test_syncs.c LINKS kz_shell kz_durable_operation)
 
 # The shell around a core that does what a client's frame tells it.

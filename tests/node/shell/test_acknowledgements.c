@@ -3,6 +3,7 @@
  * queues its jobs, so the groups do not depend on timing. */
 #include "tests/log/durable_operation.h"
 
+#include "client/common/process/logger.h"
 #include "log/log_internal.h"
 #include "log/store/lmdb_errors.h"
 #include "node/core/limits.h"
@@ -32,6 +33,7 @@ static struct {
     int failures[8];
     unsigned failure_count;
     unsigned sleep_count;
+    unsigned logged_error_count;
 } rig;
 
 /* ---- The disk thread's surroundings ---- */
@@ -41,6 +43,15 @@ void uv_sleep(unsigned msec)
 {
     (void)msec;
     rig.sleep_count++;
+}
+
+void count_line(enum kz_logger_level level, const char *format,
+                ...) __asm__("__wrap_kz_logger_write");
+
+void count_line(enum kz_logger_level level, const char *format, ...)
+{
+    (void)format;
+    rig.logged_error_count += level == KZ_LEVEL_ERROR;
 }
 
 static int before_call(enum disk_call call)
@@ -210,6 +221,7 @@ static bool write_group(void)
     assert_int_equal(rig.inbox.events[0].ticket, 2);
     bool is_stored = rig.inbox.events[0].type == KZ_EVENT_STORED;
     assert_int_equal(kz_log_last_index(rig.log), is_stored ? 2 : 0);
+    assert_int_equal(rig.logged_error_count, !is_stored);
     return is_stored;
 }
 
@@ -302,6 +314,7 @@ static void nothing_is_written_after_a_failed_write(void **state)
     assert_int_equal(kz_log_last_index(rig.log), 0);
     assert_int_equal(rig.metrics.failures, 2);
     assert_int_equal(rig.metrics.entries, 0);
+    assert_int_equal(rig.logged_error_count, 1);
 }
 
 /* A probe follows each attempt. */
@@ -314,6 +327,7 @@ static void a_full_disk_is_reported_once_and_the_group_is_retried(void **state)
     run_jobs();
     ASSERT_EVENTS(FAILED(1, KZ_NO_SPACE), STORED(2));
     assert_int_equal(rig.sleep_count, 2);
+    assert_int_equal(rig.logged_error_count, 1);
     assert_entries(rig.log, 2);
 }
 
