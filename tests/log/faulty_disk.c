@@ -76,16 +76,23 @@ static struct disk_inode *open_inode(int parent, const char *name)
     return inode;
 }
 
-/* Returns the name of DIRECTORY that has the SIZE characters of TEXT, and adds it if it is new. */
+/* Returns the name of DIRECTORY that has the SIZE characters of TEXT, and adds it if it is new. The
+ * names are sorted, so that a seed gives the same crash on every file system. */
 static struct disk_name *find_name(struct disk_inode *directory, const char *text, size_t size)
 {
+    struct disk_name wanted = {.text = ""};
     struct disk_name *name = directory->names;
+    struct disk_name *end = name + directory->name_count;
 
-    for (; name < directory->names + directory->name_count; name++)
-        if (strlen(name->text) == size && memcmp(name->text, text, size) == 0) return name;
-    KZ_ASSERT(directory->name_count < NAMES_MAX && size < NAME_SIZE);
+    KZ_ASSERT(size < NAME_SIZE);
+    memcpy(wanted.text, text, size);
+    while (name < end && strcmp(name->text, wanted.text) < 0)
+        name++;
+    if (name < end && strcmp(name->text, wanted.text) == 0) return name;
+    KZ_ASSERT(directory->name_count < NAMES_MAX);
     directory->name_count++;
-    memcpy(name->text, text, size);
+    memmove(name + 1, name, (size_t)(end - name) * sizeof *name);
+    *name = wanted;
     return name;
 }
 

@@ -40,7 +40,8 @@ kz_shorten(test_audit_honest_year)
 # The test calls the commands directly, so it links the program's objects without its main().
 kz_program(test_audit_syncs test_syncs.c "$<FILTER:$<TARGET_OBJECTS:kezek-audit>,EXCLUDE,/main\\.c>"
     LINKS $<TARGET_PROPERTY:kezek-audit,LINK_LIBRARIES> kz_durable_operation)
-set_target_properties(test_audit_syncs PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+set_target_properties(test_audit_syncs PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests
+    EXCLUDE_FROM_ALL "${CMAKE_INTERPROCEDURAL_OPTIMIZATION}")
 add_test(NAME test_audit_syncs COMMAND test_audit_syncs)
 kz_suite(quick test_audit_syncs NEEDS test_audit_syncs)
 

@@ -12,7 +12,7 @@
 #include "client/notifier/store/store_v1.h"
 
 #include <sqlite3.h>
-#include <stdlib.h>
+#include <sys/stat.h>
 
 #define WAL "addresses-wal"
 
@@ -83,13 +83,16 @@ static bool record_push_key(void)
     return kz_database_io_errors(database) == 0;
 }
 
+static bool wal_has_content(void)
+{
+    struct stat wal;
+    return stat(WAL, &wal) == 0 && wal.st_size > 0;
+}
+
 /* The WAL may be emptied only after the database is synced. */
 static bool commits_are_kept(void)
 {
-    size_t wal_size = 0;
-
-    free(store_read_file(WAL, &wal_size));
-    return wal_size > 0 || faulty_disk_unsynced_size("addresses") == 0;
+    return wal_has_content() || faulty_disk_unsynced_size("addresses") == 0;
 }
 
 /* A failed move from the WAL into the database is repeated later. */
@@ -208,6 +211,11 @@ static void create_and_change(void)
     close_store();
 }
 
+static bool open_and_empty_wal(void)
+{
+    return open_file() && !wal_has_content();
+}
+
 static void what_a_start_repairs_or_adds_is_durable(void **state)
 {
     static const char *const changes[] = {"DROP TABLE decisions",
@@ -216,8 +224,9 @@ static void what_a_start_repairs_or_adds_is_durable(void **state)
     (void)state;
     for (size_t i = 0; i < COUNT_OF(changes); i++) {
         change = changes[i];
-        ASSERT_DURABLE(.prepare = create_and_change, .run = open_file, .finish = close_file,
-                       .durable = {"addresses"}, .is_safe = commits_are_kept, .has_fallback = true);
+        ASSERT_DURABLE(.prepare = create_and_change, .run = open_and_empty_wal,
+                       .finish = close_file, .durable = {"addresses"}, .is_safe = commits_are_kept,
+                       .has_fallback = true);
     }
 }
 
