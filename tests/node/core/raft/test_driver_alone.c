@@ -375,33 +375,31 @@ static void a_membership_without_members_is_an_empty_configuration(void **state)
     assert_int_equal(kz_driver_membership(kz_alone.driver)->count, 0);
 }
 
-#define CASE(function) cmocka_unit_test_teardown(function, kz_alone_stop)
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        CASE(a_write_overtaken_by_a_truncation_counts_for_nothing),
-        CASE(what_is_here_already_is_not_written_again),
-        CASE(a_membership_that_was_replaced_does_not_count),
-        CASE(nothing_is_committed_before_it_is_durable_and_it_never_falls),
-        CASE(the_vote_is_made_durable_before_the_answer_leaves),
-        CASE(an_entry_that_no_leader_may_append_is_not_stored),
-        CASE(what_a_majority_has_is_stored_whatever_it_is),
-        CASE(what_is_committed_is_not_contradicted),
-        CASE(a_refused_leader_is_not_heard_for_some_elections),
-        CASE(a_standby_votes_once_it_has_heard_no_leader),
-        CASE(a_refused_pre_vote_tells_the_higher_term),
-        CASE(a_term_far_ahead_is_not_taken),
-        CASE(a_lone_voter_that_lost_the_lead_raises_the_term),
-        CASE(a_successor_is_asked_once_it_has_all_entries),
-        CASE(a_successor_that_lags_too_long_is_not_asked),
-        CASE(an_append_of_an_old_term_is_answered_without_a_hint_from_nowhere),
-        CASE(a_second_leader_of_the_own_term_is_not_heard),
-        CASE(a_vote_that_nobody_asked_for_is_not_heard),
-        CASE(frames_of_another_kind_are_refused),
-        CASE(a_log_without_a_membership_is_refused),
-        CASE(a_pristine_node_waits_to_be_spoken_to),
-        CASE(a_membership_without_members_is_an_empty_configuration),
+        KZ_ALONE_TEST(a_write_overtaken_by_a_truncation_counts_for_nothing),
+        KZ_ALONE_TEST(what_is_here_already_is_not_written_again),
+        KZ_ALONE_TEST(a_membership_that_was_replaced_does_not_count),
+        KZ_ALONE_TEST(nothing_is_committed_before_it_is_durable_and_it_never_falls),
+        KZ_ALONE_TEST(the_vote_is_made_durable_before_the_answer_leaves),
+        KZ_ALONE_TEST(an_entry_that_no_leader_may_append_is_not_stored),
+        KZ_ALONE_TEST(what_a_majority_has_is_stored_whatever_it_is),
+        KZ_ALONE_TEST(what_is_committed_is_not_contradicted),
+        KZ_ALONE_TEST(a_refused_leader_is_not_heard_for_some_elections),
+        KZ_ALONE_TEST(a_standby_votes_once_it_has_heard_no_leader),
+        KZ_ALONE_TEST(a_refused_pre_vote_tells_the_higher_term),
+        KZ_ALONE_TEST(a_term_far_ahead_is_not_taken),
+        KZ_ALONE_TEST(a_lone_voter_that_lost_the_lead_raises_the_term),
+        KZ_ALONE_TEST(a_successor_is_asked_once_it_has_all_entries),
+        KZ_ALONE_TEST(a_successor_that_lags_too_long_is_not_asked),
+        KZ_ALONE_TEST(an_append_of_an_old_term_is_answered_without_a_hint_from_nowhere),
+        KZ_ALONE_TEST(a_second_leader_of_the_own_term_is_not_heard),
+        KZ_ALONE_TEST(a_vote_that_nobody_asked_for_is_not_heard),
+        KZ_ALONE_TEST(frames_of_another_kind_are_refused),
+        KZ_ALONE_TEST(a_log_without_a_membership_is_refused),
+        KZ_ALONE_TEST(a_pristine_node_waits_to_be_spoken_to),
+        KZ_ALONE_TEST(a_membership_without_members_is_an_empty_configuration),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

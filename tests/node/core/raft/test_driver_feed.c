@@ -201,21 +201,19 @@ static void frames_end_at_the_bound(void **state)
     assert_true(kz_alone.to[1].size <= KZ_PEER_FRAME_SIZE_MAX);
 }
 
-#define CASE(function) cmocka_unit_test_teardown(function, kz_alone_stop)
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        CASE(what_goes_to_both_followers_goes_once_to_each),
-        CASE(entries_sent_again_carry_the_commit_index_of_now),
-        CASE(a_late_rejection_does_not_lead_back_behind_what_matches),
-        CASE(one_load_at_a_time_and_heartbeats_meanwhile),
-        CASE(a_load_is_sent_when_it_comes_and_the_next_one_asked_for),
-        CASE(a_load_serves_a_stream_that_has_moved_on),
-        CASE(a_load_from_before_the_log_changed_is_not_sent),
-        CASE(followers_that_need_the_same_share_a_load),
-        CASE(nothing_is_loaded_for_a_follower_that_is_silent),
-        CASE(frames_end_at_the_bound),
+        KZ_ALONE_TEST(what_goes_to_both_followers_goes_once_to_each),
+        KZ_ALONE_TEST(entries_sent_again_carry_the_commit_index_of_now),
+        KZ_ALONE_TEST(a_late_rejection_does_not_lead_back_behind_what_matches),
+        KZ_ALONE_TEST(one_load_at_a_time_and_heartbeats_meanwhile),
+        KZ_ALONE_TEST(a_load_is_sent_when_it_comes_and_the_next_one_asked_for),
+        KZ_ALONE_TEST(a_load_serves_a_stream_that_has_moved_on),
+        KZ_ALONE_TEST(a_load_from_before_the_log_changed_is_not_sent),
+        KZ_ALONE_TEST(followers_that_need_the_same_share_a_load),
+        KZ_ALONE_TEST(nothing_is_loaded_for_a_follower_that_is_silent),
+        KZ_ALONE_TEST(frames_end_at_the_bound),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
