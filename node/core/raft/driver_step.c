@@ -72,6 +72,12 @@ static void write_batch(struct kz_driver *driver, struct kz_batch *batch)
     kz_tail_cache_append(&driver->cache, batch);
     bool is_taken = kz_memberships_take(&driver->memberships, batch, 1);
     KZ_ASSERT(is_taken);
+    if (drop_from > 0) {
+        /* libraft may have rolled back to an outdated membership, because it ignores the commit of
+         * one that already has a successor. Quorums must be counted in the last one of the log. */
+        raft_configuration_close(&driver->raft.configuration);
+        driver->raft.configuration = kz_membership_configuration(kz_driver_membership(driver));
+    }
     driver->sink.write(driver->sink.context, drop_from, batch);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/node/core/raft/harness.h"
 
+#include "node/core/raft/driver_internal.h"
 #include "node/core/raft/raft_messages.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
@@ -217,6 +218,18 @@ static void check_leader(struct kz_cluster *cluster, const struct kz_node *node)
     cluster->leaders[term] = id;
 }
 
+/* libraft must count its quorums in the last membership of the node's log. */
+static void check_membership(const struct kz_node *node)
+{
+    const struct kz_membership_fields *membership = kz_driver_membership(node->driver);
+    const struct raft_configuration *configuration = &node->driver->raft.configuration;
+    KZ_ASSERT(configuration->n == membership->count);
+    for (unsigned i = 0; i < membership->count; i++) {
+        KZ_ASSERT(configuration->servers[i].id == membership->members[i].id);
+        KZ_ASSERT(configuration->servers[i].role == membership->members[i].role);
+    }
+}
+
 /* The entry is the same on every node that applies it. */
 static void apply(struct kz_cluster *cluster, struct kz_node *node, uint64_t index)
 {
@@ -241,6 +254,7 @@ static void after_step(struct kz_cluster *cluster, struct kz_node *node)
     KZ_ASSERT(kz_driver_stored_index(node->driver) <= kz_driver_last_index(node->driver));
     node->committed = committed;
     check_leader(cluster, node);
+    check_membership(node);
     while (node->applied < committed)
         apply(cluster, node, ++node->applied);
     kz_driver_applied(node->driver, node->applied);

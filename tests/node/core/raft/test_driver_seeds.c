@@ -180,7 +180,7 @@ static struct kz_cluster_options options_of(uint64_t seed)
     return (struct kz_cluster_options){
         .seed = seed,
         .nodes = 5,
-        .voters = seed % 3 == 0 ? 5 : 3,
+        .voters = 1 + (unsigned)(seed / 2 % KZ_NODES_MAX),
         .latency_max_ms = 1 + (unsigned)(seed % 20),
         .disk_max_ms = 1 + (unsigned)(seed / 3 % 15),
         .loss_percent = seed % 2 == 0 ? 0 : (unsigned)(seed % 11),
