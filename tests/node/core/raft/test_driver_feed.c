@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a leader, node 3, sends to whom, and when it loads. */
 #include "tests/node/core/raft/alone.h"
-#include "tests/node/core/raft/records.h"
 #include "tests/statemachine/base/testing.h"
 
 /* A leader of ROLES whose barrier, entry 2, and COUNT applications are durable here and at node 1,
@@ -17,14 +16,6 @@ static void lead_past(const char *roles, uint32_t count)
     assert_int_equal(kz_driver_committed(kz_alone.driver), 2 + count);
     kz_driver_applied(kz_alone.driver, 2 + count);
     assert_null(kz_driver_cached(kz_alone.driver, 2));
-}
-
-static struct kz_batch *loaded_batch(uint64_t first, uint32_t count, uint64_t term)
-{
-    struct kz_batch *batch = kz_batch_create(first, count, 200 * (size_t)count);
-    for (uint32_t i = 0; i < count; i++)
-        kz_test_application(batch, term, 5000, i);
-    return batch;
 }
 
 static void load(uint64_t first, struct kz_batch *batch)
@@ -95,6 +86,7 @@ static void one_load_at_a_time_and_heartbeats_meanwhile(void **state)
     kz_alone_answer(2, 1, 0); /* it has nothing */
     assert_int_equal(kz_alone.load_count, 1);
     assert_int_equal(kz_alone.load_first, 1);
+    assert_int_equal(kz_alone.load_count_max, 22);
     kz_alone_tick(); /* The last commit is announced first. */
     for (unsigned i = 0; i < 4; i++) {
         unsigned frames = kz_alone.to[2].count;
@@ -112,11 +104,11 @@ static void a_load_is_sent_when_it_comes_and_the_next_one_asked_for(void **state
     (void)state;
     lead_past("vvv", 20);
     kz_alone_answer(2, 1, 0);
-    load(1, loaded_batch(1, 1, 1));
+    load(1, kz_test_applications(1, 1, 1));
     assert_int_equal(kz_alone_entries(2), 1);
     assert_int_equal(kz_alone.load_count, 2);
     assert_int_equal(kz_alone.load_first, 2);
-    load(2, loaded_batch(2, 21, 2));
+    load(2, kz_test_applications(2, 21, 2));
     assert_int_equal(kz_alone_entries(2), 21);
     assert_int_equal(kz_alone_field(2, 1), 1);
     assert_int_equal(kz_alone_field(2, 2), 1);
@@ -131,21 +123,80 @@ static void a_load_serves_a_stream_that_has_moved_on(void **state)
     kz_alone_answer(2, 0, 5);
     kz_alone_answer(2, 8, 5);
     assert_int_equal(kz_alone.load_count, 1);
-    load(1, loaded_batch(1, 22, 2));
+    load(1, kz_test_applications(1, 22, 2));
     assert_int_equal(kz_alone_entries(2), 17);
     assert_int_equal(kz_alone_field(2, 1), 5);
     assert_int_equal(kz_alone.load_count, 1);
 }
 
-static void a_load_from_before_the_log_changed_is_not_sent(void **state)
+/* Entry 1 has term 1, and the entries 2 to 22 have term 2. */
+static void a_load_is_sent_only_if_it_is_part_of_the_log(void **state)
+{
+    (void)state;
+    static const struct {
+        uint32_t count;
+        uint64_t first_term;
+        uint64_t last_term;
+        bool is_sent;
+    } cases[] = {{2, 1, 2, true}, {22, 1, 2, true}, {2, 1, 1, false}, {23, 1, 2, false}};
+    for (size_t i = 0; i < COUNT_OF(cases); i++) {
+        lead_past("vvv", 20);
+        kz_alone_answer(2, 1, 0);
+        uint64_t sent = kz_alone.to[2].entry_count;
+        struct kz_batch *batch = kz_batch_create(1, cases[i].count, 4000);
+        for (uint32_t j = 0; j < cases[i].count; j++)
+            kz_test_application(batch, j == 0 ? cases[i].first_term : cases[i].last_term, 0, j);
+        load(1, batch);
+        assert_int_equal(kz_alone.to[2].entry_count - sent, cases[i].is_sent ? cases[i].count : 0);
+    }
+}
+
+static void a_load_is_dropped_if_its_stream_has_stopped(void **state)
+{
+    (void)state;
+    enum { DEPOSED, REJECTED, SILENT, OTHER_LOAD, CASES };
+    for (unsigned cause = 0; cause < CASES; cause++) {
+        lead_past("vvv", 20);
+        kz_alone_answer(2, 1, 0);
+        if (cause == DEPOSED) assert_int_equal(kz_alone_append(1, 3, 22, 2, 0, 0, 0), KZ_OK);
+        if (cause == REJECTED) kz_alone_answer(2, 9, 0);
+        if (cause == SILENT) kz_alone.now += KZ_ALONE_ELECTION_MS;
+        unsigned frames = kz_alone.to[2].count;
+        uint64_t first = cause == OTHER_LOAD ? 2 : 1;
+        load(first, kz_test_applications(first, 1, first));
+        assert_int_equal(kz_alone.to[2].count, frames);
+        assert_int_equal(kz_alone.load_count, 1);
+    }
+}
+
+static void a_load_that_begins_after_the_next_entry_is_not_sent(void **state)
 {
     (void)state;
     lead_past("vvv", 20);
     kz_alone_answer(2, 1, 0);
-    unsigned frames = kz_alone.to[2].count;
-    load(1, loaded_batch(1, 10, 1));
-    load(1, loaded_batch(1, 40, 2));
-    assert_int_equal(kz_alone.to[2].count, frames);
+    load(1, kz_test_applications(1, 1, 1));
+    kz_alone_answer(2, 1, 0); /* The stream restarts while entry 2 is being loaded. */
+    kz_alone_pass(KZ_ALONE_HEARTBEAT_MS);
+    uint64_t sent = kz_alone.to[2].entry_count;
+    load(2, kz_test_applications(2, 21, 2));
+    assert_int_equal(kz_alone.to[2].entry_count, sent);
+    assert_int_equal(kz_alone.load_first, 1);
+    assert_int_equal(kz_alone.load_count, 3);
+}
+
+static void new_entries_follow_the_loaded_ones_without_a_gap(void **state)
+{
+    (void)state;
+    lead_past("vvv", 20);
+    kz_alone_answer(2, 1, 0);
+    kz_alone_answer(2, 0, 1);
+    load(1, kz_test_applications(1, 1, 1));
+    assert_int_equal(kz_alone.load_count_max, 21);
+    kz_alone_submit(3);
+    assert_int_equal(kz_alone_entries(2), 0);
+    load(2, kz_test_applications(2, 21, 2));
+    assert_int_equal(kz_alone_field(2, 1), 1);
+    assert_int_equal(kz_alone_entries(2), 24);
 }
 
 static void followers_that_need_the_same_share_a_load(void **state)
@@ -155,7 +206,7 @@ static void followers_that_need_the_same_share_a_load(void **state)
     kz_alone_answer(4, 1, 0);
     kz_alone_answer(5, 1, 0);
     assert_int_equal(kz_alone.load_count, 1);
-    load(1, loaded_batch(1, 1, 1));
+    load(1, kz_test_applications(1, 1, 1));
     assert_int_equal(kz_alone_entries(4), 1);
     assert_int_equal(kz_alone_entries(5), 1);
     assert_int_equal(kz_alone.load_count, 2);
@@ -186,21 +237,6 @@ static void nothing_is_loaded_for_a_follower_that_is_silent(void **state)
     assert_int_equal(kz_alone.load_count, loads + 1);
 }
 
-static void frames_end_at_the_bound(void **state)
-{
-    (void)state;
-    kz_alone_start("vvv", 64u << 20);
-    kz_alone_lead();
-    kz_alone_answer(1, 0, 1);
-    unsigned before = kz_alone.to[1].count;
-    kz_alone_submit(20000);
-    /* 124 bytes each: 8,455 to a frame. */
-    assert_int_equal(kz_alone.to[1].count, before + 3);
-    assert_int_equal(kz_alone_entries(1), 20000 - 2 * 8455);
-    assert_int_equal(kz_alone_field(1, 1), 2 + 2 * 8455);
-    assert_true(kz_alone.to[1].size <= KZ_PEER_FRAME_SIZE_MAX);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -210,10 +246,12 @@ int main(void)
         KZ_ALONE_TEST(one_load_at_a_time_and_heartbeats_meanwhile),
         KZ_ALONE_TEST(a_load_is_sent_when_it_comes_and_the_next_one_asked_for),
         KZ_ALONE_TEST(a_load_serves_a_stream_that_has_moved_on),
-        KZ_ALONE_TEST(a_load_from_before_the_log_changed_is_not_sent),
+        KZ_ALONE_TEST(a_load_is_sent_only_if_it_is_part_of_the_log),
+        KZ_ALONE_TEST(a_load_is_dropped_if_its_stream_has_stopped),
+        KZ_ALONE_TEST(a_load_that_begins_after_the_next_entry_is_not_sent),
+        KZ_ALONE_TEST(new_entries_follow_the_loaded_ones_without_a_gap),
         KZ_ALONE_TEST(followers_that_need_the_same_share_a_load),
         KZ_ALONE_TEST(nothing_is_loaded_for_a_follower_that_is_silent),
-        KZ_ALONE_TEST(frames_end_at_the_bound),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -109,6 +109,29 @@ static void trimming_stops_at_what_is_not_applied_and_at_the_bound(void **state)
     kz_tail_cache_finish(&cache);
 }
 
+static void a_cache_of_exactly_its_limit_is_not_trimmed(void **state)
+{
+    (void)state;
+    struct kz_tail_cache cache = {0};
+    for (uint64_t index = 1; index <= 3; index++) {
+        struct kz_batch *batch = batch_of(index, 1, index);
+        kz_tail_cache_append(&cache, batch);
+        kz_batch_release(batch);
+    }
+    cache.bytes_max = cache.bytes;
+    kz_tail_cache_trim(&cache, 3);
+    assert_int_equal(cache.floor, 0);
+    cache.bytes_max--;
+    kz_tail_cache_trim(&cache, 3);
+    assert_int_equal(cache.floor, 1);
+
+    cache.bytes_max = 0;
+    kz_tail_cache_trim(&cache, 3);
+    assert_int_equal(cache.back, 0); /* The array's slots are reused. */
+    assert_int_equal(kz_tail_cache_end(&cache), 4);
+    kz_tail_cache_finish(&cache);
+}
+
 static void a_slice_is_a_batch_of_its_own(void **state)
 {
     (void)state;
@@ -127,6 +150,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(it_agrees_with_a_model),
         cmocka_unit_test(trimming_stops_at_what_is_not_applied_and_at_the_bound),
+        cmocka_unit_test(a_cache_of_exactly_its_limit_is_not_trimmed),
         cmocka_unit_test(a_slice_is_a_batch_of_its_own),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
