@@ -79,7 +79,7 @@ static void send_entries(struct kz_driver *driver, struct kz_feed *feed,
     size_t size = 0;
     uint64_t end = feed->next;
 
-    while (batch != NULL && end < feed->end) {
+    while (batch != NULL) {
         uint64_t next =
             end_of_run(batch, end, feed->end, KZ_RAFT_ENTRIES_SIZE_MAX - size, size == 0);
         size_t from = kz_batch_offset(batch, (uint32_t)(end - batch->first_index));
@@ -221,7 +221,7 @@ void kz_driver_loaded(struct kz_driver *driver, uint64_t now, uint64_t first,
     bool usable = batch != NULL && matches_own_log(driver, batch);
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct kz_feed *feed = &driver->feeds[i];
-        if (feed->peer == 0 || feed->loading != first) continue;
+        if (feed->loading != first) continue;
         feed->loading = 0;
         if (usable && !feed->broken && !is_silent(driver, feed)) send_pending(driver, feed, batch);
     }

@@ -191,7 +191,7 @@ static void handle_rejection(struct kz_driver *driver, uint64_t peer,
 static void forget_silent_leader(struct kz_driver *driver)
 {
     const struct raft *raft = &driver->raft;
-    bool waits = raft_state(&driver->raft) == RAFT_FOLLOWER && kz_driver_leader(driver) != 0 &&
+    bool waits = raft_state(&driver->raft) == RAFT_FOLLOWER &&
                  raft->election_timeout > driver->election_timeout_ms;
     if (waits && driver->now - raft->election_timer_start >= driver->election_timeout_ms)
         kz_driver_forget_leader(driver);

@@ -133,26 +133,26 @@ static void write_entries(struct kz_driver *driver, const struct raft_update *up
  */
 static void lower_retry_index(struct kz_driver *driver, struct raft_append_entries_result *result)
 {
+    /* reject_old_term() sends the responses of leaders and candidates. */
+    KZ_ASSERT(raft_state(&driver->raft) == RAFT_FOLLOWER);
     if (result->rejected == 0) return;
 
     uint64_t run_start = kz_term_history_run_start(&driver->raft, result->rejected);
     uint64_t hint = run_start != 0 ? run_start - 1 : result->last_log_index;
     uint64_t lowest = driver->commit;
-    if (raft_state(&driver->raft) == RAFT_FOLLOWER && driver->raft.follower_state.match > lowest) {
-        lowest = driver->raft.follower_state.match;
-    }
+    if (driver->raft.follower_state.match > lowest) lowest = driver->raft.follower_state.match;
     if (hint < lowest) hint = lowest;
     if (hint < result->last_log_index) result->last_log_index = hint;
 }
 
-/* If RESULT refuses a vote, raises the term in RESULT to this node's term. libraft responds to a
- * pre-vote with the candidate's term, even when it refuses because this node's term is higher.
- * Without this correction, the candidate would never learn the higher term, and would retry forever
- * (Raft thesis, section 9.6). */
+/* Raises the term in RESULT to this node's term, which only a refusal can be below. libraft
+ * responds to a pre-vote with the candidate's term, even when it refuses because this node's term
+ * is higher. Without this correction, the candidate would never learn the higher term, and would
+ * retry forever (Raft thesis, section 9.6). */
 static void report_own_term(const struct kz_driver *driver, struct raft_request_vote_result *result)
 {
     uint64_t term = raft_current_term(&driver->raft);
-    if (!result->vote_granted && result->term < term) result->term = term;
+    if (result->term < term) result->term = term;
 }
 
 static void send_message(struct kz_driver *driver, struct raft_message message)
