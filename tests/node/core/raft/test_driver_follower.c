@@ -3,6 +3,8 @@
 #include "tests/node/core/raft/alone.h"
 #include "tests/statemachine/base/testing.h"
 
+#include <stdlib.h>
+
 /* Starts a follower of node 1 in term 2. It is writing the entries 2 to 5 and 6 to 10. */
 static void follow(void)
 {
@@ -263,6 +265,60 @@ static void a_rejection_skips_the_conflicting_term_but_no_entry_that_matches(voi
     }
 }
 
+/* ---- Memory ---- */
+
+/* The number of libraft's allocations minus its deallocations, while the heap below is in use. */
+static int64_t blocks;
+
+static void *count_realloc(void *data, void *memory, size_t size)
+{
+    (void)data;
+    blocks += memory == NULL;
+    return realloc(memory, size + 1);
+}
+
+static void *count_malloc(void *data, size_t size)
+{
+    return count_realloc(data, NULL, size);
+}
+
+static void *count_calloc(void *data, size_t count, size_t size)
+{
+    return memset(count_malloc(data, count * size), 0, count * size);
+}
+
+static void count_free(void *data, void *memory)
+{
+    (void)data;
+    blocks -= memory != NULL;
+    free(memory);
+}
+
+/* The owner of an entry's memory depends on what libraft does with it (see driver_internal.h). */
+static void a_round_of_following_and_leading_leaks_no_memory(void **state)
+{
+    (void)state;
+    static struct raft_heap heap = {.malloc = count_malloc,
+                                    .free = count_free,
+                                    .calloc = count_calloc,
+                                    .realloc = count_realloc};
+    kz_alone_start("vvv", KZ_ALONE_CACHE_BYTES);
+    raft_heap_set(&heap);
+    for (uint64_t term = 2; term <= 6; term += 2) {
+        int64_t before = blocks;
+        for (unsigned copy = 0; copy < 2; copy++)
+            assert_int_equal(kz_alone_append_membership(1, term, 1, 1, "vvvs"), KZ_OK);
+        kz_alone_stored_all();
+        kz_alone_lead();
+        kz_alone_submit(1);
+        assert_true(kz_driver_transfer(kz_alone.driver, kz_alone.now, 1));
+        struct kz_batch *refused = kz_test_applications(5, 1, term + 1);
+        assert_false(kz_driver_submit(kz_alone.driver, kz_alone.now, refused));
+        kz_batch_release(refused);
+        if (term > 2) assert_int_equal(blocks, before);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -281,6 +337,7 @@ int main(void)
         KZ_ALONE_TEST(the_commit_index_never_decreases),
         KZ_ALONE_TEST(the_leader_of_an_old_term_is_rejected_and_changes_nothing),
         KZ_ALONE_TEST(a_rejection_skips_the_conflicting_term_but_no_entry_that_matches),
+        KZ_ALONE_TEST(a_round_of_following_and_leading_leaks_no_memory),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -62,6 +62,17 @@ static void an_invalid_entry_is_refused_unless_it_is_committed(void **state)
     }
 }
 
+static void only_a_version_entry_is_compared_with_the_supported_rules(void **state)
+{
+    (void)state;
+    follow();
+    kz_alone.limits.rules_max = 0;
+    struct kz_batch *batch = kz_batch_create(3, 1, 1000);
+    kz_test_application(batch, 2, KZ_TEST_TIME, UINT64_MAX);
+    assert_int_equal(kz_alone_append_batch(1, 2, 2, 0, batch), KZ_OK);
+    assert_int_equal(kz_alone_append_membership(1, 2, 3, 2, "vvvs"), KZ_OK);
+}
+
 static void each_timestamp_is_compared_with_the_one_directly_before_it(void **state)
 {
     (void)state;
@@ -240,6 +251,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         KZ_ALONE_TEST(an_invalid_entry_is_refused_unless_it_is_committed),
+        KZ_ALONE_TEST(only_a_version_entry_is_compared_with_the_supported_rules),
         KZ_ALONE_TEST(each_timestamp_is_compared_with_the_one_directly_before_it),
         KZ_ALONE_TEST(an_invalid_entry_that_is_committed_here_may_arrive_again),
         KZ_ALONE_TEST(entries_that_do_not_continue_the_log_are_rejected_without_validation),

@@ -189,6 +189,21 @@ static void a_candidate_counts_only_granted_votes_of_its_current_stage(void **st
     }
 }
 
+static void a_candidate_keeps_its_votes_despite_a_rival_and_a_brief_suspension(void **state)
+{
+    (void)state;
+    follow("vvvv");
+    kz_alone_timeout_now(1);
+    kz_alone_vote(1, 3, false, true);
+    kz_driver_set_round_trips(kz_alone.driver, 0, 1000);
+    kz_alone.now += KZ_ALONE_ELECTION_MS;
+    assert_false(kz_alone_request_vote(4, request(3, false)));
+    kz_driver_suspend(kz_alone.driver, true);
+    kz_driver_suspend(kz_alone.driver, false);
+    kz_alone_vote(2, 3, false, true);
+    check_state(KZ_LEADER, 3, KZ_ALONE_ID);
+}
+
 static void a_vote_is_ignored_by_a_node_that_is_not_a_candidate(void **state)
 {
     (void)state;
@@ -303,7 +318,9 @@ static void a_successor_gets_no_timeout_now_after_the_transfer_has_ended(void **
     assert_int_not_equal(kz_alone.to[1].message.type, RAFT_TIMEOUT_NOW);
     kz_alone_answer(1, 0, 12);
     assert_int_not_equal(kz_alone.to[1].message.type, RAFT_TIMEOUT_NOW);
-    check_state(KZ_LEADER, 2, KZ_ALONE_ID);
+    kz_alone_submit(1); /* The next transfer must wait for this entry too. */
+    assert_true(kz_driver_transfer(kz_alone.driver, kz_alone.now, 1));
+    assert_int_not_equal(kz_alone.to[1].message.type, RAFT_TIMEOUT_NOW);
 
     begin_transfer();
     assert_int_equal(kz_alone_append(2, 3, 12, 2, 0, 0, 0), KZ_OK);
@@ -373,6 +390,7 @@ int main(void)
         KZ_ALONE_TEST(a_follower_refuses_votes_while_it_may_have_a_leader),
         KZ_ALONE_TEST(a_leader_refuses_votes_and_keeps_its_term),
         KZ_ALONE_TEST(a_candidate_counts_only_granted_votes_of_its_current_stage),
+        KZ_ALONE_TEST(a_candidate_keeps_its_votes_despite_a_rival_and_a_brief_suspension),
         KZ_ALONE_TEST(a_vote_is_ignored_by_a_node_that_is_not_a_candidate),
         KZ_ALONE_TEST(a_failed_election_is_repeated_as_a_pre_vote_without_the_earlier_votes),
         KZ_ALONE_TEST(a_lone_voter_begins_a_new_term_each_time_that_it_elects_itself),

@@ -124,10 +124,11 @@ static void a_cache_of_exactly_its_limit_is_not_trimmed(void **state)
     cache.bytes_max--;
     kz_tail_cache_trim(&cache, 3);
     assert_int_equal(cache.floor, 1);
+    assert_int_equal(cache.front, 1); /* The batches move only when most slots are free. */
 
     cache.bytes_max = 0;
     kz_tail_cache_trim(&cache, 3);
-    assert_int_equal(cache.back, 0); /* The array's slots are reused. */
+    assert_int_equal(cache.back, 0);
     assert_int_equal(kz_tail_cache_end(&cache), 4);
     kz_tail_cache_finish(&cache);
 }
