@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
+kz_library(kz_checkpoint_checks verification/checkpoint_checks.c LINKS kz_proof)
 kz_program(kezek-audit
     author_scan.c change_index_builder.c copy_access.c errors.c line_reader.c main.c open_ledger.c options.c
     output_file.c overtaking_explanation.c read_ahead.c replay.c result_finder.c state_at_time.c
     territory_filter.c time_to_index.c
-    verification/author_counts.c verification/checkpoint_checks.c verification/saved_proof_comparison.c
+    verification/author_counts.c verification/saved_proof_comparison.c
     verification/saved_text.c verification/signature_verification.c verification/statement_lines.c
     verification/verdict.c verification/verification.c verification/verification_statement.c
     verification/witness_statement.c verification/witnessed_note.c verification/earlier_copy.c
@@ -14,7 +15,7 @@ kz_program(kezek-audit
     commands/overview.c commands/pack.c commands/query.c commands/report.c commands/verify.c
     commands/fetch.c fetch/download.c fetch/portal_client.c fetch/staff_token.c
     LINKS kz_cli kz_statemachine kz_proof kz_backup kz_json kz_crypto kz_history kz_catalogue kz_report kz_mirror
-          kz_listing kz_overview PkgConfig::libcurl Threads::Threads)
+          kz_checkpoint_checks kz_listing kz_overview PkgConfig::libcurl Threads::Threads)
 install(TARGETS kezek-audit RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 kz_manual(kezek-audit 1)
 add_subdirectory(page)

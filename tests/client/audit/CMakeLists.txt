@@ -21,6 +21,9 @@ foreach(name checkpoints compare findings journal_values ledger_file overview pa
 endforeach()
 kz_shorten(test_audit_overview test_audit_signed_part test_audit_voter_histories)
 
+add_test(NAME test_audit_unsigned_tail
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_signed_part.py Tail EarlierCopy $<TARGET_FILE:kezek-audit>)
+
 add_test(NAME test_audit_verdicts
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_verdicts.py $<TARGET_FILE:kezek-audit>)
 
@@ -44,8 +47,11 @@ set_target_properties(test_audit_syncs PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PRO
     EXCLUDE_FROM_ALL "${CMAKE_INTERPROCEDURAL_OPTIMIZATION}")
 add_test(NAME test_audit_syncs COMMAND test_audit_syncs)
 kz_suite(quick test_audit_syncs NEEDS test_audit_syncs)
+kz_test(test_audit_checkpoint_checks test_checkpoint_checks.c LINKS kz_checkpoint_checks kz_test_scripted_ledger)
+target_link_options(test_audit_checkpoint_checks PRIVATE
+    -Wl,--wrap=kz_ledger_voters_read,--wrap=kz_log_last_index,--wrap=kz_machine_waiting)
 
 add_subdirectory(page)
 
-kz_suite(quick test_audit test_audit_findings test_audit_ledger_file test_audit_signatures test_audit_verdicts
-    NEEDS kezek-audit)
+kz_suite(quick test_audit test_audit_findings test_audit_ledger_file test_audit_signatures test_audit_unsigned_tail
+    test_audit_verdicts NEEDS kezek-audit)
