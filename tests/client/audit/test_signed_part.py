@@ -18,6 +18,7 @@ import audit
 from desk_town import CHIEF, CLERK, DAY, HOUR, PAPER, PORTAL, DeskTown
 from ledger_file import encode
 from test_checkpoints import CLUSTER, OTHER, Ledger, golden, membership, second
+from witness_notes import Witness
 
 SEEDS = int(os.environ.get("KZ_SEEDS", 40 if "KZ_SHORT" in os.environ else 400))
 SIGNERS = [second.Signer(node, bytes([node]) * 32) for node in (1, 2, 3)]
@@ -147,6 +148,34 @@ class Tail(SignedTown):
         self.assertFalse((self.place / "report.html").exists())
         findings = json.loads(self.expect(7, "findings", *words, "--to", self.ends[-1], "-o", "json").out)
         self.assertEqual((findings["verification"]["level"], findings["places"]), ("failed", 2))
+
+    def test_the_verdict_ends_at_the_last_checkpoint_however_far_from_the_one_before(self):
+        self.lines += [{"time": self.time, "type": "barrier"}] * 300
+        end = self.sign()
+        self.lines.append(self.lines[-2])
+        verdict = json.loads(self.verify(0, self.lines, "-o", "json", "--lang", "en").out)
+        self.assertEqual((verdict["last"], verdict["root"]), (end, self.lines[end]["root"]))
+        self.assertIn("left out", verdict["text"])
+
+    def test_a_failed_copy_allows_conclusions_only_up_to_its_last_signed_entry(self):
+        lines = [*self.lines, {"time": self.time + 2 * DAY, "type": "barrier"}]
+        words = "report", "--data", self.write(lines), *self.trusted, "--out", self.place / "report.html", "--to"
+        for to in self.ends[-1] + 1, self.ends[-1]:
+            self.expect(7, *words, to)
+            self.assertEqual((self.place / "report.html").exists(), to == self.ends[-1])
+
+    def test_nothing_in_a_failed_copy_is_intact_if_a_saved_proof_or_the_witnesses_do_not_confirm_it(self):
+        def intact_up_to(*options):
+            return json.loads(self.verify(7, lines, "-o", "json", *options).out)["intact_up_to"]
+
+        lines = [*self.lines, self.lines[self.ends[0]] | {"time": self.time}]
+        self.assertEqual(intact_up_to(), self.ends[-1])
+        other = second.signed_by(CLUSTER, self.lines[self.ends[0]] | {"root": "ee" * 32}, SIGNERS)
+        (self.place / "proof").write_text(second.note(CLUSTER, other))
+        self.assertEqual(intact_up_to("--checkpoint", self.place / "proof"), 0)
+        policy = {"origin": "kezek.example.kz", "keys": [Witness("court.example", 102).key], "required": 1}
+        self.trusted[1].write_text(json.dumps(json.loads(self.trusted[1].read_text()) | {"witnesses": policy}))
+        self.assertEqual(intact_up_to(), 0)
 
     def test_an_abuse_that_was_removed_with_the_later_checkpoints_is_not_green(self):
         kept = self.ends[0] + 1
