@@ -102,6 +102,7 @@ void begin_with(uint64_t self, unsigned voters, unsigned standbys, uint32_t rule
         *member = (struct kz_member){.id = i + 1, .role = i < voters ? KZ_VOTER : KZ_STANDBY};
         memset(member->key, (int)member->id, KZ_PUBLIC_KEY_SIZE);
     }
+    core.members.fields = around.members;
     core.options = (struct kz_core_options){.id = self,
                                             .digest_interval = INTERVAL,
                                             .sign = sign,

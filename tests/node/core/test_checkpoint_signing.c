@@ -76,6 +76,7 @@ static void check_votes(unsigned voters, unsigned standbys, unsigned choice)
     bool is_outvoted = counts[DIFFERS] >= quorum;
     bool have_all_reported = counts[LAGS] + counts[IS_UNKNOWN] == 0;
     assert_int_equal(around.signed_count, is_agreed);
+    assert_int_equal(around.verified_count > 0, is_agreed);
     assert_int_equal(core.halted, is_outvoted || (!is_agreed && have_all_reported));
     if (core.halted) {
         assert_int_equal(core.halt.status, KZ_CORRUPT);

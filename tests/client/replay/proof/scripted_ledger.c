@@ -57,11 +57,12 @@ static const char *read_number(const char *text, uint64_t *out_number)
     return rest;
 }
 
+/* A signature is the hash of the text, followed by the key's number. */
 static void make_signature(const uint8_t *key, const void *text, size_t size,
                            uint8_t out_signature[static KZ_SIGNATURE_SIZE])
 {
     kz_sha256(text, size, out_signature);
-    memcpy(out_signature + KZ_SHA256_SIZE, key, KZ_KEY_SIZE);
+    memset(out_signature + KZ_SHA256_SIZE, key[KZ_KEY_SIZE - 1], KZ_SHA256_SIZE);
 }
 
 __typeof__(kz_signature_verify) fake_verify __asm__("__wrap_kz_signature_verify");
@@ -116,6 +117,10 @@ const struct kz_trusted_cluster *file_of(const char *nodes, const char *history)
         if (*nodes == '<') nodes = read_number(nodes + 1, &node->until);
     }
     read_history(history, &file.history);
+    /* Node 9 is left over in the first unused elements, where it must not count. */
+    struct kz_voter_period *unused = &file.history.periods[file.history.count];
+    (void)read_node("9", &file.nodes[file.count].id, file.nodes[file.count].key);
+    (void)read_node("9", &unused->id, unused->key);
     return &file;
 }
 

@@ -2,6 +2,7 @@
 /* Which signatures of a checkpoint's text count according to a cluster file (G8, G28). The notation
  * is that of scripted_ledger.h. */
 #include "statemachine/base/base64.h"
+#include "statemachine/base/bytes.h"
 #include "tests/client/replay/proof/scripted_ledger.h"
 
 #include <jansson.h>
@@ -281,6 +282,26 @@ static void one_wrong_signature_of_a_known_key_invalidates_a_proof(void **state)
     assert_int_equal(verified_count, 3);
 }
 
+/* A weak Ed25519 key accepts signatures that it did not make, and key ids have only 32 bits. */
+static void keys_that_share_a_signature_do_not_overflow_the_list_of_signers(void **state)
+{
+    static const uint32_t colliding[] = {91325, 154495}; /* The first bytes of keys with one id. */
+    struct kz_trusted_cluster file = *file_of("123456789ABCDEFG 0=G", "");
+    struct kz_checkpoint_fields fields = {.at = 50};
+    struct kz_signers signers;
+    (void)state;
+    sign(file.id, &fields, "123456789ABCDEFG");
+    kz_put_u32(fields.signatures[15].key, colliding[0]);
+    kz_put_u32(file.nodes[15].key, colliding[0]);
+    kz_put_u32(file.nodes[16].key, colliding[1]);
+    (void)kz_signed_checkpoint_format(file.id, &fields, text);
+    assert_true(parse(text));
+    verified_count = 0;
+    assert_int_equal(kz_signed_checkpoint_check(&proof, &file, &signers, NULL), KZ_OK);
+    assert_int_equal(verified_count, KZ_MEMBERS_MAX + 1);
+    assert_int_equal(signers.signers, KZ_MEMBERS_MAX);
+}
+
 static void a_refusal_says_whether_a_newer_file_can_help(void **state)
 {
     static const struct proof_case cases[] = {
@@ -370,6 +391,7 @@ int main(void)
         cmocka_unit_test(each_cluster_of_a_restored_ledger_has_its_own_voters),
         cmocka_unit_test(a_majority_of_the_nodes_is_needed_too_if_a_standby_may_vote_by_now),
         cmocka_unit_test(one_wrong_signature_of_a_known_key_invalidates_a_proof),
+        cmocka_unit_test(keys_that_share_a_signature_do_not_overflow_the_list_of_signers),
         cmocka_unit_test(a_refusal_says_whether_a_newer_file_can_help),
         cmocka_unit_test(a_number_outside_its_range_is_malformed),
         cmocka_unit_test(signature_lines_for_others_are_ignored_and_damaged_ones_are_malformed),
