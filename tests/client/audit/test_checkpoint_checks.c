@@ -106,6 +106,7 @@ static void a_ledger_passes_only_if_its_last_checkpoint_is_trusted(void **state)
         {"123", "b123:1-30", "b123 v |", "a majority of the nodes in FILE."},
         {"123", "", "b456 v | s45", "a majority of the nodes in FILE. Get a newer"},
         {"123", "", "b123 v | s12 b456 | s45", "entry 7 was signed by nodes whose membership"},
+        {"123 7<2", "", "b123 v | s12 b12456 | s124 b1237 | s1237", "entry 10 was signed by nodes"},
         {"123", "", "b123 v | s12 c456 | s45", "restored as a new cluster after entry 4, and FILE"},
         {"123", "", "b123 c456 v | s45", "restored as a new cluster after entry 1,"},
         /* The file contradicts the ledger. */

@@ -272,6 +272,15 @@ static void a_preview_names_the_first_forged_checkpoint_of_a_batch(void **state)
     }
 }
 
+static void a_preview_ends_at_a_record_that_cannot_be_read(void **state)
+{
+    (void)state;
+    begin("b1 v | s1 | s1 | s!1", NULL);
+    ledger.entries[6].entry.record_size--;
+    preview(1);
+    assert_int_equal(previewed_bad_index, 0);
+}
+
 static void after_a_restart_nothing_is_skipped_until_a_checkpoint_covers_the_image(void **state)
 {
     static const char *const scripts[] = {"b123 v | s12 | ,s12 | s1!2 | s12",
@@ -310,6 +319,7 @@ static void a_checkpoint_is_trusted_only_through_the_file_or_a_chain_of_single_c
         {"123", "", "c123 v | s123", false},
         /* A majority of the voters that the last trusted checkpoint covers signs the next one. */
         {"123", "", "b123 v | s12 b12456 | s124 | *s456", true},
+        {"123", "", "b124 v | s12 | *s14", true},
         {"123", "", "b123 v | *s12 b145 | s145", false},
         {"123", "", "b123 v | b12456 *s124 | s456", false},
         {"123", "", "b123+4 v | s12 b456 | s456 b124 | *s12", false},
@@ -323,6 +333,7 @@ static void a_checkpoint_is_trusted_only_through_the_file_or_a_chain_of_single_c
         {"1", "", "b1 v | s1 b12 | *s12 b2 | s2", false},
         /* The file's nodes cannot sign once the ledger has replaced them, nor can a retired key. */
         {"123", "", "b123 v | s12 b12456 | s124 b456 | *s456 b123 | s123", true},
+        {"123", "", "b123 v | s12 b12456 | *s124 b1237 | s123", false},
         {"1<4 234", "", "b123 v | s12 b234 | *s34", false},
         {"1<4 234", "", "b123 v | *s12 | s12", true},
         {"1<4 2<4 345", "", "b12345 v | s123 b345+1 | *s34", false},
@@ -336,6 +347,13 @@ static void a_checkpoint_is_trusted_only_through_the_file_or_a_chain_of_single_c
         {"123", "b1:1-6 b23:5-6", "b1+9 v | *s1 b19 t | s19", true},
         {"1234", "b123:1-4", "b123 v | s123 | *s12", true},
         {"1234", "b123:1-4", "b123 v | *s12 | s12", true},
+        {"1234567", "b1234:1-4", "b1234 v | s1234 b12345 | *s125", true},
+        /* A checkpoint in the history vouches for a standby only after the history's last change.
+         */
+        {"12", "b1:1-4 b2:3-4", "b12+9 v | s12 b129 | *s19", true},
+        {"12", "b1:1-4 b2:4-4", "b12+9 v | *s12 b129 | s19", false},
+        {"12", "b12:1-4 b3:1-2", "b12+9 v | s12 b129 | *s19", true},
+        {"12", "b12:1-4 b3:1-3", "b12+9 v | *s12 b129 | s19", false},
     };
     (void)state;
     for (size_t i = 0; i < COUNT_OF(cases); i++) {
@@ -350,6 +368,19 @@ static void a_checkpoint_is_trusted_only_through_the_file_or_a_chain_of_single_c
     }
 }
 
+static void the_signers_are_counted_among_the_files_nodes_unless_they_were_learned(void **state)
+{
+    (void)state;
+    begin("b123 v | s123 | s12", file_of("12345", ""));
+    const struct kz_verified_checkpoint *trusted = kz_checkpoint_verifier_last_trusted(verifier);
+    assert_int_equal(replay(4, false), 0);
+    assert_false(trusted->is_learned);
+    assert_int_equal(trusted->signers.nodes, 5);
+    assert_int_equal(replay(6, false), 0);
+    assert_true(trusted->is_learned);
+    assert_int_equal(trusted->signers.nodes, 3);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -362,9 +393,11 @@ int main(void)
         cmocka_unit_test(a_signature_is_skipped_only_if_a_later_valid_one_of_its_key_covers_it),
         cmocka_unit_test(covered_signatures_are_not_verified),
         cmocka_unit_test(a_preview_names_the_first_forged_checkpoint_of_a_batch),
+        cmocka_unit_test(a_preview_ends_at_a_record_that_cannot_be_read),
         cmocka_unit_test(after_a_restart_nothing_is_skipped_until_a_checkpoint_covers_the_image),
         cmocka_unit_test(
             a_checkpoint_is_trusted_only_through_the_file_or_a_chain_of_single_changes),
+        cmocka_unit_test(the_signers_are_counted_among_the_files_nodes_unless_they_were_learned),
     };
     return cmocka_run_group_tests(tests, NULL, tear_down);
 }
