@@ -42,14 +42,19 @@ AREAS = {
     },
     "checkpoints": {
         "client/audit/verification/checkpoint_checks.c": "compare kz_checkpoint_checks_take",
+        "client/replay/proof/chain_of_signers.c": "",
+        "client/replay/proof/checkpoint_preview.c": "",
         "client/replay/proof/checkpoint_verifier.c": """except kz_checkpoint_verifier_create
             kz_checkpoint_verifier_destroy kz_verifier_report_root_mismatch""",
         "client/replay/proof/signed_checkpoint.c": "verify_node verify_all kz_signed_checkpoint_check",
         "client/replay/proof/signers.c": "except kz_signers_explain",
+        "log/state_digest_tracker.c": """kz_digests_is_point kz_digests_fields_of kz_digests_check
+            kz_digest_values_have_same_range kz_digest_values_equal""",
+        "node/core/ledger/checkpoint_merkle_roots.c": "",
         "node/core/ledger/checkpoints.c": "",
         "node/core/ledger/digest_and_version_agreement.c": """hashes_in_entry verify_hashes verify_entry
             kz_agreement_applied kz_agreement_on_hashed kz_agreement_on_report count_reports majority_of
-            kz_agreement_evaluate""",
+            kz_agreement_evaluate report_to kz_agreement_run kz_agreement_due""",
     },
     "rights": {
         "node/core/clients/authorization.c": "except deny kz_authorization_refused counter_of kz_quota_count "
