@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 add_subdirectory(raft)
+add_subdirectory(scripted)
 
 foreach(name distance guards images inflight links old_copy peer_messages seeds start versions watch)
     kz_test(test_core_${name} test_${name}.c LINKS kz_test_sim)
