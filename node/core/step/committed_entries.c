@@ -43,7 +43,6 @@ static void apply_run(struct kz_core *core, const struct kz_batch *batch, uint32
 void kz_committed_run(struct kz_core *core)
 {
     uint64_t committed = kz_driver_committed(core->driver);
-    if (core->applied >= committed) return;
 
     /* Choose how many entries to apply in this step. The normal limit is KZ_STEP_APPLIED_MAX. A
      * node that is far behind may apply up to KZ_PENDING_MAX, or else entries would arrive faster
