@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Stories of nodes that join, are promoted, removed, lost, replaced; all that under faults. */
 #include "node/core/limits.h"
+#include "node/core/peers/identity_pins.h"
 #include "tests/node/core/changing.h"
 
 #include <stdio.h>
@@ -25,6 +26,7 @@ static void a_node_joins_is_streamed_the_ledger_and_votes(void **state)
     assert_int_equal(kz_sim_figures(&sim, kz_sim_leader(&sim)).voters, 4);
     assert_true(kz_sim_converge(&sim, 3000));
     assert_true(kz_sim_figures(&sim, 4).applied_index > last);
+    assert_true(kz_pins_is_marked(sim.nodes[4].core)); /* It will not start without its ledger. */
 
     kz_sim_crash(&sim, follower()); /* of four three are a majority, and node 4 is needed for it */
     fill(3);

@@ -99,7 +99,9 @@ struct script {
     kz_link next_link;
     kz_link client; /* The link on which requests are sent. */
     uint64_t last_tag;
-    struct scripted_reply replies[TAG_MAX + 1]; /* By tag. */
+    struct scripted_reply replies[TAG_MAX + 1];   /* By tag. */
+    char message[KZ_CHANGE_MESSAGE_SIZE_MAX + 1]; /* The message in the last CHANGED. */
+    struct kz_answer answers[4];                  /* The content of the last RESULTS message. */
 };
 
 extern struct script script;
@@ -167,6 +169,10 @@ void commit(uint64_t index);
 
 /* Connects another client, which sends the following requests. */
 void connect_client(bool is_local);
+/* Sends the frame in WRITER, with the next tag. */
+uint64_t send_request(const struct kz_writer *writer);
+/* Submits COUNT commands in one frame. The reply is that to the first, and `answers` has all. */
+uint64_t submit_all(const struct kz_entry *entries, unsigned count, bool are_independent);
 uint64_t submit(struct kz_entry entry);
 /* Submits ENTRY as a command that does not depend on earlier ones. */
 uint64_t submit_independent(struct kz_entry entry);

@@ -8,7 +8,7 @@ static struct kz_writer begin_request(void)
     return kz_writer_init(bytes, sizeof(bytes));
 }
 
-static uint64_t send_request(const struct kz_writer *writer)
+uint64_t send_request(const struct kz_writer *writer)
 {
     uint64_t tag = ++script.last_tag;
     assert_true(tag <= TAG_MAX);
@@ -28,27 +28,30 @@ void connect_client(bool is_local)
     deliver_frame(script.client, &writer, 0);
 }
 
-static uint64_t submit_command(const struct kz_entry *entry, bool is_independent)
+uint64_t submit_all(const struct kz_entry *entries, unsigned count, bool are_independent)
 {
-    uint8_t record[KZ_RECORD_SIZE_MAX];
-    size_t size = kz_record_encode(entry, record, sizeof(record));
-    assert_true(size > 0);
     struct kz_writer writer = begin_request();
     struct kz_message_writer message;
     kz_submit_begin(&message, &writer);
-    kz_submit_add(&message, &(struct kz_command){record, (uint16_t)size, is_independent, NULL});
+    for (unsigned i = 0; i < count; i++) {
+        uint8_t record[KZ_RECORD_SIZE_MAX];
+        size_t size = kz_record_encode(&entries[i], record, sizeof(record));
+        assert_true(size > 0);
+        kz_submit_add(&message,
+                      &(struct kz_command){record, (uint16_t)size, are_independent, NULL});
+    }
     kz_message_finish(&message, 0);
     return send_request(&writer);
 }
 
 uint64_t submit(struct kz_entry entry)
 {
-    return submit_command(&entry, false);
+    return submit_all(&entry, 1, false);
 }
 
 uint64_t submit_independent(struct kz_entry entry)
 {
-    return submit_command(&entry, true);
+    return submit_all(&entry, 1, true);
 }
 
 uint64_t send_query(struct kz_query query)
@@ -108,14 +111,15 @@ struct kz_entry application(uint8_t request)
 /* Returns false if FRAME is no reply. */
 static bool decode_reply(const struct kz_frame *frame, struct scripted_reply *out_reply)
 {
-    struct kz_answer answer;
     struct kz_answer_header header;
     struct kz_changed changed;
     struct kz_entries_reader entries;
     struct kz_reader content;
     uint16_t count;
     if (frame->type == KZ_MESSAGE_RESULTS) {
-        assert_int_equal(kz_results_decode(frame, &answer, 1, &count), KZ_OK);
+        assert_int_equal(kz_results_decode(frame, script.answers, COUNT_OF(script.answers), &count),
+                         KZ_OK);
+        const struct kz_answer answer = script.answers[0];
         *out_reply =
             (struct scripted_reply){answer.code, answer.reason, answer.result, answer.index};
     } else if (frame->type == KZ_MESSAGE_ANSWER) {
@@ -123,6 +127,8 @@ static bool decode_reply(const struct kz_frame *frame, struct scripted_reply *ou
         *out_reply = (struct scripted_reply){header.code, header.reason, 0, header.applied};
     } else if (frame->type == KZ_MESSAGE_CHANGED) {
         assert_int_equal(kz_changed_decode(frame, &changed), KZ_OK);
+        snprintf(script.message, sizeof(script.message), "%.*s", (int)changed.message.size,
+                 changed.message.bytes);
         *out_reply =
             (struct scripted_reply){changed.code, changed.reason, changed.result, changed.index};
     } else if (frame->type == KZ_MESSAGE_ENTRIES) {

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* No entry is acknowledged or applied before it is committed and durable (G1). */
+#include "node/core/clients/answers.h"
 #include "tests/node/core/scripted/script.h"
 
-#define APPLIED (FIRST_INDEX - 1)
+#define APPLIED     (FIRST_INDEX - 1)
+#define TYPE_OFFSET 1 /* The offset of the type in a record. */
 
 /* ---- Commands ---- */
 
@@ -86,6 +88,36 @@ static void a_command_gets_the_result_of_its_own_entry(void **state)
     acknowledge(2, FIRST_INDEX + 3);
     assert_int_equal(script.replies[accepted].result, KZ_RESULT_OK);
     assert_int_equal(script.replies[accepted].index, FIRST_INDEX + 3);
+}
+
+static void the_commands_of_one_frame_are_answered_when_the_last_is_applied(void **state)
+{
+    (void)state;
+    const struct kz_entry entries[] = {territory(1), {.type = KZ_BARRIER}, application(2)};
+    lead("Vvv");
+    hold_peers(true);
+    uint64_t tag = submit_all(entries, COUNT_OF(entries), false);
+    acknowledge(2, FIRST_INDEX + 1);
+    assert_waiting(tag);
+    acknowledge(2, FIRST_INDEX + 2);
+    assert_int_equal(script.answers[0].index, FIRST_INDEX + 1);
+    assert_int_equal(script.answers[1].code, KZ_ANSWER_MALFORMED);
+    assert_int_equal(script.answers[2].index, FIRST_INDEX + 2);
+}
+
+static void an_entry_that_turns_out_to_be_a_repeat_is_answered_with_the_original(void **state)
+{
+    (void)state;
+    const struct kz_entry entry = territory(1);
+    const struct kz_outcome outcome = {KZ_RESULT_REPEATED, KZ_RESULT_NOT_ALLOWED, 2};
+    lead("Vvv");
+    hold_peers(true);
+    uint64_t tag = submit(entry);
+    kz_answers_on_applied(script.core, FIRST_INDEX + 1, script.core->term, &entry, &outcome);
+    run();
+    assert_reply(tag, KZ_ANSWER_REPEATED);
+    assert_int_equal(script.replies[tag].result, KZ_RESULT_NOT_ALLOWED);
+    assert_int_equal(script.replies[tag].index, 2);
 }
 
 /* ---- Losing the leadership ---- */
@@ -219,25 +251,56 @@ static void a_step_applies_more_entries_only_when_the_node_is_far_behind(void **
     }
 }
 
-static void a_node_halts_before_an_entry_that_needs_newer_rules(void **state)
+/* ---- Entries that cannot be applied ---- */
+
+/* Commits all entries, and expects the node to halt after entry APPLIED_INDEX. */
+static void assert_halts(enum kz_status status, uint64_t applied_index, const char *text)
+{
+    uint64_t tag = query();
+    gather();
+    send_pair(2, KZ_PEER_READ_INDEX_ANSWER, script.core->reads.round, applied_index);
+    commit(script.last_index);
+    run();
+    assert_true(script.update.halted);
+    assert_int_equal(script.update.halt.status, status);
+    assert_non_null(strstr(script.update.halt.text, text));
+    assert_int_equal(script.core->applied, applied_index);
+    assert_waiting(tag);
+}
+
+static void a_node_halts_before_an_entry_that_it_cannot_apply(void **state)
+{
+    (void)state;
+    static const struct {
+        bool is_too_old;
+        enum kz_status status;
+        const char *text;
+    } cases[] = {{false, KZ_NEWER, "entry 5 of the ledger needs a newer version"},
+                 {true, KZ_CORRUPT, "entry 5 of the ledger cannot be applied"}};
+    for (size_t i = 0; i < COUNT_OF(cases); i++) {
+        start("Vvv");
+        take_over(2);
+        replicate(application(0), 1);
+        replicate(application(0), 2);
+        /* No node accepts such a record from a leader, but it may find one in its own ledger. */
+        uint8_t *record = kz_driver_cached(script.core->driver, 5)->bytes + KZ_ENTRY_PREFIX_SIZE;
+        if (cases[i].is_too_old)
+            kz_record_set_time(record, 1);
+        else
+            record[TYPE_OFFSET] = KZ_ENTRY_TYPE_END;
+        assert_halts(cases[i].status, 4, cases[i].text);
+    }
+}
+
+static void a_node_applies_nothing_after_a_checkpoint_that_contradicts_its_state(void **state)
 {
     (void)state;
     start("Vvv");
     take_over(2);
-    uint64_t tag = query();
-    script.commit_index = APPLIED + 3; /* Otherwise the node would refuse the entry. */
-    gather();
-    replicate(application(0), 1);
-    replicate((struct kz_entry){.type = KZ_VERSION_ENTRY, .version.rules = kz_rules_known() + 1},
-              2);
-    send_pair(2, KZ_PEER_READ_INDEX_ANSWER, script.core->reads.round, APPLIED + 1);
-    run();
-    if (!script.update.halted) commit(APPLIED + 3);
-    assert_true(script.update.halted);
-    assert_int_equal(script.update.halt.status, KZ_NEWER);
-    assert_non_null(strstr(script.update.halt.text, "entry 5 of the ledger needs a newer version"));
-    assert_int_equal(script.core->applied, APPLIED + 1);
-    assert_waiting(tag);
+    uint64_t barrier = replicate((struct kz_entry){.type = KZ_BARRIER}, 1);
+    const struct kz_checkpoint_fields wrong = {.at = barrier, .version = kz_rules_known()};
+    replicate((struct kz_entry){.type = KZ_CHECKPOINT, .checkpoint = wrong}, 2);
+    assert_halts(KZ_CORRUPT, barrier + 1, "a majority of the voters has");
 }
 
 int main(void)
@@ -247,6 +310,8 @@ int main(void)
         SCRIPTED(a_leader_acknowledges_only_the_writes_that_its_disk_has_finished),
         SCRIPTED(a_failed_write_acknowledges_nothing),
         SCRIPTED(a_command_gets_the_result_of_its_own_entry),
+        SCRIPTED(the_commands_of_one_frame_are_answered_when_the_last_is_applied),
+        SCRIPTED(an_entry_that_turns_out_to_be_a_repeat_is_answered_with_the_original),
         SCRIPTED(a_deposed_leader_acknowledges_exactly_the_commands_that_it_committed),
         SCRIPTED(a_command_or_change_whose_entry_is_replaced_is_not_acknowledged),
         SCRIPTED(a_leadership_that_is_lost_and_won_in_one_step_counts_as_lost),
@@ -254,7 +319,8 @@ int main(void)
         SCRIPTED(a_follower_acknowledges_and_applies_only_what_it_has_stored),
         SCRIPTED(a_follower_applies_exactly_the_committed_part_of_a_batch),
         SCRIPTED(a_step_applies_more_entries_only_when_the_node_is_far_behind),
-        SCRIPTED(a_node_halts_before_an_entry_that_needs_newer_rules),
+        SCRIPTED(a_node_halts_before_an_entry_that_it_cannot_apply),
+        SCRIPTED(a_node_applies_nothing_after_a_checkpoint_that_contradicts_its_state),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

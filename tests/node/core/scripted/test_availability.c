@@ -141,6 +141,26 @@ static void a_voter_is_removed_only_if_a_majority_of_the_others_can_write(void *
     check_cases((struct kz_change){.what = KZ_CHANGE_REMOVE}, cases, COUNT_OF(cases));
 }
 
+static void the_reply_names_the_voter_that_prevents_a_removal(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *conditions;
+        const char *text;
+    } cases[] = {{"..d", "node 3 is not connected"},
+                 {"..h", "node 3 has stopped answering"},
+                 {"..t", "node 3's disk does not respond"},
+                 {"..f", "node 3's disk is full"},
+                 {"..b", "node 3 has 4 of 5 entries"},
+                 {".ff", "node 2"}}; /* The cluster accepts no entry at all. */
+    for (size_t i = 0; i < COUNT_OF(cases); i++) {
+        lead_members("Vvv", cases[i].conditions);
+        if (script.replies[change(KZ_CHANGE_REMOVE, 2)].code == WAITING) confirm(2);
+        if (strstr(script.message, cases[i].text) == NULL)
+            fail_msg("%s: %s", cases[i].conditions, script.message);
+    }
+}
+
 static void a_voter_gets_an_unconfirmed_address_only_if_the_others_are_a_majority(void **state)
 {
     (void)state;
@@ -284,6 +304,7 @@ int main(void)
         SCRIPTED(a_follower_names_a_leader_whose_disk_is_full),
         SCRIPTED(applications_are_refused_when_no_majority_of_the_voters_has_memory),
         SCRIPTED(a_voter_is_removed_only_if_a_majority_of_the_others_can_write),
+        SCRIPTED(the_reply_names_the_voter_that_prevents_a_removal),
         SCRIPTED(a_voter_gets_an_unconfirmed_address_only_if_the_others_are_a_majority),
         SCRIPTED(a_voter_that_is_needed_gets_only_the_address_that_it_has_or_reports),
         SCRIPTED(a_standby_is_promoted_only_if_it_can_write_at_once),

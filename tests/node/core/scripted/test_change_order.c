@@ -44,7 +44,8 @@ static void the_next_change_waits_until_the_last_is_committed_and_stored(void **
 static void a_new_leader_changes_nothing_before_it_commits_an_entry_of_its_term(void **state)
 {
     (void)state;
-    start_with(&(struct script_options){.roles = "Vvv", .keyless_id = 3});
+    start_with(&(struct script_options){.roles = "Vvv", .absent_id = 3, .keyless_id = 3});
+    connect_peer(3); /* The leader will have to add its key. */
     hold_peers(true);
     elect();
     assert_reason(change(KZ_CHANGE_ADD, 4), KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
@@ -76,6 +77,31 @@ static void a_deposed_leader_acknowledges_a_change_only_if_it_committed_it(void 
         run();
         assert_reply(tag, stored > FIRST_INDEX ? KZ_ANSWER_APPLIED : KZ_ANSWER_UNKNOWN);
     }
+}
+
+static void a_change_is_recorded_under_the_operator_who_made_it(void **state)
+{
+    (void)state;
+    struct kz_entry entry = {.type = KZ_ACTOR,
+                             .actor_entry = {.number = 1, .role = KZ_ADMINISTRATOR}};
+    start("Vvv");
+    take_over(2);
+    memcpy(entry.actor_entry.key_hash, kz_links_find(&script.core->links, script.client)->key_hash,
+           KZ_HASH_SIZE);
+    replicate(entry, 1);
+    entry.actor = 1;
+    entry.actor_entry.number = 2;
+    entry.actor_entry.role = KZ_OPERATOR;
+    commit(replicate(entry, 1));
+    elect();
+    uint64_t tag = change(KZ_CHANGE_ADD, 4);
+    assert_reply(tag, KZ_ANSWER_APPLIED);
+
+    uint32_t size;
+    const struct kz_batch *batch = kz_driver_cached(script.core->driver, script.replies[tag].index);
+    const uint8_t *record = kz_batch_record(batch, 0, &size);
+    assert_int_equal(kz_record_decode(record, size, &entry), KZ_OK);
+    assert_int_equal(entry.actor, 2);
 }
 
 /* ---- Refusals ---- */
@@ -265,6 +291,7 @@ int main(void)
         SCRIPTED(a_new_leader_changes_nothing_before_it_commits_an_entry_of_its_term),
         SCRIPTED(a_leader_that_is_deposed_in_the_same_step_changes_nothing),
         SCRIPTED(a_deposed_leader_acknowledges_a_change_only_if_it_committed_it),
+        SCRIPTED(a_change_is_recorded_under_the_operator_who_made_it),
         SCRIPTED(a_refusal_needs_a_majority_in_a_round_that_began_after_the_request),
         SCRIPTED(waiting_changes_have_a_limit),
         SCRIPTED(a_transfer_succeeds_only_when_the_chosen_node_leads),

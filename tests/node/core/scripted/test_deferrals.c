@@ -211,6 +211,34 @@ static void a_command_needs_the_version_of_the_rules_that_introduced_it(void **s
     }
 }
 
+static void a_command_that_is_no_record_is_malformed(void **state)
+{
+    (void)state;
+    uint8_t bytes[128];
+    const uint8_t record[KZ_RECORD_HEADER_SIZE] = {0};
+    struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
+    struct kz_message_writer message;
+    kz_submit_begin(&message, &writer);
+    kz_submit_add(&message, &(struct kz_command){.record = record, .size = sizeof(record)});
+    kz_message_finish(&message, 0);
+    lead("V");
+    assert_reason(send_request(&writer), KZ_ANSWER_MALFORMED, KZ_REASON_RECORD);
+}
+
+static void only_entries_that_the_rules_refuse_use_up_the_quota(void **state)
+{
+    (void)state;
+    start("Vvv");
+    kz_quota_init(&script.core->quota, 1);
+    take_over(2);
+    commit(replicate(territory(1), 2)); /* One is accepted, and the other repeats it. */
+    elect();
+    struct kz_entry refused = application(0);
+    refused.application.territory = 9;
+    assert_reply(submit(refused), KZ_ANSWER_APPLIED);
+    assert_reason(submit(refused), KZ_ANSWER_BUSY, KZ_REASON_REFUSALS);
+}
+
 static void deferred_commands_count_towards_the_limit_in_flight(void **state)
 {
     (void)state;
@@ -251,6 +279,8 @@ int main(void)
         SCRIPTED(a_new_leader_decides_nothing_before_it_applies_an_entry_of_its_term),
         SCRIPTED(a_batch_that_raft_refuses_fails_only_its_own_commands),
         SCRIPTED(a_command_needs_the_version_of_the_rules_that_introduced_it),
+        SCRIPTED(a_command_that_is_no_record_is_malformed),
+        SCRIPTED(only_entries_that_the_rules_refuse_use_up_the_quota),
         SCRIPTED(deferred_commands_count_towards_the_limit_in_flight),
         SCRIPTED(a_connection_has_a_limit_of_pending_commands),
     };

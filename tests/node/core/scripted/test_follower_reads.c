@@ -153,6 +153,7 @@ static void a_read_that_arrives_without_a_leader_takes_no_earlier_answer(void **
     pass(2 * ELECTION_MS);
     uint64_t tag = query();
     answer(2, old_nonce, APPLIED);
+    answer(2, old_nonce + 1, APPLIED);
     assert_waiting(tag);
     assert_int_equal(requests_sent_to(2), 1);
 

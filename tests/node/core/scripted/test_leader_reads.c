@@ -214,10 +214,11 @@ static void a_new_leader_serves_no_read_before_it_commits_an_entry_of_its_term(v
     hold_peers(true);
     elect();
     uint64_t expired = query();
-    pass(READ_TIMEOUT_MS);
+    pass(1);
+    uint64_t tag = query();
+    pass(READ_TIMEOUT_MS - 1);
     assert_reply(expired, KZ_ANSWER_UNAVAILABLE);
 
-    uint64_t tag = query();
     send_pair(3, KZ_PEER_READ_INDEX, 77, 0);
     acknowledge(2, inherited);
     assert_int_equal(rounds_sent_to(2), 0);
@@ -425,6 +426,16 @@ static void waiting_reads_have_a_limit_in_bytes(void **state)
     assert_int_equal(script.core->reads.bytes, share - 2 * size);
 }
 
+static void a_malformed_query_closes_its_connection(void **state)
+{
+    (void)state;
+    lead("V");
+    deliver((struct kz_event){
+        .type = KZ_EVENT_FRAME, .link = script.client, .frame.type = KZ_MESSAGE_QUERY});
+    assert_int_equal(script.update.close_count, 1);
+    assert_int_equal(script.update.closes[0], script.client);
+}
+
 static void the_read_of_a_client_that_has_left_does_not_block_the_next(void **state)
 {
     (void)state;
@@ -463,6 +474,7 @@ int main(void)
         SCRIPTED(a_confirmed_read_does_not_expire_while_it_waits_for_its_turn),
         SCRIPTED(a_connection_has_a_limit_of_pending_lookups),
         SCRIPTED(waiting_reads_have_a_limit_in_bytes),
+        SCRIPTED(a_malformed_query_closes_its_connection),
         SCRIPTED(the_read_of_a_client_that_has_left_does_not_block_the_next),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

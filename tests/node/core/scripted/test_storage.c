@@ -155,7 +155,7 @@ static void the_reserve_is_exhausted_from_a_failed_write_until_one_succeeds(void
 static void the_size_of_the_ledger_is_the_last_one_that_a_write_reported(void **state)
 {
     (void)state;
-    start("Vvv");
+    lead("V");
     deliver((struct kz_event){.type = KZ_EVENT_STORED, .used_bytes = 1});
     deliver((struct kz_event){.type = KZ_EVENT_STORED, .used_bytes = 0});
     assert_int_equal(script.core->used_bytes, 1);
