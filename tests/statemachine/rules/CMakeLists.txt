@@ -3,6 +3,7 @@ kz_library(kz_rules_check check.c check_conservation.c check_territories.c check
     LINKS kz_statemachine kz_queue_check)
 kz_program(kz_replay replay.c check_positions.c LINKS kz_waiting kz_rules_check kz_json)
 kz_test(test_rules_machine test_machine.c LINKS kz_statemachine kz_rules_check)
+kz_test(test_rules_authorization test_authorization.c LINKS kz_statemachine kz_rules_check)
 kz_test(test_rules_state_check test_state_check.c LINKS kz_statemachine kz_rules_check)
 kz_test(test_rules_version test_version.c LINKS kz_statemachine kz_rules_check)
 kz_test(test_rules_questions test_questions.c LINKS kz_statemachine kz_rules_check)
