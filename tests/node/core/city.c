@@ -120,12 +120,32 @@ void add_actor(uint32_t number, enum kz_role role)
     assert_int_equal(kz_sim_ask(&client, &entry).result, KZ_RESULT_OK);
 }
 
-int begin_city(void **state)
+void define_actor(uint32_t number, enum kz_role role, uint32_t key)
+{
+    struct kz_entry entry = kz_sim_actor(++requests, key, role);
+    entry.actor_entry.number = number;
+    if (role == KZ_ROLE_KINDERGARTEN) entry.actor_entry.kindergarten = CITY;
+    administer(entry);
+}
+
+uint64_t administer(struct kz_entry entry)
+{
+    struct kz_sim_client safe;
+    kz_sim_connect_as(&sim, &safe, leader, SAFE, false);
+    safe.portal = UINT32_MAX;
+    entry.actor = SAFE;
+    const struct kz_answer answer = kz_sim_ask(&safe, &entry);
+    kz_sim_disconnect(&safe);
+    assert_int_equal(answer.code, KZ_ANSWER_APPLIED);
+    assert_int_equal(answer.result, KZ_RESULT_OK);
+    return answer.index;
+}
+
+void found_city(unsigned nodes)
 {
     static const enum kz_entry_type types[] = {KZ_TERRITORY, KZ_KINDERGARTEN, KZ_APPLICATION};
-    (void)state;
     requests = 0;
-    serve(&(struct kz_sim_options){.seed = 4, .nodes = 1});
+    serve(&(struct kz_sim_options){.seed = 4, .nodes = nodes});
     assert_true(kz_sim_converge(&sim, 5000));
     go_as(SAFE, false, leader);
     for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
@@ -137,5 +157,11 @@ int begin_city(void **state)
     add_actor(SAFE, KZ_ADMINISTRATOR);
     for (enum kz_role role = KZ_ROLE_NONE; role < KZ_ROLE_END; role++)
         add_actor(actor_of(role), role);
+}
+
+int begin_city(void **state)
+{
+    (void)state;
+    found_city(1);
     return 0;
 }

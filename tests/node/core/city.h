@@ -35,8 +35,13 @@ extern const uint8_t code[KZ_CODE_SIZE]; /* The family code of every application
 extern uint64_t requests;                /* The last request id that was used. */
 extern uint64_t application;
 
-int begin_city(void **state);
+void found_city(unsigned nodes);
+int begin_city(void **state); /* The city has one node. */
 void add_actor(uint32_t number, enum kz_role role);
+/* These two write as SAFE on a connection of their own, and fail the test on a refusal. The actor
+ * NUMBER gets the key that kz_sim_actor_key() returns for KEY. */
+void define_actor(uint32_t number, enum kz_role role, uint32_t key);
+uint64_t administer(struct kz_entry entry);
 /* Each role's actor has the role's number, except that KZ_ROLE_NONE has 10. */
 uint32_t actor_of(enum kz_role role);
 

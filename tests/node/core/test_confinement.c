@@ -9,8 +9,8 @@
 
 #define COUNT(table) (sizeof(table) / sizeof((table)[0]))
 
-enum { OWN = 1, OTHER = 2 }; /* Each territory has a kindergarten with the same number. */
-enum { CHIEF = 90, READER = 20, SECOND_ROLE = 21, OTHER_CLERK = 30 };
+enum { OWN = 1, OTHER = 2 };
+enum { CHIEF = 90, READER = 20, SECOND_ROLE = 21, OWN_CLERK = 29, OTHER_CLERK = 30 };
 
 static const enum kz_role roles[] = {KZ_ADMINISTRATOR, KZ_CLERK, KZ_ROLE_KINDERGARTEN, KZ_PORTAL,
                                      KZ_AUDITOR};
@@ -18,6 +18,13 @@ static const enum kz_role roles[] = {KZ_ADMINISTRATOR, KZ_CLERK, KZ_ROLE_KINDERG
 static uint64_t requests;
 static struct kz_entry applications[OTHER + 1];
 static uint8_t numbers[8 * OTHER]; /* The numbers of those applications, as a query lists them. */
+
+/* Each territory's kindergarten has the number of the other territory, so that no test passes by a
+ * confusion of the two. */
+static uint32_t kindergarten_of(uint32_t territory)
+{
+    return OWN + OTHER - territory;
+}
 
 static uint64_t write_as_chief(struct kz_entry *entry)
 {
@@ -39,7 +46,7 @@ static void grant(uint32_t number, enum kz_role role, uint32_t territory)
     struct kz_entry entry = kz_sim_actor(0, number == SECOND_ROLE ? READER : number, role);
     entry.actor_entry.number = number;
     entry.actor_entry.territory = role == KZ_ROLE_KINDERGARTEN ? 0 : territory;
-    entry.actor_entry.kindergarten = role == KZ_ROLE_KINDERGARTEN ? territory : 0;
+    entry.actor_entry.kindergarten = role == KZ_ROLE_KINDERGARTEN ? kindergarten_of(territory) : 0;
     write_as_chief(&entry);
 }
 
@@ -52,14 +59,16 @@ static int begin(bool confines_reads)
     for (uint32_t at = OWN; at <= OTHER; at++) {
         write_as_chief(
             &(struct kz_entry){.type = KZ_TERRITORY, .territory = {at, {"Aksu", 4}, 300}});
-        write_as_chief(&(struct kz_entry){
-            .type = KZ_KINDERGARTEN,
-            .kindergarten = {.kindergarten = at, .territory = at, .name = {"Balapan", 7}}});
-        write_as_chief(&(struct kz_entry){.type = KZ_DETAILS, .details = {at, at, {"{}", 2}}});
+        write_as_chief(
+            &(struct kz_entry){.type = KZ_KINDERGARTEN,
+                               .kindergarten = {kindergarten_of(at), at, .name = {"Balapan", 7}}});
+        write_as_chief(&(struct kz_entry){.type = KZ_DETAILS,
+                                          .details = {at, kindergarten_of(at), {"{}", 2}}});
         applications[at] = kz_sim_application(0, at);
         applications[at].application.territory = at;
         kz_put_u64(numbers + 8 * (size_t)(at - 1), write_as_chief(&applications[at]));
     }
+    grant(OWN_CLERK, KZ_CLERK, OWN);
     grant(OTHER_CLERK, KZ_CLERK, OTHER);
     grant(READER, KZ_PORTAL, OWN);
     go_as(READER, true, leader);
@@ -78,23 +87,29 @@ static int begin_unconfined(void **state)
     return begin(false);
 }
 
+static struct kz_answer_header answer_to(const struct kz_query *query,
+                                         struct kz_reader *out_content)
+{
+    struct kz_answer_header header;
+    assert_true(
+        kz_sim_await_answer(&client, kz_sim_query(&client, query), 3000, &header, out_content));
+    return header;
+}
+
 /* Asks about the objects of TERRITORY. For OTHER, a list of positions has both applications. */
 static struct kz_answer_header ask(enum kz_query_what what, uint32_t territory,
                                    struct kz_reader *out_content)
 {
-    struct kz_answer_header header;
     struct kz_query query = {.what = (uint8_t)what,
                              .territory = territory,
-                             .kindergarten = territory,
+                             .kindergarten = kindergarten_of(territory),
                              .birth_year = 2021,
                              .first = 1,
                              .count = what == KZ_QUERY_POSITIONS ? territory : 100,
                              .number = kz_get_u64(numbers + (territory == OTHER ? 8 : 0)),
                              .numbers = numbers};
     memcpy(query.request, applications[territory].request, KZ_ID_SIZE);
-    assert_true(
-        kz_sim_await_answer(&client, kz_sim_query(&client, &query), 3000, &header, out_content));
-    return header;
+    return answer_to(&query, out_content);
 }
 
 static bool may_ask(enum kz_query_what what, uint32_t territory)
@@ -106,7 +121,7 @@ static bool may_ask(enum kz_query_what what, uint32_t territory)
     return header.found;
 }
 
-static bool lists_other_territory(enum kz_query_what what, enum kz_item item)
+static bool lists(enum kz_query_what what, enum kz_item item, uint32_t territory)
 {
     struct kz_reader content;
     union kz_item_view view;
@@ -116,9 +131,10 @@ static bool lists_other_territory(enum kz_query_what what, enum kz_item item)
     assert_true(count > 0);
     while (count-- > 0) {
         kz_item_read(&content, item, KZ_PROTOCOL_VERSION, &view);
-        if (item == KZ_ITEM_ACTOR && view.actor.territory == OTHER) return true;
-        if (item == KZ_ITEM_KINDERGARTEN && view.kindergarten.territory == OTHER) return true;
-        if (item == KZ_ITEM_TERRITORY && view.territory.territory.territory == OTHER) return true;
+        if (item == KZ_ITEM_ACTOR && view.actor.territory == territory) return true;
+        if (item == KZ_ITEM_KINDERGARTEN && view.kindergarten.territory == territory) return true;
+        if (item == KZ_ITEM_TERRITORY && view.territory.territory.territory == territory)
+            return true;
     }
     return false;
 }
@@ -147,11 +163,15 @@ static void check_every_query(bool reads_other, bool is_administrator)
             may_ask(what, OTHER) != (reads_other || expected[what] == ANSWERED))
             fail_msg("query %d has the wrong scope", what);
     }
-    assert_int_equal(lists_other_territory(KZ_QUERY_TERRITORIES, KZ_ITEM_TERRITORY), reads_other);
-    assert_int_equal(lists_other_territory(KZ_QUERY_KINDERGARTENS, KZ_ITEM_KINDERGARTEN),
-                     reads_other);
-    assert_int_equal(lists_other_territory(KZ_QUERY_ACTORS, KZ_ITEM_ACTOR),
-                     reads_other || is_administrator);
+    for (uint32_t at = OWN; at <= OTHER; at++) {
+        assert_int_equal(lists(KZ_QUERY_TERRITORIES, KZ_ITEM_TERRITORY, at),
+                         at == OWN || reads_other);
+        assert_int_equal(lists(KZ_QUERY_KINDERGARTENS, KZ_ITEM_KINDERGARTEN, at),
+                         at == OWN || reads_other);
+    }
+    assert_true(lists(KZ_QUERY_ACTORS, KZ_ITEM_ACTOR, 0));
+    assert_true(lists(KZ_QUERY_ACTORS, KZ_ITEM_ACTOR, OWN));
+    assert_int_equal(lists(KZ_QUERY_ACTORS, KZ_ITEM_ACTOR, OTHER), reads_other || is_administrator);
 }
 
 static bool receives_entries(void)
@@ -193,6 +213,52 @@ static void a_key_has_the_territories_of_its_present_actors(void **state)
     check_every_query(false, false);
     grant(SECOND_ROLE, KZ_ROLE_NONE, 0);
     check_every_query(false, false);
+    grant(SECOND_ROLE, KZ_CLERK, 0);
+    check_every_query(true, false);
+}
+
+static void an_operator_watches_all_territories_and_queries_none(void **state)
+{
+    (void)state;
+    for (uint32_t territory = 0; territory <= OTHER; territory++) {
+        grant(SECOND_ROLE, KZ_OPERATOR, territory);
+        go_as(READER, true, leader);
+        check_every_query(false, false);
+        assert_true(receives_entries());
+    }
+}
+
+static void a_query_is_refused_only_for_an_object_of_another_territory(void **state)
+{
+    uint8_t other_first[16] = {0}, unknown_first[16] = {0};
+    const struct {
+        struct kz_query query;
+        enum kz_answer_code code;
+        bool is_found;
+    } cases[] = {
+        {{KZ_QUERY_POSITIONS, .count = 2, .numbers = other_first}, KZ_ANSWER_REFUSED, false},
+        {{KZ_QUERY_POSITIONS, .count = 2, .numbers = unknown_first}, KZ_ANSWER_APPLIED, true},
+        {{KZ_QUERY_APPLICATION, .number = 9999}, KZ_ANSWER_APPLIED, false},
+        {{KZ_QUERY_CHILDREN, .kindergarten = 9, .first = 1, .count = 1}, KZ_ANSWER_APPLIED, false},
+        {{KZ_QUERY_REQUEST, .request = {99}}, KZ_ANSWER_APPLIED, false},
+        {{KZ_QUERY_REQUEST, .request = {1}}, KZ_ANSWER_APPLIED, true},
+        {{KZ_QUERY_CALENDAR, .territory = 0, .first = 1, .count = 1}, KZ_ANSWER_APPLIED, true},
+        {{KZ_QUERY_BULLETINS, .territory = 0}, KZ_ANSWER_REFUSED, false},
+        {{KZ_QUERY_DETAILS, .territory = OWN, .kindergarten = kindergarten_of(OTHER)},
+         KZ_ANSWER_APPLIED,
+         false},
+    };
+    (void)state;
+
+    memcpy(other_first, numbers + 8, 8);
+    memcpy(other_first + 8, numbers, 8);
+    memcpy(unknown_first + 8, numbers, 8);
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct kz_reader content;
+        const struct kz_answer_header header = answer_to(&cases[i].query, &content);
+        if (header.code != cases[i].code || header.found != cases[i].is_found)
+            fail_msg("case %zu: code %d, found %d", i, header.code, header.found);
+    }
 }
 
 static void a_watch_needs_a_watching_role_for_all_territories(void **state)
@@ -200,6 +266,7 @@ static void a_watch_needs_a_watching_role_for_all_territories(void **state)
     (void)state;
     grant(SECOND_ROLE, KZ_CLERK, 0);
     assert_false(receives_entries());
+    assert_int_equal(kz_sim_figures(&sim, leader).authorization_failures[KZ_REASON_TERRITORY], 1);
     grant(SECOND_ROLE, KZ_AUDITOR, 0);
     assert_true(receives_entries());
     grant(SECOND_ROLE, KZ_AUDITOR, OWN);
@@ -226,22 +293,36 @@ static void commands_do_not_reveal_a_child_of_another_territory(void **state)
     assert_int_equal(kz_sim_ask(&client, &applications[OTHER]).result, KZ_RESULT_NOT_ALLOWED);
 }
 
-static void an_older_client_gets_a_reason_that_it_knows(void **state)
+static void a_retry_without_an_author_is_answered_only_for_the_own_territory(void **state)
+{
+    (void)state;
+    applications[OWN].actor = applications[OTHER].actor = 0;
+    assert_int_equal(kz_sim_ask(&client, &applications[OWN]).code, KZ_ANSWER_REPEATED);
+    assert_int_equal(kz_sim_ask(&client, &applications[OTHER]).result, KZ_RESULT_NOT_ALLOWED);
+}
+
+static enum kz_reason refusal_in_version(uint32_t version)
 {
     struct kz_reader content;
     uint8_t bytes[64];
     struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
-    (void)state;
     uint8_t *hello = kz_wire_begin_frame(&writer);
     kz_write_bytes(&writer, (const uint8_t[KZ_ID_SIZE]){0}, KZ_ID_SIZE);
-    kz_write_u32(&writer, 3);
+    kz_write_u32(&writer, version);
     kz_wire_seal_frame(&writer, hello, KZ_MESSAGE_HELLO, 0);
 
     kz_sim_disconnect(&client);
     client = (struct kz_sim_client){.sim = &sim, .next_tag = 1, .actor = READER};
     client.connection = kz_sim_network_connect(&sim, 0, leader, &client);
     kz_sim_send(&client, &writer);
-    assert_int_equal(ask(KZ_QUERY_APPLICATION, OTHER, &content).reason, KZ_REASON_ROLE);
+    return ask(KZ_QUERY_APPLICATION, OTHER, &content).reason;
+}
+
+static void an_older_client_gets_a_reason_that_it_knows(void **state)
+{
+    (void)state;
+    assert_int_equal(refusal_in_version(3), KZ_REASON_ROLE);
+    assert_int_equal(refusal_in_version(4), KZ_REASON_TERRITORY);
 }
 
 #define CONFINED(name) cmocka_unit_test_setup_teardown(name, begin_confined, end)
@@ -253,9 +334,12 @@ int main(void)
         cmocka_unit_test_setup_teardown(without_the_option_a_partner_reads_everything,
                                         begin_unconfined, end),
         CONFINED(a_key_has_the_territories_of_its_present_actors),
+        CONFINED(an_operator_watches_all_territories_and_queries_none),
+        CONFINED(a_query_is_refused_only_for_an_object_of_another_territory),
         CONFINED(a_watch_needs_a_watching_role_for_all_territories),
         CONFINED(a_watch_that_arrives_during_the_start_gets_no_entries),
         CONFINED(commands_do_not_reveal_a_child_of_another_territory),
+        CONFINED(a_retry_without_an_author_is_answered_only_for_the_own_territory),
         CONFINED(an_older_client_gets_a_reason_that_it_knows),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
