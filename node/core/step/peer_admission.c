@@ -175,13 +175,13 @@ static bool is_admitted(struct kz_core *core, struct kz_link_state *link,
     struct kz_membership_fields members;
     kz_members_known(core, &members);
     const struct kz_member *member = kz_member_find(&members, hello->id);
-    bool is_stranger = member == NULL && members.count > 0;
+    bool is_stranger = member == NULL;
     if (is_stranger && hello->members_index > core->members_index)
         return is_confirmed_new_member(core, hello->id) || refuse_unknown(core, link, hello);
     if (is_stranger && pinned && was_member(core, hello->id, &hello->state))
         return kz_peers_refuse_removed(core, link);
     if (is_stranger) return refuse_stranger(core, link, hello->peer, hello->client);
-    if (hello->state.empty && !pinned && member != NULL && member->role == KZ_VOTER) {
+    if (hello->state.empty && !pinned && member->role == KZ_VOTER) {
         return kz_peers_refuse(
             core, link, KZ_REFUSED_LOST,
             "node %llu is a voter and its directory is empty: it must not vote again "
@@ -271,6 +271,9 @@ static bool may_admit(struct kz_core *core, struct kz_link_state *link,
     if (core->phase == KZ_BOOTSTRAPPING || core->phase == KZ_STORING)
         return hello->state.empty ? lists_match(core, link, hello)
                                   : may_supply_ledger(core, link, hello, pinned != NULL);
+    /* Raft may already run on a node that has yet to receive its first membership. */
+    if (core->phase == KZ_RUNNING && kz_core_members(core)->count == 0)
+        return may_supply_ledger(core, link, hello, pinned != NULL);
     return is_admitted(core, link, hello, pinned != NULL);
 }
 

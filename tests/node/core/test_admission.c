@@ -1,0 +1,510 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Which peers a node admits. The test plays the peers of node 1, and sends it hellos that differ
+ * from a genuine one in one respect. The rules are listed at the top of peer_admission.c. */
+#include "node/core/ledger/bootstrap_and_join.h"
+#include "node/core/state.h"
+#include "tests/node/core/changing.h"
+#include "tests/simulation/sim_network.h"
+#include "tests/statemachine/base/testing.h"
+
+#define ADMITTED 0 /* No enum kz_refusal has this value. */
+
+enum { STANDBY = 4, REMOVED = 5, NEWCOMER = 6 };
+
+/* What a peer presents: the key of its TLS connection, and its hello. */
+struct visitor {
+    uint8_t key[KZ_PUBLIC_KEY_SIZE];
+    struct kz_peer_hello hello;
+};
+
+/* The test's end of a connection with node 1. */
+static struct {
+    struct kz_sim_client end;
+    uint8_t key[KZ_PUBLIC_KEY_SIZE];
+    uint64_t sequence;
+} wire;
+
+static struct kz_core *core(void)
+{
+    return sim.nodes[1].core;
+}
+
+static void hang_up(void)
+{
+    kz_sim_disconnect(&wire.end);
+    kz_sim_run(&sim, 1);
+}
+
+static void open_wire(enum kz_event_type type, const struct visitor *visitor)
+{
+    hang_up();
+    memcpy(wire.key, visitor->key, sizeof wire.key);
+    wire.sequence = 0;
+    wire.end = (struct kz_sim_client){.sim = &sim};
+    wire.end.connection = kz_sim_network_connect(&sim, 0, 1, &wire.end);
+    struct kz_sim_end *ends = wire.end.connection->ends;
+    ends[0].told = ends[1].told = true; /* Otherwise node 1 would be told of a client. */
+    const struct kz_event event = {
+        .type = type, .link = ends[1].link, .peer = visitor->hello.id, .key = wire.key};
+    kz_sim_event(&sim.nodes[1], &event, NULL);
+}
+
+/* Sends the frame in WRITER. Returns ADMITTED if the connection stays open, or else the refusal. */
+static int send_frame(const struct kz_writer *writer)
+{
+    struct kz_frame frame;
+    enum kz_refusal why;
+    struct kz_text message;
+
+    kz_frame_retag(writer->first, ++wire.sequence);
+    kz_sim_send(&wire.end, writer);
+    if (!kz_sim_await_close(&wire.end, 10)) return ADMITTED;
+    assert_true(kz_sim_take_any(&wire.end, &frame));
+    assert_int_equal(kz_peer_refused_decode(&frame, &why, &message), KZ_OK);
+    return (int)why;
+}
+
+static int send_hello(const struct kz_peer_hello *hello)
+{
+    uint8_t bytes[KZ_PEER_HELLO_SIZE_MAX];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    kz_peer_hello_encode(&writer, hello);
+    return send_frame(&writer);
+}
+
+/* Checks that node 1 pins and listens to VISITOR only if it admits it. */
+static int verdict_on(struct visitor visitor)
+{
+    bool was_pinned = kz_pins_find(core(), visitor.hello.id) != NULL;
+
+    open_wire(KZ_EVENT_PEER_ACCEPTED, &visitor);
+    int verdict = send_hello(&visitor.hello);
+    const struct kz_peer *peer = kz_peers_find(core(), visitor.hello.id);
+    const struct kz_pinned_peer *pin = kz_pins_find(core(), visitor.hello.id);
+    assert_int_equal(peer != NULL && peer->accepted != NULL && peer->accepted->key == wire.key,
+                     verdict == ADMITTED);
+    assert_int_equal(pin != NULL, was_pinned || verdict == ADMITTED);
+    if (verdict == ADMITTED) assert_memory_equal(pin->key, visitor.key, KZ_PUBLIC_KEY_SIZE);
+    return verdict;
+}
+
+/* Returns node ID as it would present itself with a ledger. */
+static struct visitor genuine(uint64_t id)
+{
+    struct visitor visitor = {.hello = {.id = id,
+                                        .to = 1,
+                                        .state = {.durable.term = 1000, .rules = 1},
+                                        .peer = {"p9:1", 4},
+                                        .client = {"c9:1", 4}}};
+    memcpy(visitor.key, sim.nodes[id].key, KZ_PUBLIC_KEY_SIZE);
+    memcpy(visitor.hello.cluster, core()->identity.cluster, KZ_ID_SIZE);
+    memcpy(visitor.hello.incarnation, sim.nodes[id].disk.identity.incarnation, KZ_ID_SIZE);
+    if (!kz_has_request(visitor.hello.incarnation)) visitor.hello.incarnation[0] = (uint8_t)id;
+    kz_bootstrap_list_hash(core(), visitor.hello.list);
+    return visitor;
+}
+
+static struct visitor empty(uint64_t id)
+{
+    struct visitor visitor = genuine(id);
+    visitor.hello.state.empty = true;
+    return visitor;
+}
+
+static struct visitor with_other_key(struct visitor visitor)
+{
+    visitor.key[KZ_PUBLIC_KEY_SIZE - 1] ^= 1;
+    return visitor;
+}
+
+/* Returns node ID as it would present itself if it knew a newer membership than node 1. */
+static struct visitor ahead(uint64_t id)
+{
+    struct visitor visitor = genuine(id);
+    visitor.hello.members_index = core()->members_index + 1;
+    return visitor;
+}
+
+/* Returns node REPORTER with a newer membership, which has node ID with or without its key. */
+static struct visitor vouching(uint64_t reporter, uint64_t id, bool names_key)
+{
+    struct visitor visitor = ahead(reporter);
+    visitor.hello.members_index += core()->reported_members_index;
+    visitor.hello.members = (struct kz_membership_fields){
+        .count = 1, .members = {{.id = id, .role = KZ_VOTER, .peer = {"p6:1", 4}}}};
+    if (names_key) memcpy(visitor.hello.members.members[0].key, genuine(id).key, sizeof wire.key);
+    return visitor;
+}
+
+/* Makes it appear that node 1 has never met node ID. */
+static void unpin(struct kz_identity *identity, uint64_t id)
+{
+    for (unsigned i = 0; i < identity->peer_count; i++)
+        if (identity->peers[i].id == id)
+            identity->peers[i] = identity->peers[--identity->peer_count];
+}
+
+static int finish(void **state)
+{
+    (void)state;
+    kz_sim_disconnect(&wire.end);
+    kz_sim_finish(&sim);
+    return 0;
+}
+
+/* ---- A node with a ledger ---- */
+
+/* The voters are 1 to 3. Only node 1 keeps running. */
+static int begin_running(void **state)
+{
+    (void)state;
+    found(&(struct kz_sim_options){.seed = 17, .nodes = NEWCOMER, .founders = 3});
+    for (uint64_t id = STANDBY; id <= REMOVED; id++) {
+        kz_sim_start(&sim, id);
+        change(KZ_CHANGE_ADD, id);
+        assert_true(kz_sim_converge(&sim, 2000));
+    }
+    kz_sim_crash(&sim, REMOVED);
+    change(KZ_CHANGE_REMOVE, REMOVED);
+    assert_true(kz_sim_converge(&sim, 2000));
+    for (uint64_t id = 2; id <= STANDBY; id++)
+        kz_sim_crash(&sim, id);
+    return 0;
+}
+
+static void a_member_needs_its_cluster_its_directory_and_its_key(void **state)
+{
+    struct visitor visitor;
+    (void)state;
+
+    for (size_t byte = 0; byte < KZ_PUBLIC_KEY_SIZE; byte++) {
+        visitor = genuine(2);
+        visitor.key[byte] ^= 1;
+        assert_int_equal(verdict_on(visitor), KZ_REFUSED_MISMATCH);
+        if (byte >= KZ_ID_SIZE) continue;
+        visitor.hello.incarnation[byte] ^= 1;
+        assert_int_equal(verdict_on(visitor), KZ_REFUSED_LOST);
+        visitor.key[byte] ^= 1;
+        visitor.hello.state.empty = byte % 2 == 0;
+        assert_int_equal(verdict_on(visitor), KZ_REFUSED_LOST);
+        visitor = genuine(2);
+        visitor.hello.cluster[byte] ^= 1;
+        assert_int_equal(verdict_on(visitor), KZ_REFUSED_MISMATCH);
+    }
+    visitor = genuine(2);
+    memcpy(visitor.key, sim.nodes[3].key, KZ_PUBLIC_KEY_SIZE);
+    assert_int_equal(verdict_on(visitor), KZ_REFUSED_MISMATCH);
+    visitor = genuine(2);
+    visitor.hello.to = 3;
+    assert_int_equal(verdict_on(visitor), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(genuine(1)), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(genuine(2)), ADMITTED);
+}
+
+static void the_ledger_names_the_key_of_a_member_that_was_never_met(void **state)
+{
+    (void)state;
+    for (uint64_t id = 3; id <= STANDBY; id++) {
+        unpin(&core()->identity, id);
+        assert_int_equal(verdict_on(with_other_key(genuine(id))), KZ_REFUSED_MISMATCH);
+        assert_int_equal(verdict_on(genuine(id)), ADMITTED);
+    }
+}
+
+static void only_a_voter_that_was_never_met_may_not_be_empty(void **state)
+{
+    (void)state;
+    unpin(&core()->identity, 3);
+    unpin(&core()->identity, STANDBY);
+    assert_int_equal(verdict_on(empty(2)), ADMITTED);
+    assert_int_equal(verdict_on(empty(3)), KZ_REFUSED_LOST);
+    assert_int_equal(verdict_on(empty(STANDBY)), ADMITTED);
+}
+
+static void every_hello_of_a_connection_is_checked(void **state)
+{
+    const struct visitor first = genuine(2);
+    struct visitor later[] = {genuine(3), first, first};
+    const int verdicts[] = {KZ_REFUSED_MALFORMED, KZ_REFUSED_LOST, KZ_REFUSED_ROLLED_BACK};
+    (void)state;
+
+    later[1].hello.incarnation[0] ^= 1;
+    later[2].hello.state.durable.term--;
+    for (size_t i = 0; i < COUNT_OF(later); i++) {
+        assert_int_equal(verdict_on(genuine(2)), ADMITTED);
+        assert_int_equal(send_hello(&first.hello), ADMITTED);
+        assert_int_equal(send_hello(&later[i].hello), verdicts[i]);
+    }
+}
+
+static void a_connection_must_begin_with_a_valid_hello(void **state)
+{
+    struct visitor visitor = genuine(2);
+    uint8_t bytes[KZ_PEER_SMALL_SIZE_MAX];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    (void)state;
+
+    kz_peer_pair_encode(&writer, KZ_PEER_CONFIRM, (struct kz_peer_pair){1, 1, 0});
+    open_wire(KZ_EVENT_PEER_ACCEPTED, &visitor);
+    assert_int_equal(send_frame(&writer), KZ_REFUSED_MALFORMED);
+    assert_int_equal(verdict_on(visitor), ADMITTED);
+    assert_int_equal(send_frame(&writer), ADMITTED);
+    visitor.hello.state.rules = 0;
+    assert_int_equal(verdict_on(visitor), KZ_REFUSED_MALFORMED);
+}
+
+static void only_an_admitted_connection_replaces_the_previous_one(void **state)
+{
+    (void)state;
+    kz_sim_start(&sim, 2);
+    kz_sim_run(&sim, 100);
+    const struct kz_peer *peer = kz_peers_find(core(), 2);
+    assert_non_null(peer->accepted);
+    const kz_link previous = peer->accepted->number;
+    assert_int_equal(verdict_on(with_other_key(genuine(2))), KZ_REFUSED_MISMATCH);
+    assert_int_equal(peer->accepted->number, previous);
+    sim.nodes[2].paused_until_ms = UINT64_MAX;
+    kz_sim_block(&sim, 2, 1, 1000);
+    assert_int_equal(verdict_on(genuine(2)), ADMITTED);
+    assert_null(kz_links_find(&core()->links, previous));
+}
+
+static void a_node_that_is_no_member_is_refused(void **state)
+{
+    struct visitor current = genuine(NEWCOMER);
+    (void)state;
+
+    current.hello.members_index = core()->members_index;
+    assert_int_equal(verdict_on(current), KZ_REFUSED_NOT_MEMBER);
+    assert_int_equal(verdict_on(empty(NEWCOMER)), KZ_REFUSED_NOT_MEMBER);
+    assert_int_equal(verdict_on(genuine(REMOVED)), KZ_REFUSED_REMOVED);
+    assert_int_equal(verdict_on(empty(REMOVED)), KZ_REFUSED_NOT_MEMBER);
+    unpin(&core()->identity, REMOVED);
+    assert_int_equal(verdict_on(genuine(REMOVED)), KZ_REFUSED_NOT_MEMBER);
+    assert_true(kz_pins_add(core(), NEWCOMER, current.hello.incarnation, current.key));
+    assert_int_equal(verdict_on(current), KZ_REFUSED_NOT_MEMBER);
+}
+
+static void a_new_member_needs_a_known_member_to_report_its_key(void **state)
+{
+    (void)state;
+    assert_int_equal(verdict_on(vouching(NEWCOMER, NEWCOMER, true)), KZ_REFUSED_STARTING);
+    assert_int_equal(verdict_on(with_other_key(vouching(2, NEWCOMER, true))), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(ahead(NEWCOMER)), KZ_REFUSED_STARTING);
+    assert_int_equal(verdict_on(vouching(2, NEWCOMER, false)), ADMITTED);
+    assert_int_equal(verdict_on(ahead(NEWCOMER)), KZ_REFUSED_STARTING);
+
+    assert_int_equal(verdict_on(vouching(2, NEWCOMER, true)), ADMITTED);
+    assert_int_equal(verdict_on(with_other_key(ahead(NEWCOMER))), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(ahead(NEWCOMER)), ADMITTED);
+    assert_false(kz_sim_await_close(&wire.end, 500));
+}
+
+static void a_report_restores_no_removed_node_and_changes_no_key(void **state)
+{
+    struct visitor reporter = vouching(2, 3, true);
+    (void)state;
+
+    reporter.hello.members.members[0].key[KZ_PUBLIC_KEY_SIZE - 1] ^= 1;
+    assert_int_equal(verdict_on(reporter), ADMITTED);
+    assert_int_equal(verdict_on(with_other_key(genuine(3))), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(vouching(2, REMOVED, true)), ADMITTED);
+    assert_int_equal(verdict_on(ahead(REMOVED)), KZ_REFUSED_STARTING);
+}
+
+static void a_removal_closes_the_connection_of_that_node(void **state)
+{
+    struct kz_frame frame;
+    enum kz_refusal why;
+    struct kz_text message;
+    (void)state;
+
+    kz_sim_start(&sim, 2);
+    kz_sim_start(&sim, 3);
+    assert_int_equal(verdict_on(genuine(STANDBY)), ADMITTED);
+    assert_false(kz_sim_await_close(&wire.end, 500));
+    change(KZ_CHANGE_REMOVE, STANDBY);
+    assert_true(kz_sim_await_close(&wire.end, 500));
+    assert_true(kz_sim_take_any(&wire.end, &frame));
+    assert_int_equal(kz_peer_refused_decode(&frame, &why, &message), KZ_OK);
+    assert_int_equal(why, KZ_REFUSED_REMOVED);
+}
+
+static void a_node_sends_nothing_to_another_key_at_the_address_of_a_member(void **state)
+{
+    const struct visitor member = genuine(2), impostor = with_other_key(member);
+    struct kz_frame frame;
+    struct kz_peer_hello hello;
+    (void)state;
+
+    open_wire(KZ_EVENT_PEER_DIALED, &impostor);
+    assert_true(kz_sim_await_close(&wire.end, 10));
+    assert_false(kz_sim_take_any(&wire.end, &frame));
+    open_wire(KZ_EVENT_PEER_DIALED, &member);
+    assert_false(kz_sim_await_close(&wire.end, 10));
+    assert_true(kz_sim_take_any(&wire.end, &frame));
+    assert_int_equal(kz_peer_hello_decode(&frame, &hello), KZ_OK);
+    assert_memory_equal(hello.known, member.hello.incarnation, KZ_ID_SIZE);
+}
+
+static void a_starting_node_admits_only_nodes_that_it_met_or_may_repair_from(void **state)
+{
+    (void)state;
+    kz_sim_crash(&sim, 1);
+    unpin(&sim.nodes[1].disk.identity, 3);
+    sim.options.names_keys = true;
+    sim.nodes[1].disk.slow_ms = 1000;
+    kz_sim_start(&sim, 1);
+    assert_int_equal(verdict_on(empty(2)), ADMITTED);
+    assert_int_equal(verdict_on(with_other_key(genuine(2))), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(genuine(NEWCOMER)), KZ_REFUSED_STARTING);
+    assert_int_equal(verdict_on(empty(3)), KZ_REFUSED_STARTING);
+    assert_int_equal(verdict_on(with_other_key(genuine(3))), KZ_REFUSED_MISMATCH);
+
+    core()->options.initial_members.count = 0;
+    core()->dialed.fields.cluster[0] ^= 1; /* The keys are those of a cluster before a restore. */
+    assert_int_equal(verdict_on(genuine(3)), KZ_REFUSED_STARTING);
+    core()->dialed.fields.cluster[0] ^= 1;
+    assert_int_equal(verdict_on(genuine(3)), ADMITTED);
+    assert_int_equal(core()->phase, KZ_REPLAYING);
+}
+
+/* ---- A node without a ledger ---- */
+
+static void begin_empty(unsigned founders, bool names_keys)
+{
+    kz_sim_init(&sim, &(struct kz_sim_options){
+                          .seed = 17, .nodes = 7, .founders = founders, .names_keys = names_keys});
+    kz_sim_start(&sim, 1);
+}
+
+static void empty_nodes_need_the_same_list(void **state)
+{
+    (void)state;
+    begin_empty(3, false);
+    for (size_t byte = 0; byte < KZ_ID_SIZE; byte++) {
+        struct visitor visitor = empty(2);
+        visitor.hello.list[byte] ^= 1;
+        assert_int_equal(verdict_on(visitor), KZ_REFUSED_MISMATCH);
+    }
+    assert_int_equal(verdict_on(empty(NEWCOMER)), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(empty(2)), ADMITTED);
+}
+
+static void a_node_that_stores_the_first_entry_admits_no_other_list(void **state)
+{
+    (void)state;
+    begin_empty(1, false);
+    sim.nodes[1].disk.slow_ms = 1000;
+    assert_int_equal(verdict_on(empty(NEWCOMER)), KZ_REFUSED_MISMATCH);
+    assert_int_equal(core()->phase, KZ_STORING);
+}
+
+static void without_the_keys_of_others_an_empty_node_trusts_the_first_key(void **state)
+{
+    (void)state;
+    begin_empty(3, false);
+    memcpy(core()->options.initial_members.members[0].key, sim.nodes[1].key, KZ_PUBLIC_KEY_SIZE);
+    assert_int_equal(verdict_on(genuine(NEWCOMER)), ADMITTED);
+    assert_int_equal(verdict_on(with_other_key(genuine(NEWCOMER))), KZ_REFUSED_MISMATCH);
+    memcpy(core()->options.initial_members.members[1].key, sim.nodes[2].key, KZ_PUBLIC_KEY_SIZE);
+    assert_int_equal(verdict_on(genuine(3)), KZ_REFUSED_STARTING);
+    assert_int_equal(verdict_on(genuine(NEWCOMER)), ADMITTED);
+}
+
+static void check_listed_keys(void)
+{
+    assert_int_equal(verdict_on(with_other_key(genuine(3))), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(with_other_key(empty(3))), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(vouching(NEWCOMER, NEWCOMER, true)), KZ_REFUSED_STARTING);
+    assert_int_equal(verdict_on(vouching(3, NEWCOMER, true)), ADMITTED);
+    assert_int_equal(verdict_on(with_other_key(genuine(NEWCOMER))), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(genuine(NEWCOMER)), ADMITTED);
+}
+
+static void with_listed_keys_an_empty_node_admits_their_owners_and_whom_they_report(void **state)
+{
+    (void)state;
+    begin_empty(3, true);
+    check_listed_keys();
+}
+
+/* A founder that missed the first entry gets the ledger through Raft if the members have changed.
+ */
+static void listed_keys_still_count_while_raft_waits_for_the_first_entry(void **state)
+{
+    uint8_t bytes[KZ_PEER_SMALL_SIZE_MAX];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    (void)state;
+
+    begin_empty(3, true);
+    assert_int_equal(verdict_on(genuine(2)), ADMITTED);
+    kz_peer_first_entry_encode(&writer, bytes, 0);
+    assert_int_equal(send_frame(&writer), ADMITTED);
+    assert_int_equal(core()->phase, KZ_RUNNING);
+    check_listed_keys();
+    assert_false(kz_sim_await_close(&wire.end, 500));
+}
+
+static void an_empty_node_halts_if_a_ledger_knows_it_with_another_directory(void **state)
+{
+    (void)state;
+    begin_empty(3, false);
+    struct visitor visitor = genuine(2);
+    assert_int_equal(verdict_on(visitor), ADMITTED);
+    memcpy(visitor.hello.known, core()->identity.incarnation, KZ_ID_SIZE);
+    assert_int_equal(verdict_on(visitor), ADMITTED);
+    visitor.hello.known[KZ_ID_SIZE - 1] ^= 1;
+    visitor.hello.state.empty = true;
+    assert_int_equal(verdict_on(visitor), ADMITTED);
+    assert_false(core()->halted);
+
+    uint8_t bytes[KZ_PEER_HELLO_SIZE_MAX];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    visitor.hello.state.empty = false;
+    kz_peer_hello_encode(&writer, &visitor.hello);
+    kz_frame_retag(bytes, ++wire.sequence);
+    kz_sim_send(&wire.end, &writer);
+    kz_sim_run(&sim, 1000);
+    assert_true(sim.nodes[1].halted);
+    assert_int_equal(sim.nodes[1].halt.status, KZ_MISMATCH);
+}
+
+static void a_node_with_a_ledger_does_not_halt_if_a_peer_knows_another_directory(void **state)
+{
+    struct visitor visitor = genuine(2);
+    (void)state;
+
+    memcpy(visitor.hello.known, visitor.hello.incarnation, KZ_ID_SIZE);
+    assert_int_equal(verdict_on(visitor), ADMITTED);
+    assert_false(core()->halted);
+}
+
+#define RUNNING(name) cmocka_unit_test_setup_teardown(name, begin_running, finish)
+#define EMPTY(name)   cmocka_unit_test_teardown(name, finish)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        RUNNING(a_member_needs_its_cluster_its_directory_and_its_key),
+        RUNNING(the_ledger_names_the_key_of_a_member_that_was_never_met),
+        RUNNING(only_a_voter_that_was_never_met_may_not_be_empty),
+        RUNNING(every_hello_of_a_connection_is_checked),
+        RUNNING(a_connection_must_begin_with_a_valid_hello),
+        RUNNING(only_an_admitted_connection_replaces_the_previous_one),
+        RUNNING(a_node_that_is_no_member_is_refused),
+        RUNNING(a_new_member_needs_a_known_member_to_report_its_key),
+        RUNNING(a_report_restores_no_removed_node_and_changes_no_key),
+        RUNNING(a_removal_closes_the_connection_of_that_node),
+        RUNNING(a_node_sends_nothing_to_another_key_at_the_address_of_a_member),
+        RUNNING(a_starting_node_admits_only_nodes_that_it_met_or_may_repair_from),
+        EMPTY(empty_nodes_need_the_same_list),
+        EMPTY(a_node_that_stores_the_first_entry_admits_no_other_list),
+        EMPTY(without_the_keys_of_others_an_empty_node_trusts_the_first_key),
+        EMPTY(with_listed_keys_an_empty_node_admits_their_owners_and_whom_they_report),
+        EMPTY(listed_keys_still_count_while_raft_waits_for_the_first_entry),
+        EMPTY(an_empty_node_halts_if_a_ledger_knows_it_with_another_directory),
+        RUNNING(a_node_with_a_ledger_does_not_halt_if_a_peer_knows_another_directory),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
