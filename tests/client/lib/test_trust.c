@@ -155,6 +155,19 @@ static void a_known_node_names_the_leaders_key(void **state)
     scripted_finish(&script);
 }
 
+static void an_unknown_node_cannot_name_the_leaders_key(void **state)
+{
+    (void)state;
+    begin_with_file(NULL);
+    connect_to(A, 3);
+    scripted_welcome(&script, 1, 3, C);
+    scripted_expect_close(&script);
+    connect_to(B, 3);
+    scripted_welcome(&script, 3, 3, B);
+    scripted_expect_close(&script);
+    scripted_finish(&script);
+}
+
 static void nothing_counts_before_the_welcome(void **state)
 {
     uint8_t bytes[256];
@@ -214,6 +227,19 @@ static void the_cluster_file_refreshes_itself(void **state)
     scripted_finish(&script);
 }
 
+static void a_list_of_members_counts_only_from_one_of_them(void **state)
+{
+    struct kz_trusted_cluster cluster;
+    (void)state;
+    begin_with_file(NULL);
+    connect_to(A, 2);
+    scripted_welcome(&script, 2, 2, A);
+    answer_members(scripted_expect(&script, KZ_MESSAGE_QUERY).tag);
+    assert_int_equal(kz_cluster_file_read(file, &cluster, NULL), KZ_OK);
+    assert_int_equal(cluster.count, 2);
+    scripted_finish(&script);
+}
+
 static void expect_success(void *data, const struct kezek_answer *answer)
 {
     (void)data;
@@ -263,8 +289,10 @@ int main(void)
         cmocka_unit_test(a_stranger_at_the_leaders_address_is_left_for_the_other_endpoints),
         cmocka_unit_test(who_asks_again_at_once_is_not_refused_for_ever),
         cmocka_unit_test(a_known_node_names_the_leaders_key),
+        cmocka_unit_test(an_unknown_node_cannot_name_the_leaders_key),
         cmocka_unit_test(nothing_counts_before_the_welcome),
         cmocka_unit_test(the_cluster_file_refreshes_itself),
+        cmocka_unit_test(a_list_of_members_counts_only_from_one_of_them),
         cmocka_unit_test(a_program_that_learns_a_member_can_connect_to_it),
     };
     return cmocka_run_group_tests(tests, make_folder, remove_folder);

@@ -1,156 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which peers a node admits. The test plays the peers of node 1, and sends it hellos that differ
  * from a genuine one in one respect. The rules are listed at the top of peer_admission.c. */
-#include "node/core/ledger/bootstrap_and_join.h"
-#include "node/core/state.h"
-#include "tests/node/core/changing.h"
-#include "tests/simulation/sim_network.h"
+#include "tests/node/core/visitors.h"
 #include "tests/statemachine/base/testing.h"
 
-#define ADMITTED 0 /* No enum kz_refusal has this value. */
-
 enum { STANDBY = 4, REMOVED = 5, NEWCOMER = 6 };
-
-/* What a peer presents: the key of its TLS connection, and its hello. */
-struct visitor {
-    uint8_t key[KZ_PUBLIC_KEY_SIZE];
-    struct kz_peer_hello hello;
-};
-
-/* The test's end of a connection with node 1. */
-static struct {
-    struct kz_sim_client end;
-    uint8_t key[KZ_PUBLIC_KEY_SIZE];
-    uint64_t sequence;
-} wire;
-
-static struct kz_core *core(void)
-{
-    return sim.nodes[1].core;
-}
-
-static void hang_up(void)
-{
-    kz_sim_disconnect(&wire.end);
-    kz_sim_run(&sim, 1);
-}
-
-static void open_wire(enum kz_event_type type, const struct visitor *visitor)
-{
-    hang_up();
-    memcpy(wire.key, visitor->key, sizeof wire.key);
-    wire.sequence = 0;
-    wire.end = (struct kz_sim_client){.sim = &sim};
-    wire.end.connection = kz_sim_network_connect(&sim, 0, 1, &wire.end);
-    struct kz_sim_end *ends = wire.end.connection->ends;
-    ends[0].told = ends[1].told = true; /* Otherwise node 1 would be told of a client. */
-    const struct kz_event event = {
-        .type = type, .link = ends[1].link, .peer = visitor->hello.id, .key = wire.key};
-    kz_sim_event(&sim.nodes[1], &event, NULL);
-}
-
-/* Sends the frame in WRITER. Returns ADMITTED if the connection stays open, or else the refusal. */
-static int send_frame(const struct kz_writer *writer)
-{
-    struct kz_frame frame;
-    enum kz_refusal why;
-    struct kz_text message;
-
-    kz_frame_retag(writer->first, ++wire.sequence);
-    kz_sim_send(&wire.end, writer);
-    if (!kz_sim_await_close(&wire.end, 10)) return ADMITTED;
-    assert_true(kz_sim_take_any(&wire.end, &frame));
-    assert_int_equal(kz_peer_refused_decode(&frame, &why, &message), KZ_OK);
-    return (int)why;
-}
-
-static int send_hello(const struct kz_peer_hello *hello)
-{
-    uint8_t bytes[KZ_PEER_HELLO_SIZE_MAX];
-    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
-    kz_peer_hello_encode(&writer, hello);
-    return send_frame(&writer);
-}
-
-/* Checks that node 1 pins and listens to VISITOR only if it admits it. */
-static int verdict_on(struct visitor visitor)
-{
-    bool was_pinned = kz_pins_find(core(), visitor.hello.id) != NULL;
-
-    open_wire(KZ_EVENT_PEER_ACCEPTED, &visitor);
-    int verdict = send_hello(&visitor.hello);
-    const struct kz_peer *peer = kz_peers_find(core(), visitor.hello.id);
-    const struct kz_pinned_peer *pin = kz_pins_find(core(), visitor.hello.id);
-    assert_int_equal(peer != NULL && peer->accepted != NULL && peer->accepted->key == wire.key,
-                     verdict == ADMITTED);
-    assert_int_equal(pin != NULL, was_pinned || verdict == ADMITTED);
-    if (verdict == ADMITTED) assert_memory_equal(pin->key, visitor.key, KZ_PUBLIC_KEY_SIZE);
-    return verdict;
-}
-
-/* Returns node ID as it would present itself with a ledger. */
-static struct visitor genuine(uint64_t id)
-{
-    struct visitor visitor = {.hello = {.id = id,
-                                        .to = 1,
-                                        .state = {.durable.term = 1000, .rules = 1},
-                                        .peer = {"p9:1", 4},
-                                        .client = {"c9:1", 4}}};
-    memcpy(visitor.key, sim.nodes[id].key, KZ_PUBLIC_KEY_SIZE);
-    memcpy(visitor.hello.cluster, core()->identity.cluster, KZ_ID_SIZE);
-    memcpy(visitor.hello.incarnation, sim.nodes[id].disk.identity.incarnation, KZ_ID_SIZE);
-    if (!kz_has_request(visitor.hello.incarnation)) visitor.hello.incarnation[0] = (uint8_t)id;
-    kz_bootstrap_list_hash(core(), visitor.hello.list);
-    return visitor;
-}
-
-static struct visitor empty(uint64_t id)
-{
-    struct visitor visitor = genuine(id);
-    visitor.hello.state.empty = true;
-    return visitor;
-}
-
-static struct visitor with_other_key(struct visitor visitor)
-{
-    visitor.key[KZ_PUBLIC_KEY_SIZE - 1] ^= 1;
-    return visitor;
-}
-
-/* Returns node ID as it would present itself if it knew a newer membership than node 1. */
-static struct visitor ahead(uint64_t id)
-{
-    struct visitor visitor = genuine(id);
-    visitor.hello.members_index = core()->members_index + 1;
-    return visitor;
-}
-
-/* Returns node REPORTER with a newer membership, which has node ID with or without its key. */
-static struct visitor vouching(uint64_t reporter, uint64_t id, bool names_key)
-{
-    struct visitor visitor = ahead(reporter);
-    visitor.hello.members_index += core()->reported_members_index;
-    visitor.hello.members = (struct kz_membership_fields){
-        .count = 1, .members = {{.id = id, .role = KZ_VOTER, .peer = {"p6:1", 4}}}};
-    if (names_key) memcpy(visitor.hello.members.members[0].key, genuine(id).key, sizeof wire.key);
-    return visitor;
-}
-
-/* Makes it appear that node 1 has never met node ID. */
-static void unpin(struct kz_identity *identity, uint64_t id)
-{
-    for (unsigned i = 0; i < identity->peer_count; i++)
-        if (identity->peers[i].id == id)
-            identity->peers[i] = identity->peers[--identity->peer_count];
-}
-
-static int finish(void **state)
-{
-    (void)state;
-    kz_sim_disconnect(&wire.end);
-    kz_sim_finish(&sim);
-    return 0;
-}
 
 /* ---- A node with a ledger ---- */
 
@@ -253,6 +107,18 @@ static void a_connection_must_begin_with_a_valid_hello(void **state)
     assert_int_equal(verdict_on(visitor), KZ_REFUSED_MALFORMED);
 }
 
+static void a_repeated_or_skipped_message_ends_the_connection(void **state)
+{
+    const struct visitor visitor = genuine(2);
+    (void)state;
+
+    for (uint64_t number = 1; number <= 3; number++) {
+        assert_int_equal(verdict_on(visitor), ADMITTED);
+        wire.sequence = number - 1;
+        assert_int_equal(send_hello(&visitor.hello), number == 2 ? ADMITTED : KZ_REFUSED_MALFORMED);
+    }
+}
+
 static void only_an_admitted_connection_replaces_the_previous_one(void **state)
 {
     (void)state;
@@ -314,20 +180,13 @@ static void a_report_restores_no_removed_node_and_changes_no_key(void **state)
 
 static void a_removal_closes_the_connection_of_that_node(void **state)
 {
-    struct kz_frame frame;
-    enum kz_refusal why;
-    struct kz_text message;
     (void)state;
-
     kz_sim_start(&sim, 2);
     kz_sim_start(&sim, 3);
     assert_int_equal(verdict_on(genuine(STANDBY)), ADMITTED);
     assert_false(kz_sim_await_close(&wire.end, 500));
     change(KZ_CHANGE_REMOVE, STANDBY);
-    assert_true(kz_sim_await_close(&wire.end, 500));
-    assert_true(kz_sim_take_any(&wire.end, &frame));
-    assert_int_equal(kz_peer_refused_decode(&frame, &why, &message), KZ_OK);
-    assert_int_equal(why, KZ_REFUSED_REMOVED);
+    assert_int_equal(await_verdict(500), KZ_REFUSED_REMOVED);
 }
 
 static void a_node_sends_nothing_to_another_key_at_the_address_of_a_member(void **state)
@@ -491,6 +350,7 @@ int main(void)
         RUNNING(only_a_voter_that_was_never_met_may_not_be_empty),
         RUNNING(every_hello_of_a_connection_is_checked),
         RUNNING(a_connection_must_begin_with_a_valid_hello),
+        RUNNING(a_repeated_or_skipped_message_ends_the_connection),
         RUNNING(only_an_admitted_connection_replaces_the_previous_one),
         RUNNING(a_node_that_is_no_member_is_refused),
         RUNNING(a_new_member_needs_a_known_member_to_report_its_key),

@@ -389,7 +389,10 @@ static void a_retry_that_names_an_actor_must_prove_it(void **state)
 static void a_local_stranger_may_retry_only_the_creation_of_the_first_actor(void **state)
 {
     const struct kz_entry first = kz_sim_actor(1, SAFE, KZ_ADMINISTRATOR);
-    struct kz_entry others[] = {kz_sim_actor(1, SAFE, KZ_CLERK), first, entry_of(KZ_CALENDAR)};
+    /* In memory, the fields of the vacancy look like those of a global administrator. */
+    struct kz_entry others[] = {kz_sim_actor(1, SAFE, KZ_CLERK),
+                                first,
+                                {KZ_VACANCY, .places = {CITY, 0x800 + KZ_ADMINISTRATOR}}};
     (void)state;
 
     others[1].actor_entry.territory = CITY;

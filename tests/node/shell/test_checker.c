@@ -13,7 +13,8 @@
 
 #include <cmocka.h>
 
-#define NOW ((int64_t)1800000000000)
+#define NOW     ((int64_t)1800000000000)
+#define HOUR_MS 3600000
 
 static const uint8_t CLUSTER[KZ_ID_SIZE] = {1, 2, 3};
 static const uint8_t OTHER_CLUSTER[KZ_ID_SIZE] = {1, 2, 4};
@@ -135,9 +136,10 @@ static void finish(void)
     kz_inbox_finish(&shell.inbox);
 }
 
-/* A SUBMIT with COUNT times COMMAND, or as many as fit, comes on LINK from a known client. Its tag
- * is its number. */
-static struct kz_event *come(kz_link link, const struct command *command, unsigned count)
+/* Adds a SUBMIT of a known client on LINK to the inbox. It has COUNT commands, or as many as fit,
+ * which repeat the KINDS first elements of COMMANDS. Its tag is its number. */
+static struct kz_event *come_mixed(kz_link link, const struct command *commands, unsigned kinds,
+                                   unsigned count)
 {
     static const uint8_t key[KZ_PUBLIC_KEY_SIZE];
     struct kz_event event = {.type = KZ_EVENT_FRAME, .link = link, .key = key, .is_local = true};
@@ -147,15 +149,22 @@ static struct kz_event *come(kz_link link, const struct command *command, unsign
     size_t size;
 
     kz_submit_begin(&submit, &writer);
-    const struct kz_command added = {.record = command->bytes, .size = (uint16_t)command->size};
-    while (count > 0 && kz_submit_add(&submit, &added))
-        count--;
+    for (unsigned i = 0; i < count; i++) {
+        const struct command *command = &commands[i % kinds];
+        const struct kz_command added = {.record = command->bytes, .size = (uint16_t)command->size};
+        if (!kz_submit_add(&submit, &added)) break;
+    }
     kz_message_finish(&submit, shell.count);
     assert_int_equal(kz_frame_parse(frame, kz_writer_size(&writer), KZ_CLIENT_FRAME_SIZE_MAX,
                                     &event.frame, &size),
                      KZ_OK);
     kz_inbox_add(&shell.inbox, &event);
     return &shell.inbox.events[shell.inbox.count - 1];
+}
+
+static struct kz_event *come(kz_link link, const struct command *command, unsigned count)
+{
+    return come_mixed(link, command, 1, count);
 }
 
 static void await(uint32_t events)
@@ -209,6 +218,40 @@ static void the_submits_of_a_link_are_checked_in_their_order(void **state)
     (void)state;
     check_order(1);
     check_order(3);
+}
+
+/* The wall clock has stepped HELD_MS forward, and the core has not confirmed that yet. */
+static void check_verdicts(int64_t held_ms)
+{
+    int64_t now_ms = kz_system_real_us() / 1000;
+    struct command commands[] = {unsigned_command(),         sign(now_ms),
+                                 sign(now_ms - HOUR_MS),     sign(now_ms + HOUR_MS),
+                                 sign(now_ms - HOUR_MS / 2), sign(now_ms - HOUR_MS)};
+    const uint8_t verdicts[] = {
+        KZ_CHECK_INVALID, KZ_CHECK_VALID, held_ms == HOUR_MS ? KZ_CHECK_VALID : KZ_CHECK_STALE,
+        KZ_CHECK_STALE,   KZ_CHECK_STALE, KZ_CHECK_INVALID};
+
+    commands[5].bytes[commands[5].size - 1] ^= 1;
+    start(1);
+    shell.checker.clock_held_ms = held_ms;
+    come_mixed(LINK, commands, sizeof verdicts, sizeof verdicts);
+    kz_signature_pool_take(&shell.checker, NULL);
+    await(1);
+    assert_non_null(shell.inbox.events[0].signature_checks);
+    assert_memory_equal(shell.inbox.events[0].signature_checks, verdicts, sizeof verdicts);
+    finish();
+}
+
+static void each_command_of_a_submit_gets_its_own_verdict(void **state)
+{
+    (void)state;
+    check_verdicts(0);
+}
+
+static void during_an_unconfirmed_step_the_old_and_the_new_time_count(void **state)
+{
+    (void)state;
+    check_verdicts(HOUR_MS);
 }
 
 static void only_signatures_of_known_clients_are_checked(void **state)
@@ -298,6 +341,8 @@ int main(void)
         cmocka_unit_test(any_other_byte_or_cluster_makes_it_wrong),
         cmocka_unit_test(what_is_not_signed_is_wrong),
         cmocka_unit_test(the_submits_of_a_link_are_checked_in_their_order),
+        cmocka_unit_test(each_command_of_a_submit_gets_its_own_verdict),
+        cmocka_unit_test(during_an_unconfirmed_step_the_old_and_the_new_time_count),
         cmocka_unit_test(only_signatures_of_known_clients_are_checked),
         cmocka_unit_test(a_flood_is_told_to_come_back),
         cmocka_unit_test(what_a_closed_link_sent_is_not_checked),

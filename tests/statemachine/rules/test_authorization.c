@@ -347,6 +347,17 @@ static void unknown_objects_are_reported_after_the_role_and_before_the_scope(voi
     assert_true(may_write(0, (struct kz_entry){KZ_TRANSFER, .transfer = {known, known, known}}));
 }
 
+static void a_wish_names_at_most_five_kindergartens(void **state)
+{
+    struct kz_entry entry = entry_about(KZ_WISH, targets);
+    (void)state;
+
+    memset(&entry.wish, MISSING, sizeof entry.wish); /* This includes the padding after the list. */
+    entry.wish.application = targets[0].referred;
+    memset(entry.wish.kindergartens, 0, sizeof entry.wish.kindergartens);
+    assert_true(may_write(CHIEF, entry));
+}
+
 /* ---- Applications ---- */
 
 static void a_portal_sets_no_date_and_from_version_2_no_privilege(void **state)
@@ -467,6 +478,7 @@ int main(void)
         WITH_CHILDREN(a_child_without_such_a_place_is_in_the_wrong_state_for_every_head),
         WITH_CHILDREN(in_a_transfer_the_destination_enrols_and_the_origin_lets_leave),
         WITH_CHILDREN(unknown_objects_are_reported_after_the_role_and_before_the_scope),
+        WITH_CHILDREN(a_wish_names_at_most_five_kindergartens),
         cmocka_unit_test_teardown(a_portal_sets_no_date_and_from_version_2_no_privilege, end),
         WITH_CHILDREN(a_closed_register_refuses_only_its_own_backdated_applications),
         WITH_CHILDREN(a_local_administrator_appoints_only_the_devices_of_its_territory),

@@ -200,6 +200,59 @@ static void a_cluster_file_refreshes_itself(void **state)
     assert_int_equal(known.cluster.nodes[2].until, 100); /* though none is newer */
 }
 
+static void a_cluster_file_admits_only_the_exact_keys_of_present_nodes(void **state)
+{
+    (void)state;
+    char path[sizeof folder + 32];
+    struct kz_trust_store known;
+    struct kz_trusted_cluster cluster = {.count = 2,
+                                         .nodes = {node_of(1, "a:1", 11), node_of(2, "b:1", 12)}};
+    uint8_t *key = cluster.nodes[0].key;
+    const struct kz_node_identity node = {cluster.id, 1, "a:1", key};
+
+    (void)snprintf(path, sizeof path, "%s/exact.kezek", folder);
+    memset(cluster.id, 7, KZ_ID_SIZE);
+    cluster.nodes[1].until = 1;
+    assert_int_equal(kz_cluster_file_write(path, &cluster, NULL), KZ_OK);
+    assert_int_equal(kz_trust_store_init(&known, path, NULL, NULL), KZ_OK);
+    assert_int_equal(meet(&known, "b:1", 7, 2, 12, NULL), KZ_MISMATCH);
+    assert_int_equal(meet(&known, "c:1", 7, 3, 13, NULL), KZ_MISMATCH);
+    for (size_t i = 0; i < KZ_KEY_SIZE + KZ_ID_SIZE; i++) {
+        uint8_t *byte = i < KZ_KEY_SIZE ? &key[i] : &cluster.id[i - KZ_KEY_SIZE];
+        *byte ^= 1;
+        assert_int_equal(kz_trust_store_check(&known, &node, NULL), KZ_MISMATCH);
+        *byte ^= 1;
+    }
+    assert_int_equal(kz_trust_store_check(&known, &node, NULL), KZ_OK);
+}
+
+static void a_new_id_does_not_excuse_a_new_key_at_a_known_address(void **state)
+{
+    (void)state;
+    struct kz_trust_store known;
+
+    begin(&known, new_directory());
+    assert_int_equal(meet(&known, "a:1", 7, 1, 11, NULL), KZ_OK);
+    assert_int_equal(meet(&known, "a:1", 7, 2, 12, NULL), KZ_MISMATCH);
+    assert_int_equal(meet(&known, "b:1", 7, 2, 12, NULL), KZ_OK);
+}
+
+static void only_a_newer_id_makes_a_retired_key_valid_again(void **state)
+{
+    (void)state;
+    struct kz_trust_store known;
+    const struct kz_trusted_node remaining = node_of(1, "a:1", 11);
+
+    begin(&known, "");
+    assert_int_equal(meet(&known, "b:1", 7, 3, 12, NULL), KZ_OK);
+    kz_trust_store_refresh(&known, &remaining, 1, 500);
+    for (uint64_t id = 2; id <= 4; id++) {
+        const struct kz_trusted_node node = node_of(id, "b:1", 12);
+        kz_trust_store_add(&known, &node);
+        assert_int_equal(meet(&known, "b:1", 7, id, 12, NULL), id == 4 ? KZ_OK : KZ_MISMATCH);
+    }
+}
+
 static void a_new_node_marks_the_history_as_outdated_until_a_newer_one_comes(void **state)
 {
     (void)state;
@@ -370,6 +423,9 @@ int main(void)
         cmocka_unit_test(a_node_that_is_to_join_is_no_removed_one),
         cmocka_unit_test(two_programs_forget_nothing),
         cmocka_unit_test(a_cluster_file_refreshes_itself),
+        cmocka_unit_test(a_cluster_file_admits_only_the_exact_keys_of_present_nodes),
+        cmocka_unit_test(a_new_id_does_not_excuse_a_new_key_at_a_known_address),
+        cmocka_unit_test(only_a_newer_id_makes_a_retired_key_valid_again),
         cmocka_unit_test(a_new_node_marks_the_history_as_outdated_until_a_newer_one_comes),
         cmocka_unit_test(what_is_new_since_a_file_that_can_not_be_written_is_kept_beside_the_key),
         cmocka_unit_test(pinned_witnesses_stay_in_their_file_and_only_there),
