@@ -28,6 +28,7 @@ static uint8_t key_hash[KZ_HASH_SIZE];
 static uint8_t cluster[KZ_ID_SIZE];
 static uint64_t child, other_child; /* CHILD has CODE, and attends kindergarten 2. */
 static struct kz_gateway gateway;
+static struct kz_http_request request;
 
 /* ---- The rest of the gateway ---- */
 
@@ -165,7 +166,6 @@ static const char *sign_path(const char *prefix, const char *path)
 static struct kz_call call_of(const struct kz_route *route, uint64_t number, const char *name,
                               const char *value)
 {
-    static struct kz_http_request request;
     static char path[] = "/", query[] = "", texts[2][TOKEN_SIZE];
 
     (void)snprintf(texts[0], TOKEN_SIZE, "%s", name);
@@ -329,6 +329,20 @@ static void a_record_proves_its_signer_only_unchanged_and_in_its_cluster(void **
 
 /* ---- Roles ---- */
 
+static void a_valid_partner_does_not_excuse_a_wrong_code(void **state)
+{
+    char name[] = "Authorization", value[] = "Receipt " CODE;
+    (void)state;
+
+    grant(FIRST, KZ_PORTAL, 0);
+    for (uint64_t number = child; number <= other_child; number++) {
+        struct kz_call call = call_of(&for_families, number, "Kezek-Partner", sign_path("", "/"));
+        request.headers[request.header_count++] = (struct kz_http_header){name, value};
+        assert_int_equal(kz_auth_authenticate(&call) == NULL, number == child);
+        assert_int_equal(kz_auth_is_partner_of(&call, HOME), number == child);
+    }
+}
+
 static void a_partner_needs_its_signature_and_the_present_role_portal(void **state)
 {
     const struct kz_route route = {.callers = KZ_CALLER_PARTNER};
@@ -376,6 +390,9 @@ static void check_routes(struct kz_call call, enum kz_role role, uint32_t place)
 
     assert_int_equal(kz_auth_may_see_private(&call, child),
                      has_child && (callers_of[role] & (KZ_CALLER_CLERK | KZ_CALLER_HEAD)) != 0);
+    assert_int_equal(call.principal.is_staff, role != KZ_ROLE_NONE);
+    assert_int_equal(kz_auth_has_role(&call, KZ_AUDITOR, HOME, 0),
+                     role == KZ_AUDITOR && place != AWAY);
     for (unsigned caller = KZ_CALLER_FAMILY; caller <= KZ_CALLER_AUDITOR; caller <<= 1) {
         for (size_t i = 0; i < COUNT_OF(objects); i++) {
             const struct kz_route route = {.callers = caller, .scope = objects[i].scope};
@@ -393,6 +410,7 @@ static void staff_reach_only_the_routes_of_their_role_in_their_scope(void **stat
     (void)state;
 
     grant(FIRST, KZ_ROLE_NONE, 0);
+    grant(SECOND + 1, KZ_ROLE_NONE, 0);
     for (enum kz_role role = KZ_ROLE_NONE; role < KZ_ROLE_END; role++) {
         for (uint32_t i = 0; i <= AWAY; i++) {
             uint32_t place = role == KZ_ROLE_KINDERGARTEN ? i + 1 : i;
@@ -410,9 +428,9 @@ static void staff_reach_only_the_routes_of_their_role_in_their_scope(void **stat
 static void a_command_needs_a_signed_record_of_an_actor_that_covers_it(void **state)
 {
     static struct kz_signed_command command;
-    const struct kz_route route = {.callers = KZ_CALLER_CLERK | KZ_CALLER_HEAD,
-                                   .scope = KZ_SCOPE_APPLICATION,
-                                   .body.entry_type = KZ_LEAVE};
+    struct kz_route route = {.callers = KZ_CALLER_CLERK | KZ_CALLER_HEAD,
+                             .scope = KZ_SCOPE_APPLICATION,
+                             .body.entry_type = KZ_LEAVE};
     struct kz_call call = call_of(&route, child, "Authorization", sign_path("Staff ", "/"));
     (void)state;
 
@@ -429,6 +447,8 @@ static void a_command_needs_a_signed_record_of_an_actor_that_covers_it(void **st
         grant(SECOND, KZ_ROLE_KINDERGARTEN, place);
         assert_int_equal(has_access(&call), place == 2);
     }
+    route.body.entry_type = command.entry.type = KZ_ENROL; /* Nobody expects the child. */
+    assert_false(has_access(&call));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -442,6 +462,7 @@ int main(void)
         TEST(a_token_is_valid_only_for_its_request_and_five_minutes),
         TEST(a_token_with_any_other_character_is_invalid),
         TEST(a_record_proves_its_signer_only_unchanged_and_in_its_cluster),
+        TEST(a_valid_partner_does_not_excuse_a_wrong_code),
         TEST(a_partner_needs_its_signature_and_the_present_role_portal),
         TEST(staff_reach_only_the_routes_of_their_role_in_their_scope),
         TEST(a_command_needs_a_signed_record_of_an_actor_that_covers_it),

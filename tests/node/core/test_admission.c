@@ -75,6 +75,18 @@ static void only_a_voter_that_was_never_met_may_not_be_empty(void **state)
     assert_int_equal(verdict_on(empty(STANDBY)), ADMITTED);
 }
 
+static void a_peer_that_cannot_be_pinned_is_refused(void **state)
+{
+    struct kz_identity *identity = &core()->identity;
+    (void)state;
+
+    unpin(identity, REMOVED);
+    unpin(identity, STANDBY);
+    while (identity->peer_count < KZ_MEMBERS_MAX)
+        identity->peers[identity->peer_count++] = *kz_pins_find(core(), 2);
+    assert_int_equal(verdict_on(genuine(STANDBY)), KZ_REFUSED_MISMATCH);
+}
+
 static void every_hello_of_a_connection_is_checked(void **state)
 {
     const struct visitor first = genuine(2);
@@ -348,6 +360,7 @@ int main(void)
         RUNNING(a_member_needs_its_cluster_its_directory_and_its_key),
         RUNNING(the_ledger_names_the_key_of_a_member_that_was_never_met),
         RUNNING(only_a_voter_that_was_never_met_may_not_be_empty),
+        RUNNING(a_peer_that_cannot_be_pinned_is_refused),
         RUNNING(every_hello_of_a_connection_is_checked),
         RUNNING(a_connection_must_begin_with_a_valid_hello),
         RUNNING(a_repeated_or_skipped_message_ends_the_connection),

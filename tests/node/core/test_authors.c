@@ -53,13 +53,16 @@ static void await_all(struct kz_answer *out_answers, uint16_t count)
 /* Returns why MESSAGE was denied, or KZ_REASON_NONE if it was appended. */
 static enum kz_reason denial_of(struct message message, bool independent)
 {
-    uint64_t proposals = kz_sim_figures(&sim, leader).proposals;
+    const struct kz_core_metrics before = kz_sim_figures(&sim, leader);
     struct kz_answer answer;
 
     assert_true(kz_sim_await(&client, submit(&message, 1, independent), 1000, &answer));
     bool is_denied = answer.reason != KZ_REASON_NONE;
     assert_int_equal(answer.code, is_denied ? KZ_ANSWER_REFUSED : KZ_ANSWER_APPLIED);
-    assert_int_equal(kz_sim_figures(&sim, leader).proposals, proposals + !is_denied);
+    const struct kz_core_metrics after = kz_sim_figures(&sim, leader);
+    assert_int_equal(after.proposals, before.proposals + !is_denied);
+    assert_int_equal(after.authorization_failures[answer.reason],
+                     before.authorization_failures[answer.reason] + is_denied);
     if (is_denied) assert_int_equal(answer.result, KZ_RESULT_NOT_ALLOWED);
     return answer.reason;
 }

@@ -4,6 +4,7 @@
 #include "node/core/peers/peer_messages.h"
 #include "node/core/peers/peers.h"
 #include "node/core/state.h"
+#include "node/core/step/peer_admission.h"
 #include "tests/simulation/sim.h"
 #include "tests/simulation/sim_disk.h"
 
@@ -133,6 +134,31 @@ static void the_leader_remembers_what_was_acknowledged_a_moment_ago(void **state
     is_refused();
 }
 
+/* An acknowledgement may be newer than the peer's last hello, or older. */
+static void a_leader_adds_acknowledgements_to_what_a_hello_reported(void **state)
+{
+    (void)state;
+    kz_sim_run(&sim, SAID_MS);
+    const struct kz_core_metrics figures = kz_sim_figures(&sim, leader);
+    const uint64_t term = figures.term, last = figures.last_index;
+    const struct {
+        struct kz_durable hello;
+        struct kz_durable known;
+    } cases[] = {
+        {{term - 1, other, last + 1}, {term, 0, last}},
+        {{term, other, last - 1}, {term, other, last}},
+        {{term, other, last + 1}, {term, other, last + 1}},
+        {{term + 1, other, 0}, {term + 1, other, 0}},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const struct kz_peer peer = {.id = old, .state.durable = cases[i].hello};
+        struct kz_durable known = kz_peer_admission_reported_durable(sim.nodes[leader].core, &peer);
+        assert_memory_equal(&known, &cases[i].known, sizeof known);
+        known = kz_peer_admission_reported_durable(sim.nodes[other].core, &peer);
+        assert_memory_equal(&known, &cases[i].hello, sizeof known);
+    }
+}
+
 static void who_led_remembers_what_was_acknowledged_to_it(void **state)
 {
     (void)state;
@@ -244,6 +270,7 @@ int main(void)
         STORY(a_copy_that_lacks_entries_is_refused_with_what_to_type),
         STORY(a_copy_that_was_refused_is_not_started_from_again),
         STORY(the_leader_remembers_what_was_acknowledged_a_moment_ago),
+        STORY(a_leader_adds_acknowledgements_to_what_a_hello_reported),
         STORY(who_led_remembers_what_was_acknowledged_to_it),
         STORY(any_peer_remembers_what_was_stored),
         STORY(any_peer_remembers_the_last_vote),

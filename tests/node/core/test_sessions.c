@@ -202,6 +202,24 @@ static void a_starting_node_gives_a_local_stranger_nothing(void **state)
     assert_false(kz_sim_take(&client, KZ_MESSAGE_ENTRIES, &frame));
 }
 
+/* The node knows all actors long before it runs, because it waits for its peers. */
+static void a_watch_from_the_start_is_checked_when_the_node_runs(void **state)
+{
+    struct kz_frame frame;
+    (void)state;
+
+    found_city(3);
+    kz_sim_run(&sim, 500);
+    for (uint64_t node = 1; node <= 3; node++)
+        kz_sim_crash(&sim, node);
+    kz_sim_start(&sim, leader);
+    connect_as(STRANGER, true, leader);
+    watch(&client, 1);
+    assert_false(kz_sim_await_close(&client, 50));
+    assert_true(kz_sim_await_close(&client, 3000));
+    assert_false(kz_sim_take(&client, KZ_MESSAGE_ENTRIES, &frame));
+}
+
 static void a_starting_node_keeps_the_watch_of_an_auditor(void **state)
 {
     struct kz_frame frame;
@@ -332,6 +350,7 @@ static void a_hello_for_another_cluster_is_refused(void **state)
 static void a_client_gets_nothing_before_its_hello(void **state)
 {
     struct kz_frame frame;
+    struct kz_text message;
     (void)state;
 
     found_city(3);
@@ -343,7 +362,8 @@ static void a_client_gets_nothing_before_its_hello(void **state)
     watch(&client, 1);
     assert_true(kz_sim_await_close(&client, 10));
     assert_true(kz_sim_take_any(&client, &frame));
-    assert_int_equal(frame.type, KZ_MESSAGE_GOODBYE);
+    assert_int_equal(kz_goodbye_decode(&frame, &message), KZ_OK);
+    assert_non_null(memmem(message.bytes, message.size, "HELLO", 5));
     assert_false(kz_sim_take_any(&client, &frame));
 }
 
@@ -383,6 +403,7 @@ int main(void)
         IN_CITY(an_unknown_key_gets_only_the_status_and_the_nodes),
         ALONE(a_local_client_has_all_rights_until_the_first_actor),
         IN_CITY(a_starting_node_gives_a_local_stranger_nothing),
+        ALONE(a_watch_from_the_start_is_checked_when_the_node_runs),
         IN_CITY(a_starting_node_keeps_the_watch_of_an_auditor),
         IN_CITY(a_key_changes_the_cluster_as_its_first_operator_or_administrator),
         ALONE(an_open_connection_follows_its_actors_on_every_node),
