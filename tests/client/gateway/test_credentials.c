@@ -80,7 +80,7 @@ static void apply(struct kz_entry entry)
 /* Gives the key a role. PLACE is a head's kindergarten, and otherwise a territory. */
 static void grant(uint32_t number, enum kz_role role, uint32_t place)
 {
-    struct kz_entry entry = {KZ_ACTOR, .actor_entry = {number, role}};
+    struct kz_entry entry = {KZ_ACTOR, .actor_entry = {.number = number, .role = role}};
     if (role == KZ_ROLE_KINDERGARTEN)
         entry.actor_entry.kindergarten = place;
     else
@@ -91,7 +91,7 @@ static void grant(uint32_t number, enum kz_role role, uint32_t place)
 
 static struct kz_entry secret_of(uint64_t application)
 {
-    struct kz_entry entry = {KZ_SECRET, .secret = {application}};
+    struct kz_entry entry = {KZ_SECRET, .secret.application = application};
     assert_true(kz_hex_read(CODE_HASH, entry.secret.secret_hash, KZ_HASH_SIZE));
     return entry;
 }

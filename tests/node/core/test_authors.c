@@ -395,7 +395,7 @@ static void a_local_stranger_may_retry_only_the_creation_of_the_first_actor(void
     /* In memory, the fields of the vacancy look like those of a global administrator. */
     struct kz_entry others[] = {kz_sim_actor(1, SAFE, KZ_CLERK),
                                 first,
-                                {KZ_VACANCY, .places = {CITY, 0x800 + KZ_ADMINISTRATOR}}};
+                                {KZ_VACANCY, .places = {CITY, 0x800 + KZ_ADMINISTRATOR, 0, 0}}};
     (void)state;
 
     others[1].actor_entry.territory = CITY;

@@ -50,10 +50,10 @@ static void the_ledger_overrules_reports_then_options_then_pins(void **state)
     assert_int_equal(expected_key(PEER), 0);
     assert_true(pin(PEER, 9));
     assert_int_equal(expected_key(PEER), 9);
-    for (uint8_t i = 0; i < COUNT_OF(sources); i++) {
+    for (size_t i = 0; i < COUNT_OF(sources); i++) {
         list(sources[i], PEER, KZ_VOTER, 0);
         assert_int_equal(expected_key(PEER), 9); /* The weaker sources may be outdated. */
-        sources[i]->members[0].key[0] = 10 + i;
+        sources[i]->members[0].key[0] = (uint8_t)(10 + i);
         assert_int_equal(expected_key(PEER), 10 + i);
     }
     assert_int_equal(expected_key(PEER + 1), 0);

@@ -367,7 +367,7 @@ static void a_portal_sets_no_date_and_from_version_2_no_privilege(void **state)
         begin(rules);
         apply(appointment(CHIEF, KZ_ADMINISTRATOR, 0, 0));
         apply(appointment(TESTED, KZ_PORTAL, 0, 0));
-        for (uint8_t category = 0; category < KZ_CATEGORY_END; category++) {
+        for (enum kz_category category = 0; category < KZ_CATEGORY_END; category++) {
             struct kz_entry entry = entry_about(KZ_APPLICATION, targets);
             entry.application.category = category;
             assert_int_equal(may_write(TESTED, entry), rules == 1 || category == KZ_GENERAL);
