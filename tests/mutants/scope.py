@@ -40,6 +40,13 @@ AREAS = {
         "node/shell/disk/ledger_writer.c": "report_write on_written append write_group",
         "node/shell/disk/vote_writer.c": "",
     },
+    "recovery": {
+        "log/file_checks.c": "",
+        "log/log.c": "read_wal refuse_unreadable recover load",
+        "node/core/repair/repair.c": "take_content has_same_copy count_responses choose_copy was_never_committed",
+        "node/core/step/peer_admission.c": """kz_peer_admission_reported_durable record_acknowledgements
+            may_supply_ledger check_own_incarnation majority_reports_rollback on_rollback_reported""",
+    },
     "checkpoints": {
         "client/audit/verification/checkpoint_checks.c": "compare kz_checkpoint_checks_take",
         "client/replay/proof/chain_of_signers.c": "",
@@ -55,6 +62,18 @@ AREAS = {
         "node/core/ledger/digest_and_version_agreement.c": """hashes_in_entry verify_hashes verify_entry
             kz_agreement_applied kz_agreement_on_hashed kz_agreement_on_report count_reports majority_of
             kz_agreement_evaluate report_to kz_agreement_run kz_agreement_due""",
+    },
+    "audit": {
+        "client/audit/verification/signature_verification.c": "check_all compare_keys kz_signatures_find_bad",
+        "client/audit/verification/signed_part.c": "",
+        "client/audit/verification/verdict.c": "kz_verdict_allows kz_verdict_has_tail",
+        "client/audit/verification/verification.c": """check_signature check_checkpoints check_membership check_step
+            check_signed_part find_intact""",
+    },
+    "gateway": {
+        "client/gateway/api/call/access.c": "except refuse_role",
+        "client/gateway/api/call/authentication.c": "",
+        "client/gateway/base/jws.c": "matches_request matches_body check_parts kz_jws_check kz_jws_covers_body",
     },
     "rights": {
         "node/core/clients/authorization.c": "except deny kz_authorization_refused counter_of kz_quota_count "
