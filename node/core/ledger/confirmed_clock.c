@@ -66,7 +66,7 @@ static void hold_steps(struct kz_core *core, int64_t origin, int64_t last)
     if (ledger_origin > clock->origin_ms + KZ_CLOCK_AGREE_MS &&
         origin - clock->confirmed_origin_ms > STEP_MS_MAX) {
         /* The recorded origin is too early if the monotonic clock has started again. */
-        if (clock->origin_ms == core->options.clock.held_origin_ms) {
+        if (!clock->is_replayed && clock->origin_ms == core->options.clock.held_origin_ms) {
             begin_wait(core);
             return;
         }
@@ -85,10 +85,11 @@ static void start(struct kz_core *core, int64_t origin)
     struct kz_confirmed_clock *clock = &core->confirmed_clock;
     const struct kz_clock_record *record = &core->options.clock;
 
-    if (record->held_origin_ms != 0)
-        origin = record->held_origin_ms;
-    else if (record->expects_synchronization)
+    /* A recorded origin means nothing after a boot, when the monotonic clock starts again. */
+    if (record->expects_synchronization)
         begin_wait(core);
+    else if (record->held_origin_ms != 0)
+        origin = record->held_origin_ms;
     clock->origin_ms = clock->confirmed_origin_ms = clock->latest_origin_ms = origin;
     clock->stepped_ms = core->now_ms;
     clock->is_started = true;
@@ -128,6 +129,7 @@ void kz_confirmed_clock_run(struct kz_core *core, int64_t last)
     }
     if (clock->wait_until_ms == 0) hold_steps(core, origin, last);
     if (clock->wait_until_ms != 0) run_wait(core, origin, last);
+    clock->is_replayed = core->phase == KZ_RUNNING;
     log_change(core, last);
 }
 

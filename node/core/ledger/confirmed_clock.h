@@ -27,7 +27,8 @@ struct kz_confirmed_clock {
     uint64_t stepped_ms;
     uint64_t wait_until_ms; /* The end of the wait for synchronization, or 0 if there is none. */
     bool is_started;
-    bool is_logged; /* True if the start of the present hold was logged. */
+    bool is_replayed; /* True once the stored ledger was compared with the recorded origin. */
+    bool is_logged;   /* True if the start of the present hold was logged. */
 };
 
 /* Updates `held_ms` and `is_booting` in `core->clock.own` for this step. LAST is the timestamp of

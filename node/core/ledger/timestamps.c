@@ -90,9 +90,15 @@ static enum kz_reason check_leader_clock(const struct kz_core *core, bool *out_w
     /* The clock may have been wrong before the step, and a new ledger has no entry that limits how
      * far back that time lies. So the first timestamp waits until the step is confirmed. */
     if (last == 0 && held > 0) return KZ_REASON_CLOCK_STEP;
+    /* A booting node agrees with the wall clock, but says nothing about what is held back. */
+    *out_waits_after_boot =
+        held > 0 && !kz_clock_agrees(clock, core->now_ms, members, leader, KZ_AGREE_BOOTED);
+    if (*out_waits_after_boot) return KZ_REASON_CLOCK_STEP;
     int64_t time = core->wall_ms + reading->ahead_ms - held;
     if (last == 0 || core->options.demo_clock || time - last <= KZ_TIME_GAP_MS_MAX)
         return KZ_REASON_NONE;
+    /* The kernel may report synchronization a moment before the clock is set. */
+    if (reading->is_booting) return KZ_REASON_CLOCK_STEP;
     return kz_clock_agrees(clock, core->now_ms, members, leader, KZ_AGREE_SYNCHRONIZED)
                ? KZ_REASON_NONE
                : KZ_REASON_CLOCK_STEP;
@@ -101,8 +107,9 @@ static enum kz_reason check_leader_clock(const struct kz_core *core, bool *out_w
 int64_t kz_timestamps_limit(const struct kz_core *core)
 {
     if (core->options.demo_clock) return INT64_MAX;
+    /* A booting clock may be years behind, and be set before it is read again. */
     int64_t time =
-        kz_clock_majority(&core->clock, core->now_ms, core->wall_ms, kz_core_members(core));
+        kz_clock_majority(&core->clock, core->now_ms, core->wall_ms, kz_core_members(core), true);
     return time < INT64_MAX - KZ_TIME_GAP_MS_MAX ? time + KZ_TIME_GAP_MS_MAX : INT64_MAX;
 }
 
@@ -124,7 +131,7 @@ void kz_timestamps_check_jump(struct kz_core *core)
 static int64_t offset_from_majority(const struct kz_core *core, int64_t time)
 {
     int64_t clocks =
-        kz_clock_majority(&core->clock, core->now_ms, core->wall_ms, kz_core_members(core));
+        kz_clock_majority(&core->clock, core->now_ms, core->wall_ms, kz_core_members(core), false);
     int64_t tolerance = (int64_t)KZ_CLOCK_AGREE_MS * core->clock.rate;
     if (clocks == INT64_MAX) return 0;
     return time - clocks > tolerance || clocks - time > tolerance ? time - clocks : 0;

@@ -88,6 +88,7 @@ bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
         if (members->members[i].role != KZ_VOTER) continue;
         const struct kz_clock_reading *voter = kz_clock_read(clock, now_ms, members->members[i].id);
         if (voter == NULL || (agreement == KZ_AGREE_SYNCHRONIZED && !voter->synchronized)) continue;
+        if (agreement == KZ_AGREE_BOOTED && voter->is_booting) continue;
         int64_t wall_ms = voter->ahead_ms - reference->ahead_ms;
         int64_t confirmed_ms = wall_ms - voter->held_ms + reference->held_ms;
         agreeing += is_within(wall_ms, tolerance) ||
@@ -96,18 +97,20 @@ bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
     return agreeing * 2 > kz_member_voters(members);
 }
 
+enum times { ALL_WALLS, BOOTED_WALLS, CONFIRMED };
+
 /* Writes the offsets of the voters' known clocks from this node's wall clock to OUT_SORTED, in
- * ascending order, and returns their number. CONFIRMED selects their confirmed times. */
+ * ascending order, and returns their number. */
 static unsigned sort_offsets(const struct kz_clock *clock, uint64_t now_ms,
-                             const struct kz_membership_fields *members, bool confirmed,
+                             const struct kz_membership_fields *members, enum times times,
                              int64_t out_sorted[static KZ_MEMBERS_MAX])
 {
     unsigned known = 0;
     for (unsigned i = 0; i < members->count; i++) {
         if (members->members[i].role != KZ_VOTER) continue;
         const struct kz_clock_reading *voter = kz_clock_read(clock, now_ms, members->members[i].id);
-        if (voter == NULL || (confirmed && voter->is_booting)) continue;
-        int64_t offset = voter->ahead_ms - (confirmed ? voter->held_ms : 0);
+        if (voter == NULL || (times != ALL_WALLS && voter->is_booting)) continue;
+        int64_t offset = voter->ahead_ms - (times == CONFIRMED ? voter->held_ms : 0);
         unsigned at = known++;
         for (; at > 0 && out_sorted[at - 1] > offset; at--)
             out_sorted[at] = out_sorted[at - 1];
@@ -117,10 +120,11 @@ static unsigned sort_offsets(const struct kz_clock *clock, uint64_t now_ms,
 }
 
 int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
-                          const struct kz_membership_fields *members)
+                          const struct kz_membership_fields *members, bool skips_booting)
 {
     int64_t sorted[KZ_MEMBERS_MAX];
-    unsigned known = sort_offsets(clock, now_ms, members, false, sorted);
+    unsigned known =
+        sort_offsets(clock, now_ms, members, skips_booting ? BOOTED_WALLS : ALL_WALLS, sorted);
     unsigned half = kz_member_voters(members) / 2;
     return known > half ? wall_ms + sorted[half] : INT64_MAX;
 }
@@ -129,7 +133,7 @@ bool kz_clock_has_confirmed_majority(const struct kz_clock *clock, uint64_t now_
                                      const struct kz_membership_fields *members)
 {
     int64_t sorted[KZ_MEMBERS_MAX];
-    return sort_offsets(clock, now_ms, members, true, sorted) > kz_member_voters(members) / 2;
+    return sort_offsets(clock, now_ms, members, CONFIRMED, sorted) > kz_member_voters(members) / 2;
 }
 
 int64_t kz_clock_unconfirmed(const struct kz_clock *clock, uint64_t now_ms,
@@ -144,7 +148,7 @@ int64_t kz_clock_unconfirmed(const struct kz_clock *clock, uint64_t now_ms,
     if (!is_held) return 0;
 
     int64_t sorted[KZ_MEMBERS_MAX];
-    unsigned known = sort_offsets(clock, now_ms, members, true, sorted);
+    unsigned known = sort_offsets(clock, now_ms, members, CONFIRMED, sorted);
     unsigned half = kz_member_voters(members) / 2;
     return known > half ? reading->ahead_ms - sorted[known - half - 1] : reading->held_ms;
 }

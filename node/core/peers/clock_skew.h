@@ -71,6 +71,7 @@ bool kz_clock_matches_peer(const struct kz_clock *clock, uint64_t now_ms);
 enum kz_clock_agreement {
     KZ_AGREE_TIME,         /* Their wall clocks or their confirmed times are close. */
     KZ_AGREE_SYNCHRONIZED, /* The same, and the voter's clock is synchronized. */
+    KZ_AGREE_BOOTED,       /* The same as the first, and the voter is not booting. */
     KZ_AGREE_WALL,         /* Their wall clocks are close. */
 };
 
@@ -83,9 +84,9 @@ bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
 /* Returns the median wall-clock time of the voters in MEMBERS, which is the earliest time that a
  * majority of their clocks has not passed. A clock without a valid reading counts as infinitely far
  * ahead, so the result is INT64_MAX unless a majority has valid readings. WALL_MS is this node's
- * current wall-clock time. */
+ * current wall-clock time. With SKIPS_BOOTING, a booting node's reading is not valid. */
 int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
-                          const struct kz_membership_fields *members);
+                          const struct kz_membership_fields *members, bool skips_booting);
 
 /* Returns true if a majority of the voters in MEMBERS is known to have a confirmed time. */
 bool kz_clock_has_confirmed_majority(const struct kz_clock *clock, uint64_t now_ms,
