@@ -23,11 +23,13 @@
 #define SETTLE_MS   30000
 #define POINTS_MS   (3 * KZ_CHECKPOINT_TIMEOUT_MS) /* one may find damage, and the next one more */
 #define RESULTS_MS  400                            /* results are stored lazily */
-#define REAL_S_MAX  120                            /* a run that takes longer in this world hangs */
+#define ACCEPT_MS   500 /* How often an operator checks clocks that have no time server. */
+#define REAL_S_MAX  120 /* a run that takes longer in this world hangs */
 
 struct attack {
     const struct kz_plan *plan;
-    uint32_t next; /* fault */
+    uint32_t next;       /* fault */
+    bool needs_operator; /* True if the faults are healed, but some clock never synchronizes. */
     struct kz_sim sim;
     struct kz_families families;
     struct kz_checks checks;
@@ -40,6 +42,7 @@ static void after_step(void *context, struct kz_sim_node *node)
 {
     struct attack *attack = context;
     kz_checks_step(&attack->checks, node);
+    kz_reach_count_logged(node->core);
 }
 
 /* One millisecond. */
@@ -48,6 +51,8 @@ static void tick(struct attack *attack)
     kz_verdict->at_ms = attack->sim.now_ms;
     kz_verdict->trace = attack->sim.trace;
     kz_harm_run(&attack->harm);
+    if (attack->needs_operator && attack->sim.now_ms % ACCEPT_MS == 0)
+        kz_operator_accept_clocks(&attack->harm.person);
     kz_families_run(&attack->families);
     kz_steward_run(&attack->steward);
     kz_sim_run(&attack->sim, 1);
@@ -112,9 +117,9 @@ static bool is_whole(const struct attack *attack)
     for (unsigned id = 1; id <= attack->sim.options.nodes; id++) {
         const struct kz_core *core = attack->sim.nodes[id].core;
         bool runs = core != NULL && core->phase == KZ_RUNNING && takes_part(attack, id);
-        /* A new ledger also waits until a step of the clocks is confirmed. */
+        /* Writes also wait after a boot, and in a new ledger until a step is confirmed. */
         if (runs && core->clock_trouble == KZ_REASON_CLOCK_STEP &&
-            kz_machine_time(core->machine) == 0)
+            (attack->harm.boots.has_any || kz_machine_time(core->machine) == 0))
             return false;
         count +=
             runs && !core->own.disk_stalled && kz_sim_figures(&attack->sim, id).damaged_index == 0;
@@ -148,6 +153,28 @@ static uint64_t election_ms(const struct attack *attack)
     return 2 * (is_far && trips_ms > least_ms ? trips_ms : least_ms);
 }
 
+/* G5: without a time server or an operator, the wait after a boot ends within three minutes. The
+ * clients stay away meanwhile, which makes those minutes cheap to simulate. */
+static void let_waits_expire(struct attack *attack)
+{
+    struct kz_sim *sim = &attack->sim;
+    uint64_t leader = kz_sim_leader(sim);
+    if (!kz_sim_figures(sim, leader).waits_after_boot) return;
+
+    struct kz_sim_node *node = &sim->nodes[leader];
+    uint32_t starts = node->starts;
+    uint64_t end_ms = sim->now_ms + KZ_BOOT_WAIT_MS + NOTICING_MS;
+    while (node->core != NULL && node->starts == starts && node->core->clock.own.is_booting) {
+        if (sim->now_ms > end_ms)
+            kz_broken("node %" PRIu64 " waits for more than three minutes after a boot", leader);
+        kz_verdict->at_ms = sim->now_ms;
+        kz_harm_run(&attack->harm);
+        kz_sim_run(sim, 1);
+    }
+    if (node->core != NULL && !node->synchronized && node->core->confirmed_clock.wait_until_ms == 0)
+        kz_reach_count(KZ_REACH_EXPIRED_WAITS);
+}
+
 /* A majority that is whole commits within five election timeouts, or ten where a node is out for
  * good: more votes are split then, as each is needed. Whom clients meet among nodes that are no
  * members yet, or any more, find it later. */
@@ -159,6 +186,9 @@ static void recover(struct attack *attack)
     kz_harm_heal(&attack->harm);
     for (uint64_t end = attack->sim.now_ms + NOTICING_MS; attack->sim.now_ms < end;)
         tick(attack);
+    if (kz_boots_has_server(&attack->harm.boots, KZ_TIME_SERVER_NONE_NO_OPERATOR))
+        let_waits_expire(attack);
+    attack->needs_operator = kz_boots_has_server(&attack->harm.boots, KZ_TIME_SERVER_NONE);
     /* Healing delivers the responses that were held back, which can raise the timeout. */
     if (election_ms(attack) > timeout_ms) timeout_ms = election_ms(attack);
     uint64_t limit_ms = all_are_members ? timeout_count * timeout_ms : SETTLE_MS;
@@ -201,6 +231,18 @@ static void stay(struct attack *attack)
     }
 }
 
+static void await_mirrors(struct attack *attack)
+{
+    const struct kz_sim_mirror *mirror;
+    uint64_t end = attack->sim.now_ms + SETTLE_MS;
+    while ((mirror = kz_mirrors_find_incomplete(&attack->harm.mirrors)) != NULL) {
+        if (attack->sim.now_ms > end)
+            kz_broken("a watch of node %" PRIu64 " still lacks entry %" PRIu64 " after healing",
+                      mirror->node, mirror->next);
+        tick(attack);
+    }
+}
+
 static void settle(struct attack *attack)
 {
     uint64_t end = attack->sim.now_ms + SETTLE_MS;
@@ -231,6 +273,7 @@ static void settle(struct attack *attack)
             kz_broken("no checkpoint comes within %d ms of the last entry", POINTS_MS);
         tick(attack);
     }
+    await_mirrors(attack);
     while (!is_converged(attack)) /* the last checkpoint is everywhere */
         tick(attack);
 }
@@ -263,6 +306,7 @@ void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict)
     }
     kz_harm_init(&attack.harm, &attack.sim, &attack.families, &attack.checks);
     kz_sim_start_all(&attack.sim);
+    if (attack.sim.options.founders % 2 == 0) kz_reach_count(KZ_REACH_EVEN_CLUSTERS);
     kz_steward_init(&attack.steward, &attack.sim, attack.harm.is_out);
 
     attack_cluster(&attack);

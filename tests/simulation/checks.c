@@ -11,8 +11,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define PENDING_MAX  65536
-#define TOLERANCE_MS 8000 /* 5 s between clocks, and what measuring them may err */
+#define PENDING_MAX 65536
 
 void kz_checks_init(struct kz_checks *checks, struct kz_sim *sim, const bool *is_out)
 {
@@ -34,10 +33,48 @@ void kz_checks_finish(struct kz_checks *checks)
 static void judge_time(const struct kz_checks *checks, uint64_t index, const struct kz_entry *entry)
 {
     uint32_t rate = checks->sim->options.demo_rate > 0 ? checks->sim->options.demo_rate : 1;
-    int64_t latest = kz_sim_wall(checks->sim, 0) + (int64_t)TOLERANCE_MS * rate;
+    int64_t latest = kz_sim_wall(checks->sim, 0) + (int64_t)KZ_TIME_TOLERANCE_MS * rate;
     if (entry->time <= latest) return;
     kz_broken("entry %" PRIu64 " carries a time %" PRIi64 " ms ahead of every right clock", index,
               entry->time - kz_sim_wall(checks->sim, 0));
+}
+
+void kz_checks_on_outage(struct kz_checks *checks)
+{
+    checks->outage_wall_ms = kz_sim_wall(checks->sim, 0);
+    for (unsigned id = 1; id <= checks->sim->options.nodes; id++) {
+        uint64_t term = checks->sim->nodes[id].disk.vote.term;
+        if (term > checks->outage_term) checks->outage_term = term;
+    }
+}
+
+/* G5: after a boot, writes wait instead of getting the time of the last entry. Only the cluster's
+ * own entries may repeat that time. */
+static void judge_backdating(const struct kz_checks *checks, uint64_t index, uint64_t term,
+                             const struct kz_entry *entry)
+{
+    if (term <= checks->outage_term || kz_type_is_cluster(entry->type)) return;
+    if (entry->time >= checks->outage_wall_ms - KZ_TIME_TOLERANCE_MS) return;
+    kz_broken("entry %" PRIu64 " follows an outage, and is dated %" PRIi64 " ms before its end",
+              index, checks->outage_wall_ms - entry->time);
+}
+
+/* G5: the ledger's time never goes back, and a leap of more than 24 hours needs synchronized clocks
+ * or the `version` entry of `kezek clock accept`. */
+static void judge_leap(const struct kz_checks *checks, uint64_t index, const struct kz_entry *entry)
+{
+    const struct kz_sim_options *options = &checks->sim->options;
+    int64_t last = index > 1 ? checks->committed[index - 2].time : 0;
+    if (entry->time < last) kz_broken("entry %" PRIu64 " is dated before the previous one", index);
+    if (last == 0 || entry->time - last <= KZ_TIME_GAP_MS_MAX) return;
+    if (options->demo_rate > 0 || entry->type == KZ_VERSION_ENTRY) return;
+
+    unsigned count = 0;
+    for (unsigned id = 1; id <= options->nodes; id++)
+        count += checks->was_synchronized[id];
+    if (count <= options->founders / 2)
+        kz_broken("entry %" PRIu64 " leaps by %" PRIi64 " ms, with %u synchronized clocks", index,
+                  entry->time - last, count);
 }
 
 static void note_request(struct kz_checks *checks, uint64_t index, const struct kz_entry *entry,
@@ -92,9 +129,11 @@ static void count_places(struct kz_checks *checks, const struct kz_entry *entry,
     if (entry->type == KZ_REVOKE) checks->places[held]--;
     if (entry->type == KZ_ENROL && held != 0) checks->enrolled[held]++;
     if (entry->type == KZ_ENROL && was_single) checks->places[was->attends]++;
-    if (entry->type == KZ_TRANSFER)
-        kz_verdict
-            ->transfers[(entry->transfer.partner != 0) + (entry->transfer.second_partner != 0)]++;
+    if (entry->type != KZ_TRANSFER) return;
+    if (entry->transfer.second_partner != 0)
+        kz_reach_count(KZ_REACH_RINGS);
+    else
+        kz_reach_count(entry->transfer.partner != 0 ? KZ_REACH_PAIRS : KZ_REACH_SINGLES);
 }
 
 /* When places go by wishes, a grant may pass the first in the order over (R25c). */
@@ -134,11 +173,13 @@ static void replay(struct kz_checks *checks, uint64_t index, const struct kz_ent
     if (outcome.result == KZ_RESULT_OK) {
         if (entry->type == KZ_GRANT && !is_by_wishes(checks)) judge_grant(index, entry, next);
         count_places(checks, entry, &was, was_single);
-        kz_verdict->renewals += entry->type == KZ_RENEW;
-        kz_verdict->cancellations +=
-            kz_entry_cancels(entry) && (was.bulletin != 0 || was.referral != 0);
-        kz_verdict->outages += last_day != 0 && latest_referral_day(checks) > last_day;
+        if (entry->type == KZ_RENEW) kz_reach_count(KZ_REACH_RENEWALS);
+        if (kz_entry_cancels(entry) && (was.bulletin != 0 || was.referral != 0))
+            kz_reach_count(KZ_REACH_CANCELLATIONS);
+        if (last_day != 0 && latest_referral_day(checks) > last_day)
+            kz_reach_count(KZ_REACH_OUTAGES);
     }
+    committed->time = entry->time;
     committed->result = (uint8_t)outcome.result;
     committed->first = outcome.first_index;
     committed->first_result = (uint8_t)outcome.first_result;
@@ -162,6 +203,13 @@ static uint64_t hash_of(const struct kz_sim_entry *entry)
 static bool is_stored(const struct kz_sim_disk *disk, uint64_t index, uint64_t hash)
 {
     return index <= disk->last && hash_of(&disk->entries[index - 1]) == hash;
+}
+
+bool kz_checks_is_committed(const struct kz_checks *checks, uint64_t index, uint64_t term,
+                            const uint8_t *record, size_t size)
+{
+    return index <= checks->count &&
+           checks->committed[index - 1].hash == kz_hash64(record, size, term);
 }
 
 bool kz_checks_has(const struct kz_checks *checks, const struct kz_sim_disk *disk, uint64_t index)
@@ -197,6 +245,8 @@ static void commit_entry(struct kz_checks *checks, const struct kz_sim_entry *st
     stored_by_a_majority(checks, checks->count, committed->hash);
     if (kz_record_decode(stored->record, stored->size, &entry) != KZ_OK)
         kz_broken("entry %" PRIu64 " is no record", checks->count);
+    judge_backdating(checks, checks->count, stored->term, &entry);
+    judge_leap(checks, checks->count, &entry);
     replay(checks, checks->count, &entry, committed);
     const char *wrong = kz_notary_take(&checks->notary, checks->machine, stored, &entry,
                                        (enum kz_result)committed->result);
@@ -285,6 +335,7 @@ void kz_checks_step(struct kz_checks *checks, struct kz_sim_node *node)
 {
     struct kz_core_metrics figures;
     kz_core_metrics(node->core, &figures);
+    checks->was_synchronized[node->id] |= node->synchronized;
     one_leader(checks, node->id, &figures);
     never_back(&checks->nodes[node->id], node, &figures);
     compare_entries(checks, node);

@@ -10,6 +10,8 @@
  *   equal digests                                  compare_digest()
  *   right digests and checkpoints                  notary.h
  *   ledger time: what a right clock may have said  judge_time()
+ *   no time of before an outage                    judge_backdating()
+ *   no leap of a day that nothing confirms         judge_leap()
  *   a request acts once                            note_request()
  *   places, children, grants (docs/reference/rules.md)            judge_grant(), kz_checks_domain()
  *   bounds of memory                               judge_bounds() */
@@ -21,11 +23,13 @@
 #include "tests/simulation/sim.h"
 
 #define KZ_CHECKED_TERMS_MAX 4096
+#define KZ_TIME_TOLERANCE_MS 8000 /* 5 s between clocks, and what measuring them may err */
 
 /* A committed entry, as the first node applied it. */
 struct kz_committed {
     uint64_t hash;  /* of term and record */
     uint64_t first; /* the entry that it repeats, or itself */
+    int64_t time;
     uint8_t result;
     uint8_t first_result;
     uint8_t digest[KZ_ID_SIZE]; /* of the state behind it */
@@ -54,6 +58,9 @@ struct kz_checks {
     uint64_t requests[KZ_ERRANDS_MAX + 1]; /* entry that acted for it, by request number */
     int64_t places[KZ_KINDERGARTENS + 1];  /* reported less retracted */
     int64_t enrolled[KZ_KINDERGARTENS + 1];
+    bool was_synchronized[KZ_SIM_NODES_MAX + 1]; /* By id, at any time in the run. */
+    uint64_t outage_term;   /* The highest term before the last outage of all machines. */
+    int64_t outage_wall_ms; /* The true time at its end, or 0 if there was none. */
 };
 
 /* IS_OUT: whose disk holds no longer what it held. */
@@ -61,6 +68,11 @@ void kz_checks_init(struct kz_checks *checks, struct kz_sim *sim, const bool *is
 void kz_checks_finish(struct kz_checks *checks);
 /* After a step of NODE. */
 void kz_checks_step(struct kz_checks *checks, struct kz_sim_node *node);
+/* Records that all machines were off until now. Later entries must not be dated earlier. */
+void kz_checks_on_outage(struct kz_checks *checks);
+/* Returns true if the committed entry INDEX exists, and has this term and record. */
+bool kz_checks_is_committed(const struct kz_checks *checks, uint64_t index, uint64_t term,
+                            const uint8_t *record, size_t size);
 /* Returns: whether DISK has entry INDEX, and it is committed. */
 bool kz_checks_has(const struct kz_checks *checks, const struct kz_sim_disk *disk, uint64_t index);
 /* RULES' conservation, over the whole state: places and children. */

@@ -56,6 +56,13 @@ static const struct {
     [KZ_FAULT_MUTE] = {"mute", NODE, LONG_MS, 16000},
     [KZ_FAULT_WALLED] = {"walled", NODE, LONG_MS, 16000},
     [KZ_FAULT_JUMP] = {"jump", NOBODY, LONG_MS, 4000},
+    [KZ_FAULT_BOOT] = {"boot", NODE, ANY, 4000},
+    [KZ_FAULT_OUTAGE] = {"outage", NOBODY, ANY, 6000},
+    [KZ_FAULT_ACCEPT] = {"accept", NOBODY, NOTHING, 1000},
+    [KZ_FAULT_UPDATE] = {"update", NOBODY, ANY, 3000},
+    [KZ_FAULT_LEAD] = {"lead", NODE, ANY, 5000},
+    [KZ_FAULT_SLICES] = {"slices", NOBODY, NOTHING, 3000},
+    [KZ_FAULT_WATCH] = {"watch", NODE, ANY, 800},
 };
 
 static const char *const mode_names[KZ_MODE_END] = {"ordinary", "hostile",   "beyond",  "members",
@@ -140,24 +147,46 @@ static uint64_t draw_measure(uint64_t *chance, enum measure measure)
     return 0;
 }
 
-/* A swarm: half of all kinds, at rates from rare to thick. */
+/* These faults change all clocks at once, or the trust in them. A demonstration clock ignores both.
+ */
+static bool concerns_time(enum kz_fault_kind kind)
+{
+    return kind == KZ_FAULT_NIGHT || (kind >= KZ_FAULT_JUMP && kind <= KZ_FAULT_ACCEPT);
+}
+
+static bool may_happen(const struct kz_plan *plan, enum kz_fault_kind kind)
+{
+    if (kinds[kind].subject == ODD_NODE && plan->options.nodes < 3) return false; /* no minority */
+    switch (kind) {
+    case KZ_FAULT_LOSE_DISK:
+    case KZ_FAULT_LOSE_VOTE:
+    case KZ_FAULT_ROT_END:
+    case KZ_FAULT_OLD_COPY:
+        /* The mode `beyond` needs all nodes, and distant ones may hear of the loss late. */
+        return plan->mode != KZ_MODE_BEYOND && plan->mode != KZ_MODE_FAR;
+    case KZ_FAULT_PLACE: return plan->mode == KZ_MODE_FAR;
+    case KZ_FAULT_LEAD: return plan->mode != KZ_MODE_FAR; /* There, the leader must stay. */
+    case KZ_FAULT_UPDATE: return plan->mode == KZ_MODE_MEMBERS;
+    default: return !concerns_time(kind) || plan->options.demo_rate == 0;
+    }
+}
+
+/* A swarm: half of all kinds, at rates from rare to thick. The rules of time apply only while
+ * there is a leader, so some runs have more of their faults, and fewer of all others. */
 static void draw_faults(struct kz_plan *plan, uint64_t *chance)
 {
-    for (int kind = 0; kind < KZ_FAULT_KIND_END; kind++) {
-        bool on = draw(chance, 2) == 0;
+    bool favours_time = plan->options.demo_rate == 0 && draw(chance, 2) == 0;
+    for (enum kz_fault_kind kind = 0; kind < KZ_FAULT_KIND_END; kind++) {
+        bool is_favoured = favours_time && concerns_time(kind);
+        bool on = draw(chance, 8) < (is_favoured ? 7 : 4) && may_happen(plan, kind);
         uint64_t often = kinds[kind].often_ms / 4 + draw(chance, (uint64_t)kinds[kind].often_ms);
-        bool loses = kind >= KZ_FAULT_LOSE_DISK && kind <= KZ_FAULT_OLD_COPY;
-        if (plan->mode == KZ_MODE_BEYOND && loses) on = false; /* all have to be there */
-        if (plan->mode == KZ_MODE_FAR && loses) on = false;    /* the others may hear of it late */
-        if (kind == KZ_FAULT_PLACE && plan->mode != KZ_MODE_FAR) on = false;
-        bool moves_all_clocks = kind == KZ_FAULT_NIGHT || kind == KZ_FAULT_JUMP;
-        if (moves_all_clocks && plan->options.demo_rate > 0) on = false;
+        if (favours_time && !is_favoured && kinds[kind].subject != ODD_NODE) often *= 6;
         if (plan->mode == KZ_MODE_RENEWALS) often *= 4; /* A lapse needs days without an outage. */
         for (uint64_t at = 300; on;) {
             at += 1 + draw(chance, 2 * often);
             if (at >= plan->run_ms) break;
-            add(plan, &(struct kz_sim_fault){at, (enum kz_fault_kind)kind,
-                                             draw_subject(plan, chance, kinds[kind].subject),
+            uint64_t subject = draw_subject(plan, chance, kinds[kind].subject);
+            add(plan, &(struct kz_sim_fault){at, kind, subject,
                                              draw_measure(chance, kinds[kind].measure)});
         }
     }
@@ -171,17 +200,26 @@ static void draw_lasting_faults(struct kz_plan *plan, uint64_t *chance)
         KZ_FAULT_STALL,   KZ_FAULT_STALL_WRITE, KZ_FAULT_STALL_VOTE, KZ_FAULT_STALL_READ,
         KZ_FAULT_ONE_WAY, KZ_FAULT_MUTE,        KZ_FAULT_WALLED,     KZ_FAULT_HOLD,
         KZ_FAULT_DEAF,    KZ_FAULT_CUT,         KZ_FAULT_PAUSE,      KZ_FAULT_CRASH,
-        KZ_FAULT_FULL};
+        KZ_FAULT_FULL,    KZ_FAULT_SLOW,        KZ_FAULT_CLOCK};
     uint64_t at = 4000;
+    if (draw(chance, 2) == 0)
+        add(plan, &(struct kz_sim_fault){0, KZ_FAULT_WATCH, draw_subject(plan, chance, NODE), 0});
     if (draw(chance, 2) == 0) {
         enum kz_fault_kind kind = draw(chance, 2) == 0 ? KZ_FAULT_ISOLATE : KZ_FAULT_STOP;
         add(plan, &(struct kz_sim_fault){at + draw(chance, 500), kind, 0, 500});
     }
-    for (uint64_t count = 1 + draw(chance, plan->options.nodes - 1); count > 0; count--) {
+    uint64_t count = 1 + draw(chance, plan->options.nodes - 1);
+    if (draw(chance, 6) == 0) { /* Only a leader's slow disk causes a hand-over. */
+        add(plan, &(struct kz_sim_fault){at, KZ_FAULT_SLOW, 0, plan->run_ms});
+        count--;
+    }
+    for (; count > 0; count--) {
         enum kz_fault_kind kind = lasting[draw(chance, sizeof lasting / sizeof lasting[0])];
         at += draw(chance, 1000);
+        if (!may_happen(plan, kind)) continue;
+        uint64_t for_ms = plan->run_ms + draw(chance, 100); /* It also selects a clock's error. */
         add(plan, &(struct kz_sim_fault){at, kind, draw_subject(plan, chance, kinds[kind].subject),
-                                         plan->run_ms});
+                                         for_ms});
     }
 }
 
@@ -239,9 +277,17 @@ static uint64_t start_plan(struct kz_plan *plan, uint64_t seed, enum kz_attack_m
     return chance;
 }
 
+/* Files that name no number of nodes rely on the one from set_options(), so this comes later. */
+static void draw_even_cluster(struct kz_plan *plan, uint64_t *chance)
+{
+    if (plan->mode == KZ_MODE_MEMBERS || draw(chance, 4) != 0) return;
+    plan->options.nodes = draw(chance, 3) == 0 ? 2 : 4;
+}
+
 void kz_plan_make(struct kz_plan *plan, uint64_t seed, enum kz_attack_mode mode)
 {
     uint64_t chance = start_plan(plan, seed, mode);
+    draw_even_cluster(plan, &chance);
     if (mode == KZ_MODE_LASTING)
         draw_lasting_faults(plan, &chance);
     else
@@ -275,6 +321,15 @@ static bool read_fault(struct kz_plan *plan, const char *line)
     return false;
 }
 
+static bool read_nodes(struct kz_plan *plan, const char *line)
+{
+    unsigned nodes;
+    if (sscanf(line, "nodes %u", &nodes) != 1 || nodes < 2 || nodes > KZ_SIM_NODES_MAX)
+        return false;
+    plan->options.nodes = nodes;
+    return true;
+}
+
 bool kz_plan_read(struct kz_plan *plan, FILE *file, unsigned *out_line)
 {
     char line[LINE_MAX_SIZE];
@@ -292,7 +347,7 @@ bool kz_plan_read(struct kz_plan *plan, FILE *file, unsigned *out_line)
             has_mode = sscanf(line, "mode %31s", mode) == 1 && kz_mode_named(mode) != KZ_MODE_END;
             if (!has_mode) return false;
             (void)start_plan(plan, seed, kz_mode_named(mode));
-        } else if (!read_fault(plan, line)) {
+        } else if (!read_nodes(plan, line) && !read_fault(plan, line)) {
             return false;
         }
     }
@@ -301,7 +356,8 @@ bool kz_plan_read(struct kz_plan *plan, FILE *file, unsigned *out_line)
 
 void kz_plan_write(const struct kz_plan *plan, FILE *file)
 {
-    (void)fprintf(file, "seed %" PRIu64 "\nmode %s\n", plan->seed, kz_mode_name(plan->mode));
+    (void)fprintf(file, "seed %" PRIu64 "\nmode %s\nnodes %u\n", plan->seed,
+                  kz_mode_name(plan->mode), plan->options.nodes);
     for (uint32_t i = 0; i < plan->count; i++) {
         const struct kz_sim_fault *fault = &plan->faults[i];
         (void)fprintf(file, "%" PRIu64 " %s %" PRIu64 " %" PRIu64 "\n", fault->at_ms,

@@ -6,6 +6,7 @@
  *
  *   seed 17                    first; latencies and the clients' doings follow from it
  *   mode ordinary              or hostile, beyond, members, far
+ *   nodes 4                    optional: another number of nodes than the seed's default
  *   1234 crash 2 50            at 1,234 ms, its name, its two numbers
  *
  * Node 0 is the one that leads then.
@@ -61,6 +62,13 @@ enum kz_fault_kind {
     KZ_FAULT_MUTE,    /* node, for ms: it cannot connect to any other */
     KZ_FAULT_WALLED,  /* node, for ms: no other can connect to it */
     KZ_FAULT_JUMP,    /* all clocks, for ms: hours or weeks ahead, after which they return */
+    KZ_FAULT_BOOT,    /* node, a number: a power cut, and then an unsynchronized clock (boots.h) */
+    KZ_FAULT_OUTAGE,  /* a number: the same on all machines, after minutes or days without power */
+    KZ_FAULT_ACCEPT,  /* an operator runs `kezek clock accept`, if the clocks are right */
+    KZ_FAULT_UPDATE,  /* a number: an operator sends two membership changes at once */
+    KZ_FAULT_LEAD,    /* node, a number: it is restarted with another value of the option `lead` */
+    KZ_FAULT_SLICES,  /* from now on, positions are copied in small slices (slices.h) */
+    KZ_FAULT_WATCH,   /* node, a number: a mirror connects to it (mirrors.h) */
     KZ_FAULT_KIND_END,
 };
 
@@ -86,7 +94,7 @@ struct kz_sim_fault {
 struct kz_plan {
     uint64_t seed;
     enum kz_attack_mode mode;
-    struct kz_sim_options options; /* follow from seed and mode */
+    struct kz_sim_options options; /* follow from seed and mode, unless a file says otherwise */
     uint64_t run_ms;
     struct kz_sim_fault *faults; /* in order of time */
     uint32_t count;

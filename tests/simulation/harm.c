@@ -7,6 +7,7 @@
 #include "tests/simulation/sim_disk.h"
 #include "tests/simulation/sim_network.h"
 #include "tests/simulation/sim_store.h"
+#include "tests/simulation/slices.h"
 #include "tests/simulation/verdict.h"
 
 #include <inttypes.h>
@@ -20,6 +21,7 @@
 #define CALM_MS     700 /* for a dial and a refusal, at the slowest */
 #define ALONE_MS    300 /* some entries of a leader */
 #define START_READS 32  /* about as many reads as the opening of a ledger makes */
+#define BOOT_MS     600 /* The longest time that a machine needs to boot. */
 #define DAY_MS      INT64_C(86400000)
 
 static void later(struct kz_harm *harm, uint64_t in_ms, enum kz_undo_kind kind, uint64_t a,
@@ -76,6 +78,25 @@ static void black_out(struct kz_harm *harm, uint64_t id, uint64_t down_ms)
         if (other != id)
             later(harm, down_ms / 2, KZ_UNDO_POWER_CUT, other, kz_sim_random(harm->sim, down_ms));
     }
+}
+
+static void boot(struct kz_harm *harm, uint64_t id, uint64_t number)
+{
+    cut_power(harm, id, 1 + kz_sim_random(harm->sim, BOOT_MS));
+    kz_boots_boot(&harm->boots, id, number);
+}
+
+static void pause_node(struct kz_harm *harm, uint64_t id, uint64_t for_ms)
+{
+    harm->sim->nodes[id].paused_until_ms = harm->sim->now_ms + for_ms;
+    if (harm->sim->nodes[id].core != NULL) kz_reach_count(KZ_REACH_PAUSES);
+}
+
+static void change_lead(struct kz_harm *harm, uint64_t id, uint64_t number)
+{
+    static const enum kz_lead leads[] = {KZ_LEAD_PREFER, KZ_LEAD_NEVER, KZ_LEAD_ANY};
+    harm->sim->options.lead[id] = leads[number % 3];
+    stop(harm, id, AGAIN_MS);
 }
 
 static void roll(struct kz_harm *harm, uint64_t between_ms)
@@ -360,7 +381,7 @@ static void do_to_process(struct kz_harm *harm, const struct kz_sim_fault *fault
     case KZ_FAULT_ROLLING: roll(harm, fault->b); break;
     case KZ_FAULT_POWER_CUT: cut_power(harm, fault->a, fault->b); break;
     case KZ_FAULT_BLACKOUT: black_out(harm, fault->a, fault->b); break;
-    default: harm->sim->nodes[fault->a].paused_until_ms = harm->sim->now_ms + fault->b; break;
+    default: pause_node(harm, fault->a, fault->b); break;
     }
 }
 
@@ -375,15 +396,35 @@ static void set_jump(struct kz_harm *harm, int64_t jump_ms)
     }
 }
 
-/* Each jump has another size, so that a paused node does not take two of them for one. */
+/* Each jump has another size, so that a paused node does not take two of them for one. A node that
+ * waits after a boot believes its time server, and so would an operator's pending request. */
 static void jump(struct kz_harm *harm, uint64_t for_ms)
 {
-    if (harm->has_jumped) return;
+    if (harm->has_jumped || kz_boots_is_any_pending(&harm->boots)) return;
+    if (kz_operator_is_waiting(&harm->person)) return;
     int64_t size_ms = for_ms % 2 == 0 ? DAY_MS / 5 : 55 * DAY_MS;
     set_jump(harm, size_ms + (int64_t)harm->sim->now_ms * 1000);
     for (unsigned id = 1; for_ms % 4 != 3 && id <= harm->sim->options.nodes; id++)
         kz_sim_synchronize(harm->sim, id);
     later(harm, for_ms, KZ_UNDO_JUMP, 0, 0);
+}
+
+/* All machines lose power, for up to 10 hours or for 3 days. Their clocks get the same error. */
+static void cause_outage(struct kz_harm *harm, uint64_t number)
+{
+    uint64_t minutes = 1 + kz_sim_random(harm->sim, 720);
+    set_jump(harm, 0);
+    for (unsigned id = 1; id <= harm->sim->options.nodes; id++)
+        boot(harm, id, number);
+    harm->sim->nights_ms += minutes > 600 ? 3 * DAY_MS : (int64_t)minutes * 60000;
+    kz_checks_on_outage(harm->checks);
+}
+
+/* An operator compares the clocks with a watch first. */
+static void accept_clocks(struct kz_harm *harm)
+{
+    if (!harm->has_jumped && !kz_boots_is_any_wrong(&harm->boots))
+        kz_operator_accept_clocks(&harm->person);
 }
 
 static void do_to_clock(struct kz_harm *harm, const struct kz_sim_fault *fault)
@@ -414,6 +455,19 @@ static void block(struct kz_sim *sim, const struct kz_sim_fault *fault)
     }
 }
 
+static void do_operation(struct kz_harm *harm, const struct kz_sim_fault *fault)
+{
+    switch (fault->kind) {
+    case KZ_FAULT_BOOT: boot(harm, fault->a, fault->b); break;
+    case KZ_FAULT_OUTAGE: cause_outage(harm, fault->b); break;
+    case KZ_FAULT_ACCEPT: accept_clocks(harm); break;
+    case KZ_FAULT_UPDATE: kz_operator_update_twice(&harm->person, fault->b); break;
+    case KZ_FAULT_LEAD: change_lead(harm, fault->a, fault->b); break;
+    case KZ_FAULT_SLICES: kz_slices_shrink(); break;
+    default: kz_mirrors_move(&harm->mirrors, fault->a, fault->b); break;
+    }
+}
+
 static void harm_node(struct kz_harm *harm, const struct kz_sim_fault *fault)
 {
     if (fault->kind <= KZ_FAULT_PAUSE)
@@ -424,6 +478,8 @@ static void harm_node(struct kz_harm *harm, const struct kz_sim_fault *fault)
         do_to_disk(harm, fault);
     else if (fault->kind <= KZ_FAULT_NIGHT)
         do_to_clock(harm, fault);
+    else if (fault->kind >= KZ_FAULT_BOOT)
+        do_operation(harm, fault);
     else if (fault->kind == KZ_FAULT_JUMP)
         jump(harm, fault->b);
     else if (fault->kind >= KZ_FAULT_ONE_WAY)
@@ -533,7 +589,7 @@ static void watch_jump(struct kz_harm *harm)
     }
 }
 
-void kz_harm_run(struct kz_harm *harm)
+static void run_faults(struct kz_harm *harm)
 {
     watch_jump(harm);
     if (is_calm(harm)) return;
@@ -552,6 +608,14 @@ void kz_harm_run(struct kz_harm *harm)
     }
 }
 
+void kz_harm_run(struct kz_harm *harm)
+{
+    run_faults(harm);
+    kz_boots_run(&harm->boots);
+    kz_mirrors_run(&harm->mirrors);
+    kz_operator_run(&harm->person);
+}
+
 /* An operator looks after a node: it runs again, its disk works and its clock is right. What rots
  * it has to repair itself. */
 static void look_after(struct kz_harm *harm, uint64_t id)
@@ -560,7 +624,7 @@ static void look_after(struct kz_harm *harm, uint64_t id)
     node->paused_until_ms = 0;
     node->clock_off_ms = 0;
     node->drift_ppm = 0;
-    kz_sim_synchronize(harm->sim, id);
+    kz_boots_heal(&harm->boots, id);
     node->disk.full = false;
     node->disk.slow_ms = 0;
     node->disk.unreadable = false;
@@ -584,13 +648,18 @@ void kz_harm_heal(struct kz_harm *harm)
 }
 
 void kz_harm_init(struct kz_harm *harm, struct kz_sim *sim, struct kz_families *families,
-                  const struct kz_checks *checks)
+                  struct kz_checks *checks)
 {
     *harm = (struct kz_harm){.sim = sim, .families = families, .checks = checks};
+    kz_boots_init(&harm->boots, checks);
+    kz_mirrors_init(&harm->mirrors, checks);
+    kz_operator_init(&harm->person, checks);
 }
 
 void kz_harm_finish(struct kz_harm *harm)
 {
+    kz_mirrors_finish(&harm->mirrors);
+    kz_operator_finish(&harm->person);
     for (unsigned id = 1; id <= harm->sim->options.nodes; id++)
         kz_sim_disk_clear(&harm->copies[id]);
 }

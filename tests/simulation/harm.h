@@ -3,9 +3,12 @@
 #ifndef KZ_TEST_HARM_H
 #define KZ_TEST_HARM_H
 
+#include "tests/simulation/boots.h"
 #include "tests/simulation/checks.h"
 #include "tests/simulation/families.h"
 #include "tests/simulation/faults.h"
+#include "tests/simulation/mirrors.h"
+#include "tests/simulation/operator.h"
 
 #define KZ_UNDOS_MAX 512
 
@@ -35,7 +38,10 @@ struct kz_undo {
 struct kz_harm {
     struct kz_sim *sim;
     struct kz_families *families;
-    const struct kz_checks *checks; /* knows who is a member, and what is committed */
+    struct kz_checks *checks; /* knows who is a member, and what is committed */
+    struct kz_sim_boots boots;
+    struct kz_sim_mirrors mirrors;
+    struct kz_sim_operator person;
     struct kz_undo undos[KZ_UNDOS_MAX];
     uint32_t undo_count;
     uint64_t crash_after_vote[KZ_SIM_NODES_MAX + 1]; /* restart after so many ms; 0: not armed */
@@ -55,7 +61,7 @@ struct kz_harm {
 };
 
 void kz_harm_init(struct kz_harm *harm, struct kz_sim *sim, struct kz_families *families,
-                  const struct kz_checks *checks);
+                  struct kz_checks *checks);
 void kz_harm_finish(struct kz_harm *harm);
 /* Carries FAULT out, now. A fault that finds nothing to harm does nothing. */
 void kz_harm_do(struct kz_harm *harm, const struct kz_sim_fault *fault);

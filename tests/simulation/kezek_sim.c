@@ -79,7 +79,7 @@ static int run_seeds(const struct options *options)
     uint64_t virtual_ms = 0;
     uint64_t entries = 0;
     uint64_t slowest_ms = 0;
-    struct kz_verdict total = {0};
+    uint64_t reached[KZ_REACH_END] = {0};
     for (uint64_t i = 0; i < options->seeds; i++) {
         struct kz_plan plan;
         struct kz_verdict verdict;
@@ -87,11 +87,8 @@ static int run_seeds(const struct options *options)
         kz_attack_apart(&plan, &verdict);
         virtual_ms += verdict.at_ms;
         entries += verdict.entries;
-        for (int kind = 0; kind < 3; kind++)
-            total.transfers[kind] += verdict.transfers[kind];
-        total.renewals += verdict.renewals;
-        total.cancellations += verdict.cancellations;
-        total.outages += verdict.outages;
+        for (int event = 0; event < KZ_REACH_END; event++)
+            reached[event] += verdict.reached[event];
         if (verdict.recover_ms > slowest_ms) slowest_ms = verdict.recover_ms;
         if (options->hashes) tell(&plan, &verdict);
         int code = verdict.passed ? 0 : break_down(options, &plan, &verdict);
@@ -104,12 +101,7 @@ static int run_seeds(const struct options *options)
            " ms\n",
            options->seeds, options->from, kz_mode_name(options->mode), virtual_ms / 1000, entries,
            (double)options->seeds / (took > 0 ? took : 1), slowest_ms);
-    if (options->mode == KZ_MODE_RENEWALS)
-        printf("%" PRIu64 " renewals, %" PRIu64 " cancellations, %" PRIu64 " outages\n",
-               total.renewals, total.cancellations, total.outages);
-    if (options->mode != KZ_MODE_TRANSFERS) return 0;
-    printf("%" PRIu64 " singles, %" PRIu64 " pairs, %" PRIu64 " rings\n", total.transfers[0],
-           total.transfers[1], total.transfers[2]);
+    kz_reach_print(reached);
     return 0;
 }
 

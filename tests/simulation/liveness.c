@@ -3,6 +3,7 @@
 #include "tests/simulation/liveness.h"
 
 #include "node/core/limits.h"
+#include "node/core/state.h"
 #include "tests/simulation/verdict.h"
 
 #include <inttypes.h>
@@ -16,7 +17,7 @@ static bool is_healthy(const struct kz_sim *sim, const struct kz_sim_node *node)
 {
     for (int thread = 0; thread < KZ_SIM_THREADS; thread++)
         if (sim->now_ms < node->disk.stalled_until_ms[thread]) return false;
-    return node->core != NULL && !node->stopping && !node->disk.full &&
+    return node->core != NULL && !node->stopping && !node->disk.full && node->clock_off_ms == 0 &&
            sim->now_ms >= node->paused_until_ms;
 }
 
@@ -67,8 +68,22 @@ static void submit(struct kz_sim_client *client, const struct kz_families *famil
     kz_sim_submit(client, &entry);
 }
 
+/* G24: a leader hands over once it has found its disk slow, if nothing else is wrong. */
+static void judge_slow_leader(struct kz_liveness *liveness, const struct kz_sim *sim)
+{
+    bool is_slow = false;
+    for (unsigned id = 1; id <= sim->options.nodes; id++) {
+        const struct kz_core *core = sim->nodes[id].core;
+        is_slow |= core != NULL && core->role == KZ_LEADER && core->own.disk_slow;
+    }
+    if (!is_slow || liveness->fault_count > 1) liveness->fast_leader_ms = sim->now_ms;
+    if (sim->now_ms - liveness->fast_leader_ms >= ONE_FAULT_MS)
+        kz_broken("a node with a slow disk keeps the leadership for %d ms", ONE_FAULT_MS);
+}
+
 void kz_liveness_on_fault(struct kz_liveness *liveness, const struct kz_sim_fault *fault)
 {
+    if (fault->kind == KZ_FAULT_WATCH) return;
     liveness->since_ms = fault->at_ms;
     liveness->fault_count++;
     liveness->has_stall |= fault->kind >= KZ_FAULT_STALL && fault->kind <= KZ_FAULT_STALL_READ;
@@ -83,6 +98,7 @@ void kz_liveness_run(struct kz_liveness *liveness, const struct kz_families *fam
         if (take_acknowledgement(&liveness->clients[id])) liveness->since_ms = sim->now_ms;
         if (sim->nodes[id].core != NULL) submit(&liveness->clients[id], families, id);
     }
+    judge_slow_leader(liveness, sim);
     if (!has_working_quorum(sim) || families->next_of_city < families->city_count)
         liveness->since_ms = sim->now_ms;
     uint64_t limit_ms = liveness->fault_count > 1 ? SEVERAL_FAULTS_MS : ONE_FAULT_MS;

@@ -12,6 +12,7 @@ struct kz_liveness {
     struct kz_sim_client clients[KZ_SIM_NODES_MAX + 1]; /* By node id. */
     /* The last time at which a command was acknowledged, a fault began, or there was no quorum. */
     uint64_t since_ms;
+    uint64_t fast_leader_ms; /* The last time at which no leader had to yield to a faster disk. */
     uint32_t fault_count;
     bool has_stall;
 };

@@ -156,7 +156,7 @@ int64_t kz_sim_wall(const struct kz_sim *sim, uint64_t node)
     int64_t passed_ms = (int64_t)(sim->now_ms * rate);
     int64_t wall = KZ_SIM_WALL_MS + sim->nights_ms + passed_ms;
     if (node == 0) return wall;
-    wall += sim->nodes[node].jump_ms;
+    wall += sim->nodes[node].jump_ms + sim->nodes[node].boot_error_ms;
     return wall + sim->nodes[node].clock_off_ms + passed_ms * sim->nodes[node].drift_ppm / 1000000;
 }
 
@@ -275,6 +275,7 @@ void kz_sim_start(struct kz_sim *sim, uint64_t id)
         .clock = node->clock_record,
         .clock_confirm_ms = sim->options.clock_confirm_ms,
     };
+    options.clock.expects_synchronization |= node->has_just_booted;
     options.clock.expects_synchronization &= !node->synchronized;
     bool is_first = options.ledger.last_index == 0;
     options.join = id > sim->options.founders;

@@ -134,6 +134,8 @@ struct kz_sim_node {
     int32_t drift_ppm;                   /* what its wall clock gains */
     bool synchronized;                   /* its wall clock, by its kernel's word */
     int64_t jump_ms;                     /* The error of its time server. */
+    int64_t boot_error_ms;               /* The error of its clock since the boot. */
+    bool has_just_booted;                /* True if a start expects the clock to synchronize. */
     struct kz_clock_record clock_record; /* The content of its clock file. */
     uint64_t paused_until_ms;            /* it is not stepped before */
     bool damaged;                        /* the test changed its machine: its digests may differ */

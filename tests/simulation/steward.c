@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #define STEPS_OF_NODE 4 /* add, promote, remove, move */
 #define PATIENCE_MS   1000
@@ -50,15 +51,26 @@ static bool wants(struct kz_sim_steward *steward, struct kz_change *out, char ad
 
 /* ---- What became of it ---- */
 
+static bool says(const struct kz_changed *changed, const char *words)
+{
+    char message[KZ_CHANGE_MESSAGE_SIZE_MAX + 1];
+    (void)snprintf(message, sizeof message, "%.*s", (int)changed->message.size,
+                   changed->message.bytes);
+    return strstr(message, words) != NULL;
+}
+
 static void take(struct kz_sim_steward *steward, const struct kz_changed *changed)
 {
     steward->tag = 0;
     steward->due_ms = steward->sim->now_ms + 1 + kz_sim_random(steward->sim, PAUSE_MS);
     bool moves = steward->step % STEPS_OF_NODE == STEPS_OF_NODE - 1;
     bool is_full = changed->code == KZ_ANSWER_REFUSED && changed->reason == KZ_REASON_DISK_FULL;
+    /* A node with `lead = never` or a slow disk would give up the leadership at once. */
+    bool is_unfit = changed->code == KZ_ANSWER_REFUSED && changed->reason == KZ_REASON_MEMBERS &&
+                    says(changed, "would give up the leadership");
     if (changed->code == KZ_ANSWER_APPLIED) {
         steward->told[steward->step++] = changed->index;
-    } else if (moves && (changed->code == KZ_ANSWER_UNAVAILABLE || is_full)) {
+    } else if (moves && (changed->code == KZ_ANSWER_UNAVAILABLE || is_full || is_unfit)) {
         steward->step++; /* whom it should move to may be down, or full */
     } else if (changed->code == KZ_ANSWER_REFUSED && !is_full &&
                changed->result != KZ_RESULT_NOT_ALLOWED) {

@@ -4,21 +4,20 @@
 #ifndef KZ_TEST_VERDICT_H
 #define KZ_TEST_VERDICT_H
 
+#include "tests/simulation/reach.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
 struct kz_verdict {
     bool passed;
-    char broken[512];       /* what broke, when it did not */
-    uint64_t at_ms;         /* virtual time, all through the run */
-    uint64_t trace;         /* a hash of everything that was sent and written */
-    uint64_t entries;       /* committed */
-    uint64_t transfers[3];  /* accepted singles, pairs and rings */
-    uint64_t renewals;      /* accepted `renew` entries */
-    uint64_t cancellations; /* calls and referrals that a correction ended */
-    uint64_t outages;       /* mornings that moved the latest last day of a referral */
-    uint64_t answers;       /* to commands and questions */
-    uint64_t recover_ms;    /* from healing to the first new entry committed */
+    char broken[512];    /* what broke, when it did not */
+    uint64_t at_ms;      /* virtual time, all through the run */
+    uint64_t trace;      /* a hash of everything that was sent and written */
+    uint64_t entries;    /* committed */
+    uint64_t answers;    /* to commands and questions */
+    uint64_t recover_ms; /* from healing to the first new entry committed */
+    uint64_t reached[KZ_REACH_END];
 };
 
 /* Of the run in this process. */
