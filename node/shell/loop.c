@@ -350,10 +350,12 @@ static void open_image(struct node *node, struct kz_core_options *core)
 }
 
 /* Returns the stored record. An unsynchronized clock is expected to become synchronized if the
- * machine has just booted, or if the clock was synchronized when the node last ran. */
+ * machine has just booted, or if the clock was synchronized when the node last ran. Only a boot
+ * ends the hold of a step. */
 static struct kz_clock_record read_clock_record(struct node *node)
 {
     struct kz_clock_record record = node->clock_record = kz_clock_file_read(node->options->data);
+    record.expects_synchronization &= record.held_origin_ms == 0;
     record.expects_synchronization |= uv_hrtime() / 1000000 < BOOT_MS;
     record.expects_synchronization &= !kz_system_is_synchronized();
     return record;

@@ -18,6 +18,7 @@ import time_server
 from founding import run
 
 WEEKS_S = 55 * clocks.DAY_S
+BOOT_S = 300
 
 
 @unittest.skipUnless(time_server.IS_AVAILABLE, "needs libfaketime, and a build without sanitizers")
@@ -67,6 +68,11 @@ class TimeServer(unittest.TestCase):
             node.kill()
         self.start()
         self.assert_dated(time.time())
+        if time.monotonic() > BOOT_S:  # A restart of the time service is no boot.
+            self.nodes.stop()
+            self.server.set(WEEKS_S, is_synchronized=False)
+            self.start()
+            self.assert_dated(time.time())
         self.server.set(0)
         self.assert_dated(time.time())
         cluster.wait_for(lambda: self.kezek("clock", "show")["trouble"] is None, what="the report to end")

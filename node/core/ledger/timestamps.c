@@ -98,6 +98,7 @@ static enum kz_reason check_leader_clock(const struct kz_core *core, bool *out_w
     if (last == 0 || core->options.demo_clock || time - last <= KZ_TIME_GAP_MS_MAX)
         return KZ_REASON_NONE;
     /* The kernel may report synchronization a moment before the clock is set. */
+    *out_waits_after_boot = reading->is_booting && reading->synchronized;
     if (reading->is_booting) return KZ_REASON_CLOCK_STEP;
     return kz_clock_agrees(clock, core->now_ms, members, leader, KZ_AGREE_SYNCHRONIZED)
                ? KZ_REASON_NONE

@@ -346,7 +346,10 @@ static void a_boot_after_days_is_reported_and_follows_the_time_server(void **sta
     assert_int_equal(apply().reason, KZ_REASON_CLOCK_STEP);
     assert_false(kz_sim_figures(&sim, 1).waits_after_boot);
     assert_non_null(strstr(sim.nodes[1].last_error, "clock_step"));
-    set_clocks(5 * DAY_MS);
+    kz_sim_synchronize(&sim, 1);
+    kz_sim_run(&sim, 100);
+    assert_int_equal(apply().reason, KZ_REASON_CLOCK_STEP);
+    assert_true(kz_sim_figures(&sim, 1).waits_after_boot); /* No operator is needed any more. */
     synchronize_at(5 * DAY_MS);
     assert_dated(5 * DAY_MS);
 }
