@@ -13,9 +13,11 @@ kz_test(test_gateway_many_territories test_many_territories.c LINKS kz_gateway k
 # The test forbids only the gateway's calls. LLD would also wrap those within the file that defines the function.
 target_link_options(test_gateway_many_territories PRIVATE -fuse-ld=bfd
     -Wl,--wrap=kz_machine_kindergarten_at,--wrap=kz_machine_next_kindergarten)
-kz_test(test_gateway_credentials test_credentials.c LINKS kz_gateway kz_rules_check)
-target_link_options(test_gateway_credentials PRIVATE -Wl,--wrap=kz_mirror_machine,--wrap=kz_call_view
-    -Wl,--wrap=kz_call_is_retry,--wrap=kz_cluster_clock_is_known,--wrap=kz_cluster_id)
+foreach(name access credentials)
+    kz_test(test_gateway_${name} test_${name}.c caller_fixture.c LINKS kz_gateway kz_rules_check)
+    target_link_options(test_gateway_${name} PRIVATE -Wl,--wrap=kz_mirror_machine,--wrap=kz_call_view,--wrap=time
+        -Wl,--wrap=kz_call_is_retry,--wrap=kz_cluster_clock_is_known,--wrap=kz_cluster_id)
+endforeach()
 kz_test(test_gateway_cluster_clock test_cluster_clock.c LINKS kz_gateway_base)
 kz_test(test_gateway_delayed_claims test_delayed_claims.c LINKS kz_gateway)
 kz_test(test_gateway_bulk_share test_bulk_share.c LINKS kz_gateway)

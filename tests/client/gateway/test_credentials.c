@@ -1,195 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How the gateway authenticates families, staff and partners, and which of them a route admits. The
- * expectations are those of the security schemes in openapi.json, and of route.h. */
-#include "tests/statemachine/base/testing.h"
+/* How the gateway authenticates families, staff and partners. The expectations are those of the
+ * security schemes in openapi.json. */
+#include "tests/client/gateway/caller_fixture.h"
 
-#include "client/common/crypto/ed25519_key.h"
-#include "client/gateway/api/call/access.h"
-#include "client/gateway/api/call/authentication.h"
 #include "client/gateway/api/call/signed_commands.h"
 #include "client/gateway/base/jws.h"
-#include "statemachine/base/base64.h"
-#include "statemachine/base/hex.h"
-#include "tests/statemachine/rules/town.h"
 
-#include <time.h>
-
-#define CODE       "0000052331006062428060509553957313612958"
-#define CODE_HASH  "be45cb2605bf36bebde684841a28f0fd43c69850a3dce5fedba69928ee3a8991"
-#define BODY_HASH  "RBNvo1WzZ4oRRq0W9-hknpT7T8If536DEMBg9hyq_4o" /* That of the body {}. */
-#define TOKEN_SIZE 1024
-
-enum { HOME = 1, AWAY = 2 }; /* The kindergartens 1 and 2 are at HOME, and 3 is AWAY. */
-enum { CHIEF = 1, FIRST = 2, SECOND = 3 };
-
-static struct town town;
-static struct kz_key *key;
-static uint8_t key_hash[KZ_HASH_SIZE];
-static uint8_t cluster[KZ_ID_SIZE];
-static uint64_t child, other_child; /* CHILD has CODE, and attends kindergarten 2. */
-static struct kz_gateway gateway;
-static struct kz_http_request request;
-
-/* ---- The rest of the gateway ---- */
-
-const struct kz_machine *__wrap_kz_mirror_machine(const struct kz_mirror *mirror);
-struct kz_view __wrap_kz_call_view(const struct kz_call *call);
-bool __wrap_kz_call_is_retry(const struct kz_call *call);
-bool __wrap_kz_cluster_clock_is_known(const struct kz_cluster_clock *clock);
-bool __wrap_kz_cluster_id(const struct kz_gateway *unused, uint8_t out_id[static KZ_ID_SIZE]);
-
-const struct kz_machine *__wrap_kz_mirror_machine(const struct kz_mirror *mirror)
-{
-    (void)mirror;
-    return town.machine;
-}
-
-struct kz_view __wrap_kz_call_view(const struct kz_call *call)
-{
-    (void)call;
-    return (struct kz_view){.machine = town.machine, .now = town.time};
-}
-
-bool __wrap_kz_call_is_retry(const struct kz_call *call)
-{
-    (void)call;
-    return false;
-}
-
-bool __wrap_kz_cluster_clock_is_known(const struct kz_cluster_clock *clock)
-{
-    (void)clock;
-    return false;
-}
-
-bool __wrap_kz_cluster_id(const struct kz_gateway *unused, uint8_t out_id[static KZ_ID_SIZE])
-{
-    (void)unused;
-    memcpy(out_id, cluster, KZ_ID_SIZE);
-    return true;
-}
-
-/* ---- The town ---- */
-
-static void apply(struct kz_entry entry)
-{
-    entry.actor = CHIEF;
-    assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
-}
-
-/* Gives the key a role. PLACE is a head's kindergarten, and otherwise a territory. */
-static void grant(uint32_t number, enum kz_role role, uint32_t place)
-{
-    struct kz_entry entry = {KZ_ACTOR, .actor_entry = {.number = number, .role = role}};
-    if (role == KZ_ROLE_KINDERGARTEN)
-        entry.actor_entry.kindergarten = place;
-    else
-        entry.actor_entry.territory = place;
-    memcpy(entry.actor_entry.key_hash, key_hash, KZ_HASH_SIZE);
-    apply(entry);
-}
-
-static struct kz_entry secret_of(uint64_t application)
-{
-    struct kz_entry entry = {KZ_SECRET, .secret.application = application};
-    assert_true(kz_hex_read(CODE_HASH, entry.secret.secret_hash, KZ_HASH_SIZE));
-    return entry;
-}
-
-static int begin(void **state)
-{
-    (void)state;
-    key = kz_key_create();
-    kz_key_hash(kz_key_public(key), key_hash);
-    town = town_create();
-    child = town_application(&town, KZ_GENERAL);
-    other_child = town_application(&town, KZ_GENERAL);
-    apply((struct kz_entry){KZ_VERSION_ENTRY, .version = {kz_rules_known()}});
-    apply((struct kz_entry){KZ_TERRITORY, .territory = {AWAY, {"Away", 4}, 0}});
-    apply((struct kz_entry){KZ_KINDERGARTEN, .kindergarten = {3, AWAY, {"Garden", 6}, true}});
-    apply((struct kz_entry){KZ_ACTOR, .actor_entry = {CHIEF, KZ_ADMINISTRATOR, .key_hash = {1}}});
-    apply((struct kz_entry){KZ_ATTEND, .attend = {child, 2, {1}}});
-    apply(secret_of(child));
-    return 0;
-}
-
-static int end(void **state)
-{
-    (void)state;
-    kz_key_destroy(key);
-    town_destroy(&town);
-    return 0;
-}
-
-/* ---- Requests ---- */
-
-/* Appends BYTES to TEXT in unpadded base64url. */
-static void append_encoded(char *text, const void *bytes, size_t size)
-{
-    text += strlen(text);
-    kz_base64_write(bytes, size, text);
-    for (; *text != '\0' && *text != '='; text++)
-        *text = *text == '+' ? '-' : *text == '/' ? '_' : *text;
-    *text = '\0';
-}
-
-/* Returns PREFIX followed by a JWS of PAYLOAD. It is valid until the next call. */
-static char *sign(const char *prefix, const char *payload)
-{
-    static char text[TOKEN_SIZE];
-    char x[64] = "", header[160];
-    uint8_t signature[KZ_SIGNATURE_SIZE];
-    char *token = text + snprintf(text, sizeof text, "%s", prefix);
-
-    append_encoded(x, kz_key_public(key), KZ_KEY_SIZE);
-    (void)snprintf(header, sizeof header,
-                   "{\"alg\":\"EdDSA\",\"jwk\":{\"kty\":\"OKP\",\"crv\":\"Ed25519\",\"x\":\"%s\"}}",
-                   x);
-    append_encoded(token, header, strlen(header));
-    memcpy(token + strlen(token), ".", 2);
-    append_encoded(token, payload, strlen(payload));
-    assert_true(kz_key_sign(key, token, strlen(token), signature));
-    memcpy(token + strlen(token), ".", 2);
-    append_encoded(token, signature, sizeof signature);
-    return text;
-}
-
-static const char *sign_path(const char *prefix, const char *path)
-{
-    char payload[96];
-    (void)snprintf(payload, sizeof payload, "{\"method\":\"GET\",\"path\":\"%s\",\"iat\":%lld}",
-                   path, (long long)time(NULL));
-    return sign(prefix, payload);
-}
-
-/* Returns a call of "/" on ROUTE with one header, and with NUMBER as its parameter. */
-static struct kz_call call_of(const struct kz_route *route, uint64_t number, const char *name,
-                              const char *value)
-{
-    static char path[] = "/", query[] = "", texts[2][TOKEN_SIZE];
-
-    (void)snprintf(texts[0], TOKEN_SIZE, "%s", name);
-    (void)snprintf(texts[1], TOKEN_SIZE, "%s", value);
-    request =
-        (struct kz_http_request){KZ_HTTP_GET, path, query, 1, .headers = {{texts[0], texts[1]}}};
-    return (struct kz_call){&gateway, .request = &request, .route = route, .numbers = {number}};
-}
-
-static bool has_access(const struct kz_call *call)
-{
-    char detail[KZ_ACCESS_DETAIL_SIZE];
-    return kz_access_check(call, detail).code == NULL;
-}
-
-static bool is_admitted(struct kz_call call)
-{
-    return kz_auth_authenticate(&call) == NULL && has_access(&call);
-}
+/* The hash of the body {}, and the same with a padding bit that is not zero. */
+#define BODY_HASH   "RBNvo1WzZ4oRRq0W9-hknpT7T8If536DEMBg9hyq_4o"
+#define PADDED_HASH "RBNvo1WzZ4oRRq0W9-hknpT7T8If536DEMBg9hyq_4p"
 
 /* ---- Family codes ---- */
-
-static const struct kz_route for_families = {.callers = KZ_CALLER_FAMILY,
-                                             .scope = KZ_SCOPE_APPLICATION};
 
 static bool opens(const char *authorization, uint64_t application)
 {
@@ -212,21 +33,35 @@ static void a_code_opens_only_its_own_application(void **state)
     assert_true(opens("Receipt " CODE, child));
     assert_true(opens("receipt 00000-52331 006062428060509553957313612958", child));
     assert_false(opens("Receipt " CODE, other_child));
-    assert_false(opens("Receipt " CODE, 9999));
     assert_false(opens(other, child));
     assert_false(opens("Receipt " CODE "0", child));
     assert_false(opens("Receipt ", child));
     assert_false(opens("Voucher " CODE, child));
     assert_false(is_admitted(call_of(&for_families, child, "Accept", "Receipt " CODE)));
+    assert_false(kz_auth_has_family_code(&gateway, &request, child));
+}
+
+static void a_code_opens_no_application_that_does_not_exist(void **state)
+{
+    const struct kz_call call = call_of(&for_families, child, "Authorization", "Receipt " CODE);
+    (void)state;
+
+    /* Nothing runs between the two lookups, so that the second could see what the first left. */
+    bool has_own = kz_auth_has_family_code(&gateway, call.request, child);
+    bool has_unknown = kz_auth_has_family_code(&gateway, call.request, UNKNOWN);
+    assert_true(has_own);
+    assert_false(has_unknown);
+    assert_false(opens("Receipt " CODE, UNKNOWN));
 }
 
 static void a_code_is_no_credential_on_a_route_without_an_application(void **state)
 {
-    const struct kz_route route = {.callers = KZ_CALLER_ANYBODY, .scope = KZ_SCOPE_TERRITORY};
+    const struct kz_route route = {.callers = KZ_CALLER_FAMILY, .scope = KZ_SCOPE_TERRITORY};
     struct kz_call call = call_of(&route, child, "Authorization", "Receipt " CODE);
     (void)state;
 
     assert_null(kz_auth_authenticate(&call));
+    assert_false(has_access(&call));
     assert_false(kz_auth_may_see_private(&call, child));
 }
 
@@ -247,8 +82,6 @@ static void a_replaced_code_opens_nothing_even_for_a_waiting_call(void **state)
 
 /* ---- Signatures ---- */
 
-#define PAYLOAD(method, path, iat) "{\"method\":\"" method "\",\"path\":\"" path "\",\"iat\":" #iat
-
 static void a_token_is_valid_only_for_its_request_and_five_minutes(void **state)
 {
     static const struct {
@@ -264,6 +97,7 @@ static void a_token_is_valid_only_for_its_request_and_five_minutes(void **state)
         {PAYLOAD("POST", "/ab?x=1", 1000) "}", "x=1", "", true},
         {PAYLOAD("POST", "/ab?x=1", 1000) "}", "x=12", "", false},
         {PAYLOAD("POST", "/ab?x=1", 1000) "}", "", "", false},
+        {PAYLOAD("POST", "/ab/x=1", 1000) "}", "x=1", "", false},
         {PAYLOAD("POST", "/ab", 701) "}", "", "", true},
         {PAYLOAD("POST", "/ab", 700) "}", "", "", false},
         {PAYLOAD("POST", "/ab", 1299) "}", "", "", true},
@@ -271,6 +105,7 @@ static void a_token_is_valid_only_for_its_request_and_five_minutes(void **state)
         {PAYLOAD("POST", "/ab", 1000) ",\"body_sha256\":\"" BODY_HASH "\"}", "", "{}", true},
         {PAYLOAD("POST", "/ab", 1000) ",\"body_sha256\":\"" BODY_HASH "\"}", "", "{ }", false},
         {PAYLOAD("POST", "/ab", 1000) ",\"body_sha256\":\"\"}", "", "{}", false},
+        {PAYLOAD("POST", "/ab", 1000) ",\"body_sha256\":\"" PADDED_HASH "\"}", "", "{}", false},
         {"{\"method\":\"POST\",\"iat\":1000}", "", "", false},
     };
     (void)state;
@@ -301,6 +136,98 @@ static void a_token_with_any_other_character_is_invalid(void **state)
     assert_null(kz_jws_check(token, &target, 1000, signer));
 }
 
+static void a_token_with_a_truncated_signature_is_invalid(void **state)
+{
+    const struct kz_jws_target target = {KZ_HTTP_GET, "/", "", "", 0};
+    char *token = sign("", PAYLOAD("GET", "/", 1000) "}");
+    uint8_t signer[KZ_HASH_SIZE];
+    (void)state;
+
+    /* The second check could find the signature's last byte where the first one left it. */
+    char *last_byte = token + strlen(token) - 2;
+    const char *whole = kz_jws_check(token, &target, 1000, signer);
+    *last_byte = '\0';
+    const char *truncated = kz_jws_check(token, &target, 1000, signer);
+    assert_null(whole);
+    assert_mentions(truncated, "signature does not match");
+}
+
+static void a_token_that_names_a_body_is_checked_against_the_body_of_the_request(void **state)
+{
+    const char *token =
+        sign("Staff ", PAYLOAD("POST", "/", 1000) ",\"body_sha256\":\"" BODY_HASH "\"}");
+    char body[] = "{}";
+    struct kz_call call = call_of(&for_families, child, "Authorization", token);
+    (void)state;
+
+    assert_true(kz_jws_covers_body(token));
+    request.method = KZ_HTTP_POST;
+    assert_mentions(kz_auth_authenticate(&call), "another body");
+    request.body = body;
+    request.body_size = strlen(body);
+    assert_null(kz_auth_authenticate(&call));
+    request.method = KZ_HTTP_GET;
+    assert_mentions(kz_auth_authenticate(&call), "another request");
+    assert_false(kz_jws_covers_body(sign_path("", "/")));
+    assert_false(kz_jws_covers_body(""));
+}
+
+static void the_gateway_blames_its_clock_only_if_the_cluster_agrees_with_the_device(void **state)
+{
+    enum verdict { VALID, EXPIRED, WRONG_CLOCK };
+    static const struct {
+        int device_s, cluster_s; /* How far each clock is ahead of the gateway's. */
+        bool is_known;
+        enum verdict verdict;
+    } cases[] = {
+        {600, 600, true, WRONG_CLOCK},  {-600, -600, true, WRONG_CLOCK}, {600, 600, false, EXPIRED},
+        {600, -600, true, EXPIRED},     {300, 61, true, WRONG_CLOCK},    {300, 60, true, EXPIRED},
+        {-300, -61, true, WRONG_CLOCK}, {-300, -60, true, EXPIRED},      {0, 100, true, VALID},
+        {0, 600, true, VALID},
+    };
+    (void)state;
+
+    for (size_t i = 0; i < COUNT_OF(cases); i++) {
+        char payload[64];
+        (void)snprintf(payload, sizeof payload, "{\"method\":\"GET\",\"path\":\"/\",\"iat\":%d}",
+                       OWN_TIME_S + cases[i].device_s);
+        town.time = (OWN_TIME_S + cases[i].cluster_s) * INT64_C(1000);
+        is_cluster_time_known = cases[i].is_known;
+        struct kz_call call = call_of(&for_families, 0, "Authorization", sign("Staff ", payload));
+        const char *failure = kz_auth_authenticate(&call);
+        if ((failure == kz_auth_wrong_clock) != (cases[i].verdict == WRONG_CLOCK) ||
+            (failure == NULL) != (cases[i].verdict == VALID))
+            fail_msg("case %zu", i);
+        assert_int_equal(call.principal.has_key, cases[i].verdict == VALID);
+    }
+}
+
+static void an_invalid_header_is_refused_with_its_cause(void **state)
+{
+    static const struct {
+        const char *name, *value, *cause;
+    } cases[] = {
+        {"Authorization", "Receipt 123", "40 digits"},
+        {"Authorization", "Receipt " CODE, "does not belong"},
+        {"Authorization", "Basic e30.e30.", "must be Receipt"},
+        {"Authorization", "staff e30", "three parts"},
+        {"Authorization", "Staff e30.e30", "three parts"},
+        {"Authorization", "Staff e30.e30.", "must have alg"},
+        {"Kezek-Partner", "e30", "three parts"},
+    };
+    struct kz_call call;
+    (void)state;
+
+    for (size_t i = 0; i < COUNT_OF(cases); i++) {
+        call = call_of(&for_families, other_child, cases[i].name, cases[i].value);
+        assert_mentions(kz_auth_authenticate(&call), cases[i].cause);
+        assert_false(call.principal.is_family || call.principal.has_key ||
+                     call.principal.is_partner);
+    }
+    call = call_of(&for_families, child, "Kezek-Partner", sign_path("", "/"));
+    assert_mentions(kz_auth_authenticate(&call), "no actor with the role portal");
+}
+
 static void a_record_proves_its_signer_only_unchanged_and_in_its_cluster(void **state)
 {
     static struct kz_signed_command command;
@@ -327,7 +254,7 @@ static void a_record_proves_its_signer_only_unchanged_and_in_its_cluster(void **
     }
 }
 
-/* ---- Roles ---- */
+/* ---- Partners ---- */
 
 static void a_valid_partner_does_not_excuse_a_wrong_code(void **state)
 {
@@ -363,109 +290,36 @@ static void a_partner_needs_its_signature_and_the_present_role_portal(void **sta
     }
 }
 
-/* CALL is that of a key whose only role is ROLE at PLACE. The object is kindergarten 2, its child,
- * its territory or the whole ledger. */
-static void check_routes(struct kz_call call, enum kz_role role, uint32_t place)
+static void a_partner_for_all_territories_is_a_partner_of_each(void **state)
 {
-    static const unsigned callers_of[KZ_ROLE_END] = {[KZ_ADMINISTRATOR] =
-                                                         KZ_CALLER_ADMINISTRATOR | KZ_CALLER_CLERK,
-                                                     [KZ_CLERK] = KZ_CALLER_CLERK,
-                                                     [KZ_ROLE_KINDERGARTEN] = KZ_CALLER_HEAD,
-                                                     [KZ_AUDITOR] = KZ_CALLER_AUDITOR};
-    bool is_head = role == KZ_ROLE_KINDERGARTEN;
-    bool has_child = is_head ? place == 2 : place != AWAY;
-    const struct {
-        uint64_t number;
-        enum kz_route_scope scope;
-        bool is_covered;
-    } objects[] = {
-        {0, KZ_SCOPE_ANYWHERE, true},
-        {0, KZ_SCOPE_EVERYWHERE, place == 0},
-        {HOME, KZ_SCOPE_TERRITORY, !is_head && place != AWAY},
-        {2, KZ_SCOPE_KINDERGARTEN, has_child},
-        {child, KZ_SCOPE_APPLICATION, has_child},
-        {(UINT64_C(1) << 32) + HOME, KZ_SCOPE_TERRITORY, false},
-        {(UINT64_C(1) << 32) + 2, KZ_SCOPE_KINDERGARTEN, false},
-    };
-
-    assert_int_equal(kz_auth_may_see_private(&call, child),
-                     has_child && (callers_of[role] & (KZ_CALLER_CLERK | KZ_CALLER_HEAD)) != 0);
-    assert_int_equal(call.principal.is_staff, role != KZ_ROLE_NONE);
-    assert_int_equal(kz_auth_has_role(&call, KZ_AUDITOR, HOME, 0),
-                     role == KZ_AUDITOR && place != AWAY);
-    for (unsigned caller = KZ_CALLER_FAMILY; caller <= KZ_CALLER_AUDITOR; caller <<= 1) {
-        for (size_t i = 0; i < COUNT_OF(objects); i++) {
-            const struct kz_route route = {.callers = caller, .scope = objects[i].scope};
-            call.route = &route;
-            call.numbers[0] = objects[i].number;
-            if (has_access(&call) != ((callers_of[role] & caller) != 0 && objects[i].is_covered))
-                fail_msg("role %d at %u, route for %u, object %zu", role, place, caller, i);
-        }
-    }
-}
-
-static void staff_reach_only_the_routes_of_their_role_in_their_scope(void **state)
-{
-    const struct kz_route route = {.callers = KZ_CALLER_ANY_KEY};
-    (void)state;
-
-    grant(FIRST, KZ_ROLE_NONE, 0);
-    grant(SECOND + 1, KZ_ROLE_NONE, 0);
-    for (enum kz_role role = KZ_ROLE_NONE; role < KZ_ROLE_END; role++) {
-        for (uint32_t i = 0; i <= AWAY; i++) {
-            uint32_t place = role == KZ_ROLE_KINDERGARTEN ? i + 1 : i;
-            grant(SECOND, role, place);
-            struct kz_call call = call_of(&route, 0, "Authorization", sign_path("Staff ", "/"));
-            assert_false(has_access(&call));
-            assert_null(kz_auth_authenticate(&call));
-            assert_true(has_access(&call));
-            check_routes(call, role, place);
-        }
-    }
-    assert_false(is_admitted(call_of(&route, 0, "Authorization", sign_path("Staff ", "/other"))));
-}
-
-static void a_command_needs_a_signed_record_of_an_actor_that_covers_it(void **state)
-{
-    static struct kz_signed_command command;
-    struct kz_route route = {.callers = KZ_CALLER_CLERK | KZ_CALLER_HEAD,
-                             .scope = KZ_SCOPE_APPLICATION,
-                             .body.entry_type = KZ_LEAVE};
-    struct kz_call call = call_of(&route, child, "Authorization", sign_path("Staff ", "/"));
+    struct kz_call call = call_of(&for_families, child, "Kezek-Partner", sign_path("", "/"));
     (void)state;
 
     grant(FIRST, KZ_CLERK, HOME);
+    grant(SECOND, KZ_PORTAL, 0);
     assert_null(kz_auth_authenticate(&call));
-    assert_false(has_access(&call));
-    call.command = &command;
-    command.entry = (struct kz_entry){KZ_LEAVE, .actor = CHIEF};
-    assert_false(has_access(&call));
-    command.entry.actor = SECOND;
-    for (uint32_t place = 1; place <= 2; place++) {
-        grant(SECOND, KZ_CLERK, place);
-        assert_int_equal(has_access(&call), place == HOME);
-        grant(SECOND, KZ_ROLE_KINDERGARTEN, place);
-        assert_int_equal(has_access(&call), place == 2);
-    }
-    route.body.entry_type = command.entry.type = KZ_ENROL; /* Nobody expects the child. */
-    assert_false(has_access(&call));
+    assert_true(kz_auth_is_partner_of(&call, HOME));
+    assert_true(kz_auth_is_partner_of(&call, AWAY));
+    assert_false(kz_auth_has_role(&call, KZ_CLERK, HOME, 0));
 }
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_code_opens_only_its_own_application),
+        TEST(a_code_opens_no_application_that_does_not_exist),
         TEST(a_code_is_no_credential_on_a_route_without_an_application),
         TEST(a_replaced_code_opens_nothing_even_for_a_waiting_call),
         TEST(a_token_is_valid_only_for_its_request_and_five_minutes),
         TEST(a_token_with_any_other_character_is_invalid),
+        TEST(a_token_with_a_truncated_signature_is_invalid),
+        TEST(a_token_that_names_a_body_is_checked_against_the_body_of_the_request),
+        TEST(the_gateway_blames_its_clock_only_if_the_cluster_agrees_with_the_device),
+        TEST(an_invalid_header_is_refused_with_its_cause),
         TEST(a_record_proves_its_signer_only_unchanged_and_in_its_cluster),
         TEST(a_valid_partner_does_not_excuse_a_wrong_code),
         TEST(a_partner_needs_its_signature_and_the_present_role_portal),
-        TEST(staff_reach_only_the_routes_of_their_role_in_their_scope),
-        TEST(a_command_needs_a_signed_record_of_an_actor_that_covers_it),
+        TEST(a_partner_for_all_territories_is_a_partner_of_each),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
