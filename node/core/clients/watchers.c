@@ -19,6 +19,7 @@
 #include "node/core/peers/connection_table.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
+#include "statemachine/base/assert.h"
 
 #include <string.h>
 
@@ -75,6 +76,8 @@ static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
                              const struct kz_batch *batch, uint32_t from, uint32_t to,
                              const uint8_t *results)
 {
+    KZ_ASSERT(batch->first_index + from == link->watch.next);
+    KZ_ASSERT(batch->first_index + to <= core->applied + 1);
     if (client_has_entry(link, batch, from)) {
         link->watch.next++;
         return 1;
