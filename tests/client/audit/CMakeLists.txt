@@ -51,6 +51,24 @@ kz_test(test_audit_checkpoint_checks test_checkpoint_checks.c LINKS kz_checkpoin
 target_link_options(test_audit_checkpoint_checks PRIVATE
     -Wl,--wrap=kz_ledger_voters_read,--wrap=kz_log_last_index,--wrap=kz_machine_waiting)
 
+# These tests link only some of the program's objects, or all but its main().
+set(objects $<TARGET_OBJECTS:kezek-audit>)
+kz_library(kz_test_memory_log memory_log.c LINKS kz_proof)
+foreach(name applied_index file last_index memberships read read_leaves)
+    target_link_options(kz_test_memory_log INTERFACE -Wl,--wrap=kz_log_${name})
+endforeach()
+kz_test(test_audit_last_checkpoint test_last_checkpoint.c "$<FILTER:${objects},INCLUDE,/signed_part\\.c>"
+    LINKS kz_test_memory_log kz_history)
+target_link_options(test_audit_last_checkpoint PRIVATE -Wl,--wrap=kz_record_type)
+kz_test(test_audit_signature_batches test_signature_batches.c
+    "$<FILTER:${objects},INCLUDE,/signature_verification\\.c>" LINKS kz_statemachine)
+target_link_options(test_audit_signature_batches PRIVATE
+    -Wl,--wrap=kz_signature_verify,--wrap=pthread_create,--wrap=pthread_join,--wrap=sysconf)
+kz_test(test_audit_verification test_verification.c "$<FILTER:${objects},EXCLUDE,/main\\.c>"
+    LINKS kz_test_memory_log kz_test_scripted_ledger $<TARGET_PROPERTY:kezek-audit,LINK_LIBRARIES>)
+target_link_options(test_audit_verification PRIVATE
+    -Wl,--wrap=kz_audit_access,--wrap=kz_ledger_access_close,--wrap=pthread_create)
+
 add_subdirectory(page)
 
 kz_suite(quick test_audit test_audit_findings test_audit_ledger_file test_audit_signatures test_audit_unsigned_tail

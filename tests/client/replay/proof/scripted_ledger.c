@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #define START_MS INT64_C(1796101200000)
+#define LATE_MS  (25 * INT64_C(3600000))
 
 struct scripted_ledger ledger;
 unsigned verified_count;
@@ -131,6 +132,7 @@ struct author {
     struct kz_tree tree;
     struct kz_position_hasher hasher;
     int64_t time;
+    uint32_t actor;   /* The registered actor, or 0. */
     uint64_t point;   /* The newest entry that a checkpoint or digest can refer to. */
     uint64_t covered; /* The entry that the newest of them refers to. */
     struct kz_checkpoint_fields hashes[SCRIPT_ENTRIES_MAX + 1]; /* After each entry. */
@@ -174,10 +176,21 @@ static struct kz_checkpoint_fields read_checkpoint(struct author *author, const 
     return fields;
 }
 
+static struct kz_actor_fields administrator(void)
+{
+    struct kz_actor_fields fields = {.number = 1, .role = KZ_ADMINISTRATOR};
+    uint8_t key[KZ_KEY_SIZE];
+    uint64_t id = 0;
+    (void)read_node("1", &id, key);
+    kz_sha256(key, sizeof key, fields.key_hash);
+    return fields;
+}
+
 static struct kz_entry read_entry(struct author *author, const char *word)
 {
     struct kz_entry entry;
     memset(&entry, 0, sizeof entry);
+    if (strstr(word, "/late") != NULL) author->time += LATE_MS;
     switch (word[0]) {
     case 'v':
         entry.type = KZ_VERSION_ENTRY;
@@ -186,6 +199,12 @@ static struct kz_entry read_entry(struct author *author, const char *word)
     case 't':
         entry.type = KZ_TERRITORY;
         entry.territory = (struct kz_territory_fields){.territory = 1, .name = {"Shahar", 6}};
+        entry.actor = author->actor;
+        break;
+    case 'r':
+        entry.type = KZ_ACTOR;
+        entry.actor_entry = administrator();
+        author->actor = entry.actor_entry.number;
         break;
     case 'w':
         entry.type = KZ_APPLICATION;
@@ -217,6 +236,22 @@ static struct kz_entry read_entry(struct author *author, const char *word)
     return entry;
 }
 
+/* Adds the signature of SIGNER to the SIZE bytes of RECORD, and returns their new size. */
+static size_t sign_record(uint8_t *record, size_t size, const char *signer)
+{
+    uint8_t text[KZ_SIGNED_TEXT_SIZE_MAX];
+    uint8_t key[KZ_KEY_SIZE];
+    uint8_t bytes[KZ_SIGNATURE_SIZE];
+    uint64_t id = 0;
+    bool is_wrong = *signer == '!';
+    (void)read_node(signer + is_wrong, &id, key);
+    size_t text_size = kz_record_signed_text(record, size, ledger.history.cluster, START_MS, text);
+    make_signature(key, text, text_size, bytes);
+    bytes[0] ^= is_wrong;
+    const struct kz_signature signature = {START_MS, key, sizeof key, bytes};
+    return kz_record_add_signature(record, size, &signature);
+}
+
 static void append(struct author *author, const char *word)
 {
     struct kz_verifier_entry applied;
@@ -228,6 +263,8 @@ static void append(struct author *author, const char *word)
     if (*word == '*') ledger.marked = ledger.last;
     const struct kz_entry entry = read_entry(author, word + (*word == '*'));
     size_t size = kz_record_encode(&entry, stored->record, sizeof stored->record);
+    const char *signer = strchr(word, '~');
+    if (signer != NULL) size = sign_record(stored->record, size, signer + 1);
     assert_int_equal(kz_record_decode(stored->record, size, &stored->entry), KZ_OK);
     kz_hash_leaf(stored->record, size, leaf);
     kz_tree_add(&author->tree, leaf);

@@ -11,12 +11,15 @@
  *   b123+45  A membership of cluster b with the voters 1, 2 and 3, and the standbys 4 and 5.
  *   v, v3    A `version` entry for the newest rules, or for the given ones.
  *   t, w, m  A territory, an application that waits, and the next daily scheduled entry.
+ *   r        Registers actor 1, an administrator with key 1, who then writes every `t`.
  *   |        A barrier.
  *   s12      The checkpoint of the newest barrier, signed by the nodes 1 and 2.
  *   d        The `digest` entry of an older ledger.
  *
  * "s12@3" is the checkpoint of entry 3. A suffix makes a checkpoint or digest false: /root, /state,
  * /results, /older and /newer (the rules), /queues, /positions, and /bare (without positions).
+ * Any entry may have the suffix /late, which makes it 25 hours later than the previous one, and may
+ * end with its author's signature: "~1" is made with key 1, and "~!1" is a wrong one with that key.
  * The prefix "*" marks the entry that a test expects to be named, and "," begins a new batch.
  */
 #ifndef KZ_TEST_SCRIPTED_LEDGER_H
