@@ -240,6 +240,23 @@ static void a_copy_that_changes_while_it_is_read_gets_no_verdict(void **state)
     }
 }
 
+static void a_read_that_fails_once_never_lets_a_ledger_pass(void **state)
+{
+    static const char *const scripts[] = {"b123 v | s12/late |", SOUND};
+    (void)state;
+    for (size_t i = 0; i < COUNT_OF(scripts); i++) {
+        prepare(scripts[i], "123");
+        assert_int_equal(verify(0), KZ_OK);
+        for (unsigned read = copy.reads; read > 0; read--) {
+            copy.reads = 0;
+            copy.failing_read = read;
+            enum kz_status status = verify(0);
+            if (status != KZ_IO && (status != KZ_OK || verdict.flaw != KZ_FLAW_LONG_TAIL))
+                fail_msg("%s: read %u: %s", name, read, kz_verdict_level_name(verdict.level));
+        }
+    }
+}
+
 static void nothing_is_intact_unless_the_ledger_continues_the_earlier_copy(void **state)
 {
     static const struct {
@@ -314,6 +331,7 @@ int main(void)
         cmocka_unit_test(a_failed_ledger_gives_a_state_only_for_its_intact_entries),
         cmocka_unit_test(the_last_checkpoint_alone_is_not_a_tail),
         cmocka_unit_test(a_copy_that_changes_while_it_is_read_gets_no_verdict),
+        cmocka_unit_test(a_read_that_fails_once_never_lets_a_ledger_pass),
         cmocka_unit_test(nothing_is_intact_unless_the_ledger_continues_the_earlier_copy),
         cmocka_unit_test(nothing_is_intact_if_a_saved_proof_has_another_root),
         cmocka_unit_test(nothing_is_intact_unless_the_pinned_witnesses_are_satisfied),
