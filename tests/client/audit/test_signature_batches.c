@@ -57,7 +57,7 @@ int fake_create(pthread_t *out_thread, const pthread_attr_t *attributes, void *(
 int fake_join(pthread_t thread, void **out_result)
 {
     (void)out_result;
-    assert_true(thread < CORES_MAX && host.threads[thread].run != NULL);
+    if (thread >= CORES_MAX || host.threads[thread].run == NULL) return ESRCH;
     (void)host.threads[thread].run(host.threads[thread].argument);
     host.threads[thread].run = NULL;
     return 0;
