@@ -3,10 +3,14 @@
 #include "tests/log/failing.h"
 #include "tests/log/fixture.h"
 
+#include "log/log_internal.h"
+
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define LAST_INDEX 12
 
@@ -38,6 +42,16 @@ static const struct {
 };
 
 static char data[PATH_SIZE + 2];
+static bool fails_to_read;
+
+__typeof__(kz_transaction_begin_read) real_begin_read __asm__("__real_kz_transaction_begin_read");
+__typeof__(kz_transaction_begin_read) fake_begin_read __asm__("__wrap_kz_transaction_begin_read");
+
+enum kz_status fake_begin_read(struct kz_store *store, struct kz_error *error,
+                               struct kz_transaction *out_transaction)
+{
+    return fails_to_read ? KZ_NO_MEMORY : real_begin_read(store, error, out_transaction);
+}
 
 static void run(const char *command)
 {
@@ -115,6 +129,75 @@ static void no_entry_is_stored_into_a_lost_file(void **state)
     expect_loss("cp old/ledger/lock.mdb d/ledger", LMDB_APPEND, "lock.mdb was overwritten");
 }
 
+static void assert_check_fails(struct kz_log *log, const char *message)
+{
+    struct kz_error error;
+    assert_int_equal(kz_log_check_files(log, &error), KZ_IO);
+    assert_non_null(strstr(error.text, message));
+    assert_int_equal(perform(log, WAL_APPEND, NULL), KZ_POISONED);
+}
+
+static void the_loss_is_the_first_file_that_was_seen_to_change(void **state)
+{
+    (void)state;
+    struct kz_log *log = open_as_node();
+    run("mv d/key moved && ln -s key d/key");
+    assert_check_fails(log, "cannot examine");
+    assert_null(kz_log_loss(log));
+    run("rm d/identity");
+    assert_check_fails(log, "identity was removed");
+    run("rm d/journal");
+    assert_check_fails(log, "journal was removed");
+    assert_non_null(strstr(kz_log_loss(log), "identity was removed"));
+    kz_log_close(log);
+}
+
+static void another_ledger_with_as_many_commits_is_noticed(void **state)
+{
+    (void)state;
+    char other[PATH_SIZE + 8];
+    struct kz_log *log = open_as_node();
+    run("mkdir other");
+    snprintf(other, sizeof other, "%s/other", directory);
+    struct kz_log *foreign = open_log(other);
+    append(foreign, 4, 2);
+    assert_int_equal(foreign->transaction, log->transaction);
+    kz_log_close(foreign);
+    run("dd if=other/ledger/data.mdb of=d/ledger/data.mdb bs=64k conv=notrunc status=none");
+    assert_check_fails(log, "data.mdb was overwritten");
+    kz_log_close(log);
+}
+
+static void damage_checksum_of_head(const struct kz_log *log)
+{
+    char path[PATH_SIZE + 32];
+    size_t size = kz_log_used_bytes(log);
+    uint8_t *bytes = test_malloc(size);
+    snprintf(path, sizeof path, "%s/ledger/data.mdb", data);
+    int file = open(path, O_RDWR);
+    assert_int_equal(pread(file, bytes, size, 0), size);
+    uint8_t *checksum = memmem(bytes, size, &log->head.checksum, sizeof log->head.checksum);
+    assert_non_null(checksum);
+    *checksum ^= 1;
+    assert_int_equal(pwrite(file, checksum, 1, checksum - bytes), 1);
+    assert_int_equal(close(file), 0);
+    test_free(bytes);
+}
+
+static void a_head_that_cannot_be_read_is_no_loss(void **state)
+{
+    (void)state;
+    struct kz_log *log = open_as_node();
+    fails_to_read = true;
+    enum kz_status status = kz_log_check_files(log, NULL);
+    fails_to_read = false;
+    assert_int_equal(status, KZ_OK);
+    damage_checksum_of_head(log);
+    assert_int_equal(kz_log_check_files(log, NULL), KZ_OK);
+    assert_null(kz_log_loss(log));
+    kz_log_close(log);
+}
+
 static void what_backup_tools_do_is_no_loss(void **state)
 {
     (void)state;
@@ -169,6 +252,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_probe_notices_each_accident),
         TEST(no_entry_is_stored_into_a_lost_file),
+        TEST(the_loss_is_the_first_file_that_was_seen_to_change),
+        TEST(another_ledger_with_as_many_commits_is_noticed),
+        TEST(a_head_that_cannot_be_read_is_no_loss),
         TEST(what_backup_tools_do_is_no_loss),
         TEST(deleted_files_are_rescued_with_the_entries_of_the_wal),
         TEST(a_probe_syncs_once_and_commits_only_after_an_io_error),
