@@ -80,6 +80,11 @@ void store_vote(void)
     deliver((struct kz_event){.type = KZ_EVENT_VOTE_STORED});
 }
 
+struct kz_batch *stored_entries(uint64_t first, uint64_t last)
+{
+    return kz_batch_slice(ledger, first, last + 1);
+}
+
 void complete_load(void)
 {
     static const uint8_t results[FIRST_INDEX] = {KZ_RESULT_OK};
@@ -108,6 +113,7 @@ static void play_disk(const struct kz_update *update)
         script.load = update->loads[i];
         if (!script.holds_loads) complete_load();
     }
+    if (update->repair_count > 0) script.repair = update->repairs[0];
     struct kz_waiting_copy waiting = update->hash.waiting;
     kz_waiting_release(&waiting, &kz_allocator_system);
 }
@@ -211,40 +217,48 @@ static uint32_t rules_of(const struct script_options *options)
     return options->rules != 0 ? options->rules : kz_rules_known();
 }
 
-static void create_ledger(const struct kz_entry *membership, uint32_t rules)
+static void create_ledger(const struct kz_entry *membership, const struct script_options *options,
+                          uint64_t last_term)
 {
+    uint32_t rules = rules_of(options);
     const struct kz_entry entries[] = {
         *membership,
         {.type = KZ_VERSION_ENTRY, .version.rules = rules},
-        {.type = KZ_CHECKPOINT, .checkpoint = {.at = 2, .version = rules}},
+        {.type = KZ_CHECKPOINT,
+         .time = options->last_time,
+         .checkpoint = {.at = 2, .version = rules}},
     };
     ledger = kz_batch_create(1, COUNT_OF(entries), COUNT_OF(entries) * KZ_RECORD_SIZE_MAX);
     for (size_t i = 0; i < COUNT_OF(entries); i++) {
         uint8_t record[KZ_RECORD_SIZE_MAX];
         size_t size = kz_record_encode(&entries[i], record, sizeof(record));
         assert_true(size > 0);
-        kz_batch_put(ledger, 1, record, (uint32_t)size);
+        kz_batch_put(ledger, i + 1 < COUNT_OF(entries) ? 1 : last_term, record, (uint32_t)size);
     }
 }
 
 static void create_core(const struct script_options *options)
 {
-    static const struct kz_term_run run = {.first_index = 1, .term = 1};
+    static struct kz_term_run runs[] = {{.first_index = 1, .term = 1},
+                                        {.first_index = FIRST_INDEX - 1}};
+    uint64_t last_term = options->last_term != 0 ? options->last_term : 1;
+    runs[1].term = last_term;
     struct kz_entry membership = membership_of(options->roles);
     const struct kz_member self = *kz_member_find(&membership.membership, script.id);
     if (options->keyless_id != 0)
         memset(membership.membership.members[options->keyless_id - 1].key, 0, KZ_PUBLIC_KEY_SIZE);
-    create_ledger(&membership, rules_of(options));
+    create_ledger(&membership, options, last_term);
 
-    const struct kz_core_options core_options = {
+    struct kz_core_options core_options = {
         .id = script.id,
         .self = self,
         .identity = {.cluster = {7}, .id = script.id, .incarnation = {1}},
-        .vote = {.term = 1},
+        .vote = options->vote,
+        .join = options->joins,
         .ledger = {.last_index = FIRST_INDEX - 1,
-                   .applied = FIRST_INDEX - 1,
-                   .runs = &run,
-                   .run_count = 1,
+                   .applied = FIRST_INDEX - 1 - options->unapplied_count,
+                   .runs = runs,
+                   .run_count = last_term > 1 ? 2 : 1,
                    .members = membership.membership},
         .allocator = &kz_allocator_system,
         .seed = options->seed,
@@ -252,6 +266,12 @@ static void create_core(const struct script_options *options)
         .heartbeat_ms = HEARTBEAT_MS,
         .pending_max = options->pending_max,
     };
+    if (options->is_empty) {
+        core_options.ledger = (struct kz_core_ledger){0};
+        core_options.initial_members = membership.membership;
+    } else if (options->vote.term == 0) {
+        core_options.vote.term = last_term;
+    }
     struct kz_error error;
     assert_int_equal(kz_core_create(&core_options, &script.core, &error), KZ_OK);
 }
@@ -266,13 +286,14 @@ void start_with(const struct script_options *options)
     for (uint64_t id = 1; id <= ID_MAX; id++) {
         memset(script.peers[id].key, (int)id, KZ_PUBLIC_KEY_SIZE);
         script.peers[id].state.rules = (uint8_t)rules_of(options);
+        script.peers[id].state.empty = options->is_empty;
     }
     create_core(options);
     run();
     for (uint64_t id = 1; roles[id - 1] != '\0'; id++)
         if (islower(roles[id - 1]) && id != options->absent_id) connect_peer(id);
     connect_client(true);
-    while (script.core->phase != KZ_RUNNING && !options->holds_loads)
+    while (script.core->phase != KZ_RUNNING && !options->holds_loads && !options->is_empty)
         pass(HEARTBEAT_MS); /* The node waits for an absent member. */
 }
 

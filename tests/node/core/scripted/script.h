@@ -46,7 +46,8 @@ struct scripted_peer {
     unsigned counts[KZ_PEER_FETCHED + 1];
     struct kz_peer_pair pairs[KZ_PEER_READ_INDEX_ANSWER + 1];
     struct raft_request_vote_result vote;
-    uint64_t acknowledged; /* The last index that the node has acknowledged to this peer. */
+    uint64_t acknowledged;  /* The last index that the node has acknowledged to this peer. */
+    unsigned founder_count; /* The number of members in the last "first entry" message. */
 };
 
 /* The code of a reply that has not arrived. */
@@ -70,6 +71,14 @@ struct script_options {
     uint64_t absent_id;   /* A member that does not connect, or 0. */
     uint64_t keyless_id;  /* A member whose key is not in the ledger, or 0. */
     bool holds_loads;     /* If true, the replay at startup waits for complete_load(). */
+
+    /* What the disk holds at the start. */
+    struct kz_vote vote; /* A term of 0 selects that of the last entry. */
+    uint64_t last_term;  /* The term of the last entry, or 0 for term 1, which the others have. */
+    int64_t last_time;   /* The timestamp of the last entry. The others have 0. */
+    unsigned unapplied_count; /* The number of entries at the end that have no stored result. */
+    bool is_empty; /* If true, no member has a ledger, and the start does not wait for Raft. */
+    bool joins;
 };
 
 struct script {
@@ -87,7 +96,8 @@ struct script {
     /* The unfinished writes, oldest first. */
     struct kz_write_request writes[WRITES_MAX];
     unsigned write_count;
-    struct kz_load_request load; /* The last load. */
+    struct kz_load_request load;     /* The last load. */
+    struct kz_repair_request repair; /* The last repair. No repair ever finishes. */
     unsigned vote_write_count;
     struct kz_vote written_vote; /* The vote of the last write, which may be unfinished. */
 
@@ -99,6 +109,8 @@ struct script {
     kz_link next_link;
     kz_link client; /* The link on which requests are sent. */
     uint64_t last_tag;
+    unsigned welcome_count;
+    uint64_t welcome_leader;                      /* The leader that the last WELCOME named. */
     struct scripted_reply replies[TAG_MAX + 1];   /* By tag. */
     char message[KZ_CHANGE_MESSAGE_SIZE_MAX + 1]; /* The message in the last CHANGED. */
     struct kz_answer answers[4];                  /* The content of the last RESULTS message. */
@@ -135,12 +147,15 @@ void pass(uint64_t duration_ms);
 void store(unsigned count);
 void store_vote(void);
 void complete_load(void);
+/* Returns the entries from FIRST to LAST of the ledger with which the node has started. */
+struct kz_batch *stored_entries(uint64_t first, uint64_t last);
 
 /* ---- Peers (script_peers.c) ---- */
 
 /* These open and close both links between the node and peer ID. */
 void connect_peer(uint64_t id);
 void disconnect_peer(uint64_t id);
+void send_frame(uint64_t id, const struct kz_writer *writer);
 void send_hello(uint64_t id);
 void send_pair(uint64_t id, enum kz_peer_frame type, uint64_t first, uint64_t second);
 void send_raft(uint64_t id, struct raft_message message);

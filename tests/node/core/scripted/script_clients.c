@@ -144,6 +144,11 @@ static bool decode_reply(const struct kz_frame *frame, struct scripted_reply *ou
 void script_client_receive(const struct kz_frame *frame)
 {
     struct scripted_reply reply;
+    struct kz_welcome welcome;
+    if (kz_welcome_decode(frame, &welcome) == KZ_OK) {
+        script.welcome_count++;
+        script.welcome_leader = welcome.leader;
+    }
     if (!decode_reply(frame, &reply)) return;
     assert_in_range(frame->tag, 1, script.last_tag);
     assert_waiting(frame->tag); /* No request is answered twice. */

@@ -2,9 +2,11 @@
 /* Plays the peers of the scripted node. */
 #include "tests/node/core/scripted/script.h"
 
+#include "node/core/ledger/bootstrap_and_join.h"
+
 /* ---- Links and messages ---- */
 
-static void send_frame(uint64_t id, const struct kz_writer *writer)
+void send_frame(uint64_t id, const struct kz_writer *writer)
 {
     deliver_frame(script.peers[id].accepted, writer, ++script.peers[id].sequence);
 }
@@ -23,6 +25,7 @@ void send_hello(uint64_t id)
                                   .members_index = peer->members_index,
                                   .members = peer->members};
     hello.state.durable = (struct kz_durable){.term = script.core->vote.term, .index = peer->match};
+    kz_bootstrap_list_hash(script.core, hello.list);
     uint8_t bytes[KZ_PEER_HELLO_SIZE_MAX];
     struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
     kz_peer_hello_encode(&writer, &hello);
@@ -97,9 +100,11 @@ void script_peer_receive(uint64_t id, const struct kz_frame *frame)
 {
     struct scripted_peer *peer = &script.peers[id];
     struct kz_peer_pair pair;
+    struct kz_membership_fields founders;
     assert_true(frame->type < COUNT_OF(peer->counts));
     peer->counts[frame->type]++;
     if (frame->type <= KZ_RAFT_FRAME_LAST) receive_raft(id, frame);
+    if (kz_peer_first_entry_decode(frame, &founders) == KZ_OK) peer->founder_count = founders.count;
     if (kz_peer_pair_decode(frame, &pair) != KZ_OK) return;
 
     peer->pairs[frame->type] = pair;
