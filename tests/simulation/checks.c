@@ -59,6 +59,17 @@ static void judge_backdating(const struct kz_checks *checks, uint64_t index, uin
               index, checks->outage_wall_ms - entry->time);
 }
 
+/* A clock that was behind and is corrected has stepped forward. Its node holds that step back, and
+ * so does the ledger if the quorum needs that node, because it could be the only one that is right.
+ * G5 allows that, so the last outage no longer bounds the timestamps. */
+static void note_correction(struct kz_checks *checks, const struct kz_sim_node *node)
+{
+    int64_t *lowest_ms = &checks->nodes[node->id].clock_off_ms;
+    if (node->clock_off_ms < *lowest_ms) *lowest_ms = node->clock_off_ms;
+    if (*lowest_ms < 0 && node->clock_off_ms > *lowest_ms && node->core->clock.own.held_ms > 0)
+        checks->outage_wall_ms = 0;
+}
+
 /* G5: the ledger's time never goes back, and a leap of more than 24 hours needs synchronized clocks
  * or the `version` entry of `kezek clock accept`. */
 static void judge_leap(const struct kz_checks *checks, uint64_t index, const struct kz_entry *entry)
@@ -338,6 +349,7 @@ void kz_checks_step(struct kz_checks *checks, struct kz_sim_node *node)
     checks->was_synchronized[node->id] |= node->synchronized;
     one_leader(checks, node->id, &figures);
     never_back(&checks->nodes[node->id], node, &figures);
+    note_correction(checks, node);
     compare_entries(checks, node);
     compare_digest(checks, node, figures.applied_index);
     never_lost(checks, node);

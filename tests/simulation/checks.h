@@ -40,8 +40,9 @@ struct kz_checked_node {
     uint32_t starts;
     uint64_t applied;
     uint64_t commit;
-    uint64_t compared; /* entries up to it were compared */
-    uint64_t held;     /* entries up to it are committed, and on its disk since it started */
+    uint64_t compared;    /* entries up to it were compared */
+    int64_t clock_off_ms; /* the lowest error of its clock since it started */
+    uint64_t held;        /* entries up to it are committed, and on its disk since it started */
 };
 
 struct kz_checks {
@@ -60,7 +61,7 @@ struct kz_checks {
     int64_t enrolled[KZ_KINDERGARTENS + 1];
     bool was_synchronized[KZ_SIM_NODES_MAX + 1]; /* By id, at any time in the run. */
     uint64_t outage_term;   /* The highest term before the last outage of all machines. */
-    int64_t outage_wall_ms; /* The true time at its end, or 0 if there was none. */
+    int64_t outage_wall_ms; /* The true time at its end, or 0 if it bounds nothing. */
 };
 
 /* IS_OUT: whose disk holds no longer what it held. */
