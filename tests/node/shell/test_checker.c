@@ -3,6 +3,7 @@
 #include "node/shell/signature_pool.h"
 
 #include "client/common/crypto/ed25519_key.h"
+#include "client/common/crypto/signature.h"
 #include "client/common/protocol/messages.h"
 #include "node/core/limits.h"
 #include "node/shell/base/clocks_and_memory.h"
@@ -23,6 +24,18 @@ struct command {
     uint8_t bytes[KZ_RECORD_SIZE_MAX];
     size_t size;
 };
+
+static _Atomic unsigned verified_count;
+
+__typeof__(kz_signature_verify) real_verify __asm__("__real_kz_signature_verify");
+__typeof__(kz_signature_verify) counted_verify __asm__("__wrap_kz_signature_verify");
+
+bool counted_verify(const uint8_t *spki, size_t spki_size, const void *text, size_t text_size,
+                    const uint8_t signature[static KZ_SIGNATURE_SIZE])
+{
+    verified_count++;
+    return real_verify(spki, spki_size, text, text_size, signature);
+}
 
 /* A withdrawal, signed with a new key at SIGNED_AT. */
 static struct command sign(int64_t signed_at)
@@ -254,6 +267,20 @@ static void during_an_unconfirmed_step_the_old_and_the_new_time_count(void **sta
     check_verdicts(HOUR_MS);
 }
 
+static void a_stale_signature_is_verified_only_once_while_the_clock_is_steady(void **state)
+{
+    (void)state;
+    struct command stale = sign(kz_system_real_us() / 1000 - HOUR_MS);
+    start(1);
+    verified_count = 0;
+    come(LINK, &stale, 1);
+    kz_signature_pool_take(&shell.checker, NULL);
+    await(1);
+    assert_int_equal(shell.inbox.events[0].signature_checks[0], KZ_CHECK_STALE);
+    assert_int_equal(verified_count, 1);
+    finish();
+}
+
 static void only_signatures_of_known_clients_are_checked(void **state)
 {
     (void)state;
@@ -343,6 +370,7 @@ int main(void)
         cmocka_unit_test(the_submits_of_a_link_are_checked_in_their_order),
         cmocka_unit_test(each_command_of_a_submit_gets_its_own_verdict),
         cmocka_unit_test(during_an_unconfirmed_step_the_old_and_the_new_time_count),
+        cmocka_unit_test(a_stale_signature_is_verified_only_once_while_the_clock_is_steady),
         cmocka_unit_test(only_signatures_of_known_clients_are_checked),
         cmocka_unit_test(a_flood_is_told_to_come_back),
         cmocka_unit_test(what_a_closed_link_sent_is_not_checked),

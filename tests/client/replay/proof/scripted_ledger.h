@@ -2,7 +2,7 @@
 /* Ledgers, signatures and cluster files that a test describes in one line. Signatures are imitated,
  * so that they are deterministic and their verifications can be counted.
  *
- * A node is a digit, or a letter from A to G for the ids 10 to 16. It has the key of that number,
+ * A node is a digit, or a letter from A to Z for the ids 10 to 35. It has the key of that number,
  * but "2=7" is node 2 with key 7. In a list of signers, "!2" is a wrong signature of node 2. A
  * cluster is a letter: "b" is the file's cluster, "a" and "c" are others, and "z" has no id.
  *

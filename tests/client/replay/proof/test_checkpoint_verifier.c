@@ -281,6 +281,15 @@ static void a_preview_ends_at_a_record_that_cannot_be_read(void **state)
     assert_int_equal(previewed_bad_index, 0);
 }
 
+static void a_preview_reads_no_type_from_a_record_that_is_shorter_than_a_header(void **state)
+{
+    (void)state;
+    begin("b1 v | s1 | s1 | *s!1", NULL);
+    ledger.entries[6].entry.record_size = KZ_RECORD_HEADER_SIZE - 1;
+    preview(1);
+    assert_int_equal(previewed_bad_index, ledger.marked);
+}
+
 static void after_a_restart_nothing_is_skipped_until_a_checkpoint_covers_the_image(void **state)
 {
     static const char *const scripts[] = {"b123 v | s12 | ,s12 | s1!2 | s12",
@@ -338,6 +347,7 @@ static void a_checkpoint_is_trusted_only_through_the_file_or_a_chain_of_single_c
         {"1<4 234", "", "b123 v | *s12 | s12", true},
         {"1<4 2<4 345", "", "b12345 v | s123 b345+1 | *s34", false},
         /* As far as the history reaches, it alone decides. */
+        {"123", "b123:1-30", "b123 v | s12 | *s23", false},
         {"1234", "b1234:1-30", "b1234 v | *s123 b123 | s12", false},
         {"123", "b1:1-30 b23:5-30", "b1 v | s1 b123 | *s23", false},
         {"123", "b1:1-30 b23:5-30", "b1 v | *s1 | s1", true},
@@ -348,6 +358,9 @@ static void a_checkpoint_is_trusted_only_through_the_file_or_a_chain_of_single_c
         {"1234", "b123:1-4", "b123 v | s123 | *s12", true},
         {"1234", "b123:1-4", "b123 v | *s12 | s12", true},
         {"1234567", "b1234:1-4", "b1234 v | s1234 b12345 | *s125", true},
+        /* A file can list more nodes than a membership has room for. */
+        {"123456789ABCDEFGHIJKLMNOPQRSTUV", "b123456789ABCDEFG:1-4",
+         "b123456789ABCDEFG v | s123456789ABCDEFG | *s123456789", true},
         /* A checkpoint in the history vouches for a standby only after the history's last change.
          */
         {"12", "b1:1-4 b2:3-4", "b12+9 v | s12 b129 | *s19", true},
@@ -381,6 +394,30 @@ static void the_signers_are_counted_among_the_files_nodes_unless_they_were_learn
     assert_int_equal(trusted->signers.nodes, 3);
 }
 
+static void a_file_refutes_a_checkpoint_only_if_no_newer_file_can_make_it_trusted(void **state)
+{
+    static const struct {
+        const char *nodes, *history, *script;
+        const char *reason; /* A part of the reason, or "" if the checkpoint is not refuted. */
+    } cases[] = {
+        {"123", "b123:1-30", "b123 v | s12", ""},
+        {"123", "b123:1-30", "b145 v | s145", "signed by 1 of 3 nodes"},
+        {"123", "b123:1-2", "b145 v | s145", ""},
+        {"1<2 234", "", "b123 v | s12", "node 1 signed with was retired after entry 2"},
+        /* The file knows nothing about the voters of another cluster. */
+        {"123", "b123:1-30", "c145 v | s145", ""},
+        {"1<2 234", "", "c123 v | s12", ""},
+    };
+    (void)state;
+    for (size_t i = 0; i < COUNT_OF(cases); i++) {
+        char reason[KZ_SIGNERS_TEXT_SIZE];
+        begin(cases[i].script, file_of(cases[i].nodes, cases[i].history));
+        check_index(cases[i].script, replay(ledger.last, true), 0);
+        bool is_refuted = kz_checkpoint_verifier_is_refuted(verifier, reason);
+        check_text(cases[i].script, is_refuted ? reason : "", cases[i].reason);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -394,10 +431,12 @@ int main(void)
         cmocka_unit_test(covered_signatures_are_not_verified),
         cmocka_unit_test(a_preview_names_the_first_forged_checkpoint_of_a_batch),
         cmocka_unit_test(a_preview_ends_at_a_record_that_cannot_be_read),
+        cmocka_unit_test(a_preview_reads_no_type_from_a_record_that_is_shorter_than_a_header),
         cmocka_unit_test(after_a_restart_nothing_is_skipped_until_a_checkpoint_covers_the_image),
         cmocka_unit_test(
             a_checkpoint_is_trusted_only_through_the_file_or_a_chain_of_single_changes),
         cmocka_unit_test(the_signers_are_counted_among_the_files_nodes_unless_they_were_learned),
+        cmocka_unit_test(a_file_refutes_a_checkpoint_only_if_no_newer_file_can_make_it_trusted),
     };
     return cmocka_run_group_tests(tests, NULL, tear_down);
 }

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which signatures of a checkpoint's text count according to a cluster file (G8, G28). The notation
  * is that of scripted_ledger.h. */
+#include "client/replay/proof/checkpoint_verifier_internal.h"
 #include "statemachine/base/base64.h"
 #include "statemachine/base/bytes.h"
 #include "tests/client/replay/proof/scripted_ledger.h"
 
 #include <jansson.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #define GREEN   "green"
 #define FORMER  "former keys"
@@ -257,6 +260,20 @@ static void a_majority_of_the_nodes_is_needed_too_if_a_standby_may_vote_by_now(v
     }
 }
 
+/* The checkpoint is full, and ends where an inaccessible page begins. */
+static void the_search_for_a_voters_signature_stays_within_the_checkpoint(void **state)
+{
+    const struct kz_signing_members members = {.count = 1, .items = {{.id = 17, .votes = true}}};
+    size_t page_size = (size_t)sysconf(_SC_PAGESIZE);
+    (void)state;
+    uint8_t *pages = mmap(NULL, 2 * page_size, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    assert_int_equal(mprotect(pages, page_size, PROT_READ | PROT_WRITE), 0);
+    struct kz_checkpoint_fields *fields = (void *)(pages + page_size - sizeof *fields);
+    sign(cluster_id('b'), fields, "123456789ABCDEFG");
+    assert_int_equal(kz_verifier_count_signers(&members, fields).signers, 0);
+    assert_int_equal(munmap(pages, 2 * page_size), 0);
+}
+
 /* ---- Verifying ---- */
 
 static void one_wrong_signature_of_a_known_key_invalidates_a_proof(void **state)
@@ -390,6 +407,7 @@ int main(void)
         cmocka_unit_test(the_rest_may_sign_only_if_the_next_change_removes_one_voter),
         cmocka_unit_test(each_cluster_of_a_restored_ledger_has_its_own_voters),
         cmocka_unit_test(a_majority_of_the_nodes_is_needed_too_if_a_standby_may_vote_by_now),
+        cmocka_unit_test(the_search_for_a_voters_signature_stays_within_the_checkpoint),
         cmocka_unit_test(one_wrong_signature_of_a_known_key_invalidates_a_proof),
         cmocka_unit_test(keys_that_share_a_signature_do_not_overflow_the_list_of_signers),
         cmocka_unit_test(a_refusal_says_whether_a_newer_file_can_help),

@@ -4,6 +4,16 @@
 
 #include "node/core/raft/membership_history.h"
 
+__typeof__(raft_configuration_encode) real_encode __asm__("__real_raft_configuration_encode");
+__typeof__(raft_configuration_encode) checked_encode __asm__("__wrap_raft_configuration_encode");
+
+/* libraft's encoder requires at least one server, but not every build of libraft asserts that. */
+int checked_encode(const struct raft_configuration *configuration, struct raft_buffer *out_payload)
+{
+    assert_true(configuration->n > 0);
+    return real_encode(configuration, out_payload);
+}
+
 static struct kz_membership_fields fields_of(const char *roles, uint8_t *record)
 {
     size_t size = kz_test_membership(roles, record, KZ_RECORD_SIZE_MAX);

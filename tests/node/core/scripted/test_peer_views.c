@@ -206,6 +206,16 @@ static void a_membership_that_is_replaced_no_longer_counts(void **state)
     assert_dials("vvv");
 }
 
+static void an_uncommitted_membership_without_members_leaves_the_applied_one_in_view(void **state)
+{
+    (void)state;
+    start("Vvv");
+    take_over(2);
+    uint64_t index = replicate(membership_of(""), 1);
+    assert_int_equal(script.peers[2].acknowledged, index);
+    assert_ids(kz_core_members(script.core), "vvv");
+}
+
 static void report_members(uint64_t index, const char *roles)
 {
     script.peers[2].members_index = index;
@@ -288,6 +298,7 @@ int main(void)
         SCRIPTED(a_full_table_of_peers_reuses_only_the_slot_of_an_idle_stranger),
         SCRIPTED(an_uncommitted_membership_counts_and_its_predecessor_stays_connected),
         SCRIPTED(a_membership_that_is_replaced_no_longer_counts),
+        SCRIPTED(an_uncommitted_membership_without_members_leaves_the_applied_one_in_view),
         SCRIPTED(a_reported_membership_is_dialed_until_the_node_has_applied_it),
         SCRIPTED(the_nodes_to_dial_are_announced_only_when_they_change),
         SCRIPTED(a_node_that_is_to_be_added_is_dialed_for_ten_seconds),
