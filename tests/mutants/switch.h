@@ -38,7 +38,7 @@ static inline bool kz_mutant(long number, bool original, bool mutated)
     return number == kz_mutant_active ? mutated : original;
 }
 
-static inline bool kz_mutant_negate(long number, bool original)
+__attribute__((unused)) static inline bool kz_mutant_negate(long number, bool original)
 {
     return kz_mutant(number, original, !original);
 }

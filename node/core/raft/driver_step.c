@@ -76,7 +76,8 @@ static void write_batch(struct kz_driver *driver, struct kz_batch *batch)
         /* libraft may have rolled back to an outdated membership, because it ignores the commit of
          * one that already has a successor. Quorums must be counted in the last one of the log. */
         raft_configuration_close(&driver->raft.configuration);
-        driver->raft.configuration = kz_membership_configuration(kz_driver_membership(driver));
+        driver->raft.configuration =
+            kz_membership_configuration(kz_memberships_last(&driver->memberships));
     }
     driver->sink.write(driver->sink.context, drop_from, batch);
 }

@@ -85,3 +85,8 @@ enum kz_status fake_read_leaves(struct kz_log *log, uint64_t first, uint32_t cou
     }
     return KZ_OK;
 }
+
+struct kz_log *as_log(struct memory_log *log)
+{
+    return (struct kz_log *)log;
+}

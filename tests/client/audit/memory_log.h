@@ -25,9 +25,6 @@ void memory_log_reset(struct memory_log *log);
 void memory_log_finish(struct memory_log *log);
 void memory_log_add(struct memory_log *log, const uint8_t *record, size_t size);
 
-static inline struct kz_log *as_log(struct memory_log *log)
-{
-    return (struct kz_log *)log;
-}
+struct kz_log *as_log(struct memory_log *log);
 
 #endif
