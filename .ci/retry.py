@@ -153,5 +153,5 @@ def main(build: pathlib.Path, command: list[str]) -> int:
 
 if __name__ == "__main__":
     if len(sys.argv) < 3:
-        sys.exit("usage: retry.py BUILD COMMAND...")
+        sys.exit(__doc__)
     sys.exit(main(pathlib.Path(sys.argv[1]), sys.argv[2:]))

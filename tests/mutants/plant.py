@@ -61,7 +61,7 @@ class Copy:
     def run(*command: object) -> None:
         done = subprocess.run([*map(str, command)], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         if done.returncode != 0:
-            raise SystemExit(f"{done.stdout}\n{' '.join(map(str, command))} failed")
+            raise SystemExit(f"{done.stdout}\n{' '.join(map(str, command[:3]))} failed")
 
     def build(self, mutant: Mutant, *programs: str) -> pathlib.Path:
         """Builds programs with the bug. Returns: the folder where they are."""
