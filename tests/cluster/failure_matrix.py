@@ -86,7 +86,7 @@ TABLE = {
     },
     "nodes": {
         "clocks_jumped":        (EVERYTHING, {"log": r"clock_unconfirmed", "clock": r"not confirmed"}),
-        "booted_in_local_time": (EVERYTHING, {"log": r"clock_unconfirmed", "clock": r"not confirmed"}),
+        "booted_in_local_time": (POSITIONS, {"log": r"clock_unconfirmed", "clock": r"after a boot"}),
     },
     "gateway": {
         "killed":         (NOTHING, {"readyz": r"no response"}),
@@ -263,11 +263,12 @@ class Cell:
             with contextlib.suppress(attack.Violation):  # A busy machine can cause another election.
                 self.town.kezek("leader", "move", number)
 
-    def endure(self, served: str, reports: dict[str, str], waiting: Family, subscriber: Family) -> None:
-        """Checks the town while the failure lasts."""
+    def endure(self, served: str, reports: dict[str, str], waiting: Family, subscriber: Family, writes: bool) -> None:
+        """Checks the town while the failure lasts. WRITES says whether the second gateway can still write."""
         begun = time.monotonic()
-        self.claim("gateway2", subscriber)
-        print(f"= {time.monotonic() - begun:4.1f} s  a claim succeeds")
+        if writes:
+            self.claim("gateway2", subscriber)
+            print(f"= {time.monotonic() - begun:4.1f} s  a claim succeeds")
         for source, pattern in reports.items():
             text = self.expect(source, getattr(self, f"read_{source}"), pattern, begun + REPORT_S)
             line = next(line for line in text.splitlines() if re.search(pattern, line))
@@ -276,7 +277,8 @@ class Cell:
             self.town.supervise()
             time.sleep(POLL_S)
 
-        self.serve("gateway2")
+        if writes:
+            self.serve("gateway2")
         if served == EVERYTHING:
             self.serve("gateway")
         elif served == POSITIONS:
@@ -293,9 +295,12 @@ class Cell:
         with attack.Load(self.town.nodes, RATE, 1, key=self.town.key("gateway2")) as load:
             self.elect(1 if process == "leader" else 2)
             self.log_start = len(self.town.processes[self.victim].log())
+            writes = failure != "booted_in_local_time"  # Writes wait for the time server (G5).
             with FAILURES[failure](self.town, self.victim, equipment):
-                self.endure(*TABLE[process][failure], waiting, subscriber)
+                self.endure(*TABLE[process][failure], waiting, subscriber, writes)
             self.wait_ready()
+            if not writes:
+                self.claim("gateway2", subscriber)
             for gateway in GATEWAYS:
                 self.serve(gateway)
             self.expect("the notification of a place", self.town.sent_messages, rf"/n/{subscriber.number}\"")
