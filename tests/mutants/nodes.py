@@ -106,7 +106,7 @@ MUTANTS = [
     ("two-changes: a membership change is appended while another is uncommitted",
      "if (kz_driver_membership_index(core->driver) > kz_driver_committed(core->driver))", "if (false)"),
     ("slow-leader-stays: a leader with a slow disk never hands over",
-     "if (core->own.disk_slow) yield_to_faster_disk(core);", "if (false) yield_to_faster_disk(core);"),
+     "if (core->own.disk_slow && kz_disk_stall_is_outpaced(core, core->own.disk_ms))", "if (false)"),
     ("slice-too-late: a queue that changes between two slices is copied afterwards",
      "kz_machine_observe_queues(machine, copy_before_change, copier);", "(void)copy_before_change;"),
 ]

@@ -84,21 +84,21 @@ static bool is_pinned_by_operator(struct kz_core *core)
     return false;
 }
 
-static void yield_to_faster_disk(struct kz_core *core)
+void kz_leader_preference_yield_to_ready(struct kz_core *core, const char *why)
 {
     const struct kz_peer *successor = kz_peers_find(core, kz_leader_preference_find(core));
     if (successor == NULL || successor->state.lead == KZ_LEAD_NOT_NOW) return;
-    if (!kz_disk_stall_is_outpaced(core, core->own.disk_ms)) return;
     if (!kz_leader_preference_yield(core)) return;
-    kz_core_log(core, KZ_LEVEL_INFO, "leader_hands_over to=%llu why=\"this node's disk is slow\"",
-                (unsigned long long)successor->id);
+    kz_core_log(core, KZ_LEVEL_INFO, "leader_hands_over to=%llu why=\"%s\"",
+                (unsigned long long)successor->id, why);
 }
 
 void kz_leader_preference_run(struct kz_core *core)
 {
     struct kz_leader_preference *preference = &core->leader_preference;
     if (core->role != KZ_LEADER || core->stopping || !kz_driver_established(core->driver)) return;
-    if (core->own.disk_slow) yield_to_faster_disk(core);
+    if (core->own.disk_slow && kz_disk_stall_is_outpaced(core, core->own.disk_ms))
+        kz_leader_preference_yield_to_ready(core, "this node's disk is slow");
     if (core->options.lead == KZ_LEAD_PREFER || kz_driver_successor(core->driver) != 0) return;
     if (core->now_ms < preference->next_transfer_ms || is_pinned_by_operator(core)) return;
 

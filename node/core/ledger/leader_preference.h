@@ -27,6 +27,8 @@ uint64_t kz_leader_preference_find(struct kz_core *core);
  * its clock is wrong. Returns true if a transfer has begun. Attempts are a few seconds apart, and
  * are repeated because this node may be elected again. */
 bool kz_leader_preference_yield(struct kz_core *core);
+/* Does the same, but only if the successor reports that it is ready, and logs WHY. */
+void kz_leader_preference_yield_to_ready(struct kz_core *core, const char *why);
 /* Transfers the leadership if this node leads, and its disk is slow or another node has a higher
  * `lead` setting. */
 void kz_leader_preference_run(struct kz_core *core);

@@ -17,6 +17,7 @@
 #define RESULTS_RING    (UINT32_C(1) << 20)
 #define RESULTS_WAIT_MS 200
 #define PROBE_MS        1000 /* The interval between two probes for free space on a full disk. */
+#define BLOCKED_MS      3000 /* By then, a peer with the same trouble has reported it. */
 /* The number of slots for disk reads that are kept free for Raft and the scrub (the background
  * check for corruption). Reads for watching clients and for peers cannot use these slots. */
 #define LOADS_RESERVED 20
@@ -192,6 +193,11 @@ void kz_storage_check(struct kz_core *core)
     check_memory(core);
     bool full = core->own.disk_full || core->own.memory_full;
     if (full && core->role == KZ_LEADER) kz_leader_preference_yield(core);
+    /* Followers with full disks keep a leader in office that is cut off from the others. */
+    if (core->role != KZ_LEADER || kz_storage_full_node(core) == 0)
+        storage->writable_ms = core->now_ms;
+    if (core->now_ms - storage->writable_ms >= BLOCKED_MS)
+        kz_leader_preference_yield_to_ready(core, "this node reaches too few disks with space");
     if (!core->own.disk_full) return;
 
     if (storage->write_count > 0 || core->now_ms - storage->probed_ms < PROBE_MS) return;

@@ -63,6 +63,8 @@ struct kz_storage {
     uint32_t load_request_count;
     /* The time at which an empty write last probed the full disk for free space. */
     uint64_t probed_ms;
+    /* The last time at which this node did not lead, or no full disk blocked its writes. */
+    uint64_t writable_ms;
 };
 
 /* The results (accepted, or a reason for refusal) of the most recently applied entries. They are
@@ -101,7 +103,8 @@ bool kz_storage_lacks_memory(struct kz_core *core);
  * remembered. At 1.5 times the limit, all commands are therefore refused. */
 bool kz_storage_lacks_reserve(const struct kz_core *core);
 /* Checks the memory limit. If the disk or the memory is full and this node leads, it tries to
- * transfer the leadership. While the disk is full, it periodically probes for free space. */
+ * transfer the leadership. So does a leader that other full disks block, if a successor is ready.
+ * While the disk is full, it periodically probes for free space. */
 void kz_storage_check(struct kz_core *core);
 
 /* Buffers the RESULT of entry INDEX. */

@@ -122,6 +122,34 @@ static void full_disks_refuse_writes_alone(void **state)
     assert_true(kz_sim_converge(&sim, 3000));
 }
 
+/* Of five nodes, one follower's disk is full, and the leader loses two others. A needless election
+ * would stop reads, because the next leader could not commit its first entry. */
+static void a_blocked_leader_hands_over_only_if_another_reaches_a_quorum(void **state)
+{
+    for (int are_others_alive = 0; are_others_alive <= 1; are_others_alive++) {
+        serve(&(struct kz_sim_options){.seed = 3, .nodes = 5});
+        uint64_t blocked = leader;
+        struct kz_entry entry = kz_sim_territory(1);
+        sim.nodes[blocked % 5 + 1].disk.full = true;
+        assert_int_equal(kz_sim_ask(&client, &entry).result, KZ_RESULT_OK);
+        kz_sim_run(&sim, 3000);
+        for (uint64_t i = 1; i <= 2; i++) {
+            if (are_others_alive)
+                kz_sim_cut(&sim, blocked, (blocked + i) % 5 + 1);
+            else
+                kz_sim_crash(&sim, (blocked + i) % 5 + 1);
+        }
+        kz_sim_run(&sim, 10000);
+        ask_the_leader();
+        assert_int_equal(leader != blocked, are_others_alive);
+        reads_are_answered();
+        entry = kz_sim_application(10, 1);
+        assert_int_equal(kz_sim_ask(&client, &entry).code,
+                         are_others_alive ? KZ_ANSWER_APPLIED : KZ_ANSWER_UNAVAILABLE);
+        end(state);
+    }
+}
+
 /* ---- Full memory ---- */
 
 static struct kz_answer apply_and_see(uint64_t request)
@@ -269,6 +297,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_leader_with_room_refuses_while_a_majority_has_none, begin,
                                         end),
         cmocka_unit_test_setup_teardown(full_disks_refuse_writes_alone, begin, end),
+        cmocka_unit_test(a_blocked_leader_hands_over_only_if_another_reaches_a_quorum),
         cmocka_unit_test(full_memory_refuses_new_applications_alone),
         cmocka_unit_test(in_the_end_full_memory_refuses_everything),
         cmocka_unit_test(a_node_with_little_memory_neither_leads_nor_stops_the_others),
