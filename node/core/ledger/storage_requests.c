@@ -168,6 +168,18 @@ uint64_t kz_storage_full_node(struct kz_core *core)
     return storage < majority ? exhausted : 0;
 }
 
+bool kz_storage_reaches_quorum(struct kz_core *core)
+{
+    const struct kz_membership_fields *members = kz_core_members(core);
+    unsigned count = 0;
+    for (unsigned i = 0; i < members->count; i++) {
+        const struct kz_peer_state *state = kz_peers_state(core, members->members[i].id);
+        count += members->members[i].role == KZ_VOTER && state != NULL && !state->disk_exhausted &&
+                 !state->disk_stalled;
+    }
+    return count > kz_member_voters(members) / 2;
+}
+
 bool kz_storage_lacks_memory(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
@@ -194,7 +206,8 @@ void kz_storage_check(struct kz_core *core)
     bool full = core->own.disk_full || core->own.memory_full;
     if (full && core->role == KZ_LEADER) kz_leader_preference_yield(core);
     /* Followers with full disks keep a leader in office that is cut off from the others. */
-    if (core->role != KZ_LEADER || kz_storage_full_node(core) == 0)
+    if (core->role != KZ_LEADER || kz_storage_full_node(core) == 0 ||
+        kz_storage_reaches_quorum(core))
         storage->writable_ms = core->now_ms;
     if (core->now_ms - storage->writable_ms >= BLOCKED_MS)
         kz_leader_preference_yield_to_ready(core, "this node reaches too few disks with space");

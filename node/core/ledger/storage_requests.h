@@ -94,6 +94,8 @@ void kz_storage_on_failed(struct kz_core *core, const struct kz_event *event);
 /* Returns the id of a node whose full disk prevents the cluster from accepting new entries, as far
  * as this node knows, or 0 if there is enough space. */
 uint64_t kz_storage_full_node(struct kz_core *core);
+/* Returns true if this node reaches a quorum of voters that can store entries. */
+bool kz_storage_reaches_quorum(struct kz_core *core);
 /* Returns true if new applications for a kindergarten place must be refused for lack of memory.
  * That is the case if this node has reached its memory limit, or if so many voters have reached
  * theirs that the remaining voters are not a quorum. */

@@ -23,6 +23,7 @@
 #include "node/core/ledger/bootstrap_and_join.h"
 #include "node/core/ledger/extent.h"
 #include "node/core/ledger/leader_preference.h"
+#include "node/core/ledger/storage_requests.h"
 #include "node/core/peers/clock_skew.h"
 #include "node/core/peers/connection_table.h"
 #include "node/core/peers/disk_stall.h"
@@ -447,8 +448,8 @@ static void make_hello(struct kz_core *core, const struct kz_peer *peer, struct 
     hello.state.durable = own_durable(core);
     hello.state.empty = kz_bootstrap_is_empty(core);
     hello.state.synchronized = core->clock.own.synchronized;
-    hello.state.lead =
-        health.ready && kz_disk_stall_is_fast(core) ? core->options.lead : KZ_LEAD_NOT_NOW;
+    bool can_lead = health.ready && kz_disk_stall_is_fast(core) && kz_storage_reaches_quorum(core);
+    hello.state.lead = can_lead ? core->options.lead : KZ_LEAD_NOT_NOW;
     hello.state.keeps_leader = kz_leader_preference_keeps_leader(core);
     hello.state.rules = (uint8_t)kz_rules_known();
     memcpy(hello.cluster, core->identity.cluster, KZ_ID_SIZE);

@@ -126,7 +126,9 @@ static void full_disks_refuse_writes_alone(void **state)
  * would stop reads, because the next leader could not commit its first entry. */
 static void a_blocked_leader_hands_over_only_if_another_reaches_a_quorum(void **state)
 {
-    for (int are_others_alive = 0; are_others_alive <= 1; are_others_alive++) {
+    enum { OTHERS_DEAD, SUCCESSOR_CUT_OFF_TOO, OTHERS_ALIVE };
+    for (int kind = OTHERS_DEAD; kind <= OTHERS_ALIVE; kind++) {
+        bool are_others_alive = kind == OTHERS_ALIVE;
         serve(&(struct kz_sim_options){.seed = 3, .nodes = 5});
         uint64_t blocked = leader;
         struct kz_entry entry = kz_sim_territory(1);
@@ -139,6 +141,7 @@ static void a_blocked_leader_hands_over_only_if_another_reaches_a_quorum(void **
             else
                 kz_sim_crash(&sim, (blocked + i) % 5 + 1);
         }
+        if (kind == SUCCESSOR_CUT_OFF_TOO) kz_sim_cut(&sim, blocked % 5 + 1, (blocked + 3) % 5 + 1);
         kz_sim_run(&sim, 10000);
         ask_the_leader();
         assert_int_equal(leader != blocked, are_others_alive);
