@@ -205,7 +205,7 @@ void kz_storage_check(struct kz_core *core)
     check_memory(core);
     bool full = core->own.disk_full || core->own.memory_full;
     if (full && core->role == KZ_LEADER) kz_leader_preference_yield(core);
-    /* Followers with full disks keep a leader in office that is cut off from the others. */
+    /* A leader that reaches a quorum only with full followers neither commits nor steps down. */
     if (core->role != KZ_LEADER || kz_storage_full_node(core) == 0 ||
         kz_storage_reaches_quorum(core))
         storage->writable_ms = core->now_ms;
