@@ -169,6 +169,7 @@ class Details(unittest.TestCase):
         self.assertEqual(self.add(number + 1, "ә" * 61)[1]["detail"][:5], "name:")
         self.assertEqual((self.add(number + 1, "A", self.head)[0], self.add(number + 2, "A", territory=2)[0]),
                          (403, 403))
+        self.town.catch_up()  # The refusals have used up their numbers, but the gateway's mirror may lack them.
         after = self.administrator.read(path)[1]
         self.assertEqual([row["name"] for row in after["kindergartens"]],
                          [*(row["name"] for row in before["kindergartens"]), "Арман"])
