@@ -350,19 +350,39 @@ bool kz_machine_is_calling(const struct kz_machine *machine)
     return machine->calling.count > 0 || machine->transferring.count > 0;
 }
 
+/* Returns the date of the next daily entry at TIME, if the last one had LAST_DATE. */
+static int32_t next_date(const struct kz_territory *territory, int64_t time, int32_t last_date)
+{
+    int32_t date = kz_local_date(time, territory->utc_offset_minutes);
+    if (last_date != KZ_DATE_NEVER && date <= last_date) date = last_date + 1;
+    return date < KZ_DATE_MIN ? KZ_DATE_MIN : date;
+}
+
+struct kz_hours kz_machine_next_hours(const struct kz_machine *machine, uint32_t number,
+                                      int64_t now)
+{
+    const struct kz_territory *territory =
+        kz_territory_at(machine, kz_territory_find(machine, number));
+    int32_t offset = territory->utc_offset_minutes;
+
+    return (struct kz_hours){
+        .morning = kz_local_instant(next_date(territory, now, territory->last_morning),
+                                    territory->policy.morning, offset),
+        .evening = kz_local_instant(next_date(territory, now, territory->last_publish),
+                                    territory->policy.evening, offset),
+    };
+}
+
 /* Returns the earliest time, not before TIME, at which a daily entry (`publish` or `morning`) is
  * due. The entry becomes due at MINUTES after local midnight, on any date after LAST_DATE. Returns
  * INT64_MAX if the date would be out of range. */
 static int64_t next_instant(const struct kz_territory *territory, int64_t time, int32_t minutes,
                             int32_t last_date)
 {
-    int32_t offset = territory->utc_offset_minutes;
-    int32_t date = kz_local_date(time, offset);
-    if (last_date != KZ_DATE_NEVER && date <= last_date) date = last_date + 1;
-    if (date < KZ_DATE_MIN) date = KZ_DATE_MIN;
+    int32_t date = next_date(territory, time, last_date);
     if (date > KZ_DATE_MAX) return INT64_MAX;
 
-    int64_t instant = kz_local_instant(date, minutes, offset);
+    int64_t instant = kz_local_instant(date, minutes, territory->utc_offset_minutes);
     return instant > time ? instant : time;
 }
 

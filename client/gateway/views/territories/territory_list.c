@@ -21,7 +21,7 @@
 
 struct listed_territory {
     uint32_t territory;
-    int32_t schedule[3]; /* The time zone and the two hours, which determine the times. */
+    int64_t schedule[3]; /* The time zone, `next_evening` and `next_morning`. */
     uint64_t stamp;
     char *text;
     size_t size;
@@ -89,35 +89,33 @@ static bool update(struct listed_territory *item, const struct kz_view *view,
     if (item->text != NULL && item->stamp == stamp) return false;
     serialize(item, view, territory->territory);
     item->territory = territory->territory;
-    item->schedule[0] = territory->utc_offset_minutes;
-    item->schedule[1] = policy->evening;
-    item->schedule[2] = policy->morning;
     item->stamp = stamp;
     return true;
 }
 
-static void write_times(struct listed_territory *item, const struct kz_view *view)
+/* Copies the times of PREVIOUS, which may be NULL, if they are the same. They usually are. */
+static void write_times(struct listed_territory *item, const struct listed_territory *previous,
+                        const struct kz_view *view)
 {
     struct kz_local local;
     char text[KZ_INSTANT_SIZE];
     bool exists = kz_local_read(view, item->territory, &local);
 
     KZ_ASSERT(exists);
+    item->schedule[0] = local.territory.utc_offset_minutes;
+    item->schedule[1] = local.next_evening;
+    item->schedule[2] = local.next_morning;
+    bool is_same =
+        previous != NULL && memcmp(item->schedule, previous->schedule, sizeof item->schedule) == 0;
     const int64_t times[TIMES] = {view->now, local.next_evening, local.next_morning};
     for (size_t i = 0; i < TIMES; i++) {
-        size_t size = strlen(kz_instant_write(times[i], local.territory.utc_offset_minutes, text));
+        const char *time =
+            is_same ? previous->times[i]
+                    : kz_instant_write(times[i], local.territory.utc_offset_minutes, text);
+        size_t size = strcspn(time, "\"");
         KZ_ASSERT(item->times[i][size] == '"');
-        memcpy(item->times[i], text, size);
+        memcpy(item->times[i], time, size);
     }
-}
-
-/* Gives ITEM the times of OTHER. Returns false if their schedules differ, which is rare. */
-static bool copy_times(struct listed_territory *item, const struct listed_territory *other)
-{
-    if (memcmp(item->schedule, other->schedule, sizeof item->schedule) != 0) return false;
-    for (size_t i = 0; i < TIMES; i++)
-        memcpy(item->times[i], other->times[i], strcspn(other->times[i], "\""));
-    return true;
 }
 
 char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_view *view,
@@ -147,8 +145,7 @@ char *kz_territory_list_write(struct kz_territory_list *list, const struct kz_vi
                                 kz_machine_applied(view->machine));
     for (uint32_t i = skipped; i < skipped + count; i++) {
         if (i > skipped) *end++ = ',';
-        if (i == skipped || !copy_times(&list->items[i], &list->items[i - 1]))
-            write_times(&list->items[i], view);
+        write_times(&list->items[i], i == skipped ? NULL : &list->items[i - 1], view);
         memcpy(end, list->items[i].text, list->items[i].size);
         end += list->items[i].size;
     }
