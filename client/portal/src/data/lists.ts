@@ -1,10 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Application, List } from "./answers";
 
-/** Whether a family may take places of a list now: those open to all, and once it is called, those it was called for. */
+const ORDER: List["state"][] = ["open", "published", "priority"];
+
+/** Whether a family may take places of a list now: open ones if the gateway says so, and those it was called for. */
 export function mayTake({ state, bulletin }: List, application: Application): boolean {
-  if (state === "open") return ["waiting", "called", "resting"].includes(application.state);
+  if (state === "open") return application.family?.open_places !== undefined;
   return state === "priority" && bulletin === application.bulletin;
+}
+
+/** Returns LISTS with the places that can be taken now first. Those of the family's own call precede the open ones. */
+export function sortLists(lists: List[], application?: Application): List[] {
+  const rank = (list: List): number =>
+    list.state === "priority" && application && mayTake(list, application) ? -1 : ORDER.indexOf(list.state);
+  return [...lists].sort((a, b) => rank(a) - rank(b));
 }
 
 /** Returns the earliest announced time at which one of LISTS opens to everybody. */

@@ -31,8 +31,7 @@ export function useFamily(application: Application | undefined, child: Child | u
   const twins = useTwins(sent && application);
   const { exists: hasNotifications, outage } = useNotifier(!!child);
   const [addresses, onAddresses] = useState<Addresses | null>();
-  const isSpecial = application?.kind === "correctional" && !!sent?.length && town?.settings.by_wishes;
-  const groups = useGroups(isSpecial ? application : undefined);
+  const groups = useGroups(sent?.length && town?.settings.by_wishes ? application : undefined);
 
   const reach: Reach = addresses ? reachOf(addresses) : hasNotifications === false ? "not_offered" : "unknown";
   let list: ListFacts | undefined;
@@ -46,8 +45,9 @@ export function useFamily(application: Application | undefined, child: Child | u
       closedCount: sent.length - open.length,
       isPassedOver: !!application!.family?.passed_over,
       lacksSpecial: open.every((number) => groups.lacksSpecial(kindergartens.find(number))),
+      lacksGroup: open.every((number) => groups.groupIn(number) === "no"),
       twin: differs ? "differs" : joined.some(lacksCode) ? "no_code" : undefined,
-      isComplete: kindergartens.isAnswered && twins.all.every((twin) => twin.application),
+      isComplete: kindergartens.isAnswered && !!groups.answer && twins.all.every((twin) => twin.application),
     };
   }
   /** A read on which the family's next step depends has neither succeeded nor failed. */

@@ -6,7 +6,8 @@
 export type Reach = "unknown" | "not_offered" | "none" | "unreached" | "reached";
 
 export type Task =
-  "unsent" | "choose" | "closed" | "twin" | "changed" | "no_special" | "passed" | "some_closed" | "notify" | "unreached";
+  | "unsent" | "choose" | "closed" | "twin" | "changed" | "no_special" | "no_group" | "passed" | "some_closed"
+  | "notify" | "unreached";
 
 /** The facts about a family's list in a town that assigns places by wishes. */
 export interface ListFacts {
@@ -19,6 +20,8 @@ export interface ListFacts {
   isPassedOver: boolean;
   /** The child needs a special group, and no open kindergarten of the list is known to have one. */
   lacksSpecial: boolean;
+  /** Every open kindergarten of the list names its groups, and none of them is for the child. */
+  lacksGroup: boolean;
   /** A twin is known to have another list, or this phone lacks the code to find out. */
   twin?: "differs" | "no_code";
   /** The kindergartens and the twins have been read. */
@@ -35,8 +38,9 @@ export function findListTask({ sent, isChanged, closedCount, twin }: ListFacts):
 
 /** Returns how a list that may lead to a place could do so sooner. A family may be unable to follow this advice, so it
  * must not hide the prompt for notifications. */
-function findAdvice({ lacksSpecial, isPassedOver, closedCount }: ListFacts): Task | undefined {
+function findAdvice({ lacksSpecial, lacksGroup, isPassedOver, closedCount }: ListFacts): Task | undefined {
   if (lacksSpecial) return "no_special";
+  if (lacksGroup) return "no_group";
   if (isPassedOver) return "passed";
   return closedCount > 0 ? "some_closed" : undefined;
 }
@@ -51,6 +55,9 @@ export function findTask(list: ListFacts | undefined, reach: Reach, hasChanged =
   if (reach === "unreached") return "unreached";
   return list && (findAdvice(list) ?? (list.twin && "twin"));
 }
+
+/** Returns the view of the position page in which TASK is done. */
+export const viewOf = (task: Task): "telling" | "wishes" => (task === "notify" || task === "unreached" ? "telling" : "wishes");
 
 /** Returns whether the family will get a place and hear of it without doing anything more. */
 export const isDone = (list: ListFacts | undefined, reach: Reach): boolean =>

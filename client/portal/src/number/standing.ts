@@ -21,3 +21,7 @@ export function standingOf(application: Application): string {
   if (application.state !== "waiting") return STATES[application.state];
   return application.position === 1 ? position.first : t(standing.ahead, { n: application.position - 1 });
 }
+
+/** A child can be in two queues, so whatever names its application also names the queue. */
+export const queueName = ({ birth_year: year, kind }: Pick<Application, "birth_year" | "kind">, town: string): string =>
+  t(kind === "ordinary" ? position.ordinary : position.correctional, { town, year: String(year) });

@@ -2,7 +2,7 @@
 import { language } from "calendar";
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { check, network } from "words";
+import { check, network, when } from "words";
 import { observers } from "words/families";
 
 import type { Application } from "../data/answers";
@@ -10,6 +10,7 @@ import { ask, Problem } from "../data/ask";
 import { childOf } from "../data/children";
 import { useFragment } from "../data/fragment";
 import { readNumber } from "../data/number";
+import { whenOf } from "../data/schedule";
 import type { Schemas } from "../data/schemas";
 import { useTyped } from "../data/typed";
 import { Button } from "../parts/button";
@@ -232,13 +233,13 @@ function Result({ isDisputed, warning, ...checked }: Checked & { isDisputed: boo
 
 /** Which number was proven, which one it is now, and when that one will be. */
 function Since({ time, now }: { time: string; now: Application }) {
-  const next = now.next_evening < now.next_morning ? now.next_evening : now.next_morning;
+  const times = [whenOf(now, "morning"), whenOf(now, "evening")].sort();
   return (
     <p>
       {rich(check.then, {
         when: begin(nearTime(time, now.as_of)),
         n: <b class="whole">{count(now.position)}</b>,
-        next: nearTime(next, now.as_of),
+        next: times.includes("late") ? when.delayed : nearTime(times[0], now.as_of),
       })}
     </p>
   );

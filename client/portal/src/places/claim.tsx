@@ -7,9 +7,11 @@ import type { Sending } from "../data/sending";
 import { titleOf } from "../data/sections";
 import type { ChildOf } from "../data/teaching";
 import { Losses } from "../losses/list";
+import { queueName } from "../number/standing";
 import { Confirm } from "../parts/confirm";
 import { describeTeaching } from "../parts/teaching";
 import { t } from "../words/say";
+import { describeTaking } from "./taking";
 import { nameOf } from "./whose";
 
 interface ClaimProps {
@@ -17,6 +19,7 @@ interface ClaimProps {
   application?: Application;
   /** The phone has others too. */
   isNamed: boolean;
+  town: string;
   queue: ChildOf;
   claim: Sending;
   /** The one that the family pressed "Choose" at. */
@@ -25,7 +28,7 @@ interface ClaimProps {
 }
 
 /** Asks once more, sends the choice, and says what became of it. */
-export function Claim({ child, application, isNamed, queue, claim, chosen, onClosed }: ClaimProps) {
+export function Claim({ child, application, isNamed, town, queue, claim, chosen, onClosed }: ClaimProps) {
   const send = () => {
     claim.send(application!, "claim", { kindergartens: [chosen!.kindergarten] }, child.code);
     onClosed();
@@ -47,7 +50,9 @@ export function Claim({ child, application, isNamed, queue, claim, chosen, onClo
           onNo={onClosed}
         >
           {isNamed && <p class="bold">{nameOf(child)}</p>}
+          <p>{queueName(queue, town)}</p>
           <p>{describeTeaching(chosen, queue)}</p>
+          {application && application.state !== "called" && <p>{describeTaking(application)}</p>}
           {application?.family && <Losses action={{ type: "claim" }} application={application} />}
           {places.choose_how}
         </Confirm>

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useEffect, useState } from "preact/hooks";
+import { position } from "words";
 import { kindergarten } from "words/staff";
 
 import type { Kind } from "../data/answers";
+import { whenOf } from "../data/schedule";
 import { birthYears } from "../data/years";
 import { roomFor } from "../kindergartens/room";
 import { Button } from "../parts/button";
@@ -58,6 +60,8 @@ export function Report({ own, town, writing, onChange, reload }: ReportProps) {
   const part = partForPlace(own, kind, own.hasSections ? section : own.parent?.own.kindergarten);
   const room = (year && part && roomFor(year, kind, part.own.groups ?? [], part.own)) ?? Infinity;
   const answers = [year, kind, part?.own.kindergarten, places].join();
+
+  const evening = whenOf(own, "evening");
 
   useEffect(() => setDone(""), [own.next_evening]); // What was reported is in a list by now.
 
@@ -149,7 +153,7 @@ export function Report({ own, town, writing, onChange, reload }: ReportProps) {
       <p class="forward" role="status">
         {done}
       </p>
-      <NextHour>{own.halted ? kindergarten.halted : t(kindergarten.list_at, { time: nearTime(own.next_evening, own.now) })}</NextHour>
+      <NextHour>{own.halted ? kindergarten.halted : evening === "late" ? position.late_evening : t(kindergarten.list_at, { time: nearTime(evening, own.now) })}</NextHour>
     </form>
   );
 }

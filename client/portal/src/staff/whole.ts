@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Joins the sections of a kindergarten into the one kindergarten that its head sees. One without sections has one part. */
 import type { Kind } from "../data/answers";
+import type { Timed } from "../data/schedule";
 import type { Schemas } from "../data/schemas";
 import type { Actor, Arriving, Attending, Ended, OwnKindergarten, OwnPlaces, Referred } from "./answers";
 
@@ -15,7 +16,7 @@ export interface Part {
 /** A row of a list, with the part that it belongs to. */
 export type InPart<Row> = Row & { part: Part };
 
-export interface Whole extends Pick<OwnKindergarten, "name" | "index" | "now" | "next_evening" | "halted"> {
+export interface Whole extends Pick<OwnKindergarten, "name" | "index" | "now" | keyof Timed> {
   /** The parts that this device has access to, in the order of their numbers. */
   parts: Part[];
   /** The names of the languages of the open sections that it has no access to. No list has their rows. */
@@ -53,12 +54,14 @@ export function joinSections(read: OwnKindergarten, actor: Actor, written: Recor
     return compare && parts.length > 1 ? all.sort(compare) : all;
   }
   const open = sections.filter((section) => section.open);
-  const { index, now, next_evening, halted } = parts.map(({ own }) => own).sort((a, b) => b.index - a.index)[0];
+  const { index, now, next_morning, next_evening, late, halted } = parts.map(({ own }) => own).sort((a, b) => b.index - a.index)[0];
   return {
     name: read.section?.name ?? read.name,
     index,
     now,
+    next_morning,
     next_evening,
+    late,
     halted,
     parts,
     withheld: open.filter(({ overview }) => !overview).map(({ taught_in }) => taught_in.name),

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Application } from "./answers";
+
+export type DailyEvent = "morning" | "evening";
+
+/** An answer that names a territory's next morning and evening. */
+export type Timed = Pick<Application, "next_morning" | "next_evening" | "late" | "halted">;
+
+/** Returns the time that a page may name for EVENT, or "late". Nobody waits for an evening that will publish nothing. */
+export function whenOf(answer: Timed, event: DailyEvent): string {
+  const isLate = answer.late?.includes(event) && !(event === "evening" && answer.halted);
+  return isLate ? "late" : answer[`next_${event}`];
+}

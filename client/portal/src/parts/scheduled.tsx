@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Says when the next morning or evening comes, or that it is late. */
+import type { ComponentChildren, VNode } from "preact";
+import { useEffect } from "preact/hooks";
+import { position } from "words";
+
+import { type DailyEvent, type Timed, whenOf } from "../data/schedule";
+import { NextHour } from "./frame";
+
+const POLL_MS_MAX = 10_000;
+
+interface ScheduledProps {
+  answer: Timed;
+  event: DailyEvent;
+  /** Reads ANSWER again. */
+  again: () => void;
+  /** Words the time of EVENT. */
+  children: (time: string) => ComponentChildren;
+}
+
+/** A late morning comes before any other event, so it is named in the place of either. */
+export function Scheduled({ answer, event, again, children }: ScheduledProps): VNode {
+  const time = whenOf(answer, event);
+  if (whenOf(answer, "morning") === "late") return <Late text={position.late_morning} again={again} />;
+  return time === "late" ? <Late text={position.late_evening} again={again} /> : <>{children(time)}</>;
+}
+
+/** It polls, because an entry that changes nothing causes no event. Most delays last less than a second. */
+function Late({ text, again }: { text: string; again: () => void }): VNode {
+  useEffect(() => {
+    let timer = 0;
+    const pollAfter = (ms: number): void => {
+      timer = window.setTimeout(() => {
+        if (!document.hidden) again();
+        pollAfter(Math.min(2 * ms, POLL_MS_MAX));
+      }, ms);
+    };
+    pollAfter(1000 + 1000 * Math.random());
+    return () => clearTimeout(timer);
+  }, []);
+  return <NextHour>{text}</NextHour>;
+}
