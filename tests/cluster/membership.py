@@ -164,6 +164,15 @@ class Membership(unittest.TestCase):
             cluster.wait_for(lambda: "peer_not_greeted peer=4" in self.nodes[number].log(), what="a greeting")
         self.assertIn("kezek member add 5=… --client … --replaces 4", self.kezek(*addition, code=1).stderr)
 
+    def test_a_wrong_id_and_swapped_ports_are_named_as_causes(self) -> None:
+        joiner = self.nodes.joiner(5).start()
+        peer, client = f"127.0.0.1:{joiner.peer}", f"127.0.0.1:{joiner.client}"
+        self.assertIn("a different --id", self.kezek("member", "add", f"4={peer}", "--client", client).stderr)
+        self.kezek("member", "remove", 4)
+        self.assertIn("ports may be swapped", self.kezek("member", "add", f"5={client}", "--client", peer).stderr)
+        self.kezek("member", "update", f"5={peer}", "--client", client)
+        joiner.wait_ready()
+
     def test_a_hung_member_of_a_quiet_cluster_is_shown_and_not_relied_on(self) -> None:
         self.kezek("territory", "set", 1, "--name", "Қала", "--utc-offset-minutes", 300)
         hung, healthy = (node for node in self.nodes if not node.is_leader())

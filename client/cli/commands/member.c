@@ -209,7 +209,8 @@ int kz_cli_member_add(const struct cli *cli, const struct subcommand *self)
             const char *role =
                 await_connection(connection, cli, change.node,
                                  "now a member, but is not connected. Check that it is running, "
-                                 "and see its service log; it may have a different --cluster-id");
+                                 "and see its service log; it may have a different --id or "
+                                 "--cluster-id. " SWAPPED_PORTS_HINT);
             code = kz_member_print(cli, change.node, role, changed.index);
         }
     }
@@ -226,9 +227,10 @@ int kz_cli_member_update(const struct cli *cli, const struct subcommand *self)
     if (connection == NULL) return EXIT_USAGE;
     int code = kz_member_change(connection, &change, &changed);
     if (code == EXIT_OK) {
-        const char *role = await_connection(connection, cli, change.node,
-                                            "not connected at its new addresses yet; start it with "
-                                            "these addresses in --peer and --client");
+        const char *role =
+            await_connection(connection, cli, change.node,
+                             "not connected at its new addresses yet; start it with "
+                             "these addresses in --peer and --client. " SWAPPED_PORTS_HINT);
         code = kz_member_print(cli, change.node, role, changed.index);
     }
     return kz_member_finish(connection, cli, code);

@@ -9,6 +9,11 @@
 #define MEMBER_TIMEOUT_MS 10000
 #define MEMBERS_MAX       16
 
+/* The hint for a member that does not connect. A node presents its key on both of its ports, so
+ * the leader cannot detect this mistake in advance. */
+#define SWAPPED_PORTS_HINT \
+    "The peer and client ports may be swapped, which `kezek member update` corrects"
+
 /* A copy of the list of cluster members. Unlike libkezek's answer, it stays valid after the next
  * query. */
 struct member_list {

@@ -91,7 +91,7 @@ static int fail_stalled(const struct replacement *job, const struct kezek_member
         return kz_cli_fail(EXIT_UNAVAILABLE,
                            "node %" PRIu64 " is not connected: start kezekd with --id %" PRIu64
                            " --join --peer %s --client %s and the cluster's --cluster-id, then run "
-                           "this command again to resume",
+                           "this command again to resume. " SWAPPED_PORTS_HINT,
                            member->id, member->id, job->added.peer, job->added.client);
     }
     return kz_cli_fail(EXIT_UNAVAILABLE,

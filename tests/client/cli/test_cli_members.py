@@ -253,6 +253,7 @@ class Members(Case):
         done = self.kezek(*move)
         self.assertEqual(done.stdout, "node\t2\nrole\tvoter\nindex\t101\n")
         self.assertIn("node 2 is not connected at its new addresses yet", done.stderr)
+        self.assertIn("ports may be swapped", done.stderr)
         self.assertEqual(self.node.changes, [(fake.UPDATE, 2, b"node2:7002", b"node2:7001")])
 
     def test_an_even_number_of_voters_is_told(self):
@@ -286,6 +287,7 @@ class Members(Case):
         self.has(fake.member(1), fake.member(4, standby=True, connected=False, match=0))
         done = self.kezek(*self.ADDITION, "--replaces", "2", "--timeout", "1", code=3)
         self.assertIn("start kezekd with --id 4 --join --peer 127.0.0.1:7004 --client 127.0.0.1:7104 and the cluster's --cluster-id", done.stderr)
+        self.assertIn("ports may be swapped", done.stderr)
         self.has(fake.member(1), fake.member(4, standby=True, match=5000), last=100000)
         self.assertIn("is not making progress", self.kezek(*self.ADDITION, "--replaces", "2", "--timeout", "1", code=3).stderr)
         self.assertEqual({change[0] for change in self.node.changes}, {fake.ADD})
