@@ -15,7 +15,7 @@ from country_steps import RETRY_PAUSES_S, SLOWEST_SHOWN, Request, fetch, list_re
 from country_store import Store
 from table import Rows
 
-GROUPS = {"A family's history": "/changes", "A later proof": "/proof", "Its forecast": "/forecast",
+GROUPS = {"A family's history": "/changes", "A later proof": "/proof", "Its past places": "/forecast",
           "The overview": "/overview", "The slowest of all other reads": ""}
 """The rows of the table. A request belongs to the first one whose text is a part of its path."""
 WORK_LISTS = ("work", "work/irregular", "work/lapses")
