@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/* Why a number changed, and how long it may take, by ledgers that were brought in (tests/statemachine/rules/model/stories.py). */
+/* Why a number changed, and how many places were given, by ledgers that were brought in (tests/statemachine/rules/model/stories.py). */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
@@ -96,16 +96,19 @@ test("each cause has its sentence in each language, and the moves add up", () =>
     });
   }));
 
-test("the waiting time rests on the places of a year; two months are too early", () =>
+test("a family sees the children ahead in its category and the places of each past month", () =>
   inTown("year_of_places", async () => {
     const all = await applications();
     await onPhone(async (page) => {
       await goTo(page, `/kk/n/${all.at(-2)}#why`);
       const { wait } = WORDS.kk;
-      await reloadUntil(page.locator(".wait h2", { hasText: fill(wait.range, { a: 1, b: 4 }) }));
-      await page.locator(".wait", { hasText: "8–31" }).waitFor();
+      const category = WORDS.kk.category.general;
+      await reloadUntil(page.locator(".wait tr").nth(11));
+      await page.locator(".wait p", { hasText: fill(wait.ahead, { n: 30, category }) }).waitFor();
+      const places = (await page.locator(".wait th + td").allInnerTexts()).map(Number);
+      assert.deepEqual(places, [8, 12, 20, 31, 31, 31, 20, 10, 8, 8, 8, 9]);
       await goTo(page, `/kk/n/${all.at(-1)}#why`);
-      await page.locator(".wait h2", { hasText: wait.too_early }).waitFor();
+      await page.locator(".wait p", { hasText: fill(wait.first, { category }) }).waitFor();
     });
   }));
 
