@@ -213,11 +213,14 @@ export const town = (changed = {}) => ({
   [`applications/${NUMBER}/forecast`]: {
     application: NUMBER,
     index,
-    months: { from: 1, to: 4 },
-    places: { from: 8, to: 31 },
+    months: null,
+    places: { from: 1, to: 74 },
     ahead: 31,
     school_age: false,
-    history: [],
+    history: [3, 2, 2, 0, 2, 2, 3, 3, 120, 80, 20, 5].map((places, i) => ({
+      month: new Date(Date.UTC(2025, 10 + i)).toISOString().slice(0, 7),
+      places,
+    })),
   },
   config: { version: "0.1.0", cluster: "9f1c27d05ab84e3396107be2d41f08ac", demo: false, clock_rate: 1, rules: 3 },
   ...changed,

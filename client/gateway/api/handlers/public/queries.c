@@ -287,7 +287,7 @@ void kz_get_forecast(struct kz_call *call)
     if (!kz_machine_application(view.machine, call->numbers[0], &application)) {
         kz_reply_error(call, "unknown_application", NULL);
     } else if (application.state != KZ_WAITING) {
-        kz_reply_error(call, "wrong_state", "only a waiting application has a forecast");
+        kz_reply_error(call, "wrong_state", "the application is not waiting");
     } else {
         const struct kz_queue_history steps =
             kz_change_index_history(kz_mirror_changes(call->gateway->mirror), application.queue);
