@@ -80,6 +80,9 @@ export const accepted = ({ application, state, position }, index = 211960) => ({
 
 export const claimed = { application: NUMBER, state: "referred", kindergarten: 1, wish: 1, referral: 211960, last_day: "2026-12-01" };
 
+/** What the family sees while it may claim open places. */
+export const openPlaces = (free = 0, next_step = false, next_opening = null) => ({ open_places: { free, next_step, next_opening } });
+
 /** What only the family sees. */
 export const family = { unused: 0, kindergarten: null, referral: null, last_day: null, by_grant: false };
 
@@ -185,6 +188,7 @@ export const town = (changed = {}) => ({
   territories: { index, territories: [territory] },
   "territories/1/kindergartens": { index, territory: 1, kindergartens },
   "territories/1/calendar": { index, territory: 1, from: DAY, to: "2026-12-04", days_off: WEEKEND, general_days_off: WEEKEND },
+  "territories/1/demand": { ...queue, as_of: null, kindergartens: [] },
   "territories/1/queues": {
     index,
     territory: 1,

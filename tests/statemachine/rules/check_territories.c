@@ -112,6 +112,30 @@ static bool has_its_due_entries(const struct kz_machine *machine, uint32_t terri
     return hash_due(machine, territory, own, own_count) == expected;
 }
 
+/* Compares kz_machine_open_places() with the result that ENTRY, a `claim`, would get now. */
+static bool open_places_match_claim(const struct kz_machine *machine, const struct kz_entry *entry)
+{
+    enum kz_result result = kz_machine_validate(machine, entry);
+    struct kz_application_view application;
+    struct kz_open_places open = {.count = 0};
+    struct kz_places_view places;
+    uint64_t cursor = 0;
+    uint64_t count = 0;
+    bool is_open = false;
+
+    if (!kz_machine_application(machine, entry->claim.application, &application)) return true;
+    bool may_claim = kz_machine_open_places(machine, &application, &open);
+    while (kz_machine_next_places_for(machine, application.queue, &cursor, &places)) {
+        if (places.bulletin != 0 || places.reported) continue;
+        count += places.free_places;
+        is_open = is_open || places.kindergarten == entry->claim.kindergarten;
+    }
+    if (may_claim && open.count != count) return false;
+    if (result == KZ_RESULT_OK) return may_claim || application.state == KZ_CALLED;
+    return !may_claim ||
+           (result != KZ_RESULT_WRONG_STATE && (result != KZ_RESULT_NO_ACCESS || !is_open));
+}
+
 const char *kz_check_territories(struct kz_territory_hashes *hashes,
                                  const struct kz_machine *machine, const struct kz_entry *entry)
 {
@@ -120,6 +144,8 @@ const char *kz_check_territories(struct kz_territory_hashes *hashes,
     uint32_t concerned = kz_machine_territory_of(machine, entry);
     int64_t next_due = INT64_MAX;
 
+    if (entry->type == KZ_CLAIM && !open_places_match_claim(machine, entry))
+        return "the open places of an application differ from what it can claim";
     for (uint32_t i = 0; kz_machine_territory_at(machine, i + 1, &fields, &policy); i++) {
         if (i == KZ_CHECKED_TERRITORIES_MAX) return NULL;
         uint32_t number = fields.territory;
