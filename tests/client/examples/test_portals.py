@@ -219,7 +219,7 @@ class Portals(unittest.TestCase):
 
             self.write("revoke", family.number)
             news = family.hears_after_restart("number 1 in the queue")
-            family.expect(news, c="the offered place was withdrawn", http="There was no suitable place")
+            family.expect(news, c="the offered place was withdrawn", http="The referral was cancelled")
             self.assertNotIn("lapsed", news)
 
             self.write("withdraw", family.number)

@@ -36,7 +36,7 @@ class Notifications(unittest.TestCase):
         for action, family in ("revoke", revoked), ("revoke", late), ("decline", declined), ("withdraw", withdrawn):
             town.write(action, family[0])
         town.write("extend", lapsed[0], "--last-day", "2026-12-04")
-        self.assertIn("among the first to be called", town.read(revoked, "owed"))
+        self.assertIn("among the first to be offered", town.read(revoked, "owed"))
         self.assertIn("do not bring documents", town.read(late, "revoked"))
         self.assertIn("You are in the queue", town.read(declined, "declined"))
         self.assertIn("you have no list", town.read(declined, "list_needed"))

@@ -78,7 +78,7 @@ class Settings(unittest.TestCase):
         self.assertEqual(self.write(chief, now, access_days=5)[0], 200)
         status, problem = self.write(other, now, referral_days=7)
         self.assertEqual((status, problem["type"], problem["title"]),
-                         (412, "changed", "Баптаулар осы арада өзгерді. Қайта қараңыз."))
+                         (412, "changed", "Баптаулар осы уақыт ішінде өзгерді. Қайта қараңыз."))
         now = now | {"access_days": 5}
         self.assertEqual(self.write(other, now, referral_days=7)[0], 200)
         self.town.wait_for(lambda: self.settings() == now | {"referral_days": 7})

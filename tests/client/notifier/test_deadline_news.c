@@ -155,8 +155,37 @@ static void a_renewal_without_the_place_says_what_the_family_gets(void **state)
     pass_time(10, 7);
     renew();
     assert_non_null(strstr(check(), "could not be returned"));
-    assert_non_null(strstr(accepted, "among the first to be called"));
+    assert_non_null(strstr(accepted, "among the first to be offered"));
+    assert_null(strstr(accepted, "taken back"));
     assert_int_equal(attempts, 1);
+}
+
+static void a_retracted_or_revoked_place_is_reported_as_taken_back(void **state)
+{
+    struct kz_entry retraction = town_entry(KZ_RETRACT);
+    (void)state;
+    refer();
+    apply_to_family(KZ_REVOKE);
+    assert_non_null(strstr(check(), "has been taken back"));
+    assert_non_null(strstr(accepted, "among the first to be offered"));
+    call(1);
+    (void)check();
+    retraction.places = (struct kz_places_fields){1, 2021, KZ_ORDINARY, 1};
+    apply(retraction);
+    assert_non_null(strstr(check(), "has been taken back"));
+    assert_non_null(strstr(accepted, "among the first to be offered"));
+}
+
+static void a_twin_that_is_owed_a_call_is_not_told_of_a_lost_place(void **state)
+{
+    struct kz_entry link = town_entry(KZ_TWIN);
+    struct kz_application_view waiting;
+    (void)state;
+    link.twin = (struct kz_twin_fields){town_application(&town, KZ_OUT_OF_TURN), family, {1}};
+    apply(link);
+    call(0);
+    assert_true(kz_machine_application(town.machine, family, &waiting) && waiting.owed);
+    assert_string_equal(check(), "");
 }
 
 static void a_lapse_after_a_renewal_is_sent(void **state)
@@ -208,6 +237,8 @@ int main(void)
         TEST(after_an_outage_a_called_family_is_told_its_new_last_day),
         TEST(an_unsent_lapse_is_dropped_when_the_place_is_returned),
         TEST(a_renewal_without_the_place_says_what_the_family_gets),
+        TEST(a_retracted_or_revoked_place_is_reported_as_taken_back),
+        TEST(a_twin_that_is_owed_a_call_is_not_told_of_a_lost_place),
         TEST(a_lapse_after_a_renewal_is_sent),
         TEST(a_correction_reports_the_cancelled_referral_and_the_new_queue),
         TEST(the_author_is_found_in_an_earlier_queue),

@@ -206,7 +206,7 @@ test("a name and a number appear only on a press, for one family, and are neithe
   return work(PAGE, garden([referral(NUMBER), referral(5)], { ...answers, ...other }), async (page) => {
     await press(page, String(NUMBER));
     await page.getByText("The family will see on its page who looked").waitFor();
-    assert.match(await page.innerText(".reach"), /E-mail.*was delivered: today,\s07:01[^]*Text message.*was not delivered/);
+    assert.match(await page.innerText(".reach"), /E-mail.*was delivered: today at\s07:01[^]*Text message.*was not delivered/);
     assert.deepEqual(state.posted, []);
     await press(page, "Show name and telephone");
     assert.equal(await page.getAttribute(".reach a", "href"), `tel:${CONTACT.phone}`);

@@ -223,7 +223,7 @@ test("at version 4 of the rules, neither a transfer nor a start date is offered"
       await page.locator(application === enrolled ? "h1[aria-live]" : ".menu [href='#wishes']").waitFor();
       if (application === waiting) await openView(page, "break");
       await settle(page);
-      assert.doesNotMatch(await page.innerText("main"), /which day|break ends|another|transfer|recorded for/i, application.state);
+      assert.doesNotMatch(await page.innerText("main"), /should return|break ends|another|transfer|recorded for/i, application.state);
     }
   };
   return visit(BLANK, answers, act, { remembers: FAMILY });
@@ -272,7 +272,7 @@ const SCREENS = [
   [/transfer is complete[^]*agree on the first day/, "completed", PAGE, ended("own_transfer_completed", { attends: 2 }), null, ".present .where"],
   [/nothing to do with you[^]*We go on looking/, "cancelled", PAGE, ended("own_transfer_cancelled", { wishes: [2] }), null, ".next .button"],
   [/did not confirm your documents[^]*send a new list/, "lapsed", PAGE, ended("own_transfer_lapsed"), null, ".present .where"],
-  [/did not have the place/, "revoked", PAGE, ended("own_transfer_revoked", { wishes: [2] }), null, ".next .button"],
+  [/could not give your child this place/, "revoked", PAGE, ended("own_transfer_revoked", { wishes: [2] }), null, ".next .button"],
   [/new kindergarten or group was closed[^]*replace them/, "destination-closed", PAGE, ended("own_transfer_closed", { wishes: [2] }, { closed: 2 }), null, ".next .button"],
   [/^(?![^]*is safe)[^]*Your kindergarten is closed/, "own-closed", PAGE, () => townWith({ wishes: [2] }, { closed: 1 }), null, ".next .button"],
   [/has left[^]*please apply again/, "left", PAGE, ended("own_left", { attends: null }), null, ".next"],

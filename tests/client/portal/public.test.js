@@ -216,10 +216,10 @@ test("the leaflet says what this town does when a referral runs out", async () =
   const answers = town({ max_age: 0 });
   const [place] = answers.territories.territories;
   await visit("/en/how", answers, async (page) => {
-    assert.doesNotMatch(await page.innerText("main"), /not offered a place|you then have to press/);
+    assert.doesNotMatch(await page.innerText("main"), /cannot get a place|you then have to press/);
     answers.territories = { index: 1, territories: [{ ...place, settings: { ...place.settings, stop_list_days: 30, by_wishes: true } }] };
     await page.reload();
-    await page.getByText(/not offered a place for\s30 days\. To get a place again, you then have to press “We are ready”/).waitFor();
+    await page.getByText(/cannot get a place for\s30 days, not even one .* To return to the queue, you then have to press “We are ready”/).waitFor();
   });
 });
 

@@ -112,7 +112,7 @@ test("the page renews a subscription that the browser replaced or lost without a
 
 test("a browser whose permission was taken back is promised nothing until it is switched on again", () =>
   open({ addresses: [listed(1)], present: 1, tokens: [saved(NUMBER, 1)] }, async (page) => {
-    await page.getByText("You need not look every day").waitFor();
+    await page.getByText("when you are offered a place in your turn").waitFor();
     await page.evaluate(() => {
       Notification.permission = "denied";
       sessionStorage.present = 0;
@@ -122,7 +122,7 @@ test("a browser whose permission was taken back is promised nothing until it is 
     await page.locator("#telling li", { hasText: /This phone.*do not arrive here/ }).waitFor();
     await page.evaluate(() => (Notification.permission = "granted"));
     await page.getByRole("button", { name: "Switch on again on this phone" }).click();
-    await page.getByText("You need not look every day").waitFor();
+    await page.getByText("when you are offered a place in your turn").waitFor();
   }));
 
 test("a subscription that the other parent switched off stays off", () =>

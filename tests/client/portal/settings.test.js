@@ -83,7 +83,7 @@ test("a second administrator sees what the first one changed, and keeps his own 
     policies: ({ body }) => {
       seen.push(JSON.parse(body).seen);
       if (seen.length > 1) return { index: 211961 };
-      return { status: 412, body: { type: "changed", title: "Баптаулар осы арада өзгерді. Қайта қараңыз.", status: 412 } };
+      return { status: 412, body: { type: "changed", title: "Баптаулар осы уақыт ішінде өзгерді. Қайта қараңыз.", status: 412 } };
     },
   };
   await open(async (page) => {

@@ -35,7 +35,7 @@ async function enter(page, selector, text) {
   await page.keyboard.press("Enter");
 }
 
-const PROMISE = "You need not look every day";
+const PROMISE = "when you are offered a place in your turn";
 const CHECK = "check your application yourself";
 const alerts = (page, text) => page.locator("#telling [role=alert]", { hasText: text }).waitFor();
 
@@ -129,7 +129,7 @@ test("the page says what was delivered and what was not, and a confirmation is n
     await press(page, "Add or change contacts");
     await page.getByText("at most five addresses").waitFor();
     const [told, confirmed, trying, failed, link] = await page.locator("#telling li p").allInnerTexts();
-    assert.match(told, /^The notification “.+” was delivered: today,\s07:01/);
+    assert.match(told, /^The notification “.+” was delivered: today at\s07:01/);
     assert.equal(confirmed, "Notifications are on. There has been no news yet.");
     assert.match(trying, /“News about the application” has not been delivered yet/);
     assert.match(failed, /was not delivered.*enter it again/);
@@ -239,7 +239,7 @@ test("a family sees that staff entered its number, and who looked at it", () =>
   open({ contact: { ...CONTACT, by: "staff" }, looks: LOOKS }, async (page) => {
     await page.getByText("Who looked at").click();
     await page.locator("#telling li", { hasText: "Айгөлек" }).waitFor();
-    assert.match(await page.innerText("#telling"), /A clerk of the department entered them[^]*Айгөлек\s+today,\s06:30\s+The department\s+20\sNovember/);
+    assert.match(await page.innerText("#telling"), /A clerk of the department entered them[^]*Айгөлек\s+today at\s06:30\s+The department\s+20\sNovember/);
   }));
 
 test("each screen of the notifications section is accessible and fits (matrix)", () => {

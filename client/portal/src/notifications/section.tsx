@@ -74,7 +74,8 @@ export function Section({ application, child, outage, onAddresses }: SectionProp
   );
 }
 
-/** Promises notifications only to a family that they reach. A family with a deadline is never told that it can relax. */
+/** Promises notifications only to a family that they reach. Only one that waits for a transfer is told that it need
+ * not look, because any other has a deadline or may miss an open place. */
 function outlookOf({ ways, addresses }: Addresses, { state, family }: Application): string {
   const isAsked = addresses.some(({ confirmed, outcome }) => !confirmed && outcome !== "failed");
   if (!addresses.some(isWorking)) return isAsked ? telling.confirm_first : ways.length > 0 ? telling.not_reached : telling.not_offered;

@@ -68,6 +68,7 @@ export function BreakForm({ application, child, sending }: OwnSituation): VNode 
       <p>
         {!isResting && act.rest_how} {!!family?.twins?.length && words.twins}
       </p>
+      <p>{words.advance}</p>
       {!isResting && family?.until !== undefined && <Checkbox id="has-date" label={words.has_date} isChecked={hasDate} onChange={setHasDate} />}
       {hasDate && (
         <>

@@ -58,14 +58,14 @@ const plain = (text: string): string => text.replaceAll("\u00a0", " ");
 
 test("today and yesterday are those of the territory, and are said only if today is known", () => {
   const say = (time: string, local = {}): string => plain(sayWhen(Date.parse(time), { ...clock, ...local }));
-  assert.equal(say("2026-11-23T19:00:00Z"), "бүгін сағат 00:00 кезінде");
-  assert.equal(say("2026-11-23T18:59:59Z"), "кеше сағат 23:59 кезінде");
-  assert.equal(say("2026-11-22T13:02:00Z"), "22 қараша күні сағат 18:02 кезінде");
-  assert.equal(say("2026-11-25T13:02:00Z"), "25 қараша күні сағат 18:02 кезінде");
-  assert.equal(say("2025-11-24T13:02:00Z"), "2025 ж. 24 қараша күні сағат 18:02 кезінде");
-  assert.equal(say("2026-11-24T03:00:00Z", { now: "2026-11-24T00:30:00-03:30" }), "кеше сағат 23:30 кезінде");
-  assert.equal(say("2026-11-23T19:00:00Z", { isCurrent: false }), "2026 ж. 24 қараша күні сағат 00:00 кезінде");
-  assert.equal(say("2026-11-23T19:00:00Z", { now: undefined }), "2026 ж. 23 қараша күні сағат 19:00 UTC кезінде");
+  assert.equal(say("2026-11-23T19:00:00Z"), "бүгін (сағат 00:00)");
+  assert.equal(say("2026-11-23T18:59:59Z"), "кеше (сағат 23:59)");
+  assert.equal(say("2026-11-22T13:02:00Z"), "22 қараша күні (сағат 18:02)");
+  assert.equal(say("2026-11-25T13:02:00Z"), "25 қараша күні (сағат 18:02)");
+  assert.equal(say("2025-11-24T13:02:00Z"), "2025 ж. 24 қараша күні (сағат 18:02)");
+  assert.equal(say("2026-11-24T03:00:00Z", { now: "2026-11-24T00:30:00-03:30" }), "кеше (сағат 23:30)");
+  assert.equal(say("2026-11-23T19:00:00Z", { isCurrent: false }), "2026 ж. 24 қараша күні (сағат 00:00)");
+  assert.equal(say("2026-11-23T19:00:00Z", { now: undefined }), "2026 ж. 23 қараша күні (сағат 19:00 UTC)");
 });
 
 test("several witnesses share a sentence, and a name is only text", () => {
@@ -73,7 +73,7 @@ test("several witnesses share a sentence, and a name is only text", () => {
   const sightings = [at("a", "19:02:01"), at("{when}", "19:02:59"), at("[c|d]", "19:02:30"), at("e", "13:00:00")];
   assert.equal(
     plain(saySeen(sightings, clock)),
-    "Журналды сондай-ақ бүгін сағат 00:02 кезінде a, {when} және [c|d] және кеше сағат 18:00 кезінде e көрді.",
+    "Журналды сондай-ақ бүгін (сағат 00:02) a, {when} және [c|d] және кеше (сағат 18:00) e көрді.",
   );
 });
 

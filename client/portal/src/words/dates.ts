@@ -60,5 +60,6 @@ export function nearDay(text: string, now: string): string {
   return days === 0 ? when.today : days === 1 ? when.tomorrow : dayMonth(text, now);
 }
 
-/** "бүгін, 18:00" */
-export const nearTime = (time: string, now: string): string => `${nearDay(time, now)},\u00a0${hour(time)}`;
+/** "бүгін, 18:00", "сегодня в 18:00" or "today at 18:00" */
+export const nearTime = (time: string, now: string): string =>
+  t(when.at, { day: nearDay(time, now), hour: hour(time) });
