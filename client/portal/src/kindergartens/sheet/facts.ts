@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies the cells of a listing to a kindergarten's details. An empty or unreadable cell changes nothing. */
+import { isDenied, isNo } from "../../register/layout/vocabulary";
 import { oneLine } from "../../words/line";
 import { fold } from "../../words/names";
 import { groupFault, groupsOf, isObject, isPhone, isSame, type Language, languageOf, LANGUAGES, NAMED_LANGUAGES, stringOf, textFault, versionsOf } from "../content";
 import { factText, isSpecial, readYears } from "../groups";
 import type { Content } from "../stored";
 import type { Whole } from "../whole";
-import { itemsOf, profilesIn, readGroups, readSpecial, withStored } from "./groupWords";
+import { itemsOf, profilesIn, readGroups, readSpecial, SPECIAL, withStored } from "./groupWords";
 import { TRANSLATED } from "./headings";
 import { applyLanguages, languagesOfRow, ownNamesOf } from "./languages";
 import type { OwnName } from "./languageWords";
@@ -28,9 +29,8 @@ interface Line extends Row {
 
 /** Excel turns 25-03-12 into a date, and shortens a long number. */
 const SPOILED = /^\d{4}-\d\d-\d\d( |$)|^\d\d\.\d\d\.\d{4}$|^\d[.,]\d+E\+\d+$|^#[A-ZА-Я/0]+[!?]?$/i;
-const NO = /^(0|нет|жок|no|false|ложь|отсутству.т)$/;
 const INCLUDING = /^.*?(в т\.? ?ч\.?|в том числе|из них|оның ішінде|including|of which)[\s,:]+/is;
-const YES = /^(\d+|[+vx✓]|да|есть|иа|бар|yes|true|истина)$/;
+const YES = /^(\d+|[+vxyх✓✔]|да|есть|име.тся|иа|бар|yes|true|истина)$/;
 
 /** Returns STORED with TEXT as its version in LANGUAGE. The versions in other languages are kept. */
 function withText(stored: unknown, text: string, language?: Language): unknown {
@@ -60,7 +60,7 @@ function namedGroups({ cells, remark }: Line, own: OwnName[]): Content[] {
   const textOf = (wanted: string): string => cells.filter(({ role }) => role === wanted).map(({ text }) => text).join("\n");
   const [text, years, capacity] = [textOf("groups"), readYears(textOf("birth_years")), textOf("capacity")];
   const isCount = /^\d{1,3}$/.test(text);
-  let groups = isCount || NO.test(fold(text)) ? [] : readGroups(text, own);
+  let groups = isCount || isNo(text) ? [] : readGroups(text, own);
   if (isCount) remark("groups", text);
   if (groups.length === 1) groups = [{ ...groups[0], ...readSpecial(oneLine(textOf("profile"))) }];
   if (groups.length === 1 && years.length > 0) groups = years.map((birth_year) => ({ ...groups[0], birth_year }));
@@ -79,13 +79,20 @@ function specialGroups({ heading, text }: Cell): Content[] {
   return candidates.find(({ length }) => length > 0)!;
 }
 
-/** Returns the groups whose existence a row marks, without naming them. */
-function markedGroups({ cells, remark }: Line): Content[] {
+const isEvidentMark = (text: string): boolean =>
+  !isDenied(text) &&
+  (YES.test(fold(text)) || /^[1-9]/.test(text) || SPECIAL.test(fold(text)) || profilesIn(text).length > 0);
+
+/** Returns the groups whose existence a row marks, without naming them. It asks about a mark that it does not know. */
+function markedGroups(line: Line, account: Account): Content[] {
+  const { cells, remark } = line;
   return cells.flatMap((cell): Content[] => {
     const [{ role, heading }, text] = [cell, oneLine(cell.text)];
     // A column of profiles also has values such as "общеразвивающая".
     const isSpecialMark = role === "special" || (role === "profile" && itemsOf(cell.text).some(readSpecial));
-    if (!(isSpecialMark || role === "birth_years" || role === "year") || NO.test(fold(text))) return [];
+    if (!(isSpecialMark || role === "birth_years" || role === "year") || isNo(text)) return [];
+    const isKnown = role === "birth_years" || isEvidentMark(text);
+    if (!isKnown && account.ask({ kind: "mark", subject: text, options: ["yes", "no"] }, line) !== "yes") return [];
     const groups = isSpecialMark ? specialGroups(cell) : readYears(role === "year" ? heading : text).map((birth_year) => ({ name: String(birth_year), birth_year }));
     if (groups.length > 0 && !groups.some((group) => groupFault(group))) return groups;
     remark("groups", text);
@@ -106,7 +113,7 @@ function addMarked(groups: Content[], marked: Content): void {
 }
 
 /** Named groups replace the stored ones. Where the rows differ in their languages, a row's only language is that of its groups. */
-function applyGroups(content: Content, lines: Line[], own: OwnName[]): void {
+function applyGroups(content: Content, lines: Line[], own: OwnName[], account: Account): void {
   const stored = groupsOf(content);
   const codesOf = (some: Line[]): string[] => [...new Set(some.flatMap(({ languages }) => languages.map(({ language }) => language)))];
   const isMixed = codesOf(lines).length > 1;
@@ -116,7 +123,7 @@ function applyGroups(content: Content, lines: Line[], own: OwnName[]): void {
   const isAsStored = lines.length === 1 && lines[0].cells.some(({ role, text }) => role === "groups" && oneLine(text) === oneLine(factText(content, "groups")));
   const named = isAsStored ? [] : gather((line) => namedGroups(line, own));
   const groups = named.length > 0 ? withStored(named, stored) : [...stored];
-  for (const marked of gather(markedGroups)) addMarked(groups, marked);
+  for (const marked of gather((line) => markedGroups(line, account))) addMarked(groups, marked);
   if (!isSame(groups, stored)) content.groups = groups;
 }
 
@@ -130,7 +137,7 @@ export function applyFacts(whole: Whole | undefined, rows: Row[], { account, rem
   });
   const named = lines.flatMap(({ languages }) => languages);
   applyTexts(content, lines[0].cells, lines[0].remark);
-  applyGroups(content, lines, [...own, ...named.filter(({ language }) => !NAMED_LANGUAGES.includes(language))]);
+  applyGroups(content, lines, [...own, ...named.filter(({ language }) => !NAMED_LANGUAGES.includes(language))], account);
   applyLanguages(content, named, whole, lines[0].remark);
   return content;
 }

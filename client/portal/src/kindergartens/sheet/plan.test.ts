@@ -118,6 +118,24 @@ test("groups come from columns of years, from a list, or from one row each", () 
   assert.deepEqual(planOf([rows]).added[0].content.groups, [{ name: "Күн", birth_year: 2021, capacity: 20 }, { name: "Ай", birth_year: 2022, capacity: 25 }]);
 });
 
+test("a denial adds no group in any column, and an unknown mark is asked about", () => {
+  const read = (heading: string, cell: string, answer?: string): [number, number] => {
+    const { added, questions } = planOf([sheet(`Наименование | ${heading}\nАрман | ${cell}`)], listOf(), () => answer);
+    return [groupsOf(added[0].content).length, questions.length];
+  };
+  const denials = ["нет", "Нет.", "не имеется", "не предусмотрены", "отсутствуют", "жоқ", "қарастырылмаған", "N", "0"];
+  for (const heading of ["Логопедические группы", "2022 г.р.", "Группы"]) {
+    for (const cell of denials) assert.deepEqual(read(heading, cell), [0, 0], `${heading}: ${cell}`);
+  }
+  for (const heading of ["Логопедические группы", "2022 г.р."]) {
+    for (const cell of ["есть", "имеются", "иә", "Y", "2 группы"]) assert.deepEqual(read(heading, cell), [1, 0], cell);
+    for (const cell of ["планируется", "логопедических групп нет", "n/a", "Солнышко"]) {
+      const results = [undefined, "no", "yes"].map((answer) => read(heading, cell, answer));
+      assert.deepEqual(results, [[0, 1], [0, 1], [1, 1]], `${heading}: ${cell}`);
+    }
+  }
+});
+
 test("the preview denies a group only for a year between two listed ones", () => {
   const [{ content }] = planOf([sheet("Наименование | Кол-во групп | в т.ч. логопедические группы\nАрман | 6 | 1")]).added;
   assert.deepEqual(content.groups, [{ name: "логопедические группы", kind: "correctional", profile: "speech" }]);

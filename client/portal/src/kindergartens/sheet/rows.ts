@@ -33,7 +33,8 @@ export type Remarking = (kind: Remark["kind"], text: string) => void;
 
 /** `section` is about a subheading of the table. `divide` and `extend` are about a kindergarten's first and further sections. */
 export type QuestionKind =
-  | "section" | "sheet" | "hidden_sheet" | "hidden" | "struck" | "letters" | "closed" | "namesake" | "same" | "district" | "language" | "code" | "divide" | "extend";
+  | "section" | "sheet" | "hidden_sheet" | "hidden" | "struck" | "letters" | "closed" | "namesake" | "same" | "district" | "language" | "code" | "divide" | "extend"
+  | "mark";
 
 export interface Question {
   id: string;

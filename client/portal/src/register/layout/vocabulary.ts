@@ -45,6 +45,7 @@ const NOTHING = /^([-–—]*|нет|нету|не имеет|жо.|no|none|gene
 const ORDINARY = /обычн|общеразв|общ..( |$)|жалпы|ordinary|general/;
 const WAITS = /^(в очереди|состоит в очереди|ожида\S*|очередь|очередники|активн\S*|кезек|кезекте( т.р)?|к.туде|waiting|waits|queue)$/;
 const YES = /^(да|есть|и.|бар|yes|[+vxх1✓✔])$/;
+const NO = /^(0|n|no|none|false|ложь|нету?|жо.|отсутству.т|не ?(име|предусм)\S*|.арастырылма.ан)\.?$/;
 /** "нет инвалидности" names a privilege without granting it. */
 const DENIED = /(^|[ ,;(])(не|нет|жо.|емес|no|not|без документ\S*)([ ,;)]|$)/;
 
@@ -153,6 +154,8 @@ export const isAnyKindergarten = (text: string): boolean => ANY.test(plainOf(tex
 export const builtInGroundsIn = (text: string): string[] => Object.entries(GROUNDS).flatMap(([id, pattern]) => (pattern.test(plainOf(text)) ? id : []));
 
 export const isDenied = (text: string): boolean => DENIED.test(plainOf(text));
+/** Whether TEXT is a denial and nothing else. */
+export const isNo = (text: string): boolean => NO.test(plainOf(text));
 export const isNothing = (text: string): boolean => NOTHING.test(plainOf(text));
 
 /** Returns the likely meaning of a title, a note or any other TEXT. */
