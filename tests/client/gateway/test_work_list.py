@@ -229,5 +229,52 @@ class Declines(TownCase):
         self.assertEqual(read("2026-12-27")["declining"], [])
 
 
+class BothQueues(TownCase):
+    def apply(self, kind: str, territory: int = 1) -> int:
+        return self.town.write("apply", "--territory", territory, "--birth-year", 2022, "--kind", kind,
+                               "--category", "general", "--child", "7e" * 16)["index"]
+
+    def listed(self) -> list[tuple[int, int]]:
+        return [(row["application"], row["ordinary"]) for row in self.staff(self.clerk, WORK)[1]["two_places"]]
+
+    def duplicates(self, number: int) -> tuple[int, int]:
+        family = self.staff(self.clerk, f"/api/v1/applications/{number}")[1]["family"]
+        return family["duplicate_ordinary"], family["duplicate_correctional"]
+
+    def test_a_child_is_listed_while_it_holds_two_places_and_clerks_see_its_duplicates(self) -> None:
+        town = self.town
+        town.write("vacancy", 1, 2022, "correctional", 2)
+        town.set_clock("2026-11-24T18:00:30+05:00")
+        town.wait_for(lambda: any(one["kind"] == "correctional" for one in town.get(BULLETINS)[1]["lists"]))
+        town.set_clock("2026-12-02T10:00:00+05:00")
+        town.wait_for(lambda: all(one["state"] == "open" for one in town.get(BULLETINS)[1]["lists"]))
+
+        withdrawn = self.apply("ordinary")
+        town.write("withdraw", withdrawn)
+        self.apply("ordinary", territory=2)
+        self.assertEqual(self.duplicates(withdrawn), (0, 0))
+        ordinary, special = self.apply("ordinary"), self.apply("correctional")
+        self.assertEqual(self.duplicates(withdrawn), (ordinary, special))
+
+        both = [(special, ordinary)]
+        steps = [(("claim", special, 1), []), (("claim", ordinary, 1), both), (("decline", special), []),
+                 (("claim", special, 1), both), (("enrol", special), both), (("enrol", ordinary), both)]
+        for command, expected in steps:
+            town.write(*command)
+            self.assertEqual(self.listed(), expected, command)
+
+        # A child that attends is a duplicate only while transfers are on (R46).
+        self.assertEqual(self.duplicates(withdrawn), (0, 0))
+        town.write("policy", "set", 1, "--by-wishes", "true", "--transfers", "true")
+        self.assertEqual(self.duplicates(withdrawn), (ordinary, special))
+        town.write("leave", ordinary)
+        self.assertEqual(self.listed(), [])
+
+    def test_a_family_is_not_told_of_other_applications(self) -> None:
+        family = self.join()
+        page = self.town.get(f"/api/v1/applications/{family.number}", Authorization=f"Receipt {family.code.digits}")
+        self.assertFalse([member for member in page[1]["family"] if member.startswith("duplicate")])
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -80,6 +80,7 @@ struct work_selection {
     const struct kz_machine *machine;
     const struct kz_change_index *changes;
     json_t *declining;
+    json_t *two_places;
     int32_t today;
     int32_t due_by;
     uint32_t live[YEARS]; /* The number of live applications of each birth year. */
@@ -130,6 +131,25 @@ static void add_if_declining(const struct work_selection *selection,
     (void)json_array_append_new(selection->declining, row);
 }
 
+/* Lists a child that holds a place in both queues (R42), under its correctional application. */
+static void add_if_two_places(const struct kz_machine *machine,
+                              const struct kz_application_view *special, json_t *rows)
+{
+    uint32_t territory = special->queue.territory;
+    struct kz_application_view live;
+
+    if (special->state != KZ_REFERRED && special->attends == 0) return;
+    uint64_t other =
+        kz_machine_find_child(machine, territory, KZ_ORDINARY, special->child, KZ_CHILD_DUPLICATE);
+    if (!kz_machine_application(machine, other, &live) || live.state != KZ_REFERRED)
+        other = kz_machine_find_child(machine, territory, KZ_ORDINARY, special->child,
+                                      KZ_CHILD_ATTENDS);
+    if (other == 0) return;
+    json_t *row = json_pack("{sI sI}", "application", (json_int_t)special->number, "ordinary",
+                            (json_int_t)other);
+    (void)json_array_append_new(rows, row);
+}
+
 static json_t *describe(void *context, const struct kz_application_view *application)
 {
     struct work_selection *selection = context;
@@ -139,6 +159,8 @@ static json_t *describe(void *context, const struct kz_application_view *applica
         selection->live[application->queue.birth_year - KZ_BIRTH_YEAR_MIN]++;
         add_if_declining(selection, application);
     }
+    if (application->queue.kind == KZ_CORRECTIONAL)
+        add_if_two_places(selection->machine, application, selection->two_places);
     return reason == NULL ? NULL : kz_work_row(application, reason);
 }
 
@@ -151,6 +173,7 @@ json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
     struct work_selection selection = {.machine = view->machine,
                                        .changes = view->changes,
                                        .declining = json_array(),
+                                       .two_places = json_array(),
                                        .today = local.date,
                                        .due_by = local.date + 1};
     while (selection.due_by < local.date + DAYS_OFF_MAX &&
@@ -168,6 +191,7 @@ json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
     (void)json_object_set_new(list, "due_by", kz_json_date(selection.due_by));
     (void)json_object_set_new(list, "live", years);
     (void)json_object_set_new(list, "declining", selection.declining);
+    (void)json_object_set_new(list, "two_places", selection.two_places);
     return list;
 }
 

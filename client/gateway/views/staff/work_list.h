@@ -10,7 +10,7 @@
 struct kz_work_page {
     uint32_t territory;
     struct kz_page_request bounds;
-    /* Returns a new row for APPLICATION, which is live or has wishes, or NULL to omit it. */
+    /* Returns a new row for APPLICATION, which `skips_settled` lets pass, or NULL to omit it. */
     json_t *(*describe)(void *context, const struct kz_application_view *application);
     void *context;
 };

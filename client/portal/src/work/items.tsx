@@ -13,8 +13,6 @@ import { begin, t } from "../words/say";
 import { itemsOf, type NameOf, type WorkItem, type WorkPage } from "./pages";
 import { Rows, Section, type SectionProps } from "./section";
 
-export const FIRST_ROWS = 10;
-
 interface ItemsProps extends Omit<SectionProps, "count" | "problem"> {
   read: Read<WorkPage[]>;
   /** The reasons of the items that belong here. */
@@ -48,7 +46,7 @@ export function Items({ read: { value: pages, problem }, about, now, nameOf, act
   }
   return (
     <Section {...section} count={pages && items.length} problem={problem}>
-      <Rows rows={items} first={FIRST_ROWS} detailOf={detailOf} />
+      <Rows rows={items} detailOf={detailOf} />
       {children}
       <Way icon="save" onClick={saveTable}>
         {words.save}

@@ -10,31 +10,31 @@ import { Button, Way } from "../parts/button";
 import { Pending } from "../parts/failed";
 import { t } from "../words/say";
 
+const FIRST_ROWS = 10;
 const MORE_ROWS = 100;
 
 export interface SectionProps {
   id: string;
   title: string;
-  /** What the section lists. It is shown unless the section is empty. */
+  /** What the section lists. */
   how: string;
-  /** Missing until the list has been read. */
+  /** Missing until the list has been read. With 0, the section is left out. */
   count?: number;
   problem?: Problem;
-  again: () => void;
-  /** Shown only if the section is not empty. */
+  again?: () => void;
   children?: ComponentChildren;
 }
 
-export const Section = ({ id, title, how, count, problem, again, children }: SectionProps): JSX.Element => (
+export const Section = ({ id, title, how, count, problem, again, children }: SectionProps): JSX.Element | false => count !== 0 && (
   <section id={id}>
     <h2>{count === undefined ? title : t(words.counted, { title, n: count })}</h2>
-    {count === undefined ? <Pending problem={problem} again={again} /> : <p>{count > 0 ? how : words.none}</p>}
-    {Boolean(count) && children}
+    {count === undefined ? <Pending problem={problem} again={again!} /> : <p>{how}</p>}
+    {count && children}
   </section>
 );
 
 /** Shows the FIRST rows, and more on request. */
-export function Rows<Row extends { application: number }>({ rows, first, detailOf }: { rows: Row[]; first: number; detailOf: (row: Row) => string }): JSX.Element {
+export function Rows<Row extends { application: number }>({ rows, first = FIRST_ROWS, detailOf }: { rows: Row[]; first?: number; detailOf: (row: Row) => string }): JSX.Element {
   const [limit, setLimit] = useState(first);
   return (
     <>

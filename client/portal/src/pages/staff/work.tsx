@@ -17,7 +17,7 @@ import { useRead } from "../../staff/read";
 import { type Scope, staffPage, TerritoryGate } from "../../staff/territoryGate";
 import { dayMonth } from "../../words/dates";
 import { count, t } from "../../words/say";
-import { FIRST_ROWS, Items } from "../../work/items";
+import { Items } from "../../work/items";
 import { type Lapsed, Lapses } from "../../work/lapses";
 import { type LedgerPage, type NameOf, readAll } from "../../work/pages";
 import { Renewals } from "../../work/renewals";
@@ -63,29 +63,26 @@ function WorkList(scope: Scope): JSX.Element {
   if (undoing) return <Renewals rows={undoing} scope={scope} onClose={closeRenewals} />;
   if (!work.value) return <Pending {...work} again={again} />;
   const dueBy = dayMonth(work.value[0].due_by, now);
+  const lacksNotifier = unreached.problem?.type === "not_found";
+  const twice = work.value.flatMap((page) => page.two_places ?? []);
   return (
     <>
-      <div class="columns">
-        <div>
-          <Items id="deadline" title={words.deadline} how={t(words.deadline_how, { date: dueBy })} read={work} about={["deadline"]} {...common} />
-          <Lapses read={lapses} again={again} nameOf={nameOf} onUndo={setUndoing} />
-          {unreached.problem?.type === "not_found" ? (
-            <section id="unreached">
-              <p class="notice">{words.no_notifier}</p>
-            </section>
-          ) : (
-            <Items id="unreached" title={words.unreached} how={words.unreached_how} read={unreached} about={["failed", "trying", "no_address"]} {...common} />
-          )}
-        </div>
-        <div>
-          <Items id="closed" title={words.closed} how={words.closed_how} read={work} about={["closed_referral", "closed_list"]} {...common} />
-          <Items id="irregular" title={words.irregular} how={words.irregular_how} read={irregular} about={["territory_closed", "birth_year_closed", "before_opening"]} actions={IRREGULAR_ACTIONS} {...common}>
-            <p>{t(words.irregular_keep, { correct: desk.correct })}</p>
-          </Items>
-          <Declining pages={work.value} now={now} again={again} />
-          <SchoolAge pages={work.value} scope={scope} again={again} />
-        </div>
+      <div class="columns work">
+        <Items id="deadline" title={words.deadline} how={t(words.deadline_how, { date: dueBy })} read={work} about={["deadline"]} {...common} />
+        <Lapses read={lapses} again={again} nameOf={nameOf} onUndo={setUndoing} />
+        {!lacksNotifier && <Items id="unreached" title={words.unreached} how={words.unreached_how} read={unreached} about={["failed", "trying", "no_address"]} {...common} />}
+        <Items id="closed" title={words.closed} how={words.closed_how} read={work} about={["closed_referral", "closed_list"]} {...common} />
+        <Items id="irregular" title={words.irregular} how={words.irregular_how} read={irregular} about={["territory_closed", "birth_year_closed", "before_opening"]} actions={IRREGULAR_ACTIONS} {...common}>
+          <p>{t(words.irregular_keep, { correct: desk.correct })}</p>
+        </Items>
+        <Section id="two-places" title={words.two_places} how={words.two_places_how} count={twice.length}>
+          <Rows rows={twice} detailOf={(row) => t(words.ordinary, { number: `${row.ordinary}` })} />
+        </Section>
+        <Declining pages={work.value} now={now} />
+        <SchoolAge pages={work.value} scope={scope} />
       </div>
+      <p class="if-empty">{words.none}</p>
+      {lacksNotifier && <p class="notice">{words.no_notifier}</p>}
       <Way icon="undo" onClick={again}>
         {words.refresh}
       </Way>
@@ -93,25 +90,25 @@ function WorkList(scope: Scope): JSX.Element {
   );
 }
 
-function Declining({ pages, now, again }: { pages: LedgerPage[]; now: string; again: () => void }): JSX.Element {
+function Declining({ pages, now }: { pages: LedgerPage[]; now: string }): JSX.Element {
   const rows = pages.flatMap(({ declining = [] }) => declining).sort((a, b) => b.count - a.count);
   const detailOf = (row: (typeof rows)[number]): string =>
     `${row.birth_year} · ${t(words.declines, { n: row.count, date: dayMonth(row.date, now) })}`;
   return (
-    <Section id="declining" title={words.declining} how={words.declining_how} count={rows.length} again={again}>
-      <Rows rows={rows} first={FIRST_ROWS} detailOf={detailOf} />
+    <Section id="declining" title={words.declining} how={words.declining_how} count={rows.length}>
+      <Rows rows={rows} detailOf={detailOf} />
     </Section>
   );
 }
 
-function SchoolAge({ pages, scope: { actor, territory }, again }: { pages: LedgerPage[]; scope: Scope; again: () => void }): JSX.Element {
+function SchoolAge({ pages, scope: { actor, territory } }: { pages: LedgerPage[]; scope: Scope }): JSX.Element {
   const counts = new Map<number, number>();
   for (const { birth_year, count: n } of pages.flatMap(({ live }) => live)) {
     if (isSchoolAge(birth_year, territory.now)) counts.set(birth_year, (counts.get(birth_year) ?? 0) + n);
   }
   const years = [...counts].sort(([a], [b]) => a - b);
   return (
-    <Section id="school" title={words.school} how={words.school_how} count={years.reduce((sum, [, n]) => sum + n, 0)} again={again}>
+    <Section id="school" title={words.school} how={words.school_how} count={years.reduce((sum, [, n]) => sum + n, 0)}>
       <Facts facts={years.map(([year, n]) => [t(words.born, { year: String(year) }), count(n)])} />
       {actor.role === "administrator" && <Button href={staffPage("years", territory.territory)}>{words.close_year}</Button>}
     </Section>
