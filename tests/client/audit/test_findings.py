@@ -147,13 +147,13 @@ class Findings(audit.Case):
         revoked = ledger.add("revoke", actor=2, application=second)
         self.assertEqual(self.found(ledger), {
             "A changed date of application": [redated], "Linked children of one family": [twins],
-            "A referral to a place that does not exist": [revoked], "More time for the papers": [extended],
+            "A revoked referral": [revoked], "More time for the papers": [extended],
         })
         said = self.expect(0, "findings", "--data", self.data).out
         self.assertRegex(said, r"administrator 1: Change of the date of application, № \d+, .*: 2026-10-24 → 2026-09-14, paper")
         self.assertIn(f"clerk 2: Link between children of one family, № {first}, № {second}, paper shown [", said)
         self.assertIn("last day: 2026-11-10 [", said)
-        self.assertRegex(said, r"clerk 2: Referral to a missing place cancelled, № \d+, =Ақбота")
+        self.assertRegex(said, r"clerk 2: Referral revoked, № \d+, =Ақбота")
 
     def test_refused_entries_are_told_by_their_author(self):
         ledger = Ledger()

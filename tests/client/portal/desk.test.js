@@ -244,6 +244,72 @@ test("a clerk is not told to revoke again if the child has a new referral before
   assert.deepEqual(written, [[`${NUMBER}/revoke`]]);
 });
 
+test("a kindergarten's refusal of an ordinary child costs no turn, and takes it off the family's list", async () => {
+  const { answers, written } = makeTown([referred(NUMBER, { wishes: [3, 1], by_grant: true })]);
+  answers["kindergartens/3"].places = [];
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.unsuitable);
+    for (const text of [outcome.unsuitable_first, outcome.choose_another, unsuitable.seen]) await sees(page, text);
+    await submit(page);
+    await sees(page, desk.written);
+  });
+  assert.deepEqual(written, [[`${NUMBER}/revoke`], [`${NUMBER}/wish`, 1]]);
+});
+
+test("a form whose act would be a duplicate names the other application and promises nothing", async () => {
+  const duplicates = { duplicate_ordinary: TWIN, duplicate_correctional: THIRD };
+  const children = [child(NUMBER, duplicates, { state: "withdrawn", position: 0 }), child(TWIN, duplicates)];
+  const { answers } = makeTown(children);
+  answers["applications/search"].applications = [children[1]];
+  await work(PATH, answers, async (page) => {
+    const names = async (number) => {
+      const notice = (await page.innerText("#then")).replace(/\s/g, " ");
+      assert.equal(notice, desk.duplicate.replace("{number}", number));
+      assert.ok(await page.isDisabled("form.card .filled"));
+    };
+    await open(page, desk.reinstate);
+    await names(TWIN);
+    await open(page, desk.correct, TWIN);
+    assert.ok(await page.isEnabled("form.card .filled"));
+    await page.locator("form.card label", { hasText: /special/i }).click();
+    await names(THIRD);
+    await open(page, desk.new, IIN);
+    await names(TWIN);
+  });
+});
+
+test("the work list leaves out its empty sections, but not one that could not be read", async () => {
+  const { answers } = makeTown([]);
+  const { work: words } = read("work", "en");
+  const empty = { applications: [], next: null };
+  answers["territories/1/work"] = { ...empty, due_by: "2026-11-25", live: [], two_places: [] };
+  answers["territories/1/work/irregular"] = empty;
+  answers["territories/1/contacts/unreached"] = empty;
+  await work("/en/staff/work", answers, async (page) => {
+    const sections = () => page.locator(".work > section").evaluateAll((all) => all.map(({ id }) => id));
+    const refresh = async (expected) => {
+      await button(page, words.refresh).click();
+      await page.locator(expected).waitFor();
+      await settle(page);
+      assert.ok(await page.getByText(words.none).isHidden());
+    };
+    await page.setViewportSize({ width: 1366, height: 768 });
+    await sees(page, words.none);
+    assert.deepEqual(await sections(), []);
+    assert.ok((await page.locator(".body").boundingBox()).y < 768 / 3);
+
+    answers["territories/1/work/irregular"] = refusal(403, "not_allowed");
+    await refresh("#irregular [role=alert]");
+    assert.deepEqual(await sections(), ["irregular"]);
+
+    answers["territories/1/work/irregular"] = empty;
+    answers["territories/1/work"].two_places = [{ application: NUMBER, ordinary: TWIN }];
+    await refresh("#two-places");
+    assert.deepEqual(await sections(), ["two-places"]);
+    assert.match(await page.innerText("#two-places a"), new RegExp(`${NUMBER}[^]*${TWIN}`));
+  });
+});
+
 test("the form and the slip for a new code say what is erased, and the slip outlasts the next act", async () => {
   const { answers, state } = makeTown([child(NUMBER, { wishes: [1, 3] })]);
   await work(PATH, answers, async (page) => {

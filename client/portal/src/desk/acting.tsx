@@ -39,6 +39,7 @@ export function Acting({ act, ...form }: FormProps & { act: Simple }) {
   const [typed, setTyped] = useState("");
   const day = readDay(typed);
   const told = useTold(act === "ready" || act === "reinstate" ? moving(application, application, application.category) : undefined);
+  const duplicate = act === "reinstate" && application.family?.[`duplicate_${application.kind}`];
   const wrongDay = act === "extend" && whyNotBetween(day, extendedDays(application));
   const calendar = useAsk<Schemas["Calendar"]>(act === "extend" ? `territories/${application.territory}/calendar` : null).value;
 
@@ -72,6 +73,7 @@ export function Acting({ act, ...form }: FormProps & { act: Simple }) {
         paragraphs(outcomeOf({ type: act }, form)),
         (told.joining || told.problem) && <Consequence application={application} told={told} />,
       ]}
+      duplicate={duplicate !== application.application && duplicate}
       seen={SEEN[act] ?? desk.seen_child}
       onWrite={write}
     >

@@ -29,9 +29,9 @@ test("each state has its actions, and at most one likely action", () => {
     [child("waiting"), "wish", "attend wish rest reclassify twin withdraw correct secret"],
     [child("called"), "claim", "claim rest reclassify twin withdraw correct secret"],
     [child("resting", { twins: [7] }), "ready", "attend wish ready postpone reclassify twin part withdraw correct secret"],
-    [child("referred", { last_day: "2026-12-01" }), "extend", "extend decline revoke twin withdraw correct secret"],
-    [child("referred", { last_day: "2026-12-01", extended: true }), undefined, "decline revoke twin withdraw correct secret"],
-    [child("referred", { last_day: "2026-12-24" }), undefined, "decline revoke twin withdraw correct secret"],
+    [child("referred", { last_day: "2026-12-01" }), "extend", "extend decline revoke unsuitable twin withdraw correct secret"],
+    [child("referred", { last_day: "2026-12-01", extended: true }), undefined, "decline revoke unsuitable twin withdraw correct secret"],
+    [child("referred", { last_day: "2026-12-24" }), undefined, "decline revoke unsuitable twin withdraw correct secret"],
     [child("paused", { lapse }), "renew", "renew reclassify twin withdraw correct secret"],
     [child("enrolled"), undefined, "attend reinstate"],
     [child("enrolled", { attends: 1, twins: [7] }), "transfer_wish", "transfer_wish leave reinstate secret"],
@@ -56,7 +56,7 @@ test("the role, the town and the version of the rules add and remove actions", (
   assert.equal(difference(child("enrolled", { attends: 1 }), { settings: undefined }), "");
   assert.equal(difference({ ...child("referred"), category: "first_priority" }, { rules: 5 }), "-reclassify -correct");
   assert.equal(difference(child("resting"), { rules: 4 }), "-attend -postpone");
-  assert.equal(difference(child("referred"), { rules: 3 }), "-extend -revoke -twin -correct");
+  assert.equal(difference(child("referred"), { rules: 3 }), "-extend -revoke -unsuitable -twin -correct");
 });
 
 test("a hint names only somebody who could act", () => {

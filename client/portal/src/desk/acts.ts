@@ -61,7 +61,7 @@ export function actsOf(application: Application, office: Office): Act[] {
     transfer_wish: attends && !transfer && (settings?.transfers !== false || wishesOf(application).length > 0),
     transfer_decline: transfer,
     revoke: rules >= 4 && (is("referred") || transfer?.single),
-    unsuitable: rules >= 4 && is("referred") && application.kind === "correctional",
+    unsuitable: rules >= 4 && is("referred"),
     attend: rules >= 5 && is("waiting", "resting", "enrolled") && !attends,
     leave: attends && !transfer,
     wish: takesWishes(application) && family?.wishes,

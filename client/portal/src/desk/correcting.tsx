@@ -48,6 +48,7 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
         paragraphs(outcomeOf({ type: act, changesQueue, lowers: isAdverse, cancels }, form)),
         (told.joining || told.problem) && <Consequence application={application} told={told} />,
       ]}
+      duplicate={kind !== application.kind && family?.[`duplicate_${kind}`]}
       seen={needsPaper ? desk.seen_privilege : desk.seen_child}
       label={hasOffer && cancels ? words[`write_${state}`] : undefined}
       onWrite={write}

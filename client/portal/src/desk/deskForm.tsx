@@ -12,6 +12,7 @@ import { useAction } from "../staff/action";
 import { Refused } from "../staff/refused";
 import type { Writing } from "../staff/writing";
 import { oneLine } from "../words/line";
+import { t } from "../words/say";
 import { Paper } from "./fields";
 
 export interface DeskFormProps {
@@ -24,6 +25,8 @@ export interface DeskFormProps {
   /** The label of the field for a document, if the form needs one. */
   paper?: string | false;
   then?: ComponentChildren;
+  /** The application that makes the act a duplicate. Its notice replaces `then`. */
+  duplicate?: number | false;
   /** What the clerk vouches for. */
   seen?: string | false;
   /** Sentences that replace the gateway's, by the type of the refusal. */
@@ -38,7 +41,7 @@ export interface DeskFormProps {
   children?: (errorOf: (id: string) => string | undefined) => ComponentChildren;
 }
 
-export function DeskForm({ title, writing, town, wrong, paper, then, seen, better, isWaiting, label = desk.write, onWrite, onClose, children }: DeskFormProps): JSX.Element {
+export function DeskForm({ title, writing, town, wrong, paper, then, duplicate, seen, better, isWaiting, label = desk.write, onWrite, onClose, children }: DeskFormProps): JSX.Element {
   const [typed, setTyped] = useState("");
   const [isSeen, setSeen] = useState(false);
   const { problem, run } = useAction();
@@ -67,11 +70,11 @@ export function DeskForm({ title, writing, town, wrong, paper, then, seen, bette
       {children?.(errorOf)}
       {paper && <Paper label={paper} value={typed} onInput={setTyped} error={errorOf("paper")} />}
       <div id="then" role="status">
-        <div class="notice">{then}</div>
+        <div class="notice">{duplicate ? <p>{t(desk.duplicate, { number: String(duplicate) })}</p> : then}</div>
       </div>
       {seen && <Checkbox id="seen" label={seen} isChecked={isSeen} onChange={setSeen} error={errorOf("seen")} />}
       <Refused problem={problem ?? writing.problem} town={problem ? undefined : town} better={better} />
-      <Button filled disabled={writing.isBusy || isWaiting}>
+      <Button filled disabled={writing.isBusy || isWaiting || Boolean(duplicate)}>
         {label}
       </Button>
       <Button disabled={writing.isBusy} onClick={onClose}>

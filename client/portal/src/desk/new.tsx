@@ -5,7 +5,7 @@ import { button, category as categories } from "words";
 import { contact as contactWords, desk, identity as identityWords, outcome } from "words/desk";
 import { staff } from "words/staff";
 
-import type { Category, Territory } from "../data/answers";
+import type { Application, Category, Territory } from "../data/answers";
 import type { Asked } from "../data/ask";
 import { useNotifications, useRules } from "../data/config";
 import { birthOf, isAdult } from "../data/iin";
@@ -38,6 +38,7 @@ interface NewProps {
   identity: Identity;
   /** The child's pseudonym, for the record. */
   child: string;
+  existing: Application[];
   towns: Towns;
   /** The chosen one of `towns`. `writing` signs with the device's actor for it. */
   territory?: number;
@@ -79,7 +80,7 @@ interface FormProps extends Omit<NewProps, "towns" | "territory" | "town" | "onT
   choice: ComponentChildren;
 }
 
-function Form({ identity, child, town, isLoading, choice, writing, onDone, onClose }: FormProps) {
+function Form({ identity, child, existing, town, isLoading, choice, writing, onDone, onClose }: FormProps) {
   const { iin } = identity;
   const seemsAdult = iin !== undefined && isAdult(iin);
   const [isChild, setChild] = useState(false);
@@ -112,6 +113,7 @@ function Form({ identity, child, town, isLoading, choice, writing, onDone, onClo
     date: wrongDay,
     ...(hasContact && wrongInContact(contact)),
   };
+  const duplicate = existing.find((one) => one.territory === town.territory)?.family?.[`duplicate_${queue.kind}`];
   const isDated = day !== undefined && !wrongDay;
   const then = [
     paragraphs([isDated && t(desk.date, { date: fullDate(day) })]),
@@ -141,7 +143,7 @@ function Form({ identity, child, town, isLoading, choice, writing, onDone, onClo
   }
 
   return (
-    <DeskForm title={desk.new} writing={writing} town={town.name} wrong={wrong} then={then} seen={needsPaper ? desk.seen_privilege : desk.seen_child} isWaiting={isLoading} onWrite={enter} onClose={onClose}>
+    <DeskForm title={desk.new} writing={writing} town={town.name} wrong={wrong} then={then} duplicate={duplicate} seen={needsPaper ? desk.seen_privilege : desk.seen_child} isWaiting={isLoading} onWrite={enter} onClose={onClose}>
       {(errorOf) => (
         <>
           {identity.document && <p class="notice note">{t(identityWords.by_document, { document: identity.document })}</p>}

@@ -30,7 +30,7 @@ test("a declined kindergarten leaves the list, and its place returns unless it i
 
 test("an unsuitable group leaves the list, and costs no turn", () => {
   const family = { kindergarten: 1, wishes: [1], by_grant: true, unused: 2 };
-  assert.deepEqual(say({ type: "unsuitable" }, "referred", family), [REFERRAL, naming(lost.list, 1), outcome.unsuitable_first, desk.list_first]);
+  assert.deepEqual(say({ type: "unsuitable" }, "referred", family), [REFERRAL, naming(lost.list, 1), outcome.unsuitable_first, desk.list_first, outcome.choose_another]);
 });
 
 test("the decline that reaches the limit of unused turns leads to a rest", () => {

@@ -66,7 +66,7 @@ function revoke(circumstances: Circumstances): Sentences {
 function unsuitable(circumstances: Circumstances, action: Action): Sentences {
   const { application } = circumstances;
   const waiting = application.family?.by_grant ? outcome.unsuitable_first : outcome.unsuitable_again;
-  return [waiting, ...prospects(listAfter(action, application), circumstances)];
+  return [waiting, ...prospects(listAfter(action, application), circumstances), outcome.choose_another];
 }
 
 function correct(circumstances: Circumstances, action: Action): Sentences {

@@ -38,7 +38,7 @@ export function Resting(form: FormProps): JSX.Element {
       seen={desk.seen_child}
       onWrite={write}
     >
-      {(errorOf) => rules >= 5 && <Field id="date" label={words.until} hint={isOnBreak ? desk.date_form : words.until_optional} value={typed} onInput={setTyped} error={errorOf("date")} maxLength={30} />}
+      {(errorOf) => rules >= 5 && <Field id="date" label={words.until} hint={`${words.return_early} ${isOnBreak ? desk.date_form : words.until_optional}`} value={typed} onInput={setTyped} error={errorOf("date")} maxLength={30} />}
     </ActForm>
   );
 }

@@ -249,6 +249,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
                 <NewApplication
                   identity={result.identity!}
                   child={result.child!}
+                  existing={result.applications}
                   towns={towns}
                   territory={newTerritory}
                   town={newTown}

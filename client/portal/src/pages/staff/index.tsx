@@ -61,6 +61,7 @@ export function Page() {
         <section>
           <h2>{staff.digits}</h2>
           <Digits hash={session.key.hash} />
+          <p class="note">{staff.shared}</p>
           <KeyAtRisk />
           <PasteLink />
         </section>
