@@ -38,7 +38,7 @@ static bool is_wanted(const struct kz_machine *machine, const struct kz_applicat
     struct kz_queue_id queue = kz_queue_at(machine, application->queue)->id;
 
     KZ_ASSERT(queue.territory == search->territory);
-    if (search->skips_settled && kz_attends(application) &&
+    if (search->skips_settled && queue.kind == KZ_ORDINARY && kz_attends(application) &&
         kz_preferences_of(machine, slot)->count == 0)
         return false;
     return queue.birth_year >= search->born_from && queue.birth_year <= search->born_to &&

@@ -18,6 +18,19 @@ static unsigned duplicates_in(const struct kz_machine *machine, uint32_t territo
     return KZ_MATCH_LIVE | (has_transfers ? KZ_MATCH_ATTENDS_OPEN : 0U);
 }
 
+uint64_t kz_machine_find_child(const struct kz_machine *machine, uint32_t territory, uint8_t kind,
+                               const uint8_t child[static KZ_ID_SIZE], enum kz_child_query query)
+{
+    struct kz_child_key key = {child, kz_territory_find(machine, territory), kind, KZ_NO_SLOT};
+    if (key.territory == KZ_NO_SLOT) return 0;
+
+    unsigned matches =
+        query == KZ_CHILD_ATTENDS ? KZ_MATCH_ATTENDS_OPEN : duplicates_in(machine, key.territory);
+    uint32_t slot = kz_child_find(machine, key, matches & KZ_MATCH_ATTENDS, NULL);
+    if (slot == KZ_NO_SLOT) slot = kz_child_find(machine, key, matches, NULL);
+    return slot == KZ_NO_SLOT ? 0 : kz_application_at(machine, slot)->number;
+}
+
 /* Returns true if an application is dated before the child's BIRTH_YEAR. APPLIED_AT is converted to
  * a date in the territory's time zone. Versions 1 to 3 of the rules allow such dates, so the
  * function always returns false under them. */

@@ -56,14 +56,6 @@ bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
     return true;
 }
 
-bool kz_machine_has_place(const struct kz_machine *machine, uint32_t territory, uint8_t kind,
-                          const uint8_t child[static KZ_ID_SIZE])
-{
-    struct kz_child_key key = {child, kz_territory_find(machine, territory), kind, KZ_NO_SLOT};
-    return key.territory != KZ_NO_SLOT &&
-           kz_child_find(machine, key, KZ_MATCH_ATTENDS_OPEN, NULL) != KZ_NO_SLOT;
-}
-
 bool kz_machine_transfer(const struct kz_machine *machine, uint64_t number,
                          struct kz_transfer_fields *out_members)
 {

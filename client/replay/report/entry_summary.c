@@ -171,11 +171,11 @@ static bool has_place(const struct kz_machine *machine, const struct kz_entry *e
         policy.transfers != KZ_SETTING_ON)
         return false;
     if (entry->type == KZ_APPLICATION)
-        return kz_machine_has_place(machine, action->territory, entry->application.kind,
-                                    entry->application.child);
+        return kz_machine_find_child(machine, action->territory, entry->application.kind,
+                                     entry->application.child, KZ_CHILD_ATTENDS);
     if (!kz_machine_application(machine, action->application, &view)) return false;
     uint8_t kind = entry->type == KZ_CORRECT ? entry->correct.kind : view.queue.kind;
-    return kz_machine_has_place(machine, action->territory, kind, view.child);
+    return kz_machine_find_child(machine, action->territory, kind, view.child, KZ_CHILD_ATTENDS);
 }
 
 static const char *result_key_of(const struct kz_machine *machine, const struct kz_entry *entry,

@@ -69,23 +69,12 @@ static const char *why_wrong_state(const struct kz_view *view, const struct kz_e
     return has_offer && may_cancel(command, application) ? "needs_cancel" : NULL;
 }
 
-/* Returns true if R46 makes an application of CHILD in QUEUE a duplicate. */
-static bool has_place(const struct kz_machine *machine, struct kz_queue_id queue,
-                      const uint8_t child[static KZ_ID_SIZE])
-{
-    struct kz_territory_fields territory;
-    struct kz_policy_fields policy;
-
-    return kz_machine_territory(machine, queue.territory, &territory, &policy) &&
-           policy.transfers == KZ_SETTING_ON &&
-           kz_machine_has_place(machine, queue.territory, queue.kind, child);
-}
-
 static const char *why_duplicate(const struct kz_machine *machine, const struct kz_entry *command,
                                  const struct kz_application_view *application)
 {
     struct kz_queue_id queue = application->queue;
     const uint8_t *child = application->child;
+    struct kz_application_view other;
 
     if (command->type == KZ_IDENTIFY) return "child_known";
     if (command->type == KZ_ATTEND) return "attends_already";
@@ -97,7 +86,10 @@ static const char *why_duplicate(const struct kz_machine *machine, const struct 
         queue.kind = command->application.kind;
         child = command->application.child;
     }
-    return has_place(machine, queue, child) ? "has_place" : NULL;
+    uint64_t number =
+        kz_machine_find_child(machine, queue.territory, queue.kind, child, KZ_CHILD_DUPLICATE);
+    if (!kz_machine_application(machine, number, &other)) return NULL;
+    return other.attends != 0 ? "has_place" : NULL;
 }
 
 static bool lacks_wishes(const struct kz_machine *machine, const struct kz_policy_fields *wanted)
