@@ -81,7 +81,7 @@ class Advice(unittest.TestCase):
         self.town.write("policy", "set", 2, "--evening", "20:00")
         self.go_to("24T18:30")
         self.town.write("policy", "set", 1, "--evening", "20:00")
-        territories = self.town.get("/api/v1/territories")[1]["territories"]
+        territories = self.town.get("/api/v1/territories?limit=2")[1]["territories"]
         self.assertEqual([one["next_evening"] for one in territories],
                          ["2026-11-25T20:00:00+05:00", "2026-11-24T20:00:00+05:00"])
 

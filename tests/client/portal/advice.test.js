@@ -48,7 +48,7 @@ test("an open place is the next step on every page, and hides no other task", as
     assert.match(await textOf(page, ".next"), ENDS);
     assert.deepEqual(await findBarriers(page), []);
 
-    await follow(page.locator(".filled"));
+    await follow(page.locator(".next .filled"));
     assert.match(await textOf(page, ".next"), /^Some places are open to all.* tomorrow/);
     await page.locator(".places > li").first().getByRole("button", { name: "Choose" }).click();
     await page.getByText(ENDS).waitFor();

@@ -8,7 +8,7 @@ import { openView, settle } from "./chromium.js";
 import "./codes.js";
 import "./pending.js";
 import "./wishes.js";
-import { accepted, called, claimed, CODE, created, family, NUMBER, town, waiting } from "./town.js";
+import { accepted, called, claimed, CODE, created, family, NUMBER, openPlaces, town, waiting } from "./town.js";
 
 /** All that the browser keeps for the portal. */
 const remembered = () => JSON.stringify({ ...sessionStorage, ...localStorage });
@@ -183,7 +183,7 @@ test("children of one phone are told apart by their numbers, or by names that st
 
 /** A town with 1 place for this family's call, 9 for others', and 1 that is open to all. */
 function callFamily() {
-  const answers = town({ [`applications/${NUMBER}`]: { ...called, family } });
+  const answers = town({ [`applications/${NUMBER}`]: { ...called, family: { ...family, ...openPlaces(1) } } });
   const [own] = answers.bulletins.lists;
   const list = (fields, free) => ({ ...own, ...fields, free, places: [{ kindergarten: 1, free }] });
   const lists = [list({ state: "open", bulletin: null }, 1), list({ bulletin: 211300 }, 9), list({}, 1)];

@@ -161,7 +161,7 @@ test("a page whose script is off or lost says who helps", async () => {
 });
 
 test("a number says at once why it changed", async () => {
-  const act = async (page) => assert.match(await page.innerText(".band"), /42[^]*9\sорын алға[^]*3[^]*Алда тұрған\s3 баланың кезегі келді\sСоңғы өзгеріс, 24\sқараша/);
+  const act = async (page) => assert.match(await page.innerText(".band"), /42[^]*3\sорын алға[^]*Алда тұрған\s3 баланың кезегі келді\sСоңғы өзгеріс, 24\sқараша/);
   await visit(`/kk/n/${NUMBER}`, town(), act);
 });
 

@@ -311,13 +311,14 @@ test("the next step is not named while the addresses are being read", async () =
 test("an ordinary list without a group for the child's age is a task, and is not called complete unread", async () => {
   const { answers } = makeTown([1, 2]);
   const rows = [1, 2].map((kindergarten) => ({ kindergarten, group: "no", families: null }));
-  answers["territories/1/demand"].kindergartens = rows;
+  const DEMAND = "territories/1/demand?birth_year=2022&kind=ordinary";
+  answers[DEMAND].kindergartens = rows;
   await visit(PAGE, answers, async (page) => {
     await nextStep(page, "Выберите сад с группой для возраста ребёнка");
     rows[1].group = "unknown";
     await reload(page);
     await nextStep(page, NOTHING);
-    answers["territories/1/demand"] = refusal(500, "internal");
+    answers[DEMAND] = refusal(503, "busy");
     await reload(page);
     await nextStep(page, "Ждите своей очереди");
   }, { remembers: FAMILY });

@@ -188,7 +188,7 @@ export const town = (changed = {}) => ({
   territories: { index, territories: [territory] },
   "territories/1/kindergartens": { index, territory: 1, kindergartens },
   "territories/1/calendar": { index, territory: 1, from: DAY, to: "2026-12-04", days_off: WEEKEND, general_days_off: WEEKEND },
-  "territories/1/demand": { ...queue, as_of: null, kindergartens: [] },
+  "territories/1/demand?birth_year=2022&kind=ordinary": { ...queue, as_of: null, kindergartens: [] },
   "territories/1/queues": {
     index,
     territory: 1,

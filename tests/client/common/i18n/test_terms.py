@@ -30,6 +30,8 @@ RETIRED = {
         r"близнец": "двойняшки",
         r"всех территорий": "населённый пункт",
         r"заявление завершит": "будет закрыто",
+        r"приостановил (новые )?списки\b": "приостановил выдачу мест",
+        r"вызов\w* без ответа": "пропуск очереди",
     },
     "kk": {
         r"тәрбие тіл": "оқыту тілі",
@@ -45,12 +47,13 @@ RETIRED = {
         r"(барлық|басқа|әр|мұндай) аумақ|аумақта": "елді мекен",
         r"бүркеншік": "жасырын белгі",
         r"сағат\s+кезінде": "уақыты",
+        r"осы арада": "осы уақыт ішінде",
     },
 }
 
 PLACEHOLDER = re.compile(r"\{\w+\}")
 # Programs read these texts as headers and values in the auditors' CSV files, so they stay as they were released.
-CSV_VALUES = ("entry", "field", "journal", "notice", "report.returned", "result", "state_cell")
+CSV_VALUES = ("entry", "field", "journal", "notice", "report.returned", "report.unused", "result", "state_cell")
 
 
 class Terms(unittest.TestCase):
