@@ -43,8 +43,8 @@ test("an open place is the next step on every page, and hides no other task", as
   const { answers } = makeTown(openPlaces(5, true));
   await visit("/en/", answers, async (page) => {
     await follow(page.locator(".child", { hasText: TAKE }));
-    await page.locator('.next a[href="#telling"]').waitFor();
-    assert.deepEqual(await page.locator(".next h2").allInnerTexts(), [TAKE, "Where should we notify you?"]);
+    await page.locator('.next a[href="#telling"]', { hasText: "Where should we notify you?" }).waitFor();
+    assert.equal(await textOf(page, ".next h2"), TAKE);
     assert.match(await textOf(page, ".next"), ENDS);
     assert.deepEqual(await findBarriers(page), []);
 
@@ -76,7 +76,7 @@ test("an open place that is only an option has no control on the overview, but a
 test("a page names the next opening, and shows its places when it comes", async () => {
   const { answers, own } = makeTown(openPlaces(0, false, "2026-11-24T07:30:00+05:00"));
   await visit(PAGE, answers, async (page) => {
-    await page.getByText(/open to everybody today.*07:30/).waitFor();
+    await page.getByText(/open to all today.*07:30/).waitFor();
     own.as_of = "2026-11-24T07:29:59+05:00";
     await reload(page);
     Object.assign(own.family, openPlaces(2, true));

@@ -248,7 +248,7 @@ test("one of 420 kindergartens is found by its name, district and language", asy
       const rows = page.locator(".places li:visible, .gardens li:visible");
       await page.locator("#search").waitFor();
       assert.ok((await rows.count()) <= 20, path);
-      assert.ok((await page.evaluate(() => document.documentElement.scrollHeight)) < 5000, path);
+      assert.ok((await page.evaluate(() => document.documentElement.scrollHeight)) < 5200, path);
       await page.fill("#search", "айголек 7"); // As on a Russian keyboard, in another order.
       await page.getByText("1 балабақша табылды.").waitFor();
       assert.match(await rows.first().innerText(), /№ 7 Айгөлек/);

@@ -2,7 +2,7 @@
 /* What the tests of staff's pages share: a device whose key the town knows, and what only staff are answered. */
 import { BLANK, visit } from "./browser.js";
 import { settle } from "./chromium.js";
-import { called, NUMBER, town, waiting } from "./town.js";
+import { called, NUMBER, openPlaces, town, waiting } from "./town.js";
 
 export const IIN = "229999500015";
 const HASH = "7c1e0f6b2a9d4e58b3c67d10f2a4586e9b0c3d7e1f5a2b4c6d8e0f1a3b5c7d9e";
@@ -11,8 +11,8 @@ export const OTHER_HASH = HASH.replace("7c", "1c");
 export const actor = (role, more = {}) => ({ number: 41, role, territory: 1, kindergarten: 0, key_hash: HASH, ...more });
 export const nobody = { unused: 0, kindergarten: null, referral: null, last_day: null, by_grant: false };
 
-export const found = { ...waiting, family: nobody };
-export const foundCalled = { ...called, family: nobody };
+export const found = { ...waiting, family: { ...nobody, ...openPlaces() } };
+export const foundCalled = { ...called, family: found.family };
 export const own = {
   kindergarten: 3,
   name: "Айгөлек",

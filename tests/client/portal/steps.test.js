@@ -533,6 +533,7 @@ const REFERRAL = { kindergarten: 2, referral: 5, last_day: "2026-12-01" };
 const DECIDED = ["department", "own_referral_cancelled", "own_corrected"];
 const OPEN_STEP = openPlaces(12, true, "2026-11-27T07:00:00+05:00");
 const OPEN_OPTION = openPlaces(12, false, "2026-11-27T07:00:00+05:00");
+const OPENING = openPlaces(0, false, "2026-11-27T07:00:00+05:00");
 const FALLEN = { settings: { by_wishes: false }, own: { change: { days: 30, before: 30, after: 42, by: 12 } } };
 
 /** Each has a name, a state, the family's details (null without a code), and what else differs from makeTown(). */
@@ -555,6 +556,10 @@ const STATES = [
   ["open-place-changed-wishes", "waiting", { ...OPEN_STEP, changed_wishes: [1] }, { ...FALLEN, history: DECIDED }],
   ["option-first-tomorrow", "waiting", OPEN_OPTION, { ...FALLEN, addresses: [], own: { ...FALLEN.own, sentence: "first_tomorrow" } }],
   ["option-for-twins", "waiting", { ...OPEN_OPTION, twins: [TWIN] }, { ...FALLEN, addresses: [], history: DECIDED }],
+  ["option-while-waiting", "waiting", OPEN_OPTION, { ...FALLEN, history: DECIDED }],
+  ["next-opening", "waiting", OPENING, { ...FALLEN, history: DECIDED }],
+  ["next-opening-no-address", "waiting", OPENING, { ...FALLEN, addresses: [], history: DECIDED }],
+  ["late-morning", "waiting", OPENING, { ...FALLEN, addresses: [], own: { ...FALLEN.own, late: ["morning"] } }],
   ["option-by-wishes", "waiting", { ...OPEN_OPTION, passed_over: PASSED_OVER }, { history: DECIDED }],
   ["option-on-a-break", "resting", { ...OPEN_OPTION, lapse: LAPSE }, { history: ["rules", "own_lapsed"] }],
   ["no-code", "waiting", null, { settings: { by_wishes: false } }],

@@ -11,7 +11,6 @@ import { queueName } from "../number/standing";
 import { Confirm } from "../parts/confirm";
 import { describeTeaching } from "../parts/teaching";
 import { t } from "../words/say";
-import { describeTaking } from "./taking";
 import { nameOf } from "./whose";
 
 interface ClaimProps {
@@ -52,7 +51,8 @@ export function Claim({ child, application, isNamed, town, queue, claim, chosen,
           {isNamed && <p class="bold">{nameOf(child)}</p>}
           <p>{queueName(queue, town)}</p>
           <p>{describeTeaching(chosen, queue)}</p>
-          {application && application.state !== "called" && <p>{describeTaking(application)}</p>}
+          {application?.state !== "called" && <p>{places.ends_wait}</p>}
+          {!!application?.family?.twins?.length && <p>{places.one_twin}</p>}
           {application?.family && <Losses action={{ type: "claim" }} application={application} />}
           {places.choose_how}
         </Confirm>
