@@ -5,7 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { Application } from "./answers";
 import { ask, type Asked, useAsk } from "./ask";
 import { readCode } from "./code";
-import { keep, recall } from "./store";
+import { isOutdated, keep, recall } from "./store";
 
 export interface Child {
   application: number;
@@ -31,6 +31,7 @@ export const childOf = (application: number): Child | undefined =>
 
 /** Adds a child, or what is new about it. */
 export function keepChild(child: Child): boolean {
+  if (isOutdated()) return false; // A late answer must not bring a deleted code back.
   const all = allChildren();
   const at = all.findIndex(({ application }) => application === child.application);
   if (at < 0) all.push(child);

@@ -197,10 +197,10 @@ export function discard(name: string): void {
   forgetNotice(name);
 }
 
-/** Removes all changes of APPLICATION, because they contain its code, and their notices. */
-export function discardAll(application: number): void {
+/** Removes all writes that contain the CODE of APPLICATION, and their notices. */
+export function discardAll(application: number, code: string): void {
   const names = [...namesOf(KEPT).map((kept) => kept.slice(KEPT.length)), ...notices().map(({ name }) => name)];
-  names.filter((name) => name.endsWith(`.${application}`)).forEach(discard);
+  names.filter((name) => name.endsWith(`.${application}`) || recall<Written>(KEPT + name)?.drawn === code).forEach(discard);
 }
 
 /** Once a page: sends what waits, again as soon as there is a network, and heeds what other tabs did with it. */

@@ -52,6 +52,13 @@ export function forgetOldCopies(): void {
   for (const name of namesOf("towns.")) write(name);
 }
 
+const deletions = recall<number>("deletions");
+
+export const countDeletion = (): boolean => keep("deletions", (deletions ?? 0) + 1);
+
+/** Whether a family's code was deleted after this page was loaded. */
+export const isOutdated = (): boolean => recall("deletions") !== deletions;
+
 /** Whether the browser has refused to keep something. */
 export const isForgetful = (): boolean => unkept.size > 0;
 

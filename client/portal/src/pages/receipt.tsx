@@ -93,6 +93,7 @@ function Slip({ child, value, town, guidance }: SlipProps) {
           <section class="card slip">
             <p>{position.number}</p>
             <p class="application">{number}</p>
+            <p>{receipt.not_position}</p>
             {lines.map((line) => (
               <p key={line} class="quiet">
                 {line}
@@ -140,12 +141,12 @@ function Slip({ child, value, town, guidance }: SlipProps) {
           question={receipt.forget_question}
           act={receipt.forget_act}
           onYes={async () => {
-            await forgetChild(number);
-            location.assign(`/${language}/`);
+            await forgetChild(child);
+            location.replace(`/${language}/`);
           }}
           onNo={() => forget(false)}
         >
-          {receipt.forget_how}
+          {receipt.forget_how} {receipt.forget_history}
         </Confirm>
       ) : (
         <Way icon="phone" onClick={() => forget(true)}>

@@ -2,15 +2,24 @@
 import { type ComponentType, render } from "preact";
 
 import { sendKept } from "../data/sending";
-import { forgetOldCopies } from "../data/store";
+import { forgetOldCopies, isOutdated } from "../data/store";
 import { ignoreSecondTaps } from "./secondTap";
 import { followTranslation } from "./translated";
+
+/** Empties the page first, because a reload can take long. */
+function restart(page: HTMLElement): void {
+  render(null, page);
+  location.reload();
+}
 
 /** Takes over what build.js wrote into the page's file. */
 export function start(Page: ComponentType) {
   const page = document.getElementById("page")!;
   forgetOldCopies();
-  if (!IS_STAFF_PAGE) sendKept();
+  if (!IS_STAFF_PAGE) {
+    for (const event of ["pageshow", "storage"]) addEventListener(event, () => isOutdated() && restart(page));
+    sendKept();
+  }
   followTranslation(page);
   ignoreSecondTaps();
   render(<Page />, page);

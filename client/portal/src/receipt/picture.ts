@@ -35,8 +35,8 @@ export function savePicture(slip: Slip) {
   pen.fillStyle = "#fff";
   pen.fillRect(0, 0, WIDTH, HEIGHT);
   pen.fillStyle = "#14212b";
-  write(position.number, 80, 36);
-  write(String(slip.application), 190, 112, 700);
+  write(`${position.number}: ${slip.application}`, 110, 44, 700);
+  write(receipt.not_position, 160, 32);
   slip.lines.forEach((line, i) => write(line, 240 + 42 * i, 32));
   pen.setLineDash([14, 10]);
   pen.lineWidth = 3;
