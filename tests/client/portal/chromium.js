@@ -19,9 +19,12 @@ const FLAGS = [
   "--js-flags=--max-opt=1",
 ];
 
-/** Starts the program that this environment variable names. */
-export const launchBrowser = (variable = "CHROMIUM") =>
-  chromium.launch({ executablePath: process.env[variable] ?? "/usr/bin/chromium", args: FLAGS, timeout: TIMEOUT_MS });
+/** Playwright switches the back/forward cache off, because its locators do not work in a restored page. */
+export const WITH_PAGE_CACHE = { args: [...FLAGS, "--enable-bfcache"], ignoreDefaultArgs: ["--disable-back-forward-cache"] };
+
+/** Starts the program that this environment variable names. OPTIONS are those of Playwright's launch(). */
+export const launchBrowser = (variable = "CHROMIUM", options = {}) =>
+  chromium.launch({ executablePath: process.env[variable] ?? "/usr/bin/chromium", args: FLAGS, timeout: TIMEOUT_MS, ...options });
 
 /** Runs in each page, and counts the asynchronous operations that the portal has begun and finished. */
 function countOperations() {

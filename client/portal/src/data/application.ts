@@ -6,6 +6,10 @@ export const isLive = ({ state }: Application): boolean => state !== "enrolled" 
 
 export const wishesOf = ({ family }: Application): number[] => family?.wishes ?? [];
 
+/** Returns the kindergarten to which the family has to bring its documents, by a referral or by a transfer. */
+export const destinationOf = ({ family }: Application): number | null | undefined =>
+  family?.transfer?.destination ?? family?.kindergarten;
+
 /** Whether the notifier keeps the family's addresses and contact: in the queue, or with wishes for a transfer. */
 export const isReachable = (application: Application): boolean =>
   isLive(application) || wishesOf(application).length > 0;

@@ -10,7 +10,7 @@ import { isWholeOpen } from "../data/sections";
 import { Losses } from "../losses/list";
 import { Button, Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
-import { Deadline, Papers, Where } from "./place";
+import { Deadline, Details, Where } from "./place";
 import type { OwnSituation } from "./situation";
 
 export function Referral({ application, family: { kindergartens } }: OwnSituation) {
@@ -33,8 +33,7 @@ export function Referral({ application, family: { kindergartens } }: OwnSituatio
 
 export const ReferralDetails = (own: OwnSituation) => (
   <>
-    <Where application={own.application} kindergarten={own.application.family!.kindergarten} kindergartens={own.family.kindergartens} isFull />
-    <Papers {...own} />
+    <Details {...own} />
     {own.application.kind === "correctional" && <p>{referral.unsuitable}</p>}
     <Button icon="undo" disabled={own.sending.state !== "idle"} onClick={() => location.assign("#decline")}>
       {referral.unwanted}

@@ -1,25 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
 import { button, position } from "words";
-import { standing } from "words/families";
+import { help, how, standing } from "words/families";
 
 import type { Application, Changes } from "../data/answers";
 import { saveReminder } from "../data/files";
 import type { Situation } from "../number/situation";
 import { Way } from "../parts/button";
+import { ReferralSlip } from "../parts/referral";
 import { useShare } from "../parts/share";
 import { placesOf } from "../places/address";
 import { nearTime } from "../words/dates";
 import { t } from "../words/say";
 
 /** What is seldom needed, and changes nothing in the application. */
-export function Acts({ application, child, changes }: Situation) {
+export function Acts({ application, territory: town, child, changes, family }: Situation) {
   const { application: number, state, territory, birth_year: year, kind } = application;
   const isInQueue = state === "waiting" || state === "called";
   const [isCopied, share] = useShare(`${location.origin}/${language}/n/${number}`);
+  const receipt = `/${language}/receipt/${number}`;
+  const needsCode = state === "referred" && !child;
   return (
-    <div class="rows open screen">
-      <Way icon="phone" href={`/${language}/receipt/${number}`}>
+    <div class="rows open acts">
+      <Way icon="phone" href={receipt}>
         {position.receipt}
       </Way>
       {isInQueue && (
@@ -27,7 +30,7 @@ export function Acts({ application, child, changes }: Situation) {
           {button.check}
         </Way>
       )}
-      <Way icon="print" onClick={() => print()}>
+      <Way icon="print" {...(needsCode ? { href: receipt } : { onClick: () => print() })}>
         {button.print}
       </Way>
       <Way icon={isCopied ? "check" : "share"} onClick={share}>
@@ -53,6 +56,13 @@ export function Acts({ application, child, changes }: Situation) {
           {t(standing.twin, { n: String(twin) })}
         </Way>
       ))}
+      <Way icon="info" href={`/${language}/how`}>
+        {how.title}
+      </Way>
+      <Way icon="help" href={`/${language}/help`}>
+        {help.title}
+      </Way>
+      <ReferralSlip {...{ application, town }} kindergartens={family.kindergartens} />
     </div>
   );
 }

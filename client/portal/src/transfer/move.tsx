@@ -8,7 +8,7 @@ import { giving_up as words } from "words/losses";
 
 import { parentOf } from "../data/sections";
 import { Losses } from "../losses/list";
-import { Deadline, Papers, Where } from "../number/place";
+import { Deadline, Details, Where } from "../number/place";
 import type { OwnSituation } from "../number/situation";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
@@ -39,11 +39,10 @@ export function Move({ application, family }: OwnSituation): VNode {
 
 export function MoveDetails(own: OwnSituation): VNode {
   const { application, family: { kindergartens } } = own;
-  const { destination, confirmed, extended } = application.family!.transfer!;
+  const { confirmed, extended } = application.family!.transfer!;
   return (
     <>
-      <Where application={application} kindergarten={destination} kindergartens={kindergartens} isFull />
-      {!confirmed && <Papers {...own} />}
+      <Details {...own} />
       <p>
         {!confirmed && `${moving.unconfirmed} ${extended ? moving.extended : moving.extend}`} <b>{moving.uncertain}</b>{" "}
         {!kindergartens.isClosed(application.family!.attends!) && moving.keep}
