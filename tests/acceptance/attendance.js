@@ -136,7 +136,7 @@ test("the head confirms, the clerk declines for good, and the head learns that t
   await sees(head, fill(arrival.confirmed, { application: first }));
 
   await openForm(clerk, first, desk.transfer_decline);
-  await sees(clerk, attended.slip_confirmed);
+  await sees(clerk, read("families").referral_slip.transfer_confirmed);
   await clerk.getByLabel(attending.stop).check();
   await clerk.check("#quiet");
   const before = await town.index();

@@ -13,7 +13,7 @@ import { accepted, NUMBER, town } from "./town.js";
 
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => ({ ...read("staff", language), ...read("desk", language) });
-const { desk, attended, attending: forms, identity, lost, outcome, unavailable } = wordsOf("en");
+const { desk, attending: forms, identity, lost, outcome, unavailable } = wordsOf("en");
 const PATH = "/en/staff/desk";
 const PSEUDONYM = "ab".repeat(16);
 const [territory] = town().territories.territories;
@@ -160,7 +160,7 @@ test("a transfer is extended, declined with or without its other wishes, and rev
   const { answers, written } = makeTown(application, { role: "administrator" });
   await work(PATH, answers, async (page) => {
     await open(page, desk.extend);
-    await sees(page.locator(".slip"), attended.slip_certain);
+    await sees(page.locator(".slip"), read("families", "en").referral_slip.transfer_certain);
     await page.fill("#date", "1.12.2026");
     await submit(page);
     await sees(page.locator(".summary"), /2\sDecember\s2026 – /);

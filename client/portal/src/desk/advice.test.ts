@@ -3,12 +3,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { attended, desk, slip_next as steps } from "words/desk";
+import { attended, slip_next as steps } from "words/desk";
+import { referral_slip as slip } from "words/families";
 
 import type { Application, Settings, State } from "../data/answers";
+import { afterLapse } from "../parts/referral";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
-import { afterLapse, nextSteps } from "./advice";
+import { nextSteps } from "./advice";
 
 const DAY = "2026-12-01";
 const date = fullDate(DAY);
@@ -23,7 +25,7 @@ test("only a waiting family is told that its turn will come, and only one with a
   assert.deepEqual(nextSteps(child("resting", { until: DAY }), town()), [t(steps.break_until, { date })]);
   assert.deepEqual(nextSteps(child("called"), town()), [t(steps.called, { date })]);
   assert.deepEqual(nextSteps(child("referred", { last_day: DAY }), town()), [t(steps.documents, { date })]);
-  assert.deepEqual(nextSteps(child("paused"), town()), [t(steps.paused, { date }), desk.late_rest]);
+  assert.deepEqual(nextSteps(child("paused"), town()), [t(steps.paused, { date }), slip.late_rest]);
 });
 
 test("a transfer is foretold only where transfers are on", () => {
@@ -34,7 +36,7 @@ test("a transfer is foretold only where transfers are on", () => {
 
 test("a referral names the pause or the break that follows its lapse", () => {
   const third = child("referred", { by_grant: true, unused: 2 });
-  assert.deepEqual(afterLapse(child("referred"), town({ by_wishes: false })), [desk.late]);
-  assert.deepEqual(afterLapse(third, town({ by_wishes: false })), [desk.late, desk.late_rest]);
-  assert.deepEqual(afterLapse(third, town({ by_wishes: false, stop_list_days: 30 })), [desk.late, t(desk.late_pause, { n: 30 })]);
+  assert.deepEqual(afterLapse(child("referred"), town({ by_wishes: false })), [slip.late]);
+  assert.deepEqual(afterLapse(third, town({ by_wishes: false })), [slip.late, slip.late_rest]);
+  assert.deepEqual(afterLapse(third, town({ by_wishes: false, stop_list_days: 30 })), [slip.late, t(slip.late_pause, { n: 30 })]);
 });

@@ -1,20 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The sentences in which the slips tell a family what happens next. */
-import { attended, desk, slip_next as steps } from "words/desk";
+import { attended, slip_next as steps } from "words/desk";
+import { referral_slip as slip } from "words/families";
 
 import type { Application, Settings } from "../data/answers";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
-import { isLive, reachesUnusedLimit, wishesOf } from "./related";
+import { isLive, wishesOf } from "./related";
 
 const present = (sentences: unknown[]): string[] => sentences.filter((sentence): sentence is string => typeof sentence === "string");
-
-/** Returns what follows if the referral of APPLICATION lapses (R23, R27). */
-export function afterLapse(application: Application, settings?: Settings): string[] {
-  const days = settings?.stop_list_days ?? 0;
-  const rests = settings?.by_wishes || (days === 0 && reachesUnusedLimit(application, settings));
-  return present([desk.late, days > 0 && t(desk.late_pause, { n: days }), rests && desk.late_rest]);
-}
 
 /** Returns what the family has to do or can expect in the application's present state. */
 export function nextSteps(application: Application, settings?: Settings): string[] {
@@ -29,7 +23,7 @@ export function nextSteps(application: Application, settings?: Settings): string
     called: [dated(steps.called, lastDay)],
     resting: [dated(steps.break_until, family?.until) ?? steps.on_break],
     referred: [dated(steps.documents, lastDay)],
-    paused: [dated(steps.paused, lastDay), settings?.by_wishes && desk.late_rest],
+    paused: [dated(steps.paused, lastDay), settings?.by_wishes && slip.late_rest],
     enrolled: family?.attends ? [steps.attends, transfer] : [],
     withdrawn: [],
   };

@@ -10,6 +10,7 @@ import { isSection } from "../data/sections";
 import { fullName, useTerritory } from "../data/territories";
 import { Way } from "../parts/button";
 import { type Fact, Facts } from "../parts/facts";
+import { ReferralSlip } from "../parts/referral";
 import { Reach } from "../staff/reach";
 import { staffPage } from "../staff/territoryGate";
 import { dayWeekday, fullDate } from "../words/dates";
@@ -20,7 +21,6 @@ import { appliedOn } from "./applied";
 import type { FormProps, Printed } from "./form";
 import { type Loaded, WithForms } from "./later";
 import { type Places, usePlaces } from "./places";
-import { Referral } from "./referral";
 import { isAttending, isLive, isReachable, wishesOf } from "./related";
 import { markedName, WishList } from "./wishList";
 
@@ -88,7 +88,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
         </section>
       )}
       <div>
-        <Referral application={application} town={town} kindergartens={kindergartens} />
+        <ReferralSlip application={application} town={town} kindergartens={kindergartens} />
         {isOurs && hasNotifier && isReachable(application) && (
           <Reach key={`reach ${revision}`} session={session} application={application.application} now={application.as_of} isReferred={application.state === "referred" || application.family?.transfer?.confirmed === false} />
         )}

@@ -6,7 +6,7 @@ import { mayTake, nextOpening } from "../data/lists";
 import { useRead } from "../staff/read";
 import type { Session } from "../staff/session";
 
-export { isLive, isReachable, reachesUnusedLimit, wishesOf } from "../data/application";
+export { destinationOf, isLive, isReachable, reachesUnusedLimit, wishesOf } from "../data/application";
 
 /** From the lowest to the highest. */
 export const CATEGORIES: Category[] = ["general", "first_priority", "out_of_turn"];
@@ -18,9 +18,6 @@ export const takesWishes = ({ state }: Application) => state === "waiting" || st
 
 /** Whether the child attends a kindergarten (R42). */
 export const isAttending = ({ family }: Application): boolean => Boolean(family?.attends);
-
-/** Returns the kindergarten to which the family has to bring its documents, by a referral or by a transfer. */
-export const destinationOf = ({ family }: Application): number | null | undefined => family?.transfer?.destination ?? family?.kindergarten;
 
 const listsOf = ({ birth_year: year, kind }: Application, lists: List[]): List[] =>
   lists.filter((list) => list.birth_year === year && list.kind === kind);

@@ -5,11 +5,13 @@ import { position, referral } from "words";
 import { standing } from "words/families";
 
 import type { Application } from "../data/answers";
+import { destinationOf } from "../data/application";
 import { saveReminder } from "../data/files";
 import type { Kindergartens } from "../data/kindergartens";
 import { About } from "../parts/about";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
+import { ReferralSlip } from "../parts/referral";
 import { describeTeaching } from "../parts/teaching";
 import { dayWeekday } from "../words/dates";
 import { address, rich } from "../words/say";
@@ -49,15 +51,25 @@ export function Where({ application, kindergarten, kindergartens, isFull }: Wher
   );
 }
 
-/** The documents to bring, and a reminder of the last day for them. */
-export const Papers = ({ application, child }: OwnSituation): VNode => (
-  <section>
-    <h2>{referral.papers}</h2>
-    <p>
-      {referral.papers_list} {application.kind === "correctional" && referral.papers_special}
-    </p>
-    <Button filled icon="calendar" onClick={() => saveReminder(child.application, child.code)}>
-      {position.reminder_last}
-    </Button>
-  </section>
-);
+/** What to bring where, and by when. Only the slip is printed. */
+export function Details({ application, territory: town, child, family: { kindergartens } }: OwnSituation): VNode {
+  const { transfer, last_day: lastDay } = application.family!;
+  return (
+    <div class="destination">
+      <Where {...{ application, kindergartens }} kindergarten={destinationOf(application)!} isFull />
+      {!transfer?.confirmed && (
+        <section>
+          <Deadline application={application} last={transfer?.last_day ?? lastDay!} />
+          <h2>{referral.papers}</h2>
+          <p>
+            {referral.papers_list} {application.kind === "correctional" && referral.papers_special}
+          </p>
+          <Button filled icon="calendar" onClick={() => saveReminder(child.application, child.code)}>
+            {position.reminder_last}
+          </Button>
+        </section>
+      )}
+      <ReferralSlip {...{ application, town, kindergartens }} />
+    </div>
+  );
+}
