@@ -34,7 +34,7 @@ export function Referral({ application, family: { kindergartens } }: OwnSituatio
 export const ReferralDetails = (own: OwnSituation) => (
   <>
     <Details {...own} />
-    {own.application.kind === "correctional" && <p>{referral.unsuitable}</p>}
+    <p>{referral.unsuitable}</p>
     <Button icon="undo" disabled={own.sending.state !== "idle"} onClick={() => location.assign("#decline")}>
       {referral.unwanted}
     </Button>
@@ -52,7 +52,7 @@ export function Declining({ application, territory, child, sending }: OwnSituati
   return (
     <section>
       <Confirm question={referral.decline} act={button.decline} onYes={confirm} onNo={close}>
-        {application.kind === "correctional" && <p class="bold">{referral.unsuitable}</p>}
+        <p class="bold">{referral.unsuitable}</p>
         <Losses action={{ type: "decline" }} application={application} settings={settings} />
         {!reachesUnusedLimit(application, settings) && <p>{referral.decline_how}</p>}
       </Confirm>
