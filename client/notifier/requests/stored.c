@@ -6,6 +6,7 @@
 #include "client/gateway/ipc/server.h"
 #include "client/gateway/views/staff/work_list.h"
 #include "client/notifier/contacts/contact_store.h"
+#include "client/notifier/content/due_notification.h"
 #include "client/notifier/requests/responses.h"
 
 #include <assert.h>
@@ -28,7 +29,7 @@ static json_t *describe(void *context, const struct kz_application_view *applica
     struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     struct kz_family_contact contact;
 
-    if (listing->status != KZ_OK) return NULL;
+    if (listing->status != KZ_OK || kz_application_has_ended(application)) return NULL;
     listing->status = kz_contact_read(request->handler->database, request->view.machine,
                                       application->number, &contact, &listing->error);
     if (listing->status != KZ_OK) return NULL;

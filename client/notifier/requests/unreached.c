@@ -32,6 +32,7 @@ static json_t *describe(void *context, const struct kz_application_view *applica
 {
     struct kz_notifier_request *request = context;
 
+    if (kz_application_has_ended(application)) return NULL;
     request->number = application->number;
     request->application = *application;
     (void)kz_machine_secret(request->view.machine, application->number, request->code_hash);

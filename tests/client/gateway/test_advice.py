@@ -47,18 +47,20 @@ class Advice(unittest.TestCase):
         self.report(1, 5)
         self.go_to("24T18:00")
         self.go_to("25T07:00")
-        first, listed, elsewhere, resting, twin, sibling, referred = [self.apply() for _ in range(7)]
+        first, listed, elsewhere, resting, twin, sibling, third, referred = [self.apply() for _ in range(8)]
         self.send(listed, "wish", 2, 1)
         self.send(elsewhere, "wish", 2)
         self.send(resting, "rest")
-        self.town.write("twin", twin, "--twin", sibling, "--evidence", EVIDENCE)
+        for one, other in (twin, sibling), (sibling, third), (third, twin):
+            self.town.write("twin", one, "--twin", other, "--evidence", EVIDENCE)
         self.send(referred, "claim", 1)
         self.assertEqual(self.open_places(first), {"free": 4, "next_step": True, "next_opening": None})
         self.assertEqual([self.advice(number) for number in (listed, elsewhere, resting, twin, referred)],
                          ["take", "option", "option", "option", None])
         self.assertNotIn("open_places", str(self.town.get(f"/api/v1/applications/{listed}")[1]))
-        self.send(sibling, "withdraw")
-        self.assertEqual(self.advice(twin), "take")
+        for number, advice in (sibling, "option"), (third, "take"):
+            self.send(number, "withdraw")
+            self.assertEqual(self.advice(twin), advice)
 
         self.report(2, 1)
         self.go_to("25T18:00")
@@ -84,6 +86,12 @@ class Advice(unittest.TestCase):
         territories = self.town.get("/api/v1/territories?limit=2")[1]["territories"]
         self.assertEqual([one["next_evening"] for one in territories],
                          ["2026-11-25T20:00:00+05:00", "2026-11-24T20:00:00+05:00"])
+
+    def test_the_daily_reminder_begins_with_the_next_morning(self) -> None:
+        self.town.write("policy", "set", 1, "--morning", "09:50")
+        self.go_to("25T06:00")
+        reminder = self.town.get(f"/api/v1/applications/{self.apply()}/reminder.ics")[1]
+        self.assertIn(b"DTSTART:20261125T095000\r\nDTEND:20261125T100500\r\n", reminder)
 
 
 if __name__ == "__main__":

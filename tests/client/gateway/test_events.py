@@ -187,6 +187,18 @@ class Events(unittest.TestCase):
             for stream in late, *streams:
                 stream.close()
 
+    def test_streams_share_the_list_when_the_next_morning_is_more_than_a_day_away(self):
+        with portal.Town("2026-11-24T10:00:00+05:00") as town:
+            town.wait_for(lambda: not town.get("/api/v1/bulletins?territory=1")[1]["late"])
+            town.write("policy", "set", 1, "--morning", "12:00")
+            before = town.figure("event_updates_total")
+            streams = [Stream(town, "?territory=1") for _ in range(3)]
+            for stream in streams:
+                self.assertEqual(stream.next()[2]["next_morning"], "2026-11-25T12:00:00+05:00")
+            self.assertEqual(town.figure("event_updates_total") - before, 1)
+            for stream in streams:
+                stream.close()
+
     def test_one_stream_follows_many_families_and_territories_and_resumes(self):
         story = Smooth()
         for _ in range(199):

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /* Tests that a family's pages word what the gateway says about open places, moves and late hours. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { FAMILY, findBarriers, follow, reload, visit } from "./browser.js";
+import { BLANK, FAMILY, findBarriers, follow, PAGES, reload, visit } from "./browser.js";
 import { openView } from "./chromium.js";
 import { called, CODE, family, NUMBER, openPlaces, town, waiting } from "./town.js";
 
@@ -57,14 +58,15 @@ test("an open place is the next step on every page, and hides no other task", as
 });
 
 test("an open place that is only an option has no control on the overview, but a way leads to it", async () => {
-  const { answers, own } = makeTown(openPlaces(5));
+  const { answers, own } = makeTown(openPlaces(5, false, "2026-11-27T07:00:00+05:00"));
   Object.assign(own, { state: "resting", sentence: "resting", position: 0 });
   await visit(PAGE, answers, async (page) => {
     await page.locator(".next", { hasText: ENDS }).waitFor();
     assert.equal(await page.locator('main a[href*="/places"]:visible').count(), 0);
     assert.match(await textOf(page, '.menu a[href="#wishes"]'), /open places/);
     await openView(page, "wishes");
-    await follow(page.getByRole("link", { name: "See the open places" }));
+    await page.getByText(/open to all from 27\sNovember/).waitFor();
+    await follow(page.getByRole("link", { name: "Free places" }));
     await page.getByRole("button", { name: "Choose" }).waitFor();
 
     delete own.family.open_places;
@@ -73,10 +75,24 @@ test("an open place that is only an option has no control on the overview, but a
   }, { remembers: FAMILY });
 });
 
+test("open places can be reached and chosen although a script or the application's read fails", async () => {
+  const { answers } = makeTown(openPlaces(5, true));
+  await visit(BLANK, answers, async (page) => {
+    const html = readFileSync(`${PAGES}/en/n/index.html`, "utf8");
+    await page.route(({ pathname }) => pathname.endsWith(".js") && !html.includes(pathname), (route) => route.abort());
+    await page.show(PAGE);
+    await page.locator('.next a[href*="/places"]').waitFor();
+  }, { remembers: FAMILY });
+
+  answers[`applications/${NUMBER}`] = { status: 503, body: { type: "busy", title: "The site is busy.", status: 503 } };
+  const released = { "kezek.children": [{ application: NUMBER, code: CODE, seen: { ...waiting, family } }] };
+  await visit(PLACES, answers, (page) => page.getByRole("button", { name: "Choose" }).waitFor(), { remembers: released });
+});
+
 test("a page names the next opening, and shows its places when it comes", async () => {
   const { answers, own } = makeTown(openPlaces(0, false, "2026-11-24T07:30:00+05:00"));
   await visit(PAGE, answers, async (page) => {
-    await page.getByText(/open to all today.*07:30/).waitFor();
+    await page.getByText(/open to all from today.*07:30/).waitFor();
     own.as_of = "2026-11-24T07:29:59+05:00";
     await reload(page);
     Object.assign(own.family, openPlaces(2, true));
@@ -111,7 +127,7 @@ test("a late morning or evening is called late on every page until it comes", as
   const { answers, own } = makeTown();
   answers.config.notifications = false;
   await visit(PAGE, answers, async (page) => {
-    for (const [event, sentence, text] of [["morning", "first_tomorrow", /places are late/], ["evening", "waiting", /list is late/]]) {
+    for (const [event, sentence, text] of [["morning", "first_tomorrow", /queue is late/], ["evening", "waiting", /list is late/]]) {
       Object.assign(own, { sentence, late: [event], next_evening: "2026-11-25T18:00:00+05:00" });
       Object.assign(answers.bulletins, { late: own.late, next_evening: own.next_evening });
       if (event === "evening") answers.bulletins.lists.shift();
@@ -136,15 +152,34 @@ test("cards and confirmations of a child in both queues name the queue", async (
     for (const path of [PLACES, `/en/n/${NUMBER + 1}#leave`]) {
       await page.show(path);
       await page.locator(".band", { hasText: /special\sneeds queue/ }).waitFor();
+      assert.equal(await page.locator("#child").count(), 0);
     }
   }, { remembers: { "kezek.children": children } });
 });
 
-test("a resting family reads that its referral lapsed, however long ago that was", async () => {
+test("a family reads that its referral lapsed, however long ago that was", async () => {
   const { answers, own } = makeTown();
-  Object.assign(own, { state: "resting", sentence: "resting", position: 0 });
   const changes = (answers[`applications/${NUMBER}/changes`] = { ...answers.first.changes, days: [] });
   const days = [day("2026-06-01", 0, ["own_lapsed", 0, 0])];
   answers[`applications/${NUMBER}/changes?causes=3&from=all`] = { ...changes, from: null, more: false, days };
-  await visit(PAGE, answers, (page) => page.locator("h1", { hasText: "Your referral has lapsed" }).waitFor());
+  await visit(PAGE, answers, async (page) => {
+    await page.locator(".reason", { hasText: "The referral lapsed" }).waitFor();
+    Object.assign(own, { state: "resting", sentence: "resting", position: 0 });
+    await reload(page);
+    await page.locator("h1", { hasText: "Your referral has lapsed" }).waitFor();
+  });
+});
+
+test("a family is not told to wait while its own answer is missing, nor sent to the next list while it is owed a call", async () => {
+  const { answers, own } = makeTown();
+  answers.config.notifications = false;
+  own.owed = true;
+  await visit(PAGE, answers, async (page) => {
+    await page.getByText("Please wait for your turn").waitFor();
+    assert.doesNotMatch(await textOf(page, ".next"), /18:00/);
+    delete own.family;
+    await reload(page);
+    await page.locator(".next .filled").waitFor();
+    assert.equal(await page.locator(".next h2").count(), 0);
+  }, { remembers: FAMILY });
 });

@@ -384,7 +384,7 @@ test("closed kindergartens are marked, and a family that was passed over reads w
     await reload(page);
     await assertOnFirstScreen(page.locator(".next h2", { hasText: "Этот сад закрыт. Обратитесь в отдел образования" }));
     await openView(page, "place");
-    await page.getByText("заключение специалистов").waitFor();
+    await page.getByText("заключение специалистов").first().waitFor();
   }, { remembers: FAMILY });
 });
 
@@ -561,6 +561,7 @@ const STATES = [
   ["next-opening-no-address", "waiting", OPENING, { ...FALLEN, addresses: [], history: DECIDED }],
   ["late-morning", "waiting", OPENING, { ...FALLEN, addresses: [], own: { ...FALLEN.own, late: ["morning"] } }],
   ["option-by-wishes", "waiting", { ...OPEN_OPTION, passed_over: PASSED_OVER }, { history: DECIDED }],
+  ["option-while-halted", "waiting", OPEN_OPTION, { settings: { halted: true }, history: DECIDED }],
   ["option-on-a-break", "resting", { ...OPEN_OPTION, lapse: LAPSE }, { history: ["rules", "own_lapsed"] }],
   ["no-code", "waiting", null, { settings: { by_wishes: false } }],
   ["called-after-decision", "called", { unused: 2 }, { history: DECIDED }],

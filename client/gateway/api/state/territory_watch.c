@@ -6,8 +6,6 @@
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/base/xxh3_hash.h"
 
-#define DAY_MS INT64_C(86400000)
-
 /* ---- Joining and leaving ---- */
 
 static void clear(void *record)
@@ -109,10 +107,10 @@ void kz_watches_add_entry(struct kz_territory_watches *watches, const struct kz_
 bool kz_watch_update_lists(struct kz_territory_watch *watch, const struct kz_view *view)
 {
     struct kz_local local;
-    int64_t until_morning_ms = watch->lists_morning - view->now;
 
     KZ_ASSERT(watch->user_count > 0);
-    if (watch->lists != NULL && until_morning_ms > 0 && until_morning_ms <= DAY_MS) return false;
+    if (watch->lists != NULL && view->now >= watch->lists_at && view->now < watch->lists_morning)
+        return false;
 
     bool exists = kz_local_read(view, watch->id.territory, &local);
     KZ_ASSERT(exists);
@@ -122,6 +120,7 @@ bool kz_watch_update_lists(struct kz_territory_watch *watch, const struct kz_vie
     json_decref(lists);
     KZ_ASSERT(watch->lists != NULL);
     watch->lists_hash = kz_hash64(watch->lists, strlen(watch->lists), 1);
+    watch->lists_at = view->now;
     watch->lists_morning = local.next_morning;
     return true;
 }

@@ -23,7 +23,8 @@ struct kz_territory_watch {
     /* The result of kz_view_place_lists() as JSON text, or NULL if it must be built again. */
     char *lists;
     uint64_t lists_hash;
-    int64_t lists_morning; /* The `next_morning` for which `lists` was built. */
+    int64_t lists_at;      /* When `lists` was built. */
+    int64_t lists_morning; /* The `next_morning` at that time. */
     /* The allocated data of the event `list`, or NULL, and the round whose streams share it. */
     char *event;
     uint64_t event_round_ms;

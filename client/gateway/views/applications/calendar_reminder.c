@@ -62,12 +62,20 @@ static void write_last_day(FILE *out, int32_t date, const char *text)
     write_alarm(out, "PT0S", text);
 }
 
-/* Writes a calendar event that repeats every morning, because a family's turn to choose a
- * kindergarten can come on any morning. */
-static void write_daily_reminder(FILE *out, int32_t today, const char *text)
+#define REMINDER_MS (15 * INT64_C(60000))
+
+/* Writes a calendar event that repeats at the hour of each `morning`, because a family's turn to
+ * choose a kindergarten can come on any morning. */
+static void write_daily_reminder(FILE *out, const struct kz_local *local, const char *text)
 {
-    write_time(out, "DTSTART", today + 1, "0800");
-    write_time(out, "DTEND", today + 1, "0815");
+    for (int i = 0; i < 2; i++) {
+        char hour[KZ_HOUR_TEXT_SIZE];
+        int32_t minutes = 0;
+        int32_t date = kz_date_at(local->due.morning + i * REMINDER_MS,
+                                  local->territory.utc_offset_minutes, &minutes);
+        (void)snprintf(hour, sizeof hour, "%02d%02d", minutes / 60, minutes % 60);
+        write_time(out, i == 0 ? "DTSTART" : "DTEND", date, hour);
+    }
     (void)fputs("RRULE:FREQ=DAILY\r\n", out);
     write_text(out, "SUMMARY", text);
     write_alarm(out, "PT0S", text);
@@ -108,7 +116,7 @@ char *kz_view_reminder(const struct kz_view *view, uint64_t application, bool wi
     if (has_last_day) {
         write_last_day(out, found.last_day, summary);
     } else {
-        write_daily_reminder(out, local.date, summary);
+        write_daily_reminder(out, &local, summary);
     }
     (void)fputs("END:VEVENT\r\nEND:VCALENDAR\r\n", out);
     (void)fclose(out);

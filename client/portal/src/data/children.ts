@@ -45,7 +45,7 @@ export function keepSeen(seen: Application) {
   if (child) keepChild({ ...child, seen });
 }
 
-const AGAIN_MS = 60_000;
+export const AGAIN_MS = 60_000;
 
 /** Asks for a child of this phone: it is there at once as it was last seen, then as it is, and anew each minute while the
  * page is seen. When its code is not valid any more, `isRefused` is set, and the answer is the one for everybody. */

@@ -11,3 +11,7 @@ export function whenOf(answer: Timed, event: DailyEvent): string {
   const isLate = answer.late?.includes(event) && !(event === "evening" && answer.halted);
   return isLate ? "late" : answer[`next_${event}`];
 }
+
+/** Returns what a family's page calls late instead of naming the time of EVENT. A late morning precedes either event. */
+export const lateBefore = (answer: Timed, event: DailyEvent): DailyEvent | undefined =>
+  (["morning", event] as const).find((one) => whenOf(answer, one) === "late");

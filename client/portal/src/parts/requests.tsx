@@ -3,7 +3,7 @@
 import { language } from "calendar";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { network } from "words";
+import { kind, network } from "words";
 import { refused } from "words/families";
 import { pending, requested } from "words/sending";
 
@@ -55,10 +55,11 @@ function Name({ change: { application, action, shown } }: { change: Change }): V
   const { find, nameOf } = useKindergartens(shown?.kindergartens[0] && shown.territory, shown?.kind);
   const [first, ...others] = shown?.kindergartens.filter(find).map(nameOf) ?? [];
   const names = others.length > 0 ? t(pending.and_more, { name: first, n: others.length }) : first;
+  const queue = shown?.kind === "correctional" ? ` · ${kind.correctional}` : "";
   const page = `/${language}/n/${application}`;
   return (
     <p>
-      {action && `${requested[action]}${names ? `: ${names}` : ""}. `}
+      {action && `${requested[action]}${names ? `: ${names}` : ""}${queue}. `}
       {location.pathname !== page && <a href={page}>{t(refused.number, { n: String(application) })}</a>}
     </p>
   );

@@ -4,7 +4,7 @@ import type { ComponentChildren, VNode } from "preact";
 import { useEffect } from "preact/hooks";
 import { position } from "words";
 
-import { type DailyEvent, type Timed, whenOf } from "../data/schedule";
+import { type DailyEvent, lateBefore, type Timed, whenOf } from "../data/schedule";
 import { NextHour } from "./frame";
 
 const POLL_MS_MAX = 10_000;
@@ -18,11 +18,10 @@ interface ScheduledProps {
   children: (time: string) => ComponentChildren;
 }
 
-/** A late morning comes before any other event, so it is named in the place of either. */
 export function Scheduled({ answer, event, again, children }: ScheduledProps): VNode {
-  const time = whenOf(answer, event);
-  if (whenOf(answer, "morning") === "late") return <Late text={position.late_morning} again={again} />;
-  return time === "late" ? <Late text={position.late_evening} again={again} /> : <>{children(time)}</>;
+  const late = lateBefore(answer, event);
+  if (!late) return <>{children(whenOf(answer, event))}</>;
+  return <Late text={late === "morning" ? position.late_morning : position.late_evening} again={again} />;
 }
 
 /** It polls, because an entry that changes nothing causes no event. Most delays last less than a second. */

@@ -49,7 +49,7 @@ export function Claim({ child, application, isNamed, town, queue, claim, chosen,
           onNo={onClosed}
         >
           {isNamed && <p class="bold">{nameOf(child)}</p>}
-          <p>{queueName(queue, town)}</p>
+          <p class="quiet">{queueName(queue, town)}</p>
           <p>{describeTeaching(chosen, queue)}</p>
           {application?.state !== "called" && <p>{places.ends_wait}</p>}
           {!!application?.family?.twins?.length && <p>{places.one_twin}</p>}

@@ -41,9 +41,9 @@ export function useWhose({ territory, lists, now }: Bulletins) {
 /** The name that the family gave a child, else its application's number. */
 export const nameOf = ({ name, application }: Child) => name || t(places.application, { n: String(application) });
 
-/** Says for which child the page chooses, and leads to its twin. */
+/** Says for which child of a queue the page chooses, and leads to its twin. */
 export function Children({ offered, child, onChange }: { offered: Child[]; child?: Child; onChange: (application: number) => void }) {
-  if (offered.length === 0) return null;
+  if (offered.every((one) => one === child)) return null;
   const options = offered.map((one) => ({ value: one.application, label: nameOf(one) }));
   return (
     <section class="screen">

@@ -30,7 +30,8 @@ interface Line extends Row {
 /** Excel turns 25-03-12 into a date, and shortens a long number. */
 const SPOILED = /^\d{4}-\d\d-\d\d( |$)|^\d\d\.\d\d\.\d{4}$|^\d[.,]\d+E\+\d+$|^#[A-ZА-Я/0]+[!?]?$/i;
 const INCLUDING = /^.*?(в т\.? ?ч\.?|в том числе|из них|оның ішінде|including|of which)[\s,:]+/is;
-const YES = /^(\d+|[+vxyх✓✔]|да|есть|име.тся|иа|бар|yes|true|истина)$/;
+const YES = /^(\d+|[+*vxyх✓✔√☑]|да|есть|име.тся|и[ая]|бар|yes|true|истина)$/;
+const NAME = /^[«"]?\p{Lu}\p{Ll}{2}/u;
 
 /** Returns STORED with TEXT as its version in LANGUAGE. The versions in other languages are kept. */
 function withText(stored: unknown, text: string, language?: Language): unknown {
@@ -81,7 +82,7 @@ function specialGroups({ heading, text }: Cell): Content[] {
 
 const isEvidentMark = (text: string): boolean =>
   !isDenied(text) &&
-  (YES.test(fold(text)) || /^[1-9]/.test(text) || SPECIAL.test(fold(text)) || profilesIn(text).length > 0);
+  (YES.test(fold(text).split(/[ .,]/)[0]) || /^[1-9]/.test(text) || SPECIAL.test(fold(text)) || profilesIn(text).length > 0);
 
 /** Returns the groups whose existence a row marks, without naming them. It asks about a mark that it does not know. */
 function markedGroups(line: Line, account: Account): Content[] {
@@ -92,7 +93,9 @@ function markedGroups(line: Line, account: Account): Content[] {
     const isSpecialMark = role === "special" || (role === "profile" && itemsOf(cell.text).some(readSpecial));
     if (!(isSpecialMark || role === "birth_years" || role === "year") || isNo(text)) return [];
     const isKnown = role === "birth_years" || isEvidentMark(text);
-    if (!isKnown && account.ask({ kind: "mark", subject: text, options: ["yes", "no"] }, line) !== "yes") return [];
+    // Some lists have the names of their groups under the years.
+    const guess = role === "year" && NAME.test(text) && !isDenied(text) ? "yes" : undefined;
+    if (!isKnown && account.ask({ kind: "mark", subject: text, options: ["yes", "no"] }, line, guess) !== "yes") return [];
     const groups = isSpecialMark ? specialGroups(cell) : readYears(role === "year" ? heading : text).map((birth_year) => ({ name: String(birth_year), birth_year }));
     if (groups.length > 0 && !groups.some((group) => groupFault(group))) return groups;
     remark("groups", text);

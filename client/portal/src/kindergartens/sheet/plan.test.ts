@@ -128,12 +128,13 @@ test("a denial adds no group in any column, and an unknown mark is asked about",
     for (const cell of denials) assert.deepEqual(read(heading, cell), [0, 0], `${heading}: ${cell}`);
   }
   for (const heading of ["Логопедические группы", "2022 г.р."]) {
-    for (const cell of ["есть", "имеются", "иә", "Y", "2 группы"]) assert.deepEqual(read(heading, cell), [1, 0], cell);
-    for (const cell of ["планируется", "логопедических групп нет", "n/a", "Солнышко"]) {
+    for (const cell of ["есть", "имеются", "иә", "Y", "2 группы", "Да (2)", "√"]) assert.deepEqual(read(heading, cell), [1, 0], cell);
+    for (const cell of ["планируется", "логопедических групп нет", "n/a"]) {
       const results = [undefined, "no", "yes"].map((answer) => read(heading, cell, answer));
       assert.deepEqual(results, [[0, 1], [0, 1], [1, 1]], `${heading}: ${cell}`);
     }
   }
+  assert.deepEqual([read("2022 г.р.", "Солнышко"), read("Логопедические группы", "Солнышко")], [[1, 1], [0, 1]]);
 });
 
 test("the preview denies a group only for a year between two listed ones", () => {
