@@ -74,10 +74,19 @@ set_property(TEST gateway_notifications_year APPEND PROPERTY ENVIRONMENT KZ_SHOR
 add_test(NAME gateway_notifications_year_long COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_notifications_year.py)
 set_tests_properties(gateway_notifications_year_long PROPERTIES LABELS release TIMEOUT 1200 COST 300 ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
-kz_gateway_test(months test_months.py Short)
-kz_gateway_test(months_long test_months.py Seeds)
-set_tests_properties(gateway_months PROPERTIES COST 20)
-set_tests_properties(gateway_months_long PROPERTIES LABELS release TIMEOUT 1800 COST 300)
+# These run the portal's functions, so they need its npm packages.
+if(TARGET kezek-portal)
+    # The library is preloaded into the gateway, so it must not have the sanitizers of kz_options.
+    add_library(kezek-time-skip MODULE months/time_skip.c)
+    target_compile_definitions(kezek-time-skip PRIVATE _GNU_SOURCE)
+    target_link_libraries(kezek-time-skip PRIVATE ${CMAKE_DL_LIBS})
+    set_target_properties(kezek-time-skip PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin
+        INTERPROCEDURAL_OPTIMIZATION OFF C_VISIBILITY_PRESET default)
+    kz_gateway_test(months test_months.py Short)
+    kz_gateway_test(months_long test_months.py Seeds)
+    set_tests_properties(gateway_months PROPERTIES COST 20 LABELS tests/client/notifier)
+    set_tests_properties(gateway_months_long PROPERTIES LABELS release TIMEOUT 1800 COST 300)
+endif()
 kz_shorten(gateway_invitations gateway_rights gateway_rights_posts gateway_transfer_notifications)
 kz_long_only(gateway_fairness gateway_history_model gateway_notifications_year)
 # It must open 10,000 connections before the first one reaches the gateway's idle timeout.
@@ -94,7 +103,7 @@ kz_suite(quick gateway_families gateway_faults gateway_messages gateway_rights g
     NEEDS kezekd kezek kezek-audit kezek-gateway)
 
 # `ops/test client/notifier` also runs these tests, which start a notifier or check its configuration.
-foreach(name budgets check_config contacts lost_keys mail_channel messages months notifications paging pseudonym_keys
+foreach(name budgets check_config contacts lost_keys mail_channel messages notifications paging pseudonym_keys
         push_channel readiness rights rights_posts sample section_notifications transfer_notifications work_list)
     set_property(TEST gateway_${name} APPEND PROPERTY LABELS tests/client/notifier)
 endforeach()

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Plays a town's months against a real node, gateway and notifier, and checks four invariants after each day.
+"""Plays a town's months against a real node, gateway and notifier, and checks invariants after each day.
 
 The case Short plays one fixed seed. The case Seeds reads these variables:
 
@@ -18,26 +18,41 @@ import unittest.mock
 
 from months.play import play
 
-SHORT_SEED, SHORT_DAYS = 9, 10
+SHORT_SEED, SHORT_DAYS = 20218, 10
 REQUIRED = {
     "child imported", "import undone", "child imported again", "sections added", "child reassigned",
     "kindergarten closed", "ended at school age", "moved into a closed register", "moved to its own application",
     "role changed", "silence in a first role", "silence in a later role", "request repeated",
     "late decline met another referral", "family decline", "family withdraw", "notification turn",
     "notification place", "notification lapsed", "notification declined",
+
+    "called family took priority place", "waiting family took open place without wishes",
+    "resting family took open place", "waiting family took open place by wishes",
+    "waiting family was refused published place", "waiting family was refused priority place",
+    "called family was refused published place", "referred family was refused open place",
+    "paused family was refused open place", "closed kindergarten was refused",
+    "open place is the next step", "open place is an option by wishes", "open place is an option on a break",
+    "open place is an option with other wishes", "open place is an option before a call",
+    "open place is an option for a twin", "wishes changed the advice",
+
+    "net move back despite calls", "net move of zero",
+
+    "late morning", "late evening", "late evening without places", "late morning and evening",
+    "morning postponed after it had come", "evening postponed after it had come", "morning came at its new hour",
+    "evening came at its new hour",
 }
 """What the short seed must exercise. Any change of the simulation's random draws may need another seed."""
 
 
 def setUpModule() -> None:
-    # Without the comparison with openapi.json, which other tests make, this test also runs against earlier releases.
+    # Other tests compare the responses with openapi.json.
     unittest.enterModuleContext(unittest.mock.patch("contract.check", lambda *response: None))
 
 
 class Short(unittest.TestCase):
     def test_the_invariants_hold_through_every_operation(self) -> None:
         exercised = play(SHORT_SEED, SHORT_DAYS).exercised
-        self.assertEqual(REQUIRED - set(exercised), set(), "choose a seed that exercises these too")
+        self.assertEqual(REQUIRED - set(+exercised), set(), "choose a seed that exercises these too")
 
 
 class Seeds(unittest.TestCase):

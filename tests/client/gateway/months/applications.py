@@ -70,7 +70,9 @@ class Application:
     iin: str
     code: portal.Code
     view: Json
-    """The application as its family can read it now. The added member `revision` counts the changes of describe()."""
+    """The application as its family can read it now. The added member `revision` counts the changes of describe(),
+    and `state_changes` those of the state."""
+    twin: Application | None = None
     subscription: Subscription | None = None
     subscription_count: int = 0
     ended_today: bool = False

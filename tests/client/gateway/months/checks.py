@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The four invariants of the simulation."""
+"""The simulation's invariants about requests, notifications, reasons and the overview."""
 from __future__ import annotations
 
 from .applications import Application, describe, offer_in

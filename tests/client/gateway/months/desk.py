@@ -82,6 +82,7 @@ class Desk:
         young = [one for one in self.observer.active_in(TOWN) if one.is_live and one.view["birth_year"] == YOUNG_YEAR]
         for one, other in itertools.permutations(young[-2:], 2):
             assert self.write(one, "twin", twin=other.number, evidence=EVIDENCE)
+            one.twin = other
 
     def revoke(self, applications: list[Application]) -> None:
         for one in self.pick([one for one in applications if one.state == "referred"]):

@@ -51,7 +51,7 @@ class Families:
     def apply(self, territory: int) -> None:
         """Applies for a new child, or for one that already has an application in the other territory."""
         elsewhere = [one for one in self.observer.applications if one.is_live and one.territory != territory]
-        if elsewhere and self.chance.random() < 0.15:
+        if elsewhere and self.chance.random() < 0.3:
             first = self.chance.choice(elsewhere)
             iin, birth_year = first.iin, first.view["birth_year"]
         else:
@@ -60,7 +60,7 @@ class Families:
         status, body = self.processes.post("/api/v1/applications", {
             "territory": territory, "birth_year": birth_year, "kind": "ordinary", "iin": iin, "secret_hash": code.hash})
         if status != 201:
-            assert body["type"] in ("duplicate", "birth_year_closed", "territory_closed"), body
+            assert body["type"] in ("duplicate", "birth_year_closed", "territory_closed", "too_many"), body
             return
         application = self.observer.add(body["application"], iin, code, "applied", "the family applies")
         self.observer.observe("application", application)
@@ -108,6 +108,10 @@ class Families:
                 self.in_transit[self.session + later].append(request)
             else:
                 self.deliver(request)
+
+    def is_sending(self, application: Application, action: str) -> bool:
+        return any(request.application is application and request.action == action and not request.accepted
+                   for requests in self.in_transit.values() for request in requests)
 
     def compose(self, application: Application, device: int, view: Json, action: str) -> Request:
         body: Json = {"seen": raw_http.seen_of(view, action)}

@@ -76,11 +76,18 @@ class Kindergartens:
     def report_places(self) -> None:
         for one in [one for one in self.all.values() if one.is_open and self.chance.random() < 0.4]:
             kind = self.chance.choice(["vacancy"] * 3 + ["retract"])
-            status, body = self.staff.post(
-                self.staff.choose(HEADS, one.territory, one.number),
-                "/api/v1/vacancies" if kind == "vacancy" else "/api/v1/retractions", kind, kindergarten=one.number,
-                birth_year=self.chance.choice(BIRTH_YEARS), kind="ordinary", places=1)
-            assert status < 300 or body["type"] == "no_place", body
-            if status < 300:
-                self.observer.reported[one.territory, self.observer.month] += 1 if kind == "vacancy" else -1
-                self.observer.observe(kind)
+            self.report(one, kind, self.chance.choice(BIRTH_YEARS), 1)
+
+    def report_new_group(self) -> None:
+        """Reports more places than the called families will take, so that some of them open to everybody."""
+        self.report(self.all[self.chance.choice(self.open_in(TOWN))], "vacancy", YOUNG_YEAR, 8)
+
+    def report(self, one: Kindergarten, kind: str, birth_year: int, places: int) -> None:
+        status, body = self.staff.post(
+            self.staff.choose(HEADS, one.territory, one.number),
+            "/api/v1/vacancies" if kind == "vacancy" else "/api/v1/retractions", kind, kindergarten=one.number,
+            birth_year=birth_year, kind="ordinary", places=places)
+        assert status < 300 or body["type"] == "no_place", body
+        if status < 300:
+            self.observer.reported[one.territory, self.observer.month] += places if kind == "vacancy" else -places
+            self.observer.observe(kind)

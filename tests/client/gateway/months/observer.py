@@ -48,7 +48,7 @@ class Observer:
 
     def add(self, number: int, iin: str, code: portal.Code, member: str, text: str) -> Application:
         """Records a new application, which counts as MEMBER of the month."""
-        view = self.processes.read_as_family(number, code) | {"revision": 0}
+        view = self.processes.read_as_family(number, code) | {"revision": 0, "state_changes": 0}
         application = Application(f"A{len(self.applications) + 1}", number, iin, code, view)
         self.applications.append(application)
         application.events.append((self.month, member))
@@ -70,6 +70,7 @@ class Observer:
     def record(self, application: Application, new: Json, cause: str, ending: str | None) -> None:
         old, application.view = application.view, new
         new["revision"] = old["revision"] + (describe(old) != describe(new))
+        new["state_changes"] = old["state_changes"] + (old["state"] != new["state"])
         if new["revision"] == old["revision"]:
             return
         self.tell(application, f"  after `{cause}`: {describe(new)}")

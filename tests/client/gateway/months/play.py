@@ -13,14 +13,20 @@ from .desk import Desk
 from .families import Families
 from .importing import Importer
 from .kindergartens import Kindergartens
+from .moves import Moves
 from .observer import Observer
+from .offers import Offers
+from .pages import Pages
 from .processes import TOWN, VILLAGE, Processes
 from .reorganising import Reorganiser
+from .schedule import Schedule
 from .staff import Staff
 
 NEW_YEAR = datetime.date(2028, 1, 1)
 LIVE_APPLICATIONS = {TOWN: 9, VILLAGE: 5}
 """New families apply while a territory has fewer live applications."""
+INCIDENTS = {"morning": ["late", "late all day", "moved"] + [""] * 6, "evening": ["late"] * 5 + ["moved"] + [""] * 3}
+"""What happens to the mornings and evenings of each nine days, in a random order."""
 
 Operation = Callable[[], None]
 
@@ -33,7 +39,7 @@ def choose_dates(chance: random.Random, day_count: int) -> list[datetime.date]:
 
 
 class Play:
-    def __init__(self, processes: Processes, chance: random.Random) -> None:
+    def __init__(self, processes: Processes, pages: Pages, chance: random.Random) -> None:
         self.processes, self.chance = processes, chance
         self.observer = observer = Observer(processes)
         self.staff = staff = Staff(observer, chance)
@@ -42,6 +48,10 @@ class Play:
         self.desk = Desk(observer, staff, kindergartens, chance)
         self.importer = Importer(observer, staff, kindergartens, chance)
         self.reorganiser = Reorganiser(observer, staff, kindergartens)
+        self.schedule = Schedule(observer, pages, staff, kindergartens)
+        self.offers = Offers(observer, pages, self.families, kindergartens, chance)
+        self.moves = Moves(observer, pages)
+        self.incidents: dict[str, list[str]] = {"morning": [""], "evening": []}  # The first morning precedes the play.
 
     def found(self) -> None:
         for territory in TOWN, TOWN, TOWN, VILLAGE, VILLAGE:
@@ -51,6 +61,8 @@ class Play:
         for territory in TOWN, VILLAGE:
             self.staff.change_settings(territory, stop_list_days=self.chance.choice([0, 0, 10]),
                                        by_wishes=self.chance.random() < 0.3)
+        if self.chance.random() < 0.5:
+            self.kindergartens.report_new_group()
 
     def plan(self, day_count: int) -> list[list[Operation]]:
         """Returns the department's operations for each day. Those of one chain keep their order."""
@@ -63,9 +75,9 @@ class Play:
             file = importer.write_file(self.chance.choice([TOWN, TOWN, VILLAGE]))
             chains += [[bind(importer.run, file), bind(importer.undo, file), bind(importer.run, file)],
                        [self.kindergartens.close_one, self.kindergartens.reopen_one], [self.kindergartens.add_sections],
-                       [staff.change_a_role]]
+                       [staff.change_a_role], [self.desk.link_twins]]
         for _ in range(day_count // 15):  # A short play has no time for these.
-            chains += [[self.processes.restart_mirrors], [self.desk.link_twins], [self.desk.end_transfer_quietly] * 3,
+            chains += [[self.processes.restart_mirrors], [self.desk.end_transfer_quietly] * 3,
                        [bind(self.reorganiser.correct_town, self.chance)] * 2,
                        [bind(self.reorganiser.close_birth_year, self.chance.choice([TOWN, VILLAGE]), True)]]
         days: list[list[Operation]] = [[] for _ in range(day_count)]
@@ -77,8 +89,7 @@ class Play:
         return days
 
     def live_a_day(self, date: datetime.date, operations: list[Operation]) -> None:
-        self.processes.go_to(date, 7)
-        self.observer.observe("morning")
+        self.pass_hour(date, "morning")
         for territory, count in LIVE_APPLICATIONS.items():
             for _ in range(count - sum(one.is_live for one in self.observer.active_in(territory))):
                 self.families.apply(territory)
@@ -89,12 +100,27 @@ class Play:
             work.insert(position, operation)
         for step in work:
             step()
-        self.processes.go_to(date, 18)
-        self.observer.observe("evening")
+        self.pass_hour(date, "evening")
         self.families.live_a_session()
         self.check()
 
+    def pass_hour(self, date: datetime.date, name: str) -> None:
+        """Lets the morning or the evening come, sometimes late, and compares the pages with the rules."""
+        if not self.incidents[name]:
+            self.incidents[name] = self.chance.sample(INCIDENTS[name], len(INCIDENTS[name]))
+        incident = self.incidents[name].pop()
+        self.schedule.go_to(date, "evening" if incident == "late all day" else name, incident.startswith("late"))
+        self.observer.observe(name)
+        if name == "morning":  # The evening moves nobody, and is checked at the end of the day.
+            self.moves.check()
+        self.offers.check()
+        if incident == "moved":
+            self.schedule.move_hour(name)
+
     def check(self) -> None:
+        self.observer.observe("evening")
+        self.moves.check()
+        self.moves.end_day()
         self.processes.wait_for_notifier()
         for application in self.observer.applications:
             checks.check_notifications(self.observer, application)
@@ -114,8 +140,8 @@ def play(seed: int, day_count: int) -> Observer:
     chance = random.Random(seed)
     dates = choose_dates(chance, day_count)
     repeat = f"KZ_SEED={seed} KZ_DAYS={day_count}"
-    with Processes(dates[0]) as processes:
-        town = Play(processes, chance)
+    with Pages() as pages, Processes(dates[0]) as processes:
+        town = Play(processes, pages, chance)
         try:
             town.found()
             for number, (date, operations) in enumerate(zip(dates, town.plan(day_count)), 1):

@@ -3,24 +3,58 @@
 from __future__ import annotations
 
 import datetime
+import json
+import os
+import pathlib
+import shutil
+import struct
+import time
 import typing
+import unittest.mock
 
 from mailing_town import NAMES, MailingTown
 
 import portal
 
+import cluster
+
 TOWN, VILLAGE, PROBES = 1, 2, 3
 """The territories. The last has only the applications of wait_for_notifier()."""
+
+TIME_SKIP = pathlib.Path(shutil.which(portal.GATEWAY) or portal.GATEWAY).with_name("libkezek-time-skip.so")
 
 Json = dict[str, typing.Any]
 Response = tuple[int, typing.Any]
 
 
+def local_time(date: datetime.date, hour: str) -> datetime.datetime:
+    """Returns the time at which the clock is set to let HOUR pass, which is a few seconds later."""
+    return datetime.datetime.fromisoformat(f"{date}T{hour}:05+05:00")
+
+
 class Processes(MailingTown):
+    """The gateway's clock skips the same time as the node's (time_skip.c). Otherwise the gateway would take the jumps
+    for a fast clock, and no hour could pass while the node is stopped."""
+
     def __init__(self, first_day: datetime.date) -> None:
-        super().__init__(f"{first_day}T07:00:01+05:00")
+        self.instant = local_time(first_day, "07:00")
+        self.origin_s = self.instant.timestamp() - time.monotonic()
+        """The time of the simulation less the machine's monotonic time, before the first skip."""
+        self.skipped_s = 0
+        super().__init__(self.instant.isoformat())
         self.kindergartens = 0
-        self.today = first_day
+
+    @property
+    def today(self) -> datetime.date:
+        return self.instant.date()
+
+    def start_gateway(self, says: bytes = b"ready") -> None:
+        assert TIME_SKIP.exists(), f"{TIME_SKIP} is missing; build the target kezek-time-skip"
+        variables = cluster.preloading(TIME_SKIP) | {
+            "KZ_TIME_SKIP": str(self.directory / "time-skip"),
+            "ASAN_OPTIONS": f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0"}
+        with unittest.mock.patch.dict(os.environ, variables):
+            super().start_gateway(says)
 
     def make(self) -> None:
         super().make()
@@ -28,13 +62,27 @@ class Processes(MailingTown):
             self.kezek("territory", "set", number, "--name", name, "--utc-offset-minutes", 300)
 
     def now(self) -> datetime.datetime:
-        """Returns the time that was last set, so that set_clock() does not wait for the gateway's estimate of it."""
+        """Returns the time that was last set."""
         return self.instant
 
+    def skip(self, seconds: int) -> None:
+        """Advances the gateway's clock, which also ends its shorter delays."""
+        self.skipped_s += seconds
+        with open(os.open(self.directory / "time-skip", os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
+            file.write(struct.pack("q", self.skipped_s))  # The gateway has mapped the file, so it is never truncated.
+
+    def stop_until(self, instant: datetime.datetime) -> None:
+        """Stops the node, and lets the time until INSTANT pass for the gateway."""
+        self.nodes.stop()
+        self.instant = instant
+        self.skip(max(0, round(instant.timestamp() - time.monotonic() - self.origin_s) - self.skipped_s))
+        if "gateway" in self.processes:
+            self.wait_for(lambda: portal.Town.now(self) >= instant.replace(second=0))
+
     def set_clock(self, instant: str, rate: int = 1) -> None:
-        self.instant = datetime.datetime.fromisoformat(instant)
-        self.today = self.instant.date()
+        self.stop_until(datetime.datetime.fromisoformat(instant))
         super().set_clock(instant, rate)
+        self.skip(1)  # The gateway need not wait before it reconnects.
 
     def settle(self) -> int:
         """Waits until no clock entry is due, and the gateway has all entries. Returns the index of the last one."""
@@ -61,6 +109,21 @@ class Processes(MailingTown):
         status, body = self.get(f"/api/v1/applications/{number}{path}", Authorization=f"Receipt {code.digits}")
         assert status == 200, (number, path, body)
         return body
+
+    def read_as_public(self, path: str, index: int) -> Json:
+        """Returns a response that reflects the entry INDEX. The gateway caches an older one for a second."""
+        while True:
+            status, body = self.get(f"/api/v1/{path}")
+            assert status == 200, (path, body)
+            if body["index"] >= index:
+                return body
+            self.skip(1)
+
+    def read_entries(self, first: int, last: int) -> list[Json]:
+        if first > last:
+            return []
+        lines = self.kezek("watch", "--from", first, "--to", last, "-o", "json", who="messages")
+        return [json.loads(line) for line in lines.splitlines()]
 
     def new_iin(self) -> str:
         self.family_count += 1
