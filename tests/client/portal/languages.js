@@ -237,7 +237,7 @@ const SCREENS = [
   ["changed", `${PAGE}#wishes`, [{ wishes: [1], changed_wishes: [1] }], /Keep the list as it is/],
   ["passed-over", `${PAGE}#wishes`, [{ wishes: [3], passed_over: { date: "2026-11-24", kindergartens: [2, 4] } }], /had places: Күншуақ \(Russian\), Балапан \(Russian groups\)/],
   ["called", PAGE, [{ wishes: [2] }, called], /Күншуақ\s+Taught in: Russian/],
-  ["declining", `${PAGE}#place`, [REFERRAL, REFERRED], /back\?\s+You lose.*Балапан \(Kazakh groups\)[^]*off your list: Балапан \(Kazakh groups\)/, ".body button"],
+  ["declining", `${PAGE}#place`, [REFERRAL, REFERRED], /cannot take your child[^]*You lose.*Балапан \(Kazakh groups\)[^]*off your list: Балапан \(Kazakh groups\)/, ".body button"],
   ["special-referral", `${PAGE}#place`, [REFERRAL, { ...REFERRED, ...SPECIAL }], /clerk can revoke the referral[^]*You lose.*Балапан \(speech, Kazakh/, ".body button"],
   ["attending", PAGE, [{ attends: 1 }, ENROLLED], /Балапан \(Kazakh groups\)[^]*another kindergarten or language/],
   ["transfer", PAGE, [{ attends: 1, wishes: [4], transfer: TRANSFER }, ENROLLED], /\(Kazakh groups\)[^]*your own kindergarten[^]*\(Russian groups\)/],

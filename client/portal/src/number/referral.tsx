@@ -52,7 +52,7 @@ export function Declining({ application, territory, child, sending }: OwnSituati
   return (
     <section>
       <Confirm question={referral.decline} act={button.decline} onYes={confirm} onNo={close}>
-        <p class="bold">{referral.unsuitable}</p>
+        <p class={application.kind === "correctional" ? "bold" : undefined}>{referral.unsuitable}</p>
         <Losses action={{ type: "decline" }} application={application} settings={settings} />
         {!reachesUnusedLimit(application, settings) && <p>{referral.decline_how}</p>}
       </Confirm>
