@@ -142,6 +142,15 @@ test("a late morning or evening is called late on every page until it comes", as
   }, { remembers: FAMILY });
 });
 
+test("after its last day, a called family reads until when it can still choose", async () => {
+  const { answers, own } = makeTown();
+  Object.assign(own, called, { as_of: "2026-11-28T06:30:00+05:00", next_morning: "2026-11-28T07:00:00+05:00" });
+  await visit(PAGE, answers, async (page) => {
+    await page.getByText(/still choose until today at\s07:00/).waitFor();
+    assert.equal(await page.locator(".days").count(), 0);
+  }, { remembers: FAMILY });
+});
+
 test("cards and confirmations of a child in both queues name the queue", async () => {
   const { answers } = makeTown();
   const special = { ...called, application: NUMBER + 1, kind: "correctional", family };

@@ -17,16 +17,16 @@ interface DaysProps {
   few?: number;
 }
 
-/** The days that are left, a box for each: today dark, the last one named. Nothing when they are too many, or while the
+/** The days that are left, a box for each: today dark, the last one named. Nothing when they are none or too many, or while the
  * territory's days off are unknown. */
 export function LastDays({ application: { as_of: today, territory }, last, everyDay, few = 4 }: DaysProps) {
   const calendar = useKept<Schemas["Calendar"]>(everyDay ? null : `territories/${territory}/calendar`).value;
   const daysOff = everyDay ? [] : calendar?.days_off;
   if (!daysOff) return null;
-  const days = Array.from({ length: Math.max(daysBetween(today, last), 0) + 1 }, (_, i) => addDays(today, i)).filter(
+  const days = Array.from({ length: daysBetween(today, last) + 1 }, (_, i) => addDays(today, i)).filter(
     (day) => !daysOff.includes(day) || day === last.slice(0, 10),
   );
-  if (days.length > MOST) return null;
+  if (days.length === 0 || days.length > MOST) return null;
   const areFew = days.length <= few;
   return (
     <ol class={areFew ? "days" : "days many"}>

@@ -9,9 +9,12 @@ import { mayTake } from "../data/lists";
 import { useSending } from "../data/sending";
 import { lossesOf } from "../losses/losses";
 import { Button } from "../parts/button";
+import { NextHour } from "../parts/frame";
+import { Scheduled } from "../parts/scheduled";
 import { placesOf } from "../places/address";
 import { ListedChoice } from "../wishes/choice";
 import { WISHES_MAX, wishesOf } from "../wishes/wished";
+import { daysBetween, nearTime } from "../words/dates";
 import { t } from "../words/say";
 import type { OwnSituation } from "./situation";
 
@@ -19,7 +22,7 @@ const REFRESH_MS = 10_000;
 
 /** The first free place on the family's list, and one button that sends the whole list: the first free one is taken. */
 export function Choosing({ application, territory: town, child, again }: OwnSituation) {
-  const { territory, birth_year, kind, family } = application;
+  const { territory, birth_year, kind, family, as_of: now } = application;
   const claim = useSending(`claim.${child.application}`, again, again);
   const list = wishesOf(application).slice(0, WISHES_MAX);
   const kindergartens = useKindergartens(list[0] && territory, kind);
@@ -43,6 +46,12 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
   const limit = town?.settings.unused_limit ?? 0;
   return (
     <>
+      {/* A turn ends only with the morning after its last day. */}
+      {daysBetween(now, application.last_day ?? now) < 0 && (
+        <Scheduled answer={application} event="morning" again={again}>
+          {(time) => <NextHour>{t(turn.still, { when: nearTime(time, now) })}</NextHour>}
+        </Scheduled>
+      )}
       {hasNoPlace ? (
         <h2>{list.length > 0 ? turn.nothing_free : turn.no_stars}</h2>
       ) : (

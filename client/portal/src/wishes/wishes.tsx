@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef, useState } from "preact/hooks";
 import { network } from "words";
-import { filtering, wishes } from "words/families";
+import { filtering, views, wishes } from "words/families";
 
 import type { Application } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
@@ -42,6 +42,7 @@ export function Wishes({ byWishes, ...props }: WishesProps) {
   const { state, family } = props.application;
   return (
     <section class="screen" id="wishes">
+      {props.isBelowPlaces && <h2>{views.wishes}</h2>}
       <p>{byWishes ? wishes.by_wishes : wishes.by_turn}</p>
       {state === "resting" && !props.wished.isSent && <p>{family?.until ? wishes.resting_until : wishes.resting}</p>}
       <ListForm {...props} />
