@@ -101,7 +101,8 @@ test("an administrator corrects an identity, and neither a second child nor a ne
     await confirm(administrator, outcome);
   }
   await openForm(clerk, IIN, desk.new);
-  await confirm(clerk, staff.has_place);
+  await sees(clerk, fill(desk.duplicate, { number: first }));
+  assert.ok(await clerk.locator("form.card .filled").isDisabled());
 });
 
 test("pages that were opened before an exchange began write nothing, and a local day off moves its last day", async () => {

@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
 import { inspect, press, wordsOf } from "./department.js";
-import { fill, goTo, openPhone, settle, town, WORDS } from "./story.js";
+import { fill, goTo, openPhone, reloadUntil, settle, town, WORDS } from "./story.js";
 
 const { task_reminder: reminder, staff } = WORDS.en;
 const { closing, kindergartens, sheet } = wordsOf("kindergartens");
@@ -159,11 +159,16 @@ test("an interrupted move is a task of both territories, and a failed check is n
   await town.kezek("territory", "set", VILLAGE, "--name", "Көктал", "--utc-offset-minutes", 300);
   await town.kezek("kindergarten", "set", 201, "--territory", VILLAGE, "--name", "Бөбек", "--open", "true");
   await apply(VILLAGE, 2022);
+  // The gateway caches the list of territories for a second.
+  await goTo(second, `/en/staff/move?territory=${VILLAGE}`);
+  await reloadUntil(second.locator("#into"));
   await picture(second, "move", `/staff/move?territory=${VILLAGE}`, () => second.selectOption("#into", String(TOWN)));
   await goTo(second, `/en/staff/move?territory=${VILLAGE}`);
   await second.selectOption("#into", String(TOWN));
   await interrupt(second, 5, () => confirm(second, move.start, move.start));
   assert.deepEqual(await tasksOf(first, VILLAGE), ["move"]);
+  await goTo(first, `/en/staff?territory=${TOWN}`);
+  await reloadUntil(first.locator("#move-status"));
   assert.deepEqual(await tasksOf(first, TOWN), ["move"]);
   await picture(first, "moving", `/staff?territory=${TOWN}`);
 

@@ -34,6 +34,10 @@ class Reorganiser:
             self.observer.exercised["ended at school age"] += 1
 
     def end(self, actor: Actor, application: Application, ending: str | None) -> bool:
+        # A late request can restore an application that was moved. While its copy is active, any ending is that move.
+        if any(one.is_active and one.code is application.code and one.number > application.number
+               for one in self.observer.applications):
+            ending = "moved"
         return self.staff.change(actor, application, "leave" if application.attends else "withdraw", ending)
 
     def correct_town(self, chance: random.Random) -> None:
