@@ -36,8 +36,8 @@ class Advice(unittest.TestCase):
         self.assertEqual(status, 200, answer)
 
     def open_places(self, number: int) -> dict | None:
-        authorization = f"Receipt {self.codes[number].digits}"
-        return self.town.get(f"/api/v1/applications/{number}", Authorization=authorization)[1]["family"].get("open_places")
+        _, body = self.town.get(f"/api/v1/applications/{number}", Authorization=f"Receipt {self.codes[number].digits}")
+        return body["family"].get("open_places")
 
     def advice(self, number: int) -> str | None:
         places = self.open_places(number)

@@ -27,6 +27,8 @@ LIVE_APPLICATIONS = {TOWN: 9, VILLAGE: 5}
 """New families apply while a territory has fewer live applications."""
 INCIDENTS = {"morning": ["late", "late all day", "moved"] + [""] * 6, "evening": ["late"] * 5 + ["moved"] + [""] * 3}
 """What happens to the mornings and evenings of each nine days, in a random order."""
+LONGEST_HOLD = datetime.timedelta(minutes=61)
+"""The notifier waits for an hour after a `leave` from a section, which may be half of a reassignment."""
 
 Operation = Callable[[], None]
 
@@ -100,7 +102,10 @@ class Play:
             work.insert(position, operation)
         for step in work:
             step()
+        all_sent_at = self.processes.now() + LONGEST_HOLD
         self.pass_hour(date, "evening")
+        if self.processes.now() < all_sent_at:
+            self.schedule.step(all_sent_at, is_late=False)
         self.families.live_a_session()
         self.check()
 
