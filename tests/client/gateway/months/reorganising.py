@@ -34,10 +34,13 @@ class Reorganiser:
             self.observer.exercised["ended at school age"] += 1
 
     def end(self, actor: Actor, application: Application, ending: str | None) -> bool:
-        # A late request can restore an application that was moved. While its copy is active, any ending is that move.
-        if any(one.is_active and one.code is application.code and one.number > application.number
-               for one in self.observer.applications):
+        # An application that was moved can be restored. While its successor is active, any ending is that move again.
+        theres = [one for one in self.observer.active_in(TOWN)
+                  if one.iin == application.iin and application.territory == VILLAGE]
+        if any(one.code is application.code for one in theres):
             ending = "moved"
+        elif theres and self.counterparts and application.is_live:
+            ending = "merged"
         return self.staff.change(actor, application, "leave" if application.attends else "withdraw", ending)
 
     def correct_town(self, chance: random.Random) -> None:
