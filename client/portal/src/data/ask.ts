@@ -173,3 +173,12 @@ export function useAsk<T>(path: string | null, question: Question = {}, first?: 
   }, [again]);
   return { value: value ?? kept, isAnswered: value !== undefined, problem, again, take };
 }
+
+/** Calls AGAIN at an interval of INTERVAL_MS while the page is visible. Without an interval, it does nothing. */
+export function usePolling(again: () => void, intervalMs?: number): void {
+  useEffect(() => {
+    if (!intervalMs) return;
+    const timer = setInterval(() => document.hidden || again(), intervalMs);
+    return () => clearInterval(timer);
+  }, [again, intervalMs]);
+}

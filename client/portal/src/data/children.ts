@@ -3,7 +3,7 @@
 import { useEffect, useState } from "preact/hooks";
 
 import type { Application } from "./answers";
-import { ask, type Asked, useAsk } from "./ask";
+import { ask, type Asked, useAsk, usePolling } from "./ask";
 import { readCode } from "./code";
 import { isOutdated, keep, recall } from "./store";
 
@@ -59,10 +59,7 @@ export function useChild(child: Child): Asked<Application> & { isRefused: boolea
   useEffect(() => {
     if (asked.problem?.status === 401) refuse(true);
   }, [asked.problem]);
-  useEffect(() => {
-    const timer = setInterval(() => document.hidden || asked.again(), AGAIN_MS);
-    return () => clearInterval(timer);
-  }, [asked.again]);
+  usePolling(asked.again, AGAIN_MS);
   return { ...asked, isRefused };
 }
 

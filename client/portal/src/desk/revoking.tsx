@@ -3,8 +3,9 @@
  * cannot exist either, and the child could be referred to one of them at once (R25b). An administrator's device therefore
  * retracts them first. A clerk may not (R30), and is told who can.
  *
- * The act `unsuitable` revokes the referral of a child that the kindergarten cannot take, and then takes it off
- * the list, which a referred child cannot change (R31). Its places do exist, so the head reports them again. */
+ * The act `unsuitable` revokes the referral of a child that the kindergarten cannot take, and then removes that
+ * kindergarten from the list, which a referred child cannot change (R31). Its places do exist, so the head reports them
+ * again. */
 import { desk, phantom, act_step as step, unsuitable } from "words/desk";
 
 import type { Application } from "../data/answers";

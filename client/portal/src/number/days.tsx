@@ -17,8 +17,8 @@ interface DaysProps {
   few?: number;
 }
 
-/** The days that are left, a box for each: today dark, the last one named. Nothing when they are none or too many, or while the
- * territory's days off are unknown. */
+/** The days that are left, a box for each: today dark, the last one named. It shows nothing if there are none or
+ * too many, or while the territory's days off are unknown. */
 export function LastDays({ application: { as_of: today, territory }, last, everyDay, few = 4 }: DaysProps) {
   const calendar = useKept<Schemas["Calendar"]>(everyDay ? null : `territories/${territory}/calendar`).value;
   const daysOff = everyDay ? [] : calendar?.days_off;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect } from "preact/hooks";
 import { button, network, turn } from "words";
 
 import type { Bulletins } from "../data/answers";
+import { usePolling } from "../data/ask";
 import { useKept } from "../data/kept";
 import { useKindergartens } from "../data/kindergartens";
 import { mayTake } from "../data/lists";
@@ -28,10 +28,7 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
   const kindergartens = useKindergartens(list[0] && territory, kind);
   const places = useKept<Bulletins>(list[0] ? `bulletins?territory=${territory}` : null);
   // Other families take places meanwhile.
-  useEffect(() => {
-    const timer = setInterval(() => document.hidden || places.again(), REFRESH_MS);
-    return () => clearInterval(timer);
-  }, [places.again]);
+  usePolling(places.again, REFRESH_MS);
 
   const free = (kindergarten: number) =>
     (places.value?.lists ?? [])

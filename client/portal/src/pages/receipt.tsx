@@ -10,7 +10,7 @@ import type { Application, Territory } from "../data/answers";
 import { type Child, childOf, keepChild, takeCode, useChild } from "../data/children";
 import { keepNotice, receiptNoticeName } from "../data/notices";
 import { useTerritory } from "../data/territories";
-import { standingOf } from "../number/standing";
+import { queueName, standingOf } from "../number/standing";
 import { Button, Way } from "../parts/button";
 import { CodeDigits } from "../parts/code";
 import { Confirm } from "../parts/confirm";
@@ -77,7 +77,7 @@ function Slip({ child, value, town, guidance }: SlipProps) {
   const { department, address: place, district, region = "" } = town?.contacts ?? {};
   const lines = value
     ? [
-        t(position[value.kind], { town: town?.name ?? "", year: String(value.birth_year) }),
+        queueName(value, town?.name ?? ""),
         district ?? region,
         `${fullDate(value.applied_at)}, ${hour(value.applied_at)}`,
       ].filter(Boolean)

@@ -7,6 +7,7 @@ import type { Application, Settings, Territory } from "../data/answers";
 import { destinationOf, reachesUnusedLimit } from "../data/application";
 import type { Kindergartens } from "../data/kindergartens";
 import { titleOf } from "../data/sections";
+import { queueName } from "../number/standing";
 import { fullDate } from "../words/dates";
 import { address, t } from "../words/say";
 import { Button } from "./button";
@@ -26,7 +27,7 @@ interface SlipProps {
 }
 
 export function ReferralSlip({ application, town, kindergartens }: SlipProps) {
-  const { kind, birth_year, family } = application;
+  const { kind, family } = application;
   const garden = kindergartens.find(destinationOf(application) ?? null);
   const transfer = family?.transfer;
   const lastDay = transfer?.last_day ?? family?.last_day;
@@ -39,7 +40,7 @@ export function ReferralSlip({ application, town, kindergartens }: SlipProps) {
         <p class="quiet">
           {position.number}: {application.application}
         </p>
-        <p class="quiet">{t(position[kind], { town: town?.name ?? "", year: String(birth_year) })}</p>
+        <p class="quiet">{queueName(application, town?.name ?? "")}</p>
         <h2>{titleOf(garden, kind)}</h2>
         <p>{describeTeaching(garden, application, { isBrief: true })}</p>
         {!garden.open && <p class="bold">{slip.closed}</p>}

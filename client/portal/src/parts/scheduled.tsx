@@ -14,7 +14,7 @@ interface ScheduledProps {
   event: DailyEvent;
   /** Reads ANSWER again. */
   again: () => void;
-  /** Words the time of EVENT. */
+  /** Renders the sentence that names the time of EVENT. */
   children: (time: string) => ComponentChildren;
 }
 
@@ -24,7 +24,7 @@ export function Scheduled({ answer, event, again, children }: ScheduledProps): V
   return <Late text={late === "morning" ? position.late_morning : position.late_evening} again={again} />;
 }
 
-/** It polls, because an entry that changes nothing causes no event. Most delays last less than a second. */
+/** Shows TEXT and polls, because an entry that changes nothing causes no event. Most delays last less than a second. */
 function Late({ text, again }: { text: string; again: () => void }): VNode {
   useEffect(() => {
     let timer = 0;
