@@ -30,6 +30,13 @@ function makeTown(details = {}) {
 
 const textOf = async (page, selector) => (await page.locator(selector).allInnerTexts()).join(" ").replace(/\s+/g, " ");
 
+/** Switches off the regular poll, which would also bring news after a minute. It applies from the next load. */
+const stopPolling = (page) =>
+  page.addInitScript(() => {
+    const original = setInterval;
+    window.setInterval = (act, ms) => (ms < 60_000 ? original(act, ms) : 0);
+  });
+
 /** Returns a day of history with the moves [cause, count, position after it]. */
 function day(date, start, ...steps) {
   const moves = steps.map(([cause, count, after], i) => {
@@ -93,10 +100,12 @@ test("a page names the next opening, and shows its places when it comes", async 
   const { answers, own } = makeTown(openPlaces(0, false, "2026-11-24T07:30:00+05:00"));
   await visit(PAGE, answers, async (page) => {
     await page.getByText(/open to all from today.*07:30/).waitFor();
-    own.as_of = "2026-11-24T07:29:59+05:00";
-    await reload(page);
-    Object.assign(own.family, openPlaces(2, true));
-    await page.getByText(TAKE).waitFor({ timeout: 30_000 }); // The page's regular poll takes a minute.
+    const reads = [{ ...own, as_of: "2026-11-24T07:29:59+05:00" }];
+    const opened = { ...own, family: { ...own.family, ...openPlaces(2, true) } };
+    answers[`applications/${NUMBER}`] = () => reads.shift() ?? opened;
+    await stopPolling(page);
+    await page.reload();
+    await page.getByText(TAKE).waitFor();
   }, { remembers: FAMILY });
 });
 
@@ -127,6 +136,7 @@ test("a late morning or evening is called late on every page until it comes", as
   const { answers, own } = makeTown();
   answers.config.notifications = false;
   await visit(PAGE, answers, async (page) => {
+    await stopPolling(page);
     for (const [event, sentence, text] of [["morning", "first_tomorrow", /queue is late/], ["evening", "waiting", /list is late/]]) {
       Object.assign(own, { sentence, late: [event], next_evening: "2026-11-25T18:00:00+05:00" });
       Object.assign(answers.bulletins, { late: own.late, next_evening: own.next_evening });
@@ -138,7 +148,7 @@ test("a late morning or evening is called late on every page until it comes", as
       }
     }
     own.late = [];
-    await page.getByText(/listed tomorrow/).waitFor({ timeout: 30_000 }); // The page's regular poll takes a minute.
+    await page.getByText(/listed tomorrow/).waitFor();
   }, { remembers: FAMILY });
 });
 
