@@ -11,7 +11,7 @@ struct kz_rank_key kz_queue_key(const struct kz_application *application, uint32
 
 unsigned kz_queue_set(const struct kz_application *application)
 {
-    return (application->flags & KZ_FLAG_OWED) != 0 ? KZ_OWED : application->category;
+    return kz_calling_set((application->flags & KZ_FLAG_OWED) != 0, application->category);
 }
 
 bool kz_queue_is_by_wishes(const struct kz_machine *machine, const struct kz_queue *queue)

@@ -48,7 +48,7 @@ static bool add(struct kz_steps *steps, const struct kz_machine *machine, struct
 static uint8_t set_of(const struct kz_machine_standing *standing)
 {
     if (standing->state != KZ_WAITING) return KZ_NOT_WAITING;
-    return standing->owed ? KZ_OWED : standing->category;
+    return kz_calling_set(standing->owed, standing->category);
 }
 
 static bool add_to(struct kz_steps *steps, const struct kz_machine *machine,

@@ -28,7 +28,7 @@ static inline bool kz_contender_is_undone(const struct kz_contender *contender)
 
 static inline uint32_t kz_contenders_set_of(const struct kz_facts *facts)
 {
-    return facts->is_owed ? KZ_OWED : facts->category;
+    return kz_calling_set(facts->is_owed, facts->category);
 }
 
 /* Returns a copy of WINNER that has these FACTS at its real turn. */

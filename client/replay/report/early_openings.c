@@ -38,7 +38,7 @@ static uint32_t first_passed(struct kz_finding_check *check, uint32_t giver)
     KZ_ASSERT(exists);
     if (taker.number == giver || check->action->states[0] == KZ_CALLED) return 0;
 
-    unsigned own = check->action->was_owed ? KZ_OWED : taker.category;
+    unsigned own = kz_calling_set(check->action->was_owed, taker.category);
     uint32_t key = kz_check_queue_key(check, taker.queue.territory, taker.queue);
     struct kz_calling before = now;
     before.waiting[own]++;

@@ -92,13 +92,13 @@ static bool is_decided_by_ratio(const struct kz_machine *machine,
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
+    unsigned rival = kz_calling_rival(kz_calling_set(called->owed, called->category));
 
-    if (called->owed || called->category == KZ_OUT_OF_TURN) return false;
-    if (kz_machine_rules(machine) >= KZ_RULES_WITH_HOLDING &&
-        kz_machine_territory(machine, called->queue.territory, &territory, &policy) &&
-        policy.by_wishes == KZ_SETTING_ON)
+    if (rival == KZ_WAITING_SETS) return false;
+    if (kz_machine_territory(machine, called->queue.territory, &territory, &policy) &&
+        kz_calling_needs_contest(kz_machine_rules(machine), policy.by_wishes == KZ_SETTING_ON))
         return kz_machine_grant_moved_cycle(machine);
-    return calling->waiting[called->category == KZ_GENERAL ? KZ_FIRST_PRIORITY : KZ_GENERAL] > 0;
+    return calling->waiting[rival] > 0;
 }
 
 /* Counts an offer of a place to a family, and separately those that the ratio decided. */

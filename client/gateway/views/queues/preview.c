@@ -72,7 +72,7 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
     bool is_same_queue = moving->number != 0 && moving->queue.birth_year == queue.birth_year &&
                          moving->queue.kind == queue.kind;
     struct location from = {.set = KZ_WAITING_SETS};
-    struct location to = {.set = is_same_queue && moving->owed ? KZ_OWED : joining->category};
+    struct location to = {.set = kz_calling_set(is_same_queue && moving->owed, joining->category)};
     struct kz_calling before;
     struct kz_local local;
     uint32_t position = 1;
@@ -88,7 +88,7 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
         uint64_t number = moving->number != 0 ? moving->number : UINT64_MAX;
         to.rank = count_earlier(view, queue, &before, to.set, joining->time, number);
         if (is_same_queue && moving->state == KZ_WAITING) {
-            from.set = moving->owed ? KZ_OWED : moving->category;
+            from.set = kz_calling_set(moving->owed, moving->category);
             from.rank =
                 count_earlier(view, queue, &before, from.set, moving->applied_at, moving->number);
             after.waiting[from.set]--;

@@ -169,6 +169,11 @@ static void explain_owed(struct inquiry *inquiry)
         add_cause(inquiry, last_entry(inquiry, count, KZ_TWIN, link->action.twin));
 }
 
+static unsigned set_of(const struct kz_application_view *view)
+{
+    return kz_calling_set(view->owed, view->category);
+}
+
 /* Adds the reason why the order of R6 favours the winner, if it does. A loser without a position is
  * compared by its category and date. */
 static void explain_rank(struct inquiry *inquiry)
@@ -179,23 +184,26 @@ static void explain_rank(struct inquiry *inquiry)
                           ? winner->applied_at < loser->applied_at
                           : winner->number < loser->number;
     if (winner->position == 0) return;
-    if (winner->owed && (!loser->owed || is_earlier)) explain_owed(inquiry);
-    if (winner->owed != loser->owed) return;
 
-    if (winner->owed || winner->category == loser->category) {
+    if (set_of(winner) == set_of(loser)) {
         if (!is_earlier) return;
+        if (winner->owed) explain_owed(inquiry);
         add_reason(inquiry, "earlier");
         add_changes_of_both(inquiry, DATE);
         add_changes_of_both(inquiry, CATEGORY);
-    } else if (winner->category == KZ_OUT_OF_TURN) {
-        add_reason(inquiry, "out_of_turn");
-        add_changes_of_both(inquiry, CATEGORY);
-    } else if (loser->category != KZ_OUT_OF_TURN) {
+    } else if (kz_calling_rival(set_of(winner)) == set_of(loser)) {
         add_reason(inquiry, "turns");
         add_changes_of_both(inquiry, CATEGORY);
         add_cause(inquiry, last_town_change(inquiry, RATIO));
         add_if_caused(inquiry, "winner_dated", last_change(inquiry, inquiry->winner, DATE));
         add_if_caused(inquiry, "loser_dated", last_change(inquiry, inquiry->loser, DATE));
+    } else if (!kz_calling_precedes(0, 1, set_of(winner), set_of(loser))) {
+        return;
+    } else if (winner->owed) {
+        explain_owed(inquiry);
+    } else {
+        add_reason(inquiry, "out_of_turn");
+        add_changes_of_both(inquiry, CATEGORY);
     }
 }
 
@@ -247,8 +255,7 @@ static bool is_skipped(const struct inquiry *inquiry, const struct kz_pair_event
     if (!event->is_by_wishes) return false;
     if (event->lead == KZ_LEAD_CALLED)
         return loser->wishes[0] != 0 && loser->position < winner->position &&
-               (loser->owed || loser->category == KZ_OUT_OF_TURN ||
-                loser->category == winner->category);
+               kz_calling_rival(set_of(loser)) != set_of(winner);
     if (loser->wishes[0] == 0) return !event->after[inquiry->winner].by_grant;
     return !wishes_for(loser, inquiry->kindergarten);
 }
