@@ -5,5 +5,5 @@
 
 uint32_t kz_rules_known(void)
 {
-    return 7;
+    return 8;
 }
