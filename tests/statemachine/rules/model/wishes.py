@@ -49,13 +49,24 @@ def twins(state: State, application: Application) -> list[Application]:
     return [other for other in found if other not in (None, application) and other.queue() == application.queue()]
 
 
+def kindergarten_of(state: State, other: Application) -> int | None:
+    """Returns the kindergarten to which a twin is followed (R32, R60), or None."""
+    if other.state == "referred":
+        return other.referral.place[0]
+    if state.rules < 8:
+        return None
+    if other.transfer is not None:
+        return other.transfer.destinations[other.number]
+    return other.attends if other.attends and not other.wishes else None
+
+
 def choice(state: State, application: Application, free: dict[int, int]) -> int | None:
     """R32: the kindergarten that it chooses of so many free places; None for nothing."""
     wishes = [number for number in application.wishes if free.get(number, 0) > 0 and state.kindergartens[number].open]
     others = twins(state, application)
     for other in others:
-        if other.state == "referred" and other.referral.place[0] in wishes:
-            return other.referral.place[0]
+        if kindergarten_of(state, other) in wishes:
+            return kindergarten_of(state, other)
     if any(other.state == "waiting" for other in others):
         for number in wishes:
             if free[number] >= 2:
