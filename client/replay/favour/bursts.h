@@ -17,4 +17,10 @@ void kz_bursts_take(struct kz_change_log *log, const struct kz_machine *machine,
 /* Examines the steps that the real world of DISTRIBUTION goes past. */
 void kz_bursts_examine(struct kz_change_log *log, struct kz_distribution *distribution);
 
+/* Notes that the referral of APPLICATION has ended. Unless IS_ENROLLED, the place was given up. */
+void kz_bursts_end_referral(struct kz_change_log *log, uint32_t application, bool is_enrolled);
+
+/* Decides which steps are a burst without the claims that have been kept. */
+void kz_bursts_conclude(struct kz_change_log *log);
+
 #endif

@@ -48,6 +48,12 @@ void kz_change_log_finish(struct kz_change_log *log)
     kz_tenures_finish(&log->tenures);
     free(log->provenances.items);
     kz_application_map_finish(&log->children);
+    kz_application_map_finish(&log->entered_by);
+    kz_application_map_finish(&log->entered_at);
+    for (uint32_t i = 0; i < log->bursts.count; i++)
+        free(log->bursts.items[i].list.items);
+    free(log->bursts.items);
+    kz_application_map_finish(&log->claims);
     kz_table_finish(&log->acts);
     kz_table_finish(&log->changes);
     kz_table_finish(&log->subjects);
@@ -166,7 +172,7 @@ static bool reverse(const struct kz_change_log *log, struct kz_fact_subject *sub
         if (origin.may_reverse && !is_side_effect && act->reversed_at == 0) {
             act->reversed_at = log->now;
             act->reversal_index = (uint32_t)log->index;
-            act->is_reversed_by_author = is_own;
+            act->is_reversed_by_author = is_own && origin.continued == NULL;
         }
         cancels &= change->has_passed || (is_own && kz_change_log_is_recent(log, act));
     }
@@ -235,6 +241,10 @@ void kz_change_log_set(struct kz_change_log *log, struct kz_fact_subject *subjec
                                            .before = subject->facts,
                                            .fact = (uint8_t)fact,
                                            .is_indirect = origin.is_indirect});
+    if (origin.continued != NULL && !cancels) {
+        subject->newest->spent_by = origin.continued->spent_by;
+        subject->newest->has_passed = origin.continued->has_passed;
+    }
     if (origin.act != NULL && !origin.is_indirect) subject->territory->revision++;
     kz_facts_copy(&subject->facts, after, fact);
     if (subject->newest != NULL) add_to_list(subject);

@@ -15,7 +15,8 @@
 #include "client/replay/favour/tenures.h"
 #include "statemachine/containers/record_table.h"
 
-#define KZ_FAVOUR_DAY_MS INT64_C(86400000)
+#define KZ_FAVOUR_HOUR_MS INT64_C(3600000)
+#define KZ_FAVOUR_DAY_MS  (24 * KZ_FAVOUR_HOUR_MS)
 
 enum kz_copied_fact { KZ_COPIED_DATE, KZ_COPIED_PRIVILEGE, KZ_COPIED_END };
 
@@ -42,7 +43,9 @@ struct kz_act {
     bool is_backdated; /* True for an `application` with `applied_at`. */
     bool is_import;    /* True if it makes no change, and is kept only as a source. */
     bool is_reversed_by_author;
-    bool has_cancelled;          /* True for a correction that ended a call or a referral (R57). */
+    bool is_step;       /* True for a family's entry, which has an author only in a burst. */
+    bool is_in_burst;   /* It is known after kz_bursts_conclude(). */
+    bool has_cancelled; /* True for a correction that ended a call or a referral (R57). */
     bool is_standing_correction; /* True while its application has not regained the old facts. */
     /* True for the `leave` of a reassignment whose family could not have known the language. */
     bool is_first_assignment;
@@ -67,7 +70,7 @@ struct kz_fact_change {
     struct kz_facts before;
     uint8_t fact;
     bool has_passed;
-    bool is_indirect; /* True if the clock made the change, as a result of `act`. */
+    bool is_indirect; /* True if a later entry made the change, as a result of `act`. */
 };
 
 enum kz_subject_kind {
@@ -126,6 +129,19 @@ struct kz_portal_step {
     uint32_t serial; /* Its position among all such entries of the queue. */
 };
 
+/* A step that an offer went past. */
+struct kz_passed_step {
+    struct kz_portal_step step;
+    const struct kz_act *claim; /* If not NULL, the step counts only once it is given up. */
+    uint32_t facts;             /* The set of facts that would be different without it. */
+    bool is_sibling;            /* True if its family is already counted. */
+    bool is_in_burst;
+};
+
+struct kz_passed_steps {
+    KZ_ARRAY(struct kz_passed_step) list; /* The newest comes first. */
+};
+
 struct kz_subject_list {
     KZ_ARRAY(struct kz_fact_subject *) subjects;
     struct kz_application_map is_listed; /* By a subject's `ordinal`. */
@@ -168,6 +184,10 @@ struct kz_change_log {
     bool has_signatures;
     KZ_ARRAY(struct kz_provenance) provenances;
     struct kz_application_map children; /* By the hash of a pseudonym, its last provenance. */
+    /* For each application that staff entered, the author and the time in seconds. */
+    struct kz_application_map entered_by;
+    struct kz_application_map entered_at;
+    KZ_ARRAY(struct kz_passed_steps) bursts; /* The steps of each offer that had a burst. */
     struct kz_table acts;
     struct kz_table changes;
     struct kz_table subjects;
@@ -176,6 +196,7 @@ struct kz_change_log {
     struct kz_application_map applications;
     struct kz_application_map kindergartens;
     struct kz_application_map territory_slots;
+    struct kz_application_map claims; /* The step by which an application has its referral. */
     /* The hashes of all earlier values that were pushed. A new value needs no search of a stack. */
     struct kz_application_map earlier_values;
 };
@@ -216,6 +237,8 @@ struct kz_change_origin {
     bool is_indirect;
     /* False if a return to an earlier value is only the normal course of an application. */
     bool may_reverse;
+    /* The change that the new value continues, or NULL. The two are spent together. */
+    const struct kz_fact_change *continued;
 };
 
 /* Gives FACT of SUBJECT the value that it has in AFTER. */

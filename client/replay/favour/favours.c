@@ -3,6 +3,7 @@
 #include "client/replay/favour/favours.h"
 
 #include "client/replay/favour/attribution.h"
+#include "client/replay/favour/bursts.h"
 #include "client/replay/favour/grouping.h"
 #include "client/replay/favour/offers.h"
 #include "client/replay/favour/removals.h"
@@ -69,6 +70,7 @@ bool kz_favours_take(struct kz_favours *favours, const struct kz_machine *machin
 const struct kz_favour_list *kz_favours_conclude(struct kz_favours *favours)
 {
     KZ_ASSERT(favours->list.favours.count == 0);
+    kz_bursts_conclude(&favours->log);
     kz_removals_conclude(&favours->removals);
     kz_outcomes_conclude(&favours->outcomes);
     kz_grouping_build(&favours->log, &favours->outcomes, &favours->options, &favours->list);

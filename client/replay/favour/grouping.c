@@ -8,8 +8,9 @@
 #include "client/replay/favour/ranking.h"
 
 struct member {
-    const struct kz_difference *difference;
+    struct kz_difference *difference;
     uint32_t slot;
+    uint32_t last_entry;
     uint32_t known_at; /* The entry from which the difference counts. */
     uint32_t group;    /* First the territory, and then the position of an earlier member. */
 };
@@ -124,6 +125,7 @@ static bool is_first_assignment(const struct kz_difference *difference)
 static bool is_selected(const struct kz_difference *difference,
                         const struct kz_favour_options *options)
 {
+    if (difference->acts.count == 0) return false;
     if (options->territory != 0 && options->territory != difference->queue.territory) return false;
     for (uint32_t i = 0; i < difference->effects.count; i++)
         if (kz_effect_is_listed_gain(difference->effects.items[i], options->from))
@@ -234,11 +236,23 @@ static uint32_t last_entry(const struct kz_difference *difference)
     return last;
 }
 
+/* Removes the steps that turned out to be no burst. This follows the grouping, so that a claim
+ * which is given up later changes no name. */
+static void remove_honest_steps(struct kz_difference *difference)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < difference->acts.count; i++) {
+        const struct kz_act *act = difference->acts.items[i];
+        if (!act->is_step || act->is_in_burst) difference->acts.items[kept++] = act;
+    }
+    difference->acts.count = kept;
+}
+
 /* Adds the favour of a group with COUNT MEMBERS, unless none of them is selected. */
 static void add_favour(struct list_builder *builder, const struct member *members, uint32_t count)
 {
     struct kz_favour favour = {.territory = members[0].difference->queue.territory,
-                               .named_after = last_entry(members[0].difference),
+                               .named_after = members[0].last_entry,
                                .author_entry = UINT32_MAX};
     for (uint32_t i = 0; i < count; i++) {
         if (!is_selected(members[i].difference, builder->options)) continue;
@@ -256,20 +270,23 @@ static void add_favour(struct list_builder *builder, const struct member *member
     KZ_ARRAY_PUSH(builder->list->favours, favour);
 }
 
-void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes *outcomes,
+void kz_grouping_build(const struct kz_change_log *log, struct kz_outcomes *outcomes,
                        const struct kz_favour_options *options, struct kz_favour_list *out_list)
 {
     struct group_members members = {0};
-    struct list_builder builder = {log, options, kz_ranking_create(log, outcomes),
-                                   .list = out_list};
     for (uint32_t slot = 0; slot < outcomes->differences.used; slot++) {
-        const struct kz_difference *difference = kz_table_at(&outcomes->differences, slot);
-        struct member member = {difference, slot, difference->index, difference->queue.territory};
+        struct kz_difference *difference = kz_table_at(&outcomes->differences, slot);
+        struct member member = {difference, slot, last_entry(difference), difference->index,
+                                difference->queue.territory};
         if (difference->ending != NULL) member.known_at = difference->ending->end_index;
         if (difference->acts.count > 0) KZ_ARRAY_PUSH(members.list, member);
     }
     group(&members);
+    for (uint32_t i = 0; i < members.list.count; i++)
+        remove_honest_steps(members.list.items[i].difference);
 
+    struct list_builder builder = {log, options, kz_ranking_create(log, outcomes),
+                                   .list = out_list};
     const struct member *items = members.list.items;
     for (uint32_t first = 0, end = 0; first < members.list.count; first = end) {
         while (end < members.list.count && items[end].group == items[first].group)

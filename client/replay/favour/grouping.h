@@ -6,7 +6,7 @@
 #include "client/replay/favour/outcomes.h"
 
 /* Fills OUT_LIST, which must be empty, with the ranked favours that OPTIONS selects. */
-void kz_grouping_build(const struct kz_change_log *log, const struct kz_outcomes *outcomes,
+void kz_grouping_build(const struct kz_change_log *log, struct kz_outcomes *outcomes,
                        const struct kz_favour_options *options, struct kz_favour_list *out_list);
 void kz_grouping_finish(struct kz_favour_list *list);
 

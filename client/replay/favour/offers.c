@@ -14,24 +14,6 @@ struct examination {
     struct kz_application_view child; /* The application that the entry names. */
 };
 
-static bool is_offered(const struct kz_places_view *places, struct kz_queue_id queue,
-                       uint64_t bulletin)
-{
-    return places->birth_year == queue.birth_year && places->kind == queue.kind &&
-           places->bulletin == bulletin && !places->reported;
-}
-
-/* Returns the free places of KINDERGARTEN in BULLETIN, or its open places if BULLETIN is 0. */
-static uint32_t count_places(const struct examination *examination, uint32_t kindergarten,
-                             uint64_t bulletin)
-{
-    struct kz_places_view places;
-    for (uint64_t cursor = 0;
-         kz_machine_next_places_at(examination->machine, kindergarten, &cursor, &places);)
-        if (is_offered(&places, examination->child.queue, bulletin)) return places.free_places;
-    return 0;
-}
-
 /* Returns false if the queue of the entry's child has nothing to undo. */
 static bool has_changes(const struct examination *examination)
 {
@@ -77,7 +59,7 @@ static void compare_round(const struct examination *examination, struct kz_queue
     kz_distribution_init(&distribution, offers->log, examination->machine, &offer);
     for (uint64_t cursor = 0;
          kz_machine_next_places_for(examination->machine, offer.queue, &cursor, &places);)
-        if (is_offered(&places, offer.queue, round->bulletin))
+        if (places.bulletin == round->bulletin && !places.reported)
             kz_distribution_add_places(&distribution, places.kindergarten, places.free_places);
     kz_distribution_load_shortlist(&distribution, &round->shortlist);
     kz_comparison_run(&distribution, offers->log, offers->outcomes);
@@ -129,21 +111,15 @@ static void compare_kindergarten(const struct examination *examination,
 static bool compare_open_places(const struct examination *examination, enum kz_offer_kind kind,
                                 uint32_t kindergarten)
 {
-    const struct kz_place_offer offer = {.kind = kind,
-                                         .queue = examination->child.queue,
-                                         .turns = count_places(examination, kindergarten, 0),
-                                         .application = (uint32_t)examination->child.number,
-                                         .kindergarten = kindergarten};
+    const struct kz_place_offer offer = {
+        .kind = kind,
+        .queue = examination->child.queue,
+        .turns =
+            kz_facts_free_places(examination->machine, examination->child.queue, kindergarten, 0),
+        .application = (uint32_t)examination->child.number,
+        .kindergarten = kindergarten};
     if (offer.turns > 0) compare_kindergarten(examination, &offer);
     return offer.turns > 0;
-}
-
-static void examine_claim(const struct examination *examination)
-{
-    uint32_t kindergarten = examination->entry->claim.kindergarten;
-    uint64_t bulletin = examination->child.bulletin;
-    if (bulletin == 0 || count_places(examination, kindergarten, bulletin) == 0)
-        (void)compare_open_places(examination, KZ_OFFER_CLAIM, kindergarten);
 }
 
 static void examine_transfer(const struct examination *examination)
@@ -192,6 +168,7 @@ static void compare_with_next(const struct examination *examination, const struc
         struct kz_difference *difference =
             kz_outcomes_add(outcomes, (uint32_t)kz_machine_applied(examination->machine) + 1,
                             offer.queue, examination->entry->time);
+        difference->is_exchange = act->type == KZ_LEAVE;
         KZ_ARRAY_PUSH(difference->acts, act);
         (void)kz_outcomes_add_effect(outcomes, difference, stage, application, kindergarten);
         (void)kz_outcomes_add_effect(outcomes, difference, KZ_LOSS_OPEN,
@@ -250,10 +227,10 @@ uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *ma
         return 0;
 
     if (type == KZ_GRANT) return examine_grant(&examination, territory);
-    if (type == KZ_CLAIM)
-        examine_claim(&examination);
-    else
+    if (type == KZ_TRANSFER)
         examine_transfer(&examination);
+    else if (!kz_facts_is_claim_by_grant(machine, entry))
+        (void)compare_open_places(&examination, KZ_OFFER_CLAIM, entry->claim.kindergarten);
     return (uint32_t)kz_machine_applied(machine) + 1;
 }
 

@@ -85,7 +85,7 @@ static void follow_gain(struct kz_effect *effect, const struct kz_machine *machi
 {
     struct kz_application_view view;
     if (holds_offer(&change->after)) {
-        if (effect->child.kindergarten == 0 &&
+        if (change->after.state == KZ_REFERRED &&
             kz_machine_application(machine, change->application, &view))
             effect->child.kindergarten = view.kindergarten;
         return;

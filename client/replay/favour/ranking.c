@@ -178,8 +178,8 @@ static bool has_sign(const struct kz_ranking *ranking, const struct impact *impa
         return (uint64_t)ranking->named.by_type[type_of(act)] * UNUSUAL_ONE_IN <=
                ranking->named.total;
     case KZ_SIGN_TRADED:
-        return (act->type == KZ_ATTEND && difference->is_exchange) ||
-               (act->type == KZ_LEAVE && act->index == difference->index);
+        return difference->is_exchange &&
+               (act->type == KZ_ATTEND || act->index == difference->index);
     case KZ_SIGN_REPLACED_KEY: return uses_replaced_key(ranking->log, kz_act_original(act));
     case KZ_SIGN_END: break;
     }

@@ -13,15 +13,18 @@ static void add_removal(struct kz_removals *removals, const struct kz_machine *m
     struct kz_application_view view = {0};
     const struct kz_given_turn *turn = turn_at(removals, ordinal);
     (void)kz_machine_application(machine, turn->application, &view);
+    bool has_left = act->type == KZ_LEAVE;
     bool is_without_place =
-        view.state == KZ_WAITING || view.state == KZ_RESTING || view.state == KZ_PAUSED;
+        has_left || view.state == KZ_WAITING || view.state == KZ_RESTING || view.state == KZ_PAUSED;
     if (!is_without_place || kz_facts_queue(view.queue) != turn->queue) return;
 
-    const struct kz_removal removal = {
+    struct kz_removal removal = {
         kz_outcomes_add(removals->outcomes, act->index, view.queue, act->time), ordinal,
-        kindergarten};
+        .kindergarten = kindergarten};
+    memcpy(removal.wishes, view.wishes, sizeof removal.wishes);
     struct kz_effect *loss = kz_outcomes_add_effect(removals->outcomes, removal.difference,
                                                     KZ_LOSS_OPEN, turn->application, kindergarten);
+    if (has_left) loss->child.outcome = KZ_PASSED_LEFT;
     loss->is_direct = true;
     loss->was_referred = turn->kindergarten != 0;
     KZ_ARRAY_PUSH(removal.difference->acts, act);
@@ -38,7 +41,7 @@ static void remove_lapsed(struct kz_removals *removals, const struct kz_machine 
     for (int32_t left = places->places; left > 0 && ordinal != 0;
          ordinal = turn_at(removals, ordinal)->older) {
         struct kz_given_turn *turn = turn_at(removals, ordinal);
-        if (turn->queue != queue) continue;
+        if (turn->queue != queue || !turn->is_granted) continue;
         if (last_given == 0) last_given = turn->index;
         if (!turn->has_lapsed || turn->lost_at < last_given ||
             act->time - turn->time > removals->log->period_ms)
@@ -49,14 +52,13 @@ static void remove_lapsed(struct kz_removals *removals, const struct kz_machine 
     }
 }
 
-/* If APPLICATION was referred by undoing a lapse (R56), the turn that had lapsed continues. A
- * claim without a call is the only other referral that follows no turn, and it has no grant. */
+/* If APPLICATION was referred by undoing a lapse (R56), the turn that had lapsed continues. */
 static void resume(struct kz_removals *removals, const struct kz_machine *machine,
                    uint32_t application)
 {
     struct kz_application_view view;
 
-    if (!kz_machine_application(machine, application, &view) || !view.by_grant) return;
+    if (!kz_machine_application(machine, application, &view)) return;
     uint32_t ordinal = kz_application_map_get(&removals->newest, view.kindergarten);
     while (ordinal != 0 && turn_at(removals, ordinal)->application != application)
         ordinal = turn_at(removals, ordinal)->older;
@@ -85,15 +87,55 @@ static void follow(struct kz_removals *removals, const struct kz_machine *machin
         return;
     }
     kz_application_map_set(&removals->held, application, 0);
-    if (change->after.state == KZ_ENROLLED) return;
+    if (change->after.state == KZ_ENROLLED) {
+        turn->enrolled_at = entry->time;
+        kz_application_map_set(&removals->used, application, ordinal);
+        return;
+    }
     turn->lost_at = (uint32_t)kz_machine_applied(machine);
     turn->has_lapsed = entry->type == KZ_MORNING;
-    if (act == NULL) return;
+    if (act == NULL || !turn->is_granted) return;
     if (entry->type == KZ_REVOKE) add_removal(removals, machine, act, ordinal, turn->kindergarten);
     if (entry->type == KZ_RETRACT)
         add_removal(removals, machine, act, ordinal, entry->places.kindergarten);
     if (entry->type == KZ_KINDERGARTEN)
         add_removal(removals, machine, act, ordinal, entry->kindergarten.kindergarten);
+}
+
+/* A `leave` soon after the enrolment removes the place. An `attend` within the period takes that
+ * back, as when the child only changes its section, and then counts as the enrolment. */
+static void follow_attendance(struct kz_removals *removals, const struct kz_machine *machine,
+                              const struct kz_act *act)
+{
+    uint32_t ordinal = kz_application_map_get(&removals->used, act->application);
+    if (ordinal == 0) return;
+    struct kz_given_turn *turn = turn_at(removals, ordinal);
+    if (act->type == KZ_ATTEND && kz_change_log_is_recent(removals->log, turn->leave)) {
+        turn->lost_at = 0;
+        turn->enrolled_at = act->time;
+    }
+    if (act->type != KZ_LEAVE || act->time - turn->enrolled_at > KZ_FAVOUR_SOON_MS) return;
+    if (turn->leave == NULL) turn->leave = act;
+    turn->lost_at = act->index;
+    add_removal(removals, machine, act, ordinal, turn->kindergarten);
+}
+
+static void add_turn(struct kz_removals *removals, const struct kz_entry *entry,
+                     const struct kz_machine_change *change)
+{
+    bool is_granted = entry->type == KZ_GRANT;
+    const struct kz_given_turn turn = {.time = entry->time,
+                                       .index = (uint32_t)removals->log->index,
+                                       .application = (uint32_t)change->application,
+                                       .queue = kz_facts_queue(change->after.queue),
+                                       .bulletin = is_granted ? (uint32_t)entry->grant.bulletin : 0,
+                                       .is_granted = is_granted,
+                                       .was_call = change->after.state == KZ_CALLED};
+    uint32_t previous = kz_application_map_get(&removals->latest, change->after.queue.territory);
+    KZ_ARRAY_PUSH(removals->turns, turn);
+    if (previous != 0) turn_at(removals, previous)->later = removals->turns.count;
+    kz_application_map_set(&removals->latest, change->after.queue.territory, removals->turns.count);
+    kz_application_map_set(&removals->held, turn.application, removals->turns.count);
 }
 
 void kz_removals_take(struct kz_removals *removals, const struct kz_machine *machine,
@@ -102,34 +144,51 @@ void kz_removals_take(struct kz_removals *removals, const struct kz_machine *mac
     struct kz_machine_change change;
     for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
         if (change.before.state == change.after.state) continue;
-        if (entry->type == KZ_GRANT) {
-            const struct kz_given_turn turn = {entry->time, (uint32_t)kz_machine_applied(machine),
-                                               (uint32_t)change.application,
-                                               .queue = kz_facts_queue(change.after.queue)};
-            KZ_ARRAY_PUSH(removals->turns, turn);
-            kz_application_map_set(&removals->held, turn.application, removals->turns.count);
-        }
+        if (entry->type == KZ_GRANT ||
+            (entry->type == KZ_CLAIM && change.before.state != KZ_CALLED))
+            add_turn(removals, entry, &change);
         follow(removals, machine, entry, act, &change);
     }
-    if (entry->type == KZ_RETRACT && act != NULL)
-        remove_lapsed(removals, machine, &entry->places, act);
+    if (act == NULL) return;
+    if (entry->type == KZ_RETRACT) remove_lapsed(removals, machine, &entry->places, act);
+    follow_attendance(removals, machine, act);
 }
 
-/* Returns the last standing turn that was given while the removed one lasted, or NULL. One that has
- * not gained yet is preferred. */
+/* Returns true if TURN got a place that the child of REMOVAL, with its earlier turn LOST, could
+ * have had instead. */
+static bool is_rival(const struct kz_removal *removal, const struct kz_given_turn *lost,
+                     const struct kz_given_turn *turn)
+{
+    if (!lost->is_granted || !turn->is_granted) return false;
+    if (turn->kindergarten == removal->kindergarten) return true;
+    bool accepts = lost->was_call;
+    for (int i = 0; i < KZ_WISHES_MAX; i++)
+        accepts |= removal->wishes[i] == turn->kindergarten;
+    return accepts && turn->bulletin == lost->bulletin;
+}
+
+/* Returns the standing turn that gained from REMOVAL, or NULL. After a `leave`, this is the next
+ * one that got the place. Otherwise it is the last rival that was given while the removed turn
+ * lasted, and one that has not gained yet is preferred. */
 static struct kz_given_turn *find_kept(const struct kz_removals *removals,
                                        const struct kz_removal *removal)
 {
     const struct kz_given_turn *lost = turn_at(removals, removal->turn);
+    const struct kz_act *leave = lost->leave;
     struct kz_given_turn *best = NULL;
-    for (uint32_t ordinal = kz_application_map_get(&removals->newest, removal->kindergarten);
-         ordinal != 0; ordinal = turn_at(removals, ordinal)->older) {
+    if (leave != NULL && lost->lost_at != removal->difference->index) return NULL;
+
+    for (uint32_t ordinal = lost->later; ordinal != 0;
+         ordinal = turn_at(removals, ordinal)->later) {
         struct kz_given_turn *turn = turn_at(removals, ordinal);
-        if (turn->queue != lost->queue || turn->lost_at != 0 || turn->index < lost->index ||
-            turn->index > lost->lost_at)
-            continue;
-        bool is_new = turn->gained_in == 0;
-        if (best == NULL || (is_new == (best->gained_in == 0) ? turn->index > best->index : is_new))
+        bool is_after = turn->index > (leave == NULL ? lost->lost_at : leave->index);
+        if (is_after && (leave == NULL || turn->time - leave->time > removals->log->period_ms))
+            break;
+        if (turn->queue != lost->queue || turn->kindergarten == 0 || turn->lost_at != 0) continue;
+        if (is_after && turn->application == lost->application) break;
+        if (is_after && turn->kindergarten == removal->kindergarten) return turn;
+        if (!is_after && is_rival(removal, lost, turn) &&
+            (best == NULL || turn->gained_in == 0 || best->gained_in != 0))
             best = turn;
     }
     return best;
@@ -160,7 +219,7 @@ void kz_removals_conclude(struct kz_removals *removals)
         }
         struct kz_effect *gain =
             kz_outcomes_add_effect(removals->outcomes, removal->difference, KZ_GAIN_FINAL,
-                                   kept->application, removal->kindergarten);
+                                   kept->application, kept->kindergarten);
         KZ_ARRAY_PUSH(removal->difference->acts, act);
         gain->child.index = kept->index;
         gain->child.time = kept->time;
@@ -173,5 +232,7 @@ void kz_removals_finish(struct kz_removals *removals)
     free(removals->turns.items);
     free(removals->list.items);
     kz_application_map_finish(&removals->held);
+    kz_application_map_finish(&removals->used);
     kz_application_map_finish(&removals->newest);
+    kz_application_map_finish(&removals->latest);
 }

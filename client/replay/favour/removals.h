@@ -7,23 +7,30 @@
 
 #include "client/replay/favour/outcomes.h"
 
-/* A call or a referral that a `grant` gave. */
+/* A call or a referral that a `grant` gave, or a referral that was claimed without one. */
 struct kz_given_turn {
     int64_t time;
+    int64_t enrolled_at; /* An `attend` that takes back a `leave` counts as the enrolment. */
     uint32_t index;
     uint32_t application;
     uint32_t queue;
+    uint32_t bulletin;
     uint32_t kindergarten; /* 0 during a call. */
     uint32_t older;        /* The ordinal of the previous referral to its kindergarten, or 0. */
-    uint32_t lost_at;      /* The entry that ended it without an enrolment, or 0. */
+    uint32_t later;        /* The ordinal of the next turn in its territory, or 0. */
+    uint32_t lost_at;      /* The entry that ended it without an enrolment or soon after, or 0. */
     uint32_t gained_in;    /* The ordinal of the last removal that lists it as a gain, or 0. */
-    bool has_lapsed;       /* True for a lapsed referral whose place was not removed yet. */
+    const struct kz_act *leave; /* The first `leave` soon after the enrolment, or NULL. */
+    bool is_granted;
+    bool was_call;
+    bool has_lapsed; /* True for a lapsed referral whose place was not removed yet. */
 };
 
 struct kz_removal {
     struct kz_difference *difference;
     uint32_t turn; /* Its ordinal. */
     uint32_t kindergarten;
+    uint32_t wishes[KZ_WISHES_MAX];
 };
 
 /* All members but the first two start as zeros. Ordinals count from 1. */
@@ -33,7 +40,9 @@ struct kz_removals {
     KZ_ARRAY(struct kz_given_turn) turns;
     KZ_ARRAY(struct kz_removal) list;
     struct kz_application_map held;   /* The ordinal of each application's present turn. */
+    struct kz_application_map used;   /* The same for the turn that led to its enrolment. */
     struct kz_application_map newest; /* The ordinal of each kindergarten's last referral. */
+    struct kz_application_map latest; /* The ordinal of each territory's last turn. */
 };
 
 /* Takes ENTRY, which MACHINE has just accepted. ACT is its act, or NULL. */

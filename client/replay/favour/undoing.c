@@ -146,7 +146,7 @@ static bool may_decide(const struct kz_change_log *log, const struct kz_fact_sub
         return subject->newest != NULL;
     if (subject->kind == KZ_SUBJECT_KINDERGARTEN) return false;
     bool takes_part = subject->kind != KZ_SUBJECT_APPLICATION || subject->facts.is_live ||
-                      subject->facts.wishes[0] != 0;
+                      subject->facts.wishes[0] != 0 || subject->facts.twin != 0;
     for (const struct kz_fact_change *change = subject->newest; change != NULL;
          change = change->older)
         if ((takes_part || change->fact == KZ_FACT_LIVE || change->fact == KZ_FACT_WISHES) &&

@@ -60,7 +60,7 @@ class HonestYear(audit.Case):
     def test_findings_list_all_abuses_and_rank_the_distinguishable_ones_first(self):
         self.import_text(0, self.year.ledger)
         favours = self.findings()["favours"]
-        self.assertLessEqual(len(favours), 180)
+        self.assertLessEqual(len(favours), 171)
         for abuse in self.year.abuses:
             with self.subTest(abuse["name"]):
                 ranks = [favour["rank"] for favour in favours if favour["author"]["actor"] == abuse["author"]

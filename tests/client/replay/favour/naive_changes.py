@@ -20,6 +20,7 @@ class Act:
     time: int
     author: int
     secret: int = 0
+    is_step: bool = False
 
 
 @dataclass
@@ -34,6 +35,11 @@ class Change:
 
     def is_spent(self):
         return self.spent_by is not None and self.spent_by.stands()
+
+
+def is_claim_by_grant(state, entry):
+    grant = state.applications[entry["application"]].grant
+    return bool(grant and grant.bulletin.places.get(entry["kindergarten"]))
 
 
 def facts_of(state):
@@ -68,6 +74,8 @@ class Changes:
         self.authors = {}  # by actor
         self.ended_periods = {}  # by act, the first entry that ended one of its changes of PERIODS
         self.imported = set()
+        self.entered = {}  # by application, the act that entered it, if any
+        self.renewals = set()  # the acts of `renew` entries
         self.working_days = []  # (territory or None, date, act) for each day off that became a working day
         self.shortened = {}  # by application, the act that shortened its present call or referral
 
@@ -101,7 +109,11 @@ class Changes:
         territory = application.territory if application else entry.get("territory")
         if type_ == "grant" or (type_ == "application" and "applied_at" not in entry):
             self.imported.add(territory)
-        act = None if self.is_exempt(type_, application, territory) else self.act_of(entry)
+        act = None if self.is_exempt(entry, territory) else self.act_of(entry)
+        if type_ == "application":
+            self.entered[entry["index"]] = self.act_of(entry)
+        if type_ == "renew":
+            self.renewals.add(act)
         if type_ == "actor":
             self.admit(entry)
         if type_ == "secret":
@@ -122,10 +134,13 @@ class Changes:
             self.staff.add(author)
         self.authors[number] = author
 
-    def is_exempt(self, type_, application, territory):
-        match type_:
+    def is_exempt(self, entry, territory):
+        match type_ := entry["type"]:
             case "claim":
-                return application.state == "called"
+                return is_claim_by_grant(self.state, entry)
+            case "wish":
+                first, act = self.entered[entry["application"]], self.act_of(entry)
+                return first and act and first.author == act.author and act.time // 1000 - first.time // 1000 <= 3600
             case "policy" | "kindergarten" | "local_calendar":
                 return not self.state.of_territory(territory)
             case "calendar":
@@ -149,9 +164,13 @@ class Changes:
         changed = [subject for subject, values in self.facts.items() if values != old.get(subject)]
         territories = set()
         for subject in changed:
+            continued = None if act else self.continued_change(entry, subject, old)
             for name, value in self.facts[subject].items():
                 earlier = old.get(subject, initial).get(name, value)
                 if earlier == value:
+                    continue
+                if continued and (name == "state" or old[subject]["state"][0] == "referred"):
+                    self.record_continuation(entry, self.stacks[subject, name], continued, name, earlier, value)
                     continue
                 cause = act
                 if (entry["type"], name, value) == ("grant", "owed", True):
@@ -169,6 +188,29 @@ class Changes:
                 self.record(self.stacks[subject, name], cause, earlier, value, is_indirect=not act)
                 territories.add(self.territory_of(subject))
         return territories
+
+    def continued_change(self, entry, subject, old):
+        """Returns the change of a state that an entry without an author only completes or reacts to, or None."""
+        last = self.last(subject, "state")
+        if not last or old[subject]["state"] == self.facts[subject]["state"]:
+            return None
+        earlier, type_ = old[subject]["state"], entry["type"]
+        if earlier[0] in ("resting", "paused"):
+            return last if type_ in ("ready", "wish", "morning") else None
+        if earlier[0] != "referred" or last.act in self.renewals:
+            return None
+        if type_ == "morning":
+            causes = self.shortened.get(subject), self.penalty_act(self.state.applications[subject], earlier)
+            return None if any(map(self.is_recent, causes)) else last
+        return last if type_ == "decline" or (type_ == "enrol" and not last.act.is_step) else None
+
+    def record_continuation(self, entry, stack, continued, name, earlier, value):
+        if earlier == ("resting", 0):
+            self.end_old(stack, name, entry)
+        depth = len(stack)
+        self.record(stack, continued.act, earlier, value, is_indirect=True)
+        if len(stack) > depth:
+            stack[-1].spent_by, stack[-1].has_passed = continued.spent_by, continued.has_passed
 
     def end_old(self, stack, name, entry):
         for change in stack:

@@ -50,6 +50,7 @@ class World:
         self.ratio, self.by_wishes = settings["ratio"], settings["by_wishes"]
         self.cycle = values(("queue", offer.queue)).get("cycle", 0) % sum(self.ratio)
         self.counts_only_contests = self.by_wishes and changes.state.rules >= 7
+        self.follows_enrolled = changes.state.rules >= 8
         self.got = {}
         self.gained, self.passed = set(), set()  # in the comparisons with this world so far
         self.cycles = {}  # by application, the cycle position at its turn
@@ -57,6 +58,7 @@ class World:
         openings = sorted((subject[1], facts["open"][-1].act.index) for subject, facts in undone.items()
                           if "open" in facts and not facts["open"][-1].earlier)
         for a in self.all.values():
+            a.is_enrolled = a.state[0] == "enrolled"
             a.state, a.referral = a.state if a.live else ("ended", 0)
             a.extra = tuple(k for k, index in openings if a.wishes and self.real[a.number].wish_index < index)
             a.lost_call = a.state == "called" and "state" in undone.get(a.number, {})
@@ -69,6 +71,14 @@ class World:
         first = self.all.get(a.twin)
         return [b for b in (first, first and self.all.get(first.twin)) if b and b is not a and b in self.members]
 
+    def kindergarten_of(self, twin):
+        """Returns the kindergarten to which other children follow `twin` (R60), or 0."""
+        if not (self.follows_enrolled and twin.is_enrolled and twin.attends):
+            return twin.referral
+        if transfer := self.real[twin.number].transfer:
+            return transfer.destinations[twin.number]
+        return 0 if twin.wishes else twin.attends
+
     def choice(self, a):
         """Returns what a waiting application would get in its turn (R25, R32), or None if it is skipped."""
         if self.offer.kind == "bulletin" and not (self.by_wishes and a.wishes):
@@ -77,7 +87,7 @@ class World:
         if a.lost_call and self.offer.kind != "bulletin":
             wishes = (self.offer.kindergarten,)
         wishes = [k for k in wishes if self.free.get(k)]
-        with_twin = [b.referral for b in self.twins(a) if b.referral in wishes and b.referral in a.wishes]
+        with_twin = [k for k in map(self.kindergarten_of, self.twins(a)) if k in wishes and k in a.wishes]
         for_two = [k for k in wishes if self.free[k] >= 2 and any(b.state == "waiting" for b in self.twins(a))]
         return next(iter(with_twin + for_two + wishes), None)
 

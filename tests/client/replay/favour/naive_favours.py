@@ -84,8 +84,9 @@ class Audit:
             gains = {kept.number: Gain(kept.index, kept.kindergarten)}
             passed = {lost.number: "place" for lost, _ in removed}
             passed_at = {lost.number: act.index for lost, act in reversed(removed)}
+            type_ = entries[removed[0][1].index - 1]["type"]
             self.comparisons.append(Comparison(kept.queue[0], removed[0][1].index, {act for _, act in removed}, gains,
-                                               passed, {"removal"}, passed_at=passed_at))
+                                               passed, {"removal", f"removal by {type_}"}, passed_at=passed_at))
 
     def apply(self, entry):
         act = self.copies.take(entry, self.changes.before(entry))
@@ -104,6 +105,7 @@ class Audit:
             if entry["type"] == "renew":
                 self.held.setdefault(application.number, []).extend(gains)
         territories = self.changes.after(entry, act)
+        self.bursts.after()
         self.removals.after(entry, act)
         if act:
             self.rounds = {queue: one for queue, one in self.rounds.items() if queue[0] not in territories}
@@ -222,6 +224,8 @@ class Audit:
         act = change.act
         comparison.acts.add(act)
         comparison.cases.add("secret" if act.secret else f"{fact} by {self.entries[act.index - 1]['type']}")
+        if change.is_indirect:
+            comparison.cases.add(f"indirect {fact}")
         if act in self.bursts.attributed:
             comparison.cases.add("burst")
         if self.copies.named_with(act):
@@ -317,6 +321,13 @@ class Audit:
     def findings(self):
         """Returns (territory, entries, gained, passed) for each finding, with everything sorted."""
         groups = self.groups()
+        bursts = self.bursts.final()
+        for comparison in self.comparisons:
+            comparison.acts = {act for act in comparison.acts if not act.is_step or act in bursts}
+            if comparison.acts & self.bursts.is_claim:
+                comparison.cases.add("claim given up")
+        self.comparisons = [comparison for comparison in self.comparisons if comparison.acts]
+        groups = [[c for c in group if c.acts] for group in groups]
         plain = list(filter(self.is_plain_correction, self.comparisons))
         for comparison in plain:
             comparison.cases = {"plain correction"}

@@ -195,3 +195,40 @@ class LedgerOfVersion7(RandomLedger):
             self.wish(PORTAL, number, self.random.choice((11, 12, 13)))
         self.attempt(ADMINISTRATOR, "vacancy", kindergarten=self.random.choice((11, 12, 13)), places=2)
         super().pass_nights(count)
+
+
+class LedgerWithTwins(RandomLedger):
+    """A ledger that moves to version 8 of the rules early, and in which many families are linked."""
+
+    def pass_nights(self, count=1):
+        if self.state.rules < 8 and self.random.random() < 0.7:
+            self.write(0, "version", rules=8)
+        first, second = (self.write(CHIEF, "application", child=self.random.randbytes(16).hex()) for _ in range(2))
+        for number in (first, second):
+            self.wish(PORTAL, number, *self.random.sample((11, 12, 13), 2))
+        actor = self.random.choice(STAFF) if self.state.actors else 0
+        for named, naming in ((first, second), (second, first))[:self.random.choice((1, 2, 2))]:
+            self.write(actor, "twin", naming, twin=named)
+        for a in self.state.of_territory(1):
+            if a.referral and self.random.random() < 0.7:
+                self.enrol(a.number)
+        for kindergarten in self.random.sample((11, 12, 13), self.random.choice((1, 2))):
+            self.attempt(ADMINISTRATOR, "vacancy", kindergarten=kindergarten)
+        super().pass_nights(count)
+
+
+class LedgerWithClaims(LedgerOfVersion7):
+    """A ledger in which staff and the portal claim open places that nobody wants for the first families."""
+
+    def set_aside(self):
+        actor = self.random.choice((CLERK, PORTAL, PORTAL)) if self.state.actors else 0
+        for a in by_date(self.state.waiting((1, 2021, "ordinary")))[:self.random.choice((2, 3))]:
+            if self.random.random() < 0.2:
+                self.attempt(actor, "rest", a.number)
+            self.attempt(actor, "claim", a.number, kindergarten=15)
+
+    def pass_nights(self, count=1):
+        self.attempt(ADMINISTRATOR, "kindergarten", kindergarten=15, open=True)
+        self.attempt(ADMINISTRATOR, "vacancy", kindergarten=15, places=2)
+        self.set_aside()
+        super().pass_nights(count)

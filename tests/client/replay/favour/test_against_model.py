@@ -13,7 +13,7 @@ import audit
 from ledger_builder import Case
 from model.histories import generate
 from naive_favours import Audit
-from random_ledger import LedgerOfVersion7, LedgerWithMistakes, RandomLedger
+from random_ledger import LedgerOfVersion7, LedgerWithClaims, LedgerWithMistakes, LedgerWithTwins, RandomLedger
 
 SEEDS = range(int(os.environ.get("KZ_SEEDS", 20 if "KZ_SHORT" in os.environ else 200)))
 RARE_SEEDS = [21, 40]  # Ledgers with the cases that the first twenty lack.
@@ -71,6 +71,20 @@ class RandomLedgers(Case):
             with self.subTest(seed=seed):
                 ledger = LedgerOfVersion7(seed, ENTRIES)
                 self.compare(ledger.entries, ledger.days)
+
+    def test_ledgers_with_enrolled_twins_have_the_favours_of_the_model(self):
+        for seed in SEEDS[::4]:
+            with self.subTest(seed=seed):
+                ledger = LedgerWithTwins(seed, ENTRIES)
+                self.compare(ledger.entries, ledger.days)
+
+    def test_ledgers_with_unwanted_claims_have_the_favours_of_the_model(self):
+        cases = set()
+        for seed in SEEDS[::4]:
+            with self.subTest(seed=seed):
+                ledger = LedgerWithClaims(seed, ENTRIES)
+                cases |= self.compare(ledger.entries, ledger.days)
+        self.assertLessEqual({"claim given up", "indirect attends", "removal by leave"}, cases)
 
     def test_histories_with_older_rules_and_wrong_entries_have_the_favours_of_the_model(self):
         for seed in SEEDS[4::9]:
