@@ -115,6 +115,14 @@ class Explanations(audit.Case):
                 self.assertIn(7, [entry.get("rules") for entry in entries])
                 self.compare(entries)
 
+    def test_random_ledgers_of_version_8_are_explained_as_by_the_model(self) -> None:
+        for seed in SEEDS[::2]:
+            with self.subTest(seed=seed):
+                self.data = self.place / str(seed)
+                entries = list(generate(seed, 400, actors=seed % 4 == 1, twins=True))
+                self.assertIn(8, [entry.get("rules") for entry in entries])
+                self.compare(entries)
+
     def test_the_worked_example_of_the_rules(self):
         story = worked_example()
         number = dict(zip("ABCDEFGH", (entry["index"] for entry in story.entries if entry["type"] == "application")))
