@@ -38,7 +38,7 @@ def keep_the_quorum(admin: Administrator, second: Machine, third: Machine) -> No
     for machine in (second, third):
         demand("restart of kezekd is pending" in machine.run(INSTALL, LONG_S), "apt does not name the restart")
     admin.mistype(third, "sudo kezek-setup check", "the node still runs 0.2.0")
-    admin.mistype(third, "sudo kezek-setup upgrade", "version 7 of the rules", 2)
+    admin.mistype(third, "sudo kezek-setup upgrade", "version 8 of the rules", 2)
     second.cut()
     admin.mistype(third, UPGRADE, f"{second.address}:7001")
     second.heal()

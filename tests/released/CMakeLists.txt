@@ -22,9 +22,9 @@ set(every change_index directory health mixed proofs restore stored_data watchin
 if(NOT KZ_SANITIZE) # A program without a sanitizer can not load a library with one.
     list(APPEND every library)
 endif()
-kz_released_tests(released 131c91d "" ${every} actors endpoints members notifier)
+kz_released_tests(released 131c91d "" ${every} actors earlier_year endpoints enrolled_twin members notifier)
 # The earlier releases run in the long suite, so that CI builds only one old commit.
-kz_released_tests(released_57999c4 57999c4 release ${every} actors endpoints held_bulletin members notifier)
+kz_released_tests(released_57999c4 57999c4 release ${every} actors earlier_year endpoints held_bulletin members notifier)
 kz_released_tests(released_3b42e97 3b42e97 release ${every} actors endpoints members new_rules notifier)
 kz_released_tests(released_58186e3 58186e3 release ${every} actors endpoints members new_rules notifier)
 kz_released_tests(released_623385f 623385f release ${every} actors members new_rules older_rules subscriptions)

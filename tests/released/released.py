@@ -23,7 +23,7 @@ HAS_RULES_5 = COMMIT not in ("9111fb5", "623385f")
 RULES = {"9111fb5": 3, "623385f": 4, "58186e3": 5, "3b42e97": 5, "57999c4": 6, "131c91d": 7}[COMMIT]
 """The version of the rules that the release knows."""
 IS_BEFORE_0_4 = RULES < 6
-TODAYS_RULES = 7
+TODAYS_RULES = 8
 
 _built = subprocess.run([ROOT / "ops/released", COMMIT], capture_output=True, text=True)
 if _built.returncode != 0:
