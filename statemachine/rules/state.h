@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The data structures of the state machine. This header is private to statemachine/rules and its
- * tests. docs/reference/rules.md defines the terms and the rules R1 to R59.
+ * tests. docs/reference/rules.md defines the terms and the rules R1 to R60.
  *
  * The state consists of flat records, which are stored in tables and identified by their slots
  * (indexes in the table). Sorted sets keep the records in order:
