@@ -8,7 +8,7 @@
  * Every record begins with a 32-byte header:
  *
  *   OFFSET SIZE FIELD
- *        0    1 version (1 to 4)
+ *        0    1 version (1 to KZ_RECORD_VERSION)
  *        1    1 type (enum kz_entry_type)
  *        2    2 flags: bit 0 if applied_at is present, bit 1 if signed; other bits are zero
  *        4    8 time, in milliseconds since 1970 UTC
@@ -108,7 +108,7 @@ struct kz_policy_fields {
     int32_t stop_list_days;
     int32_t unused_limit;
     bool register_closed;
-    /* This setting and the next three are each an enum kz_setting: on, off or omitted. */
+    /* Each of the following switches is an enum kz_setting. */
     uint8_t by_wishes;
     uint8_t halted;
     uint8_t transfers;

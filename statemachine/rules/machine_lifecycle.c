@@ -7,6 +7,7 @@
  * of changed objects are not saved, because each entry starts them anew.
  */
 #include "statemachine/image/image.h"
+#include "statemachine/record/schema.h"
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
@@ -67,7 +68,8 @@ static const size_t indexes[] = {
  * records. An image with a different identifier is not loaded. */
 static uint32_t layout(uint32_t version)
 {
-    uint32_t number = version;
+    /* A setting after the 14th may take the place of padding, and so change no size. */
+    uint32_t number = version + 256 * (KZ_POLICY_VALUE_COUNT - 14);
     for (size_t i = 0; i < COUNT(tables); i++)
         number = number * 31 + tables[i].record_size;
     return number;

@@ -157,9 +157,9 @@ static int set_default(struct command_builder *builder, const struct kz_field *f
 {
     const char *type = builder->self->entry_type;
 
-    /* A "setting" is an optional boolean in a territory's policy. It needs no default, because the
-     * territory keeps the current value of any setting that an entry omits. */
-    if (field->type == KZ_FIELD_TYPE_SETTING) return EXIT_OK;
+    /* An added field gets no default, because older nodes cannot decode it. A territory keeps the
+     * current value of any such setting that an entry omits. */
+    if (field->since > 0) return EXIT_OK;
     if (strcmp(type, "policy") == 0 || strcmp(type, "territory") == 0 ||
         strcmp(type, "kindergarten") == 0) {
         return set_current_value(builder, field);

@@ -140,18 +140,19 @@ enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine
                               struct kz_timelines *timelines, const struct kz_policy_fields *policy)
 {
     int64_t now = kz_machine_time(machine);
-    /* This version knows every setting. Later ones begin when they really did, because their effect
-     * would otherwise look like that of the simulated settings. */
-    struct kz_entry entry = {
-        .type = KZ_VERSION_ENTRY, .time = now, .version.rules = KZ_RULES_WITH_RENEWAL};
+    struct kz_entry entry = {.type = KZ_POLICY, .time = now, .policy = *policy};
+    /* This version knows the simulated settings. Later ones begin when they really did, because
+     * their effect would otherwise look like that of the settings. */
+    uint32_t rules = kz_entry_rules(&entry);
+    if (rules < KZ_RULES_WITH_RENEWAL) rules = KZ_RULES_WITH_RENEWAL;
+    struct kz_entry version = {.type = KZ_VERSION_ENTRY, .time = now, .version.rules = rules};
 
     *rerun = (struct kz_rerun){.machine = machine, .timelines = timelines, .last_real_time = now};
     kz_family_model_begin(&rerun->families, timelines, &rerun->numbers, machine,
                           policy->by_wishes == KZ_SETTING_ON);
     kz_place_statistics_begin(&rerun->tally, machine, timelines->territory);
-    if (kz_machine_rules(machine) < entry.version.rules) (void)append(rerun, &entry);
-    entry = (struct kz_entry){
-        .type = KZ_POLICY, .time = now, .actor = rerun->families.actor, .policy = *policy};
+    if (kz_machine_rules(machine) < rules) (void)append(rerun, &version);
+    entry.actor = rerun->families.actor;
     /* A client that does not know `transfers` can still try a territory without `by_wishes`. */
     if (policy->by_wishes == KZ_SETTING_OFF && policy->transfers == KZ_SETTING_OMITTED)
         entry.policy.transfers = KZ_SETTING_OFF;

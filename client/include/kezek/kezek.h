@@ -202,7 +202,7 @@ KEZEK_API void kezek_disconnect(struct kezek_connection *connection);
  *   - `applied_at`, `evidence` and `secret_hash` of an application;
  *   - `territory` and `kindergarten` of an actor, and `key_hash` if its role is "none";
  *   - the wishes `first` to `fifth`;
- *   - `by_wishes`, `halted`, `transfers` and `protect_deadlines` of a policy;
+ *   - `by_wishes` and all later settings of a policy;
  *   - `cancel` of a correction;
  *   - `kindergarten` of details.
  */

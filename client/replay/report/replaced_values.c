@@ -10,9 +10,8 @@
 
 const struct kz_field *kz_policy_values_field(unsigned i)
 {
-    const struct kz_schema *schema = kz_schema_of(KZ_POLICY);
-    KZ_ASSERT(schema->count == 1 + KZ_POLICY_VALUE_COUNT && i < KZ_POLICY_VALUE_COUNT);
-    return &schema->fields[1 + i];
+    KZ_ASSERT(i < KZ_POLICY_VALUE_COUNT);
+    return &kz_schema_of(KZ_POLICY)->fields[1 + i];
 }
 
 struct kz_policy_values kz_policy_values_of(const struct kz_policy_fields *policy)
@@ -20,8 +19,8 @@ struct kz_policy_values kz_policy_values_of(const struct kz_policy_fields *polic
     struct kz_policy_values settings;
     for (unsigned i = 0; i < KZ_POLICY_VALUE_COUNT; i++) {
         const struct kz_field *field = kz_policy_values_field(i);
-        size_t offset = field->offset - offsetof(struct kz_entry, policy);
-        int64_t value = kz_field_type_get(field->type, (const uint8_t *)policy + offset);
+        int64_t value =
+            kz_field_type_get(field->type, (const char *)policy + kz_field_offset(field));
         if (field->type == KZ_FIELD_TYPE_SETTING && value != KZ_SETTING_ON) value = KZ_SETTING_OFF;
         settings.values[i] = (int16_t)value;
     }

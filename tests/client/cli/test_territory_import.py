@@ -90,6 +90,15 @@ class TerritoryImport(unittest.TestCase):
         self.create(1, "Айлы")
         self.assertEqual(self.territories()[VILLAGE], self.territories()[1] | {"protect_deadlines": True})
 
+    def test_an_import_gives_no_setting_that_older_nodes_may_lack_except_the_protection(self) -> None:
+        self.load()
+        self.create(1, "Айлы")
+        last = json.loads(self.kezek("policy", "set", 1, "--general", 4, "-o", "json").stdout)["index"]
+        lines = self.kezek("watch", "--from", 1, "--to", last, "-o", "json").stdout.splitlines()
+        *imported, typed = [entry for entry in map(json.loads, lines) if entry["type"] == "policy"]
+        self.assertNotIn("by_wishes", typed)
+        self.assertEqual({tuple(entry.keys() - typed.keys()) for entry in imported}, {("protect_deadlines",)})
+
     def test_a_second_import_writes_nothing_however_the_file_is_saved(self) -> None:
         self.load()
         rows = ["\ufeffКАТО", "", "TE,rus_name,kaz_name", *reversed(CLASSIFIER.splitlines()[1:]), ",,"]

@@ -140,7 +140,7 @@ static const struct patch patches[] = {
     {KZ_BARRIER, 0, 2, KZ_MALFORMED}, /* version 1 can hold it */
     {KZ_BARRIER, 0, 3, KZ_MALFORMED},
     {KZ_BARRIER, 0, 4, KZ_MALFORMED},
-    {KZ_BARRIER, 0, 6, KZ_NEWER},
+    {KZ_BARRIER, 0, KZ_RECORD_VERSION + 1, KZ_NEWER},
     {KZ_BARRIER, 0, 255, KZ_NEWER},
     {KZ_MEMBERSHIP, 0, 2, KZ_MALFORMED},
     {KZ_SECRET, 0, 1, KZ_MALFORMED}, /* it can not */

@@ -126,7 +126,8 @@ static void version_1_has_the_bytes_of_the_first_release(void **state)
     expect_first(KZ_ITEM_TERRITORY,
                  &(struct kz_territory_view){{5, {"Shahar", 6}, -300},
                                              {5, 1, 2, 3, 4, 6, 1, 7, 8, 9, true, KZ_SETTING_ON,
-                                              KZ_SETTING_ON, KZ_SETTING_ON, KZ_SETTING_ON}},
+                                              KZ_SETTING_ON, KZ_SETTING_ON,
+                                              .protect_deadlines = KZ_SETTING_ON}},
                  "05000000d4feffff0100000002000000030000000400000006000000010700000008000000090000"
                  "00010600536861686172");
     expect_first(KZ_ITEM_KINDERGARTEN, &garden, "070000000300000001070042616c6170616e");
@@ -152,6 +153,15 @@ static void a_field_is_sent_only_to_a_client_that_knows_it(void **state)
         assert_true(kz_reader_done(&reader));
         assert_int_equal(read.policy.protect_deadlines,
                          version == 5 ? KZ_SETTING_ON : KZ_SETTING_OMITTED);
+    }
+}
+
+static void every_field_is_sent_to_the_newest_client(void **state)
+{
+    (void)state;
+    for (unsigned item = 0; item < KZ_ITEM_END; item++) {
+        for (unsigned i = 0; i < kz_items[item].count; i++)
+            assert_in_range(kz_items[item].fields[i].field.since, 1, KZ_PROTOCOL_VERSION);
     }
 }
 
@@ -301,6 +311,7 @@ int main(void)
         cmocka_unit_test(every_thing_comes_back),
         cmocka_unit_test(version_1_has_the_bytes_of_the_first_release),
         cmocka_unit_test(a_field_is_sent_only_to_a_client_that_knows_it),
+        cmocka_unit_test(every_field_is_sent_to_the_newest_client),
         cmocka_unit_test(a_later_field_is_passed_over),
         cmocka_unit_test(a_field_that_an_older_node_lacks_is_zero),
         cmocka_unit_test(impossible_values_fail_their_reader),
