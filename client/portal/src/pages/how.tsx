@@ -7,30 +7,14 @@ import { type Ground, groundsOf } from "../data/grounds";
 import { ClosedTown } from "../parts/closedTown";
 import { Frame } from "../parts/frame";
 import { useTownQuestion } from "../parts/homeTown";
+import { DEFAULTS } from "../settings/protection";
 import { t } from "../words/say";
 
 export const title = how.title;
 
-/** What a new territory has (R11): for the page as the build renders it. */
-const USUAL = {
-  evening: "18:00",
-  morning: "07:00",
-  first_priority: 1,
-  general: 3,
-  access_days: 3,
-  access_unit: "working" as const,
-  referral_days: 5,
-  stop_list_days: 0,
-  unused_limit: 3,
-  by_wishes: false,
-  halted: false,
-  transfers: false,
-  protect_deadlines: false,
-};
-
 export function Page() {
   const { town, question } = useTownQuestion(town_search.for_rules);
-  const settings = town?.settings ?? USUAL;
+  const settings = town?.settings ?? DEFAULTS;
   const { evening, morning, first_priority: a, general: b, access_days, access_unit, stop_list_days, unused_limit } = settings;
   const isByWishes = settings.by_wishes;
   const days = t(access_unit === "working" ? how.working : how.calendar, { n: access_days });

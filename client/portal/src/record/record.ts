@@ -116,7 +116,8 @@ export function encode(command: Command, author: Author): Bytes {
     ...Object.entries(fields).map(([name, form]) => {
       if (version < added[name]) return new Uint8Array();
       if (form === "setting") return Uint8Array.of(SETTINGS.indexOf(values[name]));
-      const value = name === "applied_at" && command.type === "application" ? (values[name] ?? 0) : values[name];
+      const isOptional = name in added || (name === "applied_at" && command.type === "application");
+      const value = values[name] ?? (isOptional ? 0 : undefined);
       if (value === undefined) throw new RangeError(`${name} is missing`);
       return encodeField(form, value);
     }),

@@ -6,7 +6,7 @@ import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
 import { Select } from "../parts/select";
 import { Alert } from "../staff/refused";
-import type { Name, Setting, Typed } from "./settings";
+import type { Name, NamesOf, Setting, Typed } from "./settings";
 
 export interface EditProps {
   of: Setting;
@@ -24,7 +24,7 @@ const LABELS: Partial<Record<Name, string>> = {
   stop_list_days: setting.pause,
 };
 
-const CHOICES: Partial<Record<Name, [value: string, label: string][]>> = {
+const CHOICES: Partial<Record<Name, [value: string, label: string][]>> & Record<NamesOf<boolean>, unknown> = {
   by_wishes: [["false", setting.by_hand], ["true", setting.by_wishes]],
   transfers: [["false", setting.transfers_off], ["true", setting.transfers_on]],
   protect_deadlines: [["false", setting.protection_off], ["true", setting.protection_on]],

@@ -5,7 +5,7 @@ import type { Settings } from "../data/answers";
 export const PROTECTION_RULES = 6;
 
 /** The settings of a territory without any policy (R11). */
-const DEFAULTS: Omit<Required<Settings>, "protect_deadlines"> = {
+export const DEFAULTS: Required<Settings> = {
   evening: "18:00",
   morning: "07:00",
   first_priority: 1,
@@ -19,10 +19,12 @@ const DEFAULTS: Omit<Required<Settings>, "protect_deadlines"> = {
   by_wishes: false,
   halted: false,
   transfers: false,
+  protect_deadlines: false,
 };
 
 /** Ignores the protection, because the setup and the import of territories turn it on before the department begins. */
-export const hasDefaults = (now: Settings): boolean => Object.entries(DEFAULTS).every(([name, value]) => now[name as keyof Settings] === value);
+export const hasDefaults = (now: Settings): boolean =>
+  Object.entries(DEFAULTS).every(([key, value]) => key === "protect_deadlines" || now[key as keyof Settings] === value);
 
 /** A territory gets the protection with its first settings. Any other territory decides for itself. */
 export const getsProtection = (now: Settings, rules: number): boolean => rules >= PROTECTION_RULES && now.protect_deadlines === false && hasDefaults(now);

@@ -2,28 +2,25 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import type { Settings } from "../data/answers";
+import { types } from "../record/fields";
+import { encode } from "../record/record";
+import { policyOf } from "../staff/policy";
+import { DEFAULTS as usual } from "./protection";
 import { changesOf, fromTo, read, SETTINGS, wrongIn } from "./settings";
 
-const usual: Settings = {
-  evening: "18:00",
-  morning: "07:00",
-  first_priority: 1,
-  general: 3,
-  access_days: 3,
-  access_unit: "working",
-  referral_days: 5,
-  stop_list_days: 0,
-  unused_limit: 3,
-  register_closed: false,
-  by_wishes: false,
-  halted: false,
-  transfers: false,
-  protect_deadlines: false,
-};
+test("every setting of the schema is shown, and each once", () => {
+  const { territory: _, ...settings } = types.policy.fields;
+  assert.deepEqual(SETTINGS.flatMap(({ names }) => names).sort(), Object.keys(settings).sort());
+});
 
-test("every setting is shown, and each once", () => {
-  assert.deepEqual(SETTINGS.flatMap(({ names }) => names).sort(), Object.keys(usual).sort());
+test("a change has the record version of the settings that it changes, so that older nodes can decode it", () => {
+  const author = { actor: 1, request: "01".repeat(16), signed_at: 1 };
+  const versionOf = (changes: object) => encode(policyOf(1, usual, changes), author)[0];
+  assert.equal(versionOf({ general: 4 }), 2);
+  for (const [name, version] of Object.entries(types.policy.added)) {
+    const value = typeof usual[name as keyof typeof usual] === "boolean" ? false : 1;
+    assert.equal(versionOf({ [name]: value }), version, name);
+  }
 });
 
 test("what is typed becomes settings, and only what differs is a change", () => {

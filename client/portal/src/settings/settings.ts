@@ -7,6 +7,7 @@ import { t } from "../words/say";
 import { PROTECTION_RULES } from "./protection";
 
 export type Name = keyof Settings;
+export type NamesOf<Value> = { [One in Name]-?: Required<Settings>[One] extends Value ? One : never }[Name];
 
 /** One thing that an administrator decides. It may have two fields of the policy. */
 export interface Setting {
@@ -30,7 +31,7 @@ function pauseOf({ stop_list_days: days, by_wishes }: Settings): string {
   return by_wishes ? `${setting.stop_how} ${setting.then_ready}` : setting.stop_how;
 }
 
-export const PROTECTION: Setting = {
+export const PROTECTION = {
   names: ["protect_deadlines"],
   title: setting.protection,
   value: ({ protect_deadlines }) => (protect_deadlines ? setting.protection_on : setting.protection_off),
@@ -38,16 +39,16 @@ export const PROTECTION: Setting = {
   follows: ({ protect_deadlines }) => (protect_deadlines ? [setting.protection_limits] : []),
   since: PROTECTION_RULES,
   isUnsimulated: true,
-};
+} satisfies Setting;
 
-export const WAY: Setting = {
+export const WAY = {
   names: ["by_wishes"],
   title: setting.way,
   value: ({ by_wishes }) => (by_wishes ? setting.by_wishes : setting.by_hand),
   means: ({ by_wishes }) => (by_wishes ? setting.by_wishes_how : setting.by_hand_how),
-};
+} satisfies Setting;
 
-export const SETTINGS: Setting[] = [
+const LISTED = [
   PROTECTION,
   WAY,
   {
@@ -100,7 +101,10 @@ export const SETTINGS: Setting[] = [
     value: ({ register_closed }) => (register_closed ? setting.closed : setting.open),
     means: ({ register_closed }) => (register_closed ? setting.closed_how : setting.open_how),
   },
-];
+] satisfies Setting[];
+
+type Unlisted = Exclude<Name, (typeof LISTED)[number]["names"][number]>;
+export const SETTINGS: Setting[] & Record<Unlisted, "add it to LISTED"> = LISTED;
 
 /** "Working days: 3 → 1". */
 export function fromTo({ value }: Setting, old: Settings, now: Settings): string {
@@ -128,7 +132,7 @@ export function read(now: Settings, typed: Typed): Settings {
 }
 
 /** The least value of each number (R11). */
-const LEAST: Partial<Record<Name, number>> = {
+const LEAST: Record<NamesOf<number>, number> = {
   first_priority: 1,
   general: 1,
   access_days: 1,

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Settings } from "../data/answers";
+import { types } from "../record/fields";
 import type { Command } from "../record/record";
 
-/** The entry that sets CHANGES, and leaves all else as it is NOW. Nodes that know older rules take no `by_wishes`, `halted`,
- * `transfers` or `protect_deadlines`, so these are given only when they change. */
+/** The entry that sets CHANGES, and leaves all else as it is NOW. Older nodes cannot decode an added setting, so it is
+ * given only when it changes. */
 export function policyOf(territory: number, now: Settings, changes: Partial<Settings>): Command {
-  const { by_wishes, halted, transfers, protect_deadlines, ...others } = now;
-  return { type: "policy", territory, ...others, ...changes };
+  const kept = Object.fromEntries(Object.entries(now).filter(([name]) => !(name in types.policy.added))) as Settings;
+  return { type: "policy", territory, ...kept, ...changes };
 }
