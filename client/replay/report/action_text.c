@@ -402,14 +402,16 @@ static void add_opening(struct kz_phrase *line, const struct kz_action *action)
     kz_action_text_author(line->catalogue, &opener, author, sizeof author);
     kz_phrase_add_label(next_part(line), "first_passed");
     add_application(line, opening->passed);
-    kz_phrase_add_label(next_part(line), "given_up_by");
-    add_application(line, opening->given_up_by);
+    if (opening->given_up_by != 0) {
+        kz_phrase_add_label(next_part(line), "given_up_by");
+        add_application(line, opening->given_up_by);
+    }
     add_value(line, "opening_entry", KZ_VALUE_NUMBER, (int64_t)opening->index);
     kz_phrase_add(line, " (");
     kz_phrase_add(line, author);
     kz_phrase_add(line, ")");
     kz_phrase_add_label(next_part(line), "seconds_later");
-    kz_phrase_add_value(line, KZ_VALUE_NUMBER, (action->time - opening->time) / 1000);
+    kz_phrase_add_value(line, KZ_VALUE_NUMBER, (action->time - opening->opened_at) / 1000);
 }
 
 static void add_action(struct kz_phrase *line, const struct kz_action *action)

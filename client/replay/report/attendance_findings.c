@@ -169,7 +169,7 @@ static bool is_imported(struct kz_finding_check *check)
     struct kz_policy_fields policy;
     uint32_t id = check->action->territory;
     return kz_operation_read(check->machine, check->entry) == KZ_OPERATION_IMPORT &&
-           kz_check_read(check, &check->findings->import_ended, id) == 0 &&
+           !kz_check_past(check, id)->has_imported &&
            kz_machine_territory(check->machine, id, &territory, &policy) && !policy.register_closed;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Detects places that opened early because a call was given up (R25a), and soon went to a child
- * from further back. From version 7 of the rules on, R58 prevents such openings. */
+/* Detects places that opened early and went to a child from further back. The cause is a changed
+ * setting or, before R58, a call that was given up (R25a). */
 #ifndef KZ_REPORT_EARLY_OPENINGS_H
 #define KZ_REPORT_EARLY_OPENINGS_H
 

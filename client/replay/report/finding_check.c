@@ -70,3 +70,15 @@ uint32_t kz_check_queue_key(struct kz_finding_check *check, uint32_t id, struct 
     uint32_t year = (uint32_t)(queue.birth_year - KZ_BIRTH_YEAR_MIN);
     return ordinal * QUEUES_PER_ID + year * KZ_KIND_END + queue.kind;
 }
+
+struct kz_territory_past *kz_check_past(struct kz_finding_check *check, uint32_t territory)
+{
+    struct kz_findings *findings = check->findings;
+    uint32_t ordinal = kz_check_read(check, &findings->territories, territory);
+    if (ordinal == 0) {
+        KZ_ARRAY_PUSH(findings->pasts, (struct kz_territory_past){0});
+        ordinal = findings->pasts.count;
+        (void)kz_check_replace(check, &findings->territories, territory, ordinal);
+    }
+    return &findings->pasts.items[ordinal - 1];
+}

@@ -19,9 +19,6 @@
 #define CLOSES      (20 * 60)
 #define DAY_MINUTES 1440
 #define IDLE_DAYS   180
-/* A UTC offset in minutes is stored in a count map with this value added. That makes every stored
- * offset positive, which is necessary because the map uses 0 to mean "absent". */
-#define OFFSET_SHIFT 1000
 
 /* The numbers are a part of permanent names, so a new kind takes the next unused one. */
 static const struct {
@@ -96,7 +93,7 @@ static void check_category(struct kz_finding_check *check)
 {
     const struct kz_action *action = check->action;
     if (action->new_category == KZ_GENERAL ||
-        kz_check_read(check, &check->findings->import_ended, action->territory) == 0)
+        !kz_check_past(check, action->territory)->has_imported)
         return;
     if (action->evidence == KZ_EVIDENCE_MISSING) kz_check_mark(check, KZ_FINDING_NO_EVIDENCE);
     if (!is_working_time(check)) kz_check_mark(check, KZ_FINDING_OFF_HOURS);
@@ -106,10 +103,10 @@ static void check_application(struct kz_finding_check *check)
 {
     int32_t minutes = 0;
     const struct kz_action *action = check->action;
-    struct kz_count_map *begun = &check->findings->import_ended;
+    struct kz_territory_past *past = kz_check_past(check, action->territory);
     if (!check->entry->application.has_applied_at) {
-        (void)kz_check_replace(check, begun, action->territory, 1);
-    } else if (kz_check_read(check, begun, action->territory) != 0 &&
+        past->has_imported = true;
+    } else if (past->has_imported &&
                kz_date_at(action->applied_at, action->utc_offset_minutes, &minutes) <
                    kz_date_at(action->time, action->utc_offset_minutes, &minutes)) {
         kz_check_mark(check, KZ_FINDING_OLD_DATE);
@@ -141,14 +138,14 @@ static void check_utc_offset(struct kz_finding_check *check)
     int32_t minutes = 0;
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
-    uint32_t offset = (uint32_t)(check->entry->territory.utc_offset_minutes + OFFSET_SHIFT);
-    uint32_t before =
-        kz_check_replace(check, &check->findings->offsets, check->action->territory, offset);
-    if (before == 0 || before == offset) return;
-    if (!kz_machine_territory(check->machine, check->action->territory, &territory, &policy))
-        return;
-    (void)kz_date_at(check->action->time, (int32_t)before - OFFSET_SHIFT, &minutes);
-    if (minutes >= policy.morning && minutes < policy.evening)
+    struct kz_territory_past *past = kz_check_past(check, check->action->territory);
+    int32_t offset = check->entry->territory.utc_offset_minutes;
+    bool has_changed = past->has_offset && past->offset_minutes != offset;
+    (void)kz_date_at(check->action->time, past->offset_minutes, &minutes);
+    past->has_offset = true;
+    past->offset_minutes = offset;
+    (void)kz_machine_territory(check->machine, check->action->territory, &territory, &policy);
+    if (has_changed && minutes >= policy.morning && minutes < policy.evening)
         kz_check_mark(check, KZ_FINDING_CLOCK_CHANGED);
 }
 
@@ -212,19 +209,13 @@ static void check_day_off(struct kz_finding_check *check)
             policy.protect_deadlines != KZ_SETTING_ON ||
             date >= kz_date_at(action.time, territory.utc_offset_minutes, &minutes))
             continue;
-        int32_t morning = (int32_t)kz_check_read(check, &check->findings->mornings, id);
-        int32_t evening = (int32_t)kz_check_read(check, &check->findings->evenings, id);
+        int32_t morning = kz_check_past(check, id)->morning;
+        int32_t evening = kz_check_past(check, id)->evening;
         if (morning == 0 || date < morning || (date == morning && evening >= morning)) continue;
         action.territory = id;
         action.utc_offset_minutes = territory.utc_offset_minutes;
         kz_check_mark_as(check, KZ_FINDING_OUTAGE_DAY_OFF, &action);
     }
-}
-
-static void remember_date(struct kz_finding_check *check, struct kz_count_map *dates)
-{
-    (void)kz_check_replace(check, dates, check->action->territory,
-                           (uint32_t)check->entry->clock.date);
 }
 
 static void check_accepted(struct kz_finding_check *check)
@@ -249,8 +240,9 @@ static void check_accepted(struct kz_finding_check *check)
     case KZ_POLICY: check_protection(check); break;
     case KZ_CALENDAR:
     case KZ_LOCAL_CALENDAR: check_day_off(check); break;
-    case KZ_MORNING: remember_date(check, &check->findings->mornings); break;
-    case KZ_PUBLISH: remember_date(check, &check->findings->evenings); break;
+    case KZ_PUBLISH:
+        kz_check_past(check, check->action->territory)->evening = check->entry->clock.date;
+        break;
     default: break;
     }
 }
@@ -321,14 +313,15 @@ void kz_findings_finish(struct kz_findings *findings)
     kz_section_moves_finish(&findings->moves);
     kz_count_map_finish(&findings->compared);
     kz_actions_finish(&findings->actions);
-    kz_count_map_finish(&findings->import_ended);
-    kz_count_map_finish(&findings->offsets);
+    kz_count_map_finish(&findings->territories);
+    free(findings->pasts.items);
     kz_count_map_finish(&findings->ordinals);
     kz_count_map_finish(&findings->reported);
     kz_count_map_finish(&findings->open_counts);
     kz_count_map_finish(&findings->latest_openings);
     kz_count_map_finish(&findings->given_up);
     kz_count_map_finish(&findings->last_days);
+    kz_count_map_finish(&findings->held_until);
     kz_count_map_finish(&findings->cycles);
     kz_count_map_finish(&findings->calls);
     free(findings->openings.items);
@@ -338,7 +331,5 @@ void kz_findings_finish(struct kz_findings *findings)
     kz_count_map_finish(&findings->exchanged_before);
     kz_count_map_finish(&findings->last_active);
     kz_count_map_finish(&findings->woken);
-    kz_count_map_finish(&findings->mornings);
-    kz_count_map_finish(&findings->evenings);
     kz_child_index_finish(&findings->children);
 }

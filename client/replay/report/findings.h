@@ -91,9 +91,25 @@ struct kz_sitting {
 /* The places of one kindergarten that one entry opened early. */
 struct kz_early_places {
     struct kz_opening opening;
+    int64_t until;     /* A place that is taken from this time on is no finding. */
     int32_t last_day;  /* The last day of their bulletin, as of its calls. */
     uint32_t count;    /* How many of them are still open. */
     uint32_t previous; /* The value that they replaced in `latest_openings`. */
+};
+
+/* What is remembered of a territory. Hours are in minutes after midnight UTC. */
+struct kz_territory_past {
+    bool has_imported; /* It has finished importing its old waiting list. */
+    bool by_wishes;
+    bool has_offset;
+    int32_t offset_minutes;
+    int32_t morning; /* The dates of the latest `morning` and `publish`, or 0. */
+    int32_t evening;
+    int32_t hour;           /* The morning hour. */
+    int32_t announced_hour; /* These two are the settings of the latest `morning`. */
+    bool was_by_claims;
+    struct kz_opening advance;   /* The last entry that made `hour` earlier. */
+    struct kz_opening to_wishes; /* The entry that set `by_wishes` after that morning. */
 };
 
 /* The collected findings, and the state that is needed to detect them. A zeroed struct is the
@@ -112,19 +128,16 @@ struct kz_findings {
     struct kz_count_map early_leaves;
     /* Maps an application to the latest entry that compared another one of its child with it. */
     struct kz_count_map compared;
-    /* Marks the territories that have finished importing the waiting list that they kept before
-     * Kezek. The key is the territory's id, and the value is 1. */
-    struct kz_count_map import_ended;
-    /* Maps a territory to its UTC offset in minutes. A constant is added to make each stored value
-     * positive, because the map uses 0 to mean "absent". */
-    struct kz_count_map offsets;
+    struct kz_count_map territories; /* A territory's item of `pasts`, from 1. */
+    KZ_ARRAY(struct kz_territory_past) pasts;
     struct kz_count_map ordinals; /* Numbers the ids of kz_check_queue_key() from 1. */
-    /* The keys of the next six maps come from kz_check_queue_key(). */
+    /* The keys of the next seven maps come from kz_check_queue_key(). */
     struct kz_count_map reported;        /* When a kindergarten last reported places, in seconds. */
     struct kz_count_map open_counts;     /* A kindergarten's number of open places. */
     struct kz_count_map latest_openings; /* A kindergarten's latest item of `openings`, from 1. */
     struct kz_count_map given_up;        /* The last application that gave up a bulletin's call. */
     struct kz_count_map last_days;       /* A bulletin's last day. */
+    struct kz_count_map held_until;      /* The last day of a queue's latest call. */
     struct kz_count_map cycles;          /* A queue's cycle position before the next grant (R7). */
     struct kz_count_map calls;           /* Maps a called application to its bulletin's key. */
     KZ_ARRAY(struct kz_early_places) openings;
@@ -140,9 +153,6 @@ struct kz_findings {
     struct kz_count_map last_active;
     /* Maps an author to the time, in minutes, at which it last wrote after being idle. */
     struct kz_count_map woken;
-    /* These map a territory to the dates of its latest `morning` and `publish`. */
-    struct kz_count_map mornings;
-    struct kz_count_map evenings;
     struct kz_child_index children;
     uint32_t ordinal_count;
 };
