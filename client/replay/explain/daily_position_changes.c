@@ -2,11 +2,10 @@
 /* Merges the position changes of one application by day and by cause. */
 #include "client/replay/explain/daily_position_changes.h"
 
-#include "statemachine/base/allocator.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 /* Returns the index of the summary line into which the position change MOVE must be merged, or
  * `summary->count` if MOVE needs a new line. Only changes that other applications caused are
@@ -73,14 +72,8 @@ static void merge_into_arrival(struct kz_daily_summary *summary, const struct kz
 
 static struct kz_day_cause *add(struct kz_daily_summary *summary)
 {
-    if (summary->count == summary->capacity) {
-        size_t capacity = summary->capacity == 0 ? 64 : 2 * summary->capacity;
-        struct kz_day_cause *causes = kz_allocator_system.allocate(NULL, capacity * sizeof *causes);
-        if (summary->count > 0) memcpy(causes, summary->causes, summary->count * sizeof *causes);
-        free(summary->causes);
-        summary->causes = causes;
-        summary->capacity = capacity;
-    }
+    summary->causes = kz_alloc_reserve(summary->causes, (uint32_t)summary->count,
+                                       &summary->capacity, sizeof *summary->causes);
     return &summary->causes[summary->count++];
 }
 

@@ -34,7 +34,7 @@ struct kz_day_cause {
 struct kz_daily_summary {
     struct kz_day_cause *causes;
     size_t count;
-    size_t capacity;
+    uint32_t capacity;
     /* A new position change can be merged only into a line at or after this index in `causes`.
      * Earlier lines are final, for example because they belong to an earlier day. */
     size_t first_open;
