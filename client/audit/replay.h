@@ -30,6 +30,9 @@ struct kz_replay_step {
 typedef void (*kz_replay_preview)(void *context, const struct kz_machine *machine,
                                   const struct kz_entry *entry);
 
+typedef enum kz_status (*kz_replay_visit)(void *context, const struct kz_replay_step *step,
+                                          struct kz_error *error);
+
 struct kz_replay {
     struct kz_log *log;
     uint64_t to;
@@ -40,8 +43,7 @@ struct kz_replay {
     /* An optional callback that receives each chunk before any of its entries is applied. */
     void (*before_chunk)(void *context, const struct kz_read_ahead_chunk *chunk);
     /* An optional callback that is called after each entry. */
-    enum kz_status (*on_step)(void *context, const struct kz_replay_step *step,
-                              struct kz_error *error);
+    kz_replay_visit on_step;
     void *context;
     uint64_t *done; /* If not NULL, this is updated with the index of the last valid entry. */
 };
@@ -58,15 +60,12 @@ enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine *
 enum kz_status kz_replay_continue(const struct kz_replay *replay, struct kz_machine *machine,
                                   struct kz_error *error);
 
-typedef enum kz_status (*kz_replay_visit)(void *context, const struct kz_replay_step *step,
-                                          struct kz_error *error);
-
 /* Replays the ledger in the directory DATA up to WHEN, and stores the resulting state in
  * OUT_MACHINE. WHEN is an entry index or a time. A time without a UTC offset is local time in
- * TERRITORY. ON_STEP, unless it is NULL, is called after each entry. Reports any error, and returns
- * an exit code. */
+ * TERRITORY. Both callbacks may be NULL. Reports any error, and returns an exit code. */
 int kz_replay_to(const char *data, const struct kz_when *when, uint32_t territory,
-                 kz_replay_visit on_step, void *context, struct kz_machine **out_machine);
+                 kz_replay_preview before_step, kz_replay_visit on_step, void *context,
+                 struct kz_machine **out_machine);
 
 /* Returns true if TERRITORY, the value of --territory, is 0 or exists in MACHINE. Otherwise says so
  * on standard error. Commands that released versions had still succeed in that case, because

@@ -5,7 +5,8 @@
 #include "client/audit/time_to_index.h"
 
 int kz_replay_to(const char *data, const struct kz_when *when, uint32_t territory,
-                 kz_replay_visit on_step, void *context, struct kz_machine **out_machine)
+                 kz_replay_preview before_step, kz_replay_visit on_step, void *context,
+                 struct kz_machine **out_machine)
 {
     struct kz_ledger_access source;
     int exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);
@@ -18,6 +19,7 @@ int kz_replay_to(const char *data, const struct kz_when *when, uint32_t territor
         const struct kz_replay replay = {.log = source.log,
                                          .to = at,
                                          .verb = "replayed",
+                                         .before_step = before_step,
                                          .on_step = on_step,
                                          .context = context};
         if (kz_replay_run(&replay, out_machine, &error) != KZ_OK)

@@ -5,16 +5,23 @@
 #include "client/audit/replay.h"
 #include "client/audit/territory_filter.h"
 #include "client/audit/time_to_index.h"
+#include "client/replay/explain/entry_queue_changes.h"
 #include "client/replay/report/action_text.h"
-#include "statemachine/base/assert.h"
+#include "client/replay/report/section_findings.h"
 #include "statemachine/record/date.h"
 
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define AUTHOR_SIZE       200
 #define CALL_COLUMN_COUNT 4
+
+/* A referral, or a place that an `attend` recorded. */
+struct referral {
+    const char *how; /* The name of a message, or NULL if there is no referral. */
+    int32_t date;
+    uint32_t kindergarten;
+    uint32_t position;
+};
 
 /* The facts about an application that the state machine does not keep. */
 struct application_origin {
@@ -28,57 +35,112 @@ struct application_origin {
     struct {
         int64_t applied_at;
         uint32_t index; /* 0 if there is no such entry. */
+        uint32_t position;
         uint8_t category;
         uint8_t evidence;
     } call;
+    struct referral referral; /* The last one. */
+};
+
+/* A queue before its first grant since the territory's latest `morning`. */
+struct order {
+    struct kz_queue_id queue;
+    uint32_t count;
+    uint64_t *numbers;
 };
 
 struct origins {
-    struct kz_actions actions;
-    struct application_origin *list; /* Sorted by application number. */
-    size_t count;
-    size_t capacity;
+    struct kz_findings reader;                /* Only its actions and sections are used. */
+    KZ_ARRAY(struct application_origin) list; /* Sorted by application number. */
+    KZ_ARRAY(struct order) orders;
+    uint32_t position; /* See find_position(). */
 };
+
+static int by_number(const void *number, const void *origin)
+{
+    return kz_array_order(*(const int64_t *)number,
+                          ((const struct application_origin *)origin)->application);
+}
 
 /* Returns the origin of APPLICATION, which must exist. */
 static struct application_origin *find(const struct origins *origins, uint64_t application)
 {
-    size_t first = 0;
-    size_t end = origins->count;
-    while (first < end) {
-        size_t middle = first + (end - first) / 2;
-        if (origins->list[middle].application < application)
-            first = middle + 1;
-        else
-            end = middle;
+    struct application_origin *origin =
+        bsearch(&application, origins->list.items, origins->list.count, sizeof *origin, by_number);
+    KZ_ASSERT(origin != NULL);
+    return origin;
+}
+
+/* Frees the orders of TERRITORY, or all of them if it is 0. */
+static void drop_orders(struct origins *origins, uint32_t territory)
+{
+    for (uint32_t i = origins->orders.count; i > 0; i--) {
+        struct order *order = &origins->orders.items[i - 1];
+        if (territory != 0 && order->queue.territory != territory) continue;
+        free(order->numbers);
+        *order = origins->orders.items[--origins->orders.count];
     }
-    KZ_ASSERT(first < origins->count && origins->list[first].application == application);
-    return &origins->list[first];
 }
 
-/* Ensures that the list has capacity for one more item. Returns false if there is not enough
- * memory. */
-static bool grow(struct origins *origins)
+/* Finds the position of ENTRY's application in its queue's order, or else before ENTRY. */
+static void find_position(void *context, const struct kz_machine *machine,
+                          const struct kz_entry *entry)
 {
-    if (origins->count < origins->capacity) return true;
-    size_t capacity = origins->capacity == 0 ? 1024 : 2 * origins->capacity;
-    struct application_origin *list = realloc(origins->list, capacity * sizeof *list);
-    if (list == NULL) return false;
-    origins->list = list;
-    origins->capacity = capacity;
-    return true;
+    struct origins *origins = context;
+    struct kz_application_view view = {0};
+    struct kz_queue_view queue;
+    if (entry->type == KZ_GRANT || entry->type == KZ_CLAIM || entry->type == KZ_ATTEND)
+        (void)kz_machine_application(machine, kz_record_application(entry), &view);
+    origins->position = view.position;
+    if (view.position == 0) return;
+
+    for (uint32_t i = 0; i < origins->orders.count; i++) {
+        const struct order *order = &origins->orders.items[i];
+        if (!kz_is_same_queue(order->queue, view.queue)) continue;
+        uint32_t rank = 0;
+        while (rank < order->count && order->numbers[rank] != view.number)
+            rank++;
+        if (rank < order->count) origins->position = rank + 1;
+        return;
+    }
+    if (entry->type != KZ_GRANT || !kz_machine_queue(machine, view.queue, &queue)) return;
+    uint32_t count = queue.owed + queue.out_of_turn + queue.first_priority + queue.general;
+    uint64_t *numbers = kz_alloc_resize(NULL, count * sizeof *numbers);
+    (void)kz_machine_queue_order(machine, view.queue, 1, numbers, count);
+    KZ_ARRAY_PUSH(origins->orders, ((struct order){view.queue, count, numbers}));
 }
 
-/* Records an accepted `grant` or `claim`. A claim by a grant keeps the standing of the call,
- * because a privilege can be removed between the two. */
-static void record_call(struct application_origin *origin, const struct kz_replay_step *step)
+/* Records an accepted `grant`, `claim`, `attend` or `renew`. A claim by a grant keeps the standing
+ * of the call, because a privilege can be removed between the two. */
+static void record_call(struct origins *origins, const struct kz_machine *machine,
+                        const struct kz_action *action)
 {
+    int32_t minutes = 0;
     struct kz_application_view view;
-    bool exists = kz_machine_application(step->machine, origin->application, &view);
+    struct application_origin *origin = find(origins, action->application);
+    struct referral given = {"recorded",
+                             kz_date_at(action->time, action->utc_offset_minutes, &minutes),
+                             action->kindergarten, origins->position};
+    bool exists = kz_machine_application(machine, origin->application, &view);
     KZ_ASSERT(exists);
-    if (step->entry->type == KZ_CLAIM && view.by_grant) return;
+    if (action->type == KZ_RENEW) {
+        if (view.state == KZ_REFERRED) origin->referral.date = given.date;
+        return;
+    }
+    if (action->type == KZ_ATTEND) {
+        /* An `attend` that confirms an enrolment, or reassigns the child, keeps the referral. */
+        bool is_same =
+            action->states[0] == KZ_ENROLLED && view.attends == origin->referral.kindergarten;
+        if (!is_same && action->change.move.leave == 0) origin->referral = given;
+        return;
+    }
+    if (action->states[0] == KZ_CALLED) given.position = origin->call.position;
+    given.how = action->type == KZ_GRANT ? "wishes" : view.by_grant ? "call" : "open";
+    if (view.state == KZ_REFERRED) origin->referral = given;
+    if (action->type == KZ_CLAIM && view.by_grant) return;
     origin->call.applied_at = view.applied_at;
-    origin->call.index = (uint32_t)step->index;
+    origin->call.index = (uint32_t)action->index;
+    origin->call.position = given.position;
     origin->call.category = view.category;
     origin->call.evidence = origin->evidence;
 }
@@ -88,13 +150,12 @@ static enum kz_status record_origin(void *context, const struct kz_replay_step *
 {
     struct kz_action action;
     struct origins *origins = context;
-    bool has_memory =
-        grow(origins) && kz_actions_read(&origins->actions, step->machine, step->entry,
-                                         step->result, step->writer, &action);
-    if (!has_memory) return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the table");
+    if (!kz_actions_read(&origins->reader.actions, step->machine, step->entry, step->result,
+                         step->writer, &action))
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the table");
     if (step->result != KZ_RESULT_OK) return KZ_OK;
-    if (action.type == KZ_APPLICATION)
-        origins->list[origins->count++] = (struct application_origin){
+    if (action.type == KZ_APPLICATION) {
+        const struct application_origin origin = {
             .time = action.time,
             .utc_offset_minutes = action.utc_offset_minutes,
             .actor = action.actor,
@@ -102,9 +163,14 @@ static enum kz_status record_origin(void *context, const struct kz_replay_step *
             .author = action.author,
             .evidence = action.evidence,
         };
+        KZ_ARRAY_PUSH(origins->list, origin);
+    }
     if (action.type == KZ_RECLASSIFY) find(origins, action.application)->evidence = action.evidence;
-    if (action.type == KZ_GRANT || action.type == KZ_CLAIM)
-        record_call(find(origins, action.application), step);
+    if (action.type == KZ_MORNING) drop_orders(origins, action.territory);
+    kz_section_findings_take(&origins->reader, step->machine, step->entry, &action);
+    if (action.type == KZ_GRANT || action.type == KZ_CLAIM || action.type == KZ_ATTEND ||
+        action.type == KZ_RENEW)
+        record_call(origins, step->machine, &action);
     return KZ_OK;
 }
 
@@ -114,7 +180,8 @@ static void write_columns(struct kz_csv *csv)
                                           "category",     "applied",   "state",      "position",
                                           "kindergarten", "last_day"};
     static const char *const more[] = {"entered",    "entered_by",    "paper",      "child",
-                                       "call_entry", "call_category", "call_paper", "call_applied"};
+                                       "call_entry", "call_category", "call_paper", "call_applied",
+                                       "referred",   "where",         "how",        "position"};
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
         kz_csv_message(csv, "table", columns[i]);
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)
@@ -156,9 +223,15 @@ static void write_call(struct kz_csv *csv, const struct application_origin *orig
 static void write_kindergarten(struct kz_csv *csv, const struct kz_machine *machine,
                                uint32_t number)
 {
-    struct kz_kindergarten_fields fields;
-    if (number != 0 && kz_machine_kindergarten(machine, number, &fields))
-        kz_action_text_name(csv, fields.name);
+    struct kz_kindergarten_fields fields = {.name.bytes = ""};
+    (void)kz_machine_kindergarten(machine, number, &fields);
+    kz_action_text_name(csv, fields.name);
+}
+
+static void write_date(struct kz_csv *csv, int32_t date)
+{
+    if (date != 0)
+        kz_csv_date(csv, date);
     else
         kz_csv_empty_cell(csv);
 }
@@ -178,18 +251,19 @@ static void write_row(struct kz_csv *csv, const struct kz_machine *machine,
     kz_csv_message(csv, "category", kz_enum_name(&kz_category_names, view->category));
     kz_csv_date(csv, kz_date_at(view->applied_at, territory.utc_offset_minutes, &minutes));
     kz_csv_message(csv, "state_cell", kz_enum_name(&kz_application_state_names, view->state));
-    if (view->position != 0)
-        kz_csv_number(csv, view->position);
-    else
-        kz_csv_empty_cell(csv);
+    kz_csv_optional(csv, view->position);
     write_kindergarten(csv, machine, view->attends != 0 ? view->attends : view->kindergarten);
-    if (view->last_day != 0)
-        kz_csv_date(csv, view->last_day);
-    else
-        kz_csv_empty_cell(csv);
+    write_date(csv, view->last_day);
     const struct application_origin *origin = find(origins, view->number);
     write_origin(csv, origin, view);
     write_call(csv, origin, territory.utc_offset_minutes);
+    write_date(csv, origin->referral.date);
+    write_kindergarten(csv, machine, origin->referral.kindergarten);
+    if (origin->referral.how != NULL)
+        kz_csv_message(csv, "journal", origin->referral.how);
+    else
+        kz_csv_empty_cell(csv);
+    kz_csv_optional(csv, origin->referral.position);
     kz_csv_end_row(csv);
 }
 
@@ -228,7 +302,8 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     struct kz_machine *machine = NULL;
     struct origins origins = {0};
-    exit_code = kz_replay_to(data, &at, territories.items[0], record_origin, &origins, &machine);
+    exit_code = kz_replay_to(data, &at, territories.items[0], find_position, record_origin,
+                             &origins, &machine);
     if (exit_code == KZ_EXIT_OK) {
         struct kz_csv csv;
         kz_territory_filter_check(&territories, machine);
@@ -236,8 +311,10 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
         write_table(&csv, machine, &origins, &territories);
         kz_machine_destroy(machine);
     }
-    kz_actions_finish(&origins.actions);
-    free(origins.list);
+    kz_findings_finish(&origins.reader);
+    drop_orders(&origins, 0);
+    free(origins.orders.items);
+    free(origins.list.items);
     kz_catalogue_close(catalogue);
     return exit_code;
 }

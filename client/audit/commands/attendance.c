@@ -48,7 +48,7 @@ int kz_audit_attendance(const struct kz_audit_command *self, int count, char **a
         return exit_code;
 
     struct kz_machine *machine = NULL;
-    exit_code = kz_replay_to(data, &at, (uint32_t)territory, NULL, NULL, &machine);
+    exit_code = kz_replay_to(data, &at, (uint32_t)territory, NULL, NULL, NULL, &machine);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     bool is_known = kz_replay_check_territory(machine, (uint32_t)territory);
     if (is_known) print(machine, territory);

@@ -19,7 +19,7 @@ int kz_audit_digest(const struct kz_audit_command *self, int count, char **argum
     if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 
     struct kz_machine *machine = NULL;
-    exit_code = kz_replay_to(data, &when, 0, NULL, NULL, &machine);
+    exit_code = kz_replay_to(data, &when, 0, NULL, NULL, NULL, &machine);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
     uint8_t digest[KZ_ID_SIZE];

@@ -126,7 +126,7 @@ int kz_audit_positions(const struct kz_audit_command *self, int count, char **ar
     if (!filter_is_valid(&filter)) return KZ_EXIT_USAGE;
 
     struct kz_machine *machine = NULL;
-    exit_code = kz_replay_to(data, &at, (uint32_t)filter.territory, NULL, NULL, &machine);
+    exit_code = kz_replay_to(data, &at, (uint32_t)filter.territory, NULL, NULL, NULL, &machine);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     (void)kz_replay_check_territory(machine, (uint32_t)filter.territory);
     exit_code = print(machine, &filter);

@@ -74,7 +74,7 @@ int kz_page_documents(const struct kz_audit_command *self, int count, char **arg
     if (search.catalogue == NULL) return KZ_EXIT_USAGE;
 
     (void)putchar('[');
-    exit_code = kz_replay_to(data, &(struct kz_when){0}, 0, take_step, &search, &machine);
+    exit_code = kz_replay_to(data, &(struct kz_when){0}, 0, NULL, take_step, &search, &machine);
     (void)puts("]");
     kz_machine_destroy(machine);
     kz_actions_finish(&search.actions);

@@ -63,6 +63,14 @@ void kz_csv_number(struct kz_csv *csv, uint64_t number)
     (void)fprintf(csv->out, "%" PRIu64, number);
 }
 
+void kz_csv_optional(struct kz_csv *csv, uint64_t number)
+{
+    if (number == 0)
+        kz_csv_empty_cell(csv);
+    else
+        kz_csv_number(csv, number);
+}
+
 void kz_csv_date(struct kz_csv *csv, int32_t date)
 {
     char text[KZ_DATE_TEXT_SIZE];

@@ -32,6 +32,8 @@ void kz_csv_date(struct kz_csv *csv, int32_t date);
 void kz_csv_time(struct kz_csv *csv, int64_t time, int32_t utc_offset_minutes);
 void kz_csv_empty_cell(struct kz_csv *csv);
 
+void kz_csv_optional(struct kz_csv *csv, uint64_t number); /* The cell is empty for 0. */
+
 /* Writes SIZE bytes in hexadecimal as the next cell. Programs compare such cells, so they never get
  * an apostrophe. */
 void kz_csv_hex(struct kz_csv *csv, const uint8_t *bytes, size_t size);

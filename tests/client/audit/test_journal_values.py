@@ -174,8 +174,8 @@ class Table(DeskTown):
         self.add(CHIEF, "enrol", favourite)
         rows = self.rows("table")
         self.assertEqual(rows[favourite][4], "no priority")
-        self.assertEqual(rows[favourite][14:], [str(called), "out of turn", "not shown", "2026-10-25"])
-        self.assertEqual(rows[waiting][14:], [""] * 4)
+        self.assertEqual(rows[favourite][14:18], [str(called), "out of turn", "not shown", "2026-10-25"])
+        self.assertEqual(rows[waiting][14:], [""] * 8)
 
 
 if __name__ == "__main__":

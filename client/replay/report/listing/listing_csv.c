@@ -15,14 +15,6 @@ struct finding_rows {
     const struct kz_action *first;
 };
 
-static void write_optional(struct kz_csv *csv, uint64_t number)
-{
-    if (number == 0)
-        kz_csv_empty_cell(csv);
-    else
-        kz_csv_number(csv, number);
-}
-
 static void begin_row(struct finding_rows *rows, const char *part)
 {
     char text[KZ_LISTING_TEXT_SIZE] = "";
@@ -40,7 +32,7 @@ static void begin_row(struct finding_rows *rows, const char *part)
     }
     kz_csv_text(csv, text, strlen(text));
     (void)kz_machine_territory(rows->listing->machine, number, &territory, &policy);
-    write_optional(csv, number);
+    kz_csv_optional(csv, number);
     kz_action_text_name(csv, territory.name);
     kz_listing_format_author(rows->listing, rows->first, text);
     kz_csv_text(csv, text, strlen(text));
@@ -72,7 +64,7 @@ static void write_action(struct finding_rows *rows, const char *part,
     begin_row(rows, part);
     kz_csv_number(csv, action->index);
     kz_csv_time(csv, action->time, action->utc_offset_minutes);
-    write_optional(csv, action->application);
+    kz_csv_optional(csv, action->application);
     write_kindergarten(rows, action->kindergarten);
     kz_csv_empty_cell(csv);
     kz_csv_text(csv, text, strlen(text));
