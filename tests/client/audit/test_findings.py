@@ -10,6 +10,7 @@ import sys
 import unittest
 
 import audit
+from desk_town import CLERK, DeskTown
 
 TOWN = pathlib.Path(__file__).with_name("town-with-misdeeds.jsonl")
 MINUTE = 60_000
@@ -66,7 +67,22 @@ class Findings(audit.Case):
         ledger.add("reclassify", actor=2, application=old, category="first_priority", evidence=PAPER, after=2 * DAY)
         ledger.child(3, actor=2, applied_at=ledger.time)  # of the same day
         self.assertEqual(self.found(ledger), {})
-        self.assertEqual(self.expect(0, "findings", "--data", self.data).out, "Nothing was found.\n")
+        self.assertEqual(self.expect(0, "findings", "--data", self.data).out,
+                         "Nothing was found.\nPlaces that need an explanation:\u00a00.\n"
+                         f"Entries examined: 1–{len(ledger.lines)}. Days for which an entry counts as recent: 30.\n"
+                         "This does not prove that the queue was run honestly.\n")
+
+    def test_a_result_without_favours_states_the_scope_of_the_run(self) -> None:
+        ledger = Ledger()
+        ledger.child(1)
+        first = ledger.child(2, actor=1, applied_at=MORNING - 400 * DAY)
+        last = ledger.child(3)
+        ledger.child(4)
+        self.assertEqual(len(self.found(ledger)), 1)
+        options = "--from", first, "--to", last, "--territory", 1, "--days", 365
+        self.assertIn("about them.\nҚарағанды. Places that need an explanation:\u00a00.\n"
+                      f"Entries examined: {first}–{last}. Days for which an entry counts as recent: 365.\n"
+                      "This does not prove", self.expect(0, "findings", "--data", self.data, *options).out)
 
     def test_an_unknown_territory_or_an_empty_period_has_no_conclusion(self):
         self.import_text(0, TOWN.read_text())
@@ -271,6 +287,20 @@ class Questions(audit.Case):
             with self.subTest(part):
                 command = next(re.search("`([^`]*)`", how)[1] for question, how in rows if part in question)
                 self.assertIn(expected, self.answer(command))
+
+
+class Reservation(DeskTown):
+    def test_the_list_and_the_report_have_it_only_without_favours(self) -> None:
+        _, favourite = self.apply(7), self.apply(7)
+        self.add(CLERK, "reclassify", favourite, category="out_of_turn", evidence=PAPER)
+        page = self.place / "report.html"
+        for has_favour in False, True:
+            if has_favour:
+                self.call(favourite)
+            self.data = self.place / str(has_favour)
+            self.output("report", "--out", page, "--lang", "en")
+            for text in self.output("findings"), page.read_text():
+                self.assertEqual("This does not prove that the queue was run honestly." in text, not has_favour)
 
 
 if __name__ == "__main__":

@@ -130,11 +130,18 @@ describe("the audit page", () => {
     await assertAccessible();
 
     await press(`№ ${children[29]}`);
-    await assertShows("dialog ul", "30 → 1 Author: clerk (actor 12)", "2026-10-27 09:00");
+    await assertShows("dialog ul", "2026-10-27 Number in the queue: 30 → 1", "[clerk 12]");
+    await page.click("dialog li:has-text('30 → 1') summary");
+    await page.waitForSelector("dialog li li");
+    await assertShows("dialog li ul", "2026-10-27 09:00, entry", "30 → 1", "[clerk 12]");
     await assertAccessible();
     await press("Close");
     await page.selectOption("#area", "2");
     await page.waitForSelector("#favours :text('Nothing was found')");
+    const reservation = "This does not prove that the queue was run honestly.";
+    const end = JSON.parse(native("verify", "--cluster-file", "town.cluster", "-o", "json")).last;
+    await assertShows("#favours", `Ақсу (№ 2). Entries examined: 1–${end}.`, `in days: 30. ${reservation}`);
+    await assertShows(".band", reservation);
     await page.selectOption("#area", "all");
     await page.waitForSelector(".favour");
     await press(sections.entries);
@@ -439,10 +446,23 @@ describe("the audit page", () => {
     assert.equal(await verify(), "good");
   });
 
+  it("has one row for each day of a history, and each cause of that day", async () => {
+    await verify("town.ledger", "town.cluster");
+    await press(sections.history);
+    await page.fill("#application", String(children[9]));
+    await press("Show");
+    await page.waitForSelector("#history li");
+    const lines = String(native("explain", children[9], "--by", "day")).trimEnd().split("\n").slice(1);
+    const days = lines.map((line) => line.slice(0, 10).trim()).filter(Boolean);
+    assert.ok(days.length > 1 && days.length < lines.length);
+    assert.deepEqual(await textsOf("#history li > .quiet"), days.reverse());
+    assert.deepEqual((await textsOf("#history .output p")).sort(), lines.map((line) => plain(line.slice(26))).sort());
+  });
+
   it("removes the verdict when a file changes, and never shows a late answer", async () => {
     await verify("town.ledger", "town.cluster");
     await press(sections.history);
-    await holdOutput('"cause"');
+    await holdOutput("joined the queue");
     for (const number of [children[0], 99999]) {
       await page.fill("#application", String(number));
       await press("Show");

@@ -5,7 +5,7 @@ import { Engine, type Outcome, type Progress } from "./engine/engine";
 import type { ChosenFiles } from "./files/selection";
 import { escapeControls } from "./format";
 import type { Language } from "./language";
-import type { Entry, Findings, Move, Problem, QueueKey, QueueState, Review } from "./outputs";
+import type { Entry, Findings, Problem, QueueKey, QueueState, Review } from "./outputs";
 
 export const DAYS_DEFAULT = 30;
 export const DAYS_MAX = 3660;
@@ -91,12 +91,13 @@ export class Commands {
     return JSON.parse(await outputOf(await this.run(args, onProgress)).text());
   }
 
-  /** Returns the application's moves, newest first, or null if there is no such application. */
-  async history(application: number, language: Language, onProgress: OnProgress): Promise<Move[] | null> {
-    const outcome = await this.run(["explain", "--data", "ledger", "--application", application, "--lang", language, "-o", "json-all"], onProgress);
+  /** Returns the application's days or, with DAY, that day's entries. Returns null if it does not exist. */
+  async history(application: number, language: Language, onProgress: OnProgress, day?: string) {
+    const args = ["explain", application, ...(day ? ["--from", day, "--to", day] : ["--by", "day"])];
+    const outcome = await this.run([...args, "--data", "ledger", "--lang", language], onProgress);
     if (outcome.exitCode === EXIT_NOT_FOUND) return null;
-    const lines = (await outputOf(outcome).text()).split("\n").filter(Boolean);
-    return lines.map((line) => JSON.parse(line)).reverse();
+    // The first line has the headings, and a day's further lines begin with 26 spaces.
+    return (await outputOf(outcome).text()).trimEnd().split(/\n(?! {26})/).slice(1).reverse();
   }
 
   /** Returns the application's accepted entries that have a field for evidence. */

@@ -45,7 +45,6 @@ export interface Review {
 export interface Author {
   actor: number;
   role: keyof Words["role"];
-  new_code_index?: number;
   unsigned?: true;
 }
 
@@ -118,15 +117,4 @@ export interface QueueState {
   rows: QueueRow[];
   /** The children that attend a kindergarten. Those that ask for a transfer come first, in their own order (R47). */
   attending: QueueRow[];
-}
-
-export interface Move {
-  index: number;
-  time: number;
-  territory: number;
-  before: number;
-  after: number;
-  text: string;
-  author?: Author;
-  acted?: "family" | "department" | "kindergarten" | "rules";
 }

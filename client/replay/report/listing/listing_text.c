@@ -179,6 +179,26 @@ static void write_favours(const struct kz_listing *listing, FILE *out)
     (void)fputc('\n', out);
 }
 
+/* Says what a result without favours covers, and what it does not prove. */
+static void write_scope(const struct kz_listing *listing, FILE *out)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    if (kz_machine_territory(listing->machine, listing->options.territory, &territory, &policy)) {
+        write_name(territory.name, out);
+        (void)fputs(". ", out);
+    }
+    write_message(listing, "report", "questioned", 0, out);
+    (void)fputs(".\n", out);
+    write_message(listing, "notice", "examined", 0, out);
+    (void)fprintf(out, ": %" PRIu64 "–%" PRIu64 ". ", listing->options.from,
+                  kz_machine_applied(listing->machine));
+    write_message(listing, "report", "questioned_days", 0, out);
+    (void)fprintf(out, ": %" PRIu32 ".\n", listing->options.days);
+    write_message(listing, "notice", "no_proof", 0, out);
+    (void)fputc('\n', out);
+}
+
 void kz_listing_write_text(const struct kz_listing *listing, FILE *out)
 {
     bool is_empty = listing->list->favours.count == 0;
@@ -196,4 +216,5 @@ void kz_listing_write_text(const struct kz_listing *listing, FILE *out)
     if (is_empty && listing->has_empty_scope) return;
     write_message(listing, "notice", is_empty ? "nothing" : "note", 0, out);
     (void)fputc('\n', out);
+    if (listing->list->favours.count == 0) write_scope(listing, out);
 }

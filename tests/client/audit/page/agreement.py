@@ -122,8 +122,9 @@ class Comparison(unittest.TestCase):
     def compare_views(self, favours, last, language):
         for favour in favours[:2]:
             child = favour["gained"][0]
-            words = ["explain", child["application"], "--data", "ledger", "-o", "json-all", *language]
-            self.assert_same(words, [*words, "--to", last])
+            for view in ("--by", "day"), ("-o", "json-all"):
+                words = ["explain", child["application"], "--data", "ledger", *view, *language]
+                self.assert_same(words, [*words, "--to", last])
             queue = ["--data", "ledger", "--territory", favour["territory"], "--birth-year", child["birth_year"],
                      "--kind", child["kind"]]
             moments = min(favour["entries"][0]["index"], child["index"]) - 1, child["index"]

@@ -34,7 +34,7 @@ export function HistoryLink({ application, isLong }: { application: number; isLo
 
 /** Returns the findings of LIST to show. With an earlier copy these are the new ones, and TOGGLE offers them all. */
 export function useNewFindings<List extends keyof Lists>(list: List) {
-  const { review, findings } = useLedger();
+  const { review, area, findings } = useLedger();
   const [showsAll, setShowsAll] = useState(false);
   const [fresh, all] = [newFindings(review, findings), findings].map((lists: Lists) => lists[list]);
   const button = (isAll: boolean, label: string) => (
@@ -48,6 +48,8 @@ export function useNewFindings<List extends keyof Lists>(list: List) {
       {button(true, t(words.audit_findings.all, { n: all.length }))}
     </p>
   );
-  const nothing = all.length > fresh.length ? words.audit_findings.nothing_new : words.notice.nothing;
+  const scope = `${words.notice.examined}: 1–${review.last}. ${words.audit_findings.days}: ${findings.days}.`;
+  const result = all.length > fresh.length ? words.audit_findings.nothing_new : words.notice.nothing;
+  const nothing = `${result} ${area.name}. ${scope} ${words.notice.no_proof}`;
   return { shown: showsAll ? all : fresh, toggle, nothing };
 }

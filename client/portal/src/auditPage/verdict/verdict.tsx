@@ -47,7 +47,8 @@ export function placesText({ territories }: Area, { places }: Findings): string 
 }
 
 export const countsText = (review: Review, findings: Findings): string =>
-  newsText(review, findings) || t(words.audit_verdict.other_entries, { n: findings.entries.length });
+  (findings.places > 0 ? "" : `${words.notice.no_proof} `) +
+  (newsText(review, findings) || t(words.audit_verdict.other_entries, { n: findings.entries.length }));
 
 /** Says how long ago the last entry was signed, because a copy that was cut short is genuine too. */
 function ageText(review: Review): string {

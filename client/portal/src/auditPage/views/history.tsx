@@ -3,15 +3,14 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import { t } from "../../words/say";
-import { authorName, entryName, escapeControls, formatTime, localTime } from "../format";
+import { entryName, formatDate, formatTime } from "../format";
 import { language, words } from "../language";
-import type { Move } from "../outputs";
 import { ApplicationForm } from "../parts/applicationForm";
 import { useLedger } from "../parts/ledger";
 import { Paged } from "../parts/paged";
-import { TaskStatus, useTask } from "../parts/task";
+import { Output, TaskStatus, useTask } from "../parts/task";
 
-const MOVES_PER_PAGE = 50;
+const ROWS_PER_PAGE = 50;
 
 const titleOf = (application: number): string => t(words.audit_history.of, { application: String(application) });
 
@@ -40,40 +39,40 @@ export function HistoryDialog({ application, onClose }: { application: number; o
   );
 }
 
-function History({ application }: { application: number }) {
+/** The columns of `explain`: an entry's index if it has one, the date or time, two positions, and the causes. */
+const COLUMNS = /^ *(\d+ )? *(\S+(?: \S+)?) +(\S+) +(\S+) +(.*)/s;
+
+function History({ application, day }: { application: number; day?: string }) {
   const { commands } = useLedger();
-  const task = useTask((onProgress) => commands.history(application, language, onProgress), [application, language]);
+  const task = useTask((onStep) => commands.history(application, language, onStep, day), [application, language]);
   if (task.value === undefined) return <TaskStatus task={task} />;
   if (task.value === null) return <p role="alert">{words.check.unknown}</p>;
   return (
-    <>
-      <p class="quiet">{words.audit_history.note}</p>
-      <Paged items={task.value} size={MOVES_PER_PAGE}>
-        {(page) => (
-          <ul class="rows">
-            {page.map((move) => (
-              <MoveLine move={move} />
-            ))}
-          </ul>
-        )}
-      </Paged>
-    </>
+    <Paged items={task.value} size={ROWS_PER_PAGE}>
+      {(page) => (
+        <ul class="rows">
+          {page.map((row) => (
+            <Row key={row} application={application} row={row} />
+          ))}
+        </ul>
+      )}
+    </Paged>
   );
 }
 
-function MoveLine({ move: { index, time, territory, before, after, text, author, acted } }: { move: Move }) {
-  const { review } = useLedger();
+function Row({ application, row }: { application: number; row: string }) {
+  const [isOpen, setOpen] = useState(false);
+  const [, index, time, before, after, causes] = COLUMNS.exec(row)!;
   return (
     <li>
-      <p class="quiet">{`${formatTime(localTime(review, territory, time))}, ${entryName(index)}`}</p>
-      <p>{escapeControls(text)}</p>
-      {before !== after && <small class="line">{`${words.table.position}: ${before || "—"} → ${after || "—"}`}</small>}
-      {acted === "rules" && <small class="line">{words.audit_history.by_rules}</small>}
-      {author && (
-        <small class="line">
-          {words.finding_column.author}: <b>{authorName(author)}</b>{" "}
-          {author.new_code_index && <mark>{t(words.audit_history.new_code, { index: String(author.new_code_index) })}</mark>}
-        </small>
+      <p class="quiet">{index ? `${formatTime(time)}, ${entryName(Number(index))}` : formatDate(time)}</p>
+      {before !== after && <b>{`${words.table.position}: ${before} → ${after}`.replace(/ -/g, " —")}</b>}
+      <Output text={causes} />
+      {!index && (
+        <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+          <summary>{words.audit_tables.journal}</summary>
+          {isOpen && <History application={application} day={time} />}
+        </details>
       )}
     </li>
   );
