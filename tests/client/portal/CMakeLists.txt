@@ -13,6 +13,10 @@ set_tests_properties(portal_units PROPERTIES ENVIRONMENT KZ_SHORT=1)
 add_test(NAME portal_units_long COMMAND ${NPM} test --silent WORKING_DIRECTORY ${portal})
 set_tests_properties(portal_units_long PROPERTIES LABELS release)
 add_test(NAME portal_contract COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/contract.test.js)
+kz_program(kz_print_calling_order print_calling_order.c LINKS kz_statemachine)
+add_test(NAME portal_calling_order COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/calling_order.test.js)
+set_tests_properties(portal_calling_order PROPERTIES
+    ENVIRONMENT PRINT_CALLING_ORDER=$<TARGET_FILE:kz_print_calling_order>)
 if(TARGET kezekd)
     add_test(NAME portal_losses COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_losses.py)
     set_tests_properties(portal_losses PROPERTIES ENVIRONMENT

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides whether a correction is adverse, and whether it sets `cancel` (R15, R15a, R57). */
 import type { Application } from "../data/answers";
-import { isLower } from "./related";
+import { isLower } from "../data/callingOrder";
 
 export type Correction = "correct" | "reclassify";
 export type Facts = Pick<Application, "category" | "birth_year" | "kind">;

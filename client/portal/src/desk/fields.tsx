@@ -5,13 +5,13 @@ import { correction, desk } from "words/desk";
 import { kindergarten as words } from "words/staff";
 
 import type { Category, Contacts, Kind } from "../data/answers";
+import { CATEGORIES } from "../data/callingOrder";
 import { groundsOf } from "../data/grounds";
 import { birthYears } from "../data/years";
 import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
 import { oneLine } from "../words/line";
 import { begin } from "../words/say";
-import { CATEGORIES } from "./related";
 
 interface CategoryChoiceProps {
   value: Category;

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Says what an application's state allows, and reads its twins. */
-import type { Application, Bulletins, Category, List } from "../data/answers";
+import type { Application, Bulletins, List } from "../data/answers";
 import { ask } from "../data/ask";
 import { mayTake, nextOpening } from "../data/lists";
 import { useRead } from "../staff/read";
 import type { Session } from "../staff/session";
 
 export { destinationOf, isLive, isReachable, reachesUnusedLimit, wishesOf } from "../data/application";
-
-/** From the lowest to the highest. */
-export const CATEGORIES: Category[] = ["general", "first_priority", "out_of_turn"];
-
-export const isLower = (category: Category, than: Category): boolean => CATEGORIES.indexOf(category) < CATEGORIES.indexOf(than);
 
 /** R31 accepts a list of wishes only in these states. */
 export const takesWishes = ({ state }: Application) => state === "waiting" || state === "resting";

@@ -8,6 +8,7 @@
  */
 import { fromText, toHex } from "../bytes";
 import type { Category, Kind, Territory } from "../data/answers";
+import { isLower } from "../data/callingOrder";
 import type { Command } from "../record/record";
 import { localTime } from "../register/ledger/known";
 import { addDays } from "../words/dates";
@@ -43,10 +44,9 @@ export interface Destination {
   counterparts: Record<Kind, Map<number, number>>;
 }
 
-const CATEGORIES: Category[] = ["out_of_turn", "first_priority", "general"];
 const childKey = ({ child, kind }: Listed): string => `${child} ${kind}`;
 
-export const betterCategory = (a: Category, b: Category): Category => (CATEGORIES.indexOf(a) < CATEGORIES.indexOf(b) ? a : b);
+export const betterCategory = (a: Category, b: Category): Category => (isLower(a, b) ? b : a);
 
 /** The evidence of the entries of a move is not a hash. It names the old application, so that an auditor can compare. */
 const evidenceOf = ({ application }: Listed): string => toHex(fromText("kezek/moved/")) + application.toString(16).padStart(8, "0");

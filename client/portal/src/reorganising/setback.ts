@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Computes how far the families of a town move back when a village's children join its queues. */
-import type { Settings } from "../data/answers";
+import { callingOrder, type Ratio } from "../data/callingOrder";
 import { groupBy, type Listed, type Listing, queueKey, type QueueName } from "./listing";
 import { betterCategory, type Move } from "./plan";
-
-type Ratio = Pick<Settings, "first_priority" | "general">;
 
 export interface Setback extends QueueName {
   /** The number of children who will wait in this queue and did not before. */
@@ -16,21 +14,9 @@ export interface Setback extends QueueName {
 
 /** Returns the position of each of the WAITING applications of one queue, whose cycle position is CYCLE (R7). */
 export function positionsOf(waiting: Listed[], ratio: Ratio, cycle: number): Map<number, number> {
-  const latestFirst = [...waiting].sort((a, b) => b.applied_ms - a.applied_ms || b.application - a.application);
-  const sets = groupBy(latestFirst, ({ owed, category }) => (owed ? "owed" : category));
-  const take = (set: string): Listed | undefined => sets.get(set)?.pop();
-  const positions = new Map<number, number>();
-
-  while (positions.size < waiting.length) {
-    let next = take("owed") ?? take("out_of_turn");
-    if (!next) {
-      const isPriority = cycle < ratio.first_priority;
-      next = take(isPriority ? "first_priority" : "general");
-      cycle = next ? (cycle + 1) % (ratio.first_priority + ratio.general) : isPriority ? ratio.first_priority : 0;
-    }
-    if (next) positions.set(next.application, positions.size + 1);
-  }
-  return positions;
+  const byDate = [...waiting].sort((a, b) => a.applied_ms - b.applied_ms || a.application - b.application);
+  const sets = groupBy(byDate, ({ owed, category }) => (owed ? "owed" : category));
+  return new Map(callingOrder(sets, ratio, cycle).map(({ application }, i) => [application, i + 1]));
 }
 
 /** Returns a row for each queue of the TOWN in which MOVES change a position. */

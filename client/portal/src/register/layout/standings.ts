@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Asks what each mark means, and combines the marks of each line. The highest privilege counts. */
 import type { Category, Kind } from "../../data/answers";
+import { isLower } from "../../data/callingOrder";
 import { type Asker, keyOf } from "./asking";
 import type { Reading } from "./columns";
 import { type OwnGround, withGrounds } from "./grounds";
@@ -19,14 +20,11 @@ export interface Standing {
   left?: string;
 }
 
-/** From the lowest to the highest. */
-const CATEGORIES: string[] = ["general", "first_priority", "out_of_turn"];
-
 function apply(standing: Standing, meaning: string, key: string): void {
   if (meaning === "skip") standing.state = meaning;
   else if (meaning === "attends" || meaning === "left") standing[meaning] ??= key;
   else if (meaning === "correctional") standing.kind = meaning;
-  else if (CATEGORIES.indexOf(meaning) > CATEGORIES.indexOf(standing.category)) standing.category = meaning as Category;
+  else if (isLower(standing.category, meaning as Category)) standing.category = meaning as Category;
 }
 
 /** A child may have left the queue for a kindergarten, or may have left its kindergarten. Only the user can tell which. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Turns the differences between a register and the ledger into corrections. It performs no I/O. */
+import { isLower } from "../../data/callingOrder";
 import { groupBy } from "../layout/marks";
 import type { Gone } from "../model";
 import { type Compared, type Fact, isActive, isLive, type Known, localDay, looksImported, type Present, usesPortal } from "./known";
@@ -51,7 +52,6 @@ export interface Comparison {
 export type KindergartenOf = (child: Compared) => number | undefined;
 
 const CANCEL_RULES = 6;
-const CALLING_ORDER = ["out_of_turn", "first_priority", "general"];
 
 const FACTS: Record<Subject, Fact> = {
   date: "date",
@@ -90,7 +90,7 @@ function obstacleOf(subject: Subject, { state, in_transfer, changed }: Known): O
   return state === "referred" || state === "enrolled" ? state : undefined;
 }
 
-export const lowersCategory = (known: Known, wanted: Compared): boolean => CALLING_ORDER.indexOf(wanted.category) > CALLING_ORDER.indexOf(known.category);
+export const lowersCategory = (known: Known, wanted: Compared): boolean => isLower(wanted.category, known.category);
 
 const cancels = (subject: Subject, known: Known, wanted: Compared): boolean =>
   (known.state === "called" || known.state === "referred") && (subject === "queue" || (subject === "category" && lowersCategory(known, wanted)));
