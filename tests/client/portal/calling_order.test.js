@@ -20,10 +20,11 @@ test("the portal calls every small queue in the state machine's order", () => {
   assert.ok(orders.length > 0);
   for (const line of orders) {
     const [firstPriority, general, cycle, ...calls] = line.split(" ");
-    // A child is the number of its call, so the right order counts up from 0.
-    const children = [...calls.keys()];
-    const sets = new Map([...calls].sort().map((set) => [set, children.filter((child) => calls[child] === set)]));
+    const called = calls.map((set, call) =>
+      set === "owed" ? { call, owed: true, category: CATEGORIES[call % CATEGORIES.length] } : { call, category: set });
+    // The sort is stable, so it keeps only the order within each set.
+    const children = [...called].sort((a, b) => calls[a.call].localeCompare(calls[b.call]));
     const ratio = { first_priority: Number(firstPriority), general: Number(general) };
-    assert.deepEqual(callingOrder(sets, ratio, Number(cycle)), children, line);
+    assert.deepEqual(callingOrder(children, ratio, Number(cycle)), called, line);
   }
 });

@@ -28,7 +28,8 @@ static void print_order(uint32_t first_priority, uint32_t general, uint32_t cycl
     printf("%u %u %u", first_priority, general, cycle);
     for (; total > 0; total--) {
         unsigned step = 0;
-        while (waiting[kz_calling_set_at(cycle, first_priority, step)] == 0) step++;
+        while (waiting[kz_calling_set_at(cycle, first_priority, step)] == 0)
+            step++;
         unsigned set = kz_calling_set_at(cycle, first_priority, step);
         waiting[set]--;
         printf(" %s", name_of(set));
@@ -42,7 +43,8 @@ int main(void)
 {
     unsigned queue_count = 1;
 
-    for (unsigned set = 0; set < KZ_WAITING_SETS; set++) queue_count *= SIZES;
+    for (unsigned set = 0; set < KZ_WAITING_SETS; set++)
+        queue_count *= SIZES;
     for (unsigned category = 0; category < KZ_CATEGORY_END; category++)
         printf("%s%c", name_of(category), category + 1 < KZ_CATEGORY_END ? ' ' : '\n');
     for (uint32_t first_priority = 1; first_priority <= TERM_MAX; first_priority++)

@@ -327,7 +327,7 @@ test("an ordinary list without a group for the child's age is a task, and is not
 test("a family reads that its twins are parted and what it can do, also without the other child's code", async () => {
   const { answers, own, twin, settings } = makeTown([1]);
   settings.transfers = true;
-  Object.assign(own.family, { twins: [TWIN], parted_twins: [TWIN] });
+  own.family.parted_twins = [TWIN];
   twin.kind = "correctional";
   twin.family.wishes = [1];
   const reads = async (page, pattern) => {
@@ -340,6 +340,8 @@ test("a family reads that its twins are parted and what it can do, also without 
     await nextStep(page, "Ждите своей очереди");
     await reads(page, /в разных очередях.*Если это ошибка/);
     twin.kind = "ordinary";
+    own.family.twins = [TWIN];
+    settings.by_wishes = false;
     refer(twin);
     twin.family.kindergarten = 3;
     await reads(page, /уже получил место.*№ 3 «Сад».*только его сад и язык/);
@@ -355,6 +357,91 @@ test("a family reads that its twins are parted and what it can do, also without 
     await reads(page, /не вместе/);
   }, { remembers: BOTH });
 });
+
+const PLACED = "Второй из двойняшек уже получил место";
+const ONLY = "Ждать только этот сад";
+const PARTED = { twins: [TWIN], parted_twins: [TWIN] };
+const ENROLLED = { state: "enrolled", sentence: "enrolled", position: 0 };
+
+/** Returns a town in which the twin attends kindergarten 3. */
+function makeTwins(wishes, addresses) {
+  const made = makeTown(wishes, addresses);
+  Object.assign(made.own.family, PARTED);
+  Object.assign(made.twin, ENROLLED).family.attends = 3;
+  return made;
+}
+
+async function readTwinStep(page) {
+  await reload(page);
+  await nextStep(page, PLACED);
+  await settle(page);
+  return textOf(page, ".next");
+}
+
+test("a waiting twin's page names the other's kindergarten, and one button prepares the list for it", async () => {
+  const { answers, own } = makeTwins();
+  await visit(PAGE, answers, async (page) => {
+    for (const wishes of [[], [1, 2], [1, 3]]) {
+      own.family.wishes = wishes;
+      assert.match(await readTwinStep(page), /№ 3 «Сад».*только его сад.*дольше/);
+      assert.deepEqual(await findBarriers(page), []);
+      await page.getByRole("link", { name: ONLY }).click();
+      await page.locator(".twin", { hasText: "№ 3 «Сад»" }).waitFor();
+      assert.deepEqual(own.family.wishes, wishes);
+      await press(page, "Отправить список");
+      await page.getByText(SENT).waitFor();
+      assert.deepEqual(own.family.wishes, [3]);
+      await openView(page);
+    }
+    own.family.passed_over = { date: "2026-11-24", kindergartens: [4] };
+    assert.match(await readTwinStep(page), /будет ждать места в нём\.\s*$/);
+    assert.equal(await page.locator(".decided").count(), 0);
+  }, { remembers: BOTH });
+});
+
+test("the advice follows each row of R60, and does not hide the prompt for notifications", async () => {
+  const { answers, kindergartens, own, twin } = makeTwins([1], []);
+  kindergartens[5].open = false;
+  const rows = [
+    ["referred", { kindergarten: 2, attends: null, wishes: [1, 2] }, 2, true],
+    ["enrolled", { attends: 3, wishes: [4], transfer: { ...TRANSFER, destination: 4 } }, 4, true],
+    ["enrolled", { attends: 3, wishes: [4] }, 3, false],
+    ["enrolled", { attends: 6 }, 6, false],
+  ];
+  await visit(PAGE, answers, async (page) => {
+    for (const [state, details, place, isAdvised] of rows) {
+      Object.assign(twin, { state, sentence: state, family: { ...family, wishes: [], ...details } });
+      const advice = isAdvised ? `только его сад.*${ONLY}` : "может перейти[^]*отделом образования\\.";
+      assert.match(await readTwinStep(page), new RegExp(`№ ${place} «Сад».*${advice} Куда`));
+    }
+    // The twin has left.
+    twin.family.attends = null;
+    delete own.family.parted_twins;
+    await reload(page);
+    await nextStep(page, "Куда");
+  }, { remembers: BOTH });
+});
+
+test("a triplet may wait for the kindergarten of either other child", async () => {
+  const { answers, own, twin } = makeTwins([1]);
+  const third = { ...twin, application: TWIN + 1, family: { ...twin.family, attends: 4 } };
+  answers[`applications/${TWIN + 1}`] = third;
+  Object.assign(own.family, { twins: [TWIN, TWIN + 1], parted_twins: [TWIN, TWIN + 1] });
+  await visit(PAGE, answers, async (page) => {
+    assert.match(await readTwinStep(page), /№ 3 «Сад».*только его сад/);
+    twin.family.wishes = [5];
+    assert.match(await readTwinStep(page), /№ 4 «Сад».*только его сад/);
+    twin.family.wishes = [];
+    own.family.wishes = [4];
+    assert.match(await readTwinStep(page), /№ 4 «Сад».*будет ждать места в нём/);
+    await page.getByRole("link", { name: "Двойняшки не вместе" }).waitFor();
+  }, { remembers: { "kezek.children": [NUMBER, TWIN, TWIN + 1].map((application) => ({ application, code: CODE })) } });
+});
+
+test("a phone with one twin's code gets the advice without the kindergarten's name", () =>
+  visit(PAGE, makeTwins([1, 3]).answers, async (page) => {
+    assert.match(await readTwinStep(page), /место Чтобы дети были вместе.*Ввести код второго ребёнка/);
+  }, { remembers: FAMILY }));
 
 test("closed kindergartens are marked, and a family that was passed over reads where the places were", async () => {
   const { answers, kindergartens, own } = makeTown([1, 2]);
@@ -548,6 +635,9 @@ const STATES = [
   ["referred-special", "referred", REFERRAL, { own: { kind: "correctional" }, addresses: [], history: DECIDED }],
   ["twins-called", "called", { unused: 2, parted_twins: [TWIN] }, { history: DECIDED }],
   ["twins-mover", "enrolled", { attends: 2, parted_twins: [TWIN] }, { addresses: [], history: ["rules", "own_transfer_cancelled"] }],
+  ["twin-placed", "waiting", { ...PARTED, ...OPEN_OPTION }, { own: { owed: true }, addresses: [], history: DECIDED }],
+  ["twin-placed-special", "waiting", PARTED, { own: { owed: true, kind: "correctional" }, addresses: [], history: DECIDED }],
+  ["twin-placed-no-list", "waiting", { ...PARTED, wishes: [] }, { settings: { halted: true }, history: DECIDED }],
   ["no-special-group", "waiting", { wishes: [3] }, { own: { kind: "correctional" }, history: DECIDED }],
   ["by-turn-after-decision", "waiting", {}, { settings: { by_wishes: false }, history: DECIDED }],
   ["first-tomorrow", "waiting", {}, { settings: { by_wishes: false }, addresses: [], own: { sentence: "first_tomorrow" } }],
@@ -625,6 +715,7 @@ function makeState(state, details, { addresses, settings, own, history } = {}) {
   for (const [i, { section, taught_in }] of [kazakh, russian].entries()) {
     Object.assign(kindergartens[i], { taught_in, groups: kazakh.groups, section: { ...section, name: LONG_NAME, title: `${LONG_NAME} (казахский язык)` } });
   }
+  Object.assign(made.twin, ENROLLED, { kind: made.own.kind }).family.attends = 2;
   answers.config.rules = 6;
   answers[`applications/${NUMBER}/claim`] = refusal(503, "busy");
   answers[`requests/${"0".repeat(32)}`] = refusal(404, "not_found");
@@ -646,11 +737,12 @@ test("in each state, the position page fits two screens, and has at most eight c
     for (const [row, [name, state, details, more, cards]] of [...STATES, ...STATES_WITH_CARDS].entries()) {
       for (const language of languagesOf(row)) {
         Object.assign(answers, makeState(state, details, more));
+        const numbers = details ? [NUMBER, ...(details.twins ?? [])] : [];
         await page.show(BLANK);
         await page.evaluate((kept) => {
           localStorage.clear();
           for (const [key, value] of Object.entries(kept)) localStorage.setItem(`kezek.${key}`, JSON.stringify(value));
-        }, { children: details ? [{ application: NUMBER, code: CODE }] : [], ...cards });
+        }, { children: numbers.map((application) => ({ application, code: CODE })), ...cards });
         await page.show(`/${language}/n/${NUMBER}`);
         await page.locator(cards ? ".refusal" : ".menu").first().waitFor();
         await page.locator(".next", { hasNotText: "…" }).waitFor({ state: "attached" });

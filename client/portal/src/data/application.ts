@@ -10,6 +10,10 @@ export const wishesOf = ({ family }: Application): number[] => family?.wishes ??
 export const destinationOf = ({ family }: Application): number | null | undefined =>
   family?.transfer?.destination ?? family?.kindergarten;
 
+/** Returns the kindergarten to which this child's twins can follow it (R60). A mover wants to leave its own. */
+export const twinKindergartenOf = (twin: Application): number | null | undefined =>
+  destinationOf(twin) ?? (wishesOf(twin).length > 0 ? null : twin.family?.attends);
+
 /** Whether the notifier keeps the family's addresses and contact: in the queue, or with wishes for a transfer. */
 export const isReachable = (application: Application): boolean =>
   isLive(application) || wishesOf(application).length > 0;

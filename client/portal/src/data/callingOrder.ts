@@ -10,12 +10,11 @@ export const CATEGORIES: Category[] = ["general", "first_priority", "out_of_turn
 export const isLower = (category: Category, than: Category): boolean =>
   CATEGORIES.indexOf(category) < CATEGORIES.indexOf(than);
 
-/** Returns the children of one queue in the order of their calls, from the cycle position CYCLE. SETS has those who are
- * "owed" a call and the others by category, each from the earliest application to the latest. */
-export function callingOrder<Child>(sets: Map<string, Child[]>, ratio: Ratio, cycle: number): Child[] {
-  const take = (set: string): Child[] => [...(sets.get(set) ?? [])];
-  const order = [...take("owed"), ...take("out_of_turn")];
-  const waiting = { first_priority: take("first_priority").reverse(), general: take("general").reverse() };
+/** Returns the CHILDREN of one queue, which are sorted by date, in the order of their calls from position CYCLE. */
+export function callingOrder<T extends { category: Category; owed?: boolean }>(children: T[], ratio: Ratio, cycle = 0) {
+  const of = (set: string): T[] => children.filter(({ owed, category }) => (owed ? "owed" : category) === set);
+  const order = [...of("owed"), ...of("out_of_turn")];
+  const waiting = { first_priority: of("first_priority").reverse(), general: of("general").reverse() };
 
   while (waiting.first_priority.length + waiting.general.length > 0) {
     // A turn passes unused if nobody of its category waits.

@@ -55,7 +55,8 @@ function useRecent({ application, territory, child, changes = { days: [] } }: Om
 /** Announces all notices with one link, because the overview has no room for more. */
 export function DecisionLink(own: OwnSituation): VNode | null {
   const [latest] = useRecent(own).recent;
-  const { lapse, parted_twins: twins } = own.application.family ?? {};
+  const { lapse, parted_twins: all = [] } = own.application.family ?? {};
+  const twins = all.length > (own.family.list?.hasPlacedTwin ? 1 : 0); // The next step tells of one twin.
   const news = lapse ? undoable.title : latest && views.decided;
   if (!news && !twins) return null;
   return (

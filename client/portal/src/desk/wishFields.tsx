@@ -5,6 +5,7 @@ import { listed } from "words";
 import { desk, list as words, outcome, act_step as step } from "words/desk";
 
 import type { Application, Settings } from "../data/answers";
+import { twinKindergartenOf } from "../data/application";
 import { Way } from "../parts/button";
 import { Choice } from "../parts/choice";
 import { Failed } from "../parts/failed";
@@ -120,7 +121,7 @@ export function wishOutcome(children: Application[], list: number[], kindergarte
   }
   for (const child of children) {
     const application = String(child.application);
-    const place = child.state === "referred" && child.family?.kindergarten;
+    const place = twinKindergartenOf(child);
     if (!takesWishes(child)) sentences.push(t(words.not_taken, { application, state: listed[child.state] }));
     if (place && children.some(takesWishes) && !list.includes(place)) {
       sentences.push(t(words.twin_is_there, { application, name: markedName(kindergartens, place) }));

@@ -7,3 +7,7 @@ export function adviseOn({ state, family }: Application): "take" | "option" | un
   if (!family?.open_places?.free || state === "called") return undefined;
   return family.open_places.next_step ? "take" : "option";
 }
+
+/** Returns the twins that have a place if this child has none. Within one queue, nothing else parts them. */
+export const placedTwinsOf = ({ family }: Application): number[] =>
+  family?.twins?.filter((twin) => family.parted_twins?.includes(twin)) ?? [];

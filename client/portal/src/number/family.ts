@@ -10,6 +10,7 @@ import { isWorking } from "../notifications/reach";
 import { useGroups } from "../wishes/groups";
 import { hasOtherList, lacksCode, useTwins } from "../wishes/twins";
 import { useWished } from "../wishes/wished";
+import { placedTwinsOf } from "./advice";
 import { useChangedWishes } from "./changedWishes";
 import type { ListFacts, Reach } from "./progress";
 
@@ -47,6 +48,7 @@ export function useFamily(application: Application | undefined, child: Child | u
       lacksSpecial: open.every((number) => groups.lacksSpecial(kindergartens.find(number))),
       lacksGroup: open.every((number) => groups.groupIn(number) === "no"),
       twin: differs ? "differs" : joined.some(lacksCode) ? "no_code" : undefined,
+      hasPlacedTwin: application!.state === "waiting" && placedTwinsOf(application!).length > 0,
       isComplete: kindergartens.isAnswered && !!groups.answer && twins.all.every((twin) => twin.application),
     };
   }

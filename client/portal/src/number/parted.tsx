@@ -8,7 +8,8 @@ import { network } from "words";
 import { parted as words, standing } from "words/families";
 
 import type { Application } from "../data/answers";
-import { useKindergartens } from "../data/kindergartens";
+import { twinKindergartenOf } from "../data/application";
+import { type Kindergartens, useKindergartens } from "../data/kindergartens";
 import { labelOf } from "../parts/teaching";
 import { readTwin, type Twin } from "../wishes/twins";
 import { t } from "../words/say";
@@ -16,19 +17,29 @@ import type { Situation } from "./situation";
 
 const hasPlace = ({ state }: Application): boolean => state === "referred" || state === "enrolled";
 
+/** Says where TWIN is, and how a child with LIST waits for it. `only` should replace that list. */
+export function adviseOnTwin(twin: Application | undefined, list: number[], all: Kindergartens) {
+  if (!twin?.family) return { how: words.behind_how };
+  const only = twinKindergartenOf(twin);
+  const place = only ?? twin.family.attends;
+  const where = place && all.find(place) && t(words.other, { name: labelOf(all, place, twin) });
+  if (!only || all.isClosed(only)) return { where, how: `${words.may_move} ${words.ask}` };
+  return list.join() === String(only) ? { where, how: words.alone } : { where, how: words.behind_how, only };
+}
+
 /** Returns the news and the family's options. TWIN is omitted if it could not be read. */
-function describe(own: Application, twin: Application | undefined, hasTransfers?: boolean): string[] {
+function describe(own: Application, twin: Application | undefined, how: string, hasTransfers?: boolean): string[] {
   if (!twin) return [words.unknown, words.ask];
   if (hasPlace(own) && hasPlace(twin)) {
     const mayDecline = own.state === "referred" || twin.state === "referred";
     return [words.apart, ...(mayDecline ? [words.referred] : []), hasTransfers ? words.transfer : words.ask];
   }
   if (own.birth_year !== twin.birth_year || own.kind !== twin.kind) return [words.queues, words.queues_how];
-  return hasPlace(own) ? [words.ahead, words.ahead_how] : [words.behind, words.behind_how];
+  return hasPlace(own) ? [words.ahead, twinKindergartenOf(own) ? words.ahead_how : words.ask] : [words.behind, how];
 }
 
 /** NUMBER is the twin's application. */
-export function PartedTwin({ application, territory, number }: Situation & { number: number }): VNode {
+export function PartedTwin({ application, territory, family, number }: Situation & { number: number }): VNode {
   const [read, setRead] = useState<Partial<Twin>>();
   useEffect(() => {
     let isLatest = true;
@@ -36,16 +47,15 @@ export function PartedTwin({ application, territory, number }: Situation & { num
     return () => void (isLatest = false);
   }, [application]);
   const twin = read?.application;
-  const place = twin?.family?.kindergarten ?? twin?.family?.transfer?.destination ?? twin?.family?.attends;
-  const kindergartens = useKindergartens(place ? twin!.territory : undefined, twin?.kind);
+  const kindergartens = useKindergartens(twin?.family && twin.territory, twin?.kind);
   if (!read) return <p>{network.loading}</p>;
 
-  const [news, ...options] = describe(application, twin, territory?.settings.transfers);
-  const where = place && kindergartens.find(place) && labelOf(kindergartens, place, twin!);
+  const { where, how } = adviseOnTwin(twin, family.wished.list, kindergartens);
+  const [news, ...options] = describe(application, twin, how, territory?.settings.transfers);
   return (
     <section class="notice prose parted">
       <h2>{news}</h2>
-      {where && <p>{t(words.other, { name: where })}</p>}
+      {where && <p>{where}</p>}
       {options.map((option) => (
         <p key={option}>{option}</p>
       ))}

@@ -24,6 +24,8 @@ export interface ListFacts {
   lacksGroup: boolean;
   /** A twin is known to have another list, or this phone lacks the code to find out. */
   twin?: "differs" | "no_code";
+  /** The child waits, and one of its twins has a place. */
+  hasPlacedTwin: boolean;
   /** The kindergartens and the twins have been read. */
   isComplete: boolean;
 }
@@ -38,11 +40,11 @@ export function findListTask({ sent, isChanged, closedCount, twin }: ListFacts):
 
 /** Returns how a list that may lead to a place could do so sooner. A family may be unable to follow this advice, so it
  * must not hide the prompt for notifications. */
-function findAdvice({ lacksSpecial, lacksGroup, isPassedOver, closedCount }: ListFacts): Task | undefined {
-  if (lacksSpecial) return "no_special";
-  if (lacksGroup) return "no_group";
-  if (isPassedOver) return "passed";
-  return closedCount > 0 ? "some_closed" : undefined;
+function findAdvice(list: ListFacts): Task | undefined {
+  if (list.lacksSpecial) return "no_special";
+  if (list.lacksGroup) return "no_group";
+  if (list.isPassedOver && !list.hasPlacedTwin) return "passed"; // A longer list would part the twins.
+  return list.closedCount > 0 ? "some_closed" : undefined;
 }
 
 /** Returns the most urgent task. LIST is omitted in a town where families choose when they are called. HAS_CHANGED
@@ -58,7 +60,3 @@ export function findTask(list: ListFacts | undefined, reach: Reach, hasChanged =
 
 /** Returns the view of the position page in which TASK is done. */
 export const viewOf = (task: Task): "telling" | "wishes" => (task === "notify" || task === "unreached" ? "telling" : "wishes");
-
-/** Returns whether the family will get a place and hear of it without doing anything more. */
-export const isDone = (list: ListFacts | undefined, reach: Reach): boolean =>
-  !!list?.isComplete && reach === "reached" && !findTask(list, reach);

@@ -20,8 +20,8 @@ export function Menu({ titles, application, family: { list, reach, changed } }: 
   };
   // A family that has got its place may think that it should leave the queue, so it is offered declining instead.
   const offered: Titles = { ...titles, leave: !titles.decline && titles.leave };
-  // Below an open place, the task's button takes the place of its link here, so that the page gains no control.
-  const task = advice === "take" && findTask(list, reach, hasChanged);
+  // Below an open place or a twin's, the task's button replaces its link here, so that the page gains no control.
+  const task = (advice === "take" || list?.hasPlacedTwin) && findTask(list, reach, hasChanged);
   if (task) offered[viewOf(task)] = false;
   const listed = (Object.keys(ICONS) as (keyof typeof ICONS)[]).filter((view) => offered[view]);
   return (

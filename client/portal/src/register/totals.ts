@@ -22,10 +22,9 @@ const byApplication = (a: Child, b: Child): number => (a.day === b.day ? a.order
 export function totalsOf(children: Child[], ratio: Ratio): QueueTotals[] {
   const queues = [...groupBy(children, ({ birth_year, kind }) => `${birth_year} ${kind}`).values()].map((queue) => {
     const waiting = queue.filter(({ attends }) => attends === undefined).sort(byApplication);
-    const sets = groupBy(waiting, ({ category }) => category);
-    const size = (category: Category): number => sets.get(category)?.length ?? 0;
-    const counts = { out_of_turn: size("out_of_turn"), first_priority: size("first_priority"), general: size("general") };
-    const first = callingOrder(sets, ratio, 0).slice(0, FIRST_COUNT);
+    const of = (wanted: Category): number => waiting.filter(({ category }) => category === wanted).length;
+    const counts = { out_of_turn: of("out_of_turn"), first_priority: of("first_priority"), general: of("general") };
+    const first = callingOrder(waiting, ratio).slice(0, FIRST_COUNT);
     const [{ birth_year, kind }] = queue;
     return { birth_year, kind, waiting: counts, attending: queue.length - waiting.length, first };
   });

@@ -15,8 +15,7 @@ export interface Setback extends QueueName {
 /** Returns the position of each of the WAITING applications of one queue, whose cycle position is CYCLE (R7). */
 export function positionsOf(waiting: Listed[], ratio: Ratio, cycle: number): Map<number, number> {
   const byDate = [...waiting].sort((a, b) => a.applied_ms - b.applied_ms || a.application - b.application);
-  const sets = groupBy(byDate, ({ owed, category }) => (owed ? "owed" : category));
-  return new Map(callingOrder(sets, ratio, cycle).map(({ application }, i) => [application, i + 1]));
+  return new Map(callingOrder(byDate, ratio, cycle).map(({ application }, i) => [application, i + 1]));
 }
 
 /** Returns a row for each queue of the TOWN in which MOVES change a position. */

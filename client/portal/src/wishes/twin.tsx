@@ -3,11 +3,14 @@
 import { language } from "calendar";
 import { useState } from "preact/hooks";
 import { button, network } from "words";
-import { twins } from "words/families";
+import { parted, twins } from "words/families";
 
 import type { Application } from "../data/answers";
+import type { Kindergartens } from "../data/kindergartens";
 import { useSending } from "../data/sending";
 import { Losses } from "../losses/list";
+import { placedTwinsOf } from "../number/advice";
+import { adviseOnTwin } from "../number/parted";
 import { Button } from "../parts/button";
 import { t } from "../words/say";
 import { hasOtherList, lacksCode, takesList, type Twin } from "./twins";
@@ -17,13 +20,13 @@ interface TwinProps {
   own: Application;
   twin: Twin;
   wished: Wished;
-  nameOf: (kindergarten: number) => string;
+  kindergartens: Kindergartens;
   /** The writes that the list's button makes besides its own, by application. */
   writes: Map<number, () => void>;
   again: () => void;
 }
 
-export function TwinList({ own, twin, wished, nameOf, writes, again }: TwinProps) {
+export function TwinList({ own, twin, wished, kindergartens, writes, again }: TwinProps) {
   const { number, child, application, isJoined } = twin;
   const { list, isSent } = wished;
   const [written, setWritten] = useState(0);
@@ -45,14 +48,16 @@ export function TwinList({ own, twin, wished, nameOf, writes, again }: TwinProps
   else writes.delete(number); // The checkbox redraws only this component, so the map is still the earlier one.
 
   const name = child?.name || t(twins.name, { n: String(number) });
-  const place = application?.state === "referred" && application.family?.kindergarten;
+  if (placedTwinsOf(own).includes(number)) {
+    const { where, how } = adviseOnTwin(application, list, kindergartens);
+    return <p class="notice twin">{where ?? `${parted.behind}.`} {how}</p>;
+  }
   // Until the twin has been read, it may turn out to have left the queue.
   const state = (application ?? child?.seen)?.state;
   if (!(application ?? twin.problem) || state === "enrolled" || state === "withdrawn") return null;
   return (
     <div class="notice twin">
       <p>{t(isJoined ? twins.joined : twins.sibling, { name })}</p>
-      {place && !list.includes(place) && <p class="bold">{t(twins.referred, { name: nameOf(place) })}</p>}
       {twin.problem && (
         <>
           <p role="alert">{twin.problem.title}</p>

@@ -136,7 +136,7 @@ export function ListForm({ application, wished, kindergartens, twins, hasNotific
         </div>
       )}
       {twins.all.map((twin) => (
-        <TwinList key={twin.number} own={application} writes={twinWrites} again={twins.again} {...{ twin, wished, nameOf }} />
+        <TwinList key={twin.number} own={application} writes={twinWrites} again={twins.again} {...{ twin, wished, kindergartens }} />
       ))}
       {!isOnWay && list.length >= WISHES_MAX && (
         <p class="quiet">{list.some((number) => isSection(find(number), application.kind)) ? `${wishes.is_full} ${filtering.each}` : wishes.full}</p>
