@@ -213,6 +213,14 @@ test("the clerk chooses among the lists of triplets, and is told which child tak
   assert.deepEqual(written, [[`${NUMBER}/twin`, TWIN], [`${TWIN}/twin`, THIRD], [`${THIRD}/twin`, NUMBER], [`${NUMBER}/wish`, 2, 1]]);
 });
 
+test("the clerk is told that a list lacks the kindergarten which a twin attends", async () => {
+  const enrolled = child(TWIN, { twins: [NUMBER], attends: 3 }, { state: "enrolled", position: 0 });
+  await work(PATH, makeTown([child(NUMBER, { twins: [TWIN], wishes: [1] }), enrolled]).answers, async (page) => {
+    await open(page, desk.wish);
+    await sees(page, `The twin (${TWIN}) has a place in a kindergarten that is not on the list`);
+  });
+});
+
 test("a revocation waits until the free places are known, and withdraws those of all stages that the form named", async () => {
   const { answers, written } = makeTown([referred(NUMBER, { wishes: [3] })], { role: "administrator" });
   const kindergarten = answers["kindergartens/3"];

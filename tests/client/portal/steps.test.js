@@ -637,7 +637,7 @@ const STATES = [
   ["twins-mover", "enrolled", { attends: 2, parted_twins: [TWIN] }, { addresses: [], history: ["rules", "own_transfer_cancelled"] }],
   ["twin-placed", "waiting", { ...PARTED, ...OPEN_OPTION }, { own: { owed: true }, addresses: [], history: DECIDED }],
   ["twin-placed-special", "waiting", PARTED, { own: { owed: true, kind: "correctional" }, addresses: [], history: DECIDED }],
-  ["twin-placed-no-list", "waiting", { ...PARTED, wishes: [] }, { settings: { halted: true }, history: DECIDED }],
+  ["twin-placed-no-list", "waiting", { ...PARTED, wishes: [] }, { own: FALLEN.own, history: DECIDED }],
   ["no-special-group", "waiting", { wishes: [3] }, { own: { kind: "correctional" }, history: DECIDED }],
   ["by-turn-after-decision", "waiting", {}, { settings: { by_wishes: false }, history: DECIDED }],
   ["first-tomorrow", "waiting", {}, { settings: { by_wishes: false }, addresses: [], own: { sentence: "first_tomorrow" } }],

@@ -10,7 +10,6 @@ import { parted as words, standing } from "words/families";
 import type { Application } from "../data/answers";
 import { twinKindergartenOf } from "../data/application";
 import { type Kindergartens, useKindergartens } from "../data/kindergartens";
-import { labelOf } from "../parts/teaching";
 import { readTwin, type Twin } from "../wishes/twins";
 import { t } from "../words/say";
 import type { Situation } from "./situation";
@@ -22,7 +21,7 @@ export function adviseOnTwin(twin: Application | undefined, list: number[], all:
   if (!twin?.family) return { how: words.behind_how };
   const only = twinKindergartenOf(twin);
   const place = only ?? twin.family.attends;
-  const where = place && all.find(place) && t(words.other, { name: labelOf(all, place, twin) });
+  const where = place && all.find(place) && t(words.other, { name: all.nameOf(place) });
   if (!only || all.isClosed(only)) return { where, how: `${words.may_move} ${words.ask}` };
   return list.join() === String(only) ? { where, how: words.alone } : { where, how: words.behind_how, only };
 }
