@@ -30,13 +30,15 @@ static bool is_exempt(struct kz_change_log *log, const struct kz_machine *machin
     return entry->type == KZ_ATTEND ? !territory->has_ended_import : !territory->has_applications;
 }
 
-/* Returns true if ACT only gives its wishes to an application that the same author has just
- * entered. The date of a paper application can be much earlier than its entry. */
-static bool completes_application(const struct kz_change_log *log, const struct kz_act *act)
+/* Returns true if the `wish` ACT only completes an application that its author has just entered,
+ * whose date can be much earlier. After anybody else's `wish`, no further one does. */
+static bool completes_application(struct kz_change_log *log, const struct kz_act *act)
 {
     int64_t entered_at = kz_application_map_get(&log->entered_at, act->application);
-    return act->type == KZ_WISH && act->time / 1000 - entered_at <= KZ_FAVOUR_HOUR_MS / 1000 &&
-           kz_application_map_get(&log->entered_by, act->application) == act->author;
+    if (act->time / 1000 - entered_at > KZ_FAVOUR_HOUR_MS / 1000) return false;
+    if (kz_application_map_get(&log->entered_by, act->application) == act->author) return true;
+    kz_application_map_set(&log->entered_at, act->application, 0);
+    return false;
 }
 
 static bool lacks_document(const struct kz_entry *entry)
@@ -111,7 +113,11 @@ struct kz_act *kz_attribution_prepare(struct kz_change_log *log, const struct kz
                            .application = (uint32_t)kz_record_application(entry),
                            .type = (uint8_t)entry->type,
                            .lacks_document = lacks_document(entry)};
-    if (!find_author(log, entry, &found)) {
+    bool has_author = find_author(log, entry, &found);
+    if (entry->type == KZ_WISH &&
+        (!kz_attribution_is_acceptable(machine, entry) || completes_application(log, &found)))
+        return NULL;
+    if (!has_author) {
         bool may_step_back =
             found.application != 0 && entry->type != KZ_READY &&
             (entry->type != KZ_CLAIM || !kz_facts_is_claim_by_grant(machine, entry));
@@ -124,7 +130,6 @@ struct kz_act *kz_attribution_prepare(struct kz_change_log *log, const struct kz
         kz_application_map_set(&log->entered_by, found.index, found.author);
         kz_application_map_set(&log->entered_at, found.index, (uint32_t)(entry->time / 1000));
     }
-    if (completes_application(log, &found)) return NULL;
     found.is_backdated = entry->type == KZ_APPLICATION && entry->application.has_applied_at;
     if (is_exempt(log, machine, entry)) {
         if (!found.is_backdated || found.author == 0) return NULL;

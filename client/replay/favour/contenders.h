@@ -63,7 +63,11 @@ static inline bool kz_contender_is_waiting(const struct kz_distribution *distrib
                                            const struct kz_contender *contender)
 {
     const struct kz_facts *facts = kz_distribution_facts(contender);
-    return (facts->standing.state == KZ_WAITING || kz_contender_has_lost(contender, KZ_CALLED)) &&
+    /* A child that holds a later call competes only for the places that have opened. */
+    bool is_served = contender->real.standing.state == KZ_CALLED &&
+                     distribution->offer.kind == KZ_OFFER_BULLETIN;
+    return (facts->standing.state == KZ_WAITING ||
+            (kz_contender_has_lost(contender, KZ_CALLED) && !is_served)) &&
            facts->is_live && kz_contender_is_in_queue(distribution, contender);
 }
 

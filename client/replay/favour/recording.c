@@ -44,11 +44,16 @@ static struct kz_act *diversion(const struct kz_change_log *log,
                                 const struct kz_fact_subject *subject, uint32_t kindergarten)
 {
     const struct kz_fact_change *last = kz_change_log_last(log, subject, KZ_FACT_WISHES);
-    if (kindergarten == 0 || last == NULL || last->has_passed || last->before.wishes[0] == 0)
-        return NULL;
-    bool is_diverted = kz_facts_wish_rank(&last->before, kindergarten) == KZ_WISHES_MAX &&
-                       kz_facts_wish_rank(&subject->facts, last->before.wishes[0]) == KZ_WISHES_MAX;
-    return is_diverted ? last->act : NULL;
+    if (kindergarten == 0 || last == NULL) return NULL;
+    for (const struct kz_fact_change *change = last; change != NULL; change = change->older) {
+        uint32_t first = change->before.wishes[0];
+        if (change->fact != KZ_FACT_WISHES) continue;
+        if (change->has_passed || !kz_change_log_is_recent(log, change->act)) break;
+        if (first != 0 && kz_facts_wish_rank(&change->before, kindergarten) == KZ_WISHES_MAX &&
+            kz_facts_wish_rank(&subject->facts, first) == KZ_WISHES_MAX)
+            return last->act;
+    }
+    return NULL;
 }
 
 /* Creates the subject of an application that the entry does not name, with its earlier facts. */
@@ -65,6 +70,7 @@ static struct kz_fact_subject *add_application(const struct recording *recording
         subject->facts.applied_at = recording->entry->time;
     } else {
         subject->facts.standing.state = change->before.state;
+        subject->facts.standing.bulletin = 0;
         subject->facts.is_owed = change->before.owed;
     }
     return subject;
@@ -116,10 +122,22 @@ static void record_correction(const struct recording *recording, struct kz_fact_
         subject->correction->is_standing_correction = false;
 }
 
+/* Returns true if a recent entry for SUBJECT alone ended its call, so that the place remained. */
+static bool has_lost_call(const struct kz_change_log *log, const struct kz_fact_subject *subject)
+{
+    for (const struct kz_fact_change *change = subject->newest; change != NULL;
+         change = change->older)
+        if (change->fact == KZ_FACT_STANDING && change->before.standing.state == KZ_CALLED &&
+            change->act->application != 0 && kz_change_log_is_recent(log, change->act))
+            return true;
+    return false;
+}
+
 /* Returns the recent change of the state of SUBJECT that an entry without an author only completes
  * or reacts to, or NULL. */
 static const struct kz_fact_change *continued_change(const struct recording *recording,
-                                                     const struct kz_fact_subject *subject)
+                                                     const struct kz_fact_subject *subject,
+                                                     uint32_t new_state)
 {
     enum kz_entry_type type = recording->entry->type;
     uint32_t state = subject->facts.standing.state;
@@ -133,6 +151,8 @@ static const struct kz_fact_change *continued_change(const struct recording *rec
     else if (state == KZ_REFERRED && last->act->type != KZ_RENEW)
         continues =
             type == KZ_ENROL ? !last->act->is_step : type == KZ_DECLINE || type == KZ_MORNING;
+    else if (new_state == KZ_CALLED || (state == KZ_CALLED && type == KZ_MORNING))
+        continues = has_lost_call(recording->log, subject);
     return continues ? last : NULL;
 }
 
@@ -171,7 +191,8 @@ static void record_application(const struct recording *recording,
     const struct kz_facts after = kz_facts_of_application(recording->machine, &log->wishes, number);
     if (subject == NULL) subject = add_application(recording, change, &after);
 
-    const struct kz_fact_change *last = has_new_state ? continued_change(recording, subject) : NULL;
+    const struct kz_fact_change *last =
+        has_new_state ? continued_change(recording, subject, change->after.state) : NULL;
     bool is_by_setting =
         kz_change_log_is_recent(log, subject->shortening) || kz_change_log_is_recent(log, cause);
     if (last != NULL && !(type == KZ_MORNING && is_by_setting))

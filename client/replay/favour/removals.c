@@ -79,6 +79,7 @@ static void follow(struct kz_removals *removals, const struct kz_machine *machin
     if (ordinal == 0 || change->after.state == KZ_CALLED) return;
 
     struct kz_given_turn *turn = turn_at(removals, ordinal);
+    if (change->after.transfer != 0) return;
     if (change->after.state == KZ_REFERRED) {
         (void)kz_machine_application(machine, application, &view);
         turn->kindergarten = view.kindergarten;
@@ -87,7 +88,8 @@ static void follow(struct kz_removals *removals, const struct kz_machine *machin
         return;
     }
     kz_application_map_set(&removals->held, application, 0);
-    if (change->after.state == KZ_ENROLLED) {
+    if (change->after.state == KZ_ENROLLED &&
+        (change->before.transfer == 0 || change->after.attends == turn->kindergarten)) {
         turn->enrolled_at = entry->time;
         kz_application_map_set(&removals->used, application, ordinal);
         return;
@@ -128,6 +130,9 @@ static void add_turn(struct kz_removals *removals, const struct kz_entry *entry,
                                        .index = (uint32_t)removals->log->index,
                                        .application = (uint32_t)change->application,
                                        .queue = kz_facts_queue(change->after.queue),
+                                       .kindergarten = change->after.transfer != 0
+                                                           ? change->after.destination
+                                                           : change->after.attends,
                                        .bulletin = is_granted ? (uint32_t)entry->grant.bulletin : 0,
                                        .is_granted = is_granted,
                                        .was_call = change->after.state == KZ_CALLED};
@@ -142,16 +147,19 @@ void kz_removals_take(struct kz_removals *removals, const struct kz_machine *mac
                       const struct kz_entry *entry, const struct kz_act *act)
 {
     struct kz_machine_change change;
+    enum kz_entry_type type = entry->type;
+    if (act != NULL) follow_attendance(removals, machine, act);
     for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
-        if (change.before.state == change.after.state) continue;
-        if (entry->type == KZ_GRANT ||
-            (entry->type == KZ_CLAIM && change.before.state != KZ_CALLED))
+        if (change.before.state == change.after.state &&
+            change.before.transfer == change.after.transfer)
+            continue;
+        if (type == KZ_GRANT || (type == KZ_CLAIM && change.before.state != KZ_CALLED) ||
+            (type == KZ_TRANSFER && entry->transfer.partner == 0) ||
+            (type == KZ_ATTEND && act != NULL))
             add_turn(removals, entry, &change);
         follow(removals, machine, entry, act, &change);
     }
-    if (act == NULL) return;
-    if (entry->type == KZ_RETRACT) remove_lapsed(removals, machine, &entry->places, act);
-    follow_attendance(removals, machine, act);
+    if (type == KZ_RETRACT && act != NULL) remove_lapsed(removals, machine, &entry->places, act);
 }
 
 /* Returns true if TURN got a place that the child of REMOVAL, with its earlier turn LOST, could
@@ -164,34 +172,40 @@ static bool is_rival(const struct kz_removal *removal, const struct kz_given_tur
     bool accepts = lost->was_call;
     for (int i = 0; i < KZ_WISHES_MAX; i++)
         accepts |= removal->wishes[i] == turn->kindergarten;
-    return accepts && turn->bulletin == lost->bulletin;
+    return accepts && turn->bulletin == lost->bulletin && lost->leave == NULL;
 }
 
 /* Returns the standing turn that gained from REMOVAL, or NULL. After a `leave`, this is the next
- * one that got the place. Otherwise it is the last rival that was given while the removed turn
- * lasted, and one that has not gained yet is preferred. */
+ * one that got the place, or another of its bulletin. Otherwise it is the last rival that was given
+ * while the removed turn lasted. One that has not gained yet is preferred. */
 static struct kz_given_turn *find_kept(const struct kz_removals *removals,
                                        const struct kz_removal *removal)
 {
     const struct kz_given_turn *lost = turn_at(removals, removal->turn);
     const struct kz_act *leave = lost->leave;
-    struct kz_given_turn *best = NULL;
+    struct kz_given_turn *rival = NULL;
+    struct kz_given_turn *next = NULL;
     if (leave != NULL && lost->lost_at != removal->difference->index) return NULL;
 
     for (uint32_t ordinal = lost->later; ordinal != 0;
          ordinal = turn_at(removals, ordinal)->later) {
         struct kz_given_turn *turn = turn_at(removals, ordinal);
         bool is_after = turn->index > (leave == NULL ? lost->lost_at : leave->index);
+        bool stands = turn->lost_at == 0 || (leave == NULL && turn->leave != NULL);
         if (is_after && (leave == NULL || turn->time - leave->time > removals->log->period_ms))
             break;
-        if (turn->queue != lost->queue || turn->kindergarten == 0 || turn->lost_at != 0) continue;
-        if (is_after && turn->application == lost->application) break;
-        if (is_after && turn->kindergarten == removal->kindergarten) return turn;
-        if (!is_after && is_rival(removal, lost, turn) &&
-            (best == NULL || turn->gained_in == 0 || best->gained_in != 0))
-            best = turn;
+        if (turn->queue != lost->queue || turn->kindergarten == 0 || !stands) continue;
+        if (!is_after) {
+            bool is_preferred = rival == NULL || turn->gained_in == 0 || rival->gained_in != 0;
+            if (is_preferred && is_rival(removal, lost, turn)) rival = turn;
+        } else if (turn->application == lost->application) {
+            break;
+        } else if (turn->kindergarten == removal->kindergarten) {
+            if (next == NULL) next = turn;
+            if (turn->gained_in == 0 && turn->bulletin == next->bulletin) return turn;
+        }
     }
-    return best;
+    return next != NULL ? next : rival;
 }
 
 static int by_later_turn(const void *left, const void *right)

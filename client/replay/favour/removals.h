@@ -7,7 +7,7 @@
 
 #include "client/replay/favour/outcomes.h"
 
-/* A call or a referral that a `grant` gave, or a referral that was claimed without one. */
+/* A call or a referral that a `grant` gave, or a place that a child got without one. */
 struct kz_given_turn {
     int64_t time;
     int64_t enrolled_at; /* An `attend` that takes back a `leave` counts as the enrolment. */

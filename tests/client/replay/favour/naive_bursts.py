@@ -60,6 +60,8 @@ class Bursts:
         a = SimpleNamespace(number=number, **facts | {"state": "waiting" if state == "called" else state})
         if state == "referred":
             return bool(offer.places.get(kindergarten))
+        if (state, offer.kind) == ("called", "claim"):
+            return True
         if number in real.got or a.queue != offer.queue:
             return number in real.got
         if a.state == "waiting" and a.live and offer.kind != "exchange":

@@ -54,7 +54,8 @@ def facts_of(state):
     for number, a in state.applications.items():
         facts[number] = {
             "queue": a.queue(), "category": a.category, "applied_at": a.applied_at, "live": a.state in LIVE,
-            "state": (a.state, a.referral.place[0] if a.referral else 0), "owed": a.owed, "wishes": tuple(a.wishes),
+            "state": (a.state, a.referral.place[0] if a.referral else a.grant.bulletin.index if a.grant else 0),
+            "owed": a.owed, "wishes": tuple(a.wishes),
             "twin": a.twin, "child": a.child, "attends": a.attends,
             "wish_index": a.wish_index if a.attends and a.wishes else 0}
     return facts
@@ -75,7 +76,7 @@ class Changes:
         self.ended_periods = {}  # by act, the first entry that ended one of its changes of PERIODS
         self.imported = set()
         self.entered = {}  # by application, the act that entered it, if any
-        self.renewals = set()  # the acts of `renew` entries
+        self.entries = {}  # the accepted ones, by index
         self.working_days = []  # (territory or None, date, act) for each day off that became a working day
         self.shortened = {}  # by application, the act that shortened its present call or referral
 
@@ -112,8 +113,7 @@ class Changes:
         act = None if self.is_exempt(entry, territory) else self.act_of(entry)
         if type_ == "application":
             self.entered[entry["index"]] = self.act_of(entry)
-        if type_ == "renew":
-            self.renewals.add(act)
+        self.entries[entry["index"]] = entry
         if type_ == "actor":
             self.admit(entry)
         if type_ == "secret":
@@ -140,7 +140,10 @@ class Changes:
                 return is_claim_by_grant(self.state, entry)
             case "wish":
                 first, act = self.entered[entry["application"]], self.act_of(entry)
-                return first and act and first.author == act.author and act.time // 1000 - first.time // 1000 <= 3600
+                if first and act and first.author == act.author:
+                    return act.time // 1000 - first.time // 1000 <= 3600
+                self.entered[entry["application"]] = None
+                return False
             case "policy" | "kindergarten" | "local_calendar":
                 return not self.state.of_territory(territory)
             case "calendar":
@@ -169,6 +172,8 @@ class Changes:
                 earlier = old.get(subject, initial).get(name, value)
                 if earlier == value:
                     continue
+                if name == "state" and value[0] in ("called", "referred"):
+                    self.shortened[subject] = self.shortening_act(self.state.applications[subject])
                 if continued and (name == "state" or old[subject]["state"][0] == "referred"):
                     self.record_continuation(entry, self.stacks[subject, name], continued, name, earlier, value)
                     continue
@@ -176,13 +181,11 @@ class Changes:
                 if (entry["type"], name, value) == ("grant", "owed", True):
                     cause = self.twin_act(entry["application"], subject)
                 if (entry["type"], name) == ("grant", "state"):
-                    cause = self.diverting_act(subject, value[1])
+                    cause = self.diverting_act(subject, value[1]) if value[0] == "referred" else None
                 if (entry["type"], name) == ("morning", "state") and earlier[0] in ("called", "referred"):
                     cause, earlier = self.lapse_act(self.state.applications[subject], earlier)
                     if earlier[0] == "waiting":
                         self.stacks[subject, name].clear()
-                if name == "state" and value[0] in ("called", "referred"):
-                    self.shortened[subject] = self.shortening_act(self.state.applications[subject])
                 if act or entry["type"] in ("ready", "wish") or (entry["type"], earlier) == ("morning", ("resting", 0)):
                     self.end_old(self.stacks[subject, name], name, entry)
                 self.record(self.stacks[subject, name], cause, earlier, value, is_indirect=not act)
@@ -197,12 +200,17 @@ class Changes:
         earlier, type_ = old[subject]["state"], entry["type"]
         if earlier[0] in ("resting", "paused"):
             return last if type_ in ("ready", "wish", "morning") else None
-        if earlier[0] != "referred" or last.act in self.renewals:
-            return None
         if type_ == "morning":
             causes = self.shortened.get(subject), self.penalty_act(self.state.applications[subject], earlier)
-            return None if any(map(self.is_recent, causes)) else last
-        return last if type_ == "decline" or (type_ == "enrol" and not last.act.is_step) else None
+            if any(map(self.is_recent, causes)):
+                return None
+        if earlier[0] == "referred":
+            ends_it = type_ in ("decline", "morning") or (type_ == "enrol" and not last.act.is_step)
+            return last if ends_it and self.entries[last.act.index]["type"] != "renew" else None
+        has_lost_call = any(change.earlier[0] == "called" and self.is_recent(change.act)
+                            and "application" in self.entries[change.act.index] for change in self.stacks[subject, "state"])
+        is_later_call = self.facts[subject]["state"][0] == "called" or (earlier[0], type_) == ("called", "morning")
+        return last if has_lost_call and is_later_call else None
 
     def record_continuation(self, entry, stack, continued, name, earlier, value):
         if earlier == ("resting", 0):
@@ -237,10 +245,14 @@ class Changes:
         return change and change.act
 
     def diverting_act(self, number, kindergarten):
-        change = self.last(number, "wishes")
-        if not (kindergarten and change and change.earlier) or change.has_passed or kindergarten in change.earlier:
-            return None
-        return None if change.earlier[0] in self.facts[number]["wishes"] else change.act
+        stack = self.stacks[number, "wishes"]
+        for change in reversed(stack):
+            if change.has_passed or not self.is_recent(change.act):
+                break
+            if change.earlier and kindergarten not in change.earlier:
+                if change.earlier[0] not in self.facts[number]["wishes"]:
+                    return stack[-1].act
+        return None
 
     def shortening_act(self, application):
         territory = ("territory", application.territory)

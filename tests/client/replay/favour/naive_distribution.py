@@ -60,9 +60,10 @@ class World:
         for a in self.all.values():
             a.is_enrolled = a.state[0] == "enrolled"
             a.state, a.referral = a.state if a.live else ("ended", 0)
+            a.referral = a.referral if a.state == "referred" else 0
             a.extra = tuple(k for k, index in openings if a.wishes and self.real[a.number].wish_index < index)
             a.lost_call = a.state == "called" and "state" in undone.get(a.number, {})
-            if a.lost_call:
+            if a.lost_call and not (offer.kind == "bulletin" and self.real[a.number].grant):
                 a.state = "waiting"
         self.members = [a for a in self.all.values() if a.queue == offer.queue and a.child == self.real[a.number].child]
         self.holders = [a for a in self.members if a.referral and "state" in undone.get(a.number, {})]

@@ -96,6 +96,7 @@ class Audit:
             for offer in self.offers_of(entry, application):
                 self.give(entry, offer)
             self.check_outside_order(entry, act, application)
+        was_live = application and application.state != "enrolled"
         referred = [a for a in self.state.applications.values() if a.referral]
         self.model.apply(entry)
         if entry["type"] == "morning":
@@ -106,7 +107,7 @@ class Audit:
                 self.held.setdefault(application.number, []).extend(gains)
         territories = self.changes.after(entry, act)
         self.bursts.after()
-        self.removals.after(entry, act)
+        self.removals.after(entry, act, was_live)
         if act:
             self.rounds = {queue: one for queue, one in self.rounds.items() if queue[0] not in territories}
         self.history.append((entry, self.changes.facts))

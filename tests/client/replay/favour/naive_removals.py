@@ -13,7 +13,7 @@ class Turn:
     time: int
     number: int
     queue: tuple
-    bulletin: int = None  # None for a claim without a grant
+    bulletin: int = None  # None for a place that no grant gave
     was_call: bool = False
     kindergarten: int = 0
     lost_at: int = 0
@@ -31,8 +31,14 @@ class Removals:
         self.used = {}  # by application, the turn that led to its enrolment
         self.removed = []  # (turn, kindergarten, act, the wishes at that moment)
 
-    def after(self, entry, act):
+    def after(self, entry, act, was_live):
         a = self.applications.get(entry.get("application"))
+        if act and a and a.number in self.used:
+            self.follow_attendance(self.used[a.number], entry, act)
+        if (entry["type"], entry.get("partner")) == ("transfer", 0) or (entry["type"] == "attend" and act and was_live):
+            place = a.transfer.destinations[a.number] if a.transfer else a.attends
+            self.held.append(Turn(entry["index"], entry["time"], a.number, a.queue(), kindergarten=place))
+            self.referrals.append(self.held[-1])
         holds_turn = a and any(t.number == a.number for t in self.held)
         if entry["type"] in ("grant", "claim") and not holds_turn:
             self.held.append(Turn(entry["index"], entry["time"], a.number, a.queue(), entry.get("bulletin"),
@@ -44,8 +50,6 @@ class Removals:
                 self.held.append(turns[-1])
         for turn in list(self.held):
             self.follow(turn, entry, act)
-        if act and a and a.number in self.used:
-            self.follow_attendance(self.used[a.number], entry, act)
         if entry["type"] == "retract":
             place = entry["kindergarten"], entry["birth_year"], entry["kind"]
             there = [t for t in self.referrals if (t.kindergarten, *t.queue[1:]) == place and t.bulletin is not None]
@@ -59,10 +63,10 @@ class Removals:
         if a.referral and not turn.kindergarten:
             turn.kindergarten = a.referral.place[0]
             self.referrals.append(turn)
-        if a.referral or a.grant:
+        if a.referral or a.grant or a.transfer:
             return
         self.held.remove(turn)
-        if a.state == "enrolled":
+        if a.state == "enrolled" and (self.changes.state.rules < 5 or a.attends == turn.kindergarten):
             turn.enrolled_at, self.used[a.number] = entry["time"], turn
             return
         turn.lost_at, turn.has_lapsed = entry["index"], entry["type"] == "morning"
@@ -87,7 +91,8 @@ class Removals:
         found = []
         for lost, kindergarten, act, wishes in sorted(self.removed, key=lambda one: -one[0].index):
             gained, leave = dict(found), lost.first_leave
-            standing = sorted((t for t in self.referrals if t.queue == lost.queue and not t.lost_at),
+            standing = sorted((t for t in self.referrals if t.queue == lost.queue
+                               and (not t.lost_at or (t.first_leave and not leave))),
                               key=lambda t: t.index)
             later = [t for t in standing if leave and t.index > leave.index
                      and t.time - leave.time <= self.changes.days * DAY_MS]
@@ -96,10 +101,11 @@ class Removals:
             rivals = [t for t in standing if lost.index < t.index < (leave.index if leave else lost.lost_at)
                       and None not in (t.bulletin, lost.bulletin)
                       and (t.kindergarten == kindergarten
-                           or (t.bulletin == lost.bulletin and (lost.was_call or t.kindergarten in wishes)))]
+                           or (t.bulletin == lost.bulletin and not leave and (lost.was_call or t.kindergarten in wishes)))]
             if not successors + rivals:
                 continue
-            turn = successors[0] if successors else ([t for t in rivals if t not in gained] or rivals)[-1]
+            unpaired = [t for t in successors if t not in gained and (t.bulletin or 0) == (successors[0].bulletin or 0)]
+            turn = (unpaired + successors)[0] if successors else ([t for t in rivals if t not in gained] or rivals)[-1]
             if turn in gained and gained[turn][0][1].author == act.author:
                 gained[turn].append((lost, act))
             else:

@@ -69,6 +69,12 @@ class UnwantedReferrals(Town):
         self.admit(self.favourite)
         self.assert_favour(CLERK, entries, self.ahead)
 
+    def test_wishes_that_are_removed_and_then_added(self):
+        entries = [self.town.wish(CLERK, self.first), self.town.wish(CLERK, self.first, UNWANTED)]
+        self.admit(self.first, kindergarten=UNWANTED)
+        self.admit(self.second)
+        self.assert_favour(CLERK, entries, [self.first], gained=[self.second])
+
     def test_replaced_wishes_whose_place_the_families_decline(self):
         entries = [self.town.wish(CLERK, child, UNWANTED, 13) for child in self.ahead]
         self.offer(UNWANTED, places=3)
@@ -150,8 +156,25 @@ class EndedCalls(Calls):
         self.offer()
         entry = self.town.write(CLERK, "claim", self.first, kindergarten=UNWANTED)
         self.town.write(PORTAL, "decline", self.first)
-        self.town.write(UNWANTED, "retract", kindergarten=UNWANTED)
         self.assert_blames(entry)
+
+    def test_family_still_holds_a_later_call_for_another_place(self):
+        self.offer()
+        entry = self.town.write(CLERK, "rest", self.first)
+        self.town.write(PORTAL, "ready", self.first)
+        self.town.pass_nights()
+        self.offer(UNWANTED)
+        self.offer(13)
+        self.assertEqual((self.state(self.first), self.favours()), ("called", []))
+        self.favourite_claims()
+        self.assert_favour(CLERK, [entry], [self.first])
+
+    def test_portal_ends_all_calls_at_once(self):
+        self.offer(places=3)
+        entries = [self.town.write(PORTAL, "rest", child) for child in self.ahead]
+        self.open_places()
+        self.favourite_claims()
+        self.assert_favour(PORTAL, entries, self.ahead)
 
     def test_family_that_returns_before_its_call_has_lost_nothing(self):
         self.town.write(CLERK, "rest", self.first)
@@ -183,6 +206,11 @@ class PhantomCalls(Calls):
         entry = self.town.write(UNWANTED, "retract", kindergarten=UNWANTED, places=3)
         self.assert_favour(UNWANTED, [entry], self.ahead)
         self.assertEqual(self.findings(self.town.entries)["favours"][0]["gained"][0]["kindergarten"], 11)
+
+    def test_favourite_leaves_in_its_first_week(self):
+        entry = self.town.write(UNWANTED, "retract", kindergarten=UNWANTED, places=3)
+        self.town.write(11, "leave", self.favourite)
+        self.assert_favour(UNWANTED, [entry], self.ahead)
 
     def test_referrals_are_revoked(self):
         for child in self.ahead:
@@ -253,6 +281,39 @@ class Departures(Town):
         self.offer()
         self.town.write(PORTAL, "claim", self.favourite, kindergarten=11)
         self.assert_favour(11, [entry], [self.first])
+
+    def test_each_of_two_departures_has_its_next_child(self):
+        self.admit(self.first, self.second)
+        for child in (self.first, self.second):
+            self.town.write(11, "leave", child)
+        self.admit(self.third, self.favourite)
+        self.assertCountEqual([gained for _, _, gained, _ in self.favours()], [[self.third], [self.favourite]])
+
+    def test_mover_gets_the_place(self):
+        entry = self.expel(self.first)
+        for child in (self.second, self.third, self.favourite):
+            self.town.wish(PORTAL, child, 13)
+            self.town.pass_nights()
+        self.town.wish(PORTAL, self.pupils[12], 11)
+        self.offer()
+        self.town.enrol(self.pupils[12])
+        self.assert_favour(11, [entry], [self.first], gained=[self.pupils[12]])
+
+    def test_recorded_child_gets_the_place(self):
+        entry = self.expel(self.first)
+        self.attend(self.second)
+        self.assert_favour(11, [entry], [self.first], gained=[self.second])
+
+    def test_nobody_gets_the_place(self):
+        self.town.wish(PORTAL, self.second)
+        self.town.wish(PORTAL, self.first)
+        self.town.vacancy(UNWANTED)
+        self.offer()
+        for child, kindergarten in ((self.first, 11), (self.second, UNWANTED)):
+            self.town.write(PORTAL, "claim", child, kindergarten=kindergarten)
+            self.town.enrol(child)
+        self.town.write(11, "leave", self.first)
+        self.assertEqual(self.favours(), [])
 
     def test_attend_takes_the_departure_back(self):
         self.expel(self.first)
@@ -360,6 +421,13 @@ class FirstWishes(Town):
         self.town.advance_to("10:00")
         entries = self.add_wishes(CLERK, 61)
         self.assertEqual([favour[:2] for favour in self.favours()], [(CLERK, entries)])
+
+    def test_clerk_replaces_the_familys_own_wishes_within_the_hour(self):
+        child = self.town.join(UNWANTED, actor=CLERK)
+        entry = self.town.wish(CLERK, child, 13)
+        self.favourite = self.town.join(UNWANTED)
+        self.admit(self.favourite, kindergarten=UNWANTED)
+        self.assert_favour(CLERK, [entry], [child])
 
     def test_wishes_by_a_colleague(self):
         entries = self.add_wishes(OTHER_CLERK, 1)
