@@ -378,6 +378,16 @@ async function readTwinStep(page) {
   return textOf(page, ".next");
 }
 
+test("the list of a waiting twin has the button too", async () => {
+  const { answers, own } = makeTwins([1, 3]);
+  await visit(`${PAGE}#wishes`, answers, async (page) => {
+    await press(page, ONLY);
+    await press(page, "Отправить список");
+    await page.getByText(SENT).waitFor();
+    assert.deepEqual(own.family.wishes, [3]);
+  }, { remembers: BOTH });
+});
+
 test("a waiting twin's page names the other's kindergarten, and one button prepares the list for it", async () => {
   const { answers, own } = makeTwins();
   await visit(PAGE, answers, async (page) => {
@@ -388,6 +398,7 @@ test("a waiting twin's page names the other's kindergarten, and one button prepa
       await page.getByRole("link", { name: ONLY }).click();
       await page.locator(".twin", { hasText: "№ 3 «Сад»" }).waitFor();
       assert.deepEqual(own.family.wishes, wishes);
+      assert.match(await textOf(page, ".twin"), /только его сад/, "a list that was not sent promises nothing");
       await press(page, "Отправить список");
       await page.getByText(SENT).waitFor();
       assert.deepEqual(own.family.wishes, [3]);

@@ -56,7 +56,7 @@ function useRecent({ application, territory, child, changes = { days: [] } }: Om
 export function DecisionLink(own: OwnSituation): VNode | null {
   const [latest] = useRecent(own).recent;
   const { lapse, parted_twins: all = [] } = own.application.family ?? {};
-  const twins = all.length > (own.family.list?.hasPlacedTwin ? 1 : 0); // The next step tells of one twin.
+  const twins = all.length > (own.family.list?.hasPlacedTwin ? 1 : 0); // The next step already covers one twin.
   const news = lapse ? undoable.title : latest && views.decided;
   if (!news && !twins) return null;
   return (

@@ -8,6 +8,6 @@ export function adviseOn({ state, family }: Application): "take" | "option" | un
   return family.open_places.next_step ? "take" : "option";
 }
 
-/** Returns the twins that have a place if this child has none. Within one queue, nothing else parts them. */
+/** For a waiting child, returns the twins that have a place. They are the parted twins of its own queue. */
 export const placedTwinsOf = ({ family }: Application): number[] =>
   family?.twins?.filter((twin) => family.parted_twins?.includes(twin)) ?? [];

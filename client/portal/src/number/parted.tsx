@@ -8,7 +8,7 @@ import { network } from "words";
 import { parted as words, standing } from "words/families";
 
 import type { Application } from "../data/answers";
-import { twinKindergartenOf } from "../data/application";
+import { twinKindergartenOf, wishesOf } from "../data/application";
 import { type Kindergartens, useKindergartens } from "../data/kindergartens";
 import { readTwin, type Twin } from "../wishes/twins";
 import { t } from "../words/say";
@@ -16,14 +16,14 @@ import type { Situation } from "./situation";
 
 const hasPlace = ({ state }: Application): boolean => state === "referred" || state === "enrolled";
 
-/** Says where TWIN is, and how a child with LIST waits for it. `only` should replace that list. */
-export function adviseOnTwin(twin: Application | undefined, list: number[], all: Kindergartens) {
+/** Says where TWIN is, and how the child OWN waits for it. `only` should replace the list that OWN has sent. */
+export function adviseOnTwin(twin: Application | undefined, own: Application, all: Kindergartens) {
   if (!twin?.family) return { how: words.behind_how };
   const only = twinKindergartenOf(twin);
   const place = only ?? twin.family.attends;
   const where = place && all.find(place) && t(words.other, { name: all.nameOf(place) });
   if (!only || all.isClosed(only)) return { where, how: `${words.may_move} ${words.ask}` };
-  return list.join() === String(only) ? { where, how: words.alone } : { where, how: words.behind_how, only };
+  return wishesOf(own).join() === String(only) ? { where, how: words.alone } : { where, how: words.behind_how, only };
 }
 
 /** Returns the news and the family's options. TWIN is omitted if it could not be read. */
@@ -38,7 +38,7 @@ function describe(own: Application, twin: Application | undefined, how: string, 
 }
 
 /** NUMBER is the twin's application. */
-export function PartedTwin({ application, territory, family, number }: Situation & { number: number }): VNode {
+export function PartedTwin({ application, territory, number }: Situation & { number: number }): VNode {
   const [read, setRead] = useState<Partial<Twin>>();
   useEffect(() => {
     let isLatest = true;
@@ -49,7 +49,7 @@ export function PartedTwin({ application, territory, family, number }: Situation
   const kindergartens = useKindergartens(twin?.family && twin.territory, twin?.kind);
   if (!read) return <p>{network.loading}</p>;
 
-  const { where, how } = adviseOnTwin(twin, family.wished.list, kindergartens);
+  const { where, how } = adviseOnTwin(twin, application, kindergartens);
   const [news, ...options] = describe(application, twin, how, territory?.settings.transfers);
   return (
     <section class="notice prose parted">

@@ -49,8 +49,13 @@ export function TwinList({ own, twin, wished, kindergartens, writes, again }: Tw
 
   const name = child?.name || t(twins.name, { n: String(number) });
   if (placedTwinsOf(own).includes(number)) {
-    const { where, how } = adviseOnTwin(application, list, kindergartens);
-    return <p class="notice twin">{where ?? `${parted.behind}.`} {how}</p>;
+    const { where, how, only } = adviseOnTwin(application, own, kindergartens);
+    return (
+      <div class="notice twin">
+        <p>{where ?? `${parted.behind}.`} {how}</p>
+        {only && list.join() !== String(only) && <Button onClick={() => wished.change([only])}>{parted.only}</Button>}
+      </div>
+    );
   }
   // Until the twin has been read, it may turn out to have left the queue.
   const state = (application ?? child?.seen)?.state;
