@@ -42,7 +42,7 @@ struct application_origin {
     struct referral referral; /* The last one. */
 };
 
-/* A queue before its first grant since the territory's latest `morning`. */
+/* A queue before its first grant or claim since the territory's latest `morning`. */
 struct order {
     struct kz_queue_id queue;
     uint32_t count;
@@ -103,7 +103,7 @@ static void find_position(void *context, const struct kz_machine *machine,
         if (rank < order->count) origins->position = rank + 1;
         return;
     }
-    if (entry->type != KZ_GRANT || !kz_machine_queue(machine, view.queue, &queue)) return;
+    if (entry->type == KZ_ATTEND || !kz_machine_queue(machine, view.queue, &queue)) return;
     uint32_t count = queue.owed + queue.out_of_turn + queue.first_priority + queue.general;
     uint64_t *numbers = kz_alloc_resize(NULL, count * sizeof *numbers);
     (void)kz_machine_queue_order(machine, view.queue, 1, numbers, count);

@@ -48,7 +48,7 @@ class NaiveReferrals:
         before, position = child.state, self.calls.get(number, 0) if child.state == "called" else 0
         if before == "waiting":
             present = positions_by_walk(*self.model.calling_of(child.queue()))
-            if kind == "grant":
+            if kind in ("grant", "claim"):
                 self.mornings.setdefault(child.queue(), present)
             position = (present | self.mornings.get(child.queue(), {}))[number]
         if self.model.apply(entry) != "ok":
