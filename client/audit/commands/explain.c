@@ -153,6 +153,7 @@ static void write_position(uint32_t position, char out[static NUMBER_SIZE])
     if (position == 0) (void)snprintf(out, NUMBER_SIZE, "-");
 }
 
+/* The audit page splits these rows, and those of print_day(), by their columns. */
 static void print_row(const struct kz_step *step, const struct kz_move *move, const char *text,
                       const char *author)
 {

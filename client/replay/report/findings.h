@@ -105,9 +105,9 @@ struct kz_territory_past {
     int32_t offset_minutes;
     int32_t morning; /* The dates of the latest `morning` and `publish`, or 0. */
     int32_t evening;
-    int32_t hour;           /* The morning hour. */
-    int32_t announced_hour; /* These two are the settings of the latest `morning`. */
-    bool was_by_claims;
+    int32_t hour;                /* The morning hour. */
+    int32_t announced_hour;      /* The hour at the latest `morning`. */
+    bool was_by_claims;          /* True if `by_wishes` was off then. */
     struct kz_opening advance;   /* The last entry that made `hour` earlier. */
     struct kz_opening to_wishes; /* The entry that set `by_wishes` after that morning. */
 };

@@ -92,7 +92,8 @@ class NewSetting(unittest.TestCase):
         self.add_settings()
         sources = [path for part in ("base", "record", "containers", "image", "rules")
                    for path in (self.copy / "statemachine" / part).glob("*.c")]
-        result = self.compile(pathlib.Path(__file__).with_name("trial_settings.c").resolve(), *sources, "-o", "trial")
+        result = self.compile(pathlib.Path(__file__).with_name("trial_settings.c").resolve(), *sources,
+                              "-DSWITCH=trial", "-DNUMBER=trial_days", "-o", "trial")
         self.assertEqual(result.returncode, 0, result.stderr)
         subprocess.run([self.copy / "trial"], check=True)
 

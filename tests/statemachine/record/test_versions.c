@@ -46,8 +46,8 @@ static void a_released_record_version_gains_nothing(void **state)
             fields[schema->fields[i].since > 0 ? schema->fields[i].since : schema->version]++;
     }
     assert_int_equal(types[0], 0);
-    for (uint8_t version = 1; version < COUNT_OF(released); version++) {
-        assert_int_equal(kz_version_rules(version), released[version].rules);
+    for (size_t version = 1; version < COUNT_OF(released); version++) {
+        assert_int_equal(kz_version_rules((uint8_t)version), released[version].rules);
         if (types[version] != released[version].types ||
             fields[version] != released[version].fields)
             fail_msg("record version %u now has %u types and %u fields, but it is released; use "

@@ -80,9 +80,9 @@ static void fill(struct town *town, const struct kz_calling *calling,
                  uint64_t out_numbers[static KZ_WAITING_SETS][SET_SIZE_MAX])
 {
     for (uint32_t rank = 0; rank < SET_SIZE_MAX; rank++) {
-        for (uint8_t set = 0; set < KZ_WAITING_SETS; set++) {
+        for (unsigned set = 0; set < KZ_WAITING_SETS; set++) {
             if (rank >= calling->waiting[set]) continue;
-            uint64_t number = town_application(town, set == KZ_OWED ? KZ_GENERAL : set);
+            uint64_t number = town_application(town, set == KZ_OWED ? KZ_GENERAL : (uint8_t)set);
             if (set == KZ_OWED)
                 kz_application_owe(town->machine, kz_slot_map_find(town->machine, number));
             out_numbers[set][rank] = number;
