@@ -208,7 +208,8 @@ class Changes:
             ends_it = type_ in ("decline", "morning") or (type_ == "enrol" and not last.act.is_step)
             return last if ends_it and self.entries[last.act.index]["type"] != "renew" else None
         has_lost_call = any(change.earlier[0] == "called" and self.is_recent(change.act)
-                            and "application" in self.entries[change.act.index] for change in self.stacks[subject, "state"])
+                            and "application" in self.entries[change.act.index]
+                            for change in self.stacks[subject, "state"])
         is_later_call = self.facts[subject]["state"][0] == "called" or (earlier[0], type_) == ("called", "morning")
         return last if has_lost_call and is_later_call else None
 

@@ -101,7 +101,8 @@ class Removals:
             rivals = [t for t in standing if lost.index < t.index < (leave.index if leave else lost.lost_at)
                       and None not in (t.bulletin, lost.bulletin)
                       and (t.kindergarten == kindergarten
-                           or (t.bulletin == lost.bulletin and not leave and (lost.was_call or t.kindergarten in wishes)))]
+                           or (t.bulletin == lost.bulletin and not leave
+                               and (lost.was_call or t.kindergarten in wishes)))]
             if not successors + rivals:
                 continue
             unpaired = [t for t in successors if t not in gained and (t.bulletin or 0) == (successors[0].bulletin or 0)]

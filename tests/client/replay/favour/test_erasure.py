@@ -89,6 +89,7 @@ class UnwantedReferrals(Town):
         self.offer()
         self.enrol([self.first, self.second])
         self.admit(self.third)
+        self.admit(self.town.join(UNWANTED), kindergarten=UNWANTED)
         self.assert_favour(CLERK, entries, [self.first], gained=[self.second])
 
     def test_place_that_a_family_took_itself_is_no_favour(self):
@@ -336,12 +337,12 @@ class Departures(Town):
         self.assert_favour(11, [entry], [self.first], gained=[self.second])
 
     def test_mistaken_enrolment_whose_child_gets_the_place_again(self):
-        self.expel(self.first)
+        entry = self.expel(self.first)
         self.town.write(CLERK, "reinstate", self.first)
         self.town.wish(PORTAL, self.first, 11)
         self.admit(self.first)
         self.admit(self.second)
-        self.assertNotIn(11, [author for author, *_ in self.favours()])
+        self.assert_favour(CLERK, [entry, entry + 1], [self.second], gained=[self.first])
 
 
 class PortalsClaims(Town):
