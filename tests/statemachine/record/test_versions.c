@@ -50,7 +50,7 @@ static void a_released_record_version_gains_nothing(void **state)
         assert_int_equal(kz_version_rules((uint8_t)version), released[version].rules);
         if (types[version] != released[version].types ||
             fields[version] != released[version].fields)
-            fail_msg("record version %u now has %u types and %u fields, but it is released; use "
+            fail_msg("record version %zu now has %u types and %u fields, but it is released; use "
                      "the next record version",
                      version, types[version], fields[version]);
     }
