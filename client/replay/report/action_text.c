@@ -52,14 +52,6 @@ void kz_action_text_columns(struct kz_csv *csv)
         kz_csv_message(csv, columns[i].group, columns[i].name);
 }
 
-static void write_number(struct kz_csv *csv, uint64_t number)
-{
-    if (number == 0)
-        kz_csv_empty_cell(csv);
-    else
-        kz_csv_number(csv, number);
-}
-
 static void write_category(struct kz_csv *csv, uint8_t category)
 {
     if (category >= KZ_CATEGORY_END)
@@ -84,11 +76,11 @@ static void write_location(struct kz_csv *csv, const struct kz_machine *machine,
     if (kz_machine_territory(machine, action->territory, &territory, &policy))
         kz_action_text_name(csv, territory.name);
     else
-        write_number(csv, action->territory);
+        kz_csv_optional(csv, action->territory);
     if (kz_machine_kindergarten(machine, action->kindergarten, &kindergarten))
         kz_action_text_name(csv, kindergarten.name);
     else
-        write_number(csv, action->kindergarten);
+        kz_csv_optional(csv, action->kindergarten);
 }
 
 static void write_findings(struct kz_csv *csv, uint32_t kinds)
@@ -162,11 +154,11 @@ void kz_action_text_cells(struct kz_csv *csv, const struct kz_machine *machine,
     else
         kz_csv_time(csv, action->time, action->utc_offset_minutes);
     kz_csv_text(csv, author, strlen(author));
-    write_number(csv, action->actor);
+    kz_csv_optional(csv, action->actor);
     kz_csv_text(csv, name, strlen(name));
-    write_number(csv, action->application);
+    kz_csv_optional(csv, action->application);
     write_location(csv, machine, action);
-    write_number(csv, action->places > 0 ? (uint64_t)action->places : 0);
+    kz_csv_optional(csv, action->places > 0 ? (uint64_t)action->places : 0);
     write_category(csv, action->old_category);
     write_category(csv, action->new_category);
     if (action->applied_at != 0)
