@@ -53,7 +53,9 @@ export function TwinList({ own, twin, wished, kindergartens, writes, again }: Tw
     return (
       <div class="notice twin">
         <p>{where ?? `${parted.behind}.`} {how}</p>
-        {only && list.join() !== String(only) && <Button onClick={() => wished.change([only])}>{parted.only}</Button>}
+        {only && !wished.isOnWay && list.join() !== String(only) && (
+          <Button onClick={() => wished.change([only])}>{parted.only}</Button>
+        )}
       </div>
     );
   }
