@@ -126,7 +126,7 @@ static void blame_setting(struct kz_finding_check *check, struct kz_queue_id que
     places->last_day = INT32_MAX;
 }
 
-/* ENTRY describes a `policy`, a `territory` or a `morning`. */
+/* Updates the territory's past after ENTRY, which is a `policy`, a `territory` or a `morning`. */
 static void remember_settings(struct kz_finding_check *check, struct kz_opening entry)
 {
     struct kz_territory_fields territory;

@@ -36,7 +36,7 @@ uint32_t kz_check_replace(struct kz_finding_check *check, struct kz_count_map *m
 /* Returns a map key for QUEUE's part of the kindergarten, territory or `publish` entry ID. */
 uint32_t kz_check_queue_key(struct kz_finding_check *check, uint32_t id, struct kz_queue_id queue);
 
-/* The result is valid until the next call for another territory. */
+/* Returns the record of TERRITORY, which is valid until the next call for another territory. */
 struct kz_territory_past *kz_check_past(struct kz_finding_check *check, uint32_t territory);
 
 #endif
