@@ -4,6 +4,7 @@
 #include "client/cli/cli.h"
 
 #include "client/common/protocol/messages.h"
+#include "client/lib/authorship.h"
 #include "client/lib/lookup_wait.h"
 
 #include <errno.h>
@@ -75,12 +76,15 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
     struct kezek_connection *connection = kezek_connect(&options, &error);
     if (connection == NULL) {
         (void)kz_cli_fail(EXIT_USAGE, "%s", error.text);
-    } else if (new_key != NULL) {
+        return NULL;
+    }
+    kz_authorship_set(kezek_connection_client(connection), KZ_AUTHORSHIP_ASK);
+    if (new_key != NULL) {
         (void)kz_cli_fail(EXIT_OK, "the key file %s did not exist, so a new key was created",
                           new_key);
     }
     static bool is_dns_silent; /* A command with several connections waits in vain only once. */
-    if (connection != NULL && cli->timeout_ms == 0 && !is_dns_silent)
+    if (cli->timeout_ms == 0 && !is_dns_silent)
         is_dns_silent = !kz_lookup_wait(kezek_connection_client(connection), LOOKUP_MS);
     return connection;
 }

@@ -22,6 +22,7 @@
 
 #include "client/common/crypto/tls.h"
 #include "client/common/protocol/messages.h"
+#include "client/lib/authorship.h"
 #include "client/lib/buffer.h"
 #include "client/lib/guard.h"
 #include "client/lib/queries.h"
@@ -189,6 +190,7 @@ struct kezek_client {
     char leaderless[KEZEK_ADDRESS_SIZE];
 
     bool ended;
+    enum kz_authorship_mode authorship;
     uint64_t now_ms; /* The latest time that the adapter has passed in. */
     uint64_t next_tag;
     struct kz_tls *tls;              /* The TLS session of the current connection. */

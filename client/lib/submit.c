@@ -16,6 +16,7 @@ struct pending_command {
     struct pending_request pending;
     kezek_outcome_callback callback;
     bool independent;
+    bool has_default_actor;
     /* True if `code` holds a family's secret code, which is sent along with the record. */
     bool has_code;
     uint8_t code[KZ_CODE_SIZE];
@@ -73,6 +74,7 @@ static struct pending_command *create_command(const uint8_t *record, size_t size
                     .data = data,
                     .fail = fail},
         .callback = callback,
+        .has_default_actor = kz_record_actor(record) == 0,
     };
     memcpy(command->record, record, size);
     return command;
@@ -145,16 +147,24 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
 
 /* ---- Sending ---- */
 
-/* Returns true if the client must sign RECORD. Commands from staff need a signature. An actor
+void kz_authorship_set(struct kezek_client *client, enum kz_authorship_mode authorship)
+{
+    client->authorship = authorship;
+}
+
+/* Returns true if the client must sign COMMAND. Commands from staff need a signature. An actor
  * (user) with the role `portal` does not sign, because its connection already authenticates it.
  * Nobody signs until the ledger has registered its first actor. */
-static bool needs_signature(const struct kezek_client *client, const uint8_t *record, size_t size)
+static bool needs_signature(const struct kezek_client *client,
+                            const struct pending_command *command)
 {
+    const uint8_t *record = command->record;
     uint32_t actor = kz_record_actor(record);
-    bool is_portal = actor == client->welcome.actor && client->welcome.role == KZ_PORTAL;
+    bool is_portal = (actor == client->welcome.actor && client->welcome.role == KZ_PORTAL) ||
+                     (client->authorship == KZ_AUTHORSHIP_PORTAL && !command->has_default_actor);
 
     return client->welcome.has_actors && actor != 0 && !is_portal && !kz_record_is_signed(record) &&
-           size + KZ_TRAILER_SIZE_MAX <= KZ_RECORD_SIZE_MAX;
+           command->pending.size + KZ_TRAILER_SIZE_MAX <= KZ_RECORD_SIZE_MAX;
 }
 
 /* Copies the record of COMMAND to BUFFER, appends the client's signature, and points COMMAND to the
@@ -196,9 +206,12 @@ static bool add(const struct kezek_client *client, struct kz_message_writer *sub
         .size = (uint16_t)command->pending.size,
         .independent = command->independent && !command->pending.uncertain,
         .code = command->has_code ? command->code : NULL,
+        .has_default_actor = command->has_default_actor && client->welcome.actors > 1 &&
+                             client->authorship == KZ_AUTHORSHIP_ASK &&
+                             client->welcome.version >= KZ_VERSION_WITH_DEFAULT_ACTOR,
     };
     if (kz_record_actor(record) == 0) kz_record_set_actor(record, client->welcome.actor);
-    if (needs_signature(client, record, sent.size)) sign(client, &sent, record + sent.size);
+    if (needs_signature(client, command)) sign(client, &sent, record + sent.size);
     if (!kz_submit_add(submit, &sent)) return false;
     command->frame_index = (uint16_t)(submit->count - 1);
     command->sent = sent.record;
@@ -270,6 +283,7 @@ static void explain_denial(const struct kezek_client *client, const struct pendi
     bool lacks_role = answer->reason == KZ_REASON_ROLE &&
                       kz_record_actor(pending->bytes) == client->welcome.actor;
 
+    outcome->reason = kz_reason_name(answer->reason);
     if (answer->result == KZ_RESULT_NOT_ALLOWED && client->welcome.role == KZ_PORTAL &&
         (text == NULL || lacks_role))
         text = "the role portal can only submit general applications and act for a family with its "

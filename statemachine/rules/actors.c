@@ -87,6 +87,18 @@ bool kz_machine_next_actor_of_key(const struct kz_machine *machine,
     return false;
 }
 
+uint32_t kz_machine_portal_actor(const struct kz_machine *machine,
+                                 const uint8_t key_hash[static KZ_HASH_SIZE], int64_t territory)
+{
+    struct kz_actor_fields actor = {.number = 0};
+
+    while (kz_machine_next_actor_of_key(machine, key_hash, actor.number, &actor))
+        if (actor.role == KZ_PORTAL &&
+            (territory == 0 || actor.territory == 0 || actor.territory == territory))
+            return actor.number;
+    return 0;
+}
+
 bool kz_machine_actor(const struct kz_machine *machine, uint32_t number,
                       struct kz_actor_fields *out_actor)
 {

@@ -14,4 +14,4 @@ sys.path.append(str(ROOT / "tests/client/cli"))
 import test_actors  # noqa: E402
 
 if __name__ == "__main__":
-    unittest.main(test_actors, defaultTest=["Add", "Revoke"])
+    unittest.main(test_actors, defaultTest=["Add", "Revoke", "KeptActor"])

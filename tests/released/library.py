@@ -11,7 +11,7 @@ import re
 import subprocess
 import unittest
 
-from released import IS_BEFORE_0_4, NOW, THEN, cluster
+from released import IS_BEFORE_0_4, NOW, ROOT, THEN, cluster
 
 SOURCE = THEN.parent / "source/client"
 PATIENCE_S = 60
@@ -37,6 +37,16 @@ class Library(unittest.TestCase):
         self.assertRegex(first, r"Your application has the number \d+")
         self.assertEqual(repeated, first)
         self.assertIn("now empty", self.run_with_todays(nodes, "portal/*", "wish", family))
+
+        # Today's example must not read the members that the released library's outcome lacks.
+        program = nodes.directory / "todays"
+        subprocess.run(["cc", "-I", ROOT / "client/include", *ROOT.glob("client/examples/portal/*.c"), "-o", program,
+                        "-L", THEN / "client/lib", "-lkezek", "-ljansson"], check=True)
+        done = subprocess.run([program, "wish", family, "9"], capture_output=True, text=True, timeout=PATIENCE_S,
+                              env=os.environ | {"LD_LIBRARY_PATH": str(THEN / "client/lib"),
+                                                "KEZEK_ENDPOINTS": nodes.endpoints})
+        self.assertEqual(done.returncode, 1, done)
+        self.assertIn("kindergarten", done.stderr)
 
     def check_small_examples(self, nodes: cluster.Cluster) -> None:
         said = self.run_with_todays(nodes, "apply", nodes.endpoints, "1", "2021")

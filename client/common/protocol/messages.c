@@ -13,8 +13,9 @@
 #define ENTRY_PREFIX_SIZE   12
 #define RESULT_SIZE         24
 
-#define FLAG_INDEPENDENT 1u
-#define FLAG_CODE        2u
+#define FLAG_INDEPENDENT   1u
+#define FLAG_CODE          2u
+#define FLAG_DEFAULT_ACTOR 4u
 
 #define FLAG_HAS_ACTORS 1u
 #define FLAG_IS_LOCAL   2u
@@ -131,7 +132,8 @@ bool kz_submit_add(struct kz_message_writer *submit, const struct kz_command *co
     if (!has_space(submit, KZ_CLIENT_FRAME_SIZE_MAX, size)) return false;
     kz_write_u16(submit->writer, command->size);
     kz_write_u8(submit->writer, (uint8_t)((command->independent ? FLAG_INDEPENDENT : 0) |
-                                          (command->code != NULL ? FLAG_CODE : 0)));
+                                          (command->code != NULL ? FLAG_CODE : 0) |
+                                          (command->has_default_actor ? FLAG_DEFAULT_ACTOR : 0)));
     kz_write_u8(submit->writer, 0);
     kz_write_bytes(submit->writer, command->record, command->size);
     kz_write_bytes(submit->writer, command->code, code_size);
@@ -147,9 +149,11 @@ static bool read_command(struct kz_reader *reader, struct kz_command *out_comman
     uint8_t zero = kz_read_u8(reader);
     const uint8_t *record = kz_read_bytes(reader, size);
     const uint8_t *code = (flags & FLAG_CODE) != 0 ? kz_read_bytes(reader, KZ_CODE_SIZE) : NULL;
-    if (reader->failed || flags > (FLAG_INDEPENDENT | FLAG_CODE) || zero != 0) return false;
+    if (reader->failed || flags > (FLAG_INDEPENDENT | FLAG_CODE | FLAG_DEFAULT_ACTOR) || zero != 0)
+        return false;
 
-    *out_command = (struct kz_command){record, size, (flags & FLAG_INDEPENDENT) != 0, code};
+    *out_command = (struct kz_command){record, size, (flags & FLAG_INDEPENDENT) != 0, code,
+                                       (flags & FLAG_DEFAULT_ACTOR) != 0};
     return true;
 }
 

@@ -45,11 +45,13 @@ enum kz_message_type {
  * - In a WATCH, the hash of the entry before the first requested one.
  *
  * Version 3 adds the queries CHILDREN and DETAILS, version 4 adds KZ_REASON_TERRITORY, and version
- * 5 adds the query NODES and a territory's `protect_deadlines`. Version 6 adds CALENDAR. */
-#define KZ_PROTOCOL_VERSION              6
+ * 5 adds the query NODES and a territory's `protect_deadlines`. Version 6 adds CALENDAR, and
+ * version 7 a command's `has_default_actor`. */
+#define KZ_PROTOCOL_VERSION              7
 #define KZ_VERSION_WITH_TERRITORY_REASON 4
 #define KZ_VERSION_WITH_NODES            5
 #define KZ_VERSION_WITH_CALENDAR         6
+#define KZ_VERSION_WITH_DEFAULT_ACTOR    7
 
 struct kz_hello {
     uint8_t cluster[KZ_ID_SIZE]; /* The required cluster id, or all zeros for any cluster. */
@@ -165,12 +167,16 @@ enum kz_reason {
     /* The command needs a version of the rules that is not active yet. This reason accompanies the
      * answer code UNAVAILABLE. */
     KZ_REASON_RULES = 26,
-    KZ_REASON_TERRITORY = 27, /* The read goes beyond the territories of a confined key. */
+    KZ_REASON_TERRITORY = 27,   /* The read goes beyond the territories of a confined key. */
+    KZ_REASON_OTHER_ACTOR = 28, /* See `has_default_actor` in struct kz_command. */
     KZ_REASON_END,
 };
 
 /* Returns a message that explains REASON and says what to do. */
 const char *kz_reason_text(uint8_t reason);
+
+/* Returns the stable name of a REASON that denies a right, or NULL for any other reason. */
+const char *kz_reason_name(uint8_t reason);
 
 /* Returns a message that explains RESULT, an enum kz_result, regardless of the entry type. */
 const char *kz_result_text(uint8_t result);
@@ -211,6 +217,9 @@ struct kz_command {
     /* The family's secret code (KZ_CODE_SIZE bytes), which authorizes actions on its application,
      * or NULL. */
     const uint8_t *code;
+    /* True if the user did not choose the record's actor. If only another actor of the same key may
+     * write the command, the leader then refuses it without appending an entry. */
+    bool has_default_actor;
 };
 
 #define KZ_CODE_SIZE 16

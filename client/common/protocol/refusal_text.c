@@ -38,6 +38,9 @@ const char *kz_reason_text(uint8_t reason)
         [KZ_REASON_OTHER_KEY] = "this key is not the actor's; use the key of the specified actor, "
                                 "or specify the actor that has this key",
         [KZ_REASON_ROLE] = "the actor's role does not permit this request",
+        [KZ_REASON_OTHER_ACTOR] =
+            "only another actor of this key may write this, so nothing was "
+            "recorded; choose that actor with --actor (see `kezek actor list`)",
         [KZ_REASON_TERRITORY] =
             "this key may read only its own territory; to read another one or the "
             "whole ledger, ask an administrator for a role that covers it",
@@ -60,6 +63,24 @@ const char *kz_reason_text(uint8_t reason)
     };
     return reason < KZ_REASON_END ? texts[reason]
                                   : "the node gave a reason that is unknown to this version";
+}
+
+const char *kz_reason_name(uint8_t reason)
+{
+    static const char *const names[KZ_REASON_END] = {
+        [KZ_REASON_NO_ACTOR] = "no_actor",
+        [KZ_REASON_OTHER_KEY] = "other_key",
+        [KZ_REASON_ROLE] = "role",
+        [KZ_REASON_NOT_SIGNED] = "not_signed",
+        [KZ_REASON_SIGNATURE] = "signature",
+        [KZ_REASON_SIGNED_AT] = "signed_at",
+        [KZ_REASON_NO_REQUEST] = "no_request",
+        [KZ_REASON_CODE] = "code",
+        [KZ_REASON_NOT_LOCAL] = "not_local",
+        [KZ_REASON_TERRITORY] = "territory",
+        [KZ_REASON_OTHER_ACTOR] = "other_actor",
+    };
+    return reason < KZ_REASON_END ? names[reason] : NULL;
 }
 
 void kz_reason_write(uint8_t reason, uint64_t node, char out[static KZ_REASON_SIZE_MAX])

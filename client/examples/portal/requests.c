@@ -7,6 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define CHECK_CODE    "please check the code on your receipt"
+#define TELL_OPERATOR "the portal's own key was refused; alert its operator"
+
 _Noreturn void fail(const char *what, const char *reason)
 {
     (void)fprintf(stderr, "portal: %s: %s\n", what, reason);
@@ -19,8 +22,21 @@ static void wait_before_retry(const char *reason, uint32_t delay_ms)
     (void)poll(NULL, 0, (int)delay_ms);
 }
 
+/* Returns true if the node has refused the family's code, as opposed to the portal's own key. */
+static bool is_wrong_code(const struct kezek_outcome *outcome)
+{
+    /* The outcome of a library before version 1.5 ends before `reason`. */
+    if (strtol(strchr(kezek_version(), '.') + 1, NULL, 10) < 5) return false;
+    return outcome->reason != NULL && strcmp(outcome->reason, "code") == 0;
+}
+
 uint64_t submit(struct kezek_connection *connection, struct kezek_command *command)
 {
+    uint8_t hash[32];
+
+    /* The check digits reveal a mistyped code before anything is sent. */
+    if (command->code != NULL && kezek_hash_code(command->code, hash, NULL) != KEZEK_OK)
+        fail(command->type, CHECK_CODE);
     const struct kezek_outcome *outcome = kezek_submit(connection, command);
 
     /* COMMAND keeps its request id, so the cluster executes it only once. */
@@ -30,6 +46,9 @@ uint64_t submit(struct kezek_connection *connection, struct kezek_command *comma
     }
     if (outcome->code == KEZEK_REFUSED && strcmp(outcome->result, "conflict") == 0)
         fail(command->type, "the file holds another application; use a new file for each child");
+    if (is_wrong_code(outcome)) fail(command->type, CHECK_CODE);
+    if (outcome->code == KEZEK_REFUSED && strcmp(outcome->result, "not_allowed") == 0)
+        fail(TELL_OPERATOR, outcome->text);
     if (outcome->code != KEZEK_OK) fail(command->type, outcome->text);
     return outcome->index;
 }
@@ -43,6 +62,7 @@ const struct kezek_answer *ask(struct kezek_connection *connection, struct kezek
         wait_before_retry(answer->text, answer->retry_ms);
         answer = kezek_ask(connection, &question);
     }
+    if (answer->code == KEZEK_REFUSED) fail(TELL_OPERATOR, answer->text);
     if (answer->code != KEZEK_OK && answer->code != KEZEK_NOT_FOUND) fail("query", answer->text);
     return answer;
 }

@@ -33,6 +33,7 @@
 #include "client/gateway/views/territories/territory_list.h"
 #include "client/gateway/whatif/launcher.h"
 #include "client/gateway/witness/submitter.h"
+#include "client/lib/authorship.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/proof/ledger_voters.h"
 
@@ -217,9 +218,9 @@ static bool open_cluster(struct service *service)
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return false;
     }
+    kz_authorship_set(kezek_uv_client(gateway->kezek), KZ_AUTHORSHIP_PORTAL);
     gateway->voter_probe = kz_voter_probe_open(&service->loop);
-    gateway->write_probe =
-        kz_write_probe_open(&service->loop, kezek_uv_client(gateway->kezek), gateway->voter_probe);
+    gateway->write_probe = kz_write_probe_open(gateway);
     if (options->demo_key[0] != '\0' && !open_administrator(service)) return false;
     if (kz_mirror_open(&service->loop, &mirror, &gateway->mirror, &mirror_error) == KZ_OK &&
         kz_ledger_voters_read(kz_mirror_log(gateway->mirror),

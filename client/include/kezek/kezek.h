@@ -79,7 +79,7 @@ extern "C" {
 
 /* The version of this header. Later minor versions are backward compatible. */
 #define KEZEK_VERSION_MAJOR 1
-#define KEZEK_VERSION_MINOR 4
+#define KEZEK_VERSION_MINOR 5
 #define KEZEK_VERSION_PATCH 0
 
 /* Returns the version of the library that is loaded at run time, for example "1.2.0". */
@@ -332,6 +332,10 @@ struct kezek_outcome {
      * its signature, or NULL if the command was never sent. */
     const uint8_t *record;
     size_t record_size;
+    /* Why the node denied the right to the command, or NULL. Only "code" is the family's mistake.
+     * Any other name, such as "no_actor" or "role", concerns the program's own key or request. This
+     * member was added in version 1.5, so check kezek_version() before you read it. */
+    const char *reason;
 };
 
 /* Submits COMMAND and waits for its outcome. An invalid or incomplete command is not sent, and the

@@ -224,6 +224,21 @@ static struct kz_denial check_actor(const struct kz_core *core, const struct kz_
     return deny(KZ_REASON_ROLE);
 }
 
+bool kz_authorization_needs_other_actor(const struct kz_core *core,
+                                        const struct kz_link_state *link,
+                                        const struct kz_entry *entry)
+{
+    struct kz_actor_fields actor = {.number = 0};
+    struct kz_entry other = *entry;
+
+    if (kz_machine_validate(core->machine, entry) != KZ_RESULT_NOT_ALLOWED) return false;
+    while (kz_machine_next_actor_of_key(core->machine, link->key_hash, actor.number, &actor)) {
+        other.actor = actor.number;
+        if (kz_machine_validate(core->machine, &other) != KZ_RESULT_NOT_ALLOWED) return true;
+    }
+    return false;
+}
+
 struct kz_denial kz_authorization_check_command(const struct kz_core *core,
                                                 struct kz_link_state *link,
                                                 const struct kz_submitted *submitted,

@@ -75,6 +75,11 @@ struct kz_denial kz_authorization_check_retry(const struct kz_core *core,
                                               const struct kz_submitted *submitted,
                                               const struct kz_entry *entry, uint8_t result);
 
+/* Returns true if the rules deny ENTRY to its actor, but not to another actor with LINK's key. */
+bool kz_authorization_needs_other_actor(const struct kz_core *core,
+                                        const struct kz_link_state *link,
+                                        const struct kz_entry *entry);
+
 /* The state of the rate limit on log messages about refused requests, which keeps clients from
  * flooding the service log. */
 struct kz_refusal_log {

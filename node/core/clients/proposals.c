@@ -206,6 +206,9 @@ static struct kz_denial find_denial(struct kz_core *core, const struct proposed_
                                     const struct kz_entry *entry)
 {
     const struct kz_submitted *submitted = &command->submitted;
+    if (submitted->command.has_default_actor &&
+        kz_authorization_needs_other_actor(core, command->link, entry))
+        return (struct kz_denial){KZ_REASON_OTHER_ACTOR, KZ_RESULT_NOT_ALLOWED, true};
     struct kz_denial denial = kz_authorization_check_command(core, command->link, submitted, entry);
     if (denial.result != KZ_RESULT_OK || !submitted->command.independent) return denial;
     return (struct kz_denial){KZ_REASON_NONE, kz_machine_validate(core->machine, entry), true};

@@ -51,18 +51,6 @@ static void histogram(FILE *out, const char *name, const char *help,
 
 static void write_denials(const struct kz_core_metrics *core, FILE *out)
 {
-    static const char *const reasons[KZ_REASON_END] = {
-        [KZ_REASON_NO_ACTOR] = "no_actor",
-        [KZ_REASON_OTHER_KEY] = "other_key",
-        [KZ_REASON_ROLE] = "role",
-        [KZ_REASON_NOT_SIGNED] = "not_signed",
-        [KZ_REASON_SIGNATURE] = "signature",
-        [KZ_REASON_SIGNED_AT] = "signed_at",
-        [KZ_REASON_NO_REQUEST] = "no_request",
-        [KZ_REASON_CODE] = "code",
-        [KZ_REASON_NOT_LOCAL] = "not_local",
-        [KZ_REASON_TERRITORY] = "territory",
-    };
     gauge(out, "kezek_reads_confined",
           "1 if a key of one territory can read only that territory at this node.",
           core->confines_reads);
@@ -70,8 +58,9 @@ static void write_denials(const struct kz_core_metrics *core, FILE *out)
     write_header(out, name, "counter",
                  "Commands, queries and membership changes that failed authorization, by reason.");
     for (unsigned i = 0; i < KZ_REASON_END; i++) {
-        if (reasons[i] == NULL) continue;
-        fprintf(out, "%s{reason=\"%s\"} %" PRIu64 "\n", name, reasons[i],
+        const char *reason = kz_reason_name((uint8_t)i);
+        if (reason == NULL) continue;
+        fprintf(out, "%s{reason=\"%s\"} %" PRIu64 "\n", name, reason,
                 core->authorization_failures[i]);
     }
 }

@@ -296,6 +296,65 @@ class Files(Case):
         self.assertIn("link to a file that does not exist", self.kezek("key", "show", by="root", code=2).stderr)
 
 
+class SeveralActors(Case):
+    """The user "two" is a clerk of the territories 1 and 2, and a head of the kindergartens 31 and 32."""
+
+    def setUp(self):
+        super().setUp()
+        self.kezek("territory", "set", 3, "--name", "Town 3", "--utc-offset-minutes", 300)
+        self.first, self.second = (self.add(self.key("two"), "clerk", "--territory", number) for number in (1, 2))
+        for number in 31, 32:
+            self.kezek("kindergarten", "set", number, "--territory", 3, "--name", f"No. {number}", "--open", "true")
+            self.head = self.add(self.key("two"), "kindergarten", "--territory", 3, "--kindergarten", number)
+
+    @staticmethod
+    def application(territory):
+        return {"territory": territory, "birth_year": 2022, "kind": "ordinary", "category": "general",
+                "child": os.urandom(16).hex()}
+
+    def apply(self, territory, *options, code=0):
+        fields = [word for name, value in self.application(territory).items()
+                  for word in (f"--{name.replace('_', '-')}", value)]
+        return self.kezek("apply", *fields, *options, by="two", code=code)
+
+
+class KeptActor(SeveralActors):
+    def test_a_command_keeps_its_actor_and_a_real_attempt_is_recorded(self):
+        for done, actor, result in ((self.apply(1, "-o", "json"), self.first, "ok"),
+                                    (self.apply(2, "-o", "json", "--actor", self.second), self.second, "ok"),
+                                    (self.apply(2, "-o", "json", "--actor", self.first, code=6), self.first, "not_allowed"),
+                                    (self.apply(3, "-o", "json", code=6), self.first, "not_allowed")):
+            entry = json.loads(done.stdout)
+            self.assertEqual((entry["actor"], entry["result"]), (actor, result))
+            self.assertGreater(entry["index"], 0)
+
+
+class OtherActor(SeveralActors):
+    def test_kezek_asks_for_the_actor_and_records_nothing(self):
+        request = "--request", "ab" * 16
+        self.assertIn("--actor", self.apply(2, *request, code=6).stderr)
+        self.apply(2, *request, "--actor", self.second)
+        vacancy = "vacancy", 32, 2022, "ordinary", 1, "--request", "cd" * 16
+        self.assertIn("--actor", self.kezek(*vacancy, by="two", code=6).stderr)
+        self.kezek(*vacancy, "--actor", self.head, by="two")
+
+    def test_load_keeps_the_request_ids_of_such_lines(self):
+        path = self.nodes.directory / "lines"
+        lines = [self.application(territory) | {"type": "application", "request": os.urandom(16).hex()}
+                 for territory in (1, 2, 3, 1)]
+
+        def load():
+            path.write_text("".join(json.dumps(line) + "\n" for line in lines))
+            done = self.kezek("load", path, "-o", "jsonl", by="two", code=1)
+            return done.stderr, [(line["result"], line.get("index", 0) > 0) for line in map(json.loads, done.stdout.splitlines())]
+
+        message, results = load()
+        self.assertIn("--actor", message)
+        self.assertEqual(results, [("ok", True), ("not_allowed", False), ("not_allowed", True), ("ok", True)])
+        lines[1]["actor"] = self.second
+        self.assertEqual(load()[1][1], ("ok", True))
+
+
 class Confined(Case):
     node_options = ("--confine-reads",)
 

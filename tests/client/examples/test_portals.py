@@ -153,6 +153,7 @@ class Portals(unittest.TestCase):
         with self.subTest("a list with commas"):
             family.is_refused("1,2", "wish", "1,2")
         if not family.is_http:
+            self.check_who_is_refused(family)
             self.check_number_of_another_child(family)
             return
         url = self.town.environment["KEZEK_PORTAL"]
@@ -171,6 +172,21 @@ class Portals(unittest.TestCase):
             threading.Thread(target=site.serve_forever).start()
             self.addCleanup(site.shutdown)
             family.fails("Set KEZEK_PORTAL", "follow", family.file, KEZEK_PORTAL=f"http://127.0.0.1:{site.server_port}")
+
+    def check_who_is_refused(self, family):
+        """A wrong code is the family's mistake, and a revoked or unknown key is not."""
+        saved, copy = family.file.read_bytes(), self.town.directory / "copy.family"
+        other = self.town.kezek("apply", "--territory", 1, "--birth-year", family.year, "--kind", "ordinary",
+                                "--category", "general", "--child", secrets.token_hex(16))[0]["code"]
+        for code in other, family.code[:-1] + str(9 - int(family.code[-1])):
+            copy.write_bytes(saved.replace(family.code.encode(), code.encode()))
+            family.fails("check the code", "wish", copy)
+        key_hash = output_of(BUILD / "bin/kezek", "key", "show", **family.options("former")).strip()
+        family.fails("alert its operator", "wish", family.file, key="former")
+        self.town.kezek("actor", "add", "--role", "portal", "--key-hash", key_hash)
+        self.town.kezek("actor", "revoke", key_hash)
+        family.fails("alert its operator", "wish", family.file, key="former")
+        family.fails("alert its operator", "follow", family.file, key="former")
 
     def check_number_of_another_child(self, family):
         """After a restore, the saved number may belong to another child, also if no entry was saved yet."""

@@ -308,10 +308,10 @@ class FirstFingerprint(Case):
         self.prepare_town()
         who = self.register(10, "clerk", 1)
         key_hash = self.town.kezek("key", "show", who=who).strip()
-        self.town.kezek("actor", "add", "--role", "portal", "--key-hash", key_hash)
+        self.town.kezek("actor", "add", "--role", "auditor", "--key-hash", key_hash)
         shutil.copy(self.town.directory / who / "kezek/key", self.town.directory / "gateway/kezek/key")
         self.town.start_keys()
-        self.town.start_gateway(says=b"no role of staff")
+        self.town.start_gateway(says=b"needs the role portal")
 
     def test_of_two_new_gateways_the_first_one_wins(self):
         self.prepare_town()

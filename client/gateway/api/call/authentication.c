@@ -132,14 +132,8 @@ const char *kz_auth_authenticate(struct kz_call *call)
 
 bool kz_auth_is_partner_of(const struct kz_call *call, int64_t territory)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
-    struct kz_actor_fields actor = {.number = 0};
-
-    while (kz_machine_next_actor_of_key(machine, call->principal.partner, actor.number, &actor))
-        if (actor.role == KZ_PORTAL &&
-            (territory == 0 || actor.territory == 0 || actor.territory == territory))
-            return true;
-    return false;
+    return kz_machine_portal_actor(kz_mirror_machine(call->gateway->mirror),
+                                   call->principal.partner, territory) != 0;
 }
 
 bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,

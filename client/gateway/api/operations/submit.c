@@ -11,10 +11,6 @@
 
 #include <string.h>
 
-/* libkezek reports why a node denied a command only as text, which begins with these words. */
-#define UNKNOWN_KEY "no actor has this key"
-#define WRONG_CODE  "the family's code is"
-
 bool kz_write_begin_edit(struct kz_call *call, uint32_t territory, uint32_t kindergarten)
 {
     if (json_object_get(call->body, "seen") == NULL) return true;
@@ -51,17 +47,17 @@ static const char *find_reason(const struct kz_call *call, const struct kezek_ou
     return kz_refusal_reason(&view, &command, outcome->result);
 }
 
-static bool has_reason(const struct kezek_outcome *outcome, const char *text)
+static bool has_reason(const struct kezek_outcome *outcome, const char *name)
 {
-    return strncmp(outcome->text, text, strlen(text)) == 0;
+    return outcome->reason != NULL && strcmp(outcome->reason, name) == 0;
 }
 
 bool kz_write_lacks_own_right(const struct kz_call *call, const struct kezek_outcome *outcome)
 {
-    if (has_reason(outcome, UNKNOWN_KEY)) return true;
+    if (has_reason(outcome, "no_actor")) return true;
     /* The gateway is the author of a family's command. Only the code comes from the family. */
     return call->command == NULL && outcome->result != NULL &&
-           strcmp(outcome->result, "not_allowed") == 0 && !has_reason(outcome, WRONG_CODE);
+           strcmp(outcome->result, "not_allowed") == 0 && !has_reason(outcome, "code");
 }
 
 void kz_write_reply_outcome(struct kz_call *call, const struct kezek_outcome *outcome)
@@ -69,7 +65,7 @@ void kz_write_reply_outcome(struct kz_call *call, const struct kezek_outcome *ou
     struct kz_problem problem = {.code = "busy", .retry_ms = outcome->retry_ms};
 
     if (kz_write_lacks_own_right(call, outcome)) {
-        if (has_reason(outcome, UNKNOWN_KEY))
+        if (has_reason(outcome, "no_actor"))
             kz_write_probe_note_revoked(call->gateway->write_probe);
         kz_reply_lost_rights(call);
         return;
@@ -166,19 +162,18 @@ bool kz_write_reserve_refusals(struct kz_call *call, unsigned count)
     return true;
 }
 
-/* Returns true if the gateway's key is the portal of another territory than that of COMMAND. */
-static bool is_confined_elsewhere(const struct kz_call *call, const struct kezek_command *command)
+void kz_write_choose_actor(const struct kz_call *call, struct kezek_command *command)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
+    const uint8_t *key_hash = kezek_client_key_hash(call->write.client);
     struct kz_application_view application = {.queue.territory = command->territory};
-    struct kz_actor_fields actor = {.number = 0};
 
     (void)kz_machine_application(machine, command->application, &application);
-    while (kz_machine_next_actor_of_key(machine, kezek_client_key_hash(call->write.client),
-                                        actor.number, &actor))
-        if (actor.role == KZ_PORTAL)
-            return actor.territory != 0 && actor.territory != application.queue.territory;
-    return false;
+    command->actor = kz_machine_portal_actor(machine, key_hash, application.queue.territory);
+    if (command->actor != 0) return;
+    command->actor = kz_machine_portal_actor(machine, key_hash, 0);
+    /* A refused entry would use up the request id, with which another portal can still succeed. */
+    if (command->actor != 0) command->independent = true;
 }
 
 void kz_write_submit(struct kz_call *call, struct kezek_command *command,
@@ -186,9 +181,8 @@ void kz_write_submit(struct kz_call *call, struct kezek_command *command,
 {
     struct kezek_error error;
 
-    /* A refused entry would use up the request id, with which another portal can still succeed. */
-    command->independent =
-        is_confined_elsewhere(call, command) || !kz_write_reserve_refusals(call, 1);
+    if (strcmp(command->type, "actor") != 0) kz_write_choose_actor(call, command);
+    if (!command->independent) command->independent = !kz_write_reserve_refusals(call, 1);
     memcpy(command->request, call->write.request, sizeof command->request);
     call->write.done = done;
     if (kezek_client_submit(call->write.client, command, on_outcome, call, &error) != KEZEK_OK)

@@ -12,6 +12,10 @@
  * `busy` and returns false. Requests without `seen` are exempt. */
 bool kz_write_begin_edit(struct kz_call *call, uint32_t territory, uint32_t kindergarten);
 
+/* If the gateway's key has the role portal, makes a family's COMMAND an unsigned command of the
+ * portal actor for its territory. Without such an actor, it will be refused without an entry. */
+void kz_write_choose_actor(const struct kz_call *call, struct kezek_command *command);
+
 /* Submits COMMAND to the cluster, with the request id of CALL. On success, waits until the
  * gateway's mirror has applied the new entry, and then calls DONE. DONE must respond.
  * On failure, sends an error response and does not call DONE. */

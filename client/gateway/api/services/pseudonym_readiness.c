@@ -143,9 +143,8 @@ static void on_recorded(void *data, const struct kezek_outcome *outcome)
         readiness->recording.status = KZ_OK;
     } else {
         (void)kz_error_set(&readiness->recording, KZ_UNAVAILABLE, "%s",
-                           outcome->result != NULL
-                               ? "the gateway's key needs the role portal, and no role of staff"
-                               : "see `kezek endpoint health`");
+                           outcome->result != NULL ? "the gateway's key needs the role portal"
+                                                   : "see `kezek endpoint health`");
     }
 }
 
@@ -154,16 +153,18 @@ static void on_recorded(void *data, const struct kezek_outcome *outcome)
 static void record(struct kz_pseudonym_readiness *readiness)
 {
     const struct kz_fingerprint *fingerprint = &readiness->status.fingerprint;
+    struct kezek_client *client = kezek_uv_client(readiness->gateway->kezek);
     uint8_t request[KZ_SHA256_SIZE];
     uint8_t bytes[KZ_RECORD_SIZE_MAX];
 
     if (readiness->is_recording || uv_now(readiness->gateway->loop) < readiness->record_due_ms)
         return;
     kz_sha256(fingerprint->years, sizeof fingerprint->years, request);
-    size_t size = kz_fingerprint_encode(fingerprint, request, 0, bytes);
+    uint32_t actor = kz_machine_portal_actor(kz_mirror_machine(readiness->gateway->mirror),
+                                             kezek_client_key_hash(client), 0);
+    size_t size = kz_fingerprint_encode(fingerprint, request, actor, bytes);
     readiness->is_recording =
-        kezek_client_submit_record(kezek_uv_client(readiness->gateway->kezek), bytes, size,
-                                   on_recorded, readiness, NULL) == KEZEK_OK;
+        kezek_client_submit_record(client, bytes, size, on_recorded, readiness, NULL) == KEZEK_OK;
 }
 
 /* ---- Comparing the keys ---- */

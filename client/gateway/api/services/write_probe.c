@@ -33,8 +33,8 @@ enum write_obstacle {
 struct kz_write_probe {
     uv_timer_t timer;
     struct kezek_client *client;
-    struct kz_voter_probe *voters;
-    bool has_wrong_role;
+    const struct kz_gateway *gateway;
+    bool has_wrong_role; /* True if the key's default actor may not apply. */
     bool is_revoked;
     struct kz_error unanswered; /* Why the last linearizable query failed. */
     uint64_t awaited_index;     /* The leader's last index at `awaited_since_ms`. */
@@ -159,17 +159,19 @@ static void on_members(void *data, const struct kezek_answer *answer)
     struct kz_write_probe *probe = data;
     struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS,
                                    .freshness = KEZEK_LOCAL};
+    bool is_portal = kz_machine_portal_actor(kz_mirror_machine(probe->gateway->mirror),
+                                             kezek_client_key_hash(probe->client), 0) != 0;
 
     if (answer->code == KEZEK_OK || answer->code == KEZEK_REFUSED)
         probe->is_revoked = answer->code == KEZEK_REFUSED;
-    if (answer->code == KEZEK_REFUSED || probe->has_wrong_role) {
+    if (answer->code == KEZEK_REFUSED || (probe->has_wrong_role && !is_portal)) {
         fail_for_role(probe);
     } else if (answer->code != KEZEK_OK) {
         (void)kz_error_set(&probe->unanswered, KZ_UNAVAILABLE, "%s", answer->text);
         query.timeout_ms = EXPLANATION_MS;
         ask(probe, &query, on_explanation);
     } else {
-        kz_voter_probe_update(probe->voters, answer->members);
+        kz_voter_probe_update(probe->gateway->voter_probe, answer->members);
         ask(probe, &query, on_status);
     }
 }
@@ -223,17 +225,16 @@ const char *kz_write_probe_problem(const struct kz_write_probe *probe)
     return probe->problem[0] == '\0' ? NULL : probe->problem;
 }
 
-struct kz_write_probe *kz_write_probe_open(uv_loop_t *loop, struct kezek_client *client,
-                                           struct kz_voter_probe *voters)
+struct kz_write_probe *kz_write_probe_open(const struct kz_gateway *gateway)
 {
     struct kz_write_probe *probe = kz_allocator_system.allocate(NULL, sizeof *probe);
 
     *probe =
-        (struct kz_write_probe){.client = client,
-                                .voters = voters,
-                                .passed_ms = uv_now(loop),
+        (struct kz_write_probe){.client = kezek_uv_client(gateway->kezek),
+                                .gateway = gateway,
+                                .passed_ms = uv_now(gateway->loop),
                                 .problem = "no leader has confirmed yet that it accepts writes"};
-    (void)uv_timer_init(loop, &probe->timer);
+    (void)uv_timer_init(gateway->loop, &probe->timer);
     probe->timer.data = probe;
     (void)uv_timer_start(&probe->timer, on_timer, 0, 0);
     return probe;

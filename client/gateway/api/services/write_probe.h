@@ -12,13 +12,11 @@
 #ifndef KZ_API_WRITE_PROBE_H
 #define KZ_API_WRITE_PROBE_H
 
+#include "client/gateway/api/gateway.h"
 #include "client/gateway/api/services/voter_probe.h"
 
-#include <kezek/kezek_client.h>
-
-/* VOTERS receives each list of members that the leader reports. */
-struct kz_write_probe *kz_write_probe_open(uv_loop_t *loop, struct kezek_client *client,
-                                           struct kz_voter_probe *voters);
+/* The voter probe of GATEWAY receives each list of members that the leader reports. */
+struct kz_write_probe *kz_write_probe_open(const struct kz_gateway *gateway);
 
 /* Stops the checks. The event loop frees PROBE later. */
 void kz_write_probe_close(struct kz_write_probe *probe);

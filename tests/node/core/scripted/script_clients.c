@@ -38,7 +38,7 @@ uint64_t submit_all(const struct kz_entry *entries, unsigned count, bool are_ind
         size_t size = kz_record_encode(&entries[i], record, sizeof(record));
         assert_true(size > 0);
         kz_submit_add(&message,
-                      &(struct kz_command){record, (uint16_t)size, are_independent, NULL});
+                      &(struct kz_command){record, (uint16_t)size, are_independent, NULL, false});
     }
     kz_message_finish(&message, 0);
     return send_request(&writer);

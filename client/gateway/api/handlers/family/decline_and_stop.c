@@ -126,6 +126,7 @@ static void submit_for_family(struct pair *pair)
     bool is_independent = !kz_write_reserve_refusals(call, 2) && !is_in_transfer(call);
     struct kezek_command decline = {sizeof decline, .type = "decline", .code = call->principal.code,
                                     .application = call->numbers[0], .independent = is_independent};
+    kz_write_choose_actor(call, &decline);
     struct kezek_command wish = decline;
 
     wish.type = "wish";

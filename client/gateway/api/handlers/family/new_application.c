@@ -198,7 +198,7 @@ static void submit_with_other_marker(struct kz_call *call)
 /* Returns true if the rules would create an application from COMMAND, as far as the mirror knows.
  * If they would not, the register is not asked: the choice between its refusal and that of the
  * rules would reveal its answer without leaving an application behind. */
-static bool would_create(const struct kz_call *call, const struct kezek_command *command)
+static bool would_create(const struct kz_call *call, struct kezek_command *command)
 {
     const struct kz_view view = kz_call_view(call);
     int64_t last_time = kz_machine_time(view.machine);
@@ -215,6 +215,9 @@ static bool would_create(const struct kz_call *call, const struct kezek_command 
 
     if (kz_call_is_in_ledger(call)) return false;
     memcpy(entry.application.child, call->child, sizeof call->child);
+    kz_write_choose_actor(call, command);
+    entry.actor = command->actor;
+    if (entry.actor != 0) return kz_machine_validate(view.machine, &entry) == KZ_RESULT_OK;
     /* Try no actor, for a ledger that has none, and then each actor of the gateway's key. */
     do {
         entry.actor = actor.number;

@@ -316,6 +316,7 @@ static void try_wish(struct claim *claim)
         .timeout_ms = is_overdue ? OVERDUE_TIMEOUT_MS : 0,
     };
     memcpy(claim->command.request, claim->requests[claim->wish_index], KZ_ID_SIZE);
+    kz_write_choose_actor(call, &claim->command);
     if (kezek_client_submit(client, &claim->command, on_outcome, claim, &error) == KEZEK_OK) return;
     struct kezek_outcome outcome = {.code = error.code, .retry_ms = error.retry_ms};
     memcpy(outcome.text, error.text, sizeof outcome.text);

@@ -89,6 +89,7 @@ static void on_application(struct kz_call *call)
         return;
     }
     kz_resting_application_request_id(call->write.request, rest.request);
+    kz_write_choose_actor(call, &rest);
     if (kezek_client_submit(call->write.client, &rest, on_rest_outcome, call, NULL) != KEZEK_OK)
         reply_unknown(call);
 }
