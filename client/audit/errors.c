@@ -2,6 +2,7 @@
 /* Error reporting for `kezek-audit`, and the mapping of statuses to exit codes. */
 #include "client/audit/audit.h"
 #include "client/audit/verification/verdict.h"
+#include "statemachine/base/utf8.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -9,11 +10,11 @@
 
 void kz_report(const char *format, ...)
 {
+    char text[BUFSIZ];
     va_list arguments;
     va_start(arguments, format);
-    (void)fputs("kezek-audit: ", stderr);
-    (void)vfprintf(stderr, format, arguments);
-    (void)fputc('\n', stderr);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    (void)fprintf(stderr, "kezek-audit: %s\n", kz_utf8_repair(text));
     va_end(arguments);
 }
 

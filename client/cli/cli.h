@@ -7,6 +7,7 @@
 #define KZ_CLI_CLI_H
 
 #include "client/common/json/field_text.h"
+#include "client/common/json/value_parse.h"
 #include "client/common/process/trial_directory.h"
 #include "client/common/protocol/result_fields.h"
 

@@ -5,6 +5,7 @@
 
 #include "client/common/process/version.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/base/utf8.h"
 #include "statemachine/record/date.h"
 
 #include <errno.h>
@@ -20,11 +21,11 @@
 
 int kz_cli_fail(int code, const char *format, ...)
 {
+    char text[BUFSIZ];
     va_list arguments;
     va_start(arguments, format);
-    (void)fprintf(stderr, "%s: ", program_invocation_short_name);
-    (void)vfprintf(stderr, format, arguments);
-    (void)fputc('\n', stderr);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    (void)fprintf(stderr, "%s: %s\n", program_invocation_short_name, kz_utf8_repair(text));
     va_end(arguments);
     return code;
 }

@@ -3,6 +3,8 @@
  * their size. */
 #include "client/lib/client.h"
 
+#include "statemachine/base/utf8.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -54,6 +56,7 @@ enum kezek_code kz_fail(struct kezek_error *error, enum kezek_code code, const c
     error->retry_ms = kz_retry_ms(code);
     (void)vsnprintf(error->text, sizeof error->text, format, arguments);
     va_end(arguments);
+    kz_utf8_repair(error->text);
     return code;
 }
 

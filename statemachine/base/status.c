@@ -2,6 +2,8 @@
 /* The names of the status codes, and the formatting of error messages. */
 #include "statemachine/base/status.h"
 
+#include "statemachine/base/utf8.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -36,5 +38,6 @@ enum kz_status kz_error_set(struct kz_error *error, enum kz_status status, const
     error->status = status;
     (void)vsnprintf(error->text, sizeof error->text, format, arguments);
     va_end(arguments);
+    kz_utf8_repair(error->text);
     return status;
 }

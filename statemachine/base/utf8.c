@@ -3,6 +3,7 @@
 #include "statemachine/base/utf8.h"
 
 #include <stdint.h>
+#include <string.h>
 
 /* Decodes the first character of the SIZE bytes at TEXT and stores its code point in OUT_CODE. SIZE
  * must be positive. Returns the character's size in bytes, or 0 if it is not valid UTF-8. */
@@ -53,4 +54,24 @@ bool kz_utf8_is_text(const char *text, size_t size)
 bool kz_utf8_is_printable(const char *text, size_t size)
 {
     return is_text(text, size, false);
+}
+
+char *kz_utf8_repair(char *text)
+{
+    char *end = text;
+
+    for (const char *next = text; *next != '\0';) {
+        uint32_t code;
+        size_t size = read_character((const uint8_t *)next, strnlen(next, 4), &code);
+        memmove(end, next, size);
+        end += size;
+        next += size;
+        if (size > 0) continue;
+        while ((*++next & 0xc0) == 0x80) {
+        }
+        if (*next != '\0' && strncmp(next, "…", 3) != 0 && strncmp(next, "...", 3) != 0)
+            *end++ = '?';
+    }
+    *end = '\0';
+    return text;
 }

@@ -14,4 +14,8 @@ bool kz_utf8_is_text(const char *text, size_t size);
  * or C1). */
 bool kz_utf8_is_printable(const char *text, size_t size);
 
+/* Makes the message TEXT valid UTF-8 in place, and returns it. An invalid sequence becomes "?",
+ * except at the end or before an ellipsis, where it is a cut character and is removed. */
+char *kz_utf8_repair(char *text);
+
 #endif

@@ -18,6 +18,7 @@
 #include "client/cli/line_input.h"
 #include "client/common/json/application_date_checks.h"
 #include "client/common/json/json_lines.h"
+#include "statemachine/base/utf8.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -275,7 +276,9 @@ int kz_cli_load(const struct cli *cli, const struct subcommand *self)
     if (input.file < 0 || fstat(input.file, &status) != 0)
         return kz_cli_fail(EXIT_USAGE, "%s: %s", load.path, strerror(errno));
 
-    if (is_stdin) load.path = "<stdin>";
+    char name[PATH_MAX];
+    (void)snprintf(name, sizeof name, "%s", is_stdin ? "<stdin>" : load.path);
+    load.path = kz_utf8_repair(name);
     if (S_ISREG(status.st_mode)) load.bytes_total = (uint64_t)status.st_size;
     load.references = json_object();
     load.known = json_object();

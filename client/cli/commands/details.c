@@ -7,7 +7,6 @@
 #include "client/cli/territories/stored_territory.h"
 #include "client/common/json/details_content.h"
 #include "client/common/json/encoding_detection.h"
-#include "client/common/json/value_parse.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/utf8.h"
 

@@ -75,7 +75,7 @@ static int print(const struct cli *cli, const struct kz_restore *operation)
 {
     const struct kz_cluster_bootstrap *bootstrap = &operation->bootstrap;
     json_t *row = json_object();
-    kz_cli_add(row, "directory", json_string(operation->data));
+    kz_cli_add(row, "directory", kz_value_message(operation->data));
     kz_cli_add(row, "founded_at", json_integer((json_int_t)bootstrap->index));
     kz_cli_add(row, "term", json_integer((json_int_t)bootstrap->term));
     kz_cli_add(row, "members", json_integer(bootstrap->members.count));

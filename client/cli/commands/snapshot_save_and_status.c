@@ -46,7 +46,7 @@ static void print_contents(const struct cli *cli, const char *directory,
     json_t *row = json_object();
     uint64_t applied = kz_log_applied_index(log);
 
-    kz_cli_add(row, "directory", json_string(directory));
+    kz_cli_add(row, "directory", kz_value_message(directory));
     kz_cli_add(row, "last_index", json_integer((json_int_t)end->index));
     kz_cli_add(row, "term", json_integer((json_int_t)end->term));
     kz_cli_add(row, "time", kz_cli_time(cli, end->time, 0));

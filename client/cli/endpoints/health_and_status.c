@@ -176,7 +176,7 @@ static json_t *status_row(const struct cli *cli, const struct probe *probe)
             json_object_iter_set_new(row, json_object_key_to_iter(key), json_null());
         kz_cli_add(row, "role", json_string("unreachable"));
     }
-    kz_cli_add(row, "endpoint", json_string(probe->endpoint->address));
+    kz_cli_add(row, "endpoint", kz_value_message(probe->endpoint->address));
     if (cli->format == FORMAT_TABLE) shorten(row);
     return row;
 }
@@ -185,7 +185,7 @@ static json_t *health_row(const struct probe *probe)
 {
     json_t *row = json_object();
 
-    kz_cli_add(row, "endpoint", json_string(probe->endpoint->address));
+    kz_cli_add(row, "endpoint", kz_value_message(probe->endpoint->address));
     kz_cli_add(row, "healthy", json_boolean(probe->passed));
     kz_cli_add(row, "took_ms", json_integer((json_int_t)probe->took_ms));
     kz_cli_add(row, "trouble", probe->passed ? json_null() : json_string(probe->trouble));

@@ -16,7 +16,8 @@
 #include <string.h>
 #include <strings.h>
 
-#define SHOWN_SIZE 48 /* The most bytes of a value that an error shows. */
+#define FILE_SIZE_MAX (64 << 20)
+#define SHOWN_SIZE    48 /* The most bytes of a value that an error shows. */
 /* 2^53. A double represents every integer up to this. */
 #define EXACT_INTEGER_MAX 9007199254740992.0
 
@@ -30,41 +31,35 @@ json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason)
     return json;
 }
 
-/* Writes the message for errno to OUT_REASON. Returns NULL. */
-static json_t *fail_reading(json_error_t *out_reason)
-{
-    *out_reason = (json_error_t){.line = -1, .column = -1};
-    (void)snprintf(out_reason->text, sizeof out_reason->text, "cannot read the file: %s",
-                   strerror(errno));
-    return NULL;
-}
-
 json_t *kz_value_load_file(const char *path, json_error_t *out_reason)
 {
-    size_t size = 0;
-    char *text = NULL;
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return fail_reading(out_reason);
+    char *text = malloc(FILE_SIZE_MAX + 1);
+    FILE *file = text == NULL ? NULL : fopen(path, "re");
+    size_t size = file == NULL ? 0 : fread(text, 1, FILE_SIZE_MAX + 1, file);
+    json_t *json = NULL;
 
-    FILE *memory = open_memstream(&text, &size);
-    char part[4096];
-    bool is_read = memory != NULL;
-    while (is_read && feof(file) == 0) {
-        size_t count = fread(part, 1, sizeof part, file);
-        is_read = ferror(file) == 0 && fwrite(part, 1, count, memory) == count;
+    if (file != NULL && ferror(file) == 0 && size <= FILE_SIZE_MAX) {
+        json = kz_value_load(text, size, out_reason);
+    } else {
+        *out_reason = (json_error_t){.line = -1, .column = -1};
+        (void)snprintf(out_reason->text, sizeof out_reason->text, "cannot read the file: %s",
+                       size > FILE_SIZE_MAX ? "it exceeds the limit of 64 MiB" : strerror(errno));
     }
-    is_read = is_read && fflush(memory) == 0;
-    json_t *json = is_read ? kz_value_load(text, size, out_reason) : fail_reading(out_reason);
-    if (memory != NULL) (void)fclose(memory);
-    (void)fclose(file);
+    if (file != NULL) (void)fclose(file);
     free(text);
     return json;
 }
 
+json_t *kz_value_message(const char *text)
+{
+    char copy[BUFSIZ];
+    (void)snprintf(copy, sizeof copy, "%s", text);
+    return json_string(kz_utf8_repair(copy));
+}
+
 /* ---- Errors ---- */
 
-/* A value to show in an error message. It is truncated at a character boundary if it is too
- * long. */
+/* A value to show in an error message. It is truncated if it is too long. */
 struct shown {
     char text[SHOWN_SIZE + sizeof "…"];
     size_t size;
@@ -81,10 +76,6 @@ static int show_part(const char *bytes, size_t size, void *context)
     shown->size += count;
     if (count == size) return 0;
 
-    /* The last character may be incomplete, so remove it. */
-    while ((shown->text[shown->size - 1] & 0xc0) == 0x80)
-        shown->size--;
-    if ((shown->text[shown->size - 1] & 0xc0) == 0xc0) shown->size--;
     memcpy(shown->text + shown->size, "…", sizeof "…");
     return -1;
 }

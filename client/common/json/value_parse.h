@@ -21,6 +21,9 @@ json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason);
  * returns NULL and describes the problem in OUT_REASON. */
 json_t *kz_value_load_file(const char *path, json_error_t *out_reason);
 
+/* Returns a message or a path as a JSON string, even if it is not valid UTF-8. */
+json_t *kz_value_message(const char *text);
+
 enum kz_status kz_value_number(const char *name, const json_t *value, int64_t min, int64_t max,
                                int64_t *out_number, struct kz_error *error);
 enum kz_status kz_value_enum(const char *name, const json_t *value,

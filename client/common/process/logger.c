@@ -2,10 +2,13 @@
 /* Formats log lines, applies their rate limit, and writes them without blocking. */
 #include "client/common/process/logger.h"
 
+#include "statemachine/base/utf8.h"
+
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -34,11 +37,11 @@ static const char *priority_text(enum kz_logger_level level)
     return status.st_dev == device && status.st_ino == inode ? priorities[level] : "";
 }
 
-static void write_line(char *line, size_t size)
+static void write_line(char *line)
 {
     struct pollfd writable = {.fd = STDERR_FILENO, .events = POLLOUT};
+    size_t size = strlen(kz_utf8_repair(line));
 
-    if (size > LINE_SIZE - 1) size = LINE_SIZE - 1;
     for (size_t i = 0; i < size; i++)
         if (line[i] == '\n' || line[i] == '\r') line[i] = ' ';
     line[size] = '\n';
@@ -74,8 +77,7 @@ write_event(enum kz_logger_level level, unsigned lines_max, const char *format, 
     strftime(time, sizeof time, "%Y-%m-%dT%H:%M:%S", gmtime_r(&now.tv_sec, &parts));
     size_t size = (size_t)snprintf(line, LINE_SIZE, "%s%s.%03ldZ %s ", priority_text(level), time,
                                    now.tv_nsec / 1000000, levels[level]);
-    int rest = vsnprintf(line + size, LINE_SIZE - size, format, arguments);
-    if (rest > 0) write_line(line, size + (size_t)rest);
+    if (vsnprintf(line + size, LINE_SIZE - size, format, arguments) > 0) write_line(line);
 }
 
 void kz_logger_write(enum kz_logger_level level, const char *format, ...)

@@ -15,6 +15,7 @@
 #include "node/core/peers/round_trip.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
+#include "statemachine/base/utf8.h"
 #include "statemachine/record/date.h"
 
 #include <stdarg.h>
@@ -78,6 +79,7 @@ __attribute__((format(printf, 2, 3))) static void append_text(struct kz_health *
     va_start(arguments, format);
     vsnprintf(health->text + used, sizeof(health->text) - used, format, arguments);
     va_end(arguments);
+    kz_utf8_repair(health->text);
 }
 
 static void describe_startup(const struct kz_core *core, struct kz_health *out)

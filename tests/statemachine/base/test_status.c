@@ -38,12 +38,29 @@ static void a_sentence_that_is_too_long_is_cut(void **state)
     assert_int_equal(strlen(error.text), sizeof error.text - 1);
 }
 
+static void a_sentence_is_valid_utf8(void **state)
+{
+    (void)state;
+    struct kz_error error;
+
+    for (int size = 1; size < 4; size++) {
+        (void)kz_error_set(&error, KZ_IO, "a%.*s… b%.*s... c%.*s d%.*s", size, "😀", size, "😀", size,
+                           "😀", size, "😀");
+        assert_string_equal(error.text, "a… b... c? d");
+        (void)kz_error_set(&error, KZ_IO, "%*s😀", (int)sizeof error.text - 1 - size, "");
+        assert_int_equal(strlen(error.text), sizeof error.text - 1 - (size_t)size);
+    }
+    (void)kz_error_set(&error, KZ_IO, "cannot open %s.txt or қала", "\xc0\xeb\xec\xe0");
+    assert_string_equal(error.text, "cannot open ????.txt or қала");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_status_has_a_name_of_its_own),
         cmocka_unit_test(an_error_carries_its_status_and_sentence),
         cmocka_unit_test(a_sentence_that_is_too_long_is_cut),
+        cmocka_unit_test(a_sentence_is_valid_utf8),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

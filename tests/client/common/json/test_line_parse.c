@@ -427,7 +427,7 @@ static void a_long_value_is_cut_at_a_character(void **state)
                            "\"қққққққққққққққққққққққққққққққққққққққққққққ\":1}"),
                      KZ_MALFORMED);
     assert_string_equal(error.text,
-                        "\"қққққққққққққққққққққққ…\" is not a field of an entry of type "
+                        "\"ққққққққққққққққққққққққ…\" is not a field of an entry of type "
                         "\"barrier\"");
 }
 
