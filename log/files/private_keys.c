@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #define HEAD_SIZE 16384 /* Enough for a key that follows a chain of certificates. */
@@ -54,4 +55,20 @@ enum kz_status kz_private_keys_protect(const char *path, struct kz_error *error)
                          "%s has a private key, and was not replaced; choose another name", path);
     explicit_bzero(head, sizeof head);
     return status;
+}
+
+enum kz_status kz_private_keys_check_mode(const char *path, struct kz_error *error)
+{
+    struct stat file;
+    struct statvfs mount;
+
+    if (stat(path, &file) != 0) return kz_file_fail("read", path, error);
+    if ((file.st_mode & (file.st_uid == 0 ? 037 : 077)) == 0) return KZ_OK;
+    bool is_read_only = statvfs(path, &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0;
+    bool can_chmod = !is_read_only && (geteuid() == 0 || geteuid() == file.st_uid);
+    return kz_error_set(
+        error, KZ_USAGE, "other users can read the key %s (mode %04o). If nobody has read it, %s%s",
+        path, file.st_mode & 07777,
+        can_chmod ? "run: chmod 600 " : "give it to root and this program's group with mode 0440",
+        can_chmod ? path : " (in Kubernetes, set fsGroup and defaultMode)");
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The check that keeps an output from replacing a private key. */
+/* Checks that keep a private key from being replaced, or read by other users. */
 #ifndef KZ_FILES_PRIVATE_KEYS_H
 #define KZ_FILES_PRIVATE_KEYS_H
 
@@ -10,5 +10,9 @@
  * name comes from a user. A pipe or a device is not opened, and passes.
  * Errors: KZ_USAGE if the file has a key, or cannot be read; KZ_IO. */
 enum kz_status kz_private_keys_protect(const char *path, struct kz_error *error);
+
+/* Checks that only its owner can access the key at PATH. If that is root, its group may also read
+ * it, as with a mounted secret. Errors: KZ_USAGE, KZ_IO. */
+enum kz_status kz_private_keys_check_mode(const char *path, struct kz_error *error);
 
 #endif

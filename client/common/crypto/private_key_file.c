@@ -4,6 +4,7 @@
 
 #include "log/files/atomic_file.h"
 #include "log/files/file_io.h"
+#include "log/files/private_keys.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -21,8 +22,7 @@ bool kz_crypto_is_available(void)
     return OSSL_LIB_CTX_get0_global_default() != NULL;
 }
 
-static enum kz_status check_file(int file, const char *path, mode_t *out_mode,
-                                 struct kz_error *error)
+static enum kz_status check_file(int file, const char *path, struct kz_error *error)
 {
     struct stat info;
 
@@ -32,13 +32,12 @@ static enum kz_status check_file(int file, const char *path, mode_t *out_mode,
     if (!S_ISREG(info.st_mode)) {
         return kz_error_set(error, KZ_MALFORMED, "the key %s is not a regular file", path);
     }
-    *out_mode = info.st_mode & 07777;
     return KZ_OK;
 }
 
-/* Reads the whole file into TEXT, and its permission bits into OUT_MODE. */
+/* Reads the whole file into TEXT. */
 static enum kz_status read_file(const char *path, char text[static FILE_SIZE_MAX], size_t *out_size,
-                                mode_t *out_mode, struct kz_error *error)
+                                struct kz_error *error)
 {
     int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (file < 0 && errno == ENOENT) {
@@ -46,10 +45,11 @@ static enum kz_status read_file(const char *path, char text[static FILE_SIZE_MAX
     }
     if (file < 0) {
         return kz_error_set(error, KZ_IO, "cannot read the key %s: %s%s", path, strerror(errno),
-                            errno == EACCES ? ". It must belong to the user who runs this program"
+                            errno == EACCES ? ". It must belong to the user who runs this program, "
+                                              "or to root and that user's group with mode 0440"
                                             : "");
     }
-    enum kz_status status = check_file(file, path, out_mode, error);
+    enum kz_status status = check_file(file, path, error);
     if (status == KZ_OK)
         status = kz_file_read_at(file, path, 0, FILE_SIZE_MAX, text, out_size, error);
     close(file);
@@ -68,9 +68,8 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
 {
     char text[FILE_SIZE_MAX];
     size_t size = 0;
-    mode_t mode = 0;
 
-    enum kz_status status = read_file(path, text, &size, &mode, error);
+    enum kz_status status = read_file(path, text, &size, error);
     if (status != KZ_OK) return status;
 
     BIO *memory = kz_crypto_is_available() ? BIO_new_mem_buf(text, (int)size) : NULL;
@@ -92,13 +91,11 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
                             "file. If this file was your key, move it away to get a new one",
                             path, kind->name);
     }
-    if ((mode & 077) != 0) { /* Checked after parsing, so only real keys get this error. */
+    /* The mode is checked after parsing, so only real keys get this error. */
+    status = kz_private_keys_check_mode(path, error);
+    if (status != KZ_OK) {
         EVP_PKEY_free(pair);
-        return kz_error_set(
-            error, KZ_USAGE,
-            "other users can read the key %s (mode %04o). If nobody has read it, run: chmod "
-            "600 %s",
-            path, mode, path);
+        return status;
     }
     *out_pair = pair;
     return KZ_OK;

@@ -4,6 +4,7 @@
 
 #include "log/files/atomic_file.h"
 #include "log/files/directory.h"
+#include "log/files/private_keys.h"
 #include "statemachine/base/hex.h"
 
 #include <errno.h>
@@ -99,8 +100,9 @@ static enum kz_status fail_owner(const char *path, struct kz_error *error)
     const struct passwd *user = getpwuid(geteuid());
 
     return kz_error_set(error, KZ_USAGE,
-                        "%s has the wrong owner or mode; run: chown %s %s && chmod 600 %s", path,
-                        user == NULL ? "USER" : user->pw_name, path, path);
+                        "%s has the wrong owner or mode; run: chown %s %s && chmod 600 %s, or "
+                        "mount it for root and that user's group with mode 0440",
+                        path, user == NULL ? "USER" : user->pw_name, path, path);
 }
 
 static enum kz_status fail_open(const char *path, struct kz_error *error)
@@ -117,17 +119,6 @@ static enum kz_status fail_open(const char *path, struct kz_error *error)
                         strerror(code));
 }
 
-static enum kz_status check_permissions(FILE *stream, const char *path, struct kz_error *error)
-{
-    struct stat attributes;
-
-    if (fstat(fileno(stream), &attributes) != 0) return kz_file_fail("read", path, error);
-    if ((attributes.st_mode & 077) == 0) return KZ_OK;
-    if (geteuid() != 0 && attributes.st_uid != geteuid()) return fail_owner(path, error);
-    return kz_error_set(error, KZ_USAGE,
-                        "the mode of %s gives other users access; run: chmod 600 %s", path, path);
-}
-
 enum kz_status kz_key_file_read(const char *path, struct kz_key_file *out_file,
                                 struct kz_error *error)
 {
@@ -137,7 +128,7 @@ enum kz_status kz_key_file_read(const char *path, struct kz_key_file *out_file,
 
     enum kz_status status = read_lines(stream, path, out_file, error);
     /* Permissions are checked last, so that chmod is suggested only for a real key file. */
-    if (status == KZ_OK) status = check_permissions(stream, path, error);
+    if (status == KZ_OK) status = kz_private_keys_check_mode(path, error);
     (void)fclose(stream);
     if (status != KZ_OK) memset(out_file, 0, sizeof *out_file);
     return status;

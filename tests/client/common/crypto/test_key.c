@@ -132,7 +132,7 @@ static void files_without_a_good_key_are_refused_with_a_sentence(void **state)
         enum kz_status status;
         const char *part;
     } CASES[] = {
-        {PRIVATE_KEY, 0640, KZ_USAGE, "chmod 600 /tmp/kezek-test-key-"},
+        {PRIVATE_KEY, 0660, KZ_USAGE, "chmod 600 /tmp/kezek-test-key-"},
         {PRIVATE_KEY, 0604, KZ_USAGE, "other users can read the key /tmp/"},
         {"", 0600, KZ_MALFORMED, "has no Ed25519 key"},
         {"root:x:0:0:root:/root:/bin/bash\n", 0644, KZ_MALFORMED, "has no Ed25519 key"},
