@@ -43,11 +43,11 @@ static void evict(struct kz_http_server *server, enum kz_http_resource resource,
 
 void kz_http_enforce_limits(struct kz_http_server *server)
 {
-    while (server->metrics.open - server->metrics.listeners > KZ_HTTP_CONNECTIONS_MAX)
+    while (server->metrics.open - server->metrics.listeners > server->options.connections_max)
         evict(server, RESOURCE_CONNECTIONS,
               "the gateway has reached its limit on open connections, and this address has most of "
               "them");
-    while (server->metrics.listeners > KZ_HTTP_LISTENERS_MAX)
+    while (server->metrics.listeners > server->options.listeners_max)
         evict(server, RESOURCE_STREAMS,
               "the gateway has reached its limit on event streams, and this address has most of "
               "them");
@@ -88,7 +88,7 @@ enum kz_stream_admission kz_exchange_admit_stream(struct kz_exchange *exchange)
             exchange, "the event streams of this address have reached connections-per-address");
         return KZ_STREAM_ADDRESS_FULL;
     }
-    if (streams->total < KZ_HTTP_LISTENERS_MAX) return KZ_STREAM_ADMITTED;
+    if (streams->total < server->options.listeners_max) return KZ_STREAM_ADMITTED;
     if (kz_shares_victim(streams)->holder->amount <= held + 1) return KZ_STREAM_FULL;
     return KZ_STREAM_ADMITTED;
 }

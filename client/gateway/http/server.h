@@ -43,6 +43,7 @@ struct kz_http_options {
     /* The limit on the connections of a direct client, and on the streams of an address behind a
      * trusted proxy. With 0, the first has its default and the second does not apply. */
     uint16_t connections_per_address_max;
+    uint32_t connections_max, listeners_max; /* See KZ_HTTP_CONNECTIONS_MAX. */
     void *context;
     /* Called once for each request, as soon as it is complete. It must be cheap. */
     struct kz_request_priority (*classify)(void *context, const struct kz_exchange *exchange);

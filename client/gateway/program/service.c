@@ -39,10 +39,12 @@
 
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 
 #define GRACE_MS    10000 /* After this time, a shutdown closes the connections of slow clients. */
 #define DEADLINE_MS 40000 /* After this time, it no longer waits for handlers either. */
+#define FILES       256   /* Descriptors for everything except HTTP clients. */
 
 struct service {
     const struct kz_gateway_options *options;
@@ -246,10 +248,30 @@ static void open_local_services(struct kz_gateway *gateway,
     }
 }
 
+/* Raises the limit on open files to its maximum, and fits the capacity of HTTP into it. */
+static void set_capacity(struct kz_http_options *http)
+{
+    const uint32_t wanted = KZ_HTTP_CONNECTIONS_MAX + KZ_HTTP_LISTENERS_MAX + FILES;
+    struct rlimit limit = {wanted, wanted};
+
+    (void)getrlimit(RLIMIT_NOFILE, &limit);
+    limit.rlim_cur = limit.rlim_max;
+    if (setrlimit(RLIMIT_NOFILE, &limit) != 0) (void)getrlimit(RLIMIT_NOFILE, &limit);
+    uint32_t files = (uint32_t)MIN(limit.rlim_cur, wanted);
+    uint32_t sockets = files - MIN(files / 2, FILES);
+    http->listeners_max = MIN(sockets / 2, KZ_HTTP_LISTENERS_MAX);
+    http->connections_max = sockets - http->listeners_max;
+    if (files == wanted) return;
+    kz_logger_write(KZ_LEVEL_WARNING,
+                    "few_descriptors limit=%u wanted=%u connections=%u streams=%u help=raise the "
+                    "limit on open files with LimitNOFILE or ulimit -n",
+                    files, wanted, http->connections_max, http->listeners_max);
+}
+
 static bool listen_for_browsers(struct service *service)
 {
     struct kz_gateway *gateway = &service->gateway;
-    const struct kz_http_options http = {
+    struct kz_http_options http = {
         .loop = &service->loop,
         .origins = service->options->origins,
         .trusted_proxies = &service->options->trusted_proxies,
@@ -260,6 +282,7 @@ static bool listen_for_browsers(struct service *service)
         .on_refused = kz_router_refuse,
     };
 
+    set_capacity(&http);
     kz_calls_open(gateway);
     gateway->server = kz_http_server_create(&http);
     int failed = kz_http_server_listen(gateway->server,
@@ -273,17 +296,6 @@ static bool listen_for_browsers(struct service *service)
                     service->options->listen.text, uv_strerror(failed),
                     failed == UV_EADDRINUSE ? "; choose another port with --listen" : "");
     return false;
-}
-
-/* Raises the limit on open files to its maximum. The usual default of 1,024 is too low for the
- * number of connections. */
-static void raise_file_limit(void)
-{
-    struct rlimit limit;
-
-    if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-    limit.rlim_cur = limit.rlim_max;
-    (void)setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 static void watch_signals(struct service *service)
@@ -349,7 +361,6 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->population = kz_population_create(&service.loop, gateway->limits, options);
     gateway->whatif = kz_whatif_launcher_create(&service.loop, options->data);
     watch_signals(&service);
-    raise_file_limit();
     if (!read_files(&service) || !open_cluster(&service)) return 1;
     gateway->clock = kz_cluster_clock_open(&service.loop, kezek_uv_client(gateway->kezek));
     open_local_services(gateway, options);

@@ -135,6 +135,18 @@ class Streams(unittest.TestCase):
         responses += town.send_together([command(family, "claim", {"kindergartens": [1]}) for family in town.families])
         self.assertEqual(count_statuses(responses), {200: 4 * 300})
 
+    def test_a_gateway_with_few_descriptors_lowers_its_capacity(self):
+        town = self.enterContext(CrowdedTown(1))
+        command, log = town.processes["gateway"].args, town.directory / "gateway.log"
+        town.stop("gateway")
+        town.processes["gateway"] = portal.crashes.start("gateway", ["prlimit", "--nofile=100:256", *command], log)
+        town.wait_for(lambda: b"ready" in town.state())
+        statuses = [town.open().send(encode(EVENTS, None, CROWD)).read().status for _ in range(300)]
+        self.assertEqual(statuses, [200] * 64 + [503] * 236)
+        self.assertEqual(town.send(encode("/readyz")).status, 200)
+        self.assertEqual(town.send(application(1, NEIGHBOUR)).status, 201)
+        self.assertIn("few_descriptors limit=256 wanted=15256 connections=64 streams=64", log.read_text())
+
     def test_a_newcomer_displaces_the_oldest_stream_of_the_address_that_has_most(self):
         town, streams = self.enterContext(CrowdedTown(1)), []
         for address in [NEIGHBOUR] + [CROWD] * (portal.LISTENERS_MAX - 1):
