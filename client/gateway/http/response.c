@@ -88,7 +88,7 @@ char *kz_http_response_write(const struct kz_http_response *response, const char
 {
     char *bytes = kz_alloc_resize(NULL, head_capacity(response) + response->size);
     size_t size = write_head(bytes, response, extra_headers);
-    const char *connection = closes ? "Connection: close\r\n" : "";
+    const char *connection = closes ? "Connection: close\r\n" : "Connection: keep-alive\r\n";
 
     if (response->status == 304 || response->status == 204) {
         size += (size_t)sprintf(bytes + size, "%s\r\n", connection);

@@ -17,9 +17,9 @@ struct kz_http_response {
 /* Both functions serialize RESPONSE into an allocated buffer. They return the buffer, and write its
  * size to OUT_SIZE. EXTRA_HEADERS are further header lines, each ending with CR LF.
  *
- * kz_http_response_write() writes a complete response. If CLOSES is true, it adds the header
- * "Connection: close". If IS_HEAD is true (for a HEAD request), it omits the body but keeps the
- * Content-Length.
+ * kz_http_response_write() writes a complete response. CLOSES selects the header "Connection",
+ * which an HTTP/1.0 client also needs for keep-alive. If IS_HEAD is true (for a HEAD request), it
+ * omits the body but keeps the Content-Length.
  *
  * kz_http_response_write_stream() writes only the status line and the headers, without a
  * Content-Length.

@@ -99,6 +99,11 @@ class Http(unittest.TestCase):
         """What HTTP allows and browsers do not do."""
         answer = self.send(town, "GET /readyz HTTP/1.0\r\n\r\n")  # a proxy's health check
         self.assertTrue(answer.startswith(b"HTTP/1.1 200 "), answer)
+        # An HTTP/1.0 client waits for the end of the connection, unless the response confirms keep-alive.
+        paths = "/livez", "/api/v1/unknown", "/api/v1/events"
+        answer = self.send(town, "".join(f"HEAD {path} HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n" for path in paths))
+        headers = [line for line in answer.splitlines() if line.startswith(b"Connection:")]
+        self.assertEqual(headers, [b"Connection: keep-alive"] * 2 + [b"Connection: close"])
         answer = self.send(town, HEAD.format("HEAD /api/v1/events?territory=1") + "\r\n")
         self.assertRegex(answer, rb"(?s)^HTTP/1.1 200 .*\r\nContent-Type: text/event-stream\r\n.*\r\n\r\n$")
         two = CHUNKS + '1\r\n{\r\n1;x=y\r\n}\r\n0\r\n\r\n' + HEAD.format("GET /livez") + "Connection: close\r\n\r\n"
