@@ -68,6 +68,13 @@ class NumberRanges(unittest.TestCase):
                 with self.subTest(target(value)):
                     self.assertIn(self.status_of(target(value)), (400, 404))
 
+    def test_a_preview_refuses_a_time_before_2000(self):
+        target = "/api/v1/territories/1/joining?kind=ordinary&category=general&birth_year=2022&"
+        for time in "applied_ms=2", "applied_ms=1700000000", "date=1970-01-01", "date=1999-12-31":
+            self.assertEqual(self.status_of(target + time), 400, time)
+        for time in "date=2000-01-01", "applied_ms=946666800000":  # Both are midnight at UTC+5.
+            self.assertEqual(self.status_of(target + time), 200, time)
+
     def test_a_member_of_a_body_that_overflows_is_refused(self):
         requests = [application(1, territory=2**32 + 1), application(2, birth_year=2**16 + 2022)]
         requests += [command(self.town.families[0], name, {"kindergartens": [2**32 + 1]}) for name in ("wish", "claim")]

@@ -79,6 +79,7 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
     uint32_t back = 0;
     uint32_t forward = 0;
     int32_t minutes = 0;
+    char date[KZ_DATE_TEXT_SIZE];
 
     if (!kz_local_read(view, queue.territory, &local)) return NULL;
     if (kz_machine_calling(view->machine, queue, &before)) {
@@ -100,8 +101,8 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
         position = kz_calling_position(&after, to.set, to.rank);
         count_moved(&before, &from, &after, &to, &back, &forward);
     }
-    int32_t date = kz_date_at(joining->time, local.territory.utc_offset_minutes, &minutes);
-    return json_pack("{sI so sI sI sI}", "index", (json_int_t)kz_machine_applied(view->machine),
-                     "date", kz_json_date(date), "position", (json_int_t)position, "back",
-                     (json_int_t)back, "forward", (json_int_t)forward);
+    kz_date_format(kz_date_at(joining->time, local.territory.utc_offset_minutes, &minutes), date);
+    return json_pack("{sI ss sI sI sI}", "index", (json_int_t)kz_machine_applied(view->machine),
+                     "date", date, "position", (json_int_t)position, "back", (json_int_t)back,
+                     "forward", (json_int_t)forward);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers that help a family or a clerk to decide before anything is written: the position that an
  * application would get with a given date, category and queue, and the demand in a queue. */
+#include "client/common/json/application_date_checks.h"
 #include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/views/queues/demand.h"
@@ -34,12 +35,12 @@ static bool read_time(const struct kz_call *call, const struct kz_view *view,
     joining->time = -1;
     if (!kz_http_query_number(call->request->query, "applied_ms", 0, INT64_MAX, &joining->time))
         return false;
-    if (joining->time >= 0) return true;
+    if (joining->time >= 0) return kz_date_check(joining->time, 0, NULL) == KZ_OK;
     if (!kz_http_request_field(call->request, "date", text, sizeof text)) {
         joining->time = joining->moving.applied_at;
         return joining->moving.number != 0;
     }
-    if (!kz_date_parse(text, strlen(text), &date)) return false;
+    if (!kz_date_parse(text, strlen(text), &date) || date < KZ_DATE_MIN) return false;
     if (kz_local_read(view, joining->queue.territory, &local))
         joining->time = kz_local_time(&local, date, 0);
     return true;
@@ -71,7 +72,7 @@ void kz_get_joining(struct kz_call *call)
         kz_reply_error(
             call, "invalid",
             "date: must be a date such as 2020-05-05; or give applied_ms in milliseconds "
-            "since 1970 UTC");
+            "since 1970 UTC. Neither may be before the year 2000");
     } else {
         joining.queue.birth_year = (uint16_t)birth_year;
         kz_reply(call, 200, kz_view_joining(&view, &joining));
