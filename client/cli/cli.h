@@ -420,6 +420,9 @@ struct row_builder {
     json_t *rows;
 };
 
+/* Warns, in every format, that entries were applied between two pages of LIST. */
+void kz_cli_warn_of_change(const char *list);
+
 /* Appends a row with the fields NAMES of SOURCE (see kz_cli_add_fields()), and returns it. */
 json_t *kz_cli_add_row(struct row_builder *builder, enum kz_item item, const void *source,
                        const char *names);

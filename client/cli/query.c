@@ -55,6 +55,13 @@ json_t *kz_cli_add_row(struct row_builder *builder, enum kz_item item, const voi
     return json_array_append_new(builder->rows, row) == 0 ? row : NULL;
 }
 
+void kz_cli_warn_of_change(const char *list)
+{
+    (void)fprintf(
+        stderr, "the %s changed while it was read: an application may be missing or listed twice\n",
+        list);
+}
+
 int kz_cli_query(const struct cli *cli, struct kezek_question *question,
                  void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
                  struct row_builder *builder, bool is_single, const char *what)
@@ -66,9 +73,11 @@ int kz_cli_query(const struct cli *cli, struct kezek_question *question,
     builder->rows = json_array();
     question->freshness = kz_cli_freshness(cli);
     const struct kezek_answer *answer;
+    uint64_t as_of = 0;
     do {
         answer = kezek_ask(connection, question);
         if (answer->code != KEZEK_OK) break;
+        if (as_of == 0) as_of = answer->applied;
         add(builder, answer);
         question->first = answer->next;
     } while (answer->next != 0);
@@ -76,6 +85,9 @@ int kz_cli_query(const struct cli *cli, struct kezek_question *question,
     int code;
     if (answer->code == KEZEK_OK) {
         code = print(builder, is_single);
+        /* In the other lists, an item never moves to another page. */
+        if (question->what == KEZEK_ASK_CHILDREN && answer->applied != as_of)
+            kz_cli_warn_of_change("ledger");
     } else if (answer->code == KEZEK_NOT_FOUND) {
         code = kz_cli_fail(EXIT_NOT_FOUND, "there is no %s", what);
     } else {
@@ -102,6 +114,8 @@ int kz_cli_query_in_territory(const struct cli *cli, const struct subcommand *se
         return kz_cli_fail_usage(self);
     if (!kz_cli_number_value(cli, "territory", 1, UINT32_MAX, &number)) return EXIT_USAGE;
     question.territory = (uint32_t)number;
+    /* A node sends these lists whole. In pages, rows could be skipped. */
+    if (what == KEZEK_ASK_PLACES || what == KEZEK_ASK_BULLETINS) question.count = 0;
     (void)snprintf(name, sizeof name, "territory %u", question.territory);
     return kz_cli_query(cli, &question, add, builder, is_single, name);
 }

@@ -21,7 +21,7 @@ static int print(const struct cli *cli, const struct actors *actors,
         (void)json_array_append_new(rows, row);
     }
     int code = kz_cli_print(cli, rows, false);
-    if (actors->count == 0 && !kz_cli_is_json(cli)) {
+    if (actors->count == 0) {
         (void)fputs("there are no actors yet; until the first administrator is registered, any "
                     "client on the leader's machine may write\n",
                     stderr);

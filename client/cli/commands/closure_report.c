@@ -24,6 +24,8 @@ struct closure_survey {
     struct kz_affected_group attending;
     struct kz_affected_group movers; /* They attend another kindergarten, and wish for this one. */
     struct kezek_error error;        /* The first failure. Its text is empty if there was none. */
+    uint64_t as_of;
+    bool has_changed;
 };
 
 static bool succeeded(struct closure_survey *survey, const struct kezek_answer *answer)
@@ -32,6 +34,13 @@ static bool succeeded(struct closure_survey *survey, const struct kezek_answer *
         (void)snprintf(survey->error.text, sizeof survey->error.text, "%s",
                        answer->text[0] != '\0' ? answer->text : "a query failed");
     return survey->error.text[0] == '\0';
+}
+
+/* Records whether entries were applied since a list's first page. */
+static void note_page(struct closure_survey *survey, uint32_t first, uint64_t applied)
+{
+    if (first == 1) survey->as_of = applied;
+    survey->has_changed |= applied != survey->as_of;
 }
 
 static void read_open_kindergartens(struct closure_survey *survey)
@@ -114,6 +123,7 @@ static void examine_queue(struct closure_survey *survey, uint16_t birth_year, co
          question.first += count) {
         const struct kezek_answer *answer = kezek_ask(survey->connection, &question);
         if (!succeeded(survey, answer)) return;
+        note_page(survey, question.first, answer->applied);
         count = answer->queue->count;
         for (uint32_t i = 0; i < count; i++)
             numbers[i] = answer->queue->numbers[i];
@@ -161,6 +171,7 @@ static void read_children(struct closure_survey *survey, const char *name,
     while (question.first != 0 && survey->error.text[0] == '\0') {
         const struct kezek_answer *answer = kezek_ask(survey->connection, &question);
         if (answer->code == KEZEK_PROTOCOL || !succeeded(survey, answer)) return;
+        note_page(survey, question.first, answer->applied);
         for (uint32_t i = 0; i < answer->count; i++)
             add(group, answer->children[i].application);
         question.first = answer->next;
@@ -249,4 +260,5 @@ void kz_closure_report(struct kezek_connection *connection, const struct kz_clos
                 &survey.stranded);
     print_group("children who are referred to it and can still be enrolled", &survey.referred);
     print_enrolled(&survey, closure);
+    if (survey.has_changed) kz_cli_warn_of_change("ledger");
 }

@@ -3,12 +3,14 @@
 #include "client/cli/cli.h"
 
 #include "client/cli/territories/stored_territory.h"
+#include "client/common/protocol/messages.h"
 
 #include <stdio.h>
 
 #define TIMEOUT_MS  10000
 #define TABLE_COUNT 100  /* The default number of applications that a table shows. */
 #define PAGE_COUNT  4096 /* The number of applications that one query requests. */
+#define READS_MAX   3    /* How often a queue is read if it changes between two pages. */
 
 /* ---- queue ---- */
 
@@ -83,7 +85,7 @@ static void print_queue(const struct cli *cli, const struct listing *listing)
     (void)kz_cli_print(cli, json_incref(listing->members), false);
 }
 
-/* Prints notes on standard error if the listing is empty, truncated or possibly inconsistent. */
+/* Prints notes on standard error if the listing is empty or truncated. */
 static void print_notes(const struct cli *cli, const struct listing *listing, uint64_t first,
                         bool is_truncated)
 {
@@ -99,11 +101,6 @@ static void print_notes(const struct cli *cli, const struct listing *listing, ui
     } else if (is_truncated && last < waiting) {
         (void)fprintf(stderr, "%llu more are waiting; to see them, add --count %u\n",
                       (unsigned long long)(waiting - last), waiting);
-    }
-    if (listing->changed) {
-        (void)fputs(
-            "the queue changed while it was read: an application may be missing or listed twice\n",
-            stderr);
     }
 }
 
@@ -130,17 +127,23 @@ int kz_cli_queue(const struct cli *cli, const struct subcommand *self)
                                       .freshness = kz_cli_freshness(cli),
                                       .territory = (uint32_t)territory,
                                       .birth_year = (uint16_t)birth_year,
-                                      .kind = kz_cli_value(cli, "kind"),
-                                      .first = (uint32_t)first};
+                                      .kind = kz_cli_value(cli, "kind")};
     struct kezek_connection *connection = kz_cli_connect(cli, cli->local, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
 
-    struct listing listing = {.members = json_array()};
-    int code = read_queue(connection, &question, (uint32_t)count, &listing);
+    struct listing listing = {.changed = true};
+    int code = EXIT_OK;
+    for (int i = 0; i < READS_MAX && code == EXIT_OK && listing.changed; i++) {
+        json_decref(listing.members);
+        listing = (struct listing){.members = json_array()};
+        question.first = (uint32_t)first;
+        code = read_queue(connection, &question, (uint32_t)count, &listing);
+    }
     kezek_disconnect(connection);
     if (code == EXIT_OK) {
         print_queue(cli, &listing);
         print_notes(cli, &listing, first, is_truncated);
+        if (listing.changed) kz_cli_warn_of_change("queue");
     }
     json_decref(listing.members);
     return code;
@@ -175,6 +178,13 @@ int kz_cli_queue_list(const struct cli *cli, const struct subcommand *self)
 
 /* ---- bulletins, places ---- */
 
+/* A node cuts these lists at the end of a frame. */
+static void warn_if_cut(enum kz_item item, uint32_t count)
+{
+    if (count * kz_item_size_max(item, KZ_PROTOCOL_VERSION) > KZ_NODE_FRAME_SIZE_MAX - 100)
+        (void)fprintf(stderr, "the list may be incomplete: a node sends only %u rows\n", count);
+}
+
 static void add_bulletins(struct row_builder *builder, const struct kezek_answer *answer)
 {
     for (uint32_t i = 0; i < answer->count; i++) {
@@ -183,6 +193,7 @@ static void add_bulletins(struct row_builder *builder, const struct kezek_answer
                                      "index:bulletin birth_year kind in_priority:state …");
         kz_cli_add(row, "state", json_string(bulletin->in_priority ? "priority" : "published"));
     }
+    warn_if_cut(KZ_ITEM_BULLETIN, answer->count);
 }
 
 static void add_places(struct row_builder *builder, const struct kezek_answer *answer)
@@ -190,6 +201,7 @@ static void add_places(struct row_builder *builder, const struct kezek_answer *a
     for (uint32_t i = 0; i < answer->count; i++) {
         kz_cli_add_row(builder, KZ_ITEM_PLACES, &answer->places[i], "…");
     }
+    warn_if_cut(KZ_ITEM_PLACES, answer->count);
 }
 
 int kz_cli_bulletins(const struct cli *cli, const struct subcommand *self)

@@ -43,9 +43,9 @@ def applied(index: int, word: str = "ok") -> bytes:
     return result(APPLIED, word, index, time=TIME)
 
 
-def answer(what: int, content: bytes | None, code: int = APPLIED, reason: int = 0) -> bytes:
+def answer(what: int, content: bytes | None, code: int = APPLIED, reason: int = 0, as_of: int = AS_OF) -> bytes:
     """The body of an ANSWER; CONTENT None: there is no such thing."""
-    return struct.pack("<BBBBIQq", code, what, reason, content is not None, 0, AS_OF, TIME) + (content or b"")
+    return struct.pack("<BBBBIQq", code, what, reason, content is not None, 0, as_of, TIME) + (content or b"")
 
 
 def changed(code: int = APPLIED, word: str = "ok", reason: int = 0, index: int = 0, leader: int = 1, sentence: str = "") -> bytes:
@@ -70,6 +70,7 @@ class FakeNode:
         self.actor = self.role = 0  # who the client is by the ledger; 0: there are no actors
         self.answers: list[bytes] = []  # of the next commands; when they are used up: applied, one index after the other
         self.next_index = 100
+        self.as_of = AS_OF  # The applied index that answers report.
         self.contents = {STATUS: status()}  # by question: the answer's bytes, or a function of the question's; None: not found
         self.entries: dict[int, bytes] = {}  # index → what ENTRIES holds for it
         self.greeting = b""  # said before anything was asked
@@ -150,7 +151,8 @@ class FakeNode:
                 self.queries.append((what, local, body[4:]))
             connection.is_new = False
             content = self.contents.get(what)
-            connection.send(ANSWER, tag, answer(what, render(content(body[4:]) if callable(content) else content, self.version)))
+            rendered = render(content(body[4:]) if callable(content) else content, self.version)
+            connection.send(ANSWER, tag, answer(what, rendered, as_of=self.as_of))
         elif kind == CHANGE:
             self._change(connection, tag, body)
         elif kind == WATCH:

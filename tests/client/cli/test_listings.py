@@ -3,11 +3,16 @@
 """`kezek` lists what it can set."""
 import json
 import re
+import struct
 import unittest
 
+import fake_node as fake
 from cli_case import Case, LiveCase
 
-CALENDAR = 16
+CHILDREN, CALENDAR = 13, 16
+FORMATS = "table", "simple", "json", "jsonl"
+WHOLE_LISTS = [("places", fake.PLACES, fake.places(1, False, 0, 1)),
+               ("bulletins", fake.BULLETINS, fake.bulletin(9, False, 0))]
 
 
 class Listings(LiveCase):
@@ -43,6 +48,74 @@ class Listings(LiveCase):
     def test_clocks_that_need_no_confirmation_are_not_called_accepted(self):
         done = self.kezek("clock", "accept", "-o", "table")
         self.assertEqual((done.stdout, done.stderr), ("", "kezek: the clocks need no confirmation\n"))
+
+
+class Completeness(Case):
+    def serve_queue(self, changes: int) -> None:
+        """Serves a queue of three pages. An entry is applied before each of the first CHANGES pages."""
+        self.node.as_of = fake.AS_OF
+
+        def page(question: bytes) -> tuple:
+            self.node.as_of = min(self.node.as_of + 1, fake.AS_OF + changes)
+            return fake.queue_page(question, 9000)
+        self.node.contents[fake.QUEUE] = page
+
+    def test_a_queue_that_changed_between_pages_is_read_again(self):
+        self.serve_queue(2)
+        done = self.kezek("queue", "1", "2021", "ordinary", "--first", "11", "-o", "json")
+        listing = json.loads(done.stdout)
+        self.assertEqual((listing["as_of"], done.stderr), (fake.AS_OF + 2, ""))
+        self.assertEqual([row["application"] for row in listing["applications"]], list(range(11, 9001)))
+
+    def test_a_queue_that_keeps_changing_has_a_warning_in_every_format(self):
+        for form in FORMATS:
+            self.serve_queue(100)
+            done = self.kezek("queue", "1", "2021", "ordinary", "--count", "9000", "-o", form)
+            self.assertIn("the queue changed while it was read", done.stderr, form)
+
+    def test_children_that_may_have_changed_between_pages_have_a_warning(self):
+        self.node.version = 6
+        for form, step in (*((form, 1) for form in FORMATS), ("json", 0)):
+            pages = [fake.page(first, fake.Thing(struct.pack("<Q", 7))) for first in (0, 1025)]
+
+            def page(_: bytes, pages=pages, step=step) -> tuple:
+                self.node.as_of += step
+                return pages.pop()
+            self.node.contents[CHILDREN] = page
+            done = self.kezek("children", "1", "-o", form)
+            self.assertEqual("changed while it was read" in done.stderr, step > 0, form)
+
+    def test_the_report_of_a_closure_has_a_warning_if_its_lists_changed(self):
+        self.node.version = 6
+
+        def children(question: bytes) -> tuple:
+            self.node.as_of += 1
+            return fake.page(1025 if struct.unpack_from("<I", question, 5)[0] == 1 else 0)
+        self.node.contents |= {
+            fake.KINDERGARTENS: fake.page(0, fake.kindergarten(1)), fake.PLACES: fake.counted(),
+            fake.QUEUE: fake.queue([]), fake.POSITIONS: fake.Thing(struct.pack("<IB", 0, 255)), CHILDREN: children}
+        self.node.answers = [fake.applied(2)]
+        done = self.kezek("kindergarten", "set", "1", "--open", "false")
+        self.assertIn("the ledger changed while it was read", done.stderr)
+
+    def test_places_and_bulletins_come_from_one_response(self):
+        for command, what, item in WHOLE_LISTS:
+            responses = [fake.counted(*[item] * count) for count in (1400, 1500)]
+            self.node.contents[what] = lambda _, responses=responses: responses.pop()
+            self.assertEqual(len(self.kezek(command, "1", "-o", "jsonl").stdout.splitlines()), 1500)
+
+    def test_a_list_that_fills_its_frame_has_a_warning(self):
+        self.node.version = 6
+        for command, what, item in WHOLE_LISTS:
+            count_max = (2**20 - 52) // len(fake.render(item, 6))
+            for count in count_max, count_max - 10:
+                self.node.contents[what] = fake.counted(*[item] * count)
+                done = self.kezek(command, "1", "-o", "jsonl")
+                self.assertEqual("may be incomplete" in done.stderr, count == count_max, command)
+
+    def test_a_ledger_without_actors_has_a_warning_in_every_format(self):
+        for form in FORMATS:
+            self.assertIn("there are no actors yet", self.kezek("actor", "list", "-o", form).stderr)
 
 
 class Commands(Case):
