@@ -132,7 +132,7 @@ static int run(int count, char **arguments)
     /* Scripts for earlier releases call `bootstrap` by its first name. */
     const char *name = strcmp(arguments[1], "found") == 0 ? "bootstrap" : arguments[1];
     if (strcmp(name, "help") == 0 && count > 2) return help(count, arguments);
-    if (strcmp(name, "--help") == 0 || strcmp(name, "help") == 0) {
+    if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0 || strcmp(name, "help") == 0) {
         print_usage(stdout);
         return KZ_EXIT_OK;
     }
@@ -149,7 +149,10 @@ static int run(int count, char **arguments)
     kz_audit_set_trust(KZ_AUDIT_NO_CONCLUSION);
     if (kz_audit_is_query(count - 1, arguments + 1))
         return kz_audit_query(count - 1, arguments + 1);
-    return fail_unknown_command(name);
+    int used;
+    const struct subcommand *other =
+        kz_cli_find((const char *const *)arguments + 1, count - 1, &used);
+    return fail_unknown_command(other != NULL ? other->name : name);
 }
 
 int main(int count, char **arguments)

@@ -53,8 +53,8 @@ struct kz_option kz_audit_option_data(const char **out)
         .out = out,
         .flags = KZ_OPTION_REQUIRED,
         .value_name = "DIR",
-        .help =
-            "Copy of the ledger: a directory, or a ledger file from the portal or from `fetch`"};
+        .help = "Copy of the ledger: a directory from `kezek snapshot save`, or a ledger file from "
+                "the portal or from `fetch`"};
 }
 
 struct kz_option kz_audit_option_cluster_file(const char **out)
@@ -146,7 +146,7 @@ bool kz_audit_read_options(const struct kz_audit_command *self, const struct kz_
     (void)snprintf(help_command, sizeof help_command, "kezek-audit %s --help", self->name);
     kz_option_parser_init(&parser, help_command, options, option_count, 0);
     for (int i = 0; i < count; i++) {
-        if (strcmp(arguments[i], "--help") != 0) continue;
+        if (strcmp(arguments[i], "--help") != 0 && strcmp(arguments[i], "-h") != 0) continue;
         print_help(self, &parser);
         *out_exit = KZ_EXIT_OK;
         return false;

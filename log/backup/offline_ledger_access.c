@@ -28,10 +28,12 @@ enum kz_status kz_ledger_access_open(const char *path, enum kz_log_mode mode,
     if (missing == ENOENT || missing == ENOTDIR) {
         return kz_error_set(error, KZ_NOT_FOUND,
                             "%s holds no ledger: specify the directory of a stopped node, a copy "
-                            "of one, a complete snapshot, or an import",
+                            "of one, an import, or a complete copy from `kezek snapshot save`",
                             path);
     }
     status = kz_directory_lock(path, false, &source.lock, error);
+    if (status == KZ_LOCKED && mode == KZ_LOG_READ_ONLY)
+        kz_error_set(error, status, "%s is in use: use a copy from `kezek snapshot save`", path);
     if (status != KZ_OK) return status;
     status = kz_log_open(path, mode, 0, &source.log, error);
     if (status != KZ_OK) {

@@ -5,6 +5,7 @@
 
 #include "client/common/process/option_parser.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/utf8.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -151,19 +152,17 @@ int kz_cli_unknown_command(const char *const *arguments, int count)
     char given[GIVEN_SIZE_MAX];
 
     KZ_ASSERT(kz_subcommand_count <= (int)(sizeof names / sizeof names[0]));
-    (void)snprintf(given, sizeof given, "%s", arguments[0]);
-    (void)fprintf(stderr, "kezek: unknown command \"%s%s%s\"", arguments[0], count > 1 ? " " : "",
-                  count > 1 ? arguments[1] : "");
+    (void)snprintf(given, sizeof given, "%s%s%s", arguments[0], count > 1 ? " " : "",
+                   count > 1 ? arguments[1] : "");
+    (void)fprintf(stderr, "kezek: unknown command \"%s\"", kz_utf8_repair(given));
     if (!list_group(arguments[0])) {
         for (int i = 0; i < kz_subcommand_count; i++)
             names[i] = kz_subcommands[i].name;
-        const char *nearest = kz_cli_suggest(given, names, kz_subcommand_count);
-        if (nearest[0] == '\0' && count > 1) {
-            (void)snprintf(given, sizeof given, "%s %s", arguments[0], arguments[1]);
-            nearest = kz_cli_suggest(given, names, kz_subcommand_count);
-        }
+        const char *nearest = kz_cli_suggest(arguments[0], names, kz_subcommand_count);
+        if (nearest[0] == '\0') nearest = kz_cli_suggest(given, names, kz_subcommand_count);
         if (nearest[0] != '\0') (void)fprintf(stderr, "; did you mean \"%s\"?", nearest);
     }
-    (void)fputs("\n`kezek help` lists the commands\n", stderr);
+    (void)fputs("\n`kezek help` lists the commands; `kezek-audit` has explain and verify\n",
+                stderr);
     return EXIT_USAGE;
 }

@@ -74,9 +74,9 @@ static bool read_option(struct cli *cli, int count, char **arguments, int *i)
                                              ? kz_cli_find_global("help", 4)
                                              : kz_cli_find_global(name, size);
 
-    if (option != NULL && option->value == NULL && value == NULL) return option->read(cli, NULL);
-    if (kz_cli_is_flag(name, size)) {
-        if (value == NULL) return add_parameter(cli, name, size, "");
+    if (option != NULL ? option->value == NULL : kz_cli_is_flag(name, size)) {
+        if (value == NULL)
+            return option != NULL ? option->read(cli, NULL) : add_parameter(cli, name, size, "");
         (void)kz_cli_fail(EXIT_USAGE, "--%.*s takes no value", (int)size, name);
         return false;
     }
@@ -91,8 +91,7 @@ static bool read_option(struct cli *cli, int count, char **arguments, int *i)
         return false;
     }
     value = value == NULL ? arguments[++*i] : value + 1;
-    return option != NULL && option->value != NULL ? option->read(cli, value)
-                                                   : add_parameter(cli, name, size, value);
+    return option != NULL ? option->read(cli, value) : add_parameter(cli, name, size, value);
 }
 
 bool kz_cli_read(struct cli *cli, int count, char **arguments)

@@ -46,5 +46,5 @@ const char *kz_cli_suggest(const char *text, const char *const *names, int count
             nearest = names[i];
         }
     }
-    return nearest;
+    return shortest == 0 ? "" : nearest;
 }

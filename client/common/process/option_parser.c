@@ -160,13 +160,18 @@ static enum kz_status check_repetition(const struct kz_option *option, bool was_
 enum kz_status kz_option_parser_check_required(const struct kz_option_parser *parser,
                                                struct kz_error *error)
 {
+    char names[HELP_TEXT_SIZE];
+    char *end = names;
+    unsigned count = 0;
+
     for (size_t i = 0; i < parser->count; i++) {
         if ((parser->options[i].flags & KZ_OPTION_REQUIRED) == 0) continue;
         if (parser->on_command_line[i] || parser->lines[i] != 0) continue;
-        return kz_error_set(error, KZ_USAGE, "%s is missing; see `%s`", parser->options[i].name,
-                            parser->help_command);
+        end = stpcpy(stpcpy(end, count++ == 0 ? "" : ", "), parser->options[i].name);
     }
-    return KZ_OK;
+    if (count == 0) return KZ_OK;
+    return kz_error_set(error, KZ_USAGE, "%s %s missing; see `%s`", names,
+                        count == 1 ? "is" : "are", parser->help_command);
 }
 
 /* ---- The command line ---- */
@@ -199,6 +204,7 @@ static enum kz_status read_argument(struct kz_option_parser *parser, int count,
 {
     const char *argument = arguments[(*next)++];
     if (argument[0] != '-') return read_positional(parser, argument, error);
+    if (strcmp(argument, "-h") == 0) argument = "--help";
 
     size_t size = strcspn(argument, "=");
     const struct kz_option *option = find(parser, "", argument, size);

@@ -312,10 +312,10 @@ enum kz_status kz_node_options_read(int argc, char *const *argv,
     int skipped = is_key ? 2 : 1;
 
     init_parser(parser, options);
-    if (argc == 1) {
-        return kz_error_set(error, KZ_USAGE,
-                            "--data is missing; see `kezekd --help`, or start a trial node with "
-                            "`kezekd --dev`");
+    struct kz_error missing;
+    if (argc == 1 && kz_option_parser_check_required(parser, &missing) != KZ_OK) {
+        return kz_error_set(error, KZ_USAGE, "%s, or start a trial node with `kezekd --dev`",
+                            missing.text);
     }
     enum kz_status status =
         kz_option_parser_read_arguments(parser, argc - skipped, argv + skipped, error);

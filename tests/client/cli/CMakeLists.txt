@@ -22,6 +22,12 @@ if(TARGET kezek-audit AND TARGET kezek-gateway)
     kz_long_only(client_io_errors)
 endif()
 
+if(TARGET kezekd AND TARGET kezek-audit AND TARGET kezek-gateway)
+    add_test(NAME messages_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_messages.py)
+    set_tests_properties(messages_live PROPERTIES ENVIRONMENT
+        "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>")
+endif()
+
 if(TARGET kezekd)
     add_test(NAME cli_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_live.py)
     add_test(NAME older_register_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_older_register.py)
