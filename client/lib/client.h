@@ -27,6 +27,7 @@
 #include "client/lib/guard.h"
 #include "client/lib/queries.h"
 #include "client/lib/trust/trust_store.h"
+#include "statemachine/base/utf8.h"
 
 #include <kezek/kezek_client.h>
 

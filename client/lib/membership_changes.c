@@ -29,6 +29,7 @@ static void fail(struct pending_request *pending, enum kezek_code code, const ch
 {
     struct kezek_changed changed = {.code = code};
     (void)snprintf(changed.text, sizeof changed.text, "%s", text);
+    kz_utf8_repair(changed.text);
     complete((struct change *)pending, &changed);
 }
 

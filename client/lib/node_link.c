@@ -64,6 +64,7 @@ void kz_link_record_failure(struct kezek_client *client, const char *reason)
                    is_other ? client->leaderless : "", is_other ? " knows no leader, " : "",
                    client->address, reason,
                    is_leaderless ? "; run `kezek endpoint health` for details" : "");
+    kz_utf8_repair(client->last_failure);
     client->failures++;
     /* A working connection was lost, so the client may have to use a more distant node. It
      * periodically searches for a nearer one, at growing intervals. Reset the interval to its

@@ -29,6 +29,7 @@ static void fail(struct pending_request *pending, enum kezek_code code, const ch
 {
     struct kezek_answer answer = {.code = code};
     (void)snprintf(answer.text, sizeof answer.text, "%s", text);
+    kz_utf8_repair(answer.text);
     complete((struct question *)pending, &answer);
 }
 

@@ -52,6 +52,7 @@ static void fail(struct pending_request *pending, enum kezek_code code, const ch
 {
     struct kezek_outcome outcome = {.code = code};
     (void)snprintf(outcome.text, sizeof outcome.text, "%s", text);
+    kz_utf8_repair(outcome.text);
     complete((struct pending_command *)pending, &outcome);
 }
 

@@ -68,6 +68,14 @@ class Http(unittest.TestCase):
             self.check_rare(town)
             self.check_ipv4_at_an_ipv6_socket(town)
 
+    def test_a_detail_that_cuts_a_letter_is_not_lost(self):
+        """The JSON parser quotes the body up to the first byte after the backslash."""
+        with portal.Town("2026-11-24T10:00:00+05:00") as town:
+            body = '{"a": "\\қ"}'.encode().decode("latin-1")
+            head = HEAD.format("POST /api/v1/applications") + "Content-Type: application/json\r\nConnection: close\r\n"
+            answer = self.send(town, f"{head}Idempotency-Key: {'a' * 32}\r\nContent-Length: {len(body)}\r\n\r\n{body}")
+            self.assertIn("invalid escape", json.loads(answer.partition(b"\r\n\r\n")[2]).get("detail", ""))
+
     def test_each_request_of_a_connection_gets_its_own_route(self):
         """The route is found when a request arrives, and must still be the right one when its turn comes."""
         expected = [("GET /livez", 200, None), ("POST /livez", 405, "GET, HEAD, OPTIONS"),

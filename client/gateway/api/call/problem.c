@@ -2,6 +2,7 @@
 /* Gives each error code its HTTP status, its localized title and its default explanation. */
 #include "client/gateway/api/call/problem.h"
 
+#include "client/common/json/value_parse.h"
 #include "client/gateway/api/call/authentication.h"
 #include "client/gateway/base/rate_limit.h"
 #include "client/gateway/pseudonyms/client.h"
@@ -113,7 +114,7 @@ static void add_title(const struct kz_call *call, const struct kz_problem *probl
     } else {
         write_title(call, title_key_of(call, problem), date, hour, title, sizeof title);
     }
-    (void)json_object_set_new(json, "title", json_string(title));
+    (void)json_object_set_new(json, "title", kz_value_message(title));
 }
 
 /* The senders that wait take turns, so each gets an equal part of the rate. */
@@ -139,7 +140,7 @@ json_t *kz_problem_to_json(const struct kz_call *call, const struct kz_problem *
         json_pack("{ss si}", "type", problem->code, "status", (int)kz_problem_status(problem));
 
     add_title(call, problem, json);
-    if (detail != NULL) (void)json_object_set_new(json, "detail", json_string(detail));
+    if (detail != NULL) (void)json_object_set_new(json, "detail", kz_value_message(detail));
     if (kz_has_request(call->write.request)) {
         kz_hex_write(call->write.request, KZ_ID_SIZE, request);
         (void)json_object_set_new(json, "request", json_string(request));
