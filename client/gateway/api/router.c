@@ -232,8 +232,8 @@ static bool admit_stream(struct kz_call *call)
                        "seconds instead");
         break;
     case KZ_STREAM_FULL:
-        kz_logger_write_untrusted("stream_refused address=%s reason=%d event streams are open",
-                                  kz_exchange_address(call->exchange), KZ_HTTP_LISTENERS_MAX);
+        kz_logger_write_untrusted("stream_refused address=%s reason=all event streams are in use",
+                                  kz_exchange_address(call->exchange));
         kz_reply_error(call, "busy",
                        "too many event streams are open; poll every 10 to 20 seconds instead");
         break;
