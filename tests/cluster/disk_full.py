@@ -61,7 +61,8 @@ def wait_blamed(nodes: cluster.Cluster, write: Callable[[], object]) -> None:
         said.append(health)
         metrics = [node.metrics() for node in nodes]
         return (health.returncode == 3
-                and all(FULL.match(row["trouble"] or "") and not row["healthy"] for row in json.loads(health.stdout))
+                and all(FULL.match(row["trouble"] or "") and not row["healthy"] and row["reason"] == "no_writes"
+                        for row in json.loads(health.stdout))
                 and any(each["kezek_disk_full"] for each in metrics) and not any(each["kezek_ready"] for each in metrics))
 
     try:

@@ -181,7 +181,18 @@ static json_t *status_row(const struct cli *cli, const struct probe *probe)
     return row;
 }
 
-static json_t *health_row(const struct probe *probe)
+/* Returns the stable name of the trouble, or NULL. A node's report begins with a fixed name. */
+static const char *reason_of(const struct probe *probe)
+{
+    const char *text = probe->trouble;
+
+    if (!probe->answered)
+        return strstr(text, "belongs to cluster") != NULL ? "other_cluster" : NULL;
+    if (strstr(text, "no writes:") == text) return "no_writes";
+    return strstr(text, "no applications:") == text ? "no_writes" : NULL;
+}
+
+static json_t *health_row(const struct cli *cli, const struct probe *probe)
 {
     json_t *row = json_object();
 
@@ -189,11 +200,13 @@ static json_t *health_row(const struct probe *probe)
     kz_cli_add(row, "healthy", json_boolean(probe->passed));
     kz_cli_add(row, "took_ms", json_integer((json_int_t)probe->took_ms));
     kz_cli_add(row, "trouble", probe->passed ? json_null() : json_string(probe->trouble));
+    if (kz_cli_is_json(cli)) kz_cli_add(row, "reason", json_pack("s?", reason_of(probe)));
     return row;
 }
 
 /* Prints a row for each probe. Returns true if all have passed. */
-static bool print_probes(const struct cli *cli, const struct probe *probes, unsigned count)
+static bool print_probes(const struct cli *cli, const struct probe *probes, unsigned count,
+                         bool is_member)
 {
     json_t *rows = json_array();
     bool all_passed = true;
@@ -202,8 +215,9 @@ static bool print_probes(const struct cli *cli, const struct probe *probes, unsi
     for (const struct probe *probe = probes; probe < probes + count; probe++) {
         all_passed &= probe->passed;
         lacks_leader |= !probe->passed && probe->answered && probe->status.leader == 0;
-        (void)json_array_append_new(rows,
-                                    probe->for_health ? health_row(probe) : status_row(cli, probe));
+        json_t *row = probe->for_health ? health_row(cli, probe) : status_row(cli, probe);
+        if (kz_cli_is_json(cli)) kz_cli_add(row, "confirmed", json_boolean(is_member));
+        (void)json_array_append_new(rows, row);
     }
     (void)kz_cli_print(cli, rows, false);
     if (lacks_leader) (void)fputs(QUORUM_LOST_HINT "\n", stderr);
@@ -242,7 +256,7 @@ static int each_endpoint(const struct cli *cli, bool for_health)
     struct kz_endpoint_set *set = wants_members && is_confirmed ? &members : &known;
     if (!kz_endpoint_set_open(set, cli, timeout_ms)) return EXIT_USAGE;
     run_probes(set, probes, for_health, deadline_ms, round_ms);
-    bool passed = print_probes(cli, probes, set->count);
+    bool passed = print_probes(cli, probes, set->count, set == &members);
     kz_endpoint_set_close(set);
 
     if (wants_members && !is_confirmed) {

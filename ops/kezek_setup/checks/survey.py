@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Collects the facts that several checks need. A fact that cannot be collected fails only the check that owns it."""
 import contextlib
-import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -77,7 +76,8 @@ def reach_cluster(given: Path | None) -> tuple[cluster.Key | None, list[str], bo
 def find_restored_nodes() -> list[str]:
     with cluster.connect(cluster.Key.generate()) as stranger:
         return [row["endpoint"] for row in stranger.rows_despite_failure("endpoint", "health")
-                if "belongs to cluster" in (row["trouble"] or "")]
+                if (row["reason"] == "other_cluster" if "reason" in row
+                    else "belongs to cluster" in str(row["trouble"]))]
 
 
 def has_node_left(state: State) -> bool:
@@ -87,9 +87,8 @@ def has_node_left(state: State) -> bool:
         return False
     addresses = (own["client"], cluster.listed_nodes().get(int(own["id"])))
     with cluster.connect(cluster.Key.generate()) as stranger:
-        result = system.attempt(*stranger.command, "endpoint", "status", "--all-members", "-o", "json")
-    members = json.loads(result.stdout or b"[]")
-    return bool(members) and b"may be outdated" not in result.stderr and not any(
+        members = cluster.confirmed_members(stranger)
+    return bool(members) and not any(
         row["endpoint"] in addresses if row["node"] is None else row["node"] == int(own["id"]) for row in members)
 
 

@@ -130,6 +130,13 @@ class Cluster:
         self.run("actor", "revoke", key_hash, allowed=(0, EXIT_NOT_FOUND))
 
 
+def confirmed_members(client: Cluster) -> list[Row]:
+    """Returns each member's status, or nothing if no quorum confirms the list. Up to 0.5, `kezek` only warns."""
+    result = system.attempt(*client.command, "endpoint", "status", "--all-members", "-o", "json")
+    return [row for row in json.loads(result.stdout or b"[]")
+            if row.get("confirmed", b"may be outdated" not in result.stderr)]
+
+
 def is_administrator(actors: list[Row], key_hash: str) -> bool:
     return any((actor["key_hash"], actor["role"], actor["territory"]) == (key_hash, "administrator", 0)
                for actor in actors)

@@ -86,8 +86,7 @@ def join(operator: cluster.Cluster, replaces: int, is_standby: bool = False) -> 
     try:
         operator.run(*add, *(["--replaces", str(replaces)] if replaces else []))
     except Failure as error:
-        advice = f"{FIREWALL_ADVICE}. " if "no node answers" in str(error) else ""
-        raise Failure(f"{error}\n{advice}Correct the cause, and run this command again") from error
+        raise Failure(f"{error}\n{FIREWALL_ADVICE}. Correct the cause, and run this command again") from error
     if not replaces:
         wait_for_ledger(operator, int(options["id"]))
         if not is_standby:

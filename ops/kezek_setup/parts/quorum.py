@@ -6,13 +6,12 @@ write a lock into the ledger, so the members take turns by the clock. Each check
 WINDOW_S of its turn. The rest of the turn covers the difference between the clocks.
 """
 import contextlib
-import json
 import re
 import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from kezek_setup.base import files, network, paths, system
+from kezek_setup.base import files, network, paths
 from kezek_setup.base.system import Failure, say
 from kezek_setup.parts import cluster
 
@@ -52,10 +51,9 @@ def node_metrics() -> dict[str, int]:
 
 
 def members_without_roles(client: cluster.Cluster, own_id: int) -> Members:
-    result = system.attempt(*client.command, "endpoint", "status", "--all-members", "-o", "json")
-    rows, metrics = json.loads(result.stdout or b"[]"), node_metrics()
+    rows, metrics = cluster.confirmed_members(client), node_metrics()
     own = next((row["endpoint"] for row in rows if row["node"] == own_id), "")
-    if b"may be outdated" in result.stderr or not own or "kezek_voter" not in metrics:
+    if not own or "kezek_voter" not in metrics:
         raise Failure("cannot learn the cluster's members, because no key of this machine has a role. If the nodes run "
                       "version 0.3 or earlier, begin on the operator's machine. Otherwise give a key with --key FILE")
     everyone = sorted(row["endpoint"] for row in rows)
@@ -74,21 +72,21 @@ def current_members(client: cluster.Cluster) -> Members:
                    own in voters)
 
 
-def troubles_of(client: cluster.Cluster, addresses: list[str]) -> dict[str, str]:
-    """Asks the nodes directly, and returns the reason for each that is not ready."""
+def troubles_of(client: cluster.Cluster, addresses: list[str], excused: str = "") -> dict[str, str]:
+    """Asks the nodes directly, and returns why each is not ready, unless its `reason` is EXCUSED."""
     options = client.command[1:]
     if "--endpoints" in options:
         options = options[:options.index("--endpoints")]
     rows = cluster.Cluster(options).rows_despite_failure("endpoint", "health", "--endpoints", ",".join(addresses))
-    answers = {row["endpoint"]: row["trouble"] for row in rows}
+    answers = {row["endpoint"]: None if row.get("reason") == excused else row["trouble"] for row in rows}
     return {address: why for address in addresses if (why := answers.get(address, "no response")) is not None}
 
 
 def count_working(client: cluster.Cluster, members: list[cluster.Row]) -> int:
     """Counts the members that are connected and keep up. A removal may repair a cluster that accepts no writes."""
     connected = [row["client"] for row in members if row["connected"]]
-    return len(connected) - sum(not why.startswith(("no writes", "no applications"))
-                                for why in troubles_of(client, connected).values())
+    return len(connected) - sum(not why.startswith(("no writes", "no applications"))  # Up to 0.5, it has no `reason`.
+                                for why in troubles_of(client, connected, "no_writes").values())
 
 
 def describe_cost(members: Members, troubles: dict[str, str]) -> str:

@@ -53,6 +53,19 @@ class Endpoints(Case):
         row = json.loads(done.stdout)[0]
         self.assertEqual((row["healthy"], row["trouble"], told), (True, None, []))
 
+    def test_health_names_a_cluster_without_writes_only_in_json(self):
+        self.node.version = 2
+        for why, reason in (("no writes: a", "no_writes"), ("no applications: a", "no_writes"),
+                            ("halted: node 1 belongs to cluster 01, so no writes: a", None)):
+            self.node.contents[fake.STATUS] = fake.status() + fake.health(False, why)
+
+            def ask(*words: str, why: str = why) -> str | None:
+                printed = run("endpoint", "health", "--timeout", "300ms", *words, endpoints=self.node.address).stdout
+                return printed if why in printed else None  # perhaps no answer came yet
+
+            self.assertEqual(json.loads(wait_for(lambda: ask("-o", "json")))[0]["reason"], reason)
+        self.assertEqual(wait_for(ask).splitlines()[0].split(), ["endpoint", "healthy", "took_ms", "trouble"])
+
     def test_a_node_that_is_ready_only_at_times_is_not_healthy(self):
         self.node.version = 2
         readiness = itertools.cycle([False, True])

@@ -52,6 +52,7 @@ class GrownCluster(unittest.TestCase):
         key = () if has_role else ("--key", self.nodes.directory / "stranger")
         ids = {node.endpoint: node.number for node in self.nodes}
         rows = json.loads(self.with_old_file("endpoint", *words, *key, **options))
+        self.confirmed = {row["confirmed"] for row in rows}
         return {ids[row["endpoint"]]: row.get("healthy", row.get("node") is not None) for row in rows}
 
 
@@ -61,7 +62,9 @@ class CurrentMembers(GrownCluster):
         for command in "health", "status":
             self.assertEqual(self.probe(command), everybody)
             self.assertEqual(self.probe(command, *named), {2: True})
+            self.assertEqual(self.confirmed, {False})
             self.assertEqual(self.probe(command, *named, "--all-members"), everybody)
+            self.assertEqual(self.confirmed, {True})
 
         self.nodes[3].stop()
         cluster.wait_for(lambda: self.probe("health", code=3, timeout=1) == everybody | {3: False})
@@ -75,6 +78,15 @@ class CurrentMembers(GrownCluster):
         self.nodes[3].stop()
         self.probe("health", code=3, timeout=2)
         self.assertIn("no quorum has confirmed the membership", self.warnings)
+        self.assertEqual(self.confirmed, {False})
+
+    def test_another_cluster_has_a_reason_that_a_wrong_key_lacks(self):
+        described = json.loads(self.old_file)
+        wrong_keys = [node | {"key": f"{node['id']:064x}"} for node in described["nodes"]]
+        for change, reason in ({"cluster": "ab" * 16}, "other_cluster"), ({"nodes": wrong_keys}, None):
+            self.old_file = json.dumps(described | change)
+            rows = json.loads(self.with_old_file("endpoint", "health", code=3))
+            self.assertEqual([row["reason"] for row in rows], [reason] * 2)
 
     @unittest.skipIf("KZ_SHORT" in os.environ, "each command waits for the hung node once")
     def test_no_command_waits_out_its_timeout_for_a_hung_leader(self):

@@ -208,10 +208,22 @@ class Town(sandbox.Sandbox):
         self.patch(cluster, "connect", mock.MagicMock())
         other = {"endpoint": "m2:7001", "node": 2}
         for rows, warning, has_left in (([other], b"", True), ([other], b"it may be outdated", False), ([], b"", False),
+                                        ([other | {"confirmed": False}], b"reworded", False),
+                                        ([other | {"confirmed": True}], b"", True),
                                         ([other, {"endpoint": "m1:7001", "node": None}], b"", False),
                                         ([other, {"endpoint": "moved:7001", "node": 1}], b"", False)):
             self.patch(system, "attempt", mock.Mock(return_value=mock.Mock(stdout=json.dumps(rows), stderr=warning)))
             self.assertEqual(survey.has_node_left(State(cluster_ids=["a"])), has_left, rows)
+
+    def test_a_node_of_another_cluster_is_recognized_by_its_reason_or_an_older_sentence(self):
+        self.patch(cluster, "connect", lambda _: contextlib.nullcontext(cluster.Cluster([])))
+        for row, is_restored in (({"reason": "other_cluster", "trouble": "reworded"}, True),
+                                 ({"reason": None, "trouble": "halted: node 1 belongs to cluster 01"}, False),
+                                 ({"trouble": "m1:7001: the node belongs to cluster 01, but cluster 02"}, True),
+                                 ({"trouble": None}, False)):
+            printed = json.dumps([row | {"endpoint": "m1:7001"}])
+            self.patch(system, "attempt", mock.Mock(return_value=mock.Mock(stdout=printed)))
+            self.assertEqual(survey.find_restored_nodes(), ["m1:7001"] * is_restored, row)
 
     def test_a_machine_is_not_referred_to_itself(self):
         self.nodes[0]["healthy"] = False

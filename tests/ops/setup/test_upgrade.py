@@ -141,6 +141,30 @@ class Quorum(sandbox.Sandbox):
         self.assertRaisesRegex(Failure, "to respond", quorum.wait_for_turn, self.client)
 
 
+class Codes(sandbox.Sandbox):
+    """The decisions use the codes in the output of `kezek`, or else the sentences of 0.5."""
+
+    def prints(self, row, warning=b""):
+        printed = json.dumps([row | {"endpoint": "m1", "node": 1}])
+        self.patch(quorum.cluster.system, "attempt", mock.Mock(return_value=mock.Mock(stdout=printed, stderr=warning)))
+        return quorum.cluster.Cluster([])
+
+    def test_a_node_works_although_its_cluster_accepts_no_writes(self):
+        for row, count in (({"reason": "no_writes", "trouble": "reworded"}, 1), ({"reason": None, "trouble": None}, 1),
+                           ({"reason": None, "trouble": "behind: node 1"}, 0), ({"trouble": "behind: node 1"}, 0),
+                           ({"trouble": "no writes: node 3's disk is full"}, 1), ({"trouble": "no applications: "}, 1)):
+            client = self.prints(row)
+            self.assertEqual(quorum.count_working(client, [{"client": "m1", "connected": True}]), count, row)
+            self.assertEqual(bool(quorum.troubles_of(client, ["m1"])), bool(row["trouble"]), row)
+
+    def test_only_a_confirmed_list_of_members_is_trusted(self):
+        self.patch(quorum, "node_metrics", lambda: {"kezek_voter": 1, 'kezek_members{role="voter"}': 1})
+        for row in {"confirmed": True}, {}:
+            self.assertEqual(quorum.members_without_roles(self.prints(row), 1).own, "m1")
+        for row, warning in ({"confirmed": False}, b"reworded"), ({}, b"this list of nodes may be outdated, because"):
+            self.assertRaisesRegex(Failure, "cannot learn", quorum.members_without_roles, self.prints(row, warning), 1)
+
+
 class Town(sandbox.Sandbox):
     def setUp(self):
         super().setUp()
