@@ -55,7 +55,8 @@ json_t *kz_request_set_contact(const struct kz_notifier_request *request)
     const char *invalid = read_contact(request->json, &contact);
 
     if (invalid == NULL && contact.name[0] == '\0') invalid = "name: must not be empty";
-    if (invalid != NULL) return kz_request_problem("invalid", invalid);
+    if (invalid != NULL)
+        return kz_request_invalid(contact.name[0] == '\0' ? "bad_name" : NULL, invalid);
     json_t *refusal = kz_request_refuse_ended(request);
     return refusal != NULL ? refusal : write_contact(request, &contact);
 }

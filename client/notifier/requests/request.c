@@ -18,6 +18,11 @@ json_t *kz_request_problem(const char *code, const char *detail)
     return json_pack("{ss ss}", "problem", code, "detail", detail);
 }
 
+json_t *kz_request_invalid(const char *reason, const char *detail)
+{
+    return json_pack("{ss ss* ss}", "problem", "invalid", "reason", reason, "detail", detail);
+}
+
 json_t *kz_request_too_many(const char *detail, int64_t retry_ms)
 {
     return json_pack("{ss ss sI}", "problem", "too_many", "detail", detail, "retry_ms",

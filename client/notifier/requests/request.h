@@ -47,8 +47,9 @@ struct kz_notifier_request {
 /* Returns the string NAME of the JSON OBJECT, or "" if there is none. */
 const char *kz_request_text(const json_t *object, const char *name);
 
-/* Returns an error response. */
+/* These return an error response. */
 json_t *kz_request_problem(const char *code, const char *detail);
+json_t *kz_request_invalid(const char *reason, const char *detail);
 
 /* Returns the error response `too_many` for a daily limit that ends in RETRY_MS. */
 json_t *kz_request_too_many(const char *detail, int64_t retry_ms);

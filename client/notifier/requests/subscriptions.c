@@ -244,7 +244,8 @@ static json_t *apply_limits(const struct kz_notifier_request *request,
         return kz_request_too_many(
             "at most 3 confirmation messages a day are sent per address and per application",
             wait_ms);
-    return is_full ? kz_request_problem("invalid", "an application has at most 5 addresses") : NULL;
+    if (!is_full) return NULL;
+    return kz_request_invalid("addresses_full", "an application has at most 5 addresses");
 }
 
 /* Erases the subscriptions that only wait for their final notification and are in the way of

@@ -17,6 +17,7 @@ from device import Device
 from test_messages import QUEUE, Messenger, run_browser
 
 CONTACT = {"name": "Айгүл Серікқызы", "phone": "8 (701) 123-45-67"}
+BROWSER_KEY = "BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4"  # RFC 8291
 SHOWN = {"name": "Айгүл Серікқызы", "phone": "+77011234567"}
 NUMBERS = itertools.count(1)
 
@@ -231,7 +232,9 @@ class Contacts(TownCase):
         family = self.join()
         for member, value in (("name", " "), ("name", "я" * 101), ("name", "a\nb"), ("name", "a\u202eb"), ("name", 5),
                               ("phone", "701"), ("phone", None)):
-            self.assertRegex(self.post(family, "/contact", CONTACT | {member: value}, 400)["detail"], f"^{member}:")
+            problem = self.post(family, "/contact", CONTACT | {member: value}, 400)
+            self.assertRegex(problem["detail"], f"^{member}:")
+            self.assertEqual(problem.get("reason"), "bad_name" if member == "name" else None)
         name = "<b>'; --\"" + "𐰀" * 91
         self.post(family, "/contact", CONTACT | {"name": name})
         self.assertEqual(self.look(self.clerk, family)[1]["name"], name)
@@ -303,6 +306,15 @@ class Contacts(TownCase):
 
 
 class Addresses(TownCase):
+    def test_a_sixth_address_is_refused_with_a_reason_and_the_usual_title(self):
+        family = self.join()
+        browser = {"way": "push", "language": "en", "keys": {"p256dh": BROWSER_KEY, "auth": "c3Nzc3Nzc3Nzc3Nzc3Nzcw"}}
+        for number in range(6):
+            address = f"https://{self.messenger.push.host}/{number}"
+            problem = self.post(family, "", browser | {"address": address}, 200 if number < 5 else 400)
+        self.assertEqual((problem["type"], problem["reason"]), ("invalid", "addresses_full"))
+        self.assertEqual(problem["title"], self.post(family, "", browser | {"address": "nowhere"}, 400)["title"])
+
     def test_one_parent_neither_sees_the_others_address_nor_withdraws_unnoticed(self):
         family = self.join()
         phone, _ = self.subscribe(family)

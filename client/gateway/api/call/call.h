@@ -119,8 +119,8 @@ struct kz_problem {
     /* The key of the error's title in the translation catalogue, or NULL to use `code` as the
      * key. */
     const char *title_key;
-    /* A more precise cause, or NULL. It is a key of the catalogue's group `refusal`, and its
-     * message is the title. */
+    /* A more precise cause, or NULL. Without a `title_key`, it names the title in the catalogue's
+     * group `refusal`. */
     const char *reason;
     const char *title;  /* A finished title in the client's language, or NULL. */
     unsigned status;    /* The HTTP status, or 0 to derive it from the error code. */

@@ -107,10 +107,9 @@ static void add_title(const struct kz_call *call, const struct kz_problem *probl
     }
     if (problem->title != NULL) {
         (void)snprintf(title, sizeof title, "%s", problem->title);
-    } else if (problem->reason != NULL) {
+    } else if (problem->reason != NULL && problem->title_key == NULL) {
         kz_catalogue_format(call->gateway->catalogues[call->language], "refusal", problem->reason,
                             NULL, 0, title, sizeof title);
-        (void)json_object_set_new(json, "reason", json_string(problem->reason));
     } else {
         write_title(call, title_key_of(call, problem), date, hour, title, sizeof title);
     }
@@ -140,6 +139,8 @@ json_t *kz_problem_to_json(const struct kz_call *call, const struct kz_problem *
         json_pack("{ss si}", "type", problem->code, "status", (int)kz_problem_status(problem));
 
     add_title(call, problem, json);
+    if (problem->reason != NULL)
+        (void)json_object_set_new(json, "reason", json_string(problem->reason));
     if (detail != NULL) (void)json_object_set_new(json, "detail", kz_value_message(detail));
     if (kz_has_request(call->write.request)) {
         kz_hex_write(call->write.request, KZ_ID_SIZE, request);

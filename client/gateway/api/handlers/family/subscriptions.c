@@ -41,6 +41,7 @@ static void relay(struct kz_call *call, json_t *response)
 {
     struct kz_problem problem = {
         .code = json_string_value(json_object_get(response, "problem")),
+        .reason = json_string_value(json_object_get(response, "reason")),
         .detail = json_string_value(json_object_get(response, "detail")),
         .retry_ms = (uint32_t)json_integer_value(json_object_get(response, "retry_ms")),
     };
@@ -56,6 +57,7 @@ static void relay(struct kz_call *call, json_t *response)
         kz_budget_spend(call, KZ_LIMIT_CONTACT_CHANGES);
         kz_reply(call, 200, response);
     } else {
+        if (problem.reason != NULL) problem.title_key = problem.code;
         /* All limits of the notifier are daily. */
         if (strcmp(problem.code, "too_many") == 0) problem.title_key = "too_many_today";
         if (strcmp(problem.code, "busy") == 0) problem.title_key = "no_contacts";
