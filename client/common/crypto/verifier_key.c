@@ -79,7 +79,7 @@ static enum kz_status parse_witness(const char *text, size_t size, struct kz_ver
         count != sizeof bytes)
         return kz_error_set(error, KZ_MALFORMED,
                             "the key of %s is incomplete or is not an Ed25519 key; copy the whole "
-                            "verifier key again",
+                            "Ed25519 key, not an ML-DSA key",
                             name);
     if (bytes[0] != KZ_KEY_TYPE_COSIGNATURE)
         return kz_error_set(error, KZ_MALFORMED,

@@ -102,8 +102,8 @@ enum kz_status kz_config_file_parse(FILE *file, const char *path, kz_config_sett
                             "%s:1: the file is saved as UTF-16; save it again as UTF-8", path);
     if (!parse.lines.too_long) return KZ_OK;
     return kz_error_set(error, KZ_USAGE,
-                        "%s:%u: the line is longer than the limit of 198 bytes; write a long list "
-                        "of nodes or origins as one line for each",
+                        "%s:%u: the line is longer than the limit of 198 bytes; write one line "
+                        "for each node or origin, and give a witness's Ed25519 key",
                         path, parse.lines.line);
 }
 

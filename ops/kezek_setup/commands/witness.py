@@ -64,15 +64,15 @@ def parse_witness(text: str, interval: str | None) -> Witness:
         raise Invalid("give the witness's verifier key and its URL, as in: sudo kezek-setup witness add "
                       "'witness.example+1a2b3c4d+BA… https://witness.example'")
     key, url = text.split()
-    parts = re.fullmatch(r"([^+]+)\+[0-9a-f]{8}\+([A-Za-z0-9+/]{44})", key)
+    parts = re.fullmatch(r"([^+]+)\+[0-9a-f]{8}\+([A-Za-z0-9+/]{44}|[A-Za-z0-9+/]{1751}=)", key)
     typed = base64.b64decode(parts[2]) if parts else b""
     if parts is None or not log_identity.is_valid_name(parts[1]) \
             or log_identity.verifier_key(parts[1], typed[0], typed[1:]) != key:
         raise Invalid(f'the verifier key "{key}" is incomplete or mistyped. It has the form NAME+ID+KEY; copy it again '
                       "from the message of the witness's operator")
     if typed[0] != log_identity.COSIGNATURE_KEY_TYPE:
-        raise Invalid(f'"{key}" is a key of type {typed[0]}, but a witness cosigns with a key of type 4. Ask its '
-                      "operator for the verifier key that the witness logs when it starts")
+        raise Invalid(f"the key of {parts[1]} has the type {typed[0]}. Ask its operator for the witness's Ed25519 key "
+                      "(type 4), not an ML-DSA key or the log's")
     address = re.fullmatch(URL, url, re.ASCII | re.IGNORECASE)
     if address is None or not url.startswith("http") or not 0 < int(address[1] or 443) < 65536:
         raise Invalid(f'the witness\'s URL must look like https://witness.example/path, not "{url}"')

@@ -86,6 +86,12 @@ class Files(unittest.TestCase):
                 self.assertEqual(code, 2, said)
                 self.assertRegex(said, f": conf:{line}: (--)?{key}.*{re.escape(advice)}")
 
+    def test_an_ml_dsa_key_of_a_witness_gets_advice_about_its_ed25519_key(self):
+        witness = f"a.kz+01020304+Bg{'A' * 1749}= https://a.kz"
+        self.assertIn("a witness's Ed25519 key", self.check("gateway", {"witness": witness})[1])
+        done = subprocess.run([portal.GATEWAY, "--check-config", "--witness", witness], capture_output=True, text=True)
+        self.assertIn("Ed25519 key, not an ML-DSA key", done.stderr)
+
     def test_a_comment_or_quotation_marks_do_not_become_a_part_of_a_value(self):
         for program, key in (("node", "data"), ("node", "peer"), ("gateway", "data"), ("gateway", "key"),
                              ("gateway", "endpoints"), ("keys", "pseudonyms"), ("keys", "pseudonym-keys"),

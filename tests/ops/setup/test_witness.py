@@ -202,6 +202,7 @@ class Commands(Town):
                 ("and its URL", key), ("and its URL", f"{TWO}\nopen-entries = yes"),
                 ("mistyped", f"{key[:-1]} https://a.kz"), ("mistyped", f"x{TWO}"),
                 ("mistyped", f"{witness_key('қ', 2)} https://a.kz"), ("type 1", f"{witness_key('a', 2, 1)} http://a"),
+                ("Ed25519 key .*not an ML-DSA key", f"{log_identity.verifier_key('a', 6, bytes(1312))} https://a.kz"),
                 ("URL must", f"{key} a.kz"), ("URL must", f"{key} https://a.kz:0"), ("URL must", f"{TWO}?a"),
                 ("too long", TWO + "g" * 120), ("same name", f"{witness_key('one', 2)} https://a.kz"),
                 ("same public key", f"{witness_key('two')} https://a.kz")):
