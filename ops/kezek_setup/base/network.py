@@ -5,6 +5,7 @@ import http.client
 import ipaddress
 import json
 import socket
+import ssl
 
 from kezek_setup.base import system
 from kezek_setup.base.system import Failure
@@ -97,6 +98,12 @@ def accepts_connections(host: str, port: int) -> bool:
     except OSError:
         return False
     return True
+
+
+def tls_context() -> ssl.SSLContext:
+    context = ssl.create_default_context()
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # Python 3.13 is stricter than browsers.
+    return context
 
 
 def get_status_page(address: str, path: str, name: str = "") -> tuple[int, str]:

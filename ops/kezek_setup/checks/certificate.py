@@ -22,7 +22,7 @@ def margin_s(lifetime_s: float) -> float:
 
 def served_validity(host: str, domain: str) -> tuple[float, float]:
     with socket.create_connection((host, PORT), timeout=5) as plain, \
-            ssl.create_default_context().wrap_socket(plain, server_hostname=domain) as secure:
+            network.tls_context().wrap_socket(plain, server_hostname=domain) as secure:
         served = secure.getpeercert() or {}
     return ssl.cert_time_to_seconds(str(served["notBefore"])), ssl.cert_time_to_seconds(str(served["notAfter"]))
 

@@ -70,7 +70,7 @@ def certificate_authority() -> list[Destination]:
 
 
 def connection_to(destination: Destination) -> http.client.HTTPSConnection:
-    tls = ssl.create_default_context()
+    tls = network.tls_context()
     if not destination.proxy:
         return http.client.HTTPSConnection(destination.host, destination.port, timeout=SOCKET_TIMEOUT_S, context=tls)
     proxy, headers = urllib.parse.urlsplit(destination.proxy), {"Host": str(destination)}

@@ -17,7 +17,7 @@ from unittest import mock
 import sandbox
 from kezek_setup.base import paths, system
 from kezek_setup.base.state import State
-from kezek_setup.checks import outbound, survey
+from kezek_setup.checks import certificate, outbound, survey
 from kezek_setup.checks.finding import Finding
 from kezek_setup.parts import certbot
 
@@ -94,6 +94,20 @@ class Outbound(sandbox.Sandbox):
         self.patch(outbound, "TIMEOUT_S", 0)
         self.patch(outbound, "SOCKET_TIMEOUT_S", None)
         self.expect("FIX", "no response within")
+
+    def test_a_certificate_is_not_judged_more_strictly_than_by_a_browser(self) -> None:
+        """An office's own authority often lacks the extensions that Python requires since 3.13."""
+        strict = ssl.create_default_context()
+        strict.verify_flags |= ssl.VERIFY_X509_STRICT
+        self.patch(ssl, "create_default_context", lambda: strict)
+        authority, key, pem = self.root / "pem", self.root / "key", self.root / "issued"
+        subprocess.run(["openssl", "req", "-x509", "-key", key, "-subj", "/O=Office/CN=localhost", "-CA", authority,
+                        "-CAkey", key, "-out", pem], check=True, capture_output=True)
+        self.tls.load_cert_chain(pem, key)
+        self.assertEqual(outbound.probe(outbound.Destination("", "localhost", self.port, "")), "")
+        strict.verify_flags |= ssl.VERIFY_X509_STRICT
+        self.patch(certificate, "PORT", self.port)
+        certificate.served_validity("127.0.0.1", "localhost")
 
     def test_the_authority_is_the_one_at_which_certbot_renews(self) -> None:
         self.configure("p%40ss", services="")
