@@ -22,6 +22,7 @@ info) echo "${ENGINE_INFO:-false}" ;;
 image) grep -qxs -- "$3" "$STATE/images" ;;
 ps) echo "$RUNNING" ;;
 build)
+    echo "$DOCKER_BUILDKIT" >"$STATE/buildkit"
     [ -z "$BUILD_ERROR" ] || { echo "$BUILD_ERROR"; exit 1; }
     for word; do
         [ "$previous" != --tag ] || echo "$word" >>"$STATE/images"
@@ -257,6 +258,7 @@ class Container(Host):
                          ["authority", "npm_config_registry=https://user:secret@npm.invalid/",
                           "NODE_EXTRA_CA_CERTS=/run/secrets/authorities.pem"])
         self.assertNotIn("secret@", (self.state / "calls").read_text())
+        self.assertEqual((self.state / "buildkit").read_text(), "1\n")  # Docker's older builder rejects --secret.
         for secret in self.values("--secret", "podman", "build"):
             self.assertFalse(os.path.exists(secret.partition(",src=")[2]))
 
