@@ -8,6 +8,8 @@
  *   some time to notice that it makes no progress, and one of an older version never does. */
 #include "client/cli/endpoints/member_discovery.h"
 
+#include "client/lib/trust/trust_store.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -186,8 +188,7 @@ static const char *reason_of(const struct probe *probe)
 {
     const char *text = probe->trouble;
 
-    if (!probe->answered)
-        return strstr(text, "belongs to cluster") != NULL ? "other_cluster" : NULL;
+    if (!probe->answered) return strstr(text, KZ_OTHER_CLUSTER) != NULL ? "other_cluster" : NULL;
     if (strstr(text, "no writes:") == text) return "no_writes";
     return strstr(text, "no applications:") == text ? "no_writes" : NULL;
 }

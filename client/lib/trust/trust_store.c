@@ -311,8 +311,8 @@ static enum kz_status refuse_cluster(const struct kz_trust_store *store,
 
     advise(store, advice);
     return kz_error_set(error, KZ_MISMATCH,
-                        "the node belongs to cluster %s, but cluster %s is expected. Check the "
-                        "address; if the cluster was recreated, %s",
+                        KZ_OTHER_CLUSTER " %s, but cluster %s is expected. Check the "
+                                         "address; if the cluster was recreated, %s",
                         kz_hex_write(node->cluster, KZ_ID_SIZE, theirs),
                         kz_hex_write(store->cluster.id, KZ_ID_SIZE, ours), advice);
 }

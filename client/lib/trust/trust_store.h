@@ -21,6 +21,8 @@
 
 #include "client/lib/trust/cluster_file.h"
 
+#define KZ_OTHER_CLUSTER "the node belongs to cluster"
+
 struct kz_trust_store {
     /* The directory in which trusted clusters are saved on first use. It is an empty string if the
      * user specified a cluster file, or if keys are kept only in memory. */

@@ -96,6 +96,13 @@ class Interface(unittest.TestCase):
         names = [call["operationId"] for call in CALLS]
         self.assertEqual(len(names), len(set(names)))
 
+    def test_every_array_describes_its_items(self):
+        def check(schema):
+            self.assertTrue(schema.get("type") not in ("array", ["array", "null"]) or "items" in schema, schema)
+            return schema
+
+        json.loads(json.dumps(contract.DESCRIBED), object_hook=check)
+
     def test_answers_may_grow(self):
         """Who checks answers with this document is not surprised by a new member."""
         for call in CALLS:
