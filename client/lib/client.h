@@ -115,11 +115,14 @@ struct kezek_client {
 
     /* True if the endpoints come from the cluster file, and are updated when it changes. */
     bool has_file_endpoints;
-    char endpoints[ENDPOINTS_MAX][KEZEK_ADDRESS_SIZE];
+    /* A spare element follows the endpoints, for a leader's address that is not among them. */
+    char endpoints[ENDPOINTS_MAX + 1][KEZEK_ADDRESS_SIZE];
+    uint64_t endpoint_nodes[ENDPOINTS_MAX + 1]; /* The node at each endpoint, or 0. */
     unsigned endpoint_count;
     unsigned endpoint; /* The index of the next endpoint to try. */
     /* A bit mask of the endpoints that have failed since the last good connection. */
     uint32_t failed_endpoints;
+    uint32_t leader_endpoints; /* A bit mask of the endpoints to try after a redirect. */
     /* A bit mask of the endpoints that were given to the adapter in the current attempt. */
     uint32_t tried_endpoints;
     /* True if the client may use a node that lags behind the rest of the cluster. This is a last
@@ -177,9 +180,7 @@ struct kezek_client {
     bool was_refused;
     /* The number of consecutive endpoints that presented an untrusted key. */
     unsigned untrusted_count;
-    /* True if the current connection goes to an address from a redirect, instead of to one of the
-     * configured endpoints. */
-    bool was_redirected;
+    bool was_redirected; /* True if the current connection follows a redirect. */
     /* The frame id of the client's own query for the members, or 0 once an answer has updated the
      * cluster file. */
     uint64_t members_tag;
@@ -267,13 +268,15 @@ size_t kz_session_output(struct kezek_client *client, const uint8_t **out_bytes)
 
 /* ---- endpoints.c ---- */
 
-/* Replaces the client's endpoints with the node addresses in its trust store. Nodes whose keys have
- * been retired are omitted. If no address remains, the endpoints are not changed. */
+/* Makes the file's and the ledger's addresses of the current nodes the endpoints. If the user named
+ * the endpoints, only adds the file's addresses of those nodes. */
 void kz_endpoints_load_trusted(struct kezek_client *client);
+/* Returns the index of the endpoint with ADDRESS, or else that of the spare element. */
+unsigned kz_endpoints_find(const struct kezek_client *client, const char *address);
 /* Marks the current address as failed, so that the other endpoints are tried before it. */
 void kz_endpoints_failed(struct kezek_client *client);
-/* Makes the current address the first endpoint to try in the next attempt. */
-void kz_endpoints_prefer_current(struct kezek_client *client);
+/* Chooses the endpoints of the attempt that follows `redirect`. */
+void kz_endpoints_redirect(struct kezek_client *client);
 /* Sets the time of the next connection attempt. */
 void kz_endpoints_schedule(struct kezek_client *client);
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Creates and destroys a client. Creating one sets up its endpoints, its key and its trust store.
- * The trust store uses the cluster file and the directory `known` next to the key file. */
+/* Creates and destroys a client. Creating one sets up its endpoints, key and trust store. */
 #include "client/lib/client_lifecycle.h"
 
 #include "client/lib/client.h"
@@ -8,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define TRUST_FOLDER       "/known"
 #define TIMEOUT_DEFAULT_MS 10000
@@ -68,6 +68,10 @@ enum kz_status kz_client_open_key(const char *key_path, struct kz_key **out_key,
     if (snprintf(out_trust_path, KZ_TRUSTED_PATH_SIZE, "%s" TRUST_FOLDER, folder) >=
         KZ_TRUSTED_PATH_SIZE)
         return kz_error_set(error, KZ_USAGE, "the path %.64s… is too long", path);
+    /* No trust store can be created beside a read-only key, so the user's own is used. */
+    if (access(folder, W_OK) != 0 && access(out_trust_path, F_OK) != 0 &&
+        make_default_folder(folder, NULL) == KZ_OK)
+        (void)snprintf(out_trust_path, KZ_TRUSTED_PATH_SIZE, "%.1000s" TRUST_FOLDER, folder);
     return kz_key_open(path, out_key, error);
 }
 
@@ -95,6 +99,11 @@ static enum kezek_code open_identity(struct kezek_client *client, const char *ke
 const uint8_t *kezek_client_key_hash(const struct kezek_client *client)
 {
     return client == NULL ? NULL : client->key_hash;
+}
+
+const struct kz_trusted_cluster *kz_client_cluster(const struct kezek_client *client)
+{
+    return &client->trust_store.cluster;
 }
 
 size_t kezek_client_describe(const struct kezek_client *client, char *out, size_t capacity)
@@ -151,7 +160,7 @@ static enum kezek_code open_all(struct kezek_client *client, const struct kezek_
     enum kezek_code code =
         client->has_file_endpoints ? KEZEK_OK : parse_endpoints(client, endpoints, error);
     if (code == KEZEK_OK) code = open_identity(client, options->key_file, cluster_file, error);
-    if (code != KEZEK_OK || !client->has_file_endpoints) return code;
+    if (code != KEZEK_OK) return code;
 
     kz_endpoints_load_trusted(client);
     if (client->endpoint_count > 0) return KEZEK_OK;

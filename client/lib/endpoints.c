@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Selects the node to connect to next, and the time of the attempt. The client goes to the leader
- * if it was redirected there, and otherwise tries the endpoints in turn. */
+/* Selects the node to connect to next, and the time of the attempt. After a redirect, the client
+ * tries the leader's addresses, and otherwise all endpoints. */
 #include "client/lib/client.h"
 
 #include <string.h>
@@ -12,50 +12,95 @@
 #define DOUBLINGS_MAX      5
 #define REDIRECT_MS        50 /* The minimum interval between two redirects. */
 
+unsigned kz_endpoints_find(const struct kezek_client *client, const char *address)
+{
+    unsigned at = 0;
+    while (at < client->endpoint_count && strcmp(client->endpoints[at], address) != 0)
+        at++;
+    return at;
+}
+
+static bool is_announced(const struct kz_trusted_cluster *cluster, const char *address)
+{
+    for (unsigned i = 0; i < cluster->count; i++)
+        if (cluster->nodes[i].until == 0 && strcmp(cluster->nodes[i].client, address) == 0)
+            return true;
+    return false;
+}
+
 void kz_endpoints_load_trusted(struct kezek_client *client)
 {
     const struct kz_trusted_cluster *cluster = &client->trust_store.cluster;
-    unsigned count = 0;
+    unsigned before = client->endpoint_count;
 
-    for (unsigned i = 0; i < cluster->count && count < ENDPOINTS_MAX; i++) {
-        const struct kz_trusted_node *node = &cluster->nodes[i];
-        if (node->until == 0) memcpy(client->endpoints[count++], node->client, sizeof node->client);
+    if (client->has_file_endpoints) client->endpoint_count = 0;
+    for (unsigned i = 0; i < 2 * cluster->count; i++) {
+        const struct kz_trusted_node *node = &cluster->nodes[i % cluster->count];
+        const char *address =
+            i < cluster->count && !is_announced(cluster, node->own) ? node->own : node->client;
+        unsigned at = kz_endpoints_find(client, address);
+        bool is_wanted =
+            client->has_file_endpoints || kz_endpoints_find(client, node->client) < before;
+        if (node->until > 0 || !is_wanted || at == ENDPOINTS_MAX) continue;
+        memcpy(client->endpoints[at], address, sizeof node->own);
+        client->endpoint_nodes[at] = node->id;
+        client->endpoint_count += at == client->endpoint_count;
     }
-    if (count == 0) return;
-    client->endpoint_count = count;
-    client->endpoint %= count;
+    if (client->endpoint_count == 0) client->endpoint_count = before;
     client->failed_endpoints = 0;
+}
+
+void kz_endpoints_redirect(struct kezek_client *client)
+{
+    unsigned at = kz_endpoints_find(client, client->redirect);
+    uint32_t spare = 1U << client->endpoint_count;
+    uint32_t known = 1U << at;
+
+    for (unsigned i = 0; i < client->endpoint_count; i++)
+        if (client->endpoint_nodes[i] == client->welcome.leader) known |= 1U << i;
+    /* If the redirect may fail, the other endpoints come before this follower. */
+    if (known >= spare || (known & ~client->failed_endpoints) == 0) kz_endpoints_failed(client);
+    if (strcmp(client->endpoints[at], client->redirect) != 0) client->failed_endpoints &= ~spare;
+    memcpy(client->endpoints[at], client->redirect, KEZEK_ADDRESS_SIZE);
+    /* Behind forwarded ports, the leader may be at any endpoint. */
+    bool tries_all =
+        known == spare && (client->connects_to_all || client->failed_endpoints >= spare);
+    client->endpoint = 0;
+    client->leader_endpoints = tries_all ? 2 * spare - 1 : known;
+    if ((client->leader_endpoints & ~client->failed_endpoints) == 0)
+        client->failed_endpoints &= ~known;
 }
 
 /* Selects the next endpoint that has not failed and is not yet part of the current attempt. Returns
  * false if there is none. */
 static bool select_next(struct kezek_client *client)
 {
-    for (unsigned i = 0; i < client->endpoint_count; i++) {
-        unsigned at = (client->endpoint + i) % client->endpoint_count;
-        if (((client->failed_endpoints | client->tried_endpoints) >> at & 1) != 0) continue;
+    uint32_t left = ~(client->failed_endpoints | client->tried_endpoints);
+    unsigned count = client->endpoint_count + client->was_redirected;
+
+    if (client->was_redirected) left &= client->leader_endpoints;
+    for (unsigned i = 0; i < count; i++) {
+        unsigned at = (client->endpoint + i) % count;
+        if ((left >> at & 1) == 0) continue;
         memcpy(client->address, client->endpoints[at], KEZEK_ADDRESS_SIZE);
-        client->endpoint = (at + 1) % client->endpoint_count;
+        client->endpoint = at + 1;
         client->tried_endpoints |= 1U << at;
         return true;
     }
     return false;
 }
 
-/* Selects the first address of a new attempt. After a redirect, this is the leader's address. */
+/* Selects the first address of a new attempt. */
 static void select_first(struct kezek_client *client)
 {
     client->was_redirected = client->redirect[0] != '\0';
+    client->redirect[0] = '\0';
     client->tried_endpoints = 0;
-    if (client->was_redirected) {
-        memcpy(client->address, client->redirect, KEZEK_ADDRESS_SIZE);
-        client->redirect[0] = '\0';
-    } else if (!select_next(client)) {
-        client->accepts_lagging = true;
-        client->is_searching = false;
-        client->failed_endpoints = 0;
-        (void)select_next(client);
-    }
+    if (select_next(client)) return;
+    client->accepts_lagging = true;
+    client->is_searching = false;
+    client->failed_endpoints = 0;
+    (void)select_next(client);
 }
 
 /* Returns the time that a connection attempt may take, from its start until the node's WELCOME
@@ -83,8 +128,8 @@ static enum kezek_want next_action(struct kezek_client *client, char *out_addres
         client->phase = PHASE_CLOSED;
         return KEZEK_WANT_CLOSE;
     }
-    bool wants_more =
-        client->phase == PHASE_CONNECTING && client->connects_to_all && !client->was_redirected;
+    bool wants_more = client->phase == PHASE_CONNECTING && client->connects_to_all &&
+                      client->dialing < ENDPOINTS_MAX;
     if (client->phase == PHASE_IDLE && client->now_ms >= client->until_ms) {
         select_first(client);
         client->phase = PHASE_CONNECTING;
@@ -107,26 +152,9 @@ enum kezek_want kezek_client_want(struct kezek_client *client, char out_address[
     return want;
 }
 
-/* Returns the index of the endpoint with the current address, or `endpoint_count` if there is
- * none. */
-static unsigned find_current(const struct kezek_client *client)
-{
-    unsigned at = 0;
-    while (at < client->endpoint_count && strcmp(client->endpoints[at], client->address) != 0)
-        at++;
-    return at;
-}
-
 void kz_endpoints_failed(struct kezek_client *client)
 {
-    unsigned at = find_current(client);
-    if (at < client->endpoint_count) client->failed_endpoints |= 1U << at;
-}
-
-void kz_endpoints_prefer_current(struct kezek_client *client)
-{
-    unsigned at = find_current(client);
-    if (at < client->endpoint_count) client->endpoint = at;
+    client->failed_endpoints |= 1U << kz_endpoints_find(client, client->address);
 }
 
 static uint64_t backoff_ms(const struct kezek_client *client)

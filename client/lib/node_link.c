@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* The client disconnects from a node that sends nothing for this long while a request is waiting
  * for its response. */
@@ -25,9 +26,10 @@
 
 /* A node counts as near if connecting to it takes at most NEAR_MS. A client that is connected to a
  * more distant node searches again later, because a nearer node may have been down. */
-#define NEAR_MS         3
-#define SEARCH_FIRST_MS (60 * 1000)
-#define SEARCH_MAX_MS   (60 * SEARCH_FIRST_MS)
+#define NEAR_MS           3
+#define SEARCH_FIRST_MS   (60 * 1000)
+#define SEARCH_LAGGING_MS 2000 /* The first interval if the node lags. */
+#define SEARCH_GROWTH_MAX 60
 
 #define GOODBYE_TEXT_SIZE 256
 
@@ -85,6 +87,7 @@ void kz_link_on_closed(struct kezek_client *client)
 {
     client->phase = PHASE_IDLE;
     client->welcome = (struct kz_welcome){0};
+    client->members_tag = 0;
     client->unanswered = 0;
     client->unanswered_submits = 0;
     client->may_pipeline = false;
@@ -132,6 +135,7 @@ static bool is_trusted(struct kezek_client *client, const struct kz_welcome *wel
 
     if (kz_trust_store_check(&client->trust_store, &node, &error) == KZ_OK) {
         client->untrusted_count = 0;
+        client->endpoint_nodes[kz_endpoints_find(client, client->address)] = welcome->node;
         return true;
     }
     if (!client->was_redirected) client->untrusted_count++;
@@ -154,7 +158,8 @@ static void redirect_to_leader(struct kezek_client *client, const struct kz_welc
     memcpy(leader.client, address->bytes, address->size);
     memcpy(client->redirect, leader.client, sizeof leader.client);
     memcpy(leader.key, welcome->leader_key, KZ_KEY_SIZE);
-    kz_trust_store_add(&client->trust_store, &leader);
+    if (kz_trust_store_add(&client->trust_store, &leader)) kz_endpoints_load_trusted(client);
+    kz_endpoints_redirect(client);
     kz_link_close(client, "the node is not the leader");
 }
 
@@ -168,7 +173,6 @@ static void redirect_to_leader(struct kezek_client *client, const struct kz_welc
  */
 static void query_members(struct kezek_client *client)
 {
-    if (client->trust_store.path[0] == '\0') return;
     client->members_tag = client->next_tag;
     uint8_t what =
         client->welcome.version >= KZ_VERSION_WITH_NODES ? KZ_QUERY_NODES : KZ_QUERY_MEMBERS;
@@ -179,22 +183,28 @@ static void query_members(struct kezek_client *client)
  * key, so that clients that lost the same node do not all return to it at once. */
 static void schedule_search(struct kezek_client *client)
 {
-    if (!client->options.any_node || !client->connects_to_all || client->endpoint_count == 1 ||
-        client->distance_ms <= NEAR_MS)
-        return;
-    uint32_t after =
-        client->search_interval_ms == 0 ? SEARCH_FIRST_MS : 2 * client->search_interval_ms;
-    client->search_interval_ms = after < SEARCH_MAX_MS ? after : SEARCH_MAX_MS;
+    bool lags = client->welcome.is_behind;
+    bool is_far = client->connects_to_all && client->distance_ms > NEAR_MS;
+    if (!may_use_another_node(client) || !(lags || is_far)) return;
+
+    uint32_t first = lags ? SEARCH_LAGGING_MS : SEARCH_FIRST_MS;
+    uint32_t after = MAX(first, 2 * client->search_interval_ms);
+    client->search_interval_ms = MIN(after, SEARCH_GROWTH_MAX * first);
     client->search_at_ms = client->now_ms + client->search_interval_ms +
                            client->search_interval_ms / 256 * client->key_hash[0];
 }
 
 /* Closes the connection so that all nodes are tried again. The current node is tried first, so it
- * is kept if no other node is nearer. */
+ * is kept if no other node is nearer. If it lags, it is tried last. */
 static void search_nearer_node(struct kezek_client *client)
 {
     client->is_searching = true;
-    kz_endpoints_prefer_current(client);
+    client->endpoint = kz_endpoints_find(client, client->address);
+    if (client->welcome.is_behind) {
+        client->accepts_lagging = false;
+        client->failed_endpoints = 0;
+        kz_endpoints_failed(client);
+    }
     client->phase = PHASE_CLOSING;
 }
 
@@ -236,7 +246,7 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
             client->accepts_lagging = false;
         }
         if (is_first) schedule_search(client);
-        query_members(client);
+        if (client->trust_store.path[0] != '\0') query_members(client);
     } else if (welcome.leader != 0) {
         redirect_to_leader(client, &welcome);
     }
@@ -329,7 +339,9 @@ void kz_link_check(struct kezek_client *client)
 {
     if ((client->phase == PHASE_CONNECTING || client->phase == PHASE_HANDSHAKE) &&
         client->now_ms >= client->until_ms) {
-        client->connect_timeouts++;
+        /* A silent address must not delay the retries of those that have failed. */
+        if (client->phase == PHASE_HANDSHAKE || client->failed_endpoints == 0)
+            client->connect_timeouts++;
         if (client->phase == PHASE_CONNECTING) client->failed_endpoints |= client->tried_endpoints;
         kz_link_close(client, client->phase == PHASE_CONNECTING
                                   ? "the connection attempt timed out"
@@ -343,6 +355,8 @@ void kz_link_check(struct kezek_client *client)
     } else if (client->now_ms >= leaderless_until(client)) {
         memcpy(client->leaderless, client->address, KEZEK_ADDRESS_SIZE);
         kz_link_close(client, "the node knows no leader");
+    } else if (is_watch_stuck(client) && client->members_tag == 0) {
+        query_members(client); /* Only a node that is up to date can answer. */
     } else if (is_watch_stuck(client)) {
         kz_link_close(client, "the node is lagging behind the others, and sends no entries");
     } else if (client->now_ms >= ping_at(client)) {

@@ -2,6 +2,7 @@
 /* Concurrent queries to several endpoints, on one thread. */
 #include "client/cli/endpoints/endpoint_set.h"
 
+#include "client/lib/client_lifecycle.h"
 #include "statemachine/base/assert.h"
 
 #include <limits.h>
@@ -29,22 +30,12 @@ static void add_named(struct kz_endpoint_set *set, const char *list)
     }
 }
 
-static bool add_trusted(struct kz_endpoint_set *set, const struct kezek_client *client)
+static void add_trusted(struct kz_endpoint_set *set, const struct kz_trusted_cluster *cluster)
 {
-    char text[KZ_CLUSTER_FILE_SIZE_MAX];
-    struct kz_trusted_cluster cluster;
-    struct kz_error error;
-
-    size_t size = kezek_client_describe(client, text, sizeof text);
-    if (kz_cluster_file_parse(text, size, "the trust store", &cluster, &error) != KZ_OK) {
-        (void)kz_cli_fail(EXIT_USAGE, "%s", error.text);
-        return false;
-    }
-    for (unsigned i = 0; i < cluster.count; i++) {
-        const struct kz_trusted_node *node = &cluster.nodes[i];
+    for (unsigned i = 0; i < cluster->count; i++) {
+        const struct kz_trusted_node *node = &cluster->nodes[i];
         if (node->until == 0) kz_endpoint_set_add(set, node->id, node->client);
     }
-    return true;
 }
 
 bool kz_endpoint_set_init(struct kz_endpoint_set *set, const struct cli *cli)
@@ -55,9 +46,9 @@ bool kz_endpoint_set_init(struct kz_endpoint_set *set, const struct cli *cli)
 
     set->count = 0;
     if (cli->endpoints != NULL) add_named(set, cli->endpoints);
-    bool is_listed = set->count > 0 || add_trusted(set, kezek_connection_client(connection));
+    if (set->count == 0) add_trusted(set, kz_client_cluster(kezek_connection_client(connection)));
     kezek_disconnect(connection);
-    return is_listed;
+    return true;
 }
 
 bool kz_endpoint_set_open(struct kz_endpoint_set *set, const struct cli *cli, uint32_t timeout_ms)

@@ -42,6 +42,7 @@ struct kz_trusted_node {
     char client[KZ_ADDRESS_SIZE_MAX + 1];
     uint8_t key[KZ_KEY_SIZE];
     uint64_t until; /* The ledger index at which the key was retired, or 0 if it is current. */
+    char own[KZ_ADDRESS_SIZE_MAX + 1]; /* The file's address, if `client` is the ledger's. */
 };
 
 struct kz_trusted_cluster {
@@ -53,7 +54,7 @@ struct kz_trusted_cluster {
 };
 
 /* Returns true if the SIZE bytes at TEXT have the form HOST:PORT, with a port from 1 to 65535. Such
- * an address is safe to use as a file name. */
+ * an address is safe as a file name and in JSON. */
 bool kz_cluster_file_is_address(const char *text, size_t size);
 
 /* Parses a cluster file from the SIZE bytes at TEXT. Errors: KZ_MALFORMED, with a message that

@@ -11,6 +11,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -129,10 +130,33 @@ static struct kz_trusted_node *find_slot(struct kz_trusted_cluster *cluster)
     return first;
 }
 
-static bool is_equal(const struct kz_trusted_node *a, const struct kz_trusted_node *b)
+/* Stores NODE in SLOT, but keeps `own`. If SLOT is NULL, NODE is new, and inherits `own` from a
+ * node that it replaces. Returns false if there is no room. */
+static bool put(struct kz_trusted_cluster *cluster, struct kz_trusted_node *slot,
+                struct kz_trusted_node node)
 {
-    return a->id == b->id && a->until == b->until && strcmp(a->client, b->client) == 0 &&
-           memcmp(a->key, b->key, KZ_KEY_SIZE) == 0;
+    const char *own = node.client;
+
+    for (unsigned i = 0; i < cluster->count; i++)
+        if (strcmp(cluster->nodes[i].client, node.client) == 0) own = cluster->nodes[i].own;
+    memcpy(node.own, slot != NULL ? slot->own : own, sizeof node.own);
+    if (slot == NULL) slot = find_slot(cluster);
+    if (slot != NULL) *slot = node;
+    return slot != NULL;
+}
+
+/* Takes only the addresses from the file at PATH, and no keys. */
+static enum kz_status read_addresses(struct kz_trusted_cluster *cluster, const char *path,
+                                     struct kz_error *error)
+{
+    struct kz_trusted_cluster file = {.count = 0};
+    enum kz_status status = kz_cluster_file_read(path, &file, error);
+
+    for (unsigned i = 0; i < file.count; i++) {
+        struct kz_trusted_node *node = find_key(cluster, file.nodes[i].key);
+        if (node != NULL) memcpy(node->client, file.nodes[i].client, sizeof node->client);
+    }
+    return status;
 }
 
 /* Adds NODE to CLUSTER, or updates the stored node that has the same key. Returns true if CLUSTER
@@ -148,12 +172,10 @@ static bool merge_node(struct kz_trusted_cluster *cluster, const struct kz_trust
     if (memcmp(node->key, no_key, KZ_KEY_SIZE) == 0) return false;
 
     struct kz_trusted_node *slot = find_key(cluster, node->key);
-    if (slot != NULL && (is_equal(slot, node) || (slot->until > 0 && node->id <= slot->id)))
+    if (slot != NULL && slot->until > 0 && node->id <= slot->id) return false;
+    if (slot != NULL && slot->id == node->id && strcmp(slot->client, node->client) == 0)
         return false;
-    if (slot == NULL) slot = find_slot(cluster);
-    if (slot == NULL) return false;
-    *slot = *node;
-    return true;
+    return put(cluster, slot, *node);
 }
 
 /* Merges the new nodes and the retired keys from the cluster file at PATH into CLUSTER, and takes
@@ -172,8 +194,7 @@ static enum kz_status merge_file(struct kz_trusted_cluster *cluster, const char 
         const struct kz_trusted_node *node = &present.nodes[i];
         struct kz_trusted_node *ours = find_key(cluster, node->key);
         if (ours != NULL && (node->until == 0 || node->id < ours->id)) continue;
-        if (ours == NULL) ours = find_slot(cluster);
-        if (ours != NULL) *ours = *node;
+        (void)put(cluster, ours, *node);
     }
     if (present.history.last > cluster->history.last) {
         cluster->history = present.history;
@@ -193,6 +214,17 @@ static enum kz_status save(struct kz_trust_store *store, const char *path,
 
     struct kz_trusted_cluster file = store->cluster;
     file.witnesses = *witnesses;
+    if (store->is_user_file && path == store->path) {
+        bool agree = true;
+        for (struct kz_trusted_node *node = file.nodes; node < file.nodes + file.count; node++) {
+            agree &= node->until > 0 || strcmp(node->client, node->own) == 0;
+            memcpy(node->client, node->own, sizeof node->own);
+        }
+        if (agree)
+            (void)unlink(store->announced_path);
+        else
+            (void)kz_cluster_file_write(store->announced_path, &store->cluster, NULL);
+    }
     return kz_cluster_file_write(path, &file, error);
 }
 
@@ -204,10 +236,8 @@ static void save_updates(struct kz_trust_store *store)
     struct kz_witness_policy none = {.required = 0};
 
     if (store->updates_path[0] == '\0') return;
-    (void)snprintf(folder, sizeof folder, "%.*s",
-                   (int)(strrchr(store->updates_path, '/') - store->updates_path),
-                   store->updates_path);
-    if (kz_trust_store_make_directory(folder, NULL) == KZ_OK)
+    memcpy(folder, store->updates_path, sizeof folder);
+    if (kz_trust_store_make_directory(dirname(folder), NULL) == KZ_OK)
         (void)save(store, store->updates_path, &none, NULL);
 }
 
@@ -222,9 +252,11 @@ static void persist(struct kz_trust_store *store, const struct kz_trusted_node *
         link_address(store, nodes[i].client);
 }
 
-void kz_trust_store_add(struct kz_trust_store *store, const struct kz_trusted_node *node)
+bool kz_trust_store_add(struct kz_trust_store *store, const struct kz_trusted_node *node)
 {
-    if (merge_node(&store->cluster, node)) persist(store, node, 1);
+    if (!merge_node(&store->cluster, node)) return false;
+    persist(store, node, 1);
+    return true;
 }
 
 /* Returns true if NODE is not among the COUNT nodes in PRESENT. Nodes are normally compared by key.
@@ -275,6 +307,8 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
     if (path == NULL) return KZ_OK;
 
     enum kz_status status = read_file(store, path, error);
+    (void)snprintf(store->announced_path, KZ_TRUSTED_PATH_SIZE, "%s.announced", path);
+    (void)read_addresses(&store->cluster, store->announced_path, NULL);
     bool has_directory = directory != NULL && directory[0] != '\0' &&
                          strlen(directory) + NAME_SIZE < KZ_TRUSTED_PATH_SIZE;
     if (status != KZ_OK || !has_directory) return status;
@@ -285,8 +319,9 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
                    kz_hex_write(store->cluster.id, KZ_ID_SIZE, id));
     /* The saved updates may retire a key that the user's cluster file still lists. Continuing
      * without them would trust that key again, so a failure to read them is an error. */
-    return merge_file(&store->cluster, store->updates_path, &ignored, error) == KZ_IO ? KZ_IO
-                                                                                      : KZ_OK;
+    status = read_addresses(&store->cluster, store->updates_path, error);
+    if (status == KZ_OK) status = merge_file(&store->cluster, store->updates_path, &ignored, error);
+    return status == KZ_IO ? KZ_IO : KZ_OK;
 }
 
 /* ---- Checking a node ---- */
@@ -401,13 +436,17 @@ enum kz_status kz_trust_store_check(struct kz_trust_store *store,
 
     if (memcmp(store->cluster.id, node->cluster, KZ_ID_SIZE) != 0)
         return refuse_cluster(store, node, error);
-    const struct kz_trusted_node *found = find_key(&store->cluster, node->key);
+    struct kz_trusted_node *found = find_key(&store->cluster, node->key);
     /* A node with an unknown key may be accepted, but its key is not saved yet. The node may still
      * be waiting to join the cluster. If its key were saved now, the next member list would lack
      * it, and the key would be retired permanently. The key is saved once the cluster lists the
      * node as a member. */
     if (found == NULL && !store->is_user_file) return check_unknown_node(store, node, error);
     if (found == NULL || found->until > 0) return refuse_key(store, node, error);
+    if (strcmp(found->client, node->address) == 0 && strcmp(found->own, node->address) != 0) {
+        memcpy(found->own, found->client, sizeof found->own);
+        persist(store, NULL, 0);
+    }
     link_address(store, node->address);
     return KZ_OK;
 }

@@ -33,6 +33,8 @@ struct kz_trust_store {
     /* The file that stores membership updates if the user's cluster file is read-only, or an empty
      * string if updates cannot be saved. */
     char updates_path[KZ_TRUSTED_PATH_SIZE];
+    /* The file with the ledger's addresses, which enter the user's file only once reached. */
+    char announced_path[KZ_TRUSTED_PATH_SIZE];
     /* The id and the node keys of the cluster that the client trusts. `cluster.count` is 0 if no
      * cluster is trusted yet. */
     struct kz_trusted_cluster cluster;
@@ -75,9 +77,9 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
 enum kz_status kz_trust_store_check(struct kz_trust_store *store,
                                     const struct kz_node_identity *node, struct kz_error *error);
 
-/* Adds NODE, which a trusted node has reported. Writes the cluster file if the node is new or has
- * changed. */
-void kz_trust_store_add(struct kz_trust_store *store, const struct kz_trusted_node *node);
+/* Adds NODE, which a trusted node has reported. If the node is new or has changed, writes the
+ * cluster file and returns true. */
+bool kz_trust_store_add(struct kz_trust_store *store, const struct kz_trusted_node *node);
 
 /* Updates STORE from the complete list of COUNT NODES that a trusted node has reported. A key of
  * all zeros means that the key is unknown.

@@ -38,11 +38,13 @@ if(TARGET kezekd)
     add_test(NAME consequences_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_consequences.py)
     add_test(NAME transfers_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_transfers.py)
     add_test(NAME endpoints_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_endpoints.py)
+    add_test(NAME addresses_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_addresses.py)
     add_test(NAME describe_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_describe.py)
     add_test(NAME territory_import_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_territory_import.py)
     set_tests_properties(cli_live transfers_live consequences_live older_register_live keys_live actors_live
-        describe_live endpoints_live load_checks_live listings_live territory_import_live PROPERTIES
+        addresses_live describe_live endpoints_live load_checks_live listings_live territory_import_live PROPERTIES
         ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
+    set_tests_properties(addresses_live PROPERTIES SKIP_RETURN_CODE 77)
     kz_suite(quick cli_live NEEDS kezekd kezek kezek-audit)
     kz_shorten(keys_live endpoints_live)
 endif()

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* I/O that connects to all endpoints at once: which node the client speaks with, and for how long.
  */
+#include "client/common/protocol/membership_messages.h"
+#include "client/common/protocol/result_fields.h"
 #include "tests/client/lib/scripted.h"
 
 #define A "a:1"
@@ -222,14 +224,128 @@ static void ignore_entries(void *data, const struct kezek_entry *entries, uint32
     (void)data, (void)entries, (void)count;
 }
 
-static void a_watch_leaves_a_lagging_node_that_sends_nothing(void **state)
+/* Watches the last resort B until the client asks whether B is up to date. Returns the tag. */
+static uint64_t watch_until_asked(void **state)
 {
+    struct kz_query query;
+
     one_that_is_behind_will_do_if_all_are(state);
     assert_int_equal(kezek_client_watch(script.client, 1, ignore_entries, NULL, NULL), KEZEK_OK);
     (void)scripted_expect(&script, KZ_MESSAGE_WATCH);
     scripted_pass(&script, 1000);
+    struct kz_frame frame = scripted_expect(&script, KZ_MESSAGE_QUERY);
+    assert_int_equal(kz_query_decode(&frame, &query), KZ_OK);
+    assert_false(query.local);
+    return frame.tag;
+}
+
+static void a_watch_leaves_a_lagging_node_that_is_stuck(void **state)
+{
+    (void)watch_until_asked(state);
+    scripted_pass(&script, 1500);
     scripted_expect_close(&script);
+    assert_string_equal(told_text,
+                        B ": the node is lagging behind the others, and sends no entries");
     expect_race("ac");
+}
+
+static void a_watch_stays_with_a_lagging_node_that_is_up_to_date(void **state)
+{
+    uint8_t bytes[4096];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    struct kz_message_writer answer;
+    const struct kz_answer_header header = {.what = KZ_QUERY_MEMBERS, .found = true};
+    struct kz_members_view view = {.node = 2, .leader = 1, .count = 1};
+    uint64_t tag = watch_until_asked(state);
+
+    view.members[0].member =
+        (struct kz_member){.id = 2, .role = KZ_VOTER, .peer = {"p:1", 3}, .client = {B, 3}};
+    memcpy(view.members[0].member.key, far_end_key(script.key), KZ_KEY_SIZE);
+    kz_answer_begin(&answer, &writer, &header);
+    kz_item_write_members(&writer, KZ_PROTOCOL_VERSION, &view);
+    kz_message_finish(&answer, tag);
+    scripted_say(&script, &writer);
+    scripted_pass(&script, 1000);
+    scripted_expect_nothing(&script);
+    (void)scripted_expect(&script, KZ_MESSAGE_QUERY);
+}
+
+static void leaves_a_lagging_last_resort_at_growing_intervals(void **state)
+{
+    one_that_is_behind_will_do_if_all_are(state);
+    for (uint64_t least = 2000; least <= 64000; least *= 2) {
+        uint64_t wait = kezek_client_deadline(script.client) - script.now_ms;
+        assert_in_range(wait, least, 2 * least);
+        scripted_pass(&script, wait);
+        scripted_expect_close(&script);
+        expect_race("ca");
+        scripted_pass(&script, 2000);
+        scripted_expect_close(&script);
+        expect_race("bca");
+        connect_to(B);
+        say_behind(2, true);
+    }
+}
+
+/* Begins a client that needs the leader, behind the forwarded ports A, B and C. */
+static void begin_forwarded(bool races)
+{
+    scripted_init(&script, A "," B "," C);
+    if (races) kezek_client_race(script.client);
+}
+
+static void be_redirected(const char *address, uint64_t leader, const char *announced)
+{
+    connect_to(address);
+    scripted_welcome(&script, (uint64_t)(address[0] - 'a') + 1, leader, announced);
+    scripted_expect_close(&script);
+    scripted_pass(&script, 50);
+}
+
+static void a_redirect_races_with_the_endpoints_that_may_be_the_leader(void **state)
+{
+    (void)state;
+    begin_forwarded(true);
+    expect_race("abc");
+    be_redirected(A, 3, "z:3");
+    expect_race("bcz");
+    be_redirected(B, 3, "z:3");
+    expect_race("cz");
+    be_redirected(C, 1, "x:1");
+    scripted_finish(&script);
+}
+
+static void an_adapter_that_does_not_race_waits_for_a_redirect_only_once(void **state)
+{
+    (void)state;
+    begin_forwarded(false);
+    expect_race("a");
+    be_redirected(A, 3, "z:3");
+    expect_race("z");
+    scripted_pass(&script, 2000);
+    scripted_expect_close(&script);
+    expect_race("b");
+    be_redirected(B, 3, "z:3");
+    expect_race("c");
+    connect_to(C);
+    scripted_welcome(&script, 3, 3, "z:3");
+    scripted_welcome(&script, 3, 2, "y:2");
+    scripted_expect_close(&script);
+    expect_race("b"); /* It knows where node 2 is. */
+    scripted_finish(&script);
+}
+
+static void a_silent_address_does_not_slow_down_the_retries_of_the_others(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < 3; i++) {
+        expect_race("abc");
+        refuse(A);
+        assert_int_equal(kezek_client_deadline(script.client), script.now_ms + 2000);
+        scripted_pass(&script, 2000);
+        scripted_expect_close(&script);
+        scripted_pass(&script, 500);
+    }
 }
 
 static void keep_text(void *data, const struct kezek_answer *answer)
@@ -303,8 +419,15 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_node_without_a_leader_answers_if_no_other_does, begin,
                                         end),
         cmocka_unit_test_setup_teardown(looks_for_a_nearer_node_while_nobody_waits, begin, end),
-        cmocka_unit_test_setup_teardown(a_watch_leaves_a_lagging_node_that_sends_nothing, begin,
+        cmocka_unit_test_setup_teardown(a_watch_leaves_a_lagging_node_that_is_stuck, begin, end),
+        cmocka_unit_test_setup_teardown(a_watch_stays_with_a_lagging_node_that_is_up_to_date, begin,
                                         end),
+        cmocka_unit_test_setup_teardown(leaves_a_lagging_last_resort_at_growing_intervals, begin,
+                                        end),
+        cmocka_unit_test_setup_teardown(
+            a_silent_address_does_not_slow_down_the_retries_of_the_others, begin, end),
+        cmocka_unit_test(a_redirect_races_with_the_endpoints_that_may_be_the_leader),
+        cmocka_unit_test(an_adapter_that_does_not_race_waits_for_a_redirect_only_once),
         cmocka_unit_test_setup_teardown(
             a_query_moves_on_if_its_node_knows_a_leader_but_cannot_answer, begin, end),
         cmocka_unit_test_setup_teardown(a_timeout_names_the_node_that_has_the_request, begin, end),

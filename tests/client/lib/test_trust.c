@@ -17,6 +17,14 @@ static struct scripted script;
 static char folder[] = "/tmp/kezek-test-trust-XXXXXX";
 static char file[sizeof folder + 16];
 
+static void forget_announced(void)
+{
+    char path[sizeof file + 16];
+
+    (void)snprintf(path, sizeof path, "%s.announced", file);
+    (void)unlink(path);
+}
+
 /* Writes a cluster file with nodes 1 and 2, at A and B, and begins a client with it. */
 static void begin_with_file(const char *endpoints)
 {
@@ -25,6 +33,7 @@ static void begin_with_file(const char *endpoints)
                                           .cluster_file = file};
 
     (void)snprintf(file, sizeof file, "%s/a.kezek", folder);
+    forget_announced();
     memset(cluster.id, 7, sizeof cluster.id);
     for (unsigned i = 0; i < 2; i++) {
         cluster.nodes[i].id = i + 1;
@@ -268,6 +277,67 @@ static void a_program_that_learns_a_member_can_connect_to_it(void **state)
     scripted_finish(&script);
 }
 
+/* Lets node 1 announce that the leader, node 2, is at ADDRESS, and then starts another client. */
+static void announce_and_restart(const char *address, const char *endpoints)
+{
+    const struct kezek_options options = {sizeof options, .endpoints = endpoints,
+                                          .cluster_file = file};
+
+    begin_with_file(NULL);
+    connect_to(A, 1);
+    scripted_welcome(&script, 1, 2, address);
+    scripted_finish(&script);
+    scripted_init_options(&script, &options);
+}
+
+static void a_redirect_tries_the_own_address_and_then_the_announced_one(void **state)
+{
+    (void)state;
+    announce_and_restart(C, NULL);
+    connect_to(A, 1);
+    scripted_welcome(&script, 1, 2, C);
+    scripted_expect_close(&script);
+    scripted_refuse(&script, B);
+    connect_to(C, 2);
+    scripted_welcome(&script, 2, 2, C);
+    scripted_finish(&script);
+
+    struct kz_trusted_cluster cluster;
+    assert_int_equal(kz_cluster_file_read(file, &cluster, NULL), KZ_OK);
+    assert_string_equal(cluster.nodes[1].client, C);
+}
+
+static void a_named_node_is_also_tried_at_its_own_address_unless_another_has_it(void **state)
+{
+    (void)state;
+    announce_and_restart(C, C);
+    scripted_refuse(&script, C);
+    connect_to(B, 2);
+    scripted_finish(&script);
+
+    const struct kezek_options options = {sizeof options, .endpoints = C, .cluster_file = file};
+    scripted_init_options(&script, &options);
+    connect_to(C, 1);
+    scripted_welcome(&script, 3, 1, B); /* Node 1 has moved to node 2's former address. */
+    scripted_finish(&script);
+    scripted_init_options(&script, &options);
+    scripted_refuse(&script, C);
+    scripted_pass(&script, 500);
+    scripted_refuse(&script, C);
+    scripted_finish(&script);
+}
+
+static void a_leader_that_replaces_a_node_is_tried_at_its_own_address(void **state)
+{
+    (void)state;
+    announce_and_restart(C, NULL);
+    connect_to(A, 1);
+    scripted_welcome(&script, 1, 3, C);
+    scripted_expect_close(&script);
+    connect_to(B, 3);
+    scripted_finish(&script);
+}
+
 static int make_folder(void **state)
 {
     (void)state;
@@ -277,6 +347,7 @@ static int make_folder(void **state)
 static int remove_folder(void **state)
 {
     (void)state;
+    forget_announced();
     return unlink(file) != 0 || rmdir(folder) != 0;
 }
 
@@ -294,6 +365,9 @@ int main(void)
         cmocka_unit_test(the_cluster_file_refreshes_itself),
         cmocka_unit_test(a_list_of_members_counts_only_from_one_of_them),
         cmocka_unit_test(a_program_that_learns_a_member_can_connect_to_it),
+        cmocka_unit_test(a_redirect_tries_the_own_address_and_then_the_announced_one),
+        cmocka_unit_test(a_named_node_is_also_tried_at_its_own_address_unless_another_has_it),
+        cmocka_unit_test(a_leader_that_replaces_a_node_is_tried_at_its_own_address),
     };
     return cmocka_run_group_tests(tests, make_folder, remove_folder);
 }

@@ -60,6 +60,7 @@ static void the_largest_file_has_room(void **state)
         node->until = INT64_MAX;
         memset(node->client, 'a', KZ_ADDRESS_SIZE_MAX);
         memcpy(node->client + KZ_ADDRESS_SIZE_MAX - 6, ":65535", 7);
+        memcpy(node->own, node->client, sizeof node->own);
     }
     size_t size = kz_cluster_file_format(&cluster, text);
     struct kz_trusted_cluster back;

@@ -200,6 +200,76 @@ static void a_cluster_file_refreshes_itself(void **state)
     assert_int_equal(known.cluster.nodes[2].until, 100); /* though none is newer */
 }
 
+/* Writes a cluster file with the nodes 1 and 2 behind forwarded ports. Returns its path. */
+static const char *write_forwarded(const char *name)
+{
+    static char path[sizeof folder + 32];
+    const struct kz_trusted_cluster cluster = {
+        .count = 2, .nodes = {node_of(1, "out:1", 11), node_of(2, "out:2", 12)}};
+
+    (void)snprintf(path, sizeof path, "%s/%s", folder, name);
+    assert_int_equal(kz_cluster_file_write(path, &cluster, NULL), KZ_OK);
+    return path;
+}
+
+static void an_address_is_replaced_only_by_one_that_was_reached(void **state)
+{
+    (void)state;
+    const char *path = write_forwarded("moving");
+    const struct kz_trusted_node now[] = {node_of(1, "in:1", 11), node_of(2, "in:2", 12)};
+    struct kz_trust_store known;
+
+    assert_int_equal(kz_trust_store_init(&known, path, NULL, NULL), KZ_OK);
+    kz_trust_store_refresh(&known, now, COUNT_OF(now), 90);
+    for (uint8_t i = 0; i < 2; i++) {
+        assert_int_equal(kz_trust_store_init(&known, path, NULL, NULL), KZ_OK);
+        assert_memory_equal(known.cluster.nodes[i].own, "out:", 4);
+        assert_string_equal(known.cluster.nodes[i].client, now[i].client);
+        assert_int_equal(meet(&known, now[i].client, 0, now[i].id, now[i].key[0], NULL), KZ_OK);
+        assert_int_equal(kz_trust_store_init(&known, path, NULL, NULL), KZ_OK);
+        assert_string_equal(known.cluster.nodes[i].own, now[i].client);
+        assert_int_equal(access(known.announced_path, F_OK) == 0, i == 0);
+    }
+}
+
+static void a_replacement_inherits_the_forwarded_port(void **state)
+{
+    (void)state;
+    const struct kz_trusted_node before[] = {node_of(1, "in:1", 11), node_of(2, "in:2", 12)};
+    const struct kz_trusted_node after[] = {node_of(1, "in:1", 11), node_of(3, "in:2", 13)};
+    struct kz_trust_store known;
+
+    for (unsigned is_writable = 0; is_writable < 2; is_writable++) {
+        const char *path = write_forwarded(is_writable ? "writable" : "read-only");
+        const char *directory = new_directory();
+        for (unsigned run = 0; run < 2; run++) {
+            assert_int_equal(kz_trust_store_init(&known, path, directory, NULL), KZ_OK);
+            if (!is_writable) {
+                (void)snprintf(known.path, sizeof known.path, "/proc/nowhere/file");
+                (void)snprintf(known.announced_path, sizeof known.path, "/proc/nowhere/beside");
+            }
+            kz_trust_store_refresh(&known, run == 0 ? before : after, 2, 90);
+        }
+        assert_int_equal(kz_trust_store_init(&known, path, directory, NULL), KZ_OK);
+        assert_int_equal(known.cluster.nodes[2].id, 3);
+        assert_string_equal(known.cluster.nodes[2].own, "out:2");
+        assert_string_equal(known.cluster.nodes[2].client, "in:2");
+    }
+}
+
+static void the_announced_addresses_add_no_key(void **state)
+{
+    (void)state;
+    const char *path = write_forwarded("strict");
+    const struct kz_trusted_cluster other = {.count = 1, .nodes = {node_of(3, "in:3", 13)}};
+    struct kz_trust_store known;
+
+    assert_int_equal(kz_trust_store_init(&known, path, NULL, NULL), KZ_OK);
+    assert_int_equal(kz_cluster_file_write(known.announced_path, &other, NULL), KZ_OK);
+    assert_int_equal(kz_trust_store_init(&known, path, NULL, NULL), KZ_OK);
+    assert_int_equal(meet(&known, "in:3", 0, 3, 13, NULL), KZ_MISMATCH);
+}
+
 static void a_cluster_file_admits_only_the_exact_keys_of_present_nodes(void **state)
 {
     (void)state;
@@ -423,6 +493,9 @@ int main(void)
         cmocka_unit_test(a_node_that_is_to_join_is_no_removed_one),
         cmocka_unit_test(two_programs_forget_nothing),
         cmocka_unit_test(a_cluster_file_refreshes_itself),
+        cmocka_unit_test(an_address_is_replaced_only_by_one_that_was_reached),
+        cmocka_unit_test(a_replacement_inherits_the_forwarded_port),
+        cmocka_unit_test(the_announced_addresses_add_no_key),
         cmocka_unit_test(a_cluster_file_admits_only_the_exact_keys_of_present_nodes),
         cmocka_unit_test(a_new_id_does_not_excuse_a_new_key_at_a_known_address),
         cmocka_unit_test(only_a_newer_id_makes_a_retired_key_valid_again),
