@@ -143,8 +143,8 @@ struct kezek_state {
  * Every connection is encrypted with TLS 1.3, and each side identifies the other by its public key.
  * The keys of the nodes come from a cluster file, which `kezek cluster describe` prints. If you
  * give only endpoints, the library trusts the keys that it sees on the first connection and saves
- * them in the directory `known` next to the key file. It then rejects a node that presents a
- * different key.
+ * them in the directory `known` next to the key file, or in ~/.config/kezek if it cannot create
+ * one there. It then rejects a node that presents a different key.
  *
  * If both `endpoints` and `cluster_file` are NULL, the library reads them from the environment
  * variables KEZEK_ENDPOINTS and KEZEK_CLUSTER_FILE.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Parses, validates and formats cluster files. */
+/* Parses, validates and formats cluster files with jansson. */
 #include "client/lib/trust/cluster_file.h"
 
 #include "client/common/json/value_parse.h"
@@ -205,6 +205,17 @@ enum kz_status kz_cluster_file_parse(const char *text, size_t size, const char *
 
 /* ---- To JSON ---- */
 
+static json_t *to_json(const struct kz_trusted_node *node)
+{
+    char key[2 * KZ_KEY_SIZE + 1];
+    json_t *json = json_pack("{s:I, s:s, s:s}", "id", (json_int_t)node->id, "client", node->client,
+                             "key", kz_hex_write(node->key, KZ_KEY_SIZE, key));
+
+    if (node->until > 0)
+        (void)json_object_set_new(json, "until", json_integer((json_int_t)node->until));
+    return json;
+}
+
 static int compare(const void *a, const void *b)
 {
     const struct kz_trusted_node *first = a;
@@ -251,14 +262,10 @@ size_t kz_cluster_file_format(const struct kz_trusted_cluster *cluster,
     struct kz_trusted_cluster sorted = *cluster;
     qsort(sorted.nodes, sorted.count, sizeof sorted.nodes[0], compare);
     for (unsigned i = 0; i < sorted.count; i++) {
-        const struct kz_trusted_node *node = &sorted.nodes[i];
-        char key[2 * KZ_KEY_SIZE + 1];
-        size += (size_t)sprintf(
-            out_text + size, "%s\n  {\"id\": %" PRIu64 ", \"client\": \"%s\", \"key\": \"%s\"",
-            i == 0 ? "" : ",", node->id, node->client, kz_hex_write(node->key, KZ_KEY_SIZE, key));
-        if (node->until > 0)
-            size += (size_t)sprintf(out_text + size, ", \"until\": %" PRIu64, node->until);
-        out_text[size++] = '}';
+        json_t *node = to_json(&sorted.nodes[i]);
+        size += (size_t)sprintf(out_text + size, "%s\n  ", i == 0 ? "" : ",");
+        size += json_dumpb(node, out_text + size, KZ_CLUSTER_FILE_SIZE_MAX - size, 0);
+        json_decref(node);
         KZ_ASSERT(size < KZ_CLUSTER_FILE_SIZE_MAX - sizeof "]}\n");
     }
     out_text[size++] = ']';

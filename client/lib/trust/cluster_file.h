@@ -54,7 +54,7 @@ struct kz_trusted_cluster {
 };
 
 /* Returns true if the SIZE bytes at TEXT have the form HOST:PORT, with a port from 1 to 65535. Such
- * an address is safe as a file name and in JSON. */
+ * an address is safe to use as a file name. */
 bool kz_cluster_file_is_address(const char *text, size_t size);
 
 /* Parses a cluster file from the SIZE bytes at TEXT. Errors: KZ_MALFORMED, with a message that

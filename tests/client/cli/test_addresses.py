@@ -1,12 +1,15 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """A client keeps the addresses that work, and follows nodes that move."""
+import contextlib
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import unittest
+import urllib.request
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "cluster"))
 
@@ -15,6 +18,7 @@ import names  # noqa: E402
 
 KEZEK = os.environ.get("KEZEK", "kezek")
 AUDIT = os.environ.get("KEZEK_AUDIT", "kezek-audit")
+GATEWAY = pathlib.Path(AUDIT).with_name("kezek-gateway")
 OBEY_MODES = ["setpriv", "--bounding-set=-dac_override"] if os.geteuid() == 0 else []
 
 
@@ -62,6 +66,24 @@ class Addresses(unittest.TestCase):
             finally:
                 mirror.terminate()
 
+    def voters_of_a_gateway(self, file):
+        """Returns the samples that say whether a gateway reaches each voter."""
+        [port] = cluster.free_ports(1)
+
+        def samples():
+            with contextlib.suppress(OSError), urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics") as metrics:
+                found = re.findall(r"^kezek_gateway_voter_reachable.* (\d)$", metrics.read().decode(), re.MULTILINE)
+                return len(found) == 3 and found
+
+        self.operate("actor", "add", "--role", "portal", "--key-hash", self.operate("key", "show").strip())
+        with subprocess.Popen([GATEWAY, "--cluster-file", file, "--key", self.nodes.directory / "config/kezek/key",
+                               "--data", self.nodes.directory / "gateway", "--listen", f"127.0.0.1:{port}",
+                               "--pseudonyms", self.nodes.directory / "socket"], stderr=subprocess.DEVNULL) as gateway:
+            try:
+                return cluster.wait_for(samples)
+            finally:
+                gateway.terminate()
+
     def test_forwarded_ports_are_kept_and_used(self):
         inner = [f"inner:{node.client}" for node in self.nodes]
         names.know({"inner": "192.0.2.1"})
@@ -77,6 +99,7 @@ class Addresses(unittest.TestCase):
             self.operate("member", "list")
             self.kezek("member", "list", "--cluster-file", file)
             self.mirror_once(file)
+        self.assertEqual(self.voters_of_a_gateway(file), ["1"] * 3)
         self.kezek("endpoint", "health", "--cluster-file", file)
         self.assertEqual(addresses(self.kezek("cluster", "describe", "--cluster-file", file)), inner)
         self.assertEqual(addresses(file.read_text()), addresses(self.described))

@@ -18,7 +18,8 @@
 struct probed_voter {
     uint64_t id; /* It is 0 in an unused slot. */
     char address[KEZEK_ADDRESS_SIZE];
-    struct kezek_uv *connection; /* It is NULL between two checks. */
+    char endpoints[2 * KEZEK_ADDRESS_SIZE]; /* That address, and the one in the cluster file. */
+    struct kezek_uv *connection;            /* It is NULL between two checks. */
     bool is_checked;
     bool is_unreachable;
 };
@@ -67,7 +68,7 @@ static void on_status(void *data, const struct kezek_answer *answer)
 /* libkezek retries until its timeout, so a node's restart is not reported. */
 static void check(uv_loop_t *loop, struct probed_voter *voter)
 {
-    const struct kezek_options options = {sizeof options, .endpoints = voter->address,
+    const struct kezek_options options = {sizeof options, .endpoints = voter->endpoints,
                                           .key_file = "", .any_node = true};
     const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS,
                                          .freshness = KEZEK_LOCAL};
@@ -88,7 +89,8 @@ static void on_timer(uv_timer_t *timer)
         check(timer->loop, &probe->voters[i]);
 }
 
-void kz_voter_probe_update(struct kz_voter_probe *probe, const struct kezek_members *members)
+void kz_voter_probe_update(struct kz_voter_probe *probe, const struct kezek_members *members,
+                           const struct kz_trusted_cluster *cluster)
 {
     static const struct kezek_member none;
 
@@ -103,6 +105,11 @@ void kz_voter_probe_update(struct kz_voter_probe *probe, const struct kezek_memb
         disconnect(voter);
         *voter = (struct probed_voter){.id = member->id};
         memcpy(voter->address, member->client, sizeof voter->address);
+        char *end = stpcpy(voter->endpoints, voter->address);
+        for (unsigned j = 0; j < cluster->count; j++)
+            if (cluster->nodes[j].id == voter->id &&
+                strcmp(cluster->nodes[j].own, voter->address) != 0)
+                (void)snprintf(end, KEZEK_ADDRESS_SIZE + 1, ",%s", cluster->nodes[j].own);
         check(probe->timer.loop, voter);
     }
 }

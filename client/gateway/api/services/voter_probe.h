@@ -4,6 +4,8 @@
 #ifndef KZ_API_VOTER_PROBE_H
 #define KZ_API_VOTER_PROBE_H
 
+#include "client/lib/trust/cluster_file.h"
+
 #include <kezek/kezek.h>
 #include <stdio.h>
 #include <uv.h>
@@ -14,8 +16,10 @@ struct kz_voter_probe *kz_voter_probe_open(uv_loop_t *loop);
 void kz_voter_probe_close(struct kz_voter_probe *probe);
 
 /* Replaces the checked voters with those among MEMBERS. A cluster's only member is not checked,
- * because no client is ever redirected to the address that it announces. */
-void kz_voter_probe_update(struct kz_voter_probe *probe, const struct kezek_members *members);
+ * because no client is ever redirected to the address that it announces. CLUSTER has the addresses
+ * in the cluster file. */
+void kz_voter_probe_update(struct kz_voter_probe *probe, const struct kezek_members *members,
+                           const struct kz_trusted_cluster *cluster);
 
 /* Writes a sample of the gauge NAME for each voter whose reachability is known. */
 void kz_voter_probe_write_samples(const struct kz_voter_probe *probe, const char *name, FILE *out);

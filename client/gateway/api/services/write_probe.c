@@ -3,6 +3,7 @@
 #include "client/gateway/api/services/write_probe.h"
 
 #include "client/common/process/logger.h"
+#include "client/lib/client_lifecycle.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/rules/machine.h"
@@ -171,7 +172,8 @@ static void on_members(void *data, const struct kezek_answer *answer)
         query.timeout_ms = EXPLANATION_MS;
         ask(probe, &query, on_explanation);
     } else {
-        kz_voter_probe_update(probe->gateway->voter_probe, answer->members);
+        kz_voter_probe_update(probe->gateway->voter_probe, answer->members,
+                              kz_client_cluster(probe->client));
         ask(probe, &query, on_status);
     }
 }
