@@ -33,12 +33,20 @@ import cluster  # noqa: E402
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 VISITOR = "127.0.0.9"
-STATES = ("healthy", "dead", "hung", "cut_off", "busy", "restarted", "resumed")
+STATES = ("healthy", "dead", "hung", "cut_off", "busy", "restarted", "resumed", "outdated", "stalled")
 AWAY = {"restarted": "dead", "resumed": "hung"}  # These become healthy after the first requests.
+# A stalled gateway responds to a write with 504. An outdated one does too, but refuses nginx's first attempt.
+SERVING = ("healthy", "outdated", "stalled")
 REQUESTS = (("GET", "/api/v1/applications/7"), ("POST", "/api/v1/applications/7/claim"), ("GET", "/api/v1/events"))
 RELEASED_SITE = pathlib.Path(__file__).with_name("released_site.conf")
 ATTEMPTS_MAX = 3  # The most that one gateway sees of one request. A loop would exceed it.
 PORTS = threading.Lock()
+
+
+def status_of(state: str, method: str) -> int:
+    if state not in SERVING:
+        return 503
+    return 200 if state == "healthy" or method == "GET" else 504
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -46,15 +54,19 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
-        state, key = self.server.state, self.headers["Idempotency-Key"]
-        self.server.attempts[key].append(state)
+        state = self.server.state
+        yields = state == "outdated" and self.headers["Kezek-Has-Fallback"] == "first"
+        self.server.attempts[self.headers["X-Request"]].append("yielded" if yields else state)
         if state == "hung":
             self.close_connection = True
             self.rfile.read()
             return
         text = f"{state} {self.command} {self.path} {body} {self.headers['X-Real-IP']}\n".encode()
-        is_stream = state == "healthy" and self.path.endswith("events")
-        self.send_response(200 if state == "healthy" else 503)
+        status = 503 if yields else status_of(state, self.command)
+        is_stream = status == 200 and self.path.endswith("events")
+        self.send_response(status)
+        if state == "outdated":
+            self.send_header("Kezek-As-Of", "2026-11-24T10:00:00+05:00")
         self.send_header("Retry-After", "7")
         self.send_header(*(("Connection", "close") if is_stream else ("Content-Length", len(text))))
         self.end_headers()
@@ -123,7 +135,7 @@ class Town:
     def __init__(self, stack: contextlib.ExitStack, states: tuple[str, ...], released: int | None) -> None:
         with PORTS:
             [self.port] = cluster.free_ports(1)
-        hosts = HOSTS[:len(states)]
+        hosts, self.row, self.released = HOSTS[:len(states)], states, released
         self.gateways = [Gateway(host, stack) for host in hosts]
         for number, (host, gateway, state) in enumerate(zip(hosts, self.gateways, states)):
             gateway.become(AWAY.get(state, state))
@@ -134,22 +146,39 @@ class Town:
             site = re.sub(r"read_timeout (15|40)s", "read_timeout 4s", site)
             start_nginx(stack, host, self.port, site, f"{host}:{gateway.server_port}")
 
+    def allowed_responders(self, method: str) -> set[str]:
+        """Returns the states of the gateways whose response the client may get."""
+        own, *others = (gateway.state for gateway in self.gateways)
+        # nginx may still skip a gateway that has hung, or one of several others that has refused a request.
+        may_skip = {"resumed", "restarted"} if len(others) > 1 else {"resumed"}
+        if own == "stalled" or (own == "healthy" and self.row[0] != "resumed") or (own, self.released) == ("outdated", 0):
+            return {own}
+        serving = {state for state in (*others, own) if state in SERVING}
+        if any(state in SERVING and first not in may_skip for state, first in zip(others, self.row[1:])):
+            return serving if own == "healthy" else serving & set(others)
+        if serving == {"outdated"} and method == "POST":  # A write is better refused than left in doubt.
+            return {"outdated", "busy"}
+        return serving or {"busy"} & {own, *others}
+
     def check(self, request: tuple[str, str]) -> bool:
         """Sends a request and checks its response. Returns true if it has waited for a hung gateway."""
         (method, path), key = request, secrets.token_hex(16)
         body = "body" if method == "POST" else ""
         with contextlib.closing(http.client.HTTPConnection(HOSTS[0], self.port, 120, (VISITOR, 0))) as connection:
-            connection.request(method, path, body or None, {"Host": "a.kz", "Idempotency-Key": key})
+            headers = {"Host": "a.kz", "X-Request": key} | ({"Idempotency-Key": key} if body else {})
+            connection.request(method, path, body or None, headers)
             with connection.getresponse() as response:
                 seen = response.status, response.headers["Retry-After"], response.readline().decode()
         states = {gateway.state for gateway in self.gateways}
         attempts = [gateway.attempts[key] for gateway in self.gateways]
-        best = next((state for state in ("healthy", "busy") if state in states), None)
-        if best is None:
+        allowed = self.allowed_responders(method)
+        if not allowed:
             assert seen[0] in (502, 504), (path, seen)
         else:
-            expected = 200 if best == "healthy" else 503, "7", f"{best} {method} {path} {body} {VISITOR}\n"
-            assert seen == expected, (path, seen, attempts)
+            expected = [(status_of(state, method), "7", f"{state} {method} {path} {body} {VISITOR}\n") for state in allowed]
+            assert seen in expected, (path, seen, attempts)
+        if method == "POST" and states <= {*SERVING, "busy"}:
+            assert sum(state in SERVING for each in attempts for state in each) <= 1, f"{path} waited twice: {attempts}"
         assert sum(each.count("healthy") for each in attempts) <= 1, f"{path} was executed twice: {attempts}"
         assert max(map(len, attempts)) <= ATTEMPTS_MAX, f"{path} circles: {attempts}"
         return any("hung" in each for each in attempts)
@@ -163,7 +192,11 @@ def waits_max(states: tuple[str, ...], request_count: int) -> int:
     """Returns how many requests may still wait for a hung gateway after each failure has been seen."""
     if states[0] in ("healthy", "restarted", "resumed") or states[1:] in (("healthy",), ("restarted",)):
         return 0
-    if "healthy" in states:
+    if states[0] == "stalled":
+        return 0
+    if states[0] == "outdated" and not set(states[1:]) & set(SERVING):
+        return request_count // 3  # Only writes give the other portals a second chance.
+    if set(states) & set(SERVING):
         return 1  # The first requests may all have gone to the healthy one.
     # nginx skips the recovered portal too. All get a second chance, this machine's first and the others in turn.
     return request_count if states[0] == "hung" else request_count // 2
@@ -178,7 +211,7 @@ def run_row(states: tuple[str, ...], released: int | None = None) -> str:
             for gateway, state in zip(town.gateways, states):
                 if state in AWAY:
                     gateway.become("healthy")
-            if any(gateway.state == "healthy" for gateway in town.gateways):
+            if states[0] == "outdated" or any(gateway.state == "healthy" for gateway in town.gateways):
                 waits = [town.check(request) for request in REQUESTS * 2]
                 assert sum(waits) <= waits_max(states, len(waits)), f"these requests waited: {waits}"
         except (AssertionError, OSError, http.client.HTTPException) as error:

@@ -112,13 +112,13 @@ class Portals(sandbox.Sandbox):
     def test_an_unknown_outcome_is_passed_on_and_never_becomes_a_refusal(self):
         self.start(FIRST, SECOND)
         self.gateways[FIRST].status = 504
-        self.assert_served(FIRST, "/kk/", SECOND)
-        for self.gateways[SECOND].status in 503, 504, "dead":
-            for language in ("kk", "ru", "en"):
-                words = json.loads((sandbox.OPS.parent / f"client/common/i18n/{language}.json").read_text())
-                status, problem = self.post(FIRST, "/kk/", **{"Accept-Language": language})
-                self.assertEqual((status, problem["type"], problem["title"]),
-                                 (504, "unknown", words["problem"]["unknown"]))
+        for path in FAMILY_PATHS:
+            self.assert_served(FIRST, path, FIRST, 504)
+        self.assertEqual(self.gateways[SECOND].request_count, 0)
+        self.gateways[SECOND].status = 504
+        for count, self.gateways[FIRST].status in enumerate((503, "dead"), 1):
+            self.assert_served(FIRST, "/kk/", SECOND, 504)
+            self.assertEqual(self.gateways[SECOND].request_count, count)
 
     def test_the_upkeep_replaces_a_released_site(self):
         state, site = State(), web.Site("a.kz", proxy="127.0.0.8/32", other_portals=(SECOND,))
