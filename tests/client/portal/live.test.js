@@ -55,6 +55,26 @@ const hide = (isHidden) => {
   document.dispatchEvent(new Event("visibilitychange"));
 };
 
+test("a page dates an outdated gateway's data, counts down from the present, and drops the notice on recovery", async () => {
+  const [then, now] = ["2026-11-23T23:58:00+05:00", "2026-11-24T06:00:00+05:00"];
+  const old = { ...waiting, as_of: then, now, sentence: "first_tomorrow", next_morning: "2026-11-24T07:00:00+05:00" };
+  for (const path of [`/en/n/${NUMBER}`, "/en/", "/en/town/1", "/en/places/1"]) {
+    const current = moving();
+    const answers = { ...current, [`applications/${NUMBER}`]: old, headers: { "Kezek-As-Of": then } };
+    answers.first = { ...current.first, application: old };
+    await visit(path, answers, async (page) => {
+      const notice = page.getByRole("status").filter({ hasText: /information is from 23.November, 23:58/ });
+      await notice.waitFor();
+      if (!path.includes("/n/")) return;
+      assert.match(await page.locator("main").innerText(), /today at.07:00/);
+      await listeners(answers, 1);
+      Object.assign(answers, current, { headers: undefined });
+      for (const stream of answers.open) stream.end();
+      await notice.waitFor({ state: "detached" });
+    });
+  }
+});
+
 test("the number of a translated page changes", async () => {
   const answers = moving();
   await visit(PATH, answers, async (page) => {

@@ -2,7 +2,7 @@
 /* Serves the built pages as kezek-gateway does, and answers /api/v1 from a table:
  * {"applications/97188": value | (request) => value}, value being JSON or {status, body, headers}.
  * `listen` gets each stream of events, unless `events` gives a refusal. `page_status` refuses all pages and their files.
- * The API's traffic is checked against openapi.json. */
+ * `headers` are added to all responses of the API. The API's traffic is checked against openapi.json. */
 import { createServer } from "node:http";
 import { readFile } from "node:fs/promises";
 import { extname, join } from "node:path";
@@ -111,6 +111,8 @@ async function answer(request, response, path, answers, mismatches) {
     "Content-Type": status < 400 ? "application/json" : "application/problem+json",
     "Cache-Control": request.headers.authorization ? "no-store" : `max-age=${answers.max_age ?? 60}`,
     "Content-Encoding": "gzip",
+    ...(status === 401 && { "WWW-Authenticate": "Receipt, Staff" }),
+    ...answers.headers,
     ...headers,
   });
   response.end(gzipSync(text));

@@ -41,6 +41,15 @@ let newest = 0;
 /** The paths that the notifier serves. If its machine is lost, a proxy answers them, with any body and in any language. */
 const NOTIFIER_PATH = /\d\/(addresses|contacts|decisions|looks)/;
 
+/** The time of the latest response's data, if its gateway was outdated. */
+export let asOf: string | null = null;
+let onAsOf: ((time: string | null) => void) | undefined;
+
+/** Renders the frame again when `asOf` changes. */
+export function useAsOf(): void {
+  onAsOf = useState(asOf)[1];
+}
+
 /** Throws: a Problem. */
 export async function ask<T>(path: string, question: Question = {}): Promise<T> {
   const headers: Record<string, string> = { "Accept-Language": language };
@@ -68,6 +77,10 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
     value = response.status >= 500 && NOTIFIER_PATH.test(path) ? { title: network.no_contacts } : await response.json();
   } catch {
     throw new Problem("offline", network.offline);
+  }
+  if (response.status < 500 && !NOTIFIER_PATH.test(path)) {
+    asOf = response.headers.get("Kezek-As-Of");
+    onAsOf?.(asOf);
   }
   const told = Number(response.headers.get("Kezek-Index"));
   if (told > newest || (told > 0 && told < Number(headers["Kezek-Index"]))) newest = told;

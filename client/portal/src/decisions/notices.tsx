@@ -13,7 +13,7 @@ import type { OwnSituation } from "../number/situation";
 import { Way } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { Department } from "../parts/frame";
-import { fullDate } from "../words/dates";
+import { fullDate, nowOf } from "../words/dates";
 import { t } from "../words/say";
 import { type Decision, findDecisions, findEnding, selectRecent } from "./decisions";
 import { type Reasons, useReasons } from "./reasons";
@@ -41,7 +41,7 @@ function Link({ application, decision: { index } }: DecisionProps): VNode | null
 const Notice = (props: DecisionProps & { isBrief?: boolean; knownReason?: string }): VNode => (
   <>
     <Statement {...props} />
-    <Objection date={props.decision.date} now={props.application.as_of} contacts={props.territory?.contacts} isBrief={props.isBrief} />
+    <Objection date={props.decision.date} now={nowOf(props.application)} contacts={props.territory?.contacts} isBrief={props.isBrief} />
     <Link {...props} />
   </>
 );
@@ -49,7 +49,7 @@ const Notice = (props: DecisionProps & { isBrief?: boolean; knownReason?: string
 /** Returns the recent adverse decisions about an application that has not ended, with their reasons. */
 function useRecent({ application, territory, child, changes = { days: [] } }: Omit<OwnSituation, "changes"> & { changes?: Pick<Changes, "days"> }) {
   const reasons = useReasons(application.application, { code: child.code }, findDecisions(changes).length > 0);
-  return { reasons, recent: selectRecent(findDecisions(changes, reasons.all), application.as_of, territory?.contacts) };
+  return { reasons, recent: selectRecent(findDecisions(changes, reasons.all), nowOf(application), territory?.contacts) };
 }
 
 /** Announces all notices with one link, because the overview has no room for more. */

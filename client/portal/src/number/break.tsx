@@ -15,7 +15,7 @@ import { Confirm } from "../parts/confirm";
 import { Errors, useErrors } from "../parts/errors";
 import { Field } from "../parts/field";
 import { Select } from "../parts/select";
-import { addDays, dayOf, fullDate } from "../words/dates";
+import { addDays, dayOf, fullDate, nowOf } from "../words/dates";
 import { begin, t } from "../words/say";
 import type { OwnSituation } from "./situation";
 import { DAYS_MAX, findDateErrors, type TypedDate, writeDate } from "./startDate";
@@ -46,7 +46,8 @@ export function BreakEnding({ application, child, sending }: OwnSituation): VNod
 
 /** Begins a break, or sets the end date of one. Before version 5 of the rules, the gateway sends no `until` and takes no date. */
 export function BreakForm({ application, child, sending }: OwnSituation): VNode {
-  const { as_of: today, state, family } = application;
+  const { state, family } = application;
+  const today = nowOf(application);
   const isResting = state === "resting";
   const known = family?.until ? dayOf(family.until) : undefined;
   const [hasDate, setHasDate] = useState(isResting);

@@ -4,7 +4,7 @@ import { turn, when } from "words";
 import type { Application } from "../data/answers";
 import { useKept } from "../data/kept";
 import type { Schemas } from "../data/schemas";
-import { addDays, dayOf, daysBetween, shortWeekday } from "../words/dates";
+import { addDays, dayOf, daysBetween, shortWeekday, nowOf } from "../words/dates";
 
 const MOST = 6;
 
@@ -19,7 +19,9 @@ interface DaysProps {
 
 /** The days that are left, a box for each: today dark, the last one named. It shows nothing if there are none or
  * too many, or while the territory's days off are unknown. */
-export function LastDays({ application: { as_of: today, territory }, last, everyDay, few = 4 }: DaysProps) {
+export function LastDays({ application, last, everyDay, few = 4 }: DaysProps) {
+  const { territory } = application;
+  const today = nowOf(application);
   const calendar = useKept<Schemas["Calendar"]>(everyDay ? null : `territories/${territory}/calendar`).value;
   const daysOff = everyDay ? [] : calendar?.days_off;
   if (!daysOff) return null;

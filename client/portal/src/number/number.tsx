@@ -3,7 +3,7 @@ import { position, state } from "words";
 
 import type { Application, Changes } from "../data/answers";
 import { Icon } from "../parts/icons";
-import { dayMonth, hour } from "../words/dates";
+import { dayAndHour } from "../words/dates";
 import { count, t } from "../words/say";
 import { LastMove } from "./moves";
 import { queueName, standingOf } from "./standing";
@@ -21,20 +21,17 @@ export function QueueLine({ application, town }: { application: Application; tow
 
 /** The one large thing: the number, how it changed, and when that was so. */
 export function NumberCard({ application, changes }: { application: Application; changes?: Changes }) {
-  const { change, as_of: now } = application;
   return (
     <>
       <div class="place">
         <h1>
           <span class="label">{position.title}</span> <Large number={application.position} />
         </h1>
-        <Change change={change} />
+        <Change change={application.change} />
       </div>
       <p class="bold">{application.owed ? state.owed : standingOf(application)}</p>
-      <p class="quiet">
-        {dayMonth(application.as_of)}, {hour(application.as_of)}
-      </p>
-      <LastMove days={changes?.days} now={now} />
+      <p class="quiet">{dayAndHour(application.as_of)}</p>
+      <LastMove days={changes?.days} now={application.as_of} />
     </>
   );
 }

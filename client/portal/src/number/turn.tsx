@@ -14,7 +14,7 @@ import { Scheduled } from "../parts/scheduled";
 import { placesOf } from "../places/address";
 import { ListedChoice } from "../wishes/choice";
 import { WISHES_MAX, wishesOf } from "../wishes/wished";
-import { daysBetween, nearTime } from "../words/dates";
+import { daysBetween, nearTime, nowOf } from "../words/dates";
 import { t } from "../words/say";
 import type { OwnSituation } from "./situation";
 
@@ -22,7 +22,8 @@ const REFRESH_MS = 10_000;
 
 /** The first free place on the family's list, and one button that sends the whole list: the first free one is taken. */
 export function Choosing({ application, territory: town, child, again }: OwnSituation) {
-  const { territory, birth_year, kind, family, as_of: now } = application;
+  const { territory, birth_year, kind, family } = application;
+  const now = nowOf(application);
   const claim = useSending(`claim.${child.application}`, again, again);
   const list = wishesOf(application).slice(0, WISHES_MAX);
   const kindergartens = useKindergartens(list[0] && territory, kind);

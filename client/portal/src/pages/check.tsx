@@ -24,7 +24,7 @@ import type { Sighting } from "../proof/witnessLink";
 import { AboutWitnesses, ForkWarning, isLedgerDisputed, SightingsRow, useWitnesses } from "../witnesses/checkParts";
 import type { Outcome } from "../witnesses/outcome";
 import { RestartNotice } from "../witnesses/restart";
-import { dayMonth, hour, nearTime } from "../words/dates";
+import { dayAndHour, dayMonth, nearTime, nowOf } from "../words/dates";
 import { begin, count, rich, t } from "../words/say";
 
 export const title = check.title;
@@ -216,7 +216,7 @@ function Result({ isDisputed, warning, ...checked }: Checked & { isDisputed: boo
         {whatIs(proof)}{" "}
         {right ? check.by_device : check.what_now}
       </p>
-      {time && since ? <Since time={time} now={since} /> : time && <p class="quiet">{`${dayMonth(time)}, ${hour(time)}`}</p>}
+      {time && since ? <Since time={time} now={since} /> : time && <p class="quiet">{dayAndHour(time)}</p>}
       {right && report.hasFormerKeys && <p class="card">{check.former_keys}</p>}
       {warning}
       <ul class="card rows open findings">
@@ -237,9 +237,9 @@ function Since({ time, now }: { time: string; now: Application }) {
   return (
     <p>
       {rich(check.then, {
-        when: begin(nearTime(time, now.as_of)),
+        when: begin(nearTime(time, nowOf(now))),
         n: <b class="whole">{count(now.position)}</b>,
-        next: times.includes("late") ? when.delayed : nearTime(times[0], now.as_of),
+        next: times.includes("late") ? when.delayed : nearTime(times[0], nowOf(now)),
       })}
     </p>
   );

@@ -19,7 +19,7 @@ import { Button } from "../parts/button";
 import { EnterCode } from "../parts/enterCode";
 import { Failed, NotLoaded } from "../parts/failed";
 import { Frame } from "../parts/frame";
-import { fullDate } from "../words/dates";
+import { fullDate, nowOf } from "../words/dates";
 import { t } from "../words/say";
 
 export const title = decided.title;
@@ -93,7 +93,7 @@ function Printable({ number, index, credentials }: Address & { credentials: Ques
           <section class="card prose decision">
             <Statement {...{ decision, reasons }} knownReason={ended && ending[ended.reason]} />
             {decision.reason && <p class="quiet">{t(decided.kept, { date: fullDate(decision.reason.kept_until) })}</p>}
-            <Objection date={decision.date} now={application.value.as_of} contacts={contacts} />
+            <Objection date={decision.date} now={nowOf(application.value)} contacts={contacts} />
             <Button filled icon="print" onClick={() => print()}>
               {button.print}
             </Button>

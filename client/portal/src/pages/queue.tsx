@@ -18,7 +18,7 @@ import { Field } from "../parts/field";
 import { Frame } from "../parts/frame";
 import { Icon } from "../parts/icons";
 import { Unopened } from "../parts/unopened";
-import { dayMonth, fullDate, hour } from "../words/dates";
+import { dayAndHour, fullDate } from "../words/dates";
 import { count, t } from "../words/say";
 
 export const title = words.title;
@@ -102,9 +102,7 @@ function About({ count: all, ratio, as_of }: Order) {
     <>
       <p>{all > 0 ? t(words.count, { n: all }) : words.empty}</p>
       {all > 0 && <p>{t(words.ratio, { ratio })}</p>}
-      <p class="quiet">
-        {dayMonth(as_of)}, {hour(as_of)}
-      </p>
+      <p class="quiet">{dayAndHour(as_of)}</p>
     </>
   );
 }

@@ -6,6 +6,7 @@ import { button, check, kind as kinds, network, places, town as words } from "wo
 import { about } from "words/families";
 
 import type { Queue, Queues, Settings, Territory } from "../data/answers";
+import { asOf } from "../data/ask";
 import { useKept } from "../data/kept";
 import { useKindergartens } from "../data/kindergartens";
 import { byParent, wholeOf } from "../data/sections";
@@ -20,7 +21,7 @@ import { Icon } from "../parts/icons";
 import { usePageTown } from "../parts/pageTown";
 import { describeLanguages } from "../parts/teaching";
 import { useFilter } from "../places/filter";
-import { dayMonth, hour } from "../words/dates";
+import { dayAndHour } from "../words/dates";
 import { byName } from "../words/names";
 import { address as writeAddress, count, t } from "../words/say";
 
@@ -75,9 +76,7 @@ function Total({ town, queues }: { town: Territory; queues: Queue[] }) {
       <p>
         {words.waiting} <Large number={queues.reduce((sum, queue) => sum + queue.count, 0)} />
       </p>
-      <p class="quiet">
-        {dayMonth(town.now)}, {hour(town.now)}
-      </p>
+      <p class="quiet">{dayAndHour(asOf ?? town.now)}</p>
     </>
   );
 }

@@ -2,12 +2,14 @@
 import { language } from "calendar";
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
-import { frame } from "words";
+import { frame, position } from "words";
 
 import type { Contacts, Territory } from "../data/answers";
+import { asOf, useAsOf } from "../data/ask";
 import { fullName, useHomeTown } from "../data/territories";
 import { keepTyped, leaveFor } from "../data/typed";
-import { address } from "../words/say";
+import { dayAndHour } from "../words/dates";
+import { address, t } from "../words/say";
 import { Demo } from "./demo";
 import { Icon } from "./icons";
 import { Requests } from "./requests";
@@ -37,6 +39,7 @@ export function Frame({ sky, band, territory, fragment, isFolded, children }: Fr
   }, [sky]);
   const home = useHomeTown(territory === undefined).value;
   const town = territory ?? home;
+  useAsOf();
   return (
     <div class={sky ? `page ${sky}` : "page"}>
       {typeof document === "undefined" && (
@@ -71,6 +74,7 @@ export function Frame({ sky, band, territory, fragment, isFolded, children }: Fr
       </header>
       <main class={isFolded ? "folded" : undefined}>
         <div class="band">
+          {asOf && <p class="old" role="status">{t(position.unanswered, { when: dayAndHour(asOf) })}</p>}
           {!IS_STAFF_PAGE && <Requests />}
           {band}
         </div>

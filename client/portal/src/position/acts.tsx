@@ -10,7 +10,7 @@ import { Way } from "../parts/button";
 import { ReferralSlip } from "../parts/referral";
 import { useShare } from "../parts/share";
 import { placesOf } from "../places/address";
-import { nearTime } from "../words/dates";
+import { nearTime, nowOf } from "../words/dates";
 import { t } from "../words/say";
 
 /** What is seldom needed, and changes nothing in the application. */
@@ -67,8 +67,9 @@ export function Acts({ application, territory: town, child, changes, family }: S
   );
 }
 
-function describeProof({ proven, as_of }: Application, changes?: Changes): string {
+function describeProof(application: Application, changes?: Changes): string {
+  const { proven } = application;
   /** The nodes sign a large queue's numbers in the evening and in the morning: this one may be newer. */
   const isProven = proven && !changes?.days.some(({ moves }) => moves.some((move) => move.by !== 0 && (move.last_index ?? 0) > proven.index));
-  return isProven ? `${standing.check} ${t(standing.proven, { when: nearTime(proven.time, as_of) })}` : standing.check;
+  return isProven ? `${standing.check} ${t(standing.proven, { when: nearTime(proven.time, nowOf(application)) })}` : standing.check;
 }

@@ -39,6 +39,12 @@ export function dayMonth(text: string, now = text): string {
   return year === dayOf(now).year ? t(date.short, { day, month: months[month] }) : fullDate(text);
 }
 
+/** "24 қараша, 18:00" */
+export const dayAndHour = (time: string): string => `${dayMonth(time)}, ${hour(time)}`;
+
+/** Returns the present time. An outdated gateway's `as_of` is earlier. */
+export const nowOf = (answer: { as_of: string; now?: string }): string => answer.now ?? answer.as_of;
+
 /** "24 қараша, сейсенбі"; in another year than NOW the year instead of the weekday. */
 export function dayWeekday(text: string, now = text): string {
   const { year, month, day, weekday } = dayOf(text);
