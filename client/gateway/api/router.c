@@ -289,20 +289,6 @@ static void dispatch_part(struct kz_call *part)
 
 /* ---- Requests without a route ---- */
 
-/* Handles a request that matches no endpoint. It serves a page of the portal, or responds with
- * 404. */
-static void serve_page(struct kz_call *call)
-{
-    const struct kz_http_request *request = call->request;
-    bool is_api = strncmp(request->path, "/api/", 5) == 0;
-
-    if (is_api || call->gateway->pages == NULL) {
-        kz_reply_error(call, "not_found", "unknown endpoint; see /api/v1/openapi.json");
-    } else {
-        kz_pages_serve(call, kz_exchange_turn_of(call->exchange).waited_ms >= SHED_MS);
-    }
-}
-
 /* Responds with the METHODS that the path supports. The status is 204 for OPTIONS, which browsers
  * send as a CORS preflight, and 405 for any other method. */
 static void reply_methods(struct kz_call *call, const char *methods)
@@ -358,18 +344,29 @@ void kz_router_dispatch(void *gateway, struct kz_exchange *exchange)
     const struct kz_route_match match =
         kz_routes_read(kz_exchange_turn_of(exchange).route, call->request);
     enum kz_http_method method = call->request->method;
+    bool is_read = method == KZ_HTTP_GET || method == KZ_HTTP_HEAD;
+    bool is_api = strncmp(call->request->path, "/api/", 5) == 0;
+    /* A failed preflight would hide the 404 from a web page. */
+    bool is_preflight =
+        method == KZ_HTTP_OPTIONS && kz_http_request_header(call->request, "Origin") != NULL;
+    const char *attempt = kz_http_request_header(call->request, "Kezek-Has-Fallback");
 
     set_language(call);
     set_route(call, &match);
     call->dispatch_part = dispatch_part;
-    if (match.route != NULL) {
+    if (attempt != NULL && strcmp(attempt, "first") == 0 &&
+        kz_mirror_outdated_ms(call->gateway->mirror) > 0) {
+        kz_reply_error(call, "busy", KZ_OUTDATED);
+    } else if (match.route != NULL) {
         run_route(call);
     } else if (match.allows_post) {
         reply_methods(call, match.allows_get ? "GET, HEAD, POST, OPTIONS" : "POST, OPTIONS");
-    } else if (method != KZ_HTTP_GET && method != KZ_HTTP_HEAD) {
+    } else if (match.allows_get || is_preflight || (!is_api && !is_read)) {
         reply_methods(call, "GET, HEAD, OPTIONS");
+    } else if (is_api || call->gateway->pages == NULL) {
+        kz_reply_error(call, "not_found", "unknown endpoint; see /api/v1/openapi.json");
     } else {
-        serve_page(call);
+        kz_pages_serve(call, kz_exchange_turn_of(exchange).waited_ms >= SHED_MS);
     }
 }
 

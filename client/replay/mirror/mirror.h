@@ -99,6 +99,9 @@ bool kz_mirror_is_current(const struct kz_mirror *mirror);
  * 10 seconds ago. Its key was then still authorized. */
 bool kz_mirror_is_confirmed(const struct kz_mirror *mirror);
 
+/* Returns the age of the last confirmation, UINT64_MAX without one, or 0 for up to 10 seconds. */
+uint64_t kz_mirror_outdated_ms(const struct kz_mirror *mirror);
+
 /* Returns NULL if the mirror has recently proved that its disk answers and that it has the quorum's
  * last entry. Otherwise it returns one line with the cause and the remedy, which is valid until
  * control returns to the event loop. This includes a stop and a mismatch with the cluster.

@@ -29,7 +29,12 @@ bool kz_mirror_is_current(const struct kz_mirror *mirror)
 
 bool kz_mirror_is_confirmed(const struct kz_mirror *mirror)
 {
-    return kz_receiver_is_confirmed(&mirror->receiver);
+    return mirror->receiver.is_current && kz_mirror_outdated_ms(mirror) == 0;
+}
+
+uint64_t kz_mirror_outdated_ms(const struct kz_mirror *mirror)
+{
+    return kz_receiver_outdated_ms(&mirror->receiver);
 }
 
 const char *kz_mirror_problem(const struct kz_mirror *mirror)

@@ -31,10 +31,12 @@ static uint64_t boot_time_ms(void)
     return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
-bool kz_receiver_is_confirmed(const struct kz_receiver *receiver)
+uint64_t kz_receiver_outdated_ms(const struct kz_receiver *receiver)
 {
-    return receiver->is_current && receiver->confirmed_ms != 0 &&
-           boot_time_ms() - receiver->confirmed_ms <= LEASE_MS;
+    uint64_t age_ms = boot_time_ms() - receiver->confirmed_ms;
+
+    if (receiver->confirmed_ms == 0) return UINT64_MAX;
+    return age_ms > LEASE_MS ? age_ms : 0;
 }
 
 static void confirm_if_received(struct kz_receiver *receiver)

@@ -76,8 +76,8 @@ void kz_receiver_start(struct kz_receiver *receiver);
 /* Requests a confirmation if one is due. Call this once a second. */
 void kz_receiver_tick(struct kz_receiver *receiver);
 
-/* Implements kz_mirror_is_confirmed(). */
-bool kz_receiver_is_confirmed(const struct kz_receiver *receiver);
+/* Implements kz_mirror_outdated_ms(). */
+uint64_t kz_receiver_outdated_ms(const struct kz_receiver *receiver);
 
 /* Stops receiving until the next kz_receiver_start(). The receiver's callbacks may call this. */
 void kz_receiver_stop(struct kz_receiver *receiver);

@@ -243,6 +243,7 @@ class Town:
             response = connection.getresponse()
             answer = response.read()
             contract.check(method, path, response.status, response.headers["Content-Type"], answer)
+            assert response.status != 401 or response.headers["WWW-Authenticate"] == "Receipt, Staff", "no challenge"
             if response.status == 503 and NO_TIME in answer:
                 return None
             return response.status, response.headers, answer

@@ -84,7 +84,10 @@ class Http(unittest.TestCase):
                     ("GET /api/v1/applications/9/claim", 405, "POST, OPTIONS"),
                     ("POST /api/v1/applications/9/claim", 400, None),
                     ("OPTIONS /api/v1/applications/9/decisions", 204, "GET, HEAD, POST, OPTIONS"),
-                    ("GET /api/v1/territories", 200, None), ("GET /api/v1/nothing", 404, None)]
+                    ("GET /api/v1/territories", 200, None), ("GET /api/v1/nothing", 404, None),
+                    ("POST /api/v1/application", 404, None), ("POST /api/v1/applications/", 404, None),
+                    ("OPTIONS /api/v1/nothing", 404, None), ("POST /api/v1/territories", 405, "GET, HEAD, OPTIONS"),
+                    ("POST /kk/", 405, "GET, HEAD, OPTIONS")]
         with portal.Town("2026-11-24T10:00:00+05:00") as town, town.connect() as connection:
             requests = (HEAD.format(line) + "Content-Length: 0\r\n\r\n" for line, _, _ in expected)
             connection.sendall("".join(requests).encode())

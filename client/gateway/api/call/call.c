@@ -94,10 +94,14 @@ struct kz_view kz_call_view(const struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
     const struct kz_machine *machine = kz_mirror_machine(gateway->mirror);
+    int64_t last = kz_machine_time(machine);
+    int64_t now = kz_cluster_clock_now(gateway->clock, last);
+    uint64_t age_ms = kz_mirror_outdated_ms(gateway->mirror);
 
     return (struct kz_view){
         .machine = machine,
-        .now = kz_cluster_clock_now(gateway->clock, kz_machine_time(machine)),
+        .now = now,
+        .as_of = age_ms < (uint64_t)(now - last) ? now - (int64_t)age_ms : last,
         .language = kz_languages[call->language],
         .directory = gateway->directory,
         .changes = kz_mirror_changes(gateway->mirror),

@@ -40,6 +40,15 @@ static size_t write_headers(const struct kz_call *call, unsigned status,
     if (caching == KZ_CACHING_NEVER && call->is_caught_up && status < 500)
         size += snprintf(out + size, HEADERS_SIZE - (size_t)size, "Kezek-Index: %" PRIu64 "\r\n",
                          kz_mirror_applied(call->gateway->mirror));
+    if (kz_mirror_outdated_ms(call->gateway->mirror) > 0) {
+        const struct kz_view view = kz_call_view(call);
+        struct kz_local first = {.date = 0};
+        char time[KZ_INSTANT_SIZE];
+
+        (void)kz_machine_territory_at(view.machine, 1, &first.territory, &first.policy);
+        size += snprintf(out + size, HEADERS_SIZE - (size_t)size, "Kezek-As-Of: %s\r\n",
+                         kz_instant_write(view.as_of, first.territory.utc_offset_minutes, time));
+    }
     return (size_t)size;
 }
 
@@ -90,6 +99,9 @@ static void send_problem(struct kz_call *call, const struct kz_problem *problem)
 
     if (problem->allow != NULL) {
         (void)snprintf(headers + size, sizeof headers - size, "Allow: %s\r\n", problem->allow);
+    } else if (status == 401) {
+        (void)snprintf(headers + size, sizeof headers - size,
+                       "WWW-Authenticate: Receipt, Staff\r\n");
     } else if (problem->retry_ms > 0 || status == 503 || status == 429) {
         (void)snprintf(headers + size, sizeof headers - size, "Retry-After: %" PRIu32 "\r\n",
                        problem->retry_ms / 1000 + 1);
@@ -126,6 +138,21 @@ static bool refuse_if_revoked(struct kz_call *call)
     return refusal.code != NULL;
 }
 
+/* Returns true if PROBLEM denies something that may be newer than an outdated mirror. */
+static bool may_be_newer(const struct kz_call *call, const struct kz_problem *problem)
+{
+    const struct kz_mirror *mirror = call->gateway->mirror;
+    const struct kz_route *route = call->route;
+    unsigned status = kz_problem_status(problem);
+
+    if (route == NULL || kz_mirror_outdated_ms(mirror) == 0) return false;
+    if (route->scope == KZ_SCOPE_APPLICATION && call->numbers[0] > kz_mirror_applied(mirror))
+        return status == 401 || status == 404;
+    if (strcmp(problem->code, "not_found") == 0) /* It can also mean an absent feature. */
+        return strpbrk(route->path, "#*+") != NULL && route->budget != KZ_BUDGET_NOTIFIER;
+    return status == 404 && route->scope != KZ_SCOPE_APPLICATION;
+}
+
 void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
 {
     /* A mirror that receives no entries cannot tell what exists, or who has which right. */
@@ -133,6 +160,8 @@ void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
         kz_write_probe_is_revoked(call->gateway->write_probe)) {
         json_decref(problem->current_version);
         kz_reply_lost_rights(call);
+    } else if (may_be_newer(call, problem)) {
+        send_problem(call, &(struct kz_problem){.code = "busy", .detail = KZ_OUTDATED});
     } else if (refuse_if_revoked(call)) {
         json_decref(problem->current_version);
     } else {
@@ -193,15 +222,17 @@ void kz_reply_file(struct kz_call *call, const char *type, const char *name, cha
 void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached)
 {
     char headers[HEADERS_SIZE];
+    size_t used = write_headers(call, 200, caching_of(call, 200), headers);
     char tag[24];
     const char *client_tags = kz_http_request_header(call->request, "If-None-Match");
 
-    (void)snprintf(tag, sizeof tag, "\"%016" PRIx64 "\"", cached->hash);
-    (void)snprintf(
-        headers, sizeof headers,
-        "Cache-Control: %s\r\nETag: %s\r\nVary: Accept, Accept-Language, Authorization\r\n"
-        "Kezek-Index: %" PRIu64 "\r\n",
-        cache_controls[caching_of(call, 200)], tag, cached->index);
+    /* A 304 cannot remove Kezek-As-Of from a stored response, so the tag must change. */
+    (void)snprintf(tag, sizeof tag, "\"%016" PRIx64 "\"",
+                   cached->hash + (kz_mirror_outdated_ms(call->gateway->mirror) > 0));
+    (void)snprintf(headers + used, sizeof headers - used,
+                   "ETag: %s\r\nVary: Accept, Accept-Language, Authorization\r\n"
+                   "Kezek-Index: %" PRIu64 "\r\n",
+                   tag, cached->index);
     /* Search for a substring, because a proxy may turn the ETag into a weak one by prefixing W/. */
     bool is_unmodified = client_tags != NULL && strstr(client_tags, tag) != NULL;
     const struct kz_http_response response = {
@@ -247,11 +278,10 @@ void kz_reply(struct kz_call *call, unsigned status, json_t *json)
 
 void kz_reply_stream(struct kz_call *call, const struct kz_stream_callbacks *callbacks)
 {
-    static const struct kz_http_response head = {
-        .status = 200,
-        .type = "text/event-stream",
-        .headers = "Cache-Control: no-store\r\nX-Accel-Buffering: no\r\n",
-    };
+    char headers[HEADERS_SIZE];
+    size_t used = write_headers(call, 200, KZ_CACHING_NEVER, headers);
+    const struct kz_http_response head = {200, "text/event-stream", headers, NULL, 0};
 
+    (void)snprintf(headers + used, sizeof headers - used, "X-Accel-Buffering: no\r\n");
     kz_exchange_stream(kz_call_end(call), &head, callbacks);
 }

@@ -9,6 +9,8 @@
 
 #include "client/gateway/api/call/call.h"
 
+#define KZ_OUTDATED "this gateway's mirror is outdated; retry later"
+
 struct kz_cached;
 
 /* Responds with STATUS and JSON, and takes ownership of JSON. If JSON is NULL, the response is the

@@ -88,7 +88,7 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue,
     return json_pack(
         "{sI sI si ss so sI ss sI so so}", "index", (json_int_t)kz_machine_applied(view->machine),
         "territory", (json_int_t)queue.territory, "birth_year", (int)queue.birth_year, "kind",
-        kz_enum_name(&kz_kind_names, queue.kind), "as_of", kz_json_instant(&local, view->now),
+        kz_enum_name(&kz_kind_names, queue.kind), "as_of", kz_json_instant(&local, view->as_of),
         "count", (json_int_t)total, "ratio", ratio, "first", (json_int_t)first, "next",
         kz_page_next(kz_page_following(page, total)), "rows", rows);
 }

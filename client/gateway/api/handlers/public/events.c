@@ -6,7 +6,6 @@
 #include "client/gateway/api/handlers/public/entry_events.h"
 #include "client/gateway/api/handlers/public/event_query.h"
 #include "client/gateway/api/operations/application_details.h"
-#include "client/gateway/api/services/write_probe.h"
 #include "client/gateway/api/state/territory_watch.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -66,6 +65,7 @@ struct listener {
     uint64_t states_due_ms; /* Its states are checked in the first round from this time on. */
     enum kz_language language;
     bool has_timed_ids;
+    bool began_outdated;
     bool is_again_due; /* True if the client must be told to reload its data. */
     struct listener *next;
     struct listener *previous;
@@ -395,10 +395,13 @@ static void send_states(struct listener *listener)
 static void on_turn(void *data)
 {
     struct listener *listener = data;
+    const struct kz_gateway *gateway = listener->events->gateway;
+    bool is_outdated = kz_mirror_outdated_ms(gateway->mirror) > 0;
     uint64_t first = listener->next_index;
 
-    /* No entry will arrive here, so the client must connect to another gateway. */
-    if (kz_write_probe_is_revoked(listener->events->gateway->write_probe)) {
+    /* The client must look for a better gateway, or learn that this one has recovered. */
+    if (is_outdated != listener->began_outdated ||
+        (is_outdated && uv_now(gateway->loop) - listener->sent_ms >= KEEP_ALIVE_MS)) {
         kz_exchange_end_stream(listener->exchange);
         return;
     }
@@ -476,6 +479,7 @@ void kz_get_events(struct kz_call *call)
         .sent_ms = uv_now(gateway->loop),
         .language = call->language,
         .has_timed_ids = query.has_timed_ids,
+        .began_outdated = kz_mirror_outdated_ms(gateway->mirror) > 0,
         .is_again_due = query.from > kz_mirror_applied(gateway->mirror) + 1,
         .next = events->listeners,
     };
