@@ -67,21 +67,21 @@ class CutOff(unittest.TestCase):
     def check_dates(self, second, old, clerk, lost):
         latest = lost + datetime.timedelta(seconds=1)
         queue, work = "/api/v1/queues/1/2022/ordinary", "/api/v1/territories/1/work"
-        for path in (old, f"{old}/changes", f"{old}/reminder.ics", queue, queue, f"{queue}?as=csv", "/api/v1/territories",
-                     "/api/v1/territories/1/kindergartens", "/api/v1/bulletins?territory=1"):
+        for path in (old, f"{old}/changes", f"{old}/reminder.ics", queue, queue, f"{queue}?as=csv",
+                     "/api/v1/territories", "/api/v1/territories/1/kindergartens", "/api/v1/bulletins?territory=1"):
             self.assertLessEqual(instant(as_of(second, path)), latest, path)
         status, headers, _ = second.ask("GET", work, headers=clerk.device.authorize("GET", work))
         self.assertEqual((status, AS_OF in headers), (200, True))
         second.wait_for(lambda: instant(second.get(queue)[1]["as_of"]) <= latest)
         application = second.get(old)[1]
         self.assertLessEqual(instant(application["as_of"]), latest)
-        self.assertGreaterEqual(instant(application["now"]) - instant(application["as_of"]), datetime.timedelta(seconds=9))
+        self.assertGreaterEqual((instant(application["now"]) - instant(application["as_of"])).total_seconds(), 9)
         self.assertGreater(application["next_evening"], application["now"])
 
     def check_numbers(self, second, old, new, new_code):
-        for path in (new, f"{new}/changes", f"{new}/forecast", f"{new}/proof", f"{new}/reminder.ics", f"{new}/addresses",
-                     "/api/v1/territories/2", "/api/v1/queues/2/2022/ordinary", "/consistency/1/999999", "/tile/0/999",
-                     f"/api/v1/requests/{secrets.token_hex(16)}"):
+        for path in (new, f"{new}/changes", f"{new}/forecast", f"{new}/proof", f"{new}/reminder.ics",
+                     f"{new}/addresses", "/api/v1/territories/2", "/api/v1/queues/2/2022/ordinary", "/tile/0/999",
+                     "/consistency/1/999999", f"/api/v1/requests/{secrets.token_hex(16)}"):
             self.assertEqual([second.get(path)[0], second.get(path, **new_code)[0]], [503, 503], path)
         self.assertEqual(second.ask("POST", f"{new}/claim", {"kindergartens": [1]},
                                     new_code | {"Idempotency-Key": secrets.token_hex(16)})[0], 503)
@@ -112,7 +112,8 @@ class Portals(unittest.TestCase):
         old, old_code = apply(town, 1)
         second, relay = self.enterContext(second_gateway.start(town))
         self.addCleanup(relay.is_open.set)
-        [port], hosts, stack = portal.cluster.free_ports(1), portal_matrix.HOSTS[:2], self.enterContext(contextlib.ExitStack())
+        [port], hosts = portal.cluster.free_ports(1), portal_matrix.HOSTS[:2]
+        stack = self.enterContext(contextlib.ExitStack())
         for host, each in zip(hosts, (second, town)):
             portal_matrix.start_nginx(stack, host, port, portal_matrix.site_of(host, hosts), f"127.0.0.1:{each.port}")
 

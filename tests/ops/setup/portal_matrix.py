@@ -151,7 +151,9 @@ class Town:
         own, *others = (gateway.state for gateway in self.gateways)
         # nginx may still skip a gateway that has hung, or one of several others that has refused a request.
         may_skip = {"resumed", "restarted"} if len(others) > 1 else {"resumed"}
-        if own == "stalled" or (own == "healthy" and self.row[0] != "resumed") or (own, self.released) == ("outdated", 0):
+        if own == "stalled" or (own == "healthy" and self.row[0] != "resumed"):
+            return {own}
+        if own == "outdated" and self.released == 0:  # That site does not mark its first attempt.
             return {own}
         serving = {state for state in (*others, own) if state in SERVING}
         if any(state in SERVING and first not in may_skip for state, first in zip(others, self.row[1:])):
@@ -175,7 +177,8 @@ class Town:
         if not allowed:
             assert seen[0] in (502, 504), (path, seen)
         else:
-            expected = [(status_of(state, method), "7", f"{state} {method} {path} {body} {VISITOR}\n") for state in allowed]
+            echo = f"{method} {path} {body} {VISITOR}\n"
+            expected = [(status_of(state, method), "7", f"{state} {echo}") for state in allowed]
             assert seen in expected, (path, seen, attempts)
         if method == "POST" and states <= {*SERVING, "busy"}:
             assert sum(state in SERVING for each in attempts for state in each) <= 1, f"{path} waited twice: {attempts}"
