@@ -395,13 +395,13 @@ static void send_states(struct listener *listener)
 static void on_turn(void *data)
 {
     struct listener *listener = data;
-    const struct kz_gateway *gateway = listener->events->gateway;
-    bool is_outdated = kz_mirror_outdated_ms(gateway->mirror) > 0;
+    const struct kz_events *events = listener->events;
+    bool is_outdated = kz_mirror_outdated_ms(events->gateway->mirror) > 0 && !events->has_diverged;
     uint64_t first = listener->next_index;
 
     /* The client must look for a better gateway, or learn that this one has recovered. */
     if (is_outdated != listener->began_outdated ||
-        (is_outdated && uv_now(gateway->loop) - listener->sent_ms >= KEEP_ALIVE_MS)) {
+        (is_outdated && uv_now(events->timer.loop) - listener->sent_ms >= KEEP_ALIVE_MS)) {
         kz_exchange_end_stream(listener->exchange);
         return;
     }
