@@ -21,7 +21,7 @@ import { spoken } from "./spoken.js";
 const LANGUAGES = ["kk", "ru", "en"];
 const KIB = 1024;
 const HEAVIEST = { html: 14 * KIB, css: 8 * KIB, js: 30 * KIB };
-const GZIP = { level: constants.Z_BEST_COMPRESSION };
+const GZIP = { level: constants.Z_BEST_COMPRESSION, memLevel: 7 }; // Shorter blocks suit code that is mixed with texts.
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: Number(process.env.BROTLI_QUALITY ?? 11) } };
 
 const here = dirname(fileURLToPath(import.meta.url));

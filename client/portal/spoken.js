@@ -92,7 +92,8 @@ export const spoken = (language) => ({
       const [folder, name] = path.split("#");
       return { contents: JSON.stringify(readCatalogue(words(folder))[name]), loader: "json" };
     });
-    build.onResolve({ filter: /^calendar$/ }, () => ({ path: language, namespace: "calendar" }));
+    // With a copy for each importer, a name goes into the chunk that uses it.
+    build.onResolve({ filter: /^calendar$/ }, ({ importer }) => ({ path: `${importer}#`, namespace: "calendar" }));
     build.onLoad({ filter: /.*/, namespace: "calendar" }, () => ({
       contents: calendarText(language),
       loader: "json",
