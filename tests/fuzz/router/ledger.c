@@ -192,9 +192,10 @@ void kz_receiver_tick(struct kz_receiver *receiver)
     (void)receiver;
 }
 
-bool kz_receiver_is_confirmed(const struct kz_receiver *receiver)
+uint64_t kz_receiver_outdated_ms(const struct kz_receiver *receiver)
 {
-    return receiver->is_current;
+    (void)receiver;
+    return 0;
 }
 
 void kz_receiver_stop(struct kz_receiver *receiver)
