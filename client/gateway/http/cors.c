@@ -60,6 +60,6 @@ void kz_cors_write(const char *list, const struct kz_http_request *request,
                                   "Access-Control-Allow-Headers: Authorization, Content-Type, "
                                   "Idempotency-Key, Kezek-Index, Kezek-Partner, Last-Event-ID\r\n"
                                   "Access-Control-Max-Age: 7200\r\n"
-                                : "Access-Control-Expose-Headers: Date, ETag, Kezek-Index, "
-                                  "Retry-After\r\n");
+                                : "Access-Control-Expose-Headers: Date, ETag, Kezek-As-Of, "
+                                  "Kezek-Index, Retry-After\r\n");
 }

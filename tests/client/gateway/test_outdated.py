@@ -34,7 +34,7 @@ def apply(town, child):
 
 class CutOff(unittest.TestCase):
     def test_a_gateway_that_is_cut_off_dates_its_responses_until_it_recovers(self):
-        town = self.enterContext(portal.Town("2026-11-24T17:59:59+05:00"))
+        town = self.enterContext(portal.Town("2026-11-24T17:59:59+05:00", 1, 3, *portal.PAGES, "--origins", "*"))
         old, old_code = apply(town, 1)
         clerk = office.Member(town, 11, "clerk")
         second, relay = self.enterContext(second_gateway.start(town))
@@ -50,6 +50,11 @@ class CutOff(unittest.TestCase):
         self.assertIsNone(as_of(town))  # A quiet ledger is still confirmed.
         self.check_dates(second, old, clerk, lost)
         self.check_numbers(second, old, new, new_code)
+        headers = second.ask("GET", old, headers={"Origin": "https://a.kz"})[1]
+        self.assertIn(AS_OF, headers["Access-Control-Expose-Headers"])
+        if portal.PAGES:
+            self.assertIn(b"This information is from 2026-11-24, ", second.get(old.replace(APPLICATIONS, "/en/n"))[1])
+            self.assertEqual(second.get(new.replace(APPLICATIONS, "/en/n"))[0], 503)
         for attempt, status in ("first", 503), ("1", 200):  # Released sites send 1 at every attempt.
             self.assertEqual(second.get(old, Kezek_Has_Fallback=attempt, **old_code)[0], status)
         status, headers, _ = second.ask("GET", "/api/v1/sentences", headers={"If-None-Match": tag})

@@ -9,7 +9,7 @@ import { wholeNameOf } from "../data/sections";
 import { canPush } from "../data/push";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
-import { nearTime } from "../words/dates";
+import { nearTime, nowOf } from "../words/dates";
 import { deliveryOf } from "../words/delivery";
 import { t } from "../words/say";
 import { explain, type Requests } from "./requests";
@@ -26,7 +26,7 @@ export function Stored({ application, answer: { ways, addresses, contact, contac
   const [error, setError] = useState("");
   const [asked, setAsked] = useState<number>();
   const act = (action: () => Promise<void>) => requests.run(() => action().then(() => setError(""), (problem) => setError(explain(problem))));
-  const when = (at: string) => ({ when: nearTime(at, application.as_of) });
+  const when = (at: string) => ({ when: nearTime(at, nowOf(application)) });
 
   function row(address: Address) {
     const { number, way, digest, confirmed, outcome } = address;
@@ -38,7 +38,7 @@ export function Stored({ application, answer: { ways, addresses, contact, contac
       <li key={number}>
         <b>{way === "push" ? telling[isOwn ? "this_phone" : "other_phone"] : address.address}</b>
         <p class={isFailed ? "error" : "quiet"}>
-          {deliveryOf(address, application.as_of, telling.asked)}
+          {deliveryOf(address, nowOf(application), telling.asked)}
           {isFailed && ` ${ways.includes(way) ? telling[`failed_${way}`] : telling.way_off}`}
         </p>
         {isRenewable && <Button onClick={() => act(() => requests.addThisBrowser(Notification.requestPermission(), address))}>{telling.renew}</Button>}
@@ -90,7 +90,7 @@ function Looks({ looks, application }: { looks: Addresses["looks"]; application:
         {looks.map(({ at, kindergarten }, i) => (
           <li key={i}>
             {kindergarten === null ? words.department : nameOf(kindergarten)}
-            <p class="quiet">{nearTime(at, application.as_of)}</p>
+            <p class="quiet">{nearTime(at, nowOf(application))}</p>
           </li>
         ))}
       </ul>

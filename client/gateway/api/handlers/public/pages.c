@@ -223,11 +223,20 @@ static void serve_position_page(struct kz_call *call, const struct kz_file *file
     json_t *data = json_pack("{so*}", "application", application);
 
     if (application == NULL) {
+        if (number > kz_mirror_applied(view.mirror) && kz_mirror_outdated_ms(view.mirror) > 0)
+            status = 503;
         (void)json_object_set_new(data, "application", json_null());
     } else {
         territory = (uint32_t)json_integer_value(json_object_get(application, "territory"));
         (void)snprintf(number_text, sizeof number_text, "%" PRIu64, number);
         kz_application_describe(call, application, position, next);
+        if (view.as_of != view.now) { /* The notice replaces the next step. */
+            const char *time = json_string_value(json_object_get(application, "as_of"));
+            char when[20];
+            (void)snprintf(when, sizeof when, "%.10s, %.5s", time, time + 11);
+            kz_catalogue_format(call->gateway->catalogues[call->language], "position", "unanswered",
+                                &(struct kz_placeholder){"when", when}, 1, next, sizeof next);
+        }
         write_position_span(position, large);
         (void)json_object_set_new(
             data, "changes", kz_application_changes(call, number, DATA_DAYS, KZ_CAUSES_VERSION));
