@@ -6,6 +6,7 @@
 #include "client/gateway/api/handlers/public/entry_events.h"
 #include "client/gateway/api/handlers/public/event_query.h"
 #include "client/gateway/api/operations/application_details.h"
+#include "client/gateway/api/services/write_probe.h"
 #include "client/gateway/api/state/territory_watch.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -400,7 +401,8 @@ static void on_turn(void *data)
     uint64_t first = listener->next_index;
 
     /* The client must look for a better gateway, or learn that this one has recovered. */
-    if (is_outdated != listener->began_outdated ||
+    if (kz_write_probe_is_revoked(events->gateway->write_probe) ||
+        is_outdated != listener->began_outdated ||
         (is_outdated && uv_now(events->timer.loop) - listener->sent_ms >= KEEP_ALIVE_MS)) {
         kz_exchange_end_stream(listener->exchange);
         return;
