@@ -3,7 +3,6 @@
  * reasons for which the queue rules refuse a command, into exit codes and messages. */
 #include "client/cli/cli.h"
 
-#include "client/common/protocol/messages.h"
 #include "client/lib/authorship.h"
 #include "client/lib/lookup_wait.h"
 

@@ -12,7 +12,6 @@
 
 #include <pthread.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define READ_COUNT 4096
 #define READ_SIZE  (1024u * 1024)

@@ -4,7 +4,6 @@
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
 #include "client/audit/territory_filter.h"
-#include "client/audit/time_to_index.h"
 #include "client/replay/explain/entry_queue_changes.h"
 #include "client/replay/report/action_text.h"
 #include "client/replay/report/section_findings.h"

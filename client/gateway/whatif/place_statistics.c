@@ -3,7 +3,6 @@
  * it is reported until it is given to a child. */
 #include "client/gateway/whatif/place_statistics.h"
 
-#include "client/replay/report/entry_summary.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"
 

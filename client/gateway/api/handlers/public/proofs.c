@@ -8,7 +8,6 @@
 #include "log/tlog_tiles.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/record/schema.h"
 
 #include <stdlib.h>
 #include <string.h>
