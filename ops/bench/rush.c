@@ -58,7 +58,6 @@ struct rush {
     uint64_t refused, failed;
     /* The remaining members hold the state of the check that reads the claims back from the
      * ledger. */
-    uint64_t last_index;
     uint32_t *taken; /* The number of accepted claims for each kindergarten. */
     uint64_t ledger_accepted, ledger_refused, wrong;
     bool read_done;

@@ -92,7 +92,6 @@ struct kz_gateway {
      * need the timestamp of the same entry, so caching it saves a disk read. */
     uint64_t cached_entry_index;
     int64_t cached_entry_time;
-    const char *cluster_file;
     struct kz_voter_history voters; /* The voters up to the mirror's last `membership` entry. */
     /* In demo mode, the file to which the gateway writes the time that the nodes' clocks should
      * jump to. It is NULL if the clocks cannot be moved. */

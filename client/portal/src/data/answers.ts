@@ -13,7 +13,6 @@ export type Territory = Schemas["Territory"];
 export type Town = TownPage["territories"][number];
 
 export type TownPage = Schemas["TerritoryMatches"];
-export type Waiting = Schemas["Waiting"];
 export type Queue = Schemas["Queue"];
 export type Queues = Schemas["Queues"];
 export type Order = Schemas["Order"];
