@@ -11,6 +11,7 @@
 #include <curl/curl.h>
 #include <inttypes.h>
 #include <jansson.h>
+#include <kezek/kezek_client.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -274,20 +275,12 @@ static enum kz_status attempt(struct kz_portal_client *client, const char *path,
 
 /* ---- Retries ---- */
 
-static uint64_t monotonic_ms(void)
-{
-    struct timespec now;
-
-    (void)clock_gettime(CLOCK_MONOTONIC, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-}
-
 bool kz_portal_client_back_off(const struct kz_portal_client *client,
                                struct kz_portal_retries *retries, struct kz_error *error)
 {
     const struct kz_error cause = *error;
     uint64_t timeout_s = client->options.timeout_s;
-    uint64_t now_ms = monotonic_ms();
+    uint64_t now_ms = kezek_now_ms();
     curl_off_t asked_s = 0;
 
     if (*client->options.is_cancelled != 0) return false;
