@@ -123,6 +123,10 @@ struct kezek_client {
     /* A bit mask of the endpoints that have failed since the last good connection. */
     uint32_t failed_endpoints;
     uint32_t leader_endpoints; /* A bit mask of the endpoints to try after a redirect. */
+    /* Bit masks of the announced addresses that the file lacks, and of the endpoints that the
+     * current attempt holds back until `held_until_ms`. */
+    uint32_t announced_endpoints, held_endpoints;
+    uint64_t held_until_ms;
     /* A bit mask of the endpoints that were given to the adapter in the current attempt. */
     uint32_t tried_endpoints;
     /* True if the client may use a node that lags behind the rest of the cluster. This is a last

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Selects the node to connect to next, and the time of the attempt. After a redirect, the client
- * tries the leader's addresses, and otherwise all endpoints. */
+ * tries the leader's addresses, and otherwise all endpoints.
+ *
+ * The first TCP connection wins, even if nothing answers on it. An attempt therefore begins with
+ * the addresses that are likely to work, and holds the others back for a moment. */
 #include "client/lib/client.h"
 
 #include <string.h>
@@ -11,6 +14,7 @@
 #define BACKOFF_MAX_MS     500
 #define DOUBLINGS_MAX      5
 #define REDIRECT_MS        50 /* The minimum interval between two redirects. */
+#define HEAD_START_MS      250
 
 unsigned kz_endpoints_find(const struct kezek_client *client, const char *address)
 {
@@ -28,23 +32,35 @@ static bool is_announced(const struct kz_trusted_cluster *cluster, const char *a
     return false;
 }
 
+/* Makes ADDRESS an endpoint of NODE. Returns its bit, or 0 if there is no room. */
+static uint32_t add(struct kezek_client *client, uint64_t node,
+                    const char address[static KZ_ADDRESS_SIZE_MAX + 1])
+{
+    unsigned at = kz_endpoints_find(client, address);
+
+    if (at == ENDPOINTS_MAX) return 0;
+    memcpy(client->endpoints[at], address, KZ_ADDRESS_SIZE_MAX + 1);
+    client->endpoint_nodes[at] = node;
+    if (at == client->endpoint_count) client->endpoint_count++;
+    return 1U << at;
+}
+
 void kz_endpoints_load_trusted(struct kezek_client *client)
 {
     const struct kz_trusted_cluster *cluster = &client->trust_store.cluster;
     unsigned before = client->endpoint_count;
 
     if (client->has_file_endpoints) client->endpoint_count = 0;
-    for (unsigned i = 0; i < 2 * cluster->count; i++) {
-        const struct kz_trusted_node *node = &cluster->nodes[i % cluster->count];
-        const char *address =
-            i < cluster->count && !is_announced(cluster, node->own) ? node->own : node->client;
-        unsigned at = kz_endpoints_find(client, address);
-        bool is_wanted =
-            client->has_file_endpoints || kz_endpoints_find(client, node->client) < before;
-        if (node->until > 0 || !is_wanted || at == ENDPOINTS_MAX) continue;
-        memcpy(client->endpoints[at], address, sizeof node->own);
-        client->endpoint_nodes[at] = node->id;
-        client->endpoint_count += at == client->endpoint_count;
+    client->announced_endpoints = 0;
+    for (const struct kz_trusted_node *node = cluster->nodes;
+         node < cluster->nodes + cluster->count; node++) {
+        bool is_named = kz_endpoints_find(client, node->own) < before ||
+                        kz_endpoints_find(client, node->client) < before;
+        if (node->until > 0 || !(client->has_file_endpoints || is_named)) continue;
+        bool has_own = !is_announced(cluster, node->own);
+        if (has_own) (void)add(client, node->id, node->own);
+        uint32_t announced = add(client, node->id, node->client);
+        if (has_own) client->announced_endpoints |= announced;
     }
     if (client->endpoint_count == 0) client->endpoint_count = before;
     client->failed_endpoints = 0;
@@ -62,11 +78,10 @@ void kz_endpoints_redirect(struct kezek_client *client)
     if (known >= spare || (known & ~client->failed_endpoints) == 0) kz_endpoints_failed(client);
     if (strcmp(client->endpoints[at], client->redirect) != 0) client->failed_endpoints &= ~spare;
     memcpy(client->endpoints[at], client->redirect, KEZEK_ADDRESS_SIZE);
-    /* Behind forwarded ports, the leader may be at any endpoint. */
-    bool tries_all =
-        known == spare && (client->connects_to_all || client->failed_endpoints >= spare);
+    /* Behind forwarded ports, a leader without a known endpoint may be at any of them. */
     client->endpoint = 0;
-    client->leader_endpoints = tries_all ? 2 * spare - 1 : known;
+    client->leader_endpoints = known == spare ? 2 * spare - 1 : known;
+    client->held_endpoints = known == spare ? spare - 1 : client->announced_endpoints | spare;
     if ((client->leader_endpoints & ~client->failed_endpoints) == 0)
         client->failed_endpoints &= ~known;
 }
@@ -79,6 +94,7 @@ static bool select_next(struct kezek_client *client)
     unsigned count = client->endpoint_count + client->was_redirected;
 
     if (client->was_redirected) left &= client->leader_endpoints;
+    if (client->now_ms < client->held_until_ms) left &= ~client->held_endpoints;
     for (unsigned i = 0; i < count; i++) {
         unsigned at = (client->endpoint + i) % count;
         if ((left >> at & 1) == 0) continue;
@@ -90,17 +106,27 @@ static bool select_next(struct kezek_client *client)
     return false;
 }
 
-/* Selects the first address of a new attempt. */
+/* Selects the first address of an attempt. If only held endpoints are left, it releases them. */
+static bool select_likeliest(struct kezek_client *client)
+{
+    client->held_until_ms = client->held_endpoints == 0 ? 0 : client->now_ms + HEAD_START_MS;
+    if (select_next(client)) return true;
+    client->held_until_ms = 0;
+    return select_next(client);
+}
+
+/* Begins a new attempt. If all endpoints have failed, they are tried again. */
 static void select_first(struct kezek_client *client)
 {
     client->was_redirected = client->redirect[0] != '\0';
     client->redirect[0] = '\0';
     client->tried_endpoints = 0;
-    if (select_next(client)) return;
+    if (!client->was_redirected) client->held_endpoints = client->announced_endpoints;
+    if (select_likeliest(client)) return;
     client->accepts_lagging = true;
     client->is_searching = false;
     client->failed_endpoints = 0;
-    (void)select_next(client);
+    (void)select_likeliest(client);
 }
 
 /* Returns the time that a connection attempt may take, from its start until the node's WELCOME

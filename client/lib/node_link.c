@@ -339,8 +339,9 @@ void kz_link_check(struct kezek_client *client)
 {
     if ((client->phase == PHASE_CONNECTING || client->phase == PHASE_HANDSHAKE) &&
         client->now_ms >= client->until_ms) {
-        /* A silent address must not delay the retries of those that have failed. */
-        if (client->phase == PHASE_HANDSHAKE || client->failed_endpoints == 0)
+        /* An unlikely address that is silent must not delay the retries of the others. */
+        uint32_t silent = client->tried_endpoints & ~client->failed_endpoints;
+        if (client->phase == PHASE_HANDSHAKE || (silent & ~client->held_endpoints) != 0)
             client->connect_timeouts++;
         if (client->phase == PHASE_CONNECTING) client->failed_endpoints |= client->tried_endpoints;
         kz_link_close(client, client->phase == PHASE_CONNECTING
@@ -370,6 +371,9 @@ void kz_link_check(struct kezek_client *client)
 
 uint64_t kz_link_deadline(const struct kezek_client *client)
 {
+    if (client->phase == PHASE_CONNECTING && client->connects_to_all &&
+        client->now_ms < client->held_until_ms)
+        return MIN(client->held_until_ms, client->until_ms);
     if (client->phase < PHASE_READY) return client->until_ms;
 
     uint64_t deadline =

@@ -34,7 +34,7 @@ static void add_trusted(struct kz_endpoint_set *set, const struct kz_trusted_clu
 {
     for (unsigned i = 0; i < cluster->count; i++) {
         const struct kz_trusted_node *node = &cluster->nodes[i];
-        if (node->until == 0) kz_endpoint_set_add(set, node->id, node->client);
+        if (node->until == 0) kz_endpoint_set_add(set, node->id, node->own);
     }
 }
 

@@ -413,10 +413,13 @@ static enum kz_status trust_on_first_use(struct kz_trust_store *store,
 
     name_cluster(node->cluster, file);
     path_of(store, file, store->path);
-    enum kz_status status = kz_trust_store_make_directory(store->directory, error);
-    if (status == KZ_OK) status = save(store, store->path, &store->witnesses, error);
-    if (status != KZ_OK) store->cluster.count = 0;
-    return status;
+    struct kz_error cause;
+    enum kz_status status = kz_trust_store_make_directory(store->directory, &cause);
+    if (status == KZ_OK) status = save(store, store->path, &store->witnesses, &cause);
+    if (status == KZ_OK) return KZ_OK;
+    store->cluster.count = 0;
+    return kz_error_set(error, status, "%s, or use a cluster file instead of saved keys",
+                        cause.text);
 }
 
 enum kz_status kz_trust_store_check(struct kz_trust_store *store,

@@ -16,7 +16,7 @@ def targets(state: State) -> list[Path]:
     own = [paths.NODE_CONFIG, paths.GATEWAY_CONFIG, paths.NOTIFIER_CONFIG, paths.CLUSTER_FILE, paths.MAIL_LOGIN,
            paths.LOG_KEY, paths.NODE_DATA, paths.GATEWAY_KEY.parent, paths.NOTIFIER_KEY.parent,
            paths.PSEUDONYM_KEYS.parent, paths.BACKUP, paths.MAILBOXES]
-    own += [copy for path in own for suffix in ("old", "lost", "retired-*")
+    own += [copy for path in own for suffix in ("old", "lost", "retired-*", "announced")
             for copy in path.parent.glob(f"{path.name}.{suffix}")]
     own += [paths.CERTBOT_ENVIRONMENT, paths.CERTBOT_DROP_IN, paths.NGINX_SITE, paths.CERTIFICATE_COPY.parent,
             *(path for path in map(Path, state.written) if path.parent == paths.CONFIG and path != paths.ALERT_SCRIPT)]

@@ -302,16 +302,22 @@ static void be_redirected(const char *address, uint64_t leader, const char *anno
     scripted_pass(&script, 50);
 }
 
-static void a_redirect_races_with_the_endpoints_that_may_be_the_leader(void **state)
+static void a_redirect_has_a_head_start_on_the_endpoints_that_may_be_the_leader(void **state)
 {
     (void)state;
     begin_forwarded(true);
     expect_race("abc");
     be_redirected(A, 3, "z:3");
-    expect_race("bcz");
+    expect_race("z"); /* B may be hung, and would then win every race. */
+    assert_int_equal(kezek_client_deadline(script.client), script.now_ms + 250);
+    scripted_pass(&script, 250);
+    expect_race("bc");
     be_redirected(B, 3, "z:3");
-    expect_race("cz");
+    expect_race("z");
+    scripted_pass(&script, 250);
+    expect_race("c");
     be_redirected(C, 1, "x:1");
+    expect_race("a"); /* It knows where node 1 is. */
     scripted_finish(&script);
 }
 
@@ -335,14 +341,14 @@ static void an_adapter_that_does_not_race_waits_for_a_redirect_only_once(void **
     scripted_finish(&script);
 }
 
-static void a_silent_address_does_not_slow_down_the_retries_of_the_others(void **state)
+static void a_slow_endpoint_gets_more_time_although_another_refuses(void **state)
 {
     (void)state;
-    for (unsigned i = 0; i < 3; i++) {
+    for (uint64_t timeout = 2000; timeout <= 8000; timeout *= 2) {
         expect_race("abc");
         refuse(A);
-        assert_int_equal(kezek_client_deadline(script.client), script.now_ms + 2000);
-        scripted_pass(&script, 2000);
+        assert_int_equal(kezek_client_deadline(script.client), script.now_ms + timeout);
+        scripted_pass(&script, timeout);
         scripted_expect_close(&script);
         scripted_pass(&script, 500);
     }
@@ -424,9 +430,9 @@ int main(void)
                                         end),
         cmocka_unit_test_setup_teardown(leaves_a_lagging_last_resort_at_growing_intervals, begin,
                                         end),
-        cmocka_unit_test_setup_teardown(
-            a_silent_address_does_not_slow_down_the_retries_of_the_others, begin, end),
-        cmocka_unit_test(a_redirect_races_with_the_endpoints_that_may_be_the_leader),
+        cmocka_unit_test_setup_teardown(a_slow_endpoint_gets_more_time_although_another_refuses,
+                                        begin, end),
+        cmocka_unit_test(a_redirect_has_a_head_start_on_the_endpoints_that_may_be_the_leader),
         cmocka_unit_test(an_adapter_that_does_not_race_waits_for_a_redirect_only_once),
         cmocka_unit_test_setup_teardown(
             a_query_moves_on_if_its_node_knows_a_leader_but_cannot_answer, begin, end),

@@ -298,6 +298,10 @@ static void a_redirect_tries_the_own_address_and_then_the_announced_one(void **s
     scripted_welcome(&script, 1, 2, C);
     scripted_expect_close(&script);
     scripted_refuse(&script, B);
+    connect_to(A, 1);
+    scripted_welcome(&script, 1, 2, C);
+    scripted_expect_close(&script);
+    scripted_pass(&script, 50);
     connect_to(C, 2);
     scripted_welcome(&script, 2, 2, C);
     scripted_finish(&script);
@@ -307,16 +311,48 @@ static void a_redirect_tries_the_own_address_and_then_the_announced_one(void **s
     assert_string_equal(cluster.nodes[1].client, C);
 }
 
+/* Expects that the client dials these addresses, each named by its first letter, and no more. */
+static void expect_dials(const char *letters)
+{
+    char address[KEZEK_ADDRESS_SIZE];
+
+    for (; *letters != '\0'; letters++) {
+        assert_int_equal(kezek_client_want(script.client, address), KEZEK_WANT_CONNECT);
+        assert_int_equal(address[0], *letters);
+    }
+    scripted_expect_nothing(&script);
+}
+
+static void a_silent_announced_address_neither_wins_nor_delays_the_own_ones(void **state)
+{
+    (void)state;
+    announce_and_restart(C, NULL);
+    kezek_client_race(script.client);
+    for (unsigned round = 0; round < 3; round++) {
+        uint64_t begun_ms = script.now_ms;
+        expect_dials("ab");
+        kezek_client_on_refused(script.client, script.now_ms, A, "refused");
+        scripted_pass(&script, 250);
+        expect_dials("c");
+        kezek_client_on_refused(script.client, script.now_ms, B, "refused");
+        assert_int_equal(kezek_client_deadline(script.client), begun_ms + 2000);
+        scripted_pass(&script, 1750);
+        scripted_expect_close(&script);
+        scripted_pass(&script, 500);
+    }
+    scripted_finish(&script);
+}
+
 static void a_named_node_is_also_tried_at_its_own_address_unless_another_has_it(void **state)
 {
     (void)state;
     announce_and_restart(C, C);
-    scripted_refuse(&script, C);
     connect_to(B, 2);
     scripted_finish(&script);
 
     const struct kezek_options options = {sizeof options, .endpoints = C, .cluster_file = file};
     scripted_init_options(&script, &options);
+    scripted_refuse(&script, B);
     connect_to(C, 1);
     scripted_welcome(&script, 3, 1, B); /* Node 1 has moved to node 2's former address. */
     scripted_finish(&script);
@@ -366,6 +402,7 @@ int main(void)
         cmocka_unit_test(a_list_of_members_counts_only_from_one_of_them),
         cmocka_unit_test(a_program_that_learns_a_member_can_connect_to_it),
         cmocka_unit_test(a_redirect_tries_the_own_address_and_then_the_announced_one),
+        cmocka_unit_test(a_silent_announced_address_neither_wins_nor_delays_the_own_ones),
         cmocka_unit_test(a_named_node_is_also_tried_at_its_own_address_unless_another_has_it),
         cmocka_unit_test(a_leader_that_replaces_a_node_is_tried_at_its_own_address),
     };
