@@ -50,8 +50,8 @@ def upstream(name: str, *servers: str) -> str:
                  "keepalive 64;")
 
 
-def to_portal(target: str, has_tls: bool) -> list[str]:
-    return [f"proxy_pass {'https' if has_tls else 'http'}://{target};", *headers(RELAYED_NAME, "$remote_addr", "1")]
+def to_portal(target: str, has_tls: bool, attempt: str = "1") -> list[str]:
+    return [f"proxy_pass {'https' if has_tls else 'http'}://{target};", *headers(RELAYED_NAME, "$remote_addr", attempt)]
 
 
 def to_own_gateway(group: str, kind: str) -> list[str]:
@@ -65,9 +65,9 @@ def fallbacks(kind: str, has_tls: bool, has_several_others: bool, *settings: str
     def step(name: str, *content: str) -> str:
         return block(f"location @{kind}_{name}", *content, *settings)
 
-    def others(group: str) -> list[str]:
+    def others(group: str, attempt: str = "1") -> list[str]:
         statuses = " http_502 http_503" if has_several_others else ""  # They make nginx skip that portal.
-        return [*to_portal(group, has_tls), "proxy_intercept_errors on;",
+        return [*to_portal(group, has_tls, attempt), "proxy_intercept_errors on;",
                 f"proxy_next_upstream error timeout{statuses} non_idempotent;"]
 
     briefly = [] if settings else [f"proxy_read_timeout {SECOND_CHANCE_S}s;"]
@@ -75,7 +75,7 @@ def fallbacks(kind: str, has_tls: bool, has_several_others: bool, *settings: str
         step("relay", *to_own_gateway("kezek_relay", kind), "proxy_set_header Kezek-Attempts $upstream_status;"),
         step("others", *others("kezek_others"), f"error_page 502 = @{kind}_$kezek_after_others;"),
         # A gateway that was skipped may have recovered, so it gets a second chance before the request fails.
-        step("others_first", *others("kezek_others"), f"error_page 502 503 = @{kind}_skipped_own;"),
+        step("others_first", *others("kezek_others", "first"), f"error_page 502 503 = @{kind}_skipped_own;"),
         step("skipped_own", "proxy_pass http://kezek;", "proxy_intercept_errors on;", *briefly,
              f"error_page 502 503 504 = @{kind}_skipped_others;"),
         step("skipped_others", *others("kezek_all_others"), *briefly, f"error_page 502 504 = @{kind}_last_own;"),

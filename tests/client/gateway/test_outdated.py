@@ -86,7 +86,8 @@ class CutOff(unittest.TestCase):
     def check_numbers(self, second, old, new, new_code):
         for path in (new, f"{new}/changes", f"{new}/forecast", f"{new}/proof", f"{new}/reminder.ics",
                      f"{new}/addresses", "/api/v1/territories/2", "/api/v1/queues/2/2022/ordinary", "/tile/0/999",
-                     "/consistency/1/999999", f"/api/v1/requests/{secrets.token_hex(16)}"):
+                     "/api/v1/bulletins?territory=2", "/consistency/1/999999",
+                     f"/api/v1/requests/{secrets.token_hex(16)}"):
             self.assertEqual([second.get(path)[0], second.get(path, **new_code)[0]], [503, 503], path)
         self.assertEqual(second.ask("POST", f"{new}/claim", {"kindergartens": [1]},
                                     new_code | {"Idempotency-Key": secrets.token_hex(16)})[0], 503)
@@ -122,8 +123,8 @@ class Portals(unittest.TestCase):
         for host, each in zip(hosts, (second, town)):
             portal_matrix.start_nginx(stack, host, port, portal_matrix.site_of(host, hosts), f"127.0.0.1:{each.port}")
 
-        def ask(path, headers, body=None):
-            with contextlib.closing(http.client.HTTPConnection(hosts[0], port, 120)) as connection:
+        def ask(path, headers, body=None, host=hosts[0]):
+            with contextlib.closing(http.client.HTTPConnection(host, port, 120)) as connection:
                 connection.request("POST" if body else "GET", path, body, headers)
                 response = connection.getresponse()
                 return response.status, AS_OF in response.headers, json.loads(response.read())
@@ -140,6 +141,8 @@ class Portals(unittest.TestCase):
         self.assertEqual((status, "request" in problem), (504, True))
         town.wait_for(lambda: as_of(town))
         self.assertEqual(ask(old, old_code)[:2], (200, True))
+        # Each portal returns to its own mirror, because the other one may be older.
+        self.assertEqual(ask("/api/v1/queues/1/2022/ordinary", {}, host=hosts[1])[2]["count"], 2)
 
         town.kill_gateway()
         self.assertEqual([ask(old, old_code)[:2], ask(new, new_code)[0]], [(200, True), 503])

@@ -180,7 +180,9 @@ class Town:
             echo = f"{method} {path} {body} {VISITOR}\n"
             expected = [(status_of(state, method), "7", f"{state} {echo}") for state in allowed]
             assert seen in expected, (path, seen, attempts)
-        if method == "POST" and states <= {*SERVING, "busy"}:
+        # One of several other portals is skipped once it has yielded, and then gets a brief second chance.
+        is_skipped = len(self.row) > 2 and self.row[0] == "outdated" and "outdated" in self.row[1:]
+        if method == "POST" and states <= {*SERVING, "busy"} and not is_skipped:
             assert sum(state in SERVING for each in attempts for state in each) <= 1, f"{path} waited twice: {attempts}"
         assert sum(each.count("healthy") for each in attempts) <= 1, f"{path} was executed twice: {attempts}"
         assert max(map(len, attempts)) <= ATTEMPTS_MAX, f"{path} circles: {attempts}"
@@ -199,7 +201,8 @@ def waits_max(states: tuple[str, ...], request_count: int) -> int:
         return 0
     if states[0] == "outdated" and not set(states[1:]) & set(SERVING):
         return request_count // 3  # Only writes give the other portals a second chance.
-    if set(states) & set(SERVING):
+    is_skipped = states[0] == "hung" and "outdated" in states and set(states) & set(AWAY)  # It has yielded.
+    if set(states) & set(SERVING) and not is_skipped:
         return 1  # The first requests may all have gone to the healthy one.
     # nginx skips the recovered portal too. All get a second chance, this machine's first and the others in turn.
     return request_count if states[0] == "hung" else request_count // 2

@@ -149,7 +149,8 @@ static bool may_be_newer(const struct kz_call *call, const struct kz_problem *pr
     if (route->scope == KZ_SCOPE_APPLICATION && call->numbers[0] > kz_mirror_applied(mirror))
         return status == 401 || status == 404;
     if (strcmp(problem->code, "not_found") == 0) /* It can also mean an absent feature. */
-        return strpbrk(route->path, "#*+") != NULL && route->budget != KZ_BUDGET_NOTIFIER;
+        return (strpbrk(route->path, "#*+") != NULL && route->budget != KZ_BUDGET_NOTIFIER) ||
+               strstr(call->request->query, "territory=") != NULL;
     return status == 404 && route->scope != KZ_SCOPE_APPLICATION;
 }
 
