@@ -40,6 +40,8 @@ async function checkFile(page, { proof }, heading) {
 
 test("a restore that lost nothing is right, and one that lost entries says so", async () => {
   await onPhone(async (page) => {
+    // A route turns the browser's cache off, which would still have the old proof after a restore of less than a second.
+    await page.route("**/proof", (route) => route.continue());
     const first = await apply();
     await checkNumber(page, first, check.right);
     await page.evaluate(() => {
