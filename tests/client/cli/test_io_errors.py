@@ -44,8 +44,7 @@ class Traced(Case):
 
     def save(self, name: str, count: int, last: bytes | None = None) -> pathlib.Path:
         """Makes a ledger of `count` entries. `last` is the record of the last one."""
-        self.addCleanup(setattr, fake, "AS_OF", fake.AS_OF)
-        fake.AS_OF = count
+        self.node.as_of = count
         self.node.entries = {1: fake.entry(FIRST), 2: fake.entry(TERRITORY)} | {
             index: fake.entry(withdraw(index), word="unknown_application") for index in range(3, count + 1)}
         if last is not None:

@@ -48,14 +48,13 @@ class Restore(Case):
     def setUp(self):
         super().setUp()
         self.place = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="kezek-test-")))
-        self.addCleanup(setattr, fake, "AS_OF", fake.AS_OF)
         self.node.entries = {1: fake.entry(FIRST), 2: fake.entry(TERRITORY)} | {
             index: fake.entry(withdraw(index), word="unknown_application") for index in range(3, LONG + 1)}
         self.long, self.short = self.save("long", LONG), self.save("short", SHORT)
         self.data = self.place / "data"
 
     def save(self, name: str, count: int) -> pathlib.Path:
-        fake.AS_OF = count
+        self.node.as_of = count
         self.kezek("snapshot", "save", str(self.place / name))
         return self.place / name
 

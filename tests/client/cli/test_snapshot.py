@@ -34,8 +34,7 @@ class Snapshot(Case):
         super().setUp()
         self.place = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="kezek-test-")))
         self.directory = self.place / "snapshot"
-        fake.AS_OF, before = COUNT, fake.AS_OF
-        self.addCleanup(setattr, fake, "AS_OF", before)
+        self.node.as_of = COUNT
         self.node.entries = {1: fake.entry(FIRST), 2: fake.entry(TERRITORY)} | {
             index: fake.entry(withdraw(index), word="unknown_application") for index in range(3, COUNT + 1)}
 
@@ -87,7 +86,7 @@ class Snapshot(Case):
         """It was the leader's ledger, whichever node was named."""
         with FakeNode(2) as follower:
             follower.leader, follower.leader_address = 1, self.node.address
-            follower.entries = dict(self.node.entries)
+            follower.entries, follower.as_of = dict(self.node.entries), COUNT
             done = run("snapshot", "save", str(self.directory), endpoints=follower.address)
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual(len(follower.queries), 1)

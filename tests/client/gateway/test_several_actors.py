@@ -43,7 +43,8 @@ class SeveralActors(unittest.TestCase):
         self.town.stop("gateway")
         export = subprocess.run([portal.AUDIT, "export", "--data", self.town.directory / "copy"], check=True,
                                 stdout=subprocess.PIPE, text=True).stdout
-        entries = [entry for entry in map(json.loads, export.splitlines()) if HEAD <= entry.get("actor", 0) <= PORTAL_OF_2]
+        entries = [entry for entry in map(json.loads, export.splitlines())
+                   if HEAD <= entry.get("actor", 0) <= PORTAL_OF_2]
         self.assertEqual([entry for entry in entries if "signature" in entry], [])
         return [(entry["type"], entry["actor"], entry["result"]) for entry in entries]
 
@@ -76,8 +77,9 @@ class SeveralActors(unittest.TestCase):
 
         fingerprint = "territory", PORTAL_OF_1, "not_allowed"
         self.assertEqual(self.written(), [
-            fingerprint, ("application", PORTAL_OF_1, "ok"), ("application", PORTAL_OF_2, "ok"), ("claim", PORTAL_OF_2, "ok"),
-            ("decline", PORTAL_OF_2, "wrong_state"), ("wish", PORTAL_OF_2, "ok"), ("rest", PORTAL_OF_2, "ok")])
+            fingerprint, ("application", PORTAL_OF_1, "ok"), ("application", PORTAL_OF_2, "ok"),
+            ("claim", PORTAL_OF_2, "ok"), ("decline", PORTAL_OF_2, "wrong_state"), ("wish", PORTAL_OF_2, "ok"),
+            ("rest", PORTAL_OF_2, "ok")])
 
 
 if __name__ == "__main__":

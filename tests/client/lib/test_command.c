@@ -67,8 +67,7 @@ static void a_value_outside_its_range_is_told_with_its_field(void **state)
          "kind: must be one of ordinary, correctional, not \"\xd0\xberdinary\"; \"\xd0\xbe\" is a "
          "letter "
          "of another alphabet"},
-        {"application", "kind", "\xff",
-         "kind: must be one of ordinary, correctional, not \"\xff\""},
+        {"application", "kind", "\xff", "kind: must be one of ordinary, correctional, not \"?\""},
         {"application", "child", "ab", "child: must be 32 hex digits, not \"ab\""},
         {"application", "applied_at", "-1", "applied_at: must be a whole number, not \"-1\""},
         {"kindergarten", "kindergarten", "4294967295", NULL},
@@ -85,7 +84,7 @@ static void a_value_outside_its_range_is_told_with_its_field(void **state)
          "name: must be a text of 1 to 120 bytes of UTF-8 (about 60 Cyrillic letters), not \"\""},
         {"kindergarten", "name", "\xff",
          "name: must be a text of 1 to 120 bytes of UTF-8 (about 60 Cyrillic letters), not "
-         "\"\xff\""},
+         "\"?\""},
         {"kindergarten", "open", "false", NULL},
         {"kindergarten", "open", "yes", "open: must be true or false, not \"yes\""},
         {"territory", "utc_offset_minutes", "-840", NULL},
