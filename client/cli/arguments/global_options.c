@@ -116,8 +116,8 @@ const struct common_option kz_common_options[] = {
      "120 for `load`, 3 for `endpoint`, and 60 for a node that catches up).",
      read_timeout},
     {"actor", "NUMBER",
-     "Number of the actor to act as, if your key has several roles (default: the first actor with "
-     "your key).",
+     "Number of the actor to act as, if your key has several roles (default: the first that "
+     "may write).",
      read_actor},
     {"request", "HEX",
      "Request id of a write, as 32 hex digits. Reuse it to retry the write safely (default: "

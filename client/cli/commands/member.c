@@ -39,7 +39,7 @@ static json_t *member_row(const struct kezek_members *members, const struct keze
     kz_cli_add(row, "peer", json_string(member->peer));
     kz_cli_add(row, "client", json_string(member->client));
     if (!is_table) kz_cli_add(row, "key", key_of(member));
-    bool has_round_trip = member->round_trip_ms > 0;
+    bool has_round_trip = member->connected && member->round_trip_ms > 0;
     kz_cli_add(row, "rtt_ms",
                has_round_trip ? json_integer((json_int_t)member->round_trip_ms) : json_null());
     return row;

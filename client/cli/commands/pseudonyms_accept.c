@@ -27,6 +27,8 @@ static int report(const struct cli *cli, const struct kezek_outcome *outcome)
                            outcome->text);
     if (strcmp(outcome->result, "conflict") == 0)
         return kz_cli_fail(EXIT_CONFLICT, "conflict: %s", outcome->text);
+    if (outcome->reason != NULL && strcmp(outcome->reason, "other_actor") == 0)
+        return kz_cli_fail(EXIT_NOT_ALLOWED, "not_allowed: %s", outcome->text);
     if (strcmp(outcome->result, "invalid") != 0 || kz_record_actor(outcome->record) == 0)
         return kz_cli_fail(EXIT_NOT_ALLOWED,
                            "not_allowed: only an administrator of all territories can accept other "

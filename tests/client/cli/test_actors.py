@@ -320,10 +320,10 @@ class SeveralActors(Case):
 
 class KeptActor(SeveralActors):
     def test_a_command_keeps_its_actor_and_a_real_attempt_is_recorded(self):
-        for done, actor, result in ((self.apply(1, "-o", "json"), self.first, "ok"),
-                                    (self.apply(2, "-o", "json", "--actor", self.second), self.second, "ok"),
-                                    (self.apply(2, "-o", "json", "--actor", self.first, code=6), self.first, "not_allowed"),
-                                    (self.apply(3, "-o", "json", code=6), self.first, "not_allowed")):
+        for territory, options, actor, result in (
+                (1, (), self.first, "ok"), (2, ("--actor", self.second), self.second, "ok"),
+                (2, ("--actor", self.first), self.first, "not_allowed"), (3, (), self.first, "not_allowed")):
+            done = self.apply(territory, "-o", "json", *options, code=0 if result == "ok" else 6)
             entry = json.loads(done.stdout)
             self.assertEqual((entry["actor"], entry["result"]), (actor, result))
             self.assertGreater(entry["index"], 0)
@@ -338,6 +338,15 @@ class OtherActor(SeveralActors):
         self.assertIn("--actor", self.kezek(*vacancy, by="two", code=6).stderr)
         self.kezek(*vacancy, "--actor", self.head, by="two")
 
+    def test_an_administrator_of_one_and_of_all_territories_is_asked_too(self):
+        keys = self.nodes.directory / "pseudonym-keys"
+        keys.write_text("".join(f"{year:02} {os.urandom(32).hex()}\n" for year in range(100)))
+        keys.chmod(0o600)
+        self.add(self.key("two"), "administrator")
+        done = subprocess.run([pathlib.Path(KEZEK).with_name("kezek-gateway"), "keys", "--fingerprint",
+                               "--pseudonym-keys", keys], check=True, capture_output=True, text=True)
+        self.assertIn("--actor", self.kezek("pseudonyms", "accept", done.stdout.strip(), by="two", code=6).stderr)
+
     def test_load_keeps_the_request_ids_of_such_lines(self):
         path = self.nodes.directory / "lines"
         lines = [self.application(territory) | {"type": "application", "request": os.urandom(16).hex()}
@@ -346,7 +355,8 @@ class OtherActor(SeveralActors):
         def load():
             path.write_text("".join(json.dumps(line) + "\n" for line in lines))
             done = self.kezek("load", path, "-o", "jsonl", by="two", code=1)
-            return done.stderr, [(line["result"], line.get("index", 0) > 0) for line in map(json.loads, done.stdout.splitlines())]
+            printed = map(json.loads, done.stdout.splitlines())
+            return done.stderr, [(line["result"], line.get("index", 0) > 0) for line in printed]
 
         message, results = load()
         self.assertIn("--actor", message)

@@ -131,9 +131,10 @@ class Members(Case):
 
     def test_the_list_tells_round_trips_in_its_last_column(self):
         self.node.version = 2
-        self.has(fake.member(1), fake.member(2) + fake.round_trip(147))
+        self.has(fake.member(1), fake.member(2) + fake.round_trip(147),
+                 fake.member(3, connected=False) + fake.round_trip(1))
         self.assertEqual([line.split("\t")[-1] for line in self.kezek("member", "list").stdout.splitlines()],
-                         ["rtt_ms", "-", "147"])
+                         ["rtt_ms", "-", "147", "-"])
 
     def test_only_a_member_is_removed(self):
         self.has(fake.member(1), fake.member(2))
