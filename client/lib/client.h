@@ -273,7 +273,7 @@ size_t kz_session_output(struct kezek_client *client, const uint8_t **out_bytes)
 /* ---- endpoints.c ---- */
 
 /* Makes the file's and the ledger's addresses of the current nodes the endpoints. If the user named
- * the endpoints, only adds the file's addresses of those nodes. */
+ * the endpoints, it only adds the other address of each named node. */
 void kz_endpoints_load_trusted(struct kezek_client *client);
 /* Returns the index of the endpoint with ADDRESS, or else that of the spare element. */
 unsigned kz_endpoints_find(const struct kezek_client *client, const char *address);

@@ -15,6 +15,7 @@ enum kz_status kz_client_open_key(const char *key_path, struct kz_key **out_key,
                                   char out_trust_path[static KZ_TRUSTED_PATH_SIZE],
                                   struct kz_error *error);
 
+/* Returns the nodes that CLIENT trusts, with the addresses of its file and of the ledger. */
 const struct kz_trusted_cluster *kz_client_cluster(const struct kezek_client *client);
 
 #endif
