@@ -2,6 +2,7 @@
 /* A stand-in for libkezek and the nodes. It applies the real rules, but verifies no signature or
  * family code. Like libkezek, it either refuses a request at once or calls back later. */
 #include "client/lib/client.h"
+#include "client/lib/client_lifecycle.h"
 #include "tests/fuzz/router/harness.h"
 
 WRAP(kezek_client_ask);
@@ -10,6 +11,8 @@ WRAP(kezek_client_describe);
 WRAP(kezek_client_key_hash);
 WRAP(kezek_client_submit);
 WRAP(kezek_client_submit_record);
+WRAP(kz_authorship_set);
+WRAP(kz_client_cluster);
 
 enum cluster_fault {
     FAULT_NONE,
@@ -73,16 +76,26 @@ const uint8_t *__wrap_kezek_client_key_hash(const struct kezek_client *client)
     return ((const struct kezek_uv *)client)->key_hash;
 }
 
-size_t __wrap_kezek_client_describe(const struct kezek_client *client, char *out, size_t capacity)
+void __wrap_kz_authorship_set(struct kezek_client *client, enum kz_authorship_mode authorship)
+{
+    (void)client, (void)authorship;
+}
+
+const struct kz_trusted_cluster *__wrap_kz_client_cluster(const struct kezek_client *client)
 {
     static struct kz_trusted_cluster cluster = {.count = 1,
                                                 .nodes = {{.id = 1, .client = "node.invalid:1"}}};
 
     (void)client;
-    KZ_ASSERT(capacity >= KZ_CLUSTER_FILE_SIZE_MAX);
     memcpy(cluster.id, CLUSTER_ID, KZ_ID_SIZE);
     memcpy(cluster.nodes[0].key, kz_key_public(credentials_key('o')), KZ_KEY_SIZE);
-    return kz_cluster_file_format(&cluster, out);
+    return &cluster;
+}
+
+size_t __wrap_kezek_client_describe(const struct kezek_client *client, char *out, size_t capacity)
+{
+    KZ_ASSERT(capacity >= KZ_CLUSTER_FILE_SIZE_MAX);
+    return kz_cluster_file_format(__wrap_kz_client_cluster(client), out);
 }
 
 static void cancel(void *task, const void *data)
