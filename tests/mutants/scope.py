@@ -64,7 +64,8 @@ AREAS = {
             kz_agreement_evaluate report_to kz_agreement_run kz_agreement_due""",
     },
     "audit": {
-        "client/audit/verification/signature_verification.c": "check_all compare_keys kz_signatures_find_bad",
+        "client/audit/verification/signature_verification.c": """take_share check_shares compare_keys
+            kz_signatures_find_bad""",
         "client/audit/verification/signed_part.c": "",
         "client/audit/verification/verdict.c": "kz_verdict_allows kz_verdict_has_tail",
         "client/audit/verification/verification.c": """check_signature check_checkpoints check_membership check_step

@@ -11,10 +11,11 @@ struct kz_signatures;
 
 /* Returns an empty batch, or NULL if there is not enough memory. */
 struct kz_signatures *kz_signatures_create(void);
-void kz_signatures_destroy(struct kz_signatures *signatures); /* Accepts NULL. */
+/* Accepts NULL. kz_signatures_find_bad() must have followed the last addition. */
+void kz_signatures_destroy(struct kz_signatures *signatures);
 
-/* Adds the signature of entry INDEX, and verifies the batch if it is full. ENTRY must have been
- * decoded from a record. CLUSTER is the cluster id that was in effect at that entry.
+/* Adds the signature of entry INDEX, and waits for the whole batch if it is full. ENTRY must have
+ * been decoded from a record. CLUSTER is the cluster id that was in effect at that entry.
  * Errors: KZ_CORRUPT if that batch has an invalid signature. */
 enum kz_status kz_signatures_add(struct kz_signatures *signatures, uint64_t index,
                                  const struct kz_entry *entry,

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An audit verifies every author's signature, however the work is divided among threads, and names
- * the first bad one (G9). Signatures and threads are imitated: a thread runs when it is joined. */
+ * the first bad one (G9). Signatures are imitated. Unless a test asks for real threads, a thread
+ * runs when it is joined. */
 #include "client/audit/verification/signature_verification.h"
 #include "client/common/crypto/signature.h"
 #include "tests/statemachine/base/testing.h"
 
 #include <errno.h>
 #include <pthread.h>
+#include <sched.h>
 #include <unistd.h>
 
 #define CORES_MAX   4
@@ -22,9 +24,10 @@ static struct {
         void *(*run)(void *);
         void *argument;
     } threads[CORES_MAX];
-    unsigned verified;
-    unsigned key_changes;
-    uint8_t last_key;
+    bool has_real_threads;
+    _Atomic unsigned verified;
+    _Atomic unsigned key_changes;
+    _Atomic uint8_t last_key;
 } host;
 
 static struct kz_signatures *signatures;
@@ -33,6 +36,8 @@ static struct kz_error error;
 __typeof__(sysconf) fake_sysconf __asm__("__wrap_sysconf");
 __typeof__(pthread_create) fake_create __asm__("__wrap_pthread_create");
 __typeof__(pthread_join) fake_join __asm__("__wrap_pthread_join");
+__typeof__(pthread_create) real_create __asm__("__real_pthread_create");
+__typeof__(pthread_join) real_join __asm__("__real_pthread_join");
 __typeof__(kz_signature_verify) fake_verify __asm__("__wrap_kz_signature_verify");
 
 long fake_sysconf(int name)
@@ -44,8 +49,8 @@ long fake_sysconf(int name)
 int fake_create(pthread_t *out_thread, const pthread_attr_t *attributes, void *(*run)(void *),
                 void *argument)
 {
+    if (host.has_real_threads) return real_create(out_thread, attributes, run, argument);
     unsigned number = host.attempts++;
-    (void)attributes;
     assert_true(number < CORES_MAX);
     if ((host.failing_threads >> number & 1) != 0) return EAGAIN;
     host.threads[number].run = run;
@@ -56,7 +61,7 @@ int fake_create(pthread_t *out_thread, const pthread_attr_t *attributes, void *(
 
 int fake_join(pthread_t thread, void **out_result)
 {
-    (void)out_result;
+    if (host.has_real_threads) return real_join(thread, out_result);
     if (thread >= CORES_MAX || host.threads[thread].run == NULL) return ESRCH;
     (void)host.threads[thread].run(host.threads[thread].argument);
     host.threads[thread].run = NULL;
@@ -162,6 +167,41 @@ static void the_signatures_of_one_key_are_verified_together(void **state)
     assert_int_equal(host.key_changes, KEY_COUNT);
 }
 
+static void signatures_are_verified_while_their_batch_grows(void **state)
+{
+    (void)state;
+    start(2, 0);
+    host.has_real_threads = true;
+    for (uint64_t index = 1; index <= BATCH_COUNT / 2; index++)
+        assert_int_equal(add(index, true), KZ_OK);
+    while (host.verified == 0)
+        (void)sched_yield();
+    assert_int_equal(kz_signatures_find_bad(signatures, &error), 0);
+    assert_int_equal(host.verified, BATCH_COUNT / 2);
+}
+
+/* A failed verdict describes the ledger up to the entry at which the replay stopped. */
+static void with_real_threads_a_bad_signature_stops_the_replay_at_the_end_of_its_batch(void **state)
+{
+    static const uint64_t bad_indexes[] = {1, 32, 33, 2000, 4096, 4097, 8191, 8192, 8193, 8200};
+    const uint64_t last = 8200;
+    (void)state;
+    for (size_t i = 0; i < COUNT_OF(bad_indexes) * CORES_MAX; i++) {
+        uint64_t bad = bad_indexes[i / CORES_MAX];
+        uint64_t batch_end = (bad + BATCH_COUNT - 1) / BATCH_COUNT * BATCH_COUNT;
+        uint64_t index = 0;
+        start(1 + (long)(i % CORES_MAX), 0);
+        host.has_real_threads = true;
+        for (enum kz_status status = KZ_OK; status == KZ_OK && index < last;) {
+            index++;
+            status = add(index, index != bad && index != bad + 100);
+        }
+        assert_int_equal(kz_signatures_find_bad(signatures, &error), bad);
+        assert_int_equal(index, batch_end < last ? batch_end : last);
+        assert_int_equal(host.verified, index);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -169,6 +209,9 @@ int main(void)
         cmocka_unit_test(the_first_bad_signature_is_named_whichever_key_and_thread_it_has),
         cmocka_unit_test(a_bad_signature_in_a_full_batch_fails_at_once_and_is_remembered),
         cmocka_unit_test(the_signatures_of_one_key_are_verified_together),
+        cmocka_unit_test(signatures_are_verified_while_their_batch_grows),
+        cmocka_unit_test(
+            with_real_threads_a_bad_signature_stops_the_replay_at_the_end_of_its_batch),
     };
     return cmocka_run_group_tests(tests, NULL, tear_down);
 }
