@@ -14,6 +14,9 @@
  * cached. */
 #define CHUNK_LEVEL 7
 #define CHUNK_COUNT (1U << CHUNK_LEVEL)
+/* The memo has the roots of runs of 2, 4 and 8 applications. */
+#define MEMO_LEVEL 3
+#define MEMO_BITS  15
 
 /* Returns how many of a list's COUNT positions are in the chunk that begins at the offset FIRST. */
 static uint32_t count_in_chunk(uint64_t count, uint64_t first)
@@ -85,7 +88,78 @@ void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
 
 /* ---- Successive versions of a queue ---- */
 
-uint64_t kz_positions_cache_update(struct kz_positions_cache *cache,
+/* No application has the number 0, so a zeroed slot matches no run. */
+struct memo_slot {
+    uint8_t root[KZ_LEAF_HASH_SIZE];
+    uint64_t run[1 << MEMO_LEVEL];
+};
+
+struct kz_positions_memo {
+    struct memo_slot slots[MEMO_LEVEL][1 << MEMO_BITS];
+};
+
+struct kz_positions_memo *kz_positions_memo_create(void)
+{
+    return kz_alloc_zeroed(sizeof(struct kz_positions_memo));
+}
+
+static struct memo_slot *find_slot(struct kz_positions_memo *memo, unsigned level,
+                                   const uint64_t *run)
+{
+    uint64_t ends = run[0] + (run[(1U << level) - 1] << 21);
+    return &memo->slots[level - 1][ends * UINT64_C(0x9e3779b97f4a7c15) >> (64 - MEMO_BITS)];
+}
+
+/* Computes the roots of COUNT consecutive RUNS of 2^LEVEL applications. The halves of the runs that
+ * MEMO lacks are collected for one recursive call, because hashing in groups is faster. */
+static void hash_runs(struct kz_positions_memo *memo, unsigned level, const uint64_t *runs,
+                      uint32_t count, uint8_t (*out_roots)[KZ_LEAF_HASH_SIZE])
+{
+    uint64_t missing[CHUNK_COUNT];
+    uint32_t offsets[CHUNK_COUNT / 2];
+    uint8_t roots[CHUNK_COUNT][KZ_LEAF_HASH_SIZE];
+    uint32_t missing_count = 0;
+    size_t size = sizeof *runs << level;
+
+    for (uint32_t i = 0; i < count; i++) {
+        const uint64_t *run = runs + (i << level);
+        const struct memo_slot *slot = find_slot(memo, level, run);
+        if (memcmp(slot->run, run, size) == 0) {
+            memcpy(out_roots[i], slot->root, KZ_LEAF_HASH_SIZE);
+        } else {
+            memcpy(missing + (missing_count << level), run, size);
+            offsets[missing_count++] = i;
+        }
+    }
+    if (level == 1)
+        hash_applications(missing, 2 * missing_count, roots);
+    else
+        hash_runs(memo, level - 1, missing, 2 * missing_count, roots);
+    kz_tree_join_pairs(roots, missing_count);
+    for (uint32_t i = 0; i < missing_count; i++) {
+        struct memo_slot *slot = find_slot(memo, level, missing + (i << level));
+        memcpy(slot->run, missing + (i << level), size);
+        memcpy(slot->root, roots[i], KZ_LEAF_HASH_SIZE);
+        memcpy(out_roots[offsets[i]], roots[i], KZ_LEAF_HASH_SIZE);
+    }
+}
+
+/* Computes what hash_list() gives for one chunk. */
+static void hash_chunk(struct kz_positions_memo *memo, const uint64_t *chunk, uint32_t count,
+                       uint8_t out_root[static KZ_LEAF_HASH_SIZE])
+{
+    struct kz_tree tree = {0};
+    uint8_t roots[CHUNK_COUNT >> MEMO_LEVEL][KZ_LEAF_HASH_SIZE];
+    uint32_t runs = count >> MEMO_LEVEL;
+    uint32_t rest = count - (runs << MEMO_LEVEL);
+
+    hash_runs(memo, MEMO_LEVEL, chunk, runs, roots);
+    if (rest > 0) hash_list(chunk + count - rest, rest, roots[runs++]);
+    kz_tree_add_all(&tree, roots, runs);
+    kz_tree_root(&tree, out_root);
+}
+
+uint64_t kz_positions_cache_update(struct kz_positions_cache *cache, struct kz_positions_memo *memo,
                                    const struct kz_positions_queue *queue)
 {
     size_t chunks = (size_t)(queue->count + CHUNK_COUNT - 1) / CHUNK_COUNT;
@@ -102,7 +176,10 @@ uint64_t kz_positions_cache_update(struct kz_positions_cache *cache,
         if (count != count_in_chunk(cache->count, first) ||
             memcmp(cache->applications + first, chunk, count * sizeof *chunk) != 0) {
             memcpy(cache->applications + first, chunk, count * sizeof *chunk);
-            hash_list(chunk, count, cache->chunk_roots[i]);
+            if (memo == NULL)
+                hash_list(chunk, count, cache->chunk_roots[i]);
+            else
+                hash_chunk(memo, chunk, count, cache->chunk_roots[i]);
             hashed_count += count;
         }
         kz_tree_add(&tree, cache->chunk_roots[i]);

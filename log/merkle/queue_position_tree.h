@@ -28,6 +28,8 @@
 #include "log/merkle/proof.h"
 
 #define KZ_POSITIONS_LEAF_SIZE 48
+/* With more waiting applications, a memo's runs replace each other too soon to save time. */
+#define KZ_POSITIONS_MEMO_WAITING_MAX 16000
 
 /* One queue, which has at least one waiting application. `applications` holds the applications' IDs
  * in queue order. */
@@ -55,9 +57,14 @@ struct kz_positions_cache {
     uint8_t (*chunk_roots)[KZ_LEAF_HASH_SIZE];
 };
 
+/* Returns an empty memo of 9 MB, which the caller frees. It remembers the roots of short runs of
+ * applications. When a child leaves, all later chunks change, but they contain the same runs at
+ * other offsets. */
+struct kz_positions_memo *kz_positions_memo_create(void);
+
 /* Stores QUEUE in CACHE. Only the chunks of 128 positions that differ from the previous version are
- * hashed. Returns the number of positions in them. */
-uint64_t kz_positions_cache_update(struct kz_positions_cache *cache,
+ * hashed. Returns the number of positions in them. MEMO may be NULL, or be shared by all queues. */
+uint64_t kz_positions_cache_update(struct kz_positions_cache *cache, struct kz_positions_memo *memo,
                                    const struct kz_positions_queue *queue);
 /* Frees the memory of CACHE, and leaves it empty. */
 void kz_positions_cache_finish(struct kz_positions_cache *cache);

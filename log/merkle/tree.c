@@ -25,8 +25,7 @@ void kz_tree_add(struct kz_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SI
     add_subtree(tree, 0, leaf);
 }
 
-/* Hashes COUNT pairs of adjacent HASHES, and stores their parents in the first COUNT elements. */
-static void join_pairs(uint8_t (*hashes)[KZ_LEAF_HASH_SIZE], size_t count)
+void kz_tree_join_pairs(uint8_t (*hashes)[KZ_LEAF_HASH_SIZE], size_t count)
 {
     for (size_t first = 0; first < count; first += KZ_HASH_GROUP) {
         struct kz_hash_input pairs[KZ_HASH_GROUP];
@@ -45,7 +44,7 @@ void kz_tree_add_all(struct kz_tree *tree, uint8_t (*leaves)[KZ_LEAF_HASH_SIZE],
         for (size = 1; 2 * size <= count - first && (tree->size & size) == 0; size *= 2)
             level++;
         for (size_t nodes = size / 2; nodes > 0; nodes /= 2)
-            join_pairs(leaves + first, nodes);
+            kz_tree_join_pairs(leaves + first, nodes);
         add_subtree(tree, level, leaves[first]);
     }
 }

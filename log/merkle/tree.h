@@ -30,4 +30,7 @@ void kz_tree_add_all(struct kz_tree *tree, uint8_t (*leaves)[KZ_LEAF_HASH_SIZE],
 /* Computes the root. The root of an empty tree is the SHA-256 of the empty string. O(log size). */
 void kz_tree_root(const struct kz_tree *tree, uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
+/* Hashes COUNT pairs of adjacent HASHES, and stores their parents in the first COUNT elements. */
+void kz_tree_join_pairs(uint8_t (*hashes)[KZ_LEAF_HASH_SIZE], size_t count);
+
 #endif

@@ -30,6 +30,7 @@ static const uint8_t *hash_queue(struct kz_position_hasher *hasher,
     struct kz_hashed_queue *known = &hasher->queues[slot];
     struct kz_queue_summary now = kz_machine_queue_summary(machine, slot);
     if (now.waiting == 0) {
+        if (known->cache.count > 0) hasher->has_root = false;
         kz_positions_cache_finish(&known->cache);
         return NULL;
     }
@@ -39,8 +40,12 @@ static const uint8_t *hash_queue(struct kz_position_hasher *hasher,
     kz_machine_read_queue(machine, slot, numbers);
     const struct kz_positions_queue queue = {now.id.territory, now.id.birth_year, now.id.kind,
                                              now.waiting, numbers};
-    hasher->hashed_count += kz_positions_cache_update(&known->cache, &queue);
+    bool uses_memo = kz_machine_waiting(machine) <= KZ_POSITIONS_MEMO_WAITING_MAX;
+    if (uses_memo && hasher->memo == NULL) hasher->memo = kz_positions_memo_create();
+    hasher->hashed_count +=
+        kz_positions_cache_update(&known->cache, uses_memo ? hasher->memo : NULL, &queue);
     known->revision = now.revision;
+    hasher->has_root = false;
     free(numbers);
     return known->cache.hash;
 }
@@ -60,8 +65,12 @@ uint32_t kz_position_hasher_root(struct kz_position_hasher *hasher,
         const uint8_t *hash = hash_queue(hasher, machine, hasher->slots[i]);
         if (hash != NULL) memcpy(leaves[count++], hash, sizeof *leaves);
     }
-    kz_tree_add_all(&tree, leaves, count);
-    kz_tree_root(&tree, out_root);
+    if (!hasher->has_root) {
+        kz_tree_add_all(&tree, leaves, count);
+        kz_tree_root(&tree, hasher->root);
+        hasher->has_root = true;
+    }
+    memcpy(out_root, hasher->root, KZ_LEAF_HASH_SIZE);
     free(leaves);
     return count;
 }
@@ -70,6 +79,7 @@ void kz_position_hasher_finish(struct kz_position_hasher *hasher)
 {
     for (uint32_t slot = 0; slot < hasher->count; slot++)
         kz_positions_cache_finish(&hasher->queues[slot].cache);
+    free(hasher->memo);
     free(hasher->queues);
     free(hasher->slots);
     *hasher = (struct kz_position_hasher){0};

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The Merkle root of all positions, for a replay that needs it at many entries. The hasher reads
  * only the queues that have changed since the previous root, and hashes only their changed parts.
- * It keeps about 8 bytes per waiting application and 120 bytes per queue. */
+ * It keeps about 8 bytes per waiting application and 120 bytes per queue, and one memo. */
 #ifndef KZ_POSITIONS_POSITION_HASHER_H
 #define KZ_POSITIONS_POSITION_HASHER_H
 
@@ -13,6 +13,9 @@ struct kz_position_hasher {
     struct kz_hashed_queue *queues; /* Indexed by slot. */
     uint32_t *slots;                /* In the order of the tree's leaves. */
     uint32_t count;
+    bool has_root; /* True if no queue has changed since `root` was computed. */
+    uint8_t root[KZ_LEAF_HASH_SIZE];
+    struct kz_positions_memo *memo;
     uint64_t hashed_count; /* The number of positions that all calls together have hashed. */
 };
 

@@ -12,6 +12,7 @@
 
 #include <cmocka.h>
 
+#include <stdlib.h>
 #include <string.h>
 
 #define SIZE_MAX_TRIED 130
@@ -239,6 +240,51 @@ static void the_root_of_positions_stays(void **state)
                         "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
 }
 
+static void check_update(struct kz_positions_cache *cache, struct kz_positions_memo *memo,
+                         const uint64_t *numbers, uint64_t count)
+{
+    const struct kz_positions_queue queue = {7, 2020, 0, count, numbers};
+    uint8_t root[HASH];
+    kz_positions_root(&queue, 1, root); /* The root of a single queue is the hash of its leaf. */
+    (void)kz_positions_cache_update(cache, memo, &queue);
+    assert_memory_equal(cache->hash, root, HASH);
+}
+
+/* The ends of a run select its slot, so a change between them finds the slot of the old run. */
+static void a_remembered_root_is_used_only_for_the_same_applications(void **state)
+{
+    struct kz_positions_memo *memo = kz_positions_memo_create();
+    struct kz_positions_cache cache = {0};
+    uint64_t numbers[16];
+    (void)state;
+
+    for (uint64_t i = 0; i < 16; i++)
+        numbers[i] = i + 1;
+    for (unsigned i = 0; i < 16 * 64; i++) {
+        check_update(&cache, memo, numbers, 16);
+        numbers[i / 64] ^= UINT64_C(1) << i % 64;
+        if (numbers[i / 64] != 0) check_update(&cache, memo, numbers, 16);
+        numbers[i / 64] ^= UINT64_C(1) << i % 64;
+    }
+    kz_positions_cache_finish(&cache);
+    free(memo);
+}
+
+static void a_shifting_queue_has_the_same_hash_with_and_without_a_memo(void **state)
+{
+    struct kz_positions_memo *memo = kz_positions_memo_create();
+    struct kz_positions_cache cache = {0};
+    uint64_t numbers[300];
+    (void)state;
+
+    for (uint64_t i = 0; i < 300; i++)
+        numbers[i] = 1000 + i * 7 % 300;
+    for (unsigned left = 0; left < 300; left++)
+        check_update(&cache, left % 5 == 4 ? NULL : memo, numbers + left, 300 - left);
+    kz_positions_cache_finish(&cache);
+    free(memo);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -247,6 +293,8 @@ int main(void)
         cmocka_unit_test(a_subtree_that_can_not_be_read_gives_its_status),
         cmocka_unit_test(every_position_is_proved_and_no_other),
         cmocka_unit_test(the_root_of_positions_stays),
+        cmocka_unit_test(a_remembered_root_is_used_only_for_the_same_applications),
+        cmocka_unit_test(a_shifting_queue_has_the_same_hash_with_and_without_a_memo),
     };
     return cmocka_run_group_tests_name("proof", tests, set_up, NULL);
 }

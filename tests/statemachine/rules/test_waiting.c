@@ -154,6 +154,43 @@ static void the_hasher_gives_the_plain_root_while_a_queue_grows_and_shrinks(void
     town_destroy(&town);
 }
 
+static void the_root_changes_when_one_of_two_queues_is_emptied(void **state)
+{
+    struct town town = town_create();
+    struct kz_position_hasher hasher = {0};
+    struct kz_entry withdrawal = town_entry(KZ_WITHDRAW);
+    (void)state;
+
+    apply_for(&town, 1);
+    apply_for(&town, 2);
+    withdrawal.claim.application = kz_machine_applied(town.machine);
+    assert_int_equal(check_root(&hasher, &town), 2);
+    assert_int_equal(town_apply(&town, withdrawal), KZ_RESULT_OK);
+    assert_int_equal(check_root(&hasher, &town), 0);
+    kz_position_hasher_finish(&hasher);
+    town_destroy(&town);
+}
+
+static void a_ledger_that_is_too_large_for_the_memo_allocates_none(void **state)
+{
+    struct town town = town_create();
+    struct kz_position_hasher hasher = {0};
+    (void)state;
+
+    for (int i = 0; i <= KZ_POSITIONS_MEMO_WAITING_MAX; i++)
+        apply_for(&town, i);
+    (void)check_root(&hasher, &town);
+    assert_null(hasher.memo);
+
+    struct kz_entry withdrawal = town_entry(KZ_WITHDRAW);
+    withdrawal.claim.application = kz_machine_applied(town.machine) - 1;
+    assert_int_equal(town_apply(&town, withdrawal), KZ_RESULT_OK);
+    (void)check_root(&hasher, &town);
+    assert_non_null(hasher.memo);
+    kz_position_hasher_finish(&hasher);
+    town_destroy(&town);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -161,6 +198,8 @@ int main(void)
         cmocka_unit_test(the_smallest_slice_copies_one_queue),
         cmocka_unit_test(only_changed_chunks_are_hashed_again),
         cmocka_unit_test(the_hasher_gives_the_plain_root_while_a_queue_grows_and_shrinks),
+        cmocka_unit_test(the_root_changes_when_one_of_two_queues_is_emptied),
+        cmocka_unit_test(a_ledger_that_is_too_large_for_the_memo_allocates_none),
     };
     return cmocka_run_group_tests_name("waiting", tests, NULL, NULL);
 }
