@@ -3,13 +3,13 @@
 #include "client/common/crypto/signature.h"
 
 #include "client/common/crypto/private_key_file.h"
+#include "log/merkle/sha256.h"
 #include "statemachine/base/assert.h"
 
 #include <openssl/core_names.h>
 #include <openssl/ecdsa.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
-#include <openssl/sha.h>
 #include <pthread.h>
 #include <string.h>
 
@@ -127,12 +127,13 @@ static EVP_PKEY_CTX *prepare_p256(const uint8_t *spki)
 static bool verify_p256(const uint8_t *spki, const void *text, size_t text_size,
                         const uint8_t *signature)
 {
-    uint8_t hash[SHA256_DIGEST_LENGTH];
+    uint8_t hash[KZ_SHA256_SIZE];
     uint8_t der[80];
     size_t size = to_der(signature, der);
     EVP_PKEY_CTX *context = prepare_p256(spki);
 
-    return size > 0 && context != NULL && SHA256(text, text_size, hash) != NULL &&
+    kz_sha256(text, text_size, hash);
+    return size > 0 && context != NULL &&
            EVP_PKEY_verify(context, der, size, hash, sizeof hash) == 1;
 }
 
