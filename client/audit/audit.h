@@ -74,6 +74,13 @@ struct kz_proof_check {
 int kz_audit_check_for(const struct kz_audit_command *self, int count, char **arguments,
                        struct kz_proof_check *use);
 
+struct kz_change_index;
+
+/* Runs `explain`. KEPT is NULL, or a zero-initialized index that stays open between the calls for
+ * one ledger. */
+int kz_audit_explain_with(const struct kz_audit_command *self, int count, char **arguments,
+                          struct kz_change_index *kept);
+
 /* ---- errors.c ---- */
 
 /* Prints a line that begins with "kezek-audit: " to standard error. */

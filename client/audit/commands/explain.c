@@ -37,6 +37,7 @@ struct explain_request {
     /* The period by which changes are grouped (--by day), or NULL to explain each entry
      * separately. */
     const char *by;
+    struct kz_change_index *kept;
 };
 
 struct explanation {
@@ -275,7 +276,8 @@ static int explain(const struct kz_ledger_access *source, const struct explain_r
 {
     uint64_t to = 0;
     uint32_t territory = 0;
-    struct kz_change_index changes;
+    struct kz_change_index own = {0};
+    struct kz_change_index *changes = request->kept != NULL ? request->kept : &own;
     struct kz_error error = {.text = ""};
     enum kz_status status =
         kz_when_territory_of(source->log, request->application, &territory, &error);
@@ -298,13 +300,15 @@ static int explain(const struct kz_ledger_access *source, const struct explain_r
         return kz_overtaking_explain(source->log, territory, request->application,
                                      request->passed_by, explanation->from, to,
                                      explanation->catalogue);
-    if (kz_audit_open_change_index(request->data, source->log, to, &changes, &error) != KZ_OK)
+    /* A kept index ends early only at a bad entry, where the new replay fails too. */
+    if (changes->end < to &&
+        kz_audit_open_change_index(request->data, source->log, to, changes, &error) != KZ_OK)
         return kz_report_error(&error);
-    explanation->authors = (struct kz_author_scan){.log = source->log, .changes = &changes};
+    explanation->authors = (struct kz_author_scan){.log = source->log, .changes = changes};
     bool is_found =
-        kz_application_history_read(&changes, request->application, to, on_move, explanation);
+        kz_application_history_read(changes, request->application, to, on_move, explanation);
     kz_author_scan_finish(&explanation->authors);
-    kz_change_index_close(&changes);
+    if (changes == &own) kz_change_index_close(&own);
     if (explanation->status != KZ_OK) return kz_report_error(&explanation->error);
     if (!is_found && to >= request->application) {
         kz_report("application %" PRIu64 " was refused", request->application);
@@ -350,8 +354,14 @@ static void warn_about_passed_by(const struct explain_request *request)
 
 int kz_audit_explain(const struct kz_audit_command *self, int count, char **arguments)
 {
+    return kz_audit_explain_with(self, count, arguments, NULL);
+}
+
+int kz_audit_explain_with(const struct kz_audit_command *self, int count, char **arguments,
+                          struct kz_change_index *kept)
+{
     int exit_code = KZ_EXIT_OK;
-    struct explain_request request = {.language = "en", .format = "table"};
+    struct explain_request request = {.language = "en", .format = "table", .kept = kept};
     const struct kz_option options[] = {
         kz_audit_option_data(&request.data),
         {"--application", kz_option_number, .out = &request.application, .min = 1,

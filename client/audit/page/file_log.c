@@ -12,13 +12,16 @@
 #include "statemachine/base/assert.h"
 
 #include <fcntl.h>
+#include <string.h>
 #include <unistd.h>
 
 #define CLUSTER_FILE "cluster" /* The name that the page gives to the user's cluster file. */
 
 static bool includes_tail;
-/* The last entry that can be read. An instance that hides the tail opens only one ledger. */
-static uint64_t limit = UINT32_MAX;
+/* An instance that hides the tail has only one ledger. It stays open, because opening it hashes the
+ * whole file. */
+static struct kz_ledger_access kept;
+static uint64_t limit = UINT32_MAX; /* The last entry that can be read. */
 
 void kz_file_log_include_tail(void)
 {
@@ -47,18 +50,27 @@ enum kz_status kz_audit_access(const char *path, enum kz_log_mode mode,
 {
     struct kz_ledger_file *file = NULL;
     (void)mode;
+    if (kept.log != NULL) {
+        KZ_ASSERT(strcmp(path, kept.path) == 0);
+        *out_source = kept;
+        return KZ_OK;
+    }
     enum kz_status status = kz_ledger_file_open(path, &file, error);
     if (status != KZ_OK) return status;
 
     *out_source = (struct kz_ledger_access){.path = path, .log = (struct kz_log *)file};
-    if (!includes_tail) status = hide_tail(out_source->log, error);
-    if (status != KZ_OK) kz_ledger_access_close(out_source);
+    if (includes_tail) return KZ_OK;
+    status = hide_tail(out_source->log, error);
+    if (status == KZ_OK)
+        kept = *out_source;
+    else
+        kz_ledger_access_close(out_source);
     return status;
 }
 
 void kz_ledger_access_close(struct kz_ledger_access *source)
 {
-    kz_ledger_file_close((struct kz_ledger_file *)source->log);
+    if (source->log != kept.log) kz_ledger_file_close((struct kz_ledger_file *)source->log);
 }
 
 uint64_t kz_log_last_index(const struct kz_log *log)

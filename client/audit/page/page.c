@@ -2,6 +2,8 @@
 /* The table of the page's commands. */
 #include "client/audit/page/page.h"
 
+#include "client/replay/history/change_index.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -14,13 +16,20 @@ static int check(const struct kz_audit_command *self, int count, char **argument
     return exit_code;
 }
 
+/* Only the first history replays the ledger. The instance keeps the index for the others. */
+static int explain(const struct kz_audit_command *self, int count, char **arguments)
+{
+    static struct kz_change_index changes;
+    return kz_audit_explain_with(self, count, arguments, &changes);
+}
+
 static const struct {
     const char *name;
     int (*run)(const struct kz_audit_command *self, int count, char **arguments);
 } commands[] = {
     {"review", kz_page_review},     {"statement", kz_page_statement},
     {"findings", kz_page_findings}, {"queue", kz_page_queue},
-    {"explain", kz_audit_explain},  {"journal", kz_audit_entry_listing},
+    {"explain", explain},           {"journal", kz_audit_entry_listing},
     {"table", kz_audit_table},      {"check", check},
     {"check-beside-ledger", check}, {"documents", kz_page_documents},
 };

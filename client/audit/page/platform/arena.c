@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An arena that passes allocations to the C library, because WebAssembly cannot map memory.
- * Destroying it does not release its blocks. They are released with the module's instance. */
+ * Destroying it does not release its blocks. The instance outlives a command, so the command must
+ * destroy its state machines. */
 #include "statemachine/base/arena.h"
 
 #include "statemachine/base/infallible_allocation.h"

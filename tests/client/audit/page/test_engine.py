@@ -105,6 +105,40 @@ class Engine(audit.Case):
         self.assertEqual(self.page.run("journal", "--data", "ledger").out, expected)
         self.assertEqual(self.page.run("findings", "--lang", "en", "-o", "json").code, 0)
 
+    def replays(self, *arguments):
+        """Returns whether a command reports the progress of a replay."""
+        return self.page.evaluate(f"""(async (phases = []) => {{
+            const onProgress = ({{ phase }}) => phases.push(phase);
+            await window.driver.engine.run({json.dumps(arguments)}, {{ onProgress }});
+            return phases.includes("replaying"); }})()""")
+
+    def assert_prints_like_native(self, *words):
+        native = subprocess.run([audit.PROGRAM, *map(str, words), "--data", self.ledger], capture_output=True)
+        outcome = self.page.run(*words, "--data", "ledger")
+        self.assertEqual((outcome.code, outcome.out), (native.returncode, native.stdout.decode()), words)
+
+    def test_only_the_first_history_replays_the_ledger(self):
+        self.open(20)
+        self.assertTrue(self.replays("explain", "10", "--data", "ledger", "--to", "12"))
+        self.assertEqual(self.page.run(*REVIEW).code, 0)
+        self.assert_prints_like_native("table")
+        self.assertFalse(self.replays("explain", "20", "--data", "ledger"))
+
+    def test_no_command_changes_what_a_later_one_prints(self):
+        self.open(20)
+        for words in 2 * ["explain 10 --to 12 --lang kk", "journal --lang ru", "explain 23 --by day", "explain 3",
+                          "table --at 9", "explain 99", "explain 4 --lang ru", "table", "explain 5 --passed-by 4"]:
+            self.assert_prints_like_native(*words.split())
+
+    def test_a_history_comes_from_the_file_that_was_chosen_last(self):
+        self.open(20)
+        self.assertEqual(self.page.run("explain", 20, "--data", "ledger").code, 0)
+        self.ledger.unlink()
+        self.data = self.place / "shorter"
+        self.open(3)
+        self.assertEqual(self.page.run("explain", 20, "--data", "ledger").code, 4)
+        self.assert_prints_like_native("explain", 6)
+
     def test_closing_rejects_the_running_and_the_queued_commands(self):
         self.open()
         self.replace("SubtleCrypto.prototype.verify", "async () => !window.driver.engine.close()")

@@ -5,13 +5,14 @@ import { isOutOfMemory, type LoadedFiles } from "./loadedFile";
 import { EngineError, type Outcome, type Reply, type Request } from "./messages";
 import { BatchWriter, identify } from "./signatureBatch";
 
-/** These commands print what `review` has left in its instance. Every other command gets a new instance. */
-const AFTER_REVIEW = ["statement", "findings"];
+/** The instance of `review` keeps its outcome for these commands. All others share a second instance, which keeps the
+ * ledger open. */
+const OF_REVIEW = ["review", "statement", "findings"];
 const PROGRESS_PERIOD_MS = 100;
 
 let module: WebAssembly.Module | undefined;
 let files: LoadedFiles;
-let reviewed: Instance | undefined;
+const instances = new Map<string, Instance>();
 let nextReportMs = 0;
 
 const reply = (message: Reply, ...transfer: Transferable[]) => postMessage(message, { transfer });
@@ -36,12 +37,11 @@ async function compile() {
 
 async function run({ args, invalid }: Request): Promise<Outcome> {
   // The earlier review may rest on a wrong assumption, so it is dropped before anything can fail.
-  if (args[0] === "review") reviewed = undefined;
+  if (args[0] === "review") instances.delete("review");
   module ??= await compile();
-  const followsReview = AFTER_REVIEW.includes(args[0]);
-  const isKept = followsReview || args[0] === "review";
-  const instance = (followsReview && reviewed) || new Instance(module);
-  if (isKept) reviewed = undefined; // An instance that fails is not kept.
+  const name = OF_REVIEW.includes(args[0]) ? "review" : "other";
+  const instance = instances.get(name) ?? new Instance(module);
+  instances.delete(name); // An instance that fails is not kept.
 
   const assumed = new BatchWriter((batch, count) => reply({ type: "assumed", batch, count }, batch.buffer));
   try {
@@ -54,7 +54,7 @@ async function run({ args, invalid }: Request): Promise<Outcome> {
         return true;
       },
     });
-    if (isKept) reviewed = instance;
+    instances.set(name, instance);
     return outcome;
   } finally {
     assumed.flush();
