@@ -1,10 +1,10 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures the audit page's review of a ledger, and prints a Markdown table with a column for each ledger.
+"""Measures the audit page's verdict, findings and histories, and prints a table with a column for each ledger.
 
 Each run starts a new browser. Its CPU time is that of all its processes, from the command to its outcome, so it
 includes reading the file and compiling the module. Its memory is how much the peaks of those processes grew. A baseline
-needs the target kz_audit_driver.
+needs the target kz_audit_driver. The cluster file has the nodes of the ledger's first entry.
 
 rows: chromium, firefox, webkit
 """
@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import json
 import os
 import pathlib
 import sys
@@ -68,21 +67,33 @@ def wait_until_idle(root: int) -> Cost:
     return usage
 
 
+def time_command(page: driver.Page, *arguments: object) -> float:
+    """Returns the seconds that a command of the page took."""
+    start = time.monotonic()
+    outcome = page.run(*arguments)
+    if outcome.code != 0:
+        raise RuntimeError(f"`{arguments[0]}` failed on the page: {outcome.reason or outcome.code} {outcome.error}")
+    return time.monotonic() - start
+
+
 def review(browser: str, store: Store, name: str) -> table.Rows:
-    audit = store.build / "bin/kezek-audit"
     with tempfile.TemporaryDirectory() as place, driver.BROWSERS[browser](store.build) as page:
-        ledger = pathlib.Path(place) / "copy.ledger"
-        run(audit, "pack", "--data", store.town(AGES[name]) if name in AGES else name, "--out", ledger)
-        root = run(audit, "root", "--data", ledger).strip()
-        page.open(ledger=ledger)
+        files = store.pack(store.town(AGES[name]) if name in AGES else pathlib.Path(name), pathlib.Path(place))
+        rows = run(store.build / "bin/kezek-audit", "positions", "--data", files["ledger"]).splitlines()[1:]
+        page.open(**files)
         before = wait_until_idle(page.pid)
-        outcome = page.run("review", "--data", "ledger")
+        time_command(page, "review", "--data", "ledger", "--cluster-file", "cluster")
+        time_command(page, "findings", "-o", "json")
         after = total_usage(page.pid)
-    if outcome.code != 0 or json.loads(outcome.out)["root"] != root:
-        raise RuntimeError(f"the page did not confirm the root: {outcome.reason or outcome.code} {outcome.error}")
+        first_s, *further_s = (time_command(page, "explain", rows[len(rows) * i // 5].split(",")[4], "--by", "day",
+                                            "--data", "ledger") for i in range(5))
+        last = total_usage(page.pid)
     yield browser.title(), f"{after.elapsed_s - before.elapsed_s:.1f} s"
     yield f"{browser.title()}: CPU time", f"{after.cpu_s - before.cpu_s:.1f} s"
     yield f"{browser.title()}: memory", f"{after.memory_mb - before.memory_mb:,.0f} MB"
+    yield f"{browser.title()}: the first history", f"{first_s:.2f} s"
+    yield f"{browser.title()}: the slowest of four further ones", f"{max(further_s):.2f} s"
+    yield f"{browser.title()}: memory with the histories", f"{last.memory_mb - before.memory_mb:,.0f} MB"
 
 
 def main() -> int:

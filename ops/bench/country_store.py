@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import dataclasses
+import json
 import pathlib
 import shutil
 import subprocess
@@ -61,6 +62,15 @@ class Store:
         if commands.returncode != 0:
             raise RuntimeError(f"{country_ledger.__file__} exited with {commands.returncode}")
         return unfinished.rename(path)
+
+    def pack(self, ledger: pathlib.Path, directory: pathlib.Path) -> dict[str, pathlib.Path]:
+        """Writes what an auditor has into `directory`: a ledger file, and a cluster file with its first nodes."""
+        audit, files = self.build / "bin/kezek-audit", {name: directory / name for name in ("ledger", "cluster")}
+        run(audit, "pack", "--data", ledger, "--out", files["ledger"])
+        first = json.loads(run(audit, "export", "--data", ledger, "--to", 1))
+        members = [{name: member[name] for name in ("id", "client", "key")} for member in first["members"]]
+        files["cluster"].write_text(json.dumps({"cluster": first["cluster"], "nodes": members}))
+        return files
 
     def country(self, scale: float, days: int = 0) -> pathlib.Path:
         return self.generated("--scale", f"{scale:g}", days=days)
