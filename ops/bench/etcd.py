@@ -18,24 +18,14 @@ import urllib.request
 from collections.abc import Sequence
 
 from nodes import cluster
+from postgresql import Result, unpack
 
-PACKAGES = ("etcd-server", "nghttp2-client", "libnghttp2-14", "libev4", "libjemalloc2", "libjansson4", "libxml2", "libicu72")
+PACKAGES = "etcd-server|nghttp2-client|libnghttp2-14|libev4(t64)?|libjemalloc2|libjansson4|libxml2|libicu72"
 KEY, VALUE = b"application", b"v" * 128
 
 
 def fetch_tools(directory: pathlib.Path) -> pathlib.Path:
-    """Downloads and unpacks the packages, once. Nothing is installed and no service starts."""
-    root = directory / "root"
-    if (root / "usr" / "bin" / "etcd").exists():
-        return root
-    directory.mkdir(parents=True, exist_ok=True)
-    for package in PACKAGES:
-        known = subprocess.run(["apt-cache", "show", package], capture_output=True).returncode == 0
-        if known:  # libraries are called otherwise in other releases of Debian, where they may be installed already
-            subprocess.run(["apt-get", "download", "-q", package], cwd=directory, check=True, capture_output=True)
-    for archive in directory.glob("*.deb"):
-        subprocess.run(["dpkg", "-x", str(archive), str(root)], check=True)
-    return root
+    return unpack(directory / "root", PACKAGES)
 
 
 def put_message() -> bytes:
@@ -95,14 +85,14 @@ class Etcd:
         key = base64.b64encode(KEY).decode()
         return int(self.post(self.leader, "/v3/kv/range", {"key": key})["header"]["revision"])
 
-    def run(self, clients: int, seconds: int) -> dict:
-        """CLIENTS connections to the leader with one put outstanding each."""
+    def run(self, clients: int, in_flight: int, seconds: int) -> Result:
+        """CLIENTS connections to the leader with IN_FLIGHT puts outstanding each."""
         log = self.directory / "requests"
         log.unlink(missing_ok=True)
         before = self.revision()
         environment = {**os.environ, "LD_LIBRARY_PATH": str(self.tools / "usr/lib/x86_64-linux-gnu")}
         output = subprocess.run(
-            [str(self.tools / "usr/bin/h2load"), "-D", str(seconds), "--warm-up-time", "1", "-c", str(clients), "-m", "1", "-t", "1",
+            [str(self.tools / "usr/bin/h2load"), "-D", str(seconds), "--warm-up-time", "1", "-c", str(clients), "-m", str(in_flight), "-t", "1",
              "-d", str(self.directory / "put"), "-H", "content-type: application/grpc", "-H", "te: trailers",
              f"--log-file={log}", f"http://{self.leader}/etcdserverpb.KV/Put"],
             env=environment, check=True, capture_output=True, text=True).stdout
@@ -110,5 +100,4 @@ class Etcd:
         elapsed = sorted(int(line.split("\t")[2]) for line in log.read_text().splitlines())
         if done == 0 or self.revision() - before < done:
             raise RuntimeError(f"etcd did not do all puts:\n{output}")
-        return {"entries_per_second": done / seconds, "p50_ms": elapsed[len(elapsed) // 2] / 1000,
-                "p99_ms": elapsed[len(elapsed) * 99 // 100] / 1000, "exit": 0}
+        return Result(done / seconds, elapsed[len(elapsed) // 2] / 1000, elapsed[len(elapsed) * 99 // 100] / 1000)

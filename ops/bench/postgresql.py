@@ -12,7 +12,6 @@ import dataclasses
 import os
 import pathlib
 import pwd
-import re
 import secrets
 import shutil
 import signal
@@ -26,6 +25,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tests/clus
 
 import cluster  # noqa: E402
 
+PACKAGES = "postgresql(-client)?-[0-9]+|libpq5|libicu[0-9]+"
 WARM_UP_S = 1
 SETTINGS = """
 listen_addresses = '127.0.0.1'
@@ -66,17 +66,14 @@ def find_programs(root: pathlib.Path) -> pathlib.Path | None:
     return max(found, key=lambda path: float(path.parent.name)) if found else None
 
 
-def fetch_tools(directory: pathlib.Path) -> pathlib.Path:
-    """Downloads and unpacks Debian's server, once, and returns the tree. Nothing is installed and no service starts."""
-    root, unfinished = directory / "postgresql", directory / "postgresql.unfinished"
+def unpack(root: pathlib.Path, pattern: str) -> pathlib.Path:
+    """Downloads the packages whose names match into a tree, once. Nothing is installed and no service starts."""
     if not root.exists():
-        depends = subprocess.run(["apt-cache", "depends", "postgresql"], capture_output=True, text=True).stdout
-        if not (match := re.search(r"Depends: postgresql-(\d+)", depends)):
-            raise RuntimeError("apt does not know the package postgresql; run `apt-get update`")
+        unfinished = root.with_suffix(".unfinished")
         shutil.rmtree(unfinished, ignore_errors=True)
         unfinished.mkdir(parents=True)
-        subprocess.run(["apt-get", "download", "-qq", f"postgresql-{match[1]}", f"postgresql-client-{match[1]}",
-                        "libpq5"], cwd=unfinished, check=True)
+        if subprocess.run(["apt-get", "download", "-qq", f"^({pattern})$"], cwd=unfinished).returncode != 0:
+            raise RuntimeError(f"apt cannot download {pattern}; run `apt-get update`")
         for archive in list(unfinished.glob("*.deb")):
             subprocess.run(["dpkg", "-x", archive, unfinished], check=True)
             archive.unlink()
@@ -98,13 +95,13 @@ def summarize(transactions: list[tuple[float, float]]) -> Result:
     begun = min(transactions, default=(0, 0))[0] + WARM_UP_S
     latencies = sorted(latency for end, latency in transactions if end > begun)
     if not latencies:
-        raise RuntimeError("pgbench completed no transaction after its warm-up; use a larger --seconds")
+        raise RuntimeError("no request was completed after the warm-up; use a larger --seconds")
     return Result(len(latencies) / (max(transactions)[0] - begun), latencies[len(latencies) // 2],
                   latencies[len(latencies) * 99 // 100])
 
 
 class PostgreSQL:
-    """Runs the three servers while the context lasts. `root` is / or the result of fetch_tools()."""
+    """Runs the three servers while the context lasts. `root` is / or a tree with PACKAGES."""
 
     def __init__(self, root: pathlib.Path, files: contextlib.ExitStack) -> None:
         """The servers' files are deleted when `files` is closed."""
@@ -192,13 +189,15 @@ class PostgreSQL:
             log.unlink()
         return transactions
 
-    def insert(self, clients: int, seconds: int, territories: int) -> Result:
-        """Inserts applications into an empty table, one in each transaction."""
+    def insert(self, clients: int, rows: int, seconds: int, territories: int) -> Result:
+        """Inserts applications into an empty table, `rows` in each transaction. The rate counts rows."""
         self.query(SCHEMA)
-        transactions = self.drive(INSERT.replace(":territories", str(territories)), clients, seconds)
-        if int(self.query("SELECT count(*) FROM application")) < len(transactions):
+        batch = f"FROM generate_series(1, {rows})" if rows > 1 else ""
+        transactions = self.drive(INSERT.replace(":territories", str(territories)) + batch, clients, seconds)
+        if int(self.query("SELECT count(*) FROM application")) < len(transactions) * rows:
             raise RuntimeError("PostgreSQL does not have all acknowledged applications")
-        return summarize(transactions)
+        result = summarize(transactions)
+        return dataclasses.replace(result, per_second=result.per_second * rows)
 
     def position(self, clients: int, seconds: int, children: int) -> Result:
         """Queries random positions in one territory. After VACUUM, the count reads nothing but the index."""
