@@ -269,6 +269,16 @@ class Checkpoints(Ledger):
         self.verify(0, self.lines)
         self.assert_bad(says, self.lines, "--all-signatures")
 
+    def test_in_a_ledger_file_a_checkpoint_of_another_tile_covers_nothing(self):
+        """Larger batches would be faster, but would accept a file that released versions reject."""
+        says = self.spoil()
+        for child in range(256):
+            self.add(self.child(1000 + child))
+        self.checkpoint()
+        file = self.place / "town.ledger"
+        self.expect(0, "pack", "--data", self.build(self.lines), "--out", file)
+        self.assertIn(says, self.expect(7, "verify", "--data", file, "--cluster-file", self.cluster_file).error)
+
     def test_a_forged_checkpoint_covers_nothing(self):
         self.checkpoint()
         genuine, self.lines, self.since = self.lines[-2:], self.lines[:-2], self.second
