@@ -12,18 +12,18 @@ APPLICATIONS_AN_HOUR = 100_000_000
 """All clients have one address, so its rate limit must allow the whole load."""
 
 
-def measure(build: pathlib.Path, clients: int, seconds: int, territories: int) -> Result:
+def measure(build: pathlib.Path, clients: int, territories: int) -> Result:
     """Raises RuntimeError unless every request succeeded, and the ledger has an application for each response."""
     portal.KEZEK, portal.GATEWAY, cluster.PROGRAM = (
         str(build / "bin" / name) for name in ("kezek", "kezek-gateway", "kezekd"))
     with portal.Town(NOON, 3, 0, "--applications-an-hour", str(APPLICATIONS_AN_HOUR)) as town:
         for number in range(2, territories + 1):
             town.kezek("territory", "set", number, "--name", f"Town {number}", "--utc-offset-minutes", 300)
-        output = run("wrk", "-t1", f"-c{clients}", f"-d{seconds}s", "-s", pathlib.Path(__file__).with_name("apply.lua"),
+        output = run("wrk", "-t1", f"-c{clients}", "-d1s", "-s", pathlib.Path(__file__).with_name("apply.lua"),
                      f"http://127.0.0.1:{town.port}", "--", territories)
         report = json.loads(output.splitlines()[-1])
         stored = town.nodes.leader().metrics()["kezek_applications"]
         if report["failed"] or stored < report["responses"]:
-            raise RuntimeError(f"the ledger has {stored:.0f} applications after this load: {report}. A long run can "
-                               "use up the pseudonym server's supply; try fewer --seconds")
+            raise RuntimeError(f"the ledger has {stored:.0f} applications after this load: {report}. A very fast "
+                               "machine can use up the pseudonym server's supply; try fewer --clients")
     return Result(report["responses"] / report["seconds"], report["p50_ms"], report["p99_ms"])
