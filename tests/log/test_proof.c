@@ -279,8 +279,11 @@ static void a_shifting_queue_has_the_same_hash_with_and_without_a_memo(void **st
 
     for (uint64_t i = 0; i < 300; i++)
         numbers[i] = 1000 + i * 7 % 300;
-    for (unsigned left = 0; left < 300; left++)
+    for (unsigned left = 0; left < 300; left++) {
+        /* With scattered newcomers, known and unknown runs alternate. */
+        numbers[left * 37 % 300] += 300;
         check_update(&cache, left % 5 == 4 ? NULL : memo, numbers + left, 300 - left);
+    }
     kz_positions_cache_finish(&cache);
     free(memo);
 }
