@@ -25,7 +25,7 @@ def programs(build: str) -> pathlib.Path:
             done = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
             if done.returncode != 0:
                 sys.exit(f"{done.stdout}\n{' '.join(command)} failed; ops/setup test installs what a build needs")
-    return path
+    return existing_build(build)
 
 
 def add_build_option(parser: argparse.ArgumentParser) -> None:

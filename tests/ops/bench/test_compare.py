@@ -30,7 +30,8 @@ compare = runpy.run_path(str(BENCH / "compare"))
 
 def parse(words):
     with mock.patch.object(sys, "argv", ["compare", "--build", "unused", *words.split()]), \
-            mock.patch("shutil.which", return_value="wrk"):
+            mock.patch("shutil.which", return_value="wrk"), \
+            mock.patch("pathlib.Path.exists", lambda path: "unused" in path.parts):
         return compare["parse_options"]()
 
 
@@ -53,6 +54,9 @@ class Options(unittest.TestCase):
     def test_a_bad_shape_is_named(self):
         for shape in "0", "-1", "1001", "1x0", "0x1", "8x513", "8x", "x8", "1x2x3", "1.5", "many":
             self.assertRegex(self.refusal(f"--clients {shape}"), f'--clients: must be N or NxM.*not "{shape}"')
+
+    def test_a_missing_build_is_refused_before_any_peer_runs(self):
+        self.assertIn("--build: missing has no bin/kezekd", self.refusal("--build missing"))
 
     def test_a_peer_writes_once_for_both_loads(self):
         write = mock.Mock()
@@ -150,16 +154,17 @@ class NatsClient(unittest.TestCase):
 class Cleanup(unittest.TestCase):
     def test_an_interrupted_start_leaves_no_process(self):
         tools = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (tools / "nats-server").touch()
-        os.mkfifo(tools / "started")
+        (tools / "bin").mkdir()
+        for name in "nats-server", "bin/kezekd", "started":
+            (tools / name).touch()
         server = tools / "root/usr/bin/etcd"
         server.parent.mkdir(parents=True)
-        server.write_text(f'#!/bin/sh\necho $$ > "{tools}/started"\nexec sleep 600\n')
+        server.write_text(f'#!/bin/sh\necho $$ >> "{tools}/started"\nexec sleep 600\n')
         server.chmod(0o755)
-        started = self.enterContext(open(os.open(tools / "started", os.O_RDWR)))
         script = self.enterContext(subprocess.Popen(
             [sys.executable, BENCH / "compare", "--build", tools, "--tools", tools, "--loads", "write"]))
-        servers = [os.pidfd_open(int(started.readline())) for _ in range(3)]
+        jetstream.cluster.wait_for(lambda: (tools / "started").read_text().count("\n") == 3, what="three servers")
+        servers = [os.pidfd_open(int(pid)) for pid in (tools / "started").read_text().split()]
         script.terminate()
         self.assertEqual(script.wait(), 130)
         left = [server for server in servers if not select.select([server], [], [], jetstream.cluster.PATIENCE_S)[0]]
