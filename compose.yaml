@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Three nodes and a portal on one machine, for a trial. Build the image first, with `ops/container image`.
-# See "Run three nodes with Compose" in docs/operating/install.md. ops/compose-service has the programs' options.
+# See "Run three nodes with Compose" in docs/quickstart.md. ops/compose-service has the programs' options.
 
 x-health: &health
   interval: 5s

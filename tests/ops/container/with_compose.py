@@ -120,7 +120,7 @@ class Compose(unittest.TestCase):
         self.assertNotIn(PROJECT, output("podman", "ps", "--all") + output("podman", "volume", "ls"))
 
     def type_the_manuals_commands(self) -> None:
-        page = (ROOT / "docs/operating/install.md").read_text()
+        page = (ROOT / "docs/quickstart.md").read_text()
         build, *commands = re.findall(r"^\$ (.*)", page, re.MULTILINE)
         self.assertEqual(build, "ops/container image")
         printed = output("sh", "-ec", "\n".join(commands))
