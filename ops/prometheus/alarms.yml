@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Prometheus alert rules for a Kezek cluster. /usr/share/doc/kezek/docs/operating/monitoring.md explains how to use this
-# file, what each alert means, and what to do.
+# file. /usr/share/doc/kezek/docs/reference/alerts.md says what each alert means, and what to do.
 #
 # A cluster's targets are those with the same labels `job` and `cluster`. The second label is optional.
 groups:

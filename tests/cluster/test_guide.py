@@ -15,7 +15,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 SAMPLE = ROOT / "ops/systemd/kezekd.conf.example"
 NOTICE = re.compile(r'KZ_LEVEL_(?:WARNING|ERROR),\s*"([a-z_%]+)')
 GATEWAY_EVENT = re.compile(r'KZ_LEVEL_(?:WARNING|ERROR),\s*"([a-z_]+)')
-EVENT_PAGES = (ROOT / "docs/operating/monitoring.md", ROOT / "docs/reference/log-events.md")
+EVENT_PAGES = (ROOT / "docs/operating/monitoring.md", ROOT / "docs/reference/alerts.md",
+               ROOT / "docs/reference/log-events.md")
 FLAGS_ALONE = {"config", "check-config", "help", "version", "demo-clock", "dev", "speed", "cluster"}
 
 

@@ -79,7 +79,7 @@ def check_quorum(machine: Machine) -> Finding:
     troubles = {row["endpoint"]: row["trouble"] for row in health if not row["healthy"]}
     if len(troubles) == len(health):
         return blocked(no_writes(machine, "; ".join(f"{endpoint}: {why}" for endpoint, why in troubles.items()),
-                                 f"See {paths.MANUAL}/monitoring.md#critical-alerts"))
+                                 f"See {paths.MANUAL.parent}/reference/alerts.md#critical-alerts"))
     problems = [failure_of(machine, row, f"node {row['id']} at {row['client']}: {troubles[row['client']]}"
                            if row["connected"] else f"node {row['id']} at {row['peer']} is not connected")
                 for row in members if not row["connected"] or row["client"] in troubles]

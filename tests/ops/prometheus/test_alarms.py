@@ -85,7 +85,7 @@ class Alarms(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_the_guide_explains_each(self) -> None:
-        guide = (ROOT / "docs/operating/monitoring.md").read_text()
+        guide = (ROOT / "docs/reference/alerts.md").read_text()
         self.assertEqual([alarm for alarm in self.rules if f"### `{alarm}`" not in guide], [])
 
 
