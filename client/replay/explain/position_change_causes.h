@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Explains why the position of one application changed (docs/reference/rules.md, "Explanations of
- * position changes").
+/* Explains why the position of one application changed (docs/reference/explanations.md).
  *
  * The explainer processes the changes to the application's queue (the steps of
  * entry_queue_changes.h) in order. For each category, it counts the waiting applications, and how

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Explains position changes by comparing all applications before and after each stage of each entry.
 
-See docs/reference/rules.md, "Explanations of position changes".
+See docs/reference/explanations.md.
 """
 
 from __future__ import annotations
