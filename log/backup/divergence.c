@@ -28,8 +28,14 @@ static enum kz_status compare(struct kz_log *one, struct kz_log *other, uint64_t
     enum kz_status status = read_one(one, index, &a, error);
     if (status == KZ_OK) status = read_one(other, index, &b, error);
     bool is_same = term_at(one, index) == term_at(other, index);
-    if (is_same && a != NULL && b != NULL)
-        is_same = a->size == b->size && memcmp(a->bytes, b->bytes, a->size) == 0;
+    /* An entry that came through a ledger file has the term 1, whatever its term was. */
+    bool is_term_lost = term_at(one, index) == 1 || term_at(other, index) == 1;
+    if ((is_same || is_term_lost) && a != NULL && b != NULL) {
+        uint32_t size = 0;
+        const uint8_t *record = kz_batch_record(a, 0, &size);
+        const uint8_t *other_record = kz_batch_record(b, 0, &size);
+        is_same = a->size == b->size && memcmp(record, other_record, size) == 0;
+    }
     kz_batch_release(a);
     kz_batch_release(b);
     if (status == KZ_OK) *out_is_same = is_same;

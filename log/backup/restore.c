@@ -240,6 +240,7 @@ static enum kz_status check_replaceable(const struct kz_restore *restore, struct
             kz_divergence_point_count_commands(source, shared, end->index, &source_count, error);
     if (status != KZ_OK) return status;
 
+    if (shared == last) return KZ_OK;
     if (existing_count == 0 && (source_count > 0 || !is_newer || restore->to != 0)) return KZ_OK;
     if (source_count > 0) {
         return kz_error_set(
