@@ -2,6 +2,7 @@
 /* Opens a copy of the ledger, which is a directory or a ledger file. */
 #include "client/audit/audit.h"
 #include "client/replay/history/change_index.h"
+#include "log/files/copy_kind.h"
 
 #include <sys/stat.h>
 
@@ -11,7 +12,8 @@ enum kz_status kz_audit_access(const char *path, enum kz_log_mode mode,
     struct stat file;
     if (mode == KZ_LOG_READ_ONLY && stat(path, &file) == 0 && S_ISREG(file.st_mode)) {
         struct kz_ledger_access source = {.path = path, .lock = -1};
-        enum kz_status status = kz_log_open_file(path, &source.log, error);
+        enum kz_status status = kz_copy_kind_check(path, KZ_COPY_LEDGER_FILE, error);
+        if (status == KZ_OK) status = kz_log_open_file(path, &source.log, error);
         if (status == KZ_OK) *out_source = source;
         return status;
     }

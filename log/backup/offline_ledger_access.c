@@ -2,6 +2,7 @@
 /* Locks and opens a ledger directory for a tool, with advice for the user if that fails. */
 #include "log/backup/offline_ledger_access.h"
 
+#include "log/files/copy_kind.h"
 #include "log/files/directory.h"
 
 #include <errno.h>
@@ -20,6 +21,7 @@ enum kz_status kz_ledger_access_open(const char *path, enum kz_log_mode mode,
     char name[KZ_PATH_SIZE];
     struct kz_ledger_access source = {.path = path, .lock = -1};
     enum kz_status status = kz_path_join(path, "ledger", name, error);
+    if (status == KZ_OK) status = kz_copy_kind_check(path, KZ_COPY_DIRECTORY, error);
     if (status != KZ_OK) return status;
     /* Check that PATH holds a ledger before locking it. Locking creates a lock file, which must not
      * be left in a directory that the user named by mistake. */

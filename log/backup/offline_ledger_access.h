@@ -13,7 +13,7 @@ struct kz_ledger_access {
 };
 
 /* Locks PATH and opens its ledger. Errors: KZ_NOT_FOUND (PATH holds no ledger), and those of
- * kz_directory_lock() and kz_log_open(). */
+ * kz_copy_kind_check(), kz_directory_lock() and kz_log_open(). */
 enum kz_status kz_ledger_access_open(const char *path, enum kz_log_mode mode,
                                      struct kz_ledger_access *out_source, struct kz_error *error);
 

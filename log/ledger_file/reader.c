@@ -78,7 +78,7 @@ static enum kz_status scan_header(struct kz_ledger_file *file, uint8_t *buffer,
     if (magic == NULL || memcmp(magic, KZ_LEDGER_FILE_MAGIC, KZ_LEDGER_FILE_MAGIC_SIZE) != 0)
         return kz_error_set(error, KZ_MALFORMED,
                             "%s holds no ledger: specify a ledger file from the portal, or a "
-                            "ledger's directory. An export in JSON Lines must be imported first",
+                            "ledger's directory",
                             file->path);
     if (status != KZ_OK) return status;
 

@@ -20,6 +20,7 @@
 #include "client/common/json/application_date_checks.h"
 #include "client/common/json/json_lines.h"
 #include "log/backup/staging_directory.h"
+#include "log/files/copy_kind.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -240,7 +241,8 @@ static int import_file(struct import *import, const char *data)
     struct kz_error error = {.text = ""};
     struct kz_line_reader *reader = NULL;
     struct kz_staging staging;
-    enum kz_status status = kz_line_reader_open(import->file_name, &reader, &error);
+    enum kz_status status = kz_copy_kind_check(import->file_name, KZ_COPY_EXPORT, &error);
+    if (status == KZ_OK) status = kz_line_reader_open(import->file_name, &reader, &error);
     if (status != KZ_OK) return kz_report_error(&error);
     status = kz_staging_open(data, false, &staging, &error);
     if (status == KZ_OK) {

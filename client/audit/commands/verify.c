@@ -6,7 +6,7 @@
 #include "client/audit/verification/verification.h"
 #include "client/audit/verification/verification_statement.h"
 #include "client/common/json/json_writer.h"
-#include "log/ledger_file/format.h"
+#include "log/files/copy_kind.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -96,18 +96,12 @@ static int open_and_verify(struct verify_request *request)
     return exit_code;
 }
 
-/* Returns true if PATH is a directory or a ledger file. A pipe is not read, and can hold a proof.
- */
+/* Returns true if PATH is meant as an earlier copy of the ledger, and not as a proof. */
 static bool is_copy(const char *path)
 {
-    char magic[KZ_LEDGER_FILE_MAGIC_SIZE];
     struct stat status;
-    if (stat(path, &status) != 0) return false;
-    FILE *file = S_ISREG(status.st_mode) ? fopen(path, "re") : NULL;
-    if (file == NULL) return S_ISDIR(status.st_mode);
-    size_t count = fread(magic, sizeof magic, 1, file);
-    (void)fclose(file);
-    return count == 1 && memcmp(magic, KZ_LEDGER_FILE_MAGIC, sizeof magic) == 0;
+    return kz_copy_kind_of(path) != KZ_COPY_UNKNOWN ||
+           (stat(path, &status) == 0 && S_ISDIR(status.st_mode));
 }
 
 int kz_audit_verify(const struct kz_audit_command *self, int count, char **arguments)

@@ -3,6 +3,7 @@
  * index. */
 #include "client/replay/mirror/data_directory.h"
 
+#include "log/files/copy_kind.h"
 #include "log/files/directory.h"
 #include "log/files/identity_and_vote_file.h"
 
@@ -30,7 +31,8 @@ static enum kz_status ensure_identity(const char *data, struct kz_error *error)
 
 enum kz_status kz_mirror_directory_check(const char *data, struct kz_error *error)
 {
-    enum kz_status status = read_identity(data, error);
+    enum kz_status status = kz_copy_kind_check(data, KZ_COPY_DIRECTORY, error);
+    if (status == KZ_OK) status = read_identity(data, error);
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
@@ -45,7 +47,8 @@ enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_direc
                                         struct kz_error *error)
 {
     struct kz_mirror_directory directory = {.lock = -1};
-    enum kz_status status = kz_directory_lock(data, true, &directory.lock, error);
+    enum kz_status status = kz_copy_kind_check(data, KZ_COPY_DIRECTORY, error);
+    if (status == KZ_OK) status = kz_directory_lock(data, true, &directory.lock, error);
     if (status != KZ_OK) return status;
     status = ensure_identity(data, error);
     if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_CREATE, 0, &directory.log, error);

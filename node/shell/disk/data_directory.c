@@ -4,6 +4,7 @@
 
 #include "client/common/process/logger.h"
 #include "client/common/process/service_access.h"
+#include "log/files/copy_kind.h"
 #include "log/files/file_io.h"
 #include "log/files/image_files.h"
 #include "node/core/limits.h"
@@ -309,6 +310,7 @@ enum kz_status kz_directory_open(const struct kz_node_options *options,
     char path[KZ_PATH_SIZE];
     enum kz_status status = kz_path_join(options->data, KEY_NAME, path, error);
 
+    if (status == KZ_OK) status = kz_copy_kind_check(options->data, KZ_COPY_DIRECTORY, error);
     if (status == KZ_OK) status = kz_directory_lock(options->data, true, &directory.lock, error);
     if (status != KZ_OK) return status;
     status = check_traces(options, error);
@@ -334,6 +336,7 @@ static enum kz_status check_files(const struct kz_node_options *options,
     bool has_key = false;
     enum kz_status status = kz_path_join(options->data, KEY_NAME, path, error);
 
+    if (status == KZ_OK) status = kz_copy_kind_check(options->data, KZ_COPY_DIRECTORY, error);
     if (status == KZ_OK)
         status = kz_service_access_check(service, path, KZ_PATH_KEY, &has_key, error);
     if (has_key) status = kz_key_read(path, &directory.key, error);

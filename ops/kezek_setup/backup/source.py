@@ -35,6 +35,8 @@ def in_directory(directory: Path) -> Source:
     for ledger in (directory / paths.BACKUP_LEDGER.name, directory):
         if (ledger / "ledger/data.mdb").exists():
             return Source(ledger.absolute(), store.archives(directory / paths.BACKUP_ARCHIVES.name))
+    if directory.is_file():  # This fails, and names the conversion if the file is a copy of the ledger.
+        system.run("kezek", "snapshot", "status", directory.absolute())
     raise Failure(f"{directory} contains no ledger. Give a copy of {paths.BACKUP} or a snapshot, or the invitation "
                   "that `sudo kezek-setup invite restore` prints on the backup machine")
 
@@ -70,7 +72,7 @@ def download(state: State, invitation: ticket.Ticket) -> Source:
 
 
 def locate(state: State, typed: str) -> Source:
-    if Path(typed).is_dir():
+    if Path(typed).exists():
         return in_directory(Path(typed))
     if ":" not in typed:
         raise Failure(f"{typed} is neither a directory nor an invitation")

@@ -112,8 +112,7 @@ class Files(Witnessed, WithFile):
         self.assert_refused(encode([]), 7, "is damaged")
 
     def test_other_and_newer_files_are_refused(self):
-        for content in b"", audit.lines_of(*self.lines).encode():
-            self.assert_refused(content, 1, "holds no ledger")
+        self.assert_refused(b"", 1, "holds no ledger")
         self.assert_refused(encode(self.records, version=2), 1, "upgrade")
         self.expect(1, "found", "--data", self.write(encode(self.records)), "--cluster-id", "ab" * 16,
                     "--cluster", "1=127.0.0.1:1")
