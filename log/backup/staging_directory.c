@@ -24,8 +24,8 @@ static enum kz_status check_free(const char *path, bool may_be_node, struct kz_e
     if (directory == NULL) {
         return kz_error_set(error, KZ_IO, "cannot open %s: %s", path, strerror(errno));
     }
-    /* lost+found exists if the directory is the root of a file system. */
-    static const char *const allowed[] = {"lock", DRAFT_NAME, "lost+found"};
+    /* lost+found exists at the root of a file system, and `old` has a former node's data. */
+    static const char *const allowed[] = {"lock", DRAFT_NAME, "lost+found", "old"};
     enum kz_status status = KZ_OK;
     enum kz_status listed = KZ_OK;
     bool is_node = false;

@@ -22,7 +22,7 @@ import guide_keys
 import machines
 import units
 from attack import NOT_RUN, Skip, demand
-from guide_operator import BLOCK, Operator
+from guide_operator import BLOCK, Operator, read_sections
 from outside import Outside
 
 ROW = re.compile(r"^\| ([^|]+) \| `([^`|]+)` \|$", re.MULTILINE)
@@ -30,6 +30,8 @@ LOST, REPLACED = 2, 5  # the IDs of the node that loses its disk, and of the one
 DATA, PORTAL, BACKUP = "/var/lib/kezek", "/var/lib/kezek-gateway/ledger", "/var/lib/kezek-backup/ledger"
 EDIT = "echo | sudo tee --append /etc/kezek/kezekd.conf"
 KILL = "sudo systemctl kill --signal KILL kezekd"
+MOVE_ASIDE = "Move a node's data aside"
+[(_, MOVE_ASIDE_SCRIPT)] = BLOCK.findall(read_sections()[MOVE_ASIDE])
 
 
 def install(operator: Operator, title: str = "Install three nodes") -> None:
@@ -104,6 +106,11 @@ def refuse_an_unsafe_restart(operator: Operator) -> None:
     new.run("sudo systemctl start kezekd")
 
 
+def mount_in_place(machine: machines.Machine) -> None:
+    """Makes the node's directory look like a disk of its own, until the next boot."""
+    machine.run(f"sudo mkdir -m 700 {DATA}/lost+found; sudo mount --bind {DATA} {DATA}")
+
+
 def change_the_members(operator: Operator) -> None:
     operator.follow("Add a node")
     refuse_an_unsafe_restart(operator)
@@ -116,6 +123,8 @@ def change_the_members(operator: Operator) -> None:
     lost.run(f"sudo systemctl stop kezekd; sudo rm -r {DATA}; sudo systemctl start kezekd || true")
     cluster.wait_for(lambda: re.search(r"replace the node.*--replaces 2", lost.run("sudo journalctl --unit kezekd")),
                      what="the node to say that it must be replaced")
+    mount_in_place(lost)
+    operator.follow(MOVE_ASIDE)
     operator.follow("Replace a lost node")
     voters = {row["id"] for row in operator.kezek("member list") if row["role"] == "voter"}
     demand(voters == {1, 3, REPLACED}, f"the voters are {voters}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import concurrent.futures
 
 import cluster
+import guide
 import machines
 from attack import demand
 from setup_actors import (DOMAIN, LONG_S, TOWN, WAIT_FOR_GATEWAY, Administrator, Visitors, kezek, let_time_pass,
@@ -117,7 +118,8 @@ def interrupt_and_mistype(admin: Administrator, visitors: Visitors) -> None:
     [lost] = [row["id"] for row in kezek(first, "member list") if not row["connected"]]
     replace = admin.invite(first, f"node --replaces {lost}")
     admin.mistype(voter, replace, "already has a node's data")
-    voter.run("sudo mv -T /var/lib/kezek /var/lib/kezek.old")
+    guide.mount_in_place(voter)
+    admin.type(voter, guide.MOVE_ASIDE_SCRIPT)
     admin.type(voter, replace)
     demand([row["role"] for row in kezek(first, "member list")] == ["voter"] * 3, "the node was not replaced")
 

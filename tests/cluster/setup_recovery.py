@@ -165,7 +165,7 @@ def leave_one(town: Town, survivor: Machine, *lost: Machine) -> None:
 def reuse(town: Town, machine: Machine) -> None:
     boot(machine)
     town.demand_advice(machine, "quorum", "belongs to the former cluster")
-    town.admin.type(machine, re.search(r"`(sudo systemctl stop kezekd && sudo mv .*)`", SECTIONS[ONE_LEFT])[1])
+    town.admin.type(machine, guide.MOVE_ASIDE_SCRIPT)
     town.admin.type(machine, town.admin.invite(town.first, "node"))
 
 
@@ -244,7 +244,8 @@ def delete_the_ledger(town: Town, backup: Machine) -> None:
     town.demand_recovery("a running node's files were deleted")
     first.run("sudo systemctl stop kezekd; sudo rm -r /var/lib/kezek/ledger; ! sudo systemctl start kezekd")
     town.demand_advice(first, "services", "invite restore")
-    first.run("sudo mv -T /var/lib/kezek /var/lib/kezek.lost")
+    guide.mount_in_place(first)
+    admin.type(first, guide.MOVE_ASIDE_SCRIPT)
     output = town.restore(backup)
     town.demand_advice(backup, "quorum", "is outdated", "a new invitation")
     admin.type(backup, printed_command(output))

@@ -175,7 +175,7 @@ static void on_event(void *context, enum kz_logger_level level, const char *text
     kz_logger_write(level, "ledger text=%s", text);
     if (mirror != NULL && kz_mirror_stopped(mirror, NULL) == KZ_CORRUPT)
         kz_logger_write(KZ_LEVEL_ERROR,
-                        "ledger_damaged help=stop the gateway, delete %s, and start it "
+                        "ledger_damaged help=stop the gateway, empty %s, and start it "
                         "again; it will download the ledger from the nodes",
                         service->options->data);
 }

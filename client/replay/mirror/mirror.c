@@ -35,7 +35,7 @@ static void report_entry(void *data, const struct kz_mirror_entry *entry)
 
 void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *error)
 {
-    const char *remedy = ". Then stop this program, move its mirror away, and start it again";
+    const char *remedy = ". Then stop this program, move its mirror's files away, and start it again";
     struct kz_error warning;
     uint64_t now_ms = uv_now(mirror->timer.loop);
     mirror->disk_error_count++;
@@ -112,7 +112,7 @@ static void on_difference(void *data, const struct kz_divergence_report *differe
     (void)kz_error_set(&error, KZ_MISMATCH,
                        "%s. A signer's faulty memory is a possible cause: if `kezek-audit verify` "
                        "fails on the nodes' ledger too, restore it with `--to %" PRIu64
-                       "`. Otherwise, move this mirror away and restart this program",
+                       "`. Otherwise, move this mirror's files away and restart this program",
                        found.text, difference->index - 1);
     stop(mirror, &error);
 }
@@ -138,7 +138,7 @@ static void on_cluster_mismatch(void *data, uint64_t ledger_end,
     (void)kz_error_set(&mirror->cluster_mismatch, error.status,
                        "%s. Stop this program. To recover this copy's entries, run `kezek snapshot "
                        "save best --data %s`, then `kezek snapshot restore best` on each node. To "
-                       "go on without them, move %s away",
+                       "go on without them, move the files in %s away",
                        error.text, directory, directory);
     if (error.status != before) log_event(mirror, KZ_LEVEL_ERROR, mirror->cluster_mismatch.text);
 }
@@ -334,7 +334,7 @@ static void stop_after_failed_write(struct kz_mirror *mirror)
     if (loss != NULL) {
         (void)kz_error_set(&error, KZ_IO,
                            "%s, so no more entries are stored. Stop this program, put the files "
-                           "back or remove %s, and start it again. It then downloads the missing "
+                           "back or empty %s, and start it again. It then downloads the missing "
                            "entries from the nodes",
                            loss, mirror->options.data);
     }

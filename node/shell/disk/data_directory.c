@@ -90,8 +90,8 @@ static enum kz_status check_cluster(const struct kz_node_options *options, bool 
     }
     return kz_error_set(error, KZ_MISMATCH,
                         "%s holds a ledger of the cluster %s, but --cluster-id is %s: correct the "
-                        "directory or the cluster id. For a new node, move the old "
-                        "directory away first",
+                        "directory or the cluster id. For a new node, first move the old data "
+                        "aside (see membership.md)",
                         options->data, stored, given);
 }
 

@@ -123,7 +123,7 @@ def require_same_store(path: Path, copy: Copy | None) -> None:
 
 def other_files(directory: Path) -> list[Path]:
     """Returns the files that are copied as they are, such as the push key."""
-    return [path for path in sorted(directory.iterdir()) if path.name != "lock" and not path.name.startswith(NAME)]
+    return [path for path in files.children(directory) if path.name != "lock" and not path.name.startswith(NAME)]
 
 
 def read_for_backup(directory: Path) -> dict[Path, bytes]:

@@ -3,11 +3,10 @@
 import collections
 import json
 import re
-import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from kezek_setup.base import system
+from kezek_setup.base import files, system
 from kezek_setup.base.system import Failure, say
 from kezek_setup.parts import cluster, history
 
@@ -95,7 +94,7 @@ def is_ahead(mirror: Path, nodes: cluster.Cluster) -> bool:
 
 
 def set_mirror_aside(unit: str, key: Path, reader: Path | None = None) -> None:
-    """Stops UNIT and renames the mirror beside its KEY, if that cannot follow this machine's restored cluster.
+    """Stops UNIT and moves aside the mirror next to its KEY, if that cannot follow this machine's restored cluster.
 
     READER is the key with which to read the cluster, if KEY may have no role yet.
     """
@@ -104,5 +103,5 @@ def set_mirror_aside(unit: str, key: Path, reader: Path | None = None) -> None:
         if not is_ahead(mirror, nodes):
             return
     system.run("systemctl", "stop", unit)
-    kept = mirror.rename(mirror.with_name(f"ledger.before-restore-{int(time.time())}"))
+    kept = files.move_aside(mirror, "before-restore")
     say(f"The mirror of {unit} has entries that the restored ledger lacks. It is kept as {kept}")

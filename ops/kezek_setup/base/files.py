@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Reads and writes files safely as root, also in directories that belong to a service."""
 import contextlib
+import errno
 import grp
 import io
 import os
@@ -9,10 +10,12 @@ import re
 import stat
 import string
 import tempfile
+import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import IO
 
+from kezek_setup.base import paths
 from kezek_setup.base.system import Failure
 
 SERVICE_GROUPS = {"kezek-pseudonyms": "kezek-gateway", "kezek-messages": "kezek-gateway"}
@@ -50,13 +53,34 @@ def make_path(path: Path) -> None:
 def make_directory(path: Path, mode: int = 0o700, owner: str | None = None) -> None:
     """Creates a directory and its parents. An existing one is left as it is, unless it is empty."""
     make_path(path)
-    if not path.is_symlink() and not has_content(path):
+    if not path.is_symlink() and set(children(path)) <= {paths.OLD_NODE_DATA}:
         os.chown(path, *owner_ids(owner))
         path.chmod(mode)
 
 
+def children(directory: Path) -> list[Path]:
+    """Lists a directory, which may be the root of a file system."""
+    return sorted(child for child in directory.iterdir() if child.name != "lost+found")
+
+
 def has_content(directory: Path) -> bool:
-    return directory.is_dir() and any(child.name != "lost+found" for child in directory.iterdir())
+    return directory.is_dir() and bool(children(directory))
+
+
+def move_aside(path: Path, label: str) -> Path:
+    """Renames PATH to NAME.LABEL-TIME. A mount point's content moves into a folder of that name on the same disk."""
+    prefix = f"{path.name}.{label}-"
+    name = f"{prefix}{int(time.time())}"
+    try:
+        return path.rename(path.with_name(name))
+    except OSError as error:
+        if error.errno != errno.EBUSY or not path.is_dir():
+            raise
+    (path / name).mkdir(0o700, exist_ok=True)
+    for child in children(path):
+        if not child.name.startswith(prefix):
+            child.rename(path / name / child.name)
+    return path / name
 
 
 @contextlib.contextmanager

@@ -12,6 +12,7 @@ LOG_KEY = CONFIG / "log-key"
 ALERT_SCRIPT = CONFIG / "tell"
 
 NODE_DATA = Path("/var/lib/kezek")
+OLD_NODE_DATA = NODE_DATA / "old"
 GATEWAY_KEY = Path("/var/lib/kezek-gateway/key")
 HEAD_INVITATIONS = Path("/var/lib/kezek-gateway/ledger/invitations")
 NOTIFIER_KEY = Path("/var/lib/kezek-messages/key")

@@ -88,11 +88,12 @@ class State:
         return not self.is_foreign(path) and (not path.exists() or digest(path.read_bytes()) in self.written[str(path)])
 
     def refuse_foreign(self, *candidates: Path) -> None:
-        foreign = [str(path) for path in candidates if self.is_foreign(path)]
+        foreign = [str(path) for path in candidates
+                   if self.is_foreign(path) and (not path.is_dir() or files.has_content(path))]
         if foreign:
             raise Failure(f"this machine already has {', '.join(foreign)}, which kezek-setup did not write and will "
-                          "not overwrite. If that configuration is no longer in use, move it aside and run this "
-                          "command again. If it belongs to a running town, use `sudo kezek-setup check`")
+                          "not overwrite. If that configuration is no longer in use, move its files away and run "
+                          "this command again. If it belongs to a running town, use `sudo kezek-setup check`")
 
     def write_configuration(self, path: Path, content: bytes, mode: int = 0o644, owner: str | None = None) -> None:
         """Writes a file unless somebody else wrote or edited it."""

@@ -62,7 +62,7 @@ def discard_attempt(state: State, members: list[cluster.Row], cluster_id: str) -
     if options.get("cluster-id") == cluster_id and "join" in options and state.may_replace(paths.NODE_CONFIG) \
             and all((str(row["id"]), row["peer"]) != (options["id"], options["peer"]) for row in members):
         system.run("systemctl", "stop", node.UNIT)
-        erasure.delete(paths.NODE_DATA)
+        erasure.delete(paths.NODE_DATA, spared=paths.OLD_NODE_DATA)
 
 
 def prepare_node(state: State, operator: cluster.Cluster, parcel: ticket.Parcel, given_address: str | None) -> int:

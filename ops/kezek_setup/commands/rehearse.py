@@ -39,7 +39,7 @@ def require_backup() -> None:
 def require_space() -> None:
     """The copies must not fill the disk of the real backup."""
     size = 0
-    for path in paths.BACKUP_LEDGER.rglob("*"):
+    for path in set(paths.BACKUP_LEDGER.rglob("*")) - set(paths.BACKUP_LEDGER.glob("ledger.before-restore-*/**/*")):
         with contextlib.suppress(FileNotFoundError):  # The mirror replaces its state images.
             size += path.lstat().st_blocks * 512
     needed, free = COPY_COUNT * size + SPARE_SIZE, shutil.disk_usage(isolation.DISK).free

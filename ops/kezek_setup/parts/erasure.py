@@ -39,15 +39,17 @@ def kept(state: State) -> list[Path]:
     return [path for path in named if path.exists() and not any(map(path.is_relative_to, deleted))]
 
 
-def delete(path: Path) -> None:
+def delete(path: Path, spared: Path | None = None) -> None:
     """A mount point, or a link to a directory on another disk, is only emptied."""
     if not path.is_dir():
         path.unlink(missing_ok=True)
         return
-    for child in path.iterdir():
+    for child in (child for child in files.children(path) if child != spared):
         if child.is_symlink() or not child.is_dir():
             child.unlink()
-        elif child.name != "lost+found":
+        elif child.is_mount():
+            delete(child)
+        else:
             shutil.rmtree(child)
     system.attempt("rmdir", path)
 

@@ -29,8 +29,8 @@ def require_room(state: State) -> None:
     """Fails unless a new node can be created here without overwriting anything."""
     if has_data():
         raise Failure(f"this machine already has a node's data in {paths.NODE_DATA}, which kezek-setup will not "
-                      "overwrite. If that node is lost or no longer needed, move its data aside with `sudo systemctl "
-                      f"stop kezekd && sudo mv -T {paths.NODE_DATA} {paths.NODE_DATA}.old`, and run this command again")
+                      "overwrite. If that node is lost or no longer needed, follow \"Move a node's data aside\" in "
+                      f"{paths.MANUAL}/membership.md, and run this command again")
     if not state.may_replace(paths.NODE_CONFIG):
         raise Failure(f"kezek-setup will not overwrite {paths.NODE_CONFIG}, because somebody else wrote or edited it. "
                       "If it is no longer in use, move it aside and run this command again")

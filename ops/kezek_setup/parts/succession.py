@@ -2,7 +2,6 @@
 """Ensures that a town has one first machine: the ledger chooses the successor, and a replaced machine retires."""
 import json
 import secrets
-import time
 from collections.abc import Collection
 
 from kezek_setup.base import files, network, paths, system
@@ -79,8 +78,8 @@ def retire_if_replaced(state: State) -> None:
     if not paths.RETIRED.exists() and (successor := find_successor(state)) is not None:
         files.write(paths.RETIRED, (
             f"The machine at {successor} has taken this machine's place. To serve families from here again, run `sudo "
-            f"kezek-setup invite gateway` there. Delete {paths.ADDRESSES}.retired-* here, which has families' "
-            "addresses.\n").encode())
+            f"kezek-setup invite gateway` there. Delete the folder addresses.retired-* under {paths.ADDRESSES.parent} "
+            "here, which has families' addresses.\n").encode())
     if not paths.RETIRED.exists() or not state.recovery:
         return
     # Without nginx, browsers use the domain's other address. Its certificate would no longer be renewed.
@@ -92,7 +91,7 @@ def retire_if_replaced(state: State) -> None:
     renewal = paths.CERTBOT / f"renewal/{state.answers.get('domain')}.conf"
     for path in (paths.NOTIFIER_CONFIG, paths.GATEWAY_CONFIG, paths.ADDRESSES, renewal):
         if path.exists():
-            path.rename(path.with_name(f"{path.name}.retired-{int(time.time())}"))
+            files.move_aside(path, "retired")
     for path in (paths.NOTIFIER_KEY, paths.GATEWAY_KEY, paths.MACHINE_KEY, paths.GUEST_KEYS, paths.HEAD_INVITATIONS):
         path.unlink(missing_ok=True)
     for path in (paths.PSEUDONYM_KEYS, paths.LOG_KEY):  # The successor's copies may replace these.
