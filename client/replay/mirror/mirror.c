@@ -35,7 +35,8 @@ static void report_entry(void *data, const struct kz_mirror_entry *entry)
 
 void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *error)
 {
-    const char *remedy = ". Then stop this program, move its mirror's files away, and start it again";
+    const char *remedy =
+        ". Then stop this program, move its mirror's files away, and start it again";
     struct kz_error warning;
     uint64_t now_ms = uv_now(mirror->timer.loop);
     mirror->disk_error_count++;
