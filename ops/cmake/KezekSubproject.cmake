@@ -6,24 +6,24 @@
 
 find_package(PkgConfig REQUIRED)
 
-# kz_find_package(NAME)
+# kz_find_package(NAME[>=VERSION])
 # Defines PkgConfig::NAME in Kezek's directories, unless the parent has defined it. The results are cached under Kezek's
 # prefix, because an entry such as jansson_FOUND would affect the parent's own search.
-function(kz_find_package name)
+function(kz_find_package module)
+    string(REGEX REPLACE ">=.*" "" name ${module})
     if(NOT TARGET PkgConfig::${name})
-        pkg_check_modules(kz_${name} QUIET IMPORTED_TARGET ${name})
+        pkg_check_modules(kz_${name} QUIET IMPORTED_TARGET ${module})
         if(kz_${name}_FOUND)
             add_library(PkgConfig::${name} ALIAS PkgConfig::kz_${name})
+        else()
+            set(kz_missing "${kz_missing} ${module}" PARENT_SCOPE)
         endif()
     endif()
 endfunction()
 
 set(kz_missing "")
-foreach(name libcrypto libssl jansson libxxhash)
-    kz_find_package(${name})
-    if(NOT TARGET PkgConfig::${name})
-        string(APPEND kz_missing " ${name}")
-    endif()
+foreach(module libcrypto>=3 libssl>=3 jansson libxxhash>=0.8)
+    kz_find_package(${module})
 endforeach()
 if(kz_missing)
     message(FATAL_ERROR "libkezek needs these libraries, which pkg-config does not find:${kz_missing}. Install their "

@@ -34,7 +34,7 @@ kz_stages(release_tests webkit demonstration AFTER release_build LANE processor)
 # These lower their own priority.
 kz_stages(fuzzing_build analyzers equal_traces AFTER release_build LANE background)
 
-kz_stages(package debian_12 debian_13 podman AFTER release_build LANE packages)
+kz_stages(package debian_12 debian_13 plain_build podman AFTER release_build LANE packages)
 
 # These mostly wait for their machines.
 execute_process(COMMAND python3 -B -c "import setup_town; print(*setup_town.SCENARIOS, sep=';', end='')"

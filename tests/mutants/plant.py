@@ -47,7 +47,7 @@ class Copy:
                     path = file.relative_to(ROOT)
                     self.write(path, changed[path].encode() if changed and path in changed else file.read_bytes())
         self.run("cmake", "-G", "Ninja", "-S", place / "tree", "-B", place / "build", "-DCMAKE_BUILD_TYPE=Debug",
-                 "-DCMAKE_C_FLAGS_DEBUG=-O1")
+                 "-DCMAKE_C_FLAGS_DEBUG=-O1", "-DKZ_TESTS=ON")
 
     def write(self, path: pathlib.Path, data: bytes) -> None:
         """Writes a file only where it differs, so that what has not changed is not built again."""

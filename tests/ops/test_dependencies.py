@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of what CMake accepts as libraft, and of its messages when a dependency is missing or npm fails."""
+"""Tests of the default build, of the libraries that CMake accepts, and of its messages when one is missing."""
+import json
 import os
 import pathlib
 import re
@@ -19,6 +20,7 @@ include(KezekDependencies)
 get_target_property(linked kz_raft INTERFACE_LINK_LIBRARIES)
 get_target_property(included kz_raft INTERFACE_INCLUDE_DIRECTORIES)
 message("links ${{linked}}, includes ${{included}}.")
+message("tests ${{KZ_TESTS}}")
 """
 
 
@@ -40,7 +42,7 @@ class Dependencies(unittest.TestCase):
         self.prefix = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         (self.prefix / "include").mkdir()
         for module in MODULES:
-            self.add_module(module, "99")
+            self.add_module(module, "0.9.33" if module == "lmdb" else "99")
 
     def add_module(self, name, version, fields=""):
         (self.prefix / f"{name}.pc").write_text(f"libdir={self.prefix}\nincludedir={self.prefix}/include\n"
@@ -64,11 +66,26 @@ class Dependencies(unittest.TestCase):
         for module in "lmdb", "inih":
             (self.prefix / f"{module}.pc").unlink()
         self.add_module("sqlite3", "3.35")
-        message = self.configure("-U*_FOUND", "-DKZ_TESTS=ON", succeeds=False)
+        message = self.configure("-DKZ_TESTS=ON", succeeds=False)
         self.assertEqual(message.count("CMake Error"), 1)
         self.assertEqual(re.findall(r" - (\w+)", message), ["lmdb", "sqlite3", "inih", "cmocka", "libraft"])
         for advice in "liblmdb-dev", "ops/setup run", "-DKZ_RAFT_SOURCE=", "-DKZ_TESTS=OFF":
             self.assertIn(advice, message)
+
+    def test_a_library_of_the_wrong_version_is_refused_by_name(self):
+        self.install_raft("0.22.1", "libraft.a")
+        self.configure(succeeds=True)
+        wrong = {"lmdb": "1.0.1", "libuv": "1.43.0", "libxxhash": "0.7.3", "libcrypto": "1.1.1", "libssl": "1.1.1",
+                 "jansson": "2.13.1", "libcurl": "7.81.0", "sqlite3": "3.35"}
+        for module, version in wrong.items():
+            self.add_module(module, version)
+        message = self.configure(succeeds=False)
+        self.assertEqual(dict(re.findall(r" - (\w+)[<>]\S+ \S+: the installed version is (\S+)", message)), wrong)
+
+    def test_cmocka_is_optional_unless_all_tests_are_wanted(self):
+        self.install_raft("0.22.1", "libraft.a")
+        self.assertIn("tests OFF", self.configure("-DKZ_TESTS=AUTO", succeeds=True))
+        self.assertIn("cmocka", self.configure("-DKZ_TESTS=ON", succeeds=False))
 
     def test_an_older_or_newer_libraft_is_refused(self):
         for version in "0.22.0", "0.22.2":
@@ -98,6 +115,23 @@ class Dependencies(unittest.TestCase):
         for source in re.findall(r"\w+\.c\b", (ROOT / "ops/cmake/KezekRaft.cmake").read_text()):
             (self.prefix / "src" / source).touch()
         self.assertIn(f"includes {self.project}/build/libraft/include.", self.configure(option, succeeds=True))
+
+
+class PlainBuild(unittest.TestCase):
+    """Configures the real project as the README does. The long suite also builds it, and runs its tests."""
+
+    def test_it_is_optimized_and_has_only_the_unit_tests_until_all_are_wanted(self):
+        build = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+        def list_tests(*options):
+            subprocess.run(["cmake", "-S", ROOT, "-B", build, *options], check=True, stdout=subprocess.DEVNULL)
+            listing = subprocess.run(["ctest", "-N"], cwd=build, check=True, capture_output=True, text=True).stdout
+            return set(re.findall(r"Test +#\d+: (\S+)", listing))
+
+        self.assertEqual(list_tests() & {"test_log_log", "cluster_founding"}, {"test_log_log"})
+        for unit in json.loads((build / "compile_commands.json").read_text()):
+            self.assertIn(" -O2 ", unit["command"])
+        self.assertIn("cluster_founding", list_tests("-DKZ_TESTS=ON"))
 
 
 class Npm(unittest.TestCase):

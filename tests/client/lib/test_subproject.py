@@ -131,6 +131,16 @@ class Subproject(unittest.TestCase):
         for program in "shared", "shared_by_plain_name", "static":
             self.assertEqual(run(self.build / program), OUTPUT)
 
+    def test_a_library_of_the_wrong_version_is_refused_by_name(self):
+        folder = pathlib.Path(tempfile.mkdtemp(dir=self.root))
+        (folder / "libxxhash.pc").write_text("Name: xxhash\nDescription: old\nVersion: 0.7.3\n")
+        (folder / "CMakeLists.txt").write_text(
+            f'cmake_minimum_required(VERSION 3.25)\nproject(parent C)\nadd_subdirectory("{SOURCE}" kezek)\n')
+        done = subprocess.run(["cmake", "-S", folder, "-B", folder / "build"], capture_output=True, text=True,
+                              env=os.environ | {"PKG_CONFIG_PATH": str(folder)})
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn("does not find: libxxhash>=0.8.", " ".join(done.stderr.split()))
+
     def test_only_the_library_is_built(self):
         self.assertEqual(set(re.findall(r"CMakeFiles/(k\w+)\.dir/\S+\.o\b", self.steps)), {
             "kezek_client", "kz_base", "kz_crypto", "kz_fs", "kz_json", "kz_merkle", "kz_protocol", "kz_record",
