@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Kezek's two images, which ops/container builds. BASE must be Debian 12 or 13.
+# Kezek's two images, which ops/container and compose.yaml build. BASE must be Debian 12 or 13.
 ARG BASE=docker.io/library/debian:13
 
 # ---- tools: the environment of ops/try and ops/test. It has no sources, because the checkout is mounted. ----

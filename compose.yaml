@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Three nodes and a portal on one machine, for a trial. Build the image first, with `ops/container image`.
+# Three nodes and a portal on one machine, for a trial. The first `up` builds the image.
 # See "Run three nodes with Compose" in docs/quickstart.md. ops/compose-service has the programs' options.
 
 x-health: &health
@@ -8,8 +8,16 @@ x-health: &health
   retries: 2
   start_period: 30s
 
-x-node: &node
+x-service: &service
   image: localhost/kezek
+  restart: on-failure
+  # Podman's default limits can exceed the machine's, and a container would then not start.
+  ulimits:
+    nofile: 4096
+    nproc: 4096
+
+x-node: &node
+  <<: *service
   environment:
     KEZEK_KEY: /var/lib/kezek-administrator/key
   healthcheck:
@@ -19,6 +27,11 @@ x-node: &node
 services:
   node1:
     <<: *node
+    # All services use this image. Docker would build it once for each service that had this key.
+    build:
+      context: .
+      dockerfile: Containerfile
+      target: programs
     command: compose-service node 1
     volumes:
       - node1:/var/lib/kezek
@@ -43,7 +56,7 @@ services:
 
   # The portal's health check covers this service too.
   pseudonyms:
-    image: localhost/kezek
+    <<: *service
     command: compose-service pseudonyms
     volumes:
       - pseudonym-keys:/var/lib/kezek
@@ -51,7 +64,7 @@ services:
 
   # Browsers reach this service, so it gets neither the administrator's key nor the pseudonym keys.
   portal:
-    image: localhost/kezek
+    <<: *service
     command: compose-service portal
     ports:
       - "127.0.0.1:${KEZEK_PORT:-8080}:8080"

@@ -12,6 +12,7 @@ function(kz_acceptance name file)
 endfunction()
 
 kz_acceptance(acceptance beginning)
+kz_acceptance(acceptance_quickstart quickstart)
 kz_acceptance(acceptance_long index release)
 foreach(name
         attendance

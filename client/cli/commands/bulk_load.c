@@ -169,7 +169,8 @@ static bool next_line(struct load *load, struct input *input, const char **out_t
             kz_load_report_malformed(
                 load, "the file is not JSON Lines. To import a register from a spreadsheet or CSV, "
                       "open \"The queue in "
-                      "Excel\" on the portal's staff page (docs/using/import-register.md)");
+                      "Excel\" on the portal's staff page (docs/using/import-register.md), "
+                      "or try it in kezek-town");
             return false;
         } else if (!input->ended) {
             wait_for_input(load, input);

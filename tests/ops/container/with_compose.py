@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Runs compose.yaml with podman-compose and the image localhost/kezek, which with_podman.py has built.
+"""Runs compose.yaml with podman-compose, as docs/quickstart.md says. with_podman.py provides the base image.
 
-It needs root. It runs in a network namespace of its own, so that the manual's port is free.
+It needs root. The first `up` builds the image. The other tests run in a network namespace of their own, so that the
+manual's port is free.
 """
 import ctypes
 import json
@@ -11,6 +12,8 @@ import pathlib
 import re
 import secrets
 import shutil
+import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -24,16 +27,12 @@ NODES = ("node1", "node2", "node3")
 CHILDREN = ("229999500602", "229999500614")
 CLONE_NEWNET = 0x40000000
 PATIENCE_S = 180
-# This runtime and these limits suit any machine.
-SETTINGS = """[containers]
-default_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]
-[engine]
-runtime = "runc"
-"""
+BUILD_S = 3600
+GUIDE = (ROOT / "docs/quickstart.md").read_text().split("## Run three nodes with Compose")[1].split("\n## ")[0]
 
 
 def run(*command: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=3 * PATIENCE_S)
+    return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=BUILD_S)
 
 
 def output(*command: str) -> str:
@@ -89,17 +88,49 @@ def apply(iin: str) -> int:
                       "127.0.0.1:8080/api/v1/applications")[-3:])
 
 
-class Compose(unittest.TestCase):
+class Checkout(unittest.TestCase):
     def setUp(self) -> None:
         directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / PROJECT
-        directory.mkdir()
-        shutil.copy(ROOT / "compose.yaml", directory)
-        (directory / "containers.conf").write_text(SETTINGS)
-        os.environ.update(CONTAINERS_CONF=str(directory / "containers.conf"), no_proxy="*")
+        shutil.copytree(ROOT, directory, symlinks=True, ignore=lambda folder, _: (
+            ["build", "demo", ".git"] if folder == str(ROOT) else ["node_modules"]))
+        if os.path.exists("/sys/fs/cgroup/unified") and shutil.which("crun"):
+            setting, section = re.search(r"`(runtime = .*?)` under `(.*?)` in `containers.conf`", GUIDE).groups()
+            (directory / "containers.conf").write_text(f"{section}\n{setting}\n")
+            os.environ["CONTAINERS_CONF"] = str(directory / "containers.conf")
         os.chdir(directory)
         self.addCleanup(os.chdir, ROOT)
         self.addCleanup(run, "podman", "network", "rm", f"{PROJECT}_default")
         self.addCleanup(compose, "down", "-v")
+
+
+class FirstUp(Checkout):
+    def test_up_alone_builds_the_image_and_starts_the_portal(self) -> None:
+        output("podman", "rmi", "--ignore", "localhost/kezek")
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = free.getsockname()[1]
+        printed = run("env", f"KEZEK_PORT={port}", "podman-compose", "up", "-d")
+        self.assertEqual(run("podman", "image", "exists", "localhost/kezek").returncode, 0, printed)
+        wait_for_health("healthy", *NODES, "portal")
+        self.assertIn("<html", output("curl", "--noproxy", "*", "--fail", f"127.0.0.1:{port}/en/"))
+
+
+class Compose(Checkout):
+    @classmethod
+    def setUpClass(cls) -> None:
+        assert ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0, "cannot create a network namespace; run this as root"
+        output("ip", "link", "set", "lo", "up")
+        os.environ["no_proxy"] = "*"
+
+    def test_a_service_that_crashes_is_restarted(self) -> None:
+        def read_pid(service: str) -> int:
+            return int(output("podman", "inspect", "--format={{.State.Pid}}", container(service)))
+
+        start()
+        for service in "node2", "pseudonyms", "portal":
+            os.kill(crashed := read_pid(service), signal.SIGKILL)
+            wait_until(lambda: read_pid(service) not in (0, crashed), f"{service} runs again")
+        wait_for_health("healthy", *NODES, "portal")
+        self.assertEqual(apply(CHILDREN[0]), 201)
 
     def test_the_manuals_cluster_keeps_its_data_until_the_volumes_are_removed(self) -> None:
         self.type_the_manuals_commands()
@@ -120,9 +151,7 @@ class Compose(unittest.TestCase):
         self.assertNotIn(PROJECT, output("podman", "ps", "--all") + output("podman", "volume", "ls"))
 
     def type_the_manuals_commands(self) -> None:
-        page = (ROOT / "docs/quickstart.md").read_text()
-        build, *commands = re.findall(r"^\$ (.*)", page, re.MULTILINE)
-        self.assertEqual(build, "ops/container image")
+        commands = re.findall(r"^\$ (.*)", GUIDE, re.MULTILINE)
         printed = output("sh", "-ec", "\n".join(commands))
         self.assertCountEqual(re.findall("leader|follower", printed), ["leader", "follower", "follower"], printed)
         self.assertIn("<html", output("curl", "--fail", "127.0.0.1:8080/en/"))
@@ -157,7 +186,4 @@ class Compose(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if ctypes.CDLL(None).unshare(CLONE_NEWNET) != 0:
-        sys.exit("with_compose.py cannot create a network namespace; run it as root")
-    output("ip", "link", "set", "lo", "up")
-    unittest.main()
+    unittest.main(defaultTest=["FirstUp", "Compose"])

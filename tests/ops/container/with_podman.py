@@ -5,6 +5,7 @@
 It needs root, because debootstrap makes the base image. The images and the build in build/podman are kept for the next
 run. Exits with 77 if this machine cannot run containers.
 """
+import contextlib
 import os
 import pathlib
 import re
@@ -41,6 +42,27 @@ def make_base_image():
         output("debootstrap", "--variant=minbase", f"--keyring={key}", "trixie", f"{directory}/root", mirror)
         output("tar", "-C", f"{directory}/root", "--exclude=*.deb", "-cf", f"{directory}/root.tar", ".")
         output("podman", "import", "--quiet", f"{directory}/root.tar", BASE)
+
+
+@contextlib.contextmanager
+def default_base_image():
+    """Stands in for the image that Compose would pull, unless this machine has it.
+
+    The stand-in also has this network's settings for npm, which a machine with direct access does not need.
+    """
+    name = re.search(r"^ARG BASE=(.*)", (ROOT / "Containerfile").read_text(), re.MULTILINE)[1]
+    if succeeds("podman", "image", "exists", name):
+        yield
+        return
+    with tempfile.TemporaryDirectory(dir=CHECKOUT.parent) as directory:
+        settings = output(ROOT / "ops/network-settings", directory, "/opt/network").splitlines()
+        lines = [f"FROM {BASE}", "COPY . /opt/network", *(f"ENV {setting}" for setting in settings)]
+        pathlib.Path(directory, "Containerfile").write_text("\n".join(lines))
+        output("podman", "build", "--quiet", "--timestamp=0", "--tag", name, directory)
+    try:
+        yield
+    finally:
+        output("podman", "untag", name, name)
 
 
 def copy_sources():
@@ -92,7 +114,8 @@ def main():
     assert process.returncode == 0, process.returncode
     assert not output("ss", "-Hltn", f"sport = :{port}"), "the container still runs"
     output(CHECKOUT / "ops/container", "image")
-    subprocess.run([sys.executable, pathlib.Path(__file__).with_name("with_compose.py")], check=True)
+    with default_base_image():
+        subprocess.run([sys.executable, pathlib.Path(__file__).with_name("with_compose.py")], check=True)
 
 
 if __name__ == "__main__":
