@@ -51,4 +51,6 @@ export function formatDate(iso: string): string {
   return year ? t(words.audit_page.date, { year, month, day }) : "?";
 }
 
+export const ISO_DATE = /(\b\d{4}-\d\d-\d\d\b)/g;
+
 export const formatTime = (iso: string): string => `${formatDate(iso)}\u00a0${/\d\d:\d\d/.exec(iso) ?? ""}`;

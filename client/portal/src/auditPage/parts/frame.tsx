@@ -4,6 +4,7 @@ import { type ComponentChildren, createContext } from "preact";
 import { useContext, useLayoutEffect, useRef } from "preact/hooks";
 
 import { Icon } from "../../parts/icons";
+import { ISO_DATE } from "../format";
 import { type Language, language, words } from "../language";
 
 /** The bundler defines it. */
@@ -52,7 +53,7 @@ export function Frame({ sky, title, subtitle, band, children }: FrameProps) {
           <h1 ref={heading} tabIndex={-1}>
             {sky && <Icon name={ICONS[sky]} size={36} />}
             <span>
-              {title}
+              {title.split(ISO_DATE).map((part, i) => (i % 2 ? <span class="whole">{part}</span> : part))}
               {subtitle && <small>{subtitle}</small>}
             </span>
           </h1>

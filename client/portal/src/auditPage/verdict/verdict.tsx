@@ -4,7 +4,7 @@ import { t } from "../../words/say";
 import { type Area, WHOLE_LEDGER } from "../areas";
 import type { Result } from "../commands";
 import { type ChosenFiles, isOrderDoubtful, KINDS, type Selection } from "../files/selection";
-import { escapeControls, formatDate, formatTime, isoTime } from "../format";
+import { escapeControls, formatDate, formatTime, ISO_DATE, isoTime } from "../format";
 import { words } from "../language";
 import { newsText } from "../news";
 import type { Findings, Review } from "../outputs";
@@ -94,7 +94,7 @@ export function Verdict({ result, files, refused }: VerdictProps & Selection) {
         </p>
         {isOrderDoubtful(files) && <p class="card questions">{words.audit_files.saved_later}</p>}
         {names && <p class="card">{t(words.audit_verdict.not_checked, { names })}</p>}
-        <Output text={ledger?.status ?? proof!.text} />
+        <Output text={ledger?.status.replace(ISO_DATE, formatDate) ?? proof!.text} />
         <p>
           <b>{limitsOf({ result, files }).join(" ")}</b> {adviceOn({ result, files }).join(" ")}
         </p>
