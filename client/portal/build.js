@@ -96,6 +96,13 @@ async function bundle(page, language) {
   return [entry, ...shared].map(({ path }) => `/${relative(out, resolve(here, path))}`);
 }
 
+/** Bundles the demonstration's banner. It shares no chunk with the pages, because that would make them heavier. */
+async function bundleDemo(language) {
+  const entryPoints = ["src/demo/banner.tsx"];
+  const { outputFiles } = await esbuild.build({ ...common, plugins: [spoken(language)], entryPoints });
+  await write(join(language, "demo.js"), outputFiles[0].contents);
+}
+
 /** Bundles the stylesheet src/look/NAME.css. Returns: its path. */
 async function bundleLook(name) {
   const { outputFiles } = await esbuild.build({ ...common, entryPoints: [`src/look/${name}.css`] });
@@ -168,6 +175,7 @@ const build = createHash("sha256"); // Pages name their scripts by hash, so this
 const look = await bundleLook("look");
 const staffLook = await bundleLook("office");
 for (const language of LANGUAGES) {
+  await bundleDemo(language);
   const rendered = await renderPages(language);
   for (const page of pages) {
     const area = areaOf(page);

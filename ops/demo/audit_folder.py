@@ -34,8 +34,11 @@ class AuditFolder:
         shutil.copyfile(town.known, self.cluster_file)
         self.audit("fetch", "--from", town.address, "--key", town.auditor_key, "--out", self.ledger)
 
-    def check(self, favourite: int, last_index: int) -> None:
-        """Raises RuntimeError unless the ledger is verified up to LAST_INDEX, and FAVOURITE is the first finding."""
+    def check(self, favourite: int, last_index: int) -> int:
+        """Returns the number of places that need an explanation, which is the audit page's headline.
+
+        Raises RuntimeError unless the ledger is verified up to LAST_INDEX, and FAVOURITE is the first finding.
+        """
         findings = json.loads(
             self.audit("findings", "--data", self.ledger, "--cluster-file", self.cluster_file, "-o", "json"))
         signed = findings["verification"]["signed_up_to"]
@@ -44,3 +47,4 @@ class AuditFolder:
         gained = [child["application"] for favour in findings["favours"][:1] for child in favour["gained"]]
         if gained != [favourite]:
             raise RuntimeError(f"The planted abuse is not the first finding in {self.ledger}.")
+        return int(findings["places"])

@@ -35,10 +35,10 @@ import portal  # noqa: E402
 import report  # noqa: E402
 import screen  # noqa: E402
 import summary  # noqa: E402
+import tour  # noqa: E402
 
 ZONE = datetime.timezone(datetime.timedelta(hours=6))
 CITY, VILLAGE = 1, 2
-VILLAGE_KINDERGARTENS = range(501, 506)
 CONNECTIONS = 64
 ANSWERS_BEFORE_KILL = 4000
 
@@ -46,6 +46,7 @@ ANSWERS_BEFORE_KILL = 4000
 class Demonstration:
     def __init__(self, build: pathlib.Path, directory: pathlib.Path, results: pathlib.Path, seed: int,
                  terminal: screen.Screen, listen: tuple[str, int] | None = None) -> None:
+        self.build = build
         self.programs = build / "bin"
         self.directory = directory
         self.results = results
@@ -58,7 +59,7 @@ class Demonstration:
         cluster.PROGRAM = str(self.programs / "kezekd")
         self.nodes = cluster.Cluster(3, directory=directory)
         self.children: list[subprocess.Popen] = []
-        self.portal = portal.Portal(self.programs, build / "portal", directory, results, listen)
+        self.portal = portal.Portal(self.programs, directory / "pages", directory, results, listen)
         self.audit_folder = audit_folder.AuditFolder(build, results / "audit")
 
     # ---- Programs ----
@@ -86,6 +87,9 @@ class Demonstration:
         """Gives each node the ledger of a village, as if it had been imported from an older system."""
         lines, draft = self.directory / "village.jsonl", self.directory / "village"
         self.run("kezek-village", str(self.seed), output=lines)
+        self.run("kezek-gateway", "keys", "--generate", "--pseudonym-keys", str(self.portal.pseudonym_keys))
+        identities = tour.identify_children(lines, self.portal.pseudonym_keys)
+        tour.write_pages(self.portal.pages, self.build / "portal", identities, self.audit_folder.page)
         self.run("kezek-audit", "import", "--from", str(lines), "--data", str(draft))
         for node in self.nodes:
             shutil.copytree(draft, node.directory)
@@ -221,6 +225,7 @@ class Demonstration:
         self.finish_families(families)
         self.begin_transfers()
         self.answer_transfers()
+        self.submit("moves", [self.movers.policy(halted=False, days=city.POLICY["referral_days"])])
         self.set_clock(14, 7)
         self.finish_families(self.start_families(2))
 
@@ -304,15 +309,9 @@ class Demonstration:
         self.nodes.start().wait_ready()
         child = self.choose_child()
         self.portal.start()
-        self.offer_places()
         self.report.event(f"Started the portal. Application {child} has position {self.portal.position(child)}.")
         self.prove(child)
         return child
-
-    def offer_places(self) -> None:
-        """Reports enough places for the first ten children of that queue to be called on the next morning."""
-        for kindergarten in VILLAGE_KINDERGARTENS:
-            self.portal.kezek("vacancy", kindergarten, 2018, "ordinary", 2)
 
     def prove(self, application: int) -> None:
         """Saves the portal's proof of a child's position, and checks it with the cluster file alone."""
@@ -321,13 +320,15 @@ class Demonstration:
         self.run("kezek-audit", "check", str(proof), "--cluster-file", str(self.portal.known))
         self.report.event(f"Verified the proof of its position in {os.path.relpath(proof)}, with only the nodes' public keys.")
 
-    def audit(self, favourite: int, last_index: int) -> None:
+    def audit(self, favourite: int, last_index: int) -> int:
+        """Returns the number of places that need an explanation."""
         self.screen.show_activity("Downloading and auditing the ledger")
         self.audit_folder.fill(self.portal)
-        self.audit_folder.check(favourite, last_index)
+        places = self.audit_folder.check(favourite, last_index)
         self.report.event(f"Downloaded the ledger from the portal into {os.path.relpath(self.audit_folder.directory)}, and "
                           "verified it. The planted abuse is the audit's first finding.")
         self.screen.audited()
+        return places
 
     def report_leader(self) -> None:
         leader = self.nodes.leader()
@@ -351,24 +352,34 @@ class Demonstration:
         self.report.event(text)
         self.screen.say(text)
 
-    def serve(self, child: int) -> None:
+    def move_clock(self, wanted: datetime.datetime, heads: tour.Heads) -> None:
+        try:
+            heads.report_places()
+        except RuntimeError as error:  # A visitor can revoke the administrator's key, or kill two nodes.
+            self.announce(f"The kindergartens could not report free places. {error}")
+        self.start_at(wanted)
+        self.report_leader()
+
+    def serve(self, child: int, places: int) -> None:
         """Keeps the portal running until Ctrl-C, and advances the clock when a visitor asks for it."""
         applications = (child, self.movers.attending, self.movers.in_transfer)
         waiting, attending, in_transfer = map(self.portal.family, applications)
+        heads = tour.Heads(self.portal, child)
         self.report.suggest(self.portal, VILLAGE, child, (waiting, attending, in_transfer))
         self.report.heading("Events while the portal is running")
         self.report_leader()
         self.screen.offer_portal(waiting)
-        self.screen.offer_audit(self.audit_folder.page)
+        self.screen.offer_audit(self.audit_folder.page, places)
         with contextlib.suppress(KeyboardInterrupt):
             self.screen.conclude(self.report.path, is_serving=True)
             while True:
                 time.sleep(0.2)
                 self.portal.require_running()
                 self.look_after_nodes()
+                for message in self.portal.take_messages():
+                    self.screen.show_message(message["to"], message["text"])
                 if wanted := self.portal.take_wanted_time():
-                    self.start_at(wanted)
-                    self.report_leader()
+                    self.move_clock(wanted, heads)
         ignore_stop_signals()
         self.portal.stop()
         self.nodes.stop()
@@ -391,12 +402,12 @@ class Demonstration:
         favourite, last_index = self.plant_abuse()
         self.check()
         child = self.open_portal()
-        self.audit(favourite, last_index)
+        places = self.audit(favourite, last_index)
         if once:
-            self.screen.offer_audit(self.audit_folder.page)
+            self.screen.offer_audit(self.audit_folder.page, places)
             self.screen.conclude(self.report.path, is_serving=False)
         else:
-            self.serve(child)
+            self.serve(child, places)
 
 
 def ignore_stop_signals() -> None:

@@ -21,8 +21,8 @@ WISHES = ("first", "second", "third")
 MEMBERS = ("application", "partner", "second_partner")
 DECLINED_SHARE = 0.08
 UNANSWERED_SHARE = 0.08
-# The working days that a family has for its documents once transfers begin. With the five days of the distribution, no
-# transfer could lapse before the story ends.
+# The working days that a family has for its documents in the first day's transfers. With the usual five days, no
+# transfer could lapse before the story ends. If the short period also ended referrals, the audit would list their places.
 DOCUMENT_DAYS = 2
 
 
@@ -42,9 +42,9 @@ class Movers:
     def command(self, entry_type: str, **fields: object) -> Entry:
         return {"request": self.random.randbytes(16).hex(), "type": entry_type, **fields}
 
-    def policy(self, halted: bool) -> Entry:
+    def policy(self, halted: bool, days: object = DOCUMENT_DAYS) -> Entry:
         """Returns the policy that allows transfers. None begins while the city is halted."""
-        changes = {"referral_days": DOCUMENT_DAYS, "transfers": True, "halted": halted}
+        changes = {"referral_days": days, "transfers": True, "halted": halted}
         return self.command("policy", **city.POLICY | changes)
 
     def wishes(self, entries: list[Entry]) -> list[Entry]:

@@ -50,13 +50,15 @@ class Portal:
         self.programs = programs
         self.pages = pages
         self.directory = directory
-        self.results = results
         self.known = results / "kezek.cluster"
         self.key = directory / "administrator.key"
         self.gateway_key = directory / "portal.key"
         self.notifier_key = directory / "notifier.key"
         self.auditor_key = directory / "auditor.key"
+        self.pseudonym_keys = directory / "pseudonym.keys"
         self.wanted = directory / "clock"
+        self.messages = results / "text-messages.jsonl"
+        self.message_count = 0
         self.listen = listen
         host, self.port = listen or (LOOPBACK, PORT)
         self.host = LOOPBACK if host == EVERY_INTERFACE else host
@@ -89,9 +91,7 @@ class Portal:
     def start(self) -> None:
         """Starts the gateway, and waits until it serves."""
         pseudonyms = self.directory / "pseudonyms.socket"
-        keys = self.directory / "pseudonym.keys"  # The ledger already has applications, so they are not generated unasked.
-        subprocess.run([str(self.programs / "kezek-gateway"), "keys", "--generate", "--pseudonym-keys", str(keys)], check=True)
-        self.run("keys", "--pseudonyms", pseudonyms, "--pseudonym-keys", keys)
+        self.run("keys", "--pseudonyms", pseudonyms, "--pseudonym-keys", self.pseudonym_keys)
         cluster.wait_for(lambda: pseudonyms.exists() or self.require_running(), what="the pseudonym server")
         gateway_port = self.choose_port()
         notifier = self.start_notifier(self.notifier_key)
@@ -118,7 +118,7 @@ class Portal:
 
     def start_notifier(self, key: pathlib.Path) -> pathlib.Path:
         """Starts a notifier that sends nothing, but appends its text messages to a file. Returns its socket."""
-        messages, program = self.directory / "messages.socket", self.results / "text-messages"
+        messages, program = self.directory / "messages.socket", self.messages.with_suffix("")
         program.write_text('#!/bin/sh\ncat >>"$0.jsonl"\n')
         program.chmod(0o700)
         self.run("messages", "--messages", messages, "--cluster-file", self.known, "--key", key, "--program", program,
@@ -173,6 +173,12 @@ class Portal:
         text = self.wanted.read_text().strip()
         os.remove(self.wanted)
         return datetime.datetime.fromisoformat(text)
+
+    def take_messages(self) -> list[dict[str, str]]:
+        """Returns the text messages that the notifier has sent since the last call."""
+        lines = self.messages.read_bytes().split(b"\n")[self.message_count:-1] if self.messages.exists() else []
+        self.message_count += len(lines)
+        return [json.loads(line) for line in lines]
 
     def stop(self) -> None:
         if self.relay:

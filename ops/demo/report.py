@@ -16,8 +16,6 @@ if TYPE_CHECKING:
 
 FILE_NAME = "report.txt"
 WIDTH = 120
-INVENTED_IIN = "190715500126"
-"""The identity number of a child of 2019. Its check digit is valid, because the portal would refuse it otherwise."""
 NODE_DOWNTIME_S = 20
 """How long a node stays down after a visitor has killed it."""
 
@@ -53,10 +51,9 @@ Open the pages of three families. Each address contains the family's code, so yo
   Attending a kindergarten:  {attending}
   In a transfer:             {in_transfer}
 
-The banner of each page advances the clock. Go to the evening, when free places are published, and then to the morning,
-when the waiting family can choose a kindergarten. The pages are also available in Kazakh and Russian.
+The banner of each page names the next step, offers invented identity numbers, and advances the clock. Before each
+evening, the kindergartens report free places for your children. The pages are also available in Kazakh and Russian.
 
-To apply for a place, open {town.address}/en/ and use the invented identity number {INVENTED_IIN}.
 To try any staff role, open {town.address}/en/staff.
 
 Query the cluster from another terminal. If the demonstration runs in a container, first run `ops/container shell`.

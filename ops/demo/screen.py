@@ -87,17 +87,23 @@ class Screen:
         self.step(5, "Downloaded the ledger as an auditor, and verified the nodes' signatures.")
 
     def offer_portal(self, url: str) -> None:
-        self.say("", "Open a family's page, which shows its position in the queue and why it changed:", f"  {url}")
+        self.say("", "Open a family's page. Its banner leads you from the queue to the enrolment:", f"  {url}")
 
-    def offer_audit(self, page: pathlib.Path) -> None:
-        self.say("", wrap("Every entry follows the rules, yet one child got a place as a favour. To find out how, open "
-                          "this page in a browser and drop the two files next to it onto it:"),
+    def offer_audit(self, page: pathlib.Path, places: int) -> None:
+        finding = ("1 place needs an explanation: a child got it" if places == 1 else
+                   f"{places:,} places need an explanation: a child got the first")
+        self.say("", wrap(f"Every entry follows the rules, yet {finding} as a favour. To find out how, open this page "
+                          "in a browser and drop the two files next to it onto it. The ledger ends in June 2021, so "
+                          "the page warns of its age."),
                  f"  {os.path.relpath(page)}")
 
     def conclude(self, report: pathlib.Path, is_serving: bool) -> None:
         path = os.path.relpath(report)
         self.say("", wrap(f"{path} has the details and more to try. Press Ctrl-C to stop." if is_serving else
                           f"{path} has the details. To use the portal, run this without --once."))
+
+    def show_message(self, recipient: str, text: str) -> None:
+        self.say("", wrap(f"Text message to {recipient}: {text}"))
 
     def fail(self, reason: str, advice: str = "") -> None:
         """The later lines of REASON, which are a list or a program's output, are not wrapped."""

@@ -6,6 +6,9 @@
  * The seed determines who applies, which places become free, and which families claim one in time.
  * The real state machine decides everything else, as it would in a cluster. With the argument
  * `by-wishes`, the village assigns its places by wishes.
+ *
+ * The audit lists even an honest privilege if it decides a place within 30 days. To leave the
+ * planted abuse as the only finding, places and privileges have separate seasons.
  */
 #include "client/common/json/json_lines.h"
 #include "statemachine/base/allocator.h"
@@ -29,6 +32,13 @@
 #define OFFICE_OPENS       (9 * 60)
 #define EVENING            (18 * 60)
 
+/* The seasons repeat after CYCLE_DAYS, and are counted in days before the end of a cycle. The pause
+ * before the privileges lets the last referrals end, because a returned place is given again. */
+#define CYCLE_DAYS       115
+#define PRIVILEGES_BEGIN 95
+#define PRIVILEGES_END   86
+#define PLACES_BEGIN     54
+
 struct village {
     bool by_wishes;
     struct kz_machine *machine;
@@ -36,6 +46,7 @@ struct village {
     uint64_t random; /* The state of the random number generator. */
     int32_t date;
     int32_t minutes; /* The current local time, in minutes after midnight. */
+    bool gives_privileges;
 };
 
 /* ---- Random numbers ---- */
@@ -208,8 +219,8 @@ static void simulate_family(struct village *village, const struct kz_application
 {
     switch (child->state) {
     case KZ_WAITING:
-        if (child->category == KZ_GENERAL && child->position > 30 &&
-            random_below(village, 1000) == 0)
+        if (village->gives_privileges && child->category == KZ_GENERAL && child->position > 30 &&
+            happens(village, 2))
             reclassify(village, child->number);
         else if (random_below(village, 2000) == 0)
             act(village, KZ_WITHDRAW, child->number);
@@ -244,8 +255,12 @@ static void report_places(struct village *village)
     append(village, entry);
 }
 
-static void simulate_day(struct village *village)
+static void simulate_day(struct village *village, int32_t days_left)
 {
+    bool is_workday = kz_date_weekday(village->date) < 5;
+    int32_t season = days_left % CYCLE_DAYS;
+
+    village->gives_privileges = is_workday && season > PRIVILEGES_END && season <= PRIVILEGES_BEGIN;
     advance_clock(village, MORNING);
     village->minutes = OFFICE_OPENS;
     uint64_t number = 0;
@@ -258,7 +273,7 @@ static void simulate_day(struct village *village)
     }
     for (uint32_t i = random_below(village, 4); i > 0; i--)
         add_application(village, 0);
-    if (kz_date_weekday(village->date) < 5 && happens(village, 45)) report_places(village);
+    if (is_workday && season <= PLACES_BEGIN && happens(village, 80)) report_places(village);
     advance_clock(village, EVENING);
 }
 
@@ -287,7 +302,7 @@ int main(int argc, char **argv)
         add_application(&village, 1 + (int32_t)random_below(&village, 700));
     int32_t end = kz_date_from_civil(2021, 6, 9);
     for (village.date++; village.date < end; village.date++)
-        simulate_day(&village);
+        simulate_day(&village, end - village.date);
     kz_machine_destroy(village.machine);
     if (fflush(stdout) == 0 && ferror(stdout) == 0) return 0;
     (void)fputs("kezek-village: cannot write to standard output\n", stderr);

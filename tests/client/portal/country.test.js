@@ -47,6 +47,7 @@ test("a first view loads little, and shows no town's department until the family
 
 test("a demonstration says so before a town is chosen, and then offers to move that town's clock", async () => {
   await visit("/en/", country({ config: { ...town().config, demo: true } }), async (page) => {
+    await page.locator(".demo span").waitFor();
     assert.deepEqual(await page.locator(".demo > *").allInnerTexts(), ["A demonstration: the children are invented"]);
     await page.fill("#town", "Ақсу");
     await page.getByRole("button", { name: "Сайрам" }).click();

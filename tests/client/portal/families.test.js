@@ -348,6 +348,16 @@ test("a phone shows its stored page when the gateway refuses the page", async ()
   }, { remembers: FAMILY, serviceWorkers: "allow" });
 });
 
+test("a real portal loads nothing of the demonstration", async () => {
+  for (const path of ["/ru/apply", "/ru/staff"]) {
+    await visit(path, town(), async (page) => {
+      await settle(page);
+      assert.deepEqual(page.requests.map((request) => request.url()).filter((url) => /demo|tour/.test(url)), []);
+      assert.equal(await page.locator(".demo, .band .notice").count(), 0);
+    });
+  }
+});
+
 test("a demonstration says so, and lets the evening come", async () => {
   const answers = town({ max_age: 0 });
   answers.config.demo = true;
@@ -362,6 +372,19 @@ test("a demonstration says so, and lets the evening come", async () => {
     await page.getByText("балалар ойдан шығарылған").waitFor();
     await page.getByRole("button", { name: "Кеш түссін" }).click();
     await page.getByRole("button", { name: "Таң атсын" }).waitFor();
+    assert.equal(await page.locator(".demo p").count(), 0, "The guide needs tour.json.");
+  });
+});
+
+test("the clock's button skips no morning if its page is older than the evening", async () => {
+  const answers = town({ max_age: 0 });
+  answers.config.demo = true;
+  await visit("/kk/", answers, async (page) => {
+    await page.locator(".demo button").waitFor();
+    await settle(page);
+    answers.territories.territories = answers.territories.territories.map((it) => ({ ...it, next_evening: "2026-11-25T18:00:00+05:00" }));
+    const [request] = await Promise.all([page.waitForRequest("**/demo/clock"), page.click(".demo button")]);
+    assert.equal(request.postDataJSON().to, "morning");
   });
 });
 

@@ -51,8 +51,8 @@ class PlantedAbuse(unittest.TestCase):
             demonstration.end()
         cls.export = cls.folder.audit("export", "--data", cls.folder.ledger)
 
-    def test_the_abuse_is_verified_and_first(self):
-        self.folder.check(self.favourite, self.last_index)
+    def test_the_abuse_is_verified_and_the_only_finding(self):
+        self.assertEqual(self.folder.check(self.favourite, self.last_index), 1)
 
     def test_the_privilege_is_given_and_removed_in_signed_entries(self):
         entries = map(json.loads, self.export.splitlines())

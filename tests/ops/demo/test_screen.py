@@ -33,12 +33,18 @@ class Output(unittest.TestCase):
         terminal.agreed(999_999)
         terminal.audited()
         terminal.offer_portal("http://127.0.0.1:65535/en/n/1999#c=" + "9" * 40)
-        terminal.offer_audit(pathlib.Path("demo/audit/kezek-audit.html"))
+        terminal.offer_audit(pathlib.Path("demo/audit/kezek-audit.html"), 1_000)
         terminal.conclude(pathlib.Path("demo/report.txt"), is_serving=True)
         lines = output.getvalue().splitlines()
         self.assertLessEqual(len(lines), LINE_COUNT_MAX)
         self.assertLessEqual(max(map(len, lines)), 80)
         self.assertNotRegex(output.getvalue(), "Loading|\033")
+
+    def test_the_audit_is_announced_with_its_real_number_of_places(self):
+        for places, headline in (1, "1 place needs an explanation"), (21, "21 places need an explanation"):
+            output = io.StringIO()
+            screen.Screen(output).offer_audit(pathlib.Path("kezek-audit.html"), places)
+            self.assertIn(headline, " ".join(output.getvalue().split()))
 
     def test_a_terminal_shows_the_activity_until_the_next_text_overwrites_it(self):
         output = io.StringIO()

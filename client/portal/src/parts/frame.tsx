@@ -8,9 +8,9 @@ import type { Contacts, Territory } from "../data/answers";
 import { asOf, useAsOf } from "../data/ask";
 import { fullName, useHomeTown } from "../data/territories";
 import { keepTyped, leaveFor } from "../data/typed";
+import { useDemoBanner } from "../demo/load";
 import { dayAndHour } from "../words/dates";
 import { address, t } from "../words/say";
-import { Demo } from "./demo";
 import { Icon } from "./icons";
 import { Requests } from "./requests";
 
@@ -40,6 +40,7 @@ export function Frame({ sky, band, territory, fragment, isFolded, children }: Fr
   const home = useHomeTown(territory === undefined).value;
   const town = territory ?? home;
   useAsOf();
+  useDemoBanner(town);
   return (
     <div class={sky ? `page ${sky}` : "page"}>
       {typeof document === "undefined" && (
@@ -47,7 +48,6 @@ export function Frame({ sky, band, territory, fragment, isFolded, children }: Fr
           {frame.no_script} [kezek:department]
         </p>
       )}
-      <Demo town={town} />
       <header class="top">
         <a class="sign" href={`/${language}/`}>
           <svg width="34" height="16" viewBox="0 0 34 16" aria-hidden="true">
