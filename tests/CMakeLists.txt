@@ -25,8 +25,9 @@ function(kz_keep_unit_tests directory)
 endfunction()
 
 # Without a preset, only the cmocka programs are built and run. The other tests need the packages of ops/test.
+# A parent project builds them all, because its ctest would not read the list of ignored tests.
 set(ignored "")
-if(KZ_TESTS STREQUAL AUTO)
+if(KZ_TESTS STREQUAL AUTO AND PROJECT_IS_TOP_LEVEL)
     get_directory_property(folders SUBDIRECTORIES)
     foreach(folder ${folders} ${PROJECT_SOURCE_DIR}/ops/bench ${PROJECT_SOURCE_DIR}/ops/demo)
         set_property(DIRECTORY ${folder} PROPERTY EXCLUDE_FROM_ALL ON)

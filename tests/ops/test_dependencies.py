@@ -133,6 +133,17 @@ class PlainBuild(unittest.TestCase):
             self.assertIn(" -O2 ", unit["command"])
         self.assertIn("cluster_founding", list_tests("-DKZ_TESTS=ON"))
 
+    def test_a_parent_project_builds_the_programs_that_its_tests_start(self):
+        parent = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (parent / "CMakeLists.txt").write_text(f"""cmake_minimum_required(VERSION 3.25)
+            project(parent C)
+            enable_testing()
+            set(KZ_BUILD_ALL ON)
+            add_subdirectory("{ROOT}" kezek)""")
+        subprocess.run(["cmake", "-G", "Ninja", "-B", "build"], cwd=parent, check=True, stdout=subprocess.DEVNULL)
+        commands = subprocess.check_output(["ninja", "-C", "build", "-t", "commands", "all"], cwd=parent, text=True)
+        self.assertTrue("kezekd_fake" in commands, "The default target does not build kezekd_fake.")
+
 
 class Npm(unittest.TestCase):
     @unittest.skipUnless(shutil.which("npm"), "npm is not installed")
