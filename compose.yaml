@@ -13,7 +13,7 @@ x-service: &service
   restart: on-failure
   # Podman's default limits can exceed the machine's, and a container would then not start.
   ulimits:
-    nofile: 4096
+    nofile: 16384
     nproc: 4096
 
 x-node: &node
