@@ -101,7 +101,8 @@ def render(site: Site, has_ipv6: bool = True) -> str:
         secure = replace_once(secure, r"ssl_certificate .*;", f'ssl_certificate "{site.certificate}";')
         secure = replace_once(secure, r"ssl_certificate_key .*;", f'ssl_certificate_key "{site.key}";')
     if secure and (site.first_machine or site.other_portals):
-        secure = failover.extend(secure, site.domain, site.port, site.other_portals, site.first_machine)
+        others = site.other_portals or (site.first_machine,)  # A joining machine has no list of the machines yet.
+        secure = failover.extend(secure, site.domain, site.port, others, site.first_machine)
     if max(map(len, site.names)) > 40:  # nginx's default is too small for such a name.
         head += "server_names_hash_bucket_size 512;\n\n"
     text = f"# Written by kezek-setup. You may edit this file.\n{head}{plain}{secure}"

@@ -44,7 +44,7 @@ class Gateway(http.server.BaseHTTPRequestHandler):
 
 
 class Portals(sandbox.Sandbox):
-    def start(self, *hosts, change=lambda text: text):
+    def start(self, *hosts, change=lambda text: text, portals=(FIRST, SECOND)):
         [self.port], self.gateways = cluster.free_ports(1), {}
         self.patch(web, "PROXY_PORT", self.port)
         for host in hosts:
@@ -54,7 +54,7 @@ class Portals(sandbox.Sandbox):
             self.addCleanup(gateway.shutdown)
             self.patch(failover, "RELAY", f"127.0.0.1:{cluster.free_ports(1)[0]}")
             site = web.Site("a.kz", proxy="127.0.0.8/32", first_machine="" if host == FIRST else FIRST,
-                            other_portals=tuple({FIRST, SECOND} - {host}))
+                            other_portals=tuple(set(portals) - {host}))
             text = web.render(site, False).replace(portal.LISTEN, f"{host}:{gateway.server_port}")
             self.start_nginx(host, change(text).replace(f"listen {self.port}", f"listen {host}:{self.port}"))
 
@@ -85,6 +85,12 @@ class Portals(sandbox.Sandbox):
             self.gateways[FIRST].status = status
             for path in FAMILY_PATHS:
                 self.assert_served(FIRST, path, gateway)
+
+    def test_a_joining_portal_without_the_list_of_machines_falls_back_on_the_first(self):
+        self.start(FIRST, SECOND, portals=(SECOND,))
+        self.assert_served(SECOND, "/kk/", SECOND)
+        self.gateways[SECOND].status = "dead"
+        self.assert_served(SECOND, "/kk/", FIRST)
 
     def test_only_one_request_waits_for_a_hung_gateway(self):
         self.start(FIRST, SECOND, change=lambda text: text.replace("read_timeout 15s", "read_timeout 3s"))
