@@ -63,9 +63,9 @@ def open_backup(arguments: argparse.Namespace) -> tuple[source.Source, Secrets]:
             backup.administrator = cluster.Key.read(arguments.key)
         return found, backup
     if paths.PSEUDONYM_KEYS not in loose:
-        raise questions.Invalid("this backup has only the ledger, because it was set up by hand. Give your copy of "
-                                f"{paths.PSEUDONYM_KEYS} with --pseudonym-keys, and that of {paths.ADDRESSES} with "
-                                "--addresses")
+        raise questions.Invalid(f"this backup has only the ledger. Give your copy of {paths.PSEUDONYM_KEYS} with "
+                                f"--pseudonym-keys, and any copy of {paths.ADDRESSES} with --addresses. If the keys "
+                                f"are lost, see {paths.MANUAL}/backup-and-recovery.md")
     if arguments.date is not None:
         say("--date is ignored, because no archive is opened without --recovery-file.")
     personal = arguments.key or cluster.personal_key_path()
@@ -218,7 +218,8 @@ def check(state: State, found: source.Source, backup: Secrets, former: history.H
         web.require_room(state, "proxy" in answers)
     cluster.refuse_other_cluster(state, cluster.id_in(cluster_file or ""))
     if state.answers and not state.unfinished and former.cluster_id not in state.cluster_ids[-1:]:
-        raise Failure("this machine already runs a town; restore on a new machine")
+        raise Failure("this machine already runs a town, and the copy is of another town or predates this town's last "
+                      "restore. Use a newer copy, or restore on a new machine")
     if cluster_file is None and "cluster_id" not in state.unfinished:
         require_room(state, found, end)
     return cluster_file
