@@ -16,27 +16,33 @@ static bool has_file(const char *directory, const char *name)
     return kz_path_join(directory, name, path, NULL) == KZ_OK && stat(path, &info) == 0;
 }
 
-enum kz_copy_kind kz_copy_kind_of(const char *path)
+enum kz_status kz_copy_kind_of(const char *path, enum kz_copy_kind *out_kind,
+                               struct kz_error *error)
 {
     struct stat info;
     char start[8];
-    if (has_file(path, "ledger/data.mdb")) return KZ_COPY_DIRECTORY;
-    if (has_file(path, "ledger/ledger/data.mdb")) return KZ_COPY_SERVICE;
+    *out_kind = KZ_COPY_UNKNOWN;
+    if (has_file(path, "ledger/ledger/data.mdb")) *out_kind = KZ_COPY_SERVICE;
+    if (has_file(path, "ledger/data.mdb")) *out_kind = KZ_COPY_DIRECTORY;
     FILE *file = stat(path, &info) == 0 && S_ISREG(info.st_mode) ? fopen(path, "re") : NULL;
-    if (file == NULL) return KZ_COPY_UNKNOWN;
+    if (file == NULL) return KZ_OK;
     bool is_read = fread(start, sizeof start, 1, file) == 1;
+    enum kz_status status = ferror(file) ? kz_file_fail("read", path, error) : KZ_OK;
     (void)fclose(file);
 
-    if (!is_read) return KZ_COPY_UNKNOWN;
-    if (memcmp(start, KZ_LEDGER_FILE_MAGIC, sizeof start) == 0) return KZ_COPY_LEDGER_FILE;
-    if (memcmp(start, "{\"index\"", sizeof start) == 0) return KZ_COPY_EXPORT;
-    return memcmp(start, "age-encr", sizeof start) == 0 ? KZ_COPY_ARCHIVE : KZ_COPY_UNKNOWN;
+    if (!is_read) return status;
+    if (memcmp(start, KZ_LEDGER_FILE_MAGIC, sizeof start) == 0) *out_kind = KZ_COPY_LEDGER_FILE;
+    if (memcmp(start, "{\"index\"", sizeof start) == 0) *out_kind = KZ_COPY_EXPORT;
+    if (memcmp(start, "age-encr", sizeof start) == 0) *out_kind = KZ_COPY_ARCHIVE;
+    return KZ_OK;
 }
 
 enum kz_status kz_copy_kind_check(const char *path, enum kz_copy_kind wanted,
                                   struct kz_error *error)
 {
-    enum kz_copy_kind kind = kz_copy_kind_of(path);
+    enum kz_copy_kind kind = KZ_COPY_UNKNOWN;
+    enum kz_status status = kz_copy_kind_of(path, &kind, error);
+    if (status != KZ_OK) return status;
     switch (kind == wanted ? KZ_COPY_UNKNOWN : kind) {
     case KZ_COPY_UNKNOWN: break;
     case KZ_COPY_DIRECTORY:

@@ -15,11 +15,13 @@ enum kz_copy_kind {
     KZ_COPY_ARCHIVE, /* The encrypted secrets of a backup. */
 };
 
-/* A pipe is not read, so its kind is unknown. */
-enum kz_copy_kind kz_copy_kind_of(const char *path);
+/* A pipe is not read, so its kind is unknown.
+ * Errors: KZ_IO (the file was opened, but cannot be read). */
+enum kz_status kz_copy_kind_of(const char *path, enum kz_copy_kind *out_kind,
+                               struct kz_error *error);
 
 /* Succeeds if PATH is of the kind WANTED, or of no known kind.
- * Errors: KZ_MALFORMED (it is of another kind). */
+ * Errors: KZ_MALFORMED (it is of another kind), and those of kz_copy_kind_of(). */
 enum kz_status kz_copy_kind_check(const char *path, enum kz_copy_kind wanted,
                                   struct kz_error *error);
 

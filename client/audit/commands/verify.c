@@ -96,12 +96,18 @@ static int open_and_verify(struct verify_request *request)
     return exit_code;
 }
 
-/* Returns true if PATH is meant as an earlier copy of the ledger, and not as a proof. */
-static bool is_copy(const char *path)
+/* Takes PATH as an earlier copy of the ledger if it looks like one, and otherwise as a proof. */
+static enum kz_status take_saved(const char *path, struct verify_request *request,
+                                 struct kz_error *error)
 {
-    struct stat status;
-    return kz_copy_kind_of(path) != KZ_COPY_UNKNOWN ||
-           (stat(path, &status) == 0 && S_ISDIR(status.st_mode));
+    struct stat info;
+    enum kz_copy_kind kind = KZ_COPY_UNKNOWN;
+    enum kz_status status = kz_copy_kind_of(path, &kind, error);
+    if (kind != KZ_COPY_UNKNOWN || (stat(path, &info) == 0 && S_ISDIR(info.st_mode)))
+        request->inputs.earlier.path = path;
+    else
+        request->inputs.proof_file = path;
+    return status;
 }
 
 int kz_audit_verify(const struct kz_audit_command *self, int count, char **arguments)
@@ -131,10 +137,9 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
 
-    if (saved != NULL && is_copy(saved))
-        request.inputs.earlier.path = saved;
-    else
-        request.inputs.proof_file = saved;
+    struct kz_error error = {.text = ""};
+    if (saved != NULL && take_saved(saved, &request, &error) != KZ_OK)
+        return kz_report_error(&error);
     request.by_actor = strcmp(by, "actor") == 0;
     if (!request.by_actor && strcmp(by, "role") != 0) {
         kz_report("--by must be role or actor, not \"%s\"", by);
