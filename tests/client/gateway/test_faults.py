@@ -71,7 +71,7 @@ class Faults(unittest.TestCase):
             if portal.PAGES:  # nobody is told that his number does not exist
                 self.assertEqual(town.ask("GET", f"/kk/n/{number}")[0], 503)
             town.kill_gateway()
-            self.assertIn(f"delete {town.directory}/copy", (town.directory / "gateway.log").read_text())
+            self.assertIn(f"empty {town.directory}/copy", (town.directory / "gateway.log").read_text())
             shutil.rmtree(town.directory / "copy")
             town.start_gateway()
             self.assertEqual(town.post("/api/v1/applications", body)[1]["position"], 2)
