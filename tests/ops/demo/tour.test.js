@@ -120,8 +120,8 @@ class Visitor {
   async enrol({ isTyped }) {
     const { page, words } = this;
     const [application] = /\d+/.exec(await this.follow("enrol"));
-    await (isTyped ? page.fill("#find", application) : this.press(words.guide.fill, ".demo"));
-    await this.press(words.button.find, ".coming");
+    await this.press(words.guide.fill, ".demo");
+    await page.getByText(words.kindergarten.found).waitFor();
     const row = page.locator(".coming .screen li", { has: page.getByText(application, { exact: true }) });
     await row.getByRole("button", { name: words.kindergarten.enrol }).click();
     const [iin] = IDENTITY.exec(await this.follow("identity"));

@@ -11,6 +11,8 @@ import { t } from "../words/say";
 import { Guide, isHeadsPage, POLL_MS } from "./guide";
 import type { Tour } from "./samples";
 
+const FAR_FUTURE = "9999";
+
 const banner = document.createElement("aside");
 banner.className = "demo screen";
 let tour: Tour | undefined;
@@ -18,7 +20,7 @@ let town: Territory | undefined;
 
 /** Shows the banner, with the clock of the page's territory. */
 export function show(territory?: Territory): void {
-  town = territory;
+  town = territory ?? town; // The calls wait for an import, so one from before the town was known may come last.
   draw();
 }
 
@@ -60,6 +62,7 @@ function Clock({ town: shown }: { town: Territory }): VNode {
   }, [now, until]);
 
   async function move(): Promise<void> {
+    setUntil(FAR_FUTURE); // This hides the button before a second click.
     const current = await ask<Territory>(path, { isAgain: true }); // With an old copy, a morning would be skipped.
     const to = nextEvent(current);
     take(current);

@@ -75,6 +75,7 @@ function Offer({ text, number, field }: { text: string; number: string; field: H
     field.value = number;
     field.dispatchEvent(new Event("input"));
     field.focus();
+    if (field.closest("[role=search]")) setTimeout(() => field.form?.requestSubmit());
   }
   return <Step action={<Action onClick={fill}>{guide.fill}</Action>}>{t(text, { number })}</Step>;
 }
