@@ -6,6 +6,7 @@ import re
 import shlex
 
 import cluster
+import guide
 import setup_witnesses
 import stock_witness
 from attack import demand
@@ -155,7 +156,8 @@ def restore_to_an_entry(admin: Administrator, visitors: Visitors, first: Machine
     admin.type(backup, REHEARSE)
     for machine in (second, third):
         join = admin.invite(first, "node")
-        machine.run(re.search("`(sudo systemctl stop .*)`", admin.mistype(machine, join, "a node's data"))[1])
+        admin.mistype(machine, join, guide.MOVE_ASIDE)
+        admin.type(machine, guide.MOVE_ASIDE_SCRIPT)
         admin.type(machine, join)
     demand("kezek-gateway" in admin.check(second).get("services", ""), "check accepts the outdated portal")
     admin.type(second, admin.invite(first, "gateway"))

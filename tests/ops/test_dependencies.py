@@ -124,7 +124,8 @@ class PlainBuild(unittest.TestCase):
         build = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
         def list_tests(*options):
-            subprocess.run(["cmake", "-S", ROOT, "-B", build, *options], check=True, stdout=subprocess.DEVNULL)
+            subprocess.run(["cmake", "-G", "Ninja", "-S", ROOT, "-B", build, *options], check=True,
+                           stdout=subprocess.DEVNULL)
             listing = subprocess.run(["ctest", "-N"], cwd=build, check=True, capture_output=True, text=True).stdout
             return set(re.findall(r"Test +#\d+: (\S+)", listing))
 

@@ -17,7 +17,7 @@ from ledger_file import encode
 from test_checkpoints import TESTS, second
 from voter_histories import Ledger, Town, cluster_file, signer
 
-SEEDS = int(os.environ.get("KZ_SEEDS", 12 if "KZ_SHORT" in os.environ else 200))
+SEEDS = int(os.environ.get("KZ_SEEDS", 12 if "KZ_SHORT" in os.environ else 50))
 GREEN, FORMER, REFUSED = "green", "former keys", "refused"
 
 

@@ -38,7 +38,8 @@ class Settings(unittest.TestCase):
         return self.town.post("/api/v1/policies", body | {"seen": seen}, key=key)
 
     def test_an_administrator_tries_settings_and_writes_them(self):
-        with portal.Town("2021-06-09T10:00:00+06:00", entries=village()) as self.town:
+        # After a late morning, the simulation would differ, because its own mornings are on time.
+        with portal.Town("2021-06-09T07:00:00+06:00", entries=village()) as self.town:
             chief, other, clerk = self.allow(10, "administrator"), self.allow(11, "administrator"), self.allow(12, "clerk")
             now = self.settings()
             self.check_trials(chief, now)

@@ -164,7 +164,7 @@ class TransferNotifications(unittest.TestCase):
         late, confirmed, leaving = self.mover(1, [2], "en"), self.mover(2, [1], "en"), self.mover(3, [1], "en")
         postponed, attending = town.join(1), town.join(1)
         town.write("postpone", postponed[0], "2026-12-02")
-        self.assertIn("a place before", town.read(postponed, "resting"))
+        self.assertIn("will not come before", town.read(postponed, "resting"))
         town.wait_for(lambda: town.outcome(postponed) == "told")
         town.stop("messages")
         self.halt(False)

@@ -136,8 +136,8 @@ class Subproject(unittest.TestCase):
         (folder / "libxxhash.pc").write_text("Name: xxhash\nDescription: old\nVersion: 0.7.3\n")
         (folder / "CMakeLists.txt").write_text(
             f'cmake_minimum_required(VERSION 3.25)\nproject(parent C)\nadd_subdirectory("{SOURCE}" kezek)\n')
-        done = subprocess.run(["cmake", "-S", folder, "-B", folder / "build"], capture_output=True, text=True,
-                              env=os.environ | {"PKG_CONFIG_PATH": str(folder)})
+        done = subprocess.run(["cmake", "-G", "Ninja", "-S", folder, "-B", folder / "build"], capture_output=True,
+                              text=True, env=os.environ | {"PKG_CONFIG_PATH": str(folder)})
         self.assertNotEqual(done.returncode, 0)
         self.assertIn("does not find: libxxhash>=0.8.", " ".join(done.stderr.split()))
 
