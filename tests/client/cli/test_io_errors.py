@@ -177,7 +177,8 @@ class Errors(Traced):
     def test_an_unreadable_file_is_not_taken_for_a_proof(self):
         data = self.save("long", 6)
         (self.place / "lines").write_text(self.execute(AUDIT, "export", "--data", data))
-        self.assert_all_reported([AUDIT, "verify", "--data", data, "--checkpoint", self.place / "lines"], r"read.*/lines")
+        self.assert_all_reported([AUDIT, "verify", "--data", data, "--checkpoint", self.place / "lines"],
+                                 r"read.*/lines")
 
     def test_an_export_and_a_report_fail_when_their_file_is_not_stored(self):
         data = self.save("long", 6)
