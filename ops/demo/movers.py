@@ -22,7 +22,7 @@ MEMBERS = ("application", "partner", "second_partner")
 DECLINED_SHARE = 0.08
 UNANSWERED_SHARE = 0.08
 # The working days that a family has for its documents in the first day's transfers. With the usual five days, no
-# transfer could lapse before the story ends. If the short period also ended referrals, the audit would list their places.
+# transfer could lapse before the story ends. If this period also ended referrals, the audit would list their places.
 DOCUMENT_DAYS = 2
 
 

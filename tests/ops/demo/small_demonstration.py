@@ -9,8 +9,8 @@ from unittest import mock
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "ops/demo"))
 
-import city
-import demonstrate
+import city  # noqa: E402
+import demonstrate  # noqa: E402
 
 
 def load_city(demonstration: demonstrate.Demonstration) -> None:
