@@ -20,7 +20,7 @@ let town: Territory | undefined;
 
 /** Shows the banner, with the clock of the page's territory. */
 export function show(territory?: Territory): void {
-  town = territory ?? town; // The calls wait for an import, so one from before the town was known may come last.
+  town = territory;
   draw();
 }
 

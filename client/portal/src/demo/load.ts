@@ -7,9 +7,12 @@ import type { Territory } from "../data/answers";
 import { useConfig } from "../data/config";
 import type * as Banner from "./banner";
 
+/** All calls wait for one promise, because separate imports can resolve in any order. */
+let banner: Promise<typeof Banner> | undefined;
+
 export function useDemoBanner(town?: Territory): void {
   const isDemo = useConfig()?.demo;
   useEffect(() => {
-    if (isDemo) import(`/${language}/demo.js`).then(({ show }: typeof Banner) => show(town), () => {});
+    if (isDemo) (banner ??= import(`/${language}/demo.js`)).then(({ show }) => show(town), () => {});
   }, [isDemo, town]);
 }
