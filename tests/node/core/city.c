@@ -70,7 +70,8 @@ uint64_t encode_message(const struct message *message, struct kz_writer *writer)
     kz_submit_begin(&submit, writer);
     kz_submit_add(&submit, &(struct kz_command){.record = message->record,
                                                 .size = (uint16_t)message->size,
-                                                .code = message->code});
+                                                .code = message->code,
+                                                .has_default_actor = message->has_default_actor});
     uint64_t tag = client.next_tag++;
     kz_message_finish(&submit, tag);
     return tag;

@@ -29,6 +29,7 @@ struct message {
     uint8_t record[KZ_RECORD_SIZE_MAX];
     size_t size;
     const uint8_t *code;
+    bool has_default_actor;
 };
 
 extern const uint8_t code[KZ_CODE_SIZE]; /* The family code of every application. */

@@ -162,6 +162,33 @@ static void staff_s_commands_may_be_carried_by_a_portal(void **state)
     assert_int_equal(send_message(&message).result, KZ_RESULT_OK);
 }
 
+static struct kz_answer send_as_default_clerk(enum kz_entry_type type)
+{
+    struct message message = message_of(KZ_CLERK, type, RIGHTLY);
+    message.has_default_actor = true;
+    return send_message(&message);
+}
+
+static void a_default_actor_is_refused_only_if_another_of_its_key_may_write(void **state)
+{
+    (void)state;
+    define_actor(50, KZ_ROLE_KINDERGARTEN, KZ_CLERK);
+    go_as(KZ_CLERK, false, leader);
+    assert_int_equal(send_as_default_clerk(KZ_APPLICATION).code, KZ_ANSWER_APPLIED);
+
+    struct kz_answer answer = send_as_default_clerk(KZ_VACANCY);
+    assert_int_equal(answer.code, KZ_ANSWER_REFUSED);
+    assert_int_equal(answer.reason, KZ_REASON_OTHER_ACTOR);
+
+    /* The ledger records an attempt that neither actor may make, or whose actor was chosen. */
+    const struct message chosen = message_of(KZ_CLERK, KZ_VACANCY, RIGHTLY);
+    const struct kz_answer attempts[] = {send_as_default_clerk(KZ_POLICY), send_message(&chosen)};
+    for (size_t i = 0; i < COUNT(attempts); i++) {
+        assert_int_equal(attempts[i].code, KZ_ANSWER_APPLIED);
+        assert_int_equal(attempts[i].result, KZ_RESULT_NOT_ALLOWED);
+    }
+}
+
 static void a_signed_command_needs_a_request_id(void **state)
 {
     (void)state;
@@ -415,6 +442,7 @@ int main(void)
         IN_CITY(a_portal_can_not_act_on_an_application_before_it_is_there),
         IN_CITY(a_portal_s_number_is_of_no_use_to_another_connection),
         IN_CITY(staff_s_commands_may_be_carried_by_a_portal),
+        IN_CITY(a_default_actor_is_refused_only_if_another_of_its_key_may_write),
         IN_CITY(a_signed_command_needs_a_request_id),
         IN_CITY(a_key_that_was_replaced_is_nobody_s),
         IN_CITY(a_key_is_nobody_s_from_the_entry_on_that_replaces_it),
