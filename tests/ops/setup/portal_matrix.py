@@ -156,9 +156,12 @@ class Town:
         if own == "outdated" and self.released == 0:  # That site does not mark its first attempt.
             return {own}
         serving = {state for state in (*others, own) if state in SERVING}
-        if any(state in SERVING and first not in may_skip for state, first in zip(others, self.row[1:])):
+        is_unwritable = serving == {"outdated"} and method == "POST"
+        has_other = any(state in SERVING and first not in may_skip for state, first in zip(others, self.row[1:]))
+        # A read that came first may have made nginx skip one of several others, whose 504 is then not the last word.
+        if has_other and not (is_unwritable and len(others) > 1):
             return serving if own == "healthy" else serving & set(others)
-        if serving == {"outdated"} and method == "POST":  # A write is better refused than left in doubt.
+        if is_unwritable:  # A write is better refused than left in doubt.
             return {"outdated", "busy"}
         return serving or {"busy"} & {own, *others}
 
