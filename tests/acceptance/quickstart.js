@@ -45,6 +45,8 @@ test("a child of the quickstart's register is imported, called and referred", as
   await pressNext(); // The confirmation.
   const [download] = await Promise.all([page.waitForEvent("download"), pressNext()]);
   const [, number, code] = readFileSync(await download.path(), "utf8").match(/Нұрлан","",(\d+),"([\d-]+)"/);
+  const clock = page.getByRole("button", { name: /^Let the (evening|next morning) come/ });
+  if ((await clock.textContent()).includes("morning")) await clock.click(); // It is night in the sandbox's town.
   await pressNext(); // The evening.
   await pressNext(); // The morning.
   await page.getByRole("button", { name: "Let the evening come" }).waitFor();
