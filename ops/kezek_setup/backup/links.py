@@ -44,14 +44,6 @@ def attach_archive(state: State, guest: Guest, secret: bytes, packed: bytes) -> 
     return client.describe_attachment(attachment)
 
 
-def settings_for_older_backup(described: ticket.Parcel) -> dict[str, str]:
-    """Returns how a backup of version 0.3 may send alerts. It would store a password on its disk, so it gets none."""
-    server = described.get("mail")
-    if not server or server["login"] or not described["email"]:
-        return {}
-    return {"email": described["email"], "mail_server": server["url"], "mail_from": server["sender"]}
-
-
 def offer(state: State, guest: Guest, pack: Callable[[], bytes]) -> None:
     """Puts the current files into a guest's mailbox. If those that it needs cannot be read, the parcel says so."""
     introductions.offer(state, guest)
@@ -63,7 +55,7 @@ def offer(state: State, guest: Guest, pack: Callable[[], bytes]) -> None:
         if guest.kind == "gateway":
             parcel |= further_gateway.describe()
         elif guest.kind == "backup":
-            parcel["alert_settings"] = settings_for_older_backup(parcel["roster"])
+            parcel["alert_settings"] = {}  # A backup of 0.6.0 requires this member.
         if "recipient" in state.recovery:
             parcel["attachment"] = attach_archive(state, guest, secret, pack())
         elif guest.kind == "backup":
@@ -151,6 +143,8 @@ def fetch_parcel(state: State) -> ticket.Parcel:
     if statements.is_outdated(parcel["written"]):  # A wrong clock would misdate and delete archives.
         raise Failure(f"the data from {state.link['address']} is dated {system.format_time(parcel['written'])}; check "
                       "both machines' clocks, and kezek-upkeep.timer on that one")
+    if "facts" not in parcel:
+        raise Failure(f"the data from {state.link['address']} is from a version older than 0.6.0; upgrade that machine")
     return parcel
 
 
@@ -164,13 +158,8 @@ def update_survivor(state: State, parcel: ticket.Parcel) -> None:
             further_gateway.apply(state, parcel)
 
 
-def send_report(state: State, parcel: ticket.Parcel, problem: str) -> None:
-    """Sends only the parts that the writer of PARCEL understands."""
-    head = statements.encode(statements.own()) if "statements" in parcel else ""
-    if "facts" not in parcel:
-        first_machine(state).report(head + problem)
-        return
-    head += facts.encode(own_facts())
+def send_report(state: State, problem: str) -> None:
+    head = statements.encode(statements.own()) + facts.encode(own_facts())
     with first_machine(state).request("PUT", "/report", head.encode() + problem.encode()[:PROBLEM_SIZE_MAX]):
         pass
 
@@ -180,15 +169,12 @@ def exchange(state: State) -> str:
     parcel = fetch_parcel(state)
     kind, problem = state.link["kind"], ""
     try:
-        statements.receive(parcel.get("statements", {}), parcel["written"])
-        if "roster" in parcel:
-            roster.store(parcel["roster"], is_backup=kind == "backup")
-        facts.receive(parcel.get("facts", {}))
+        statements.receive(parcel["statements"], parcel["written"])
+        roster.store(parcel["roster"], is_backup=kind == "backup")
+        facts.receive(parcel["facts"])
         if parcel["problem"]:
             raise Failure(f"{NOT_PROVIDED}: {parcel['problem']}")
         if kind == "backup":
-            state.alert_settings = parcel["alert_settings"]
-            state.save()
             paths.ARCHIVE_COPY.unlink(missing_ok=True)
             store.fetch(first_machine(state), parcel)
             problem = store.mirror_problem()
@@ -196,7 +182,7 @@ def exchange(state: State) -> str:
             update_survivor(state, parcel)
     except (Failure, OSError) as error:
         problem = str(error)
-    send_report(state, parcel, problem)
+    send_report(state, problem)
     if problem:
         paths.LAST_EXCHANGE.unlink(missing_ok=True)
     else:

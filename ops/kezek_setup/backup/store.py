@@ -78,7 +78,7 @@ def prune(keep_newest: bool) -> None:
 
 
 def status_problem() -> str:
-    """Returns what the mirror itself reports, without touching its disk. Version 0.3 reports nothing."""
+    """Returns what the mirror itself reports, without touching its disk."""
     if not paths.BACKUP_STATUS.exists():
         return ""
     if abs(time.time() - (written := paths.BACKUP_STATUS.lstat().st_mtime)) > STATUS_AGE_MAX_S:

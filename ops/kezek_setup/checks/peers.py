@@ -6,7 +6,6 @@ import time
 from dataclasses import dataclass
 
 from kezek_setup.backup import links
-from kezek_setup.base import network
 from kezek_setup.base.state import State
 from kezek_setup.parts import node, roster, statements, web
 from kezek_setup.transfer import mailbox
@@ -51,8 +50,6 @@ def responds(host: str, port: int) -> bool:
 
 def find(state: State) -> list[Peer]:
     listed = sorted(roster.load(state).machines, key=lambda machine: machine.duties == [roster.BACKUP])
-    if state.link and not listed:  # A first machine of version 0.3 sends no roster.
-        listed = [roster.Machine("", network.host_of(state.link["address"]), [roster.FIRST, roster.GATEWAY])]
     if state.link:
         stated, written = statements.received()
         if abs(time.time() - written) > TRUST_S:

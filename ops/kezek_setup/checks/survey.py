@@ -76,8 +76,7 @@ def reach_cluster(given: Path | None) -> tuple[cluster.Key | None, list[str], bo
 def find_restored_nodes() -> list[str]:
     with cluster.connect(cluster.Key.generate()) as stranger:
         return [row["endpoint"] for row in stranger.rows_despite_failure("endpoint", "health")
-                if (row["reason"] == "other_cluster" if "reason" in row
-                    else "belongs to cluster" in str(row["trouble"]))]
+                if row["reason"] == "other_cluster"]
 
 
 def has_node_left(state: State) -> bool:

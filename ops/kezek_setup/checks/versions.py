@@ -43,7 +43,7 @@ def check_versions(machine: Machine) -> Finding:
     if pending := versions.pending_restarts():
         reasons = "; ".join(f"{unit} needs a restart, because {reason}" for unit, reason in pending.items())
         problems.append(Problem(here("a restart is pending"), reasons, [COMMAND], CHORE_GRACE_S))
-    # Only the first machine has the latest reports. One without a version comes from version 0.3 or earlier.
+    # Only the first machine has the latest reports.
     running = {found.get(name, found.get("version")) for found in by_name.values() if found
                for name in ("version", "node")}
     if len(running) > 1 and machine.others and not machine.state.link:

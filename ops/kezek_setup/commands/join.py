@@ -27,7 +27,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
                         help="For a node: address at which other machines reach this one (default: detected).")
     parser.add_argument("--no-portal", action="store_true", help="For a node: do not serve the portal from here.")
     parser.add_argument("--standby", action="store_true",
-                        help="Part of a standby's line, so that an older version refuses it instead of adding a voter.")
+                        help="Part of a standby's line. With it, any other invitation is refused.")
 
 
 def install_key(state: State, path: Path, parcel: ticket.Parcel, owner: str | None = None) -> None:
@@ -72,20 +72,16 @@ def prepare_node(state: State, operator: cluster.Cluster, parcel: ticket.Parcel,
         return int(files.read_options(paths.NODE_CONFIG)["id"])
     address = network.own_address(given_address or parcel["local_address"])
     recent, latest = history.History(cluster_id), operator.latest_index()
-    recent.read(*operator.command, "watch", "--from", str(parcel.get("index", 1)), "--to", str(latest))
+    recent.read(*operator.command, "watch", "--from", str(parcel["index"]), "--to", str(latest))
     node_id: int = max(parcel["node_id"], recent.highest_node_id + 1)
-    if node_id != parcel["node_id"] and "index" not in parcel:
-        raise Failure(f"the ID {parcel['node_id']} can no longer be used, and the first machine's version accepts no "
-                      "other for this invitation. Get a new one there with `sudo kezek-setup invite node`")
     discard_attempt(state, members, cluster_id)
     node.require_room(state)
     node.configure(state, node_id, cluster_id, address, is_joining=True,
-                   tuning=confinement.node_options(parcel.get("confines_reads", False)))
+                   tuning=confinement.node_options(parcel["confines_reads"]))
     return node_id
 
 
 def join_as_node(state: State, parcel: ticket.Parcel, arguments: argparse.Namespace) -> str:
-    is_standby = parcel.get("is_standby", False)
     with cluster.connect(cluster.Key(bytes.fromhex(parcel["operator_key"])), parcel["cluster_file"]) as operator:
         if not operator.responding_nodes():
             raise Failure(f"no node of the town responds. {node.FIREWALL_ADVICE}. Correct the cause, and run this "
@@ -94,7 +90,7 @@ def join_as_node(state: State, parcel: ticket.Parcel, arguments: argparse.Namesp
             node_id = prepare_node(state, operator, parcel, arguments.address)
             say(f"Starting node {node_id}, and copying the ledger")
             try:
-                node.join(operator, parcel["replaces"], is_standby)
+                node.join(operator, parcel["replaces"], parcel["is_standby"])
                 break
             except Failure:
                 rivals = [row for row in operator.rows("member", "list") if row["id"] >= node_id]

@@ -192,8 +192,8 @@ def conclude(state: State, administrator: cluster.Cluster, backup: Secrets, site
     if is_new_cluster and any(guest.kind == "gateway" for guest in state.guests):
         say("Each further portal needs a new invitation: sudo kezek-setup invite gateway")
     if is_new_cluster or not has_linked_backup:
-        say("\nThe other machines follow this one by themselves, unless they run version 0.3 or older. Such a gateway\n"
-            "needs a new invitation, and such a backup the line below." if "claim" in state.unfinished else
+        say("\nThe other machines follow this one by themselves. If the backup does not, it needs the line below."
+            if "claim" in state.unfinished else
             "\nThe town has no backup until a backup machine, the old one or another, joins this machine.")
         invite.print_invitation("backup", invite.invite_machine(state, administrator, "backup", address))
     first_machine.advise_on_recovery_file(state, backup)

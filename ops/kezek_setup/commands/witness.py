@@ -171,8 +171,7 @@ def refuse_other_identity(identity: Identity, origin: str, key: cluster.Key | No
 def consequences_of_adding(witness: Witness) -> list[str]:
     lines = [f"Families will see {witness.name} among the witnesses. {GATEWAY_RESTARTS}"]
     if witness.interval_s:
-        lines.append(f"A new proof can take {witness.interval_s} s to show any witness's cosignature. Gateways of "
-                     "release 0.2 do not submit to a witness that has an interval.")
+        lines.append(f"A new proof can take {witness.interval_s} s to show any witness's cosignature.")
     return lines
 
 

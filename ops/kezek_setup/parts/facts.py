@@ -2,8 +2,7 @@
 """Facts, which are short named strings that a machine publishes to its town, such as its version.
 
 They follow the statement in a machine's report, as a second JSON object. The first machine puts the latest facts of all
-machines into each parcel. A machine sends its facts only in reply to such a parcel, because version 0.3 would take them
-for a problem.
+machines into each parcel.
 """
 import json
 import re

@@ -14,11 +14,9 @@ POPULATION_PROGRAM = paths.CONFIG / "population-program"
 
 
 def describe_log(identity: log_identity.Identity) -> Parcel:
-    """An older gateway reads only "options". It cannot keep to an interval, so it gets no witness that has one."""
-    complete = dataclasses.replace(identity, key_path=paths.LOG_KEY)
-    unlimited = tuple(witness for witness in identity.witnesses if not witness.interval_s)
-    return {"options": dataclasses.replace(complete, witnesses=unlimited).options,
-            "options_with_intervals": complete.options, "key": identity.read_key().pem.decode()}
+    """A gateway of 0.6.0 requires both members, and one that follows a first machine of 0.6.0 needs the second."""
+    options = dataclasses.replace(identity, key_path=paths.LOG_KEY).options
+    return {"options": options, "options_with_intervals": options, "key": identity.read_key().pem.decode()}
 
 
 def describe() -> Parcel:
@@ -27,7 +25,6 @@ def describe() -> Parcel:
     if not site.proxy and (site.certificate is None or site.key is None):
         raise Failure(f"{paths.NGINX_SITE} names no certificate, which a further gateway needs too. Finish this "
                       f"machine's set-up, or add the gateway by hand: {paths.MANUAL}/install.md")
-    # An older gateway would refuse these options, so they travel in members that only a newer one reads.
     population = {name: value for name, value in options.items() if name.startswith("population-")}
     program = Path(population["population-program"]).read_bytes() if "population-program" in population else b""
     identity = log_identity.configured()
@@ -53,7 +50,7 @@ def require_room(state: State, parcel: Parcel) -> None:
 
 def install_population_program(state: State, parcel: Parcel) -> dict[str, str | None]:
     """Installs the population register's program, if the parcel has one, and returns its options."""
-    population = parcel.get("population")
+    population = parcel["population"]
     if not population:
         return {}
     state.write_configuration(POPULATION_PROGRAM, bytes.fromhex(population["program"]), 0o750, f"root:{portal.GATEWAY}")
@@ -69,12 +66,12 @@ def apply(state: State, parcel: Parcel, is_joining: bool = False) -> None:
     files.write(paths.PSEUDONYM_KEYS, parcel["pseudonym_keys"].encode(), owner=portal.PSEUDONYMS)
     if parcel["contacts"]:
         state.write_configuration(CONTACTS, bytes.fromhex(parcel["contacts"]))
-    proxy = parcel.get("outbound_proxy")
+    proxy = parcel["outbound_proxy"]
     configuration = files.change_options(parcel["configuration"],
                                          {**install_population_program(state, parcel), "outbound-proxy": proxy})
-    if log := parcel.get("log"):
+    if log := parcel["log"]:
         state.write_configuration(paths.LOG_KEY, log["key"].encode(), 0o600, portal.GATEWAY)
-        configuration += log.get("options_with_intervals", log["options"])
+        configuration += log["options_with_intervals"]
     mode, owner = (0o640, f"root:{portal.GATEWAY}") if proxy and "@" in proxy else (0o644, None)
     state.write_configuration(paths.GATEWAY_CONFIG, configuration.encode(), mode, owner)
     with state.applying(CONTACTS) as has_new_contacts:
@@ -85,7 +82,7 @@ def apply(state: State, parcel: Parcel, is_joining: bool = False) -> None:
 
     site = (web.Site(parcel["domain"], proxy=parcel["proxy"]) if parcel["proxy"] else
             web.install_certificate_copy(state, parcel["domain"], parcel["certificate"], parcel["certificate_key"]))
-    site = dataclasses.replace(site, former_domains=tuple(parcel.get("former_domains", ())))
+    site = dataclasses.replace(site, former_domains=tuple(parcel["former_domains"]))
     if is_joining:
         web.publish(state, site)
     else:

@@ -103,15 +103,14 @@ def store(described: dict[str, Any], is_backup: bool) -> None:
 
 def load(state: State) -> Roster:
     """Returns what this machine knows, without using the network. It has no machines before the first exchange."""
-    settings = state.alert_settings
+    email = state.alert_settings.get("email", "")
     if is_first(state):
-        town = Roster(list_machines(state), settings.get("email", ""))
+        town = Roster(list_machines(state), email)
         with contextlib.suppress(Failure, OSError):
             town.mail_server = mail.MailServer.of_notifier()
         return town
-    if not (stored := read_stored()):  # A first machine of version 0.3 gives its backup only these settings.
-        return Roster([], settings.get("email", ""), mail.MailServer(settings["mail_server"], settings["mail_from"])
-                      if "mail_server" in settings else None)
+    if not (stored := read_stored()):
+        return Roster([], email)
     server = stored["mail"]
     return Roster([Machine(one["machine_id"], one["address"], one["duties"], one["node_id"])
                    for one in stored["machines"]], stored["email"],

@@ -40,7 +40,7 @@ def encode(statement: Statement) -> str:
 
 
 def split(report: str) -> tuple[Statement | None, str]:
-    """Returns a report's statement, which version 0.3 does not send, and the rest of the report."""
+    """Returns a report's statement, or None if it is malformed, and the rest of the report."""
     with contextlib.suppress(ValueError, RecursionError):
         found, end = json.JSONDecoder().raw_decode(report)
         if isinstance(found, dict) and all(isinstance(text, str) and (subject + text).isprintable()

@@ -135,7 +135,7 @@ class Town:
     def __init__(self, stack: contextlib.ExitStack, states: tuple[str, ...], released: int | None) -> None:
         with PORTS:
             [self.port] = cluster.free_ports(1)
-        hosts, self.row, self.released = HOSTS[:len(states)], states, released
+        hosts, self.row = HOSTS[:len(states)], states
         self.gateways = [Gateway(host, stack) for host in hosts]
         for number, (host, gateway, state) in enumerate(zip(hosts, self.gateways, states)):
             gateway.become(AWAY.get(state, state))
@@ -152,8 +152,6 @@ class Town:
         # nginx may still skip a gateway that has hung, or one of several others that has refused a request.
         may_skip = {"resumed", "restarted"} if len(others) > 1 else {"resumed"}
         if own == "stalled" or (own == "healthy" and self.row[0] != "resumed"):
-            return {own}
-        if own == "outdated" and self.released == 0:  # That site does not mark its first attempt.
             return {own}
         serving = {state for state in (*others, own) if state in SERVING}
         is_unwritable = serving == {"outdated"} and method == "POST"
@@ -231,7 +229,7 @@ def run_row(states: tuple[str, ...], released: int | None = None) -> str:
 def rows() -> list[tuple[tuple[str, ...], int | None]]:
     pairs = list(itertools.product(STATES, repeat=2))
     triples = [(own, *others) for own in STATES for others in itertools.combinations_with_replacement(STATES, 2)]
-    # A released site keeps its faults, but must still pass requests on and serve those of an upgraded one.
+    # The last release's site must pass requests on and serve those of an upgraded one.
     return [*((states, None) for states in pairs + triples), *((states, 1) for states in pairs),
             *(((own, "healthy"), 0) for own in STATES)]
 

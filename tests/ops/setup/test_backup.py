@@ -167,6 +167,11 @@ class Retention(sandbox.Sandbox):
             self.patch(links, "first_machine", lambda state: mock.Mock(fetch_parcel=lambda: parcel))
             self.assertRaisesRegex(Failure, "clocks", links.exchange, State(link={"address": "first:7005"}))
 
+    def test_a_first_machine_that_is_too_old_is_named(self):
+        parcel = {"written": time.time(), "problem": "", "alert_settings": {}}
+        self.patch(links, "first_machine", lambda state: mock.Mock(fetch_parcel=lambda: parcel))
+        self.assertRaisesRegex(Failure, "older than 0.6.0", links.exchange, State(link={"address": "first:7005"}))
+
 
 class Rehearsals(sandbox.Sandbox):
     def status(self, reported):
@@ -209,14 +214,6 @@ class Rehearsals(sandbox.Sandbox):
 
 
 class MailSettings(sandbox.Sandbox):
-    def test_a_backup_of_version_0_3_gets_no_password(self):
-        state = State(alert_settings={"email": "a@a.kz"})
-        self.create(paths.NOTIFIER_CONFIG, "mail-server = smtp://mail.kz\nmail-from = k@a.kz\n")
-        self.assertEqual(links.settings_for_older_backup(roster.describe(state))["mail_server"], "smtp://mail.kz")
-        self.create(paths.NOTIFIER_CONFIG, f"mail-server = smtp://mail.kz\nmail-login = {paths.MAIL_LOGIN}\n")
-        self.create(paths.MAIL_LOGIN, "name:password")
-        self.assertEqual(links.settings_for_older_backup(roster.describe(state)), {})
-
     def test_the_mail_login_may_follow_blank_lines_as_for_the_notifier(self):
         self.create(paths.NOTIFIER_CONFIG, f"mail-server = smtp://mail.kz\nmail-login = {paths.MAIL_LOGIN}\n")
         self.create(paths.MAIL_LOGIN, "\ufeff \r\n\r\nname:pass word \r\n")

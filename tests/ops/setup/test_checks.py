@@ -206,21 +206,17 @@ class Town(sandbox.Sandbox):
     def test_only_a_quorum_can_say_that_the_node_has_left(self):
         self.create(paths.NODE_CONFIG, "id = 1\nclient = m1:7001\n")
         self.patch(cluster, "connect", mock.MagicMock())
-        other = {"endpoint": "m2:7001", "node": 2}
-        for rows, warning, has_left in (([other], b"", True), ([other], b"it may be outdated", False), ([], b"", False),
-                                        ([other | {"confirmed": False}], b"reworded", False),
-                                        ([other | {"confirmed": True}], b"", True),
-                                        ([other, {"endpoint": "m1:7001", "node": None}], b"", False),
-                                        ([other, {"endpoint": "moved:7001", "node": 1}], b"", False)):
-            self.patch(system, "attempt", mock.Mock(return_value=mock.Mock(stdout=json.dumps(rows), stderr=warning)))
+        other = {"endpoint": "m2:7001", "node": 2, "confirmed": True}
+        for rows, has_left in (([other], True), ([other | {"confirmed": False}], False), ([], False),
+                               ([other, other | {"endpoint": "m1:7001", "node": None}], False),
+                               ([other, other | {"endpoint": "moved:7001", "node": 1}], False)):
+            self.patch(system, "attempt", mock.Mock(return_value=mock.Mock(stdout=json.dumps(rows))))
             self.assertEqual(survey.has_node_left(State(cluster_ids=["a"])), has_left, rows)
 
-    def test_a_node_of_another_cluster_is_recognized_by_its_reason_or_an_older_sentence(self):
+    def test_a_node_of_another_cluster_is_recognized_by_its_reason(self):
         self.patch(cluster, "connect", lambda _: contextlib.nullcontext(cluster.Cluster([])))
         for row, is_restored in (({"reason": "other_cluster", "trouble": "reworded"}, True),
-                                 ({"reason": None, "trouble": "halted: node 1 belongs to cluster 01"}, False),
-                                 ({"trouble": "m1:7001: the node belongs to cluster 01, but cluster 02"}, True),
-                                 ({"trouble": None}, False)):
+                                 ({"reason": None, "trouble": "halted: node 1 belongs to cluster 01"}, False)):
             printed = json.dumps([row | {"endpoint": "m1:7001"}])
             self.patch(system, "attempt", mock.Mock(return_value=mock.Mock(stdout=printed)))
             self.assertEqual(survey.find_restored_nodes(), ["m1:7001"] * is_restored, row)

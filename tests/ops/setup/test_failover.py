@@ -19,7 +19,7 @@ sys.path.append(str(sandbox.OPS.parent / "tests/cluster"))
 import cluster  # noqa: E402
 
 FIRST, SECOND, VISITOR = "127.0.0.2", "127.0.0.3", "127.0.0.9"
-RELEASED_SITE = sandbox.OPS.parent / "tests/ops/setup/released_site.conf"  # FIRST's site, as 57999c4 wrote it.
+RELEASED_SITE = sandbox.OPS.parent / "tests/ops/setup/released_site.conf"  # FIRST's site, as 0.6.0 wrote it.
 FAMILY_PATHS = ("/kk/", "/api/v1/applications", "/api/v1/applications/7/claim", "/api/v1/events")
 FIRST_MACHINE_PATHS = [f"/api/v1/{path}" for path in (
     "applications/7/decisions",

@@ -18,7 +18,7 @@ class Program(sandbox.Sandbox):
     def test_the_backup_has_a_program_from_any_directory(self):
         self.assertIn(self.program, archive.configuration_paths())
 
-    def test_a_further_gateway_gets_the_program_and_an_older_one_no_unknown_option(self):
+    def test_a_further_gateway_gets_the_program(self):
         copy = self.patch(further_gateway, "POPULATION_PROGRAM", paths.CONFIG / "population-program")
         self.patch(web.Site, "installed", lambda: web.Site("a.kz", proxy="10.0.0.9/32"))
         self.patch(web, "refresh", lambda state, site: None)
@@ -33,7 +33,7 @@ class Program(sandbox.Sandbox):
         self.assertEqual((options["population-program"], options["population-parent"]), (str(copy), "yes"))
         self.assertEqual((copy.read_text(), copy.stat().st_mode & 0o777), ("#!/bin/sh\n", 0o750))
 
-        del parcel["population"]
+        parcel["population"] = None
         further_gateway.apply(State.load(), parcel)
         self.assertNotIn("population", paths.GATEWAY_CONFIG.read_text())
 

@@ -57,11 +57,6 @@ class ClusterFile(Town):
         self.assertEqual({period["cluster"] for period in json.loads(paths.CLUSTER_FILE.read_text())["cluster nodes"]},
                          {real.CLUSTER_ID, node.cluster_id})
 
-    def test_a_kezek_that_lacks_the_option_is_asked_without_it(self):
-        older = cluster.Cluster([])
-        older.command = ["sh", "-c", '[ "$*" = "cluster describe" ] || exit 2; echo file', "kezek"]
-        self.assertEqual(older.describe(), "file\n")
-
 
 class Claims(Town):
     def wins(self, key, abandoned=None):
@@ -168,8 +163,10 @@ class ArchiveCopy(sandbox.Sandbox):
             self.assertRaisesRegex(Failure, message, take_over.run, arguments)
 
     def test_the_archive_and_the_gateways_files_do_not_block_each_other(self):
+        self.patch(links, "send_report", mock.Mock())
         self.patch(links, "first_machine", mock.Mock())
-        self.patch(links, "fetch_parcel", lambda state: {"attachment": {}, "problem": "", "written": time.time()})
+        self.patch(links, "fetch_parcel", lambda state: {"attachment": {}, "problem": "", "written": time.time(),
+                                                         "statements": {}, "roster": {}, "facts": {}})
         steps = [self.patch(module, name, mock.Mock(side_effect=Failure("failed")))
                  for module, name in ((links.store, "fetch_archive"), (links.further_gateway, "apply"))]
         self.assertEqual(links.exchange(State(link={"kind": "gateway"})), "failed")

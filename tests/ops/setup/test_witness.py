@@ -322,7 +322,7 @@ class Copies(Town):
             if message == "missing":
                 paths.LOG_KEY.symlink_to(self.create(self.root / "root's key", self.key))
 
-    def test_a_further_gateway_follows_the_identity_and_an_older_one_gets_no_unknown_option(self) -> None:
+    def test_a_further_gateway_follows_the_identity(self) -> None:
         parcels = [further_gateway.describe()]
         self.type("add", TWO)
         parcels += [further_gateway.describe()] * 2
@@ -344,7 +344,6 @@ class Copies(Town):
         self.assertEqual(paths.GATEWAY_CONFIG.stat().st_mode & 0o777, 0o640)
         self.patch(web.Site, "installed", lambda: web.Site("b.kz", proxy="10.0.0.9/32", former_domains=("a.kz",)))
         parcel = json.loads(json.dumps(further_gateway.describe()))
-        self.assertNotRegex(parcel["configuration"] + parcel["log"]["options"], "outbound-proxy|two.kz")
         self.move_to_new_machine()
         refresh = self.patch(web, "refresh", mock.Mock())
         owner_ids = self.patch(files, "owner_ids", mock.Mock(return_value=(-1, -1)))
@@ -354,10 +353,6 @@ class Copies(Town):
         self.assertEqual(paths.GATEWAY_CONFIG.stat().st_mode & 0o777, 0o640)
         owner_ids.assert_any_call("root:kezek-gateway")
         self.assertEqual(refresh.call_args.args[1], web.Site.installed())
-
-        del parcel["outbound_proxy"], parcel["former_domains"], parcel["log"]["options_with_intervals"]
-        further_gateway.apply(State.load(), parcel)  # An older first machine sends this.
-        self.assertEqual(len(self.running["witnesses"]), 1)
 
 
 class Alerts(Town):
