@@ -20,15 +20,11 @@ import urllib.parse
 # Only these folders and the files next to them are sources. Others are build output or a developer's own.
 SOURCE_FOLDERS = ("statemachine", "log", "node", "client", "tests", "ops", "docs", ".ci")
 GENERATED_FOLDERS = {"node_modules", "dist", "__pycache__", ".mypy_cache", ".hypothesis", ".cache"}
-# The checker's own test names missing files on purpose. The package's links are checked by
-# tests/ops/test_installed_docs.py.
-UNCHECKED = {"tests/docs/test_check_links.py", "ops/debian/kezek.links", "compile_commands.json"}
+# The checker's own test names missing files on purpose.
+UNCHECKED = {"tests/docs/test_check_links.py", "compile_commands.json"}
 
-# The package installs the manual here, with links for the names that released programs and configurations use.
+# The package installs the manual here.
 INSTALLED = "usr/share/doc/kezek/"
-PACKAGE_LINKS = "ops/debian/kezek.links"
-# Messages to operators may name these links without their directory.
-OPERATOR_LINKS = {name + ".md" for name in ("FAILURES", "PLANNING", "ALARMS")}
 
 FENCE = re.compile(r"^ *(```+|~~~+).*?^ *\1 *$", re.MULTILINE | re.DOTALL)
 CODE = re.compile(r"(`+)((?:(?!\n\n).)+?)\1", re.DOTALL)
@@ -79,8 +75,6 @@ class Checker:
         self.root = root
         self.texts = read_sources(root)
         self.anchors = {path: anchors_of(text) for path, text in self.texts.items() if path.endswith(".md")}
-        links = (root / PACKAGE_LINKS).read_text()
-        self.installed_links = set(re.findall(r"^[^#\s]+ +(\S+)$", links, re.MULTILINE))
         self.problems: list[str] = []
 
     def report(self, path: str, match: re.Match[str], problem: str) -> None:
@@ -123,11 +117,7 @@ class Checker:
     def check_mentions(self, path: str, text: str) -> None:
         for match in DOCUMENT.finditer(URL.sub(blank, text)):
             name, anchor = match.groups()
-            _, installed, rest = name.rpartition(INSTALLED)
-            may_be_link = installed or (name in OPERATOR_LINKS and path not in self.anchors)
-            if may_be_link and INSTALLED + rest in self.installed_links:
-                continue
-            documents = self.find_documents(path, rest)
+            documents = self.find_documents(path, name.rpartition(INSTALLED)[2])
             if not documents:
                 self.report(path, match, f"no such document: {name}")
             elif anchor and not any(anchor in self.anchors[document] for document in documents):

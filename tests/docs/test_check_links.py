@@ -10,7 +10,6 @@ import check_links
 TREE = {
     "docs/guide.md": "# Guide\n\n## The `x_y` option, again\n\n## Twice\n\n## Twice\n\n```sh\n# A comment\n```\n",
     "log/log.c": "",
-    "ops/debian/kezek.links": "usr/share/doc/kezek/docs/guide.md usr/share/doc/kezek/PLANNING.md\n",
     "tests/cluster/kill.py": "",
 }
 
@@ -45,9 +44,9 @@ class Links(unittest.TestCase):
             with self.subTest(text):
                 self.assertEqual(problems("docs/page.md", "\n" + text), [f"docs/page.md:2: {problem}"])
 
-    def test_sources_may_name_documents_and_compatibility_links(self):
-        for text in ("docs/guide.md#twice", "guide.md", "${ROOT}/docs/guide.md", "docs/*.md", "-X.md", "PLANNING.md",
-                     "file:/usr/share/doc/kezek/PLANNING.md", "/usr/share/doc/kezek/docs/guide.md"):
+    def test_sources_may_name_documents(self):
+        for text in ("docs/guide.md#twice", "guide.md", "${ROOT}/docs/guide.md", "docs/*.md", "-X.md",
+                     "/usr/share/doc/kezek/docs/guide.md"):
             with self.subTest(text):
                 self.assertEqual(problems("log/a.c", text), [])
 

@@ -28,9 +28,6 @@ class InstalledDocs(unittest.TestCase):
         self.assertEqual([(page.name, target) for page, target in links if not (page.parent / target).exists()], [])
 
     def test_the_package_names_only_installed_pages(self):
-        links = (ROOT / "ops/debian/kezek.links").read_text()
-        for target, name in re.findall(r"^(\S+\.md) (\S+)$", links, re.MULTILINE):
-            (self.root / name).symlink_to(self.root / target)
         folders = (ROOT / "ops" / name for name in ("debian", "nginx", "prometheus", "systemd"))
         paths = {path for folder in folders for file in folder.rglob("*") if file.is_file()
                  for path in re.findall(r"usr/share/doc/kezek/docs/\S+\.md", file.read_text())}
