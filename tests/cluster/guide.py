@@ -91,6 +91,7 @@ def upgrade_and_downgrade(operator: Operator, package: pathlib.Path) -> None:
     operator.follow("Upgrade a cluster")
     operator.values["kezek_OLD.deb"] = f"old/{package.name}"
     operator.follow("Downgrade")
+    operator.follow("Upgrade with a full stop")
 
 
 def refuse_an_unsafe_restart(operator: Operator) -> None:
