@@ -1,9 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The newest version of the rules that this build supports. The function has its own file so that
- * tests can link a replacement, which simulates a build of another version. */
+/* The versions of the rules that this build supports, and that it requires of its peers. The
+ * functions have their own file so that tests can link replacements, which simulate other builds.
+ */
 #include "statemachine/rules/machine.h"
 
 uint32_t kz_rules_known(void)
 {
     return 8;
+}
+
+uint32_t kz_rules_peer_min(void)
+{
+    return KZ_RULES_WITH_FOLLOWING;
 }

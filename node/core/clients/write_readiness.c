@@ -5,6 +5,7 @@
  * consequences. */
 #include "node/core/clients/write_readiness.h"
 
+#include "client/common/protocol/oldest_release.h"
 #include "node/core/diagnostics.h"
 #include "node/core/ledger/storage_requests.h"
 #include "node/core/limits.h"
@@ -105,6 +106,24 @@ static void append_nodes(struct kz_health *out, const uint64_t *nodes, unsigned 
     }
 }
 
+/* Names the peers that this node refuses because they are too old, in the order of their ids. */
+static void append_old_peers(const struct kz_core *core, struct kz_health *out)
+{
+    uint64_t old[KZ_PEERS_MAX];
+    unsigned count = 0;
+    for (uint32_t i = 0; i < core->peer_count; i++) {
+        if (!kz_peers_is_too_old(core, &core->peers[i])) continue;
+        unsigned slot = count++;
+        for (; slot > 0 && old[slot - 1] > core->peers[i].id; slot--)
+            old[slot] = old[slot - 1];
+        old[slot] = core->peers[i].id;
+    }
+    if (count == 0) return;
+    append_text(out, "; ");
+    append_nodes(out, old, count);
+    append_text(out, " %s " KZ_TOO_OLD_TEXT "; " KZ_FULL_STOP_HINT, count == 1 ? "is" : "are");
+}
+
 static void append_leaderless_since(const struct kz_core *core, struct kz_health *out)
 {
     uint64_t passed_ms = core->led_ms == 0 ? 0 : core->now_ms - core->led_ms;
@@ -127,6 +146,7 @@ static void describe_leaderless(struct kz_core *core, struct kz_health *out)
     uint64_t stalled[KZ_MEMBERS_MAX];
     unsigned count = 0;
     unsigned stalled_count = 0;
+    unsigned old_count = 0;
     char elsewhere[KZ_ELSEWHERE_SIZE];
     kz_members_address_mismatch(core, elsewhere);
     append_leaderless_since(core, out);
@@ -137,13 +157,19 @@ static void describe_leaderless(struct kz_core *core, struct kz_health *out)
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
         if (member->role != KZ_VOTER) continue;
-        if (!kz_peers_is_alive(core, member->id))
+        if (kz_peers_is_too_old(core, kz_peers_find(core, member->id)))
+            old_count++;
+        else if (!kz_peers_is_alive(core, member->id))
             silent[count++] = member->id;
         else if (kz_peers_state(core, member->id)->disk_stalled)
             stalled[stalled_count++] = member->id;
     }
-    if (voters - count - stalled_count > voters / 2) {
+    if (voters - count - stalled_count - old_count > voters / 2) {
         append_text(out, "an election is in progress");
+        return;
+    }
+    if (count + stalled_count == 0) { /* append_old_peers() gives the details. */
+        append_text(out, "too few voting nodes can work with this one");
         return;
     }
     if (stalled_count > 0) {
@@ -287,6 +313,7 @@ void kz_core_health(struct kz_core *core, struct kz_health *out_health)
             describe_lag(core, &health);
         }
     }
+    append_old_peers(core, &health);
     if (!core->own.disk_stalled && !core->own.disk_full) append_if_stuck(core, &health);
     if (damaged > 0) {
         append_text(&health,

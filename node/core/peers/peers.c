@@ -114,6 +114,11 @@ bool kz_peers_are_muted(const struct kz_core *core)
     return core->own.disk_stalled && !kz_core_is_vote_durable(core);
 }
 
+bool kz_peers_is_too_old(const struct kz_core *core, const struct kz_peer *peer)
+{
+    return peer != NULL && core->now_ms < peer->too_old_until_ms;
+}
+
 bool kz_peers_is_connected(struct kz_core *core, uint64_t id)
 {
     if (id == core->options.id) return true;
@@ -132,7 +137,7 @@ bool kz_peers_send(struct kz_core *core, uint64_t id, const uint8_t *frame, size
 {
     const struct kz_peer *peer = kz_peers_find(core, id);
     if (peer == NULL || peer->dialed == NULL || !peer->dialed->has_hello) return false;
-    if (kz_peers_are_muted(core)) return false;
+    if (kz_peers_are_muted(core) || kz_peers_is_too_old(core, peer)) return false;
 
     struct kz_writer writer = kz_links_writer(peer->dialed, size);
     kz_write_bytes(&writer, frame, size);

@@ -35,6 +35,9 @@ struct kz_peer {
     bool has_other_key;
     /* True if the peer reports that this node's data directory was rolled back. */
     bool reports_rollback;
+    /* The time until which the peer counts as too old, because its last hello was refused for that
+     * reason. It is 0 after an accepted hello. */
+    uint64_t too_old_until_ms;
     /* The addresses at which the peer listens for other nodes and for clients, as reported in its
      * hello. */
     struct kz_text peer;
@@ -90,6 +93,9 @@ const struct kz_peer_state *kz_peers_state(struct kz_core *core, uint64_t id);
 /* Returns true while the write of the vote is stalled. Messages to peers would pile up behind it,
  * so they are dropped. */
 bool kz_peers_are_muted(const struct kz_core *core);
+/* Returns true if PEER, which may be NULL, was recently refused as too old. Messages to it are then
+ * dropped. It would otherwise follow a leader that never responds, and blame its link or clock. */
+bool kz_peers_is_too_old(const struct kz_core *core, const struct kz_peer *peer);
 /* Returns true if the links to and from node ID are both open, or if ID is this node. A hung node
  * keeps its links, so use kz_peers_is_alive() before relying on a node. */
 bool kz_peers_is_connected(struct kz_core *core, uint64_t id);

@@ -239,6 +239,55 @@ static void the_program_is_told_why_a_node_that_is_back_refuses(void **state)
     scripted_finish(&script);
 }
 
+/* Accepts the connection to ADDRESS as a leader that has the protocol VERSION. */
+static void welcome_with_version(const char *address, uint32_t version)
+{
+    uint8_t bytes[256];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+
+    scripted_connect(&script, address);
+    kz_welcome_encode(&writer, 0, &(struct kz_welcome){.node = 1, .leader = 1});
+    uint8_t *field = bytes + KZ_FRAME_HEADER_SIZE + KZ_ID_SIZE + 8 + 8 + 1;
+    assert_int_equal(kz_get_u32(field), KZ_PROTOCOL_VERSION);
+    kz_put_u32(field, version);
+    kz_frame_seal(bytes, KZ_MESSAGE_WELCOME, 0, kz_writer_size(&writer) - KZ_FRAME_HEADER_SIZE);
+    scripted_say(&script, &writer);
+}
+
+/* Release 0.6.0 has version 7. */
+static void the_program_is_told_that_a_node_is_too_old(void **state)
+{
+    const struct kezek_options options = {sizeof options, .endpoints = A, .on_state = on_state,
+                                          .data = &told};
+    struct kezek_outcome outcome;
+    (void)state;
+    memset(&told, 0, sizeof told);
+    scripted_init_options(&script, &options);
+    scripted_refuse(&script, A);
+    scripted_pass(&script, 1000);
+    welcome_with_version(A, 6);
+    scripted_expect_close(&script);
+    assert_non_null(strstr(told.text, "a:1: the node is older than Kezek 0.6.0; upgrade"));
+    scripted_finish(&script);
+
+    scripted_init_options(&script, &options);
+    assert_int_equal(submit(100, &outcome), KEZEK_OK);
+    welcome_with_version(A, 6);
+    scripted_expect_close(&script);
+    scripted_pass(&script, 1000);
+    assert_int_equal(outcome.code, KEZEK_PROTOCOL);
+    assert_non_null(strstr(outcome.text, "full stop"));
+    scripted_finish(&script);
+
+    for (uint32_t version = 7; version <= KZ_PROTOCOL_VERSION + 1; version++) {
+        scripted_init_options(&script, &options);
+        told.ready = false;
+        welcome_with_version(A, version);
+        assert_true(told.ready);
+        scripted_finish(&script);
+    }
+}
+
 static void the_program_is_told_who_it_is(void **state)
 {
     const struct kezek_options options = {sizeof options, .endpoints = A, .on_state = on_state,
@@ -276,6 +325,7 @@ int main(void)
         cmocka_unit_test(every_refusal_has_a_text),
         cmocka_unit_test(the_program_is_told_when_a_node_is_reached_and_lost),
         cmocka_unit_test(the_program_is_told_why_a_node_that_is_back_refuses),
+        cmocka_unit_test(the_program_is_told_that_a_node_is_too_old),
         cmocka_unit_test(the_program_is_told_who_it_is),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

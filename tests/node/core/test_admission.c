@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which peers a node admits. The test plays the peers of node 1, and sends it hellos that differ
  * from a genuine one in one respect. The rules are listed at the top of peer_admission.c. */
+#include "node/core/limits.h"
 #include "tests/node/core/visitors.h"
 #include "tests/statemachine/base/testing.h"
 
@@ -117,6 +118,100 @@ static void a_connection_must_begin_with_a_valid_hello(void **state)
     assert_int_equal(send_frame(&writer), ADMITTED);
     visitor.hello.state.rules = 0;
     assert_int_equal(verdict_on(visitor), KZ_REFUSED_MALFORMED);
+}
+
+/* Connects VISITOR, and sends its hello with the peer protocol VERSION. */
+static int verdict_on_version(struct visitor visitor, uint32_t version)
+{
+    uint8_t bytes[KZ_PEER_HELLO_SIZE_MAX];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    kz_peer_hello_encode(&writer, &visitor.hello);
+    uint8_t *field = writer.next - 9; /* An empty membership and the disk's state follow. */
+    assert_int_equal(kz_get_u32(field), KZ_PEER_VERSION);
+    kz_put_u32(field, version);
+    kz_frame_seal(bytes, KZ_PEER_HELLO, 0, kz_writer_size(&writer) - KZ_FRAME_HEADER_SIZE);
+    open_wire(KZ_EVENT_PEER_ACCEPTED, &visitor);
+    return send_frame(&writer);
+}
+
+static struct visitor with_rules(struct visitor visitor, uint8_t rules)
+{
+    visitor.hello.state.rules = rules;
+    return visitor;
+}
+
+/* Release 0.6.0 has the peer protocol 4 and the rules 8. */
+static void a_peer_needs_the_protocol_and_the_rules_of_the_oldest_supported_release(void **state)
+{
+    struct visitor rolled_back = with_rules(genuine(2), 7);
+    (void)state;
+
+    assert_int_equal(verdict_on_version(genuine(2), 3), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on_version(genuine(2), 4), ADMITTED);
+    assert_int_equal(verdict_on_version(genuine(2), KZ_PEER_VERSION + 1), ADMITTED);
+    assert_int_equal(verdict_on(with_rules(genuine(2), 7)), KZ_REFUSED_MISMATCH);
+    assert_int_equal(verdict_on(with_rules(genuine(2), 8)), ADMITTED);
+    assert_int_equal(verdict_on(with_rules(genuine(2), UINT8_MAX)), ADMITTED);
+    rolled_back.hello.state.durable.term = 0; /* Its age is checked before its directory. */
+    assert_int_equal(verdict_on(rolled_back), KZ_REFUSED_MISMATCH);
+}
+
+static bool health_has(const char *text)
+{
+    struct kz_health health;
+    kz_core_health(core(), &health);
+    return strstr(health.text, text) != NULL;
+}
+
+static void the_health_names_the_peers_that_are_too_old(void **state)
+{
+    (void)state;
+    kz_sim_run(&sim, 5000);
+    verdict_on(with_other_key(with_rules(genuine(2), 7)));
+    verdict_on(with_rules(genuine(NEWCOMER), 7));
+    assert_false(health_has("older"));
+
+    verdict_on(with_rules(genuine(2), 7));
+    assert_true(health_has(": node 3 does not answer;"));
+    assert_true(health_has("; node 2 is older than Kezek 0.6.0; upgrade such nodes with a full"));
+    verdict_on(with_rules(genuine(3), 7));
+    kz_sim_run(&sim, KZ_DIAL_DISMISSED_MS);
+    assert_true(health_has(": too few voting nodes can work with this one; nodes 2 and 3 are old"));
+
+    assert_int_equal(verdict_on(genuine(2)), ADMITTED);
+    assert_true(health_has("; node 3 is older"));
+    kz_sim_run(&sim, KZ_DIAL_DISMISSED_MS);
+    assert_false(health_has("older"));
+}
+
+static void a_node_sends_nothing_to_a_peer_that_is_too_old(void **state)
+{
+    const struct visitor member = genuine(2);
+    struct kz_frame frame;
+    struct kz_peer_hello hello;
+    (void)state;
+
+    verdict_on(with_rules(member, 7));
+    open_wire(KZ_EVENT_PEER_DIALED, &member);
+    kz_sim_run(&sim, 1000);
+    assert_false(kz_sim_take_any(&wire.end, &frame));
+    kz_sim_run(&sim, 2 * KZ_DIAL_DISMISSED_MS);
+    assert_true(kz_sim_take_any(&wire.end, &frame));
+    assert_int_equal(kz_peer_hello_decode(&frame, &hello), KZ_OK);
+
+    kz_peers_find(core(), 2)->too_old_until_ms = UINT64_MAX;
+    assert_false(kz_peers_send_pair(core(), 2, KZ_PEER_CLOCK, (struct kz_peer_pair){0}));
+}
+
+static void a_ready_node_also_names_a_peer_that_is_too_old(void **state)
+{
+    (void)state;
+    kz_sim_start(&sim, 2);
+    assert_int_not_equal(kz_sim_elect(&sim, 5000), 0);
+    kz_sim_run(&sim, 1000);
+    verdict_on(with_rules(genuine(3), 7));
+    assert_true(health_has("ready: "));
+    assert_true(health_has("; node 3 is older than Kezek 0.6.0"));
 }
 
 static void a_repeated_or_skipped_message_ends_the_connection(void **state)
@@ -363,6 +458,10 @@ int main(void)
         RUNNING(a_peer_that_cannot_be_pinned_is_refused),
         RUNNING(every_hello_of_a_connection_is_checked),
         RUNNING(a_connection_must_begin_with_a_valid_hello),
+        RUNNING(a_peer_needs_the_protocol_and_the_rules_of_the_oldest_supported_release),
+        RUNNING(the_health_names_the_peers_that_are_too_old),
+        RUNNING(a_node_sends_nothing_to_a_peer_that_is_too_old),
+        RUNNING(a_ready_node_also_names_a_peer_that_is_too_old),
         RUNNING(a_repeated_or_skipped_message_ends_the_connection),
         RUNNING(only_an_admitted_connection_replaces_the_previous_one),
         RUNNING(a_node_that_is_no_member_is_refused),

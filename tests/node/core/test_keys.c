@@ -121,7 +121,7 @@ static void an_empty_node_hears_only_those_whose_keys_it_was_given(void **state)
     struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
     struct kz_peer_hello hello = {.id = 9,
                                   .to = 1,
-                                  .state.rules = 1,
+                                  .state.rules = (uint8_t)kz_rules_known(),
                                   .incarnation = {9},
                                   .peer = {"p9:1", 4},
                                   .client = {"c9:1", 4}};

@@ -347,6 +347,31 @@ static void a_hello_for_another_cluster_is_refused(void **state)
     }
 }
 
+/* Release 0.6.0 has version 7. */
+static void a_client_that_is_too_old_is_told_to_upgrade(void **state)
+{
+    (void)state;
+    for (uint32_t version = 0; version <= KZ_PROTOCOL_VERSION + 1; version++) {
+        uint8_t bytes[64];
+        struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+        struct kz_frame frame;
+        struct kz_text message;
+
+        connect_without_hello();
+        kz_hello_encode(&writer, 0, &(struct kz_hello){0});
+        kz_put_u32(bytes + KZ_FRAME_HEADER_SIZE + KZ_ID_SIZE, version);
+        kz_frame_seal(bytes, KZ_MESSAGE_HELLO, 0, kz_writer_size(&writer) - KZ_FRAME_HEADER_SIZE);
+        kz_sim_send(&client, &writer);
+        assert_int_equal(kz_sim_await_close(&client, 10), version < 7);
+        assert_true(kz_sim_take_any(&client, &frame));
+        assert_int_equal(frame.type, version < 7 ? KZ_MESSAGE_GOODBYE : KZ_MESSAGE_WELCOME);
+        if (version >= 7) continue;
+        const char *advice = "older than Kezek 0.6.0; upgrade the program";
+        assert_int_equal(kz_goodbye_decode(&frame, &message), KZ_OK);
+        assert_non_null(memmem(message.bytes, message.size, advice, strlen(advice)));
+    }
+}
+
 static void a_client_gets_nothing_before_its_hello(void **state)
 {
     struct kz_frame frame;
@@ -409,6 +434,7 @@ int main(void)
         ALONE(an_open_connection_follows_its_actors_on_every_node),
         IN_CITY(a_revocation_ends_all_watches_of_that_key_at_once),
         IN_CITY(a_hello_for_another_cluster_is_refused),
+        IN_CITY(a_client_that_is_too_old_is_told_to_upgrade),
         ALONE(a_client_gets_nothing_before_its_hello),
         ALONE(a_welcome_names_the_key_of_the_leader_and_follows_the_membership),
     };

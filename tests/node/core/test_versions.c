@@ -22,6 +22,11 @@ uint32_t kz_rules_known(void)
     return known[turn];
 }
 
+uint32_t kz_rules_peer_min(void)
+{
+    return 3;
+}
+
 static void before_turn(uint64_t id)
 {
     turn = id;

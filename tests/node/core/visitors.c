@@ -75,7 +75,8 @@ struct visitor genuine(uint64_t id)
 {
     struct visitor visitor = {.hello = {.id = id,
                                         .to = 1,
-                                        .state = {.durable.term = 1000, .rules = 1},
+                                        .state.durable.term = 1000,
+                                        .state.rules = (uint8_t)kz_rules_known(),
                                         .peer = {"p9:1", 4},
                                         .client = {"c9:1", 4}}};
     memcpy(visitor.key, sim.nodes[id].key, KZ_PUBLIC_KEY_SIZE);

@@ -212,15 +212,10 @@ void pass(uint64_t duration_ms)
 
 /* ---- Starting and finishing ---- */
 
-static uint32_t rules_of(const struct script_options *options)
-{
-    return options->rules != 0 ? options->rules : kz_rules_known();
-}
-
 static void create_ledger(const struct kz_entry *membership, const struct script_options *options,
                           uint64_t last_term)
 {
-    uint32_t rules = rules_of(options);
+    uint32_t rules = options->rules != 0 ? options->rules : kz_rules_known();
     const struct kz_entry entries[] = {
         *membership,
         {.type = KZ_VERSION_ENTRY, .version.rules = rules},
@@ -285,7 +280,7 @@ void start_with(const struct script_options *options)
     script.holds_loads = options->holds_loads;
     for (uint64_t id = 1; id <= ID_MAX; id++) {
         memset(script.peers[id].key, (int)id, KZ_PUBLIC_KEY_SIZE);
-        script.peers[id].state.rules = (uint8_t)rules_of(options);
+        script.peers[id].state.rules = (uint8_t)kz_rules_known();
         script.peers[id].state.empty = options->is_empty;
     }
     create_core(options);

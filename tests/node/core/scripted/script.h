@@ -66,7 +66,9 @@ struct scripted_reply {
 struct script_options {
     const char *roles;
     uint64_t seed;
-    uint32_t rules;       /* The version of the rules in force, or 0 for the newest. */
+    /* The version of the rules in force, or 0 for the newest. Every member supports the newest, so
+     * older rules last only while one is absent. */
+    uint32_t rules;
     uint32_t pending_max; /* 0 selects the core's default. */
     uint64_t absent_id;   /* A member that does not connect, or 0. */
     uint64_t keyless_id;  /* A member whose key is not in the ledger, or 0. */

@@ -256,7 +256,8 @@ static void a_missing_key_is_added_once_and_after_the_pending_change(void **stat
 static void an_old_ledger_gets_one_version_entry_before_any_command(void **state)
 {
     (void)state;
-    start_with(&(struct script_options){.roles = "Vvv", .rules = KZ_RULES_WITH_CHECKPOINTS - 1});
+    start_with(&(struct script_options){
+        .roles = "Vvvs", .absent_id = 4, .rules = KZ_RULES_WITH_CHECKPOINTS - 1});
     hold_peers(true);
     elect();
     acknowledge(2, FIRST_INDEX);
@@ -271,7 +272,8 @@ static void an_old_ledger_gets_one_version_entry_before_any_command(void **state
 static void a_stopping_leader_does_not_upgrade_the_ledger(void **state)
 {
     (void)state;
-    start_with(&(struct script_options){.roles = "Vv", .rules = KZ_RULES_WITH_CHECKPOINTS - 1});
+    start_with(&(struct script_options){
+        .roles = "Vvs", .absent_id = 3, .rules = KZ_RULES_WITH_CHECKPOINTS - 1});
     script.peers[2].state.memory_full = true; /* It cannot take over. */
     send_hello(2);
     hold_peers(true);

@@ -204,7 +204,7 @@ static void a_command_needs_the_version_of_the_rules_that_introduced_it(void **s
     const struct kz_entry entry = {.type = KZ_RENEW, .application_only.application = 1};
     uint32_t needed = kz_record_rules(&entry);
     for (uint32_t rules = needed - 1; rules <= needed; rules++) {
-        start_with(&(struct script_options){.roles = "Vv", .rules = rules});
+        start_with(&(struct script_options){.roles = "Vvs", .absent_id = 3, .rules = rules});
         elect();
         assert_int_equal(script.replies[submit(entry)].reason,
                          rules < needed ? KZ_REASON_RULES : KZ_REASON_NONE);

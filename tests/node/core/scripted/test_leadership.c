@@ -32,17 +32,15 @@ static void a_new_leader_continues_from_the_time_of_its_last_entry(void **state)
 static void a_new_leader_proposes_again_the_version_that_it_lost(void **state)
 {
     (void)state;
-    start_with(&(struct script_options){.roles = "Vvv", .rules = kz_rules_known() - 1});
+    start_with(
+        &(struct script_options){.roles = "Vvvs", .absent_id = 4, .rules = kz_rules_known() - 1});
     elect();
     pass(3 * HEARTBEAT_MS);
     hold_peers(true);
     for (uint8_t request = 1; request <= 5; request++)
         submit(application(request));
     uint64_t last_command = metrics().last_index;
-    for (uint64_t id = 2; id <= 3; id++) {
-        script.peers[id].state.rules = (uint8_t)kz_rules_known();
-        send_hello(id);
-    }
+    connect_peer(4);
     assert_int_equal(metrics().last_index, last_command + 1);
 
     lose_entries_and_lead_again();
