@@ -100,7 +100,6 @@ static bool has_key(const struct server *server, unsigned year, const char *cond
     uint8_t wanted[KZ_FINGERPRINT_YEAR_SIZE];
 
     if (!kz_fingerprint_has_year(&server->keys.fingerprint, year)) return false;
-    if (condition[0] == '\0') return true;
     return condition[0] == ' ' && kz_hex_read(condition + 1, wanted, sizeof wanted) &&
            memcmp(wanted, server->keys.fingerprint.years[year], sizeof wanted) == 0;
 }
@@ -127,7 +126,7 @@ static void write_pseudonym(struct server *server, const char *line, char out[KZ
     unsigned year = 0;
     uint8_t mac[KZ_MAC_SIZE];
 
-    /* Without keys, the response must not make an older gateway call the number invalid. */
+    /* Without keys, the response must not say that the number is invalid. */
     bool has_keys = server->keys_error.status == KZ_OK;
     if (!select_key(line, size, &year) || (has_keys && !has_key(server, year, line + size))) {
         (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "none");

@@ -157,8 +157,11 @@ class Pseudonyms(unittest.TestCase):
         with socket.socket(socket.AF_UNIX) as server, server.makefile("rb") as responses:
             server.settimeout(portal.cluster.PATIENCE_S)
             server.connect(str(town.directory / "keys.socket"))
+            server.sendall(b"status\n")
+            years = responses.readline().decode().split()[1].split(":")[1]
+            start = 8 * int(portal.iin(1)[:2])
             for _ in range(count // 1000):
-                server.sendall(f"{portal.iin(1)}\n".encode() * 1000)
+                server.sendall(f"{portal.iin(1)} {years[start:start + 8]}\n".encode() * 1000)
                 refused_count += sum(len(responses.readline()) <= 32 for _ in range(1000))
         return refused_count
 

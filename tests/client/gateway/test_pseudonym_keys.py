@@ -210,9 +210,11 @@ class RecordedKeys(Case):
         with socket.socket(socket.AF_UNIX) as server:
             server.connect(str(self.town.directory / "keys.socket"))
             with server.makefile("r") as responses:
-                for condition, expected in (f" {right}", pseudonym), ("", pseudonym), (" 00000001", "none"):
+                for condition, expected in (f" {right}", pseudonym), ("", "none"), (" 00000001", "none"):
                     server.sendall(f"{portal.iin(1)}{condition}\n".encode())
                     self.assertEqual(responses.readline(), f"{expected}\n")
+                server.sendall(b"documents\n")  # A gateway of 0.6.0 sends no document without this response.
+                self.assertEqual(responses.readline(), "yes\n")
 
     def test_a_server_without_keys_calls_no_number_invalid(self):
         self.prepare_town()
@@ -220,7 +222,7 @@ class RecordedKeys(Case):
         with socket.socket(socket.AF_UNIX) as server:
             # The socket's file exists a moment before the server listens.
             self.town.wait_for(lambda: server.connect_ex(str(self.town.directory / "keys.socket")) == 0)
-            server.sendall(f"{portal.iin(1)}\n".encode())
+            server.sendall(f"{portal.iin(1)} 00000001\n".encode())
             self.assertEqual(server.recv(100), b"busy\n")
 
     def test_a_retired_year_blocks_nothing(self):

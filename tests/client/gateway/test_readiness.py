@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tests that a gateway and a notifier report what keeps them from working, also without traffic.
 
-KEZEKD may name a released node. tests/cluster/failure_matrix.py covers each single failure while families write.
+tests/cluster/failure_matrix.py covers each single failure while families write.
 """
 from __future__ import annotations
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Probes the notifier with a request for its metrics. An older notifier refuses that request,
- * which still shows that it is running. If it does not respond, its disk probe may know why. */
+/* Probes the notifier with a request for its metrics. If it does not respond, its disk probe may
+ * know why. */
 #include "client/gateway/api/services/notifier_probe.h"
 
 #include "client/common/process/logger.h"
+#include "client/common/protocol/oldest_release.h"
 #include "client/gateway/ipc/server.h"
 #include "log/files/directory.h"
 #include "statemachine/base/allocator.h"
@@ -108,8 +109,8 @@ const char *kz_notifier_probe_problem(const struct kz_notifier_probe *probe)
     if (!probe->is_up)
         return probe->disk_failure.status != KZ_OK ? probe->disk_failure.text : probe->failure.text;
     if (obstacle != NULL) return json_string_value(obstacle);
-    return "the notifier runs an older version that does not report its condition; run: systemctl "
-           "restart kezek-messages";
+    return "the notifier is " KZ_TOO_OLD_TEXT
+           "; upgrade it, and run: systemctl restart kezek-messages";
 }
 
 const char *kz_notifier_probe_channel_problem(const struct kz_notifier_probe *probe,

@@ -16,8 +16,7 @@
 #define INTERVAL_MS    1000
 #define RECHECK_MS     200  /* The interval while a failure is not reported yet. */
 #define GRACE_MS       3000 /* A shorter failure, such as a change of the leader, is not reported. */
-#define APPLY_MS       10000 /* The time in which the leader must apply an entry. */
-#define EXPLANATION_MS 2000  /* The time to find any node that can say why there is no leader. */
+#define EXPLANATION_MS 2000 /* The time to find any node that can say why there is no leader. */
 /* A failed application expires, because a load balancer sends no more to a gateway that is not
  * ready. */
 #define FAILED_APPLICATION_MS 60000
@@ -25,9 +24,9 @@
 enum write_obstacle {
     OBSTACLE_NONE,
     OBSTACLE_NO_ANSWER,
+    OBSTACLE_PROTOCOL,
     OBSTACLE_ROLE,
     OBSTACLE_LEADER,
-    OBSTACLE_UNAPPLIED,
     OBSTACLE_APPLICATION,
 };
 
@@ -38,8 +37,6 @@ struct kz_write_probe {
     bool has_wrong_role; /* True if the key's default actor may not apply. */
     bool is_revoked;
     struct kz_error unanswered; /* Why the last linearizable query failed. */
-    uint64_t awaited_index;     /* The leader's last index at `awaited_since_ms`. */
-    uint64_t awaited_since_ms;
     /* The last failed application, which counts until the time below. */
     struct kz_error application;
     uint64_t application_until_ms;
@@ -117,23 +114,13 @@ static void on_status(void *data, const struct kezek_answer *answer)
         return;
     }
     const struct kezek_status *leader = answer->status;
-    if (leader->applied_index >= probe->awaited_index ||
-        leader->last_index < probe->awaited_index) {
-        probe->awaited_index = leader->last_index;
-        probe->awaited_since_ms = now_ms;
-    }
     /* Another obstacle explains the failed applications, so they do not outlast it. */
     if (probe->reported != OBSTACLE_NONE && probe->reported != OBSTACLE_APPLICATION)
         probe->application_until_ms = 0;
 
-    if (leader->health != NULL && !leader->ready) {
+    if (!leader->ready) {
         fail(probe, OBSTACLE_LEADER, "the leader, node %" PRIu64 ", reports: %s", leader->node,
              leader->health);
-    } else if (now_ms - probe->awaited_since_ms >= APPLY_MS) {
-        fail(probe, OBSTACLE_UNAPPLIED,
-             "the leader, node %" PRIu64 ", does not finish storing entry %" PRIu64
-             "; check the nodes' disks",
-             leader->node, leader->applied_index + 1);
     } else if (now_ms < probe->application_until_ms) {
         fail(probe, OBSTACLE_APPLICATION, "the last application failed: %s",
              probe->application.text);
@@ -146,7 +133,7 @@ static void on_explanation(void *data, const struct kezek_answer *answer)
 {
     struct kz_write_probe *probe = data;
 
-    if (answer->code == KEZEK_OK && answer->status->health != NULL && !answer->status->ready) {
+    if (answer->code == KEZEK_OK && !answer->status->ready) {
         fail(probe, OBSTACLE_NO_ANSWER,
              "no leader with a quorum is reachable; node %" PRIu64 " reports: %s",
              answer->status->node, answer->status->health);
@@ -167,6 +154,8 @@ static void on_members(void *data, const struct kezek_answer *answer)
         probe->is_revoked = answer->code == KEZEK_REFUSED;
     if (answer->code == KEZEK_REFUSED || (probe->has_wrong_role && !is_portal)) {
         fail_for_role(probe);
+    } else if (answer->code == KEZEK_PROTOCOL) {
+        fail(probe, OBSTACLE_PROTOCOL, "%s", answer->text);
     } else if (answer->code != KEZEK_OK) {
         (void)kz_error_set(&probe->unanswered, KZ_UNAVAILABLE, "%s", answer->text);
         query.timeout_ms = EXPLANATION_MS;

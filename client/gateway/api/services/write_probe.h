@@ -4,10 +4,8 @@
  * 1. The leader answers a linearizable query for which the key needs a role, so it has a quorum.
  * 2. The key's role may submit applications.
  * 3. The leader reports that it is ready.
- * 4. The leader applies the entries that it has appended.
- * 5. The last real application has not recently failed for any other reason.
+ * 4. The last real application has not recently failed for any other reason.
  *
- * Nodes up to 0.3.0 report ready with a hung disk or without memory, which only 4 and 5 reveal.
  * Each kind of problem is logged once, and so is its end. */
 #ifndef KZ_API_WRITE_PROBE_H
 #define KZ_API_WRITE_PROBE_H
