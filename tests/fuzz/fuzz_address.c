@@ -17,13 +17,16 @@ struct fuzzed_store {
 static void check_record(void *context, const struct kz_subscription *subscription)
 {
     const struct fuzzed_store *file = context;
-    uint8_t record[KZ_STORE_V1_RECORD_SIZE_MAX];
-    size_t size = kz_store_v1_encode(subscription, record);
+    uint8_t start[9]; /* A record begins with the number and the channel. */
 
-    KZ_ASSERT(memmem(file->bytes, file->size, record, size) != NULL);
+    kz_put_u64(start, subscription->number);
+    start[8] = subscription->channel;
+    KZ_ASSERT(memmem(file->bytes, file->size, start, sizeof start) != NULL);
     if (subscription->channel == KZ_CHANNEL_NONE) return;
     KZ_ASSERT(subscription->channel < KZ_CHANNEL_END && subscription->application != 0);
-    KZ_ASSERT(strlen(subscription->address) <= KZ_SUBSCRIPTION_TEXT_MAX);
+    size_t size = strlen(subscription->address);
+    KZ_ASSERT(size <= KZ_SUBSCRIPTION_TEXT_MAX);
+    KZ_ASSERT(memmem(file->bytes, file->size, subscription->address, size) != NULL);
 }
 
 static void read_file(const uint8_t *data, size_t size, bool is_record)

@@ -58,8 +58,7 @@ static const enum kz_notification events[] = {
      BIT(KZ_NOTIFICATION_TRANSFER_COMPLETED) | BIT(KZ_NOTIFICATION_TRANSFER_LAPSED) |             \
      BIT(KZ_NOTIFICATION_TRANSFER_STOPPED))
 
-/* The notifications about sections. Earlier releases refuse a store that records one as sent, so
- * they wait for version 6 of the rules, after which an operator cannot return to those releases. */
+/* The notifications about sections, whose causes end no turn. */
 #define ABOUT_SECTIONS                                                          \
     (BIT(KZ_NOTIFICATION_WISH_LANGUAGE) | BIT(KZ_NOTIFICATION_PLACE_LANGUAGE) | \
      BIT(KZ_NOTIFICATION_REASSIGNED))
@@ -420,13 +419,9 @@ static bool is_morning_due(const struct kz_situation *situation)
     return (count > 0 && due[0].type == KZ_MORNING) || (count > 1 && due[1].type == KZ_MORNING);
 }
 
-/* Returns true if NOTIFIED has NOTIFICATION pending, and it may be sent. */
-static bool is_pending(const struct kz_situation *situation,
-                       const struct kz_notified_state *notified, enum kz_notification notification)
+static bool is_pending(const struct kz_notified_state *notified, enum kz_notification notification)
 {
-    return (notified->pending & BIT(notification)) != 0 &&
-           ((BIT(notification) & ABOUT_SECTIONS) == 0 ||
-            kz_machine_rules(situation->view.machine) >= KZ_RULES_WITH_RENEWAL);
+    return (notified->pending & BIT(notification)) != 0;
 }
 
 static enum kz_notification find_condition(const struct kz_situation *situation,
@@ -444,12 +439,10 @@ static enum kz_notification find_condition(const struct kz_situation *situation,
     if ((unknown & CLOSED_PLACE) != 0) return KZ_NOTIFICATION_PLACE_CLOSED;
     if (is_last_day_near(situation) && application->last_day != notified->last_day)
         return KZ_NOTIFICATION_LAST_DAY;
-    if (is_pending(situation, notified, KZ_NOTIFICATION_PLACE_LANGUAGE))
-        return KZ_NOTIFICATION_PLACE_LANGUAGE;
+    if (is_pending(notified, KZ_NOTIFICATION_PLACE_LANGUAGE)) return KZ_NOTIFICATION_PLACE_LANGUAGE;
     if (!can_change_list(application)) return KZ_NOTIFICATION_NONE;
     if ((unknown & CLOSED_WISHES) != 0) return KZ_NOTIFICATION_WISH_CLOSED;
-    if (is_pending(situation, notified, KZ_NOTIFICATION_WISH_LANGUAGE))
-        return KZ_NOTIFICATION_WISH_LANGUAGE;
+    if (is_pending(notified, KZ_NOTIFICATION_WISH_LANGUAGE)) return KZ_NOTIFICATION_WISH_LANGUAGE;
     if (application->state == KZ_ENROLLED) return KZ_NOTIFICATION_NONE;
     if ((unknown & NO_LIST) != 0) return KZ_NOTIFICATION_LIST_NEEDED;
     return years_of(situation) > notified->years ? KZ_NOTIFICATION_YEAR : KZ_NOTIFICATION_NONE;
@@ -478,7 +471,7 @@ enum kz_notification kz_notification_find(const struct kz_situation *situation,
     if (final != KZ_NOTIFICATION_NONE) return final;
     refresh(notified, situation);
     for (size_t i = 0; i < sizeof events / sizeof events[0]; i++)
-        if (is_pending(situation, notified, events[i])) return events[i];
+        if (is_pending(notified, events[i])) return events[i];
     enum kz_notification condition = find_condition(situation, notified);
     return is_premature(condition, situation) ? KZ_NOTIFICATION_NONE : condition;
 }

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Encodes and decodes version 1 of the subscription store, and finds the next valid record after
- * damage. */
+/* Decodes version 1 of the subscription store, and finds the next valid record after damage. */
 #include "client/notifier/store/store_v1.h"
 
 #include "statemachine/base/assert.h"
@@ -8,7 +7,7 @@
 
 #define RECORD_HEADER_SIZE 12
 #define RECORD_SIZE_MIN    9
-#define RECORD_SIZE_MAX    (KZ_STORE_V1_RECORD_SIZE_MAX - RECORD_HEADER_SIZE)
+#define RECORD_SIZE_MAX    (78 + KZ_SUBSCRIPTION_TEXT_MAX + KZ_POINT_SIZE + KZ_PUSH_SECRET_SIZE)
 #define SECTOR_SIZE        512
 #define IS_CONFIRMED       1
 #define YEAR_NOTIFIED      2
@@ -17,45 +16,6 @@ bool kz_store_v1_has_header(const uint8_t *bytes, size_t size)
 {
     return size >= KZ_STORE_V1_HEADER_SIZE && memcmp(bytes, "messages", 8) == 0 &&
            kz_get_u32(bytes + 8) == 1;
-}
-
-static void write_fields(struct kz_writer *writer, const struct kz_subscription *subscription)
-{
-    bool is_known = subscription->notification <= KZ_NOTIFICATION_CONFIRM;
-    size_t text_size = strlen(subscription->address);
-
-    kz_write_u8(writer, subscription->language);
-    kz_write_u8(writer, (uint8_t)((subscription->is_confirmed ? IS_CONFIRMED : 0) |
-                                  (subscription->notified.years > 0 ? YEAR_NOTIFIED : 0)));
-    kz_write_u8(writer, is_known ? subscription->notification : KZ_NOTIFICATION_NONE);
-    kz_write_u8(writer, is_known ? subscription->outcome : KZ_OUTCOME_NONE);
-    kz_write_bytes(writer, "\0\0\0", 3);
-    kz_write_u64(writer, subscription->application);
-    kz_write_bytes(writer, subscription->code_hash, KZ_ID_SIZE);
-    kz_write_bytes(writer, subscription->token, KZ_ID_SIZE);
-    kz_write_u64(writer, subscription->notified.turn);
-    kz_write_u32(writer, (uint32_t)subscription->notified.last_day);
-    kz_write_u64(writer, (uint64_t)subscription->sent_at);
-    kz_write_u16(writer, (uint16_t)text_size);
-    kz_write_bytes(writer, subscription->address, text_size);
-    if (subscription->channel != KZ_CHANNEL_PUSH) return;
-    kz_write_bytes(writer, subscription->push_key, KZ_POINT_SIZE);
-    kz_write_bytes(writer, subscription->push_secret, KZ_PUSH_SECRET_SIZE);
-}
-
-size_t kz_store_v1_encode(const struct kz_subscription *subscription,
-                          uint8_t out[static KZ_STORE_V1_RECORD_SIZE_MAX])
-{
-    struct kz_writer writer = kz_writer_init(out + RECORD_HEADER_SIZE, RECORD_SIZE_MAX);
-
-    kz_write_u64(&writer, subscription->number);
-    kz_write_u8(&writer, subscription->channel);
-    if (subscription->channel != KZ_CHANNEL_NONE) write_fields(&writer, subscription);
-    KZ_ASSERT(!writer.failed);
-    size_t size = kz_writer_size(&writer);
-    kz_put_u32(out, (uint32_t)size);
-    kz_put_u64(out + 4, kz_checksum(out + RECORD_HEADER_SIZE, size));
-    return RECORD_HEADER_SIZE + size;
 }
 
 /* Decodes a subscription. Its `address` must point to room for the longest address. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The codec of version 1 of the subscription store, which is migrated to a database at startup.
+/* The reader of version 1 of the subscription store, which is migrated to a database at startup.
  *
  * The file consists of a header and appended records. A record supersedes all earlier records of
  * the same subscription. Integers are little-endian, and the sizes in bytes are in parentheses:
@@ -33,9 +33,6 @@
 #include "client/notifier/content/subscription.h"
 
 #define KZ_STORE_V1_HEADER_SIZE 16
-#define KZ_STORE_V1_HEADER      "messages\1\0\0\0\0\0\0\0"
-#define KZ_STORE_V1_RECORD_SIZE_MAX \
-    (12 + 78 + KZ_SUBSCRIPTION_TEXT_MAX + KZ_POINT_SIZE + KZ_PUSH_SECRET_SIZE)
 
 /* Receives one record. SUBSCRIPTION and its address are valid during the call. For an erasure, only
  * `number` is set. */
@@ -49,10 +46,5 @@ bool kz_store_v1_has_header(const uint8_t *bytes, size_t size);
  * that a crash can leave at the end of the file are not damage. */
 uint32_t kz_store_v1_read(const uint8_t *bytes, size_t size, kz_store_v1_record_fn *on_record,
                           void *context);
-
-/* Writes the record of SUBSCRIPTION, and returns its size. A last notification of a kind that
- * version 1 does not know is omitted. */
-size_t kz_store_v1_encode(const struct kz_subscription *subscription,
-                          uint8_t out[static KZ_STORE_V1_RECORD_SIZE_MAX]);
 
 #endif

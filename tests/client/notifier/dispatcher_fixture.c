@@ -100,8 +100,9 @@ const char *wait_for_mail(void)
     return run();
 }
 
-int set_up_with_rules(uint32_t rules)
+int set_up(void **state)
 {
+    (void)state;
     struct kz_error error;
     struct kz_entry version = town_entry(KZ_VERSION_ENTRY);
     struct kz_entry secret = town_entry(KZ_SECRET);
@@ -131,19 +132,13 @@ int set_up_with_rules(uint32_t rules)
     address->language = 2;
     address->is_confirmed = true;
     address->address = strdup("a@example.kz");
-    version.version.rules = rules;
+    version.version.rules = kz_rules_known();
     apply(version);
     secret.secret = (struct kz_secret_fields){family, {1}};
     apply(secret);
     (void)kz_machine_secret(town.machine, family, address->code_hash);
     kz_dispatcher_mark_notified(dispatcher, address);
     return 0;
-}
-
-int set_up(void **state)
-{
-    (void)state;
-    return set_up_with_rules(kz_rules_known());
 }
 
 int tear_down(void **state)

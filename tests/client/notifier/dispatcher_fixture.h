@@ -41,7 +41,6 @@ const char *run(void);
 const char *check(void);
 const char *wait_for_mail(void);
 
-int set_up_with_rules(uint32_t rules);
 int set_up(void **state);
 int tear_down(void **state);
 

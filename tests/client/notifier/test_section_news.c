@@ -4,12 +4,6 @@
 
 #include "client/notifier/content/templates.h"
 
-static int set_up_version_5(void **state)
-{
-    (void)state;
-    return set_up_with_rules(KZ_RULES_WITH_ATTENDANCE);
-}
-
 /* Makes KINDERGARTEN a section of kindergarten 1. MORE is further members of its details. */
 static void make_section(uint32_t kindergarten, const char *language, const char *more)
 {
@@ -31,15 +25,11 @@ static void wish_for(uint32_t first, uint32_t second)
     (void)check();
 }
 
-static void news_of_a_section_waits_until_earlier_releases_cannot_return(void **state)
+static void news_of_a_section_is_sent_once(void **state)
 {
-    struct kz_entry version = town_entry(KZ_VERSION_ENTRY);
     (void)state;
     wish_for(1, 0);
     make_section(1, "kk", "");
-    assert_string_equal(check(), "");
-    version.version.rules = KZ_RULES_WITH_RENEWAL;
-    apply(version);
     assert_non_null(strstr(check(), "only these groups: Garden (Kazakh groups)."));
     assert_string_equal(check(), "");
 }
@@ -123,9 +113,7 @@ static void each_text_message_about_a_closed_section_has_its_own_news(void **sta
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(
-            news_of_a_section_waits_until_earlier_releases_cannot_return, set_up_version_5,
-            tear_down),
+        TEST(news_of_a_section_is_sent_once),
         TEST(news_of_a_section_is_dropped_if_the_list_is_sent_again_at_night),
         TEST(the_language_survives_the_longest_names),
         TEST(a_text_message_about_a_section_says_what_to_check),
