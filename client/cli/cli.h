@@ -272,17 +272,12 @@ void kz_cli_warn_of_twin(struct kezek_connection *connection, const struct kezek
 
 /* ---- commands/kindergarten_listing.c ---- */
 
-/* Like kz_cli_fetch_kindergarten(), but searches only TERRITORY. */
+/* Fetches the current state of a kindergarten of TERRITORY, or of any territory if that is 0.
+ * Returns the libkezek code, and fills ERROR unless that is KEZEK_OK or KEZEK_NOT_FOUND. */
 enum kezek_code kz_cli_fetch_kindergarten_in(struct kezek_connection *connection,
                                              uint32_t territory, uint32_t number,
                                              struct kezek_kindergarten *out_kindergarten,
                                              struct kezek_error *error);
-
-/* Searches all territories for a kindergarten, and fetches its current state. Returns the libkezek
- * code, and fills ERROR unless that is KEZEK_OK or KEZEK_NOT_FOUND. */
-enum kezek_code kz_cli_fetch_kindergarten(struct kezek_connection *connection, uint32_t number,
-                                          struct kezek_kindergarten *out_kindergarten,
-                                          struct kezek_error *error);
 
 /* ---- actors/single_administrator_warning.c ---- */
 

@@ -33,10 +33,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "The leader is not ready, or no node is, so writes are not acknowledged"}
-      # A responding gateway of an earlier release lacks the metric, and counts as able to write.
       - alert: KezekNoGatewayWrites
-        expr: max by (job, cluster) (kezek_gateway_writable or on (job, cluster, instance) kezek:gateway:up == 1) == 0
-          unless on (cluster) kezek_clock_boot_wait == 1
+        expr: max by (job, cluster) (kezek_gateway_writable) == 0 unless on (cluster) kezek_clock_boot_wait == 1
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "No gateway can write, so families cannot apply or claim"}
@@ -57,10 +55,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "Prometheus has no target for the gateways, so their failures go unnoticed"}
-      # A responding gateway of an earlier release lacks the metric, and counts as ready.
       - alert: KezekNoApplications
-        expr: max by (job, cluster) (kezek_gateway_pseudonyms_ready
-          or on (job, cluster, instance) kezek:gateway:up == 1) == 0
+        expr: max by (job, cluster) (kezek_gateway_pseudonyms_ready) == 0
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "No gateway can compute pseudonyms, so no family can apply"}

@@ -104,14 +104,14 @@ static enum kz_status await_head(const struct ledger_download *download, uint64_
     }
 }
 
-/* Leaves the note empty only if the portal has no witnesses, or is too old to support them. */
+/* Leaves the note empty only if the portal has no witnesses. */
 static enum kz_status read_note(struct ledger_download *download, struct kz_error *error)
 {
     struct kz_portal_response response;
     struct kz_witnessed_checkpoint checkpoint;
     enum kz_status status =
         kz_portal_client_get(download->client, WITNESSES_PATH, &response, error);
-    if (status != KZ_OK || response.status == 404) return status;
+    if (status != KZ_OK) return status;
 
     json_t *json = json_loadb((const char *)response.body, response.size, 0, NULL);
     const json_t *origin = json_object_get(json, "origin");

@@ -233,11 +233,10 @@ static enum kz_status fail_response(const struct kz_portal_client *client, const
                             "%s redirects to \"%s\"; if you trust that portal, name it in --from",
                             url, header_of(client, "Location"));
     if (http_status == 401)
-        return kz_error_set(
-            error, KZ_IO,
-            "%s does not accept this key's signature (HTTP status 401); its gateway "
-            "may be too old, or a proxy may change the header Authorization",
-            url);
+        return kz_error_set(error, KZ_IO,
+                            "%s does not accept this key's signature (HTTP status 401); a proxy "
+                            "may change the header Authorization",
+                            url);
     json_t *problem = json_loadb((const char *)client->body, client->size, 0, NULL);
     const char *detail = printable(json_string_value(json_object_get(problem, "detail")));
     bool is_temporary = http_status == 408 || http_status == 429 || http_status >= 500;

@@ -17,7 +17,8 @@ void kz_actors_warn_of_section(struct kezek_connection *connection,
 
     if (strcmp(command->role, "kindergarten") != 0) return;
     if (command->territory == 0)
-        (void)kz_cli_fetch_kindergarten(connection, command->kindergarten, &kindergarten, &error);
+        (void)kz_cli_fetch_kindergarten_in(connection, 0, command->kindergarten, &kindergarten,
+                                           &error);
     if (kz_section_report_read(connection, kindergarten.territory, command->kindergarten).parent !=
         0) {
         (void)kz_cli_fail(

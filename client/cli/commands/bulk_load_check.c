@@ -126,7 +126,7 @@ static void on_answer(void *data, const struct kezek_answer *answer)
     load->check_code = kz_cli_exit_code(answer->code, NULL);
     if (load->is_dry_run)
         (void)kz_cli_fail(EXIT_OK, "cannot check %s: %s", query->name, answer->text);
-    if (answer->code == KEZEK_REFUSED || answer->code == KEZEK_PROTOCOL) return;
+    if (answer->code == KEZEK_REFUSED) return;
     load->failure.code = answer->code;
     (void)snprintf(load->failure.text, sizeof load->failure.text, "%s", answer->text);
 }

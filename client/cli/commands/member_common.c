@@ -83,7 +83,7 @@ static void explain_leaderless(const struct cli *cli)
 
     const struct kezek_answer *answer = kezek_ask(connection, &question);
     const struct kezek_status *status = answer->code == KEZEK_OK ? answer->status : NULL;
-    if (status != NULL && status->leader == 0 && status->health != NULL)
+    if (status != NULL && status->leader == 0)
         (void)fprintf(stderr,
                       "Node %llu reports: %s\n"
                       "`kezek member list --local` shows one node's view of the cluster. %s\n",

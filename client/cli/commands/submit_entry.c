@@ -119,8 +119,8 @@ static int find_kindergarten(struct command_builder *builder)
     if (!kz_cli_number_value(builder->cli, "kindergarten", 1, UINT32_MAX, &number)) {
         return EXIT_USAGE;
     }
-    enum kezek_code code = kz_cli_fetch_kindergarten(builder->connection, (uint32_t)number,
-                                                     &builder->kindergarten, &error);
+    enum kezek_code code = kz_cli_fetch_kindergarten_in(builder->connection, 0, (uint32_t)number,
+                                                        &builder->kindergarten, &error);
     if (code == KEZEK_OK || code == KEZEK_NOT_FOUND) return kz_cli_exit_code(code, NULL);
     return kz_cli_fail(kz_cli_exit_code(code, NULL), "%s", error.text);
 }

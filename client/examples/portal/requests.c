@@ -25,8 +25,6 @@ static void wait_before_retry(const char *reason, uint32_t delay_ms)
 /* Returns true if the node has refused the family's code, as opposed to the portal's own key. */
 static bool is_wrong_code(const struct kezek_outcome *outcome)
 {
-    /* The outcome of a library before version 1.5 ends before `reason`. */
-    if (strtol(strchr(kezek_version(), '.') + 1, NULL, 10) < 5) return false;
     return outcome->reason != NULL && strcmp(outcome->reason, "code") == 0;
 }
 

@@ -77,7 +77,7 @@ KEZEK_API uint32_t kezek_client_waiting(const struct kezek_client *client);
 
 /* Reports a forbidden call, also one that was ignored because its function returns no code. Returns
  * KEZEK_USAGE with the reason for the latest such call, or KEZEK_OK if there was none since this
- * function was last called. It does not report invalid arguments. It was added in version 1.3.
+ * function was last called. It does not report invalid arguments.
  *
  * If another process has used the client since a fork, an attempt to perform I/O also ends the
  * watch and the pending queries with KEZEK_USAGE. Pending commands and cluster changes complete

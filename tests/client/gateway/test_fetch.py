@@ -148,7 +148,7 @@ class Fetch(FetchCase):
                       self.verify(witnesses={"origin": ORIGIN, "keys": [self.witness.vkey]}))
 
     def test_a_ledger_that_ends_at_a_boundary_has_the_specified_bytes(self):
-        self.proxy.faults["/api/v1/witnesses"] = lambda _: (404, {}, b"")
+        self.proxy.faults["/api/v1/witnesses"] = lambda _: (200, {}, b'{"origin":null}')
         responses = {}
 
         def remember(request):
@@ -256,9 +256,10 @@ class Fetch(FetchCase):
         for path, response, pattern in (
                 (STAFF, (200, {}, b"<html>"), "not what a Kezek portal sends"),
                 (STAFF, (302, {"Location": f"{self.url}/elsewhere"}, b""), "redirects to"),
-                (STAFF, (401, {}, b""), "may be too old"),
+                (STAFF, (401, {}, b""), "a proxy may change"),
                 (STAFF, (400, {}, rb'{"detail":"\u001b[2J"}'), "status 400\n"),
                 ("/api/v1/witnesses", (200, {}, b"<html>"), "not what a Kezek portal sends"),
+                ("/api/v1/witnesses", (404, {}, b""), "not what a Kezek portal sends"),
                 (NOTE, (404, {}, b""), "has witnesses, but"),
                 (NOTE, (200, {}, b"<html>"), "has witnesses, but"),
                 (NOTE, (503, {"Retry-After": 3600}, b'{"detail":"no note"}'), "no note; try again in 3600 seconds"),

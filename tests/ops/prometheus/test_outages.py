@@ -34,7 +34,7 @@ def nodes(voters: str, standbys: str = "", labels: str = NODES, **metrics: int) 
 
 
 def gateways(states: str, ready: str = "", labels: str = GATEWAYS) -> list[dict]:
-    """READY has the value of kezek_gateway_pseudonyms_ready for the first gateways. The others lack the metric."""
+    """READY has the value of kezek_gateway_pseudonyms_ready for the first gateways. The others offer no pseudonyms."""
     return [series for number, state in enumerate(states) for series in target(
         f'{labels},instance="gateway{number}"', state, {"kezek_gateway_current": 1}
         | ({"kezek_gateway_pseudonyms_ready": int(ready[number])} if number < len(ready) else {}))]
@@ -99,7 +99,6 @@ class Outages(unittest.TestCase):
 
     def test_it_is_critical_when_no_gateway_can_write(self):
         stuck = nodes("+") + target(f'{GATEWAYS},instance="stuck"', "+", {"kezek_gateway_writable": 0})
-        self.expect(stuck + gateways("+"))
         for state, alerts in ("+", []), ("-", [("KezekNoGatewayWrites", GATEWAYS)]):
             self.expect(stuck + target(f'{GATEWAYS},instance="other"', state, {"kezek_gateway_writable": 1}), *alerts)
 
@@ -122,9 +121,9 @@ class Outages(unittest.TestCase):
         self.expect(nodes("xxx") + gateways("x"), ("KezekNodesAbsent", NODES), ("KezekGatewaysAbsent", GATEWAYS))
 
     def test_pseudonyms_are_critical_when_no_gateway_has_them(self):
-        for states, ready in ("++", "01"), ("++", "0"), ("+-", "10"):
+        for states, ready in ("++", "01"), ("++", ""), ("+-", "10"):
             self.expect(nodes("+") + gateways(states, ready))
-        for states, ready in ("+", "0"), ("++", "00"), ("+-", "01"):
+        for states, ready in ("+", "0"), ("++", "00"), ("++", "0"), ("+-", "01"):
             self.expect(nodes("+") + gateways(states, ready), ("KezekNoApplications", GATEWAYS))
 
     def test_a_healthy_cluster_does_not_mask_another(self):
