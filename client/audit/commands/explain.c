@@ -44,7 +44,6 @@ struct explanation {
     const struct kz_catalogue *catalogue;
     uint64_t from; /* The index of the first entry to explain. */
     bool is_json;
-    bool has_all_causes;
     uint64_t lines; /* The number of lines printed. */
     bool by_day;
     struct kz_daily_summary days;
@@ -128,19 +127,15 @@ static void print_explained(const struct kz_catalogue *catalogue, const char *na
     (void)puts(text);
 }
 
-/* Programs parse `-o json`, so it has only the causes that released versions printed. */
 static void print_json(const struct kz_step *step, const struct kz_move *move, const char *text,
-                       const struct kz_authorship *authorship, bool has_all_causes)
+                       const struct kz_authorship *authorship)
 {
-    if (!has_all_causes && kz_cause_is_note(move->cause)) return;
     (void)printf("{\"index\":%" PRIu32 ",\"time\":%" PRId64 ",\"cause\":\"%s\",\"before\":%" PRIu32
                  ",\"after\":%" PRIu32 ",\"text\":",
-                 step->index, step->time,
-                 kz_cause_name(has_all_causes ? move->cause : kz_cause_in_version(move->cause, 1)),
-                 move->before, move->after);
+                 step->index, step->time, kz_cause_name(move->cause), move->before, move->after);
     kz_json_print_text(text, strlen(text), stdout);
-    if (has_all_causes) (void)printf(",\"territory\":%" PRIu32, step->territory);
-    if (has_all_causes && move->author != KZ_AUTHOR_UNKNOWN)
+    (void)printf(",\"territory\":%" PRIu32, step->territory);
+    if (move->author != KZ_AUTHOR_UNKNOWN)
         (void)printf(",\"acted\":\"%s\"", kz_enum_name(&kz_author_names, move->author));
     if (has_author(authorship))
         kz_action_text_author_json(&authorship->entry, authorship->new_code.index, stdout);
@@ -180,7 +175,7 @@ static void print_move(struct explanation *explanation, const struct kz_step *st
     char author[TEXT_SIZE];
     describe_move(explanation->catalogue, move, kz_move_exceeds_count(move), text);
     if (explanation->is_json) {
-        print_json(step, move, text, authorship, explanation->has_all_causes);
+        print_json(step, move, text, authorship);
         return;
     }
     if (explanation->lines++ == 0) print_explained(explanation->catalogue, "entries");
@@ -326,7 +321,6 @@ static int run(const struct explain_request *request, const struct kz_catalogue 
 
     struct explanation explanation = {.catalogue = catalogue,
                                       .is_json = strcmp(request->format, "table") != 0,
-                                      .has_all_causes = strcmp(request->format, "json-all") == 0,
                                       .by_day = request->by != NULL};
     exit_code = explain(&directory, request, &explanation);
     for (size_t i = 0; i < explanation.days.count; i++)
@@ -375,8 +369,7 @@ int kz_audit_explain_with(const struct kz_audit_command *self, int count, char *
         kz_audit_option_to(&request.to),
         kz_audit_option_lang(&request.language),
         {"-o", kz_option_text, .out = &request.format, .value_name = "table|json|json-all",
-         .help = "Format of the output. `json` has a fixed set of causes, and `json-all` has all "
-                 "causes and the territory (default: table)"},
+         .help = "Format of the output. `json-all` is another name for `json` (default: table)"},
         {"--by", kz_option_text, .out = &request.by, .value_name = "day",
          .help = "Summarize the changes of each day, instead of listing each entry. It requires -o "
                  "table"},

@@ -27,19 +27,10 @@ LANGUAGES = ("kk", "ru", "en")
 WORDS = {name: json.loads((TESTS.parent / f"client/common/i18n/{name}.json").read_text()) for name in LANGUAGES}
 SEEDS = range(1, 6)
 OF_REFERRALS_THAT_LAPSE = {"lapsed", "pause_over", "own_lapsed", "own_paused", "own_pause_over"}
-# The JSON output has only the causes that released versions printed. The table has all.
-RELEASED = {"own_rested": "own_resting", "own_on_hold": "own_resting", "own_postponed": "own_resting",
-            "rest_over": "pause_over", "own_rest_over": "own_pause_over", "attended": "withdrew", "own_attended": "own_enrolled",
-            "renewed": "reinstated", "own_renewed": "own_claimed", "own_lapse_undone_owed": "own_owed",
-            "own_lapse_undone": "own_reinstated"}
-NOTES = {"own_extended", "own_last_day_moved", "own_joined_twin", "own_parted_twin", "own_wished", "own_wishes_removed",
-         "own_new_code", "own_start_date_set", "own_identified", "own_place_recorded", "own_left", "own_enrolled_elsewhere",
-         "own_outage", "own_call_cancelled", "own_referral_cancelled",
-         *(cause for cause in WORDS["en"]["cause"] if cause.startswith("own_transfer_"))}
 
 
 def line_of(move: Move, language: str) -> dict:
-    """A line as `explain -o json` writes it."""
+    """A line as `explain -o json` writes it, without the members that modelled() removes."""
     words = WORDS[language]
     values = dict(move.values)
     if "category" in values:
@@ -47,8 +38,13 @@ def line_of(move: Move, language: str) -> dict:
     text = words["cause"][move.cause].format(**values)
     if move.further:
         text += ". " + words["note"]["between"]
-    return {"index": move.index, "time": move.time, "cause": RELEASED.get(move.cause, move.cause), "before": move.before,
-            "after": move.after, "text": text}
+    return {"index": move.index, "time": move.time, "cause": move.cause, "before": move.before, "after": move.after,
+            "text": text}
+
+
+def modelled(line: str) -> dict:
+    """Parses a line of `explain -o json`, and keeps the members that the model computes."""
+    return {key: value for key, value in json.loads(line).items() if key not in ("author", "acted", "territory")}
 
 
 def rows_by_day(moves: list[Move], dates: list[str]) -> Iterator[str]:
@@ -74,8 +70,7 @@ class Explanations(audit.Case):
     def explained(self, number, language, *arguments):
         """The lines about an application, as the program writes them, without their authors."""
         words = ("explain", "--data", self.data, "--application", number, "--lang", language, "-o", "json", *arguments)
-        return [{key: value for key, value in json.loads(line).items() if key != "author"}
-                for line in self.expect(0, *words).out.splitlines()]
+        return [modelled(line) for line in self.expect(0, *words).out.splitlines()]
 
     def import_entries(self, entries):
         self.import_text(0, audit.lines_of(*entries))
@@ -86,9 +81,9 @@ class Explanations(audit.Case):
         causes = set()
         for number, moves in explain(entries).items():
             language = LANGUAGES[number % 3]
-            expected = [line_of(move, language) for move in moves if move.cause not in NOTES]
+            expected = [line_of(move, language) for move in moves]
             self.assertEqual(self.explained(number, language), expected, f"application {number}")
-            if any(move.cause in NOTES for move in moves):
+            if number % 5 == 0:
                 table = self.expect(0, "explain", "--data", self.data, "--application", number, "--lang", language).out
                 self.assertEqual([(int(row[:10]), row[46:].split(" [")[0]) for row in table.splitlines()[1:]],
                                  [(move.index, line_of(move, language)["text"]) for move in moves], f"application {number}")

@@ -48,10 +48,8 @@ class Renewals(Town):
         self.assertIn("a supporting document is required", self.reviewed("refused")[entry - 1])
         self.assert_referrals(made=2, lapsed=1, enrolled=1)
         self.assertRegex(self.output("explain", self.first), r"\[by the rules\]\n.*renewed.*\[clerk 3\]\n")
-        released, full = (json.loads(self.output("explain", self.first, "-o", name, "--from", entry, "--to", entry))
-                          for name in ("json", "json-all"))
-        self.assertEqual((released["cause"], full["cause"], full["acted"]),
-                         ("own_claimed", "own_renewed", "department"))
+        line = json.loads(self.output("explain", self.first, "-o", "json", "--from", entry, "--to", entry))
+        self.assertEqual((line["cause"], line["acted"], line["territory"]), ("own_renewed", "department", 1))
         self.assertIn("clerk 3: Lapse of a referral undone",
                       self.output("explain", self.second, "--passed-by", self.first))
 
@@ -146,8 +144,9 @@ class Outages(Town):
         self.assertEqual(self.favours(), [])
         self.assert_referrals(made=2, enrolled=2)
         self.assertRegex(self.output("journal"), "Beginning of a morning.*last day: 2026-09-09.*last day: 2026-09-18")
-        self.assertIn("own_outage", self.output("explain", self.first, "-o", "json-all"))
-        self.assertNotIn("own_outage", self.output("explain", self.first, "-o", "json"))
+        lines = self.output("explain", self.first, "-o", "json")
+        self.assertIn("own_outage", lines)
+        self.assertEqual(self.output("explain", self.first, "-o", "json-all"), lines)
 
     def test_only_switching_the_protection_off_is_listed(self) -> None:
         self.town.policy(CHIEF, general=2)

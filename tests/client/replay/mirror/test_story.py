@@ -1,7 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """What a follower noted of the queues explains each application as the naive model does."""
-import json
 import os
 import pathlib
 import sys
@@ -14,7 +13,7 @@ sys.path[:0] = [str(TESTS / "statemachine/rules"), str(TESTS / "client/replay/ex
 
 from model.explanation import explain  # noqa: E402
 from model.histories import generate  # noqa: E402
-from test_explain import line_of  # noqa: E402
+from test_explain import line_of, modelled  # noqa: E402
 
 
 class Story(Case):
@@ -30,7 +29,7 @@ class Story(Case):
             for number, moves in explain(entries).items():
                 told = self.run_program(KEZEK_AUDIT, "explain", "--data", str(follower.data), "--application", str(number),
                                         "--to", str(len(entries)), "-o", "json")
-                self.assertEqual([json.loads(line) for line in told.splitlines()], [line_of(move, "en") for move in moves])
+                self.assertEqual([modelled(line) for line in told.splitlines()], [line_of(move, "en") for move in moves])
             self.assertEqual(os.stat(follower.data / "trail").st_mtime_ns, made.st_mtime_ns, "a replay was needed")
 
 
