@@ -163,7 +163,7 @@ class Phone:
         """A family claims even if its pages failed, so that every run measures the same claims."""
         page, own, events = f"/en/n/{self.number}", f"{APPLICATIONS}/{self.number}", f"application={self.number}"
         public = [CONFIG, f"{APPLICATIONS}/1/addresses/offered", KINDERGARTENS]
-        private = [own, f"{own}/changes?causes=2"]
+        private = [own, f"{own}/changes?causes=3"]
         await asyncio.sleep(delay_s)
         await self.open_page(page, [*public, f"{own}/forecast", DEMAND], private, events)
         await asyncio.sleep(READING_S)
