@@ -48,7 +48,7 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
     }
 }
 
-/* The questions have the tags 1 to 12, the change 13, and the commands 16: HELLO and WATCH are sent
+/* The questions have the tags 1 to 14, the change 15, and the commands 18: HELLO and WATCH are sent
  * before them. Returns: how much was asked. */
 static unsigned ask_everything(struct kezek_client *client)
 {

@@ -5,6 +5,8 @@
 #include "node/core/peers/peer_messages.h"
 #include "statemachine/base/assert.h"
 
+#define DISK_STATE_SIZE 3 /* A hello may omit these bytes, which the encoder always writes. */
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void is_as_long(const struct kz_writer *writer, const struct kz_frame *frame)
@@ -47,7 +49,7 @@ static void digest_report(const struct kz_frame *frame, struct kz_writer *writer
 {
     struct kz_digest_value value;
     uint8_t signature[KZ_SIGNATURE_SIZE];
-    if (kz_peer_digest_report_decode(frame, &value, signature) != KZ_OK || value.at == 0) return;
+    if (kz_peer_digest_report_decode(frame, &value, signature) != KZ_OK) return;
 
     kz_peer_digest_report_encode(writer, &value, signature);
     is_the_same(writer, frame);
@@ -77,7 +79,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct kz_peer_pair pair;
     if (kz_peer_hello_decode(&frame, &hello) == KZ_OK) {
         kz_peer_hello_encode(&writer, &hello);
-        KZ_ASSERT(!writer.failed && kz_writer_size(&writer) <= KZ_FRAME_HEADER_SIZE + size - 1);
+        KZ_ASSERT(!writer.failed);
+        KZ_ASSERT(kz_writer_size(&writer) <=
+                  KZ_FRAME_HEADER_SIZE + frame.body_size + DISK_STATE_SIZE);
     } else if (kz_peer_pair_decode(&frame, &pair) == KZ_OK) {
         kz_peer_pair_encode(&writer, (enum kz_peer_frame)frame.type, pair);
         is_the_same(&writer, &frame);
