@@ -16,7 +16,7 @@ from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
 from kezek_setup.checks import backup, finding, settings, survey
 from kezek_setup.commands import rehearse
-from kezek_setup.parts import alerts, cluster, facts, portal, recovery, roster
+from kezek_setup.parts import alerts, cluster, facts, portal, recovery
 
 
 class Archives(sandbox.Sandbox):
