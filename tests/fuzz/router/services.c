@@ -67,8 +67,8 @@ static void answer_as_pseudonym_server(const char *line, enum ipc_condition cond
                        condition == IPC_BUSY       ? 1
                        : condition == IPC_STRAINED ? 10000
                                                    : 100000);
-    } else if (strcmp(line, "documents") == 0) {
-        (void)snprintf(out, capacity, "%s", condition == IPC_STRAINED ? "none" : "yes");
+    } else if (strcmp(line, "rate") == 0) {
+        (void)snprintf(out, capacity, "rate 2");
     } else if (strcmp(line, "status") == 0 || strcmp(line, "generate") == 0) {
         (void)snprintf(out, capacity, "keys %s path", keys);
     } else if (condition == IPC_BUSY || condition == IPC_REFUSING) {

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Checks that the tests' own client and their fake node speak the protocol of this build, as golden/frames.txt has it."""
+"""Checks that the tests' own client and their fake node speak this build's protocol, as golden/frames.txt has it."""
 import pathlib
 import re
 import struct
@@ -26,11 +26,12 @@ class Harness(unittest.TestCase):
     def test_its_frames_have_the_golden_bytes(self) -> None:
         results = (fake.applied(5, "not_next"), fake.result(fake.UNAVAILABLE, index=3, reason=3, retry_ms=100),
                    fake.result(fake.REFUSED, "not_allowed", reason=28))
+        changed = fake.changed(fake.UNAVAILABLE, reason=14, index=7, leader=2, sentence="wait")
         for name, kind, body in (
                 ("hello", fake.HELLO, cluster.HELLO_BODY),
                 ("welcome", fake.WELCOME, fake.welcome(3, 2, b"c:2", actor=12, role=2, flags=1)),
                 ("results", fake.RESULTS, struct.pack("<HH", len(results), 0) + b"".join(results)),
-                ("changed", fake.CHANGED, fake.changed(fake.UNAVAILABLE, reason=14, index=7, leader=2, sentence="wait"))):
+                ("changed", fake.CHANGED, changed)):
             self.assertEqual(cluster.seal(kind, TAG, body).hex(), GOLDEN[name], name)
 
     def test_its_items_have_the_golden_bytes(self) -> None:
