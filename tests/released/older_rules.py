@@ -1,26 +1,23 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Today's gateway serves a cluster at version 4 of the rules, and offers the later commands after its upgrade."""
+"""The gateway serves a town at version 4 of the rules, and accepts later commands once all nodes have started."""
 from __future__ import annotations
 
 import json
 import unittest
 
-from released import TODAYS_RULES, cluster
-from stored_data import INSTANT, use_programs
+from archived_town import TODAYS_RULES, ArchivedTown
 
 import office
-import portal
 from office import refusal
 from test_transfers import EVIDENCE, Family, day
 
 
 class OlderRules(unittest.TestCase):
     def setUp(self) -> None:
-        use_programs("then")
-        town = portal.Town(INSTANT, 1, 2)
-        use_programs("now")
-        self.town = self.enterContext(town)
+        town = self.town = self.enterContext(ArchivedTown("623385f"))
+        self.last_node = town.nodes.nodes.pop()
+        town.start_town()
         self.administrator = office.Member(town, 10, "administrator")
         self.head = office.Member(town, 11, "kindergarten", kindergarten=1)
         self.family = Family(town, 2022)
@@ -54,7 +51,7 @@ class OlderRules(unittest.TestCase):
         lines = self.town.kezek("watch", "--from", 1, "--to", last, "-o", "json", who="gateway").splitlines()
         return [entry["type"] for entry in map(json.loads, lines) if "request" in entry]
 
-    def test_new_commands_are_refused_until_the_node_is_upgraded(self) -> None:
+    def test_new_commands_are_refused_until_the_last_node_has_started(self) -> None:
         town, family = self.town, self.family
         self.assertEqual(town.get("/api/v1/config")[1]["rules"], 4)
         self.assertEqual(self.set_policy(by_wishes=True, referral_days=7)[0], 200)
@@ -75,8 +72,7 @@ class OlderRules(unittest.TestCase):
         self.assertEqual(self.head.read("/api/v1/kindergartens/1/details")[1]["source"], "none")
         self.assertEqual(town.get("/api/v1/territories/1/calendar")[1]["days_off"][0], "2026-11-28")
 
-        town.nodes[1].program = cluster.PROGRAM
-        town.nodes[1].restart().wait_ready()
+        town.nodes.nodes.append(self.last_node.start(*town.nodes[1].extra))
         town.wait_for(lambda: town.get("/api/v1/config")[1]["rules"] == TODAYS_RULES and town.state() == b"ready\n")
         self.assertEqual([status for status, _ in self.write_new_commands()], [200] * 9)
 

@@ -4,11 +4,12 @@
 from __future__ import annotations
 
 import json
+import shutil
 import subprocess
 import sys
 import unittest
 
-from released import BUILDS, HAS_RULES_5, ROOT, cluster
+from released import BUILDS, ROOT, cluster
 
 sys.path.append(str(ROOT / "tests/client/audit"))
 
@@ -30,20 +31,10 @@ class Proofs(Ledger):
         records = [golden.record(line) for line in self.lines[:self.second]]
         self.tree = Tree("kezek.example.kz", records, [(witness, 1792850400) for witness in self.witnesses])
 
-    def check(self, build: str, proof: str, code: int = 0) -> str:
+    def check(self, build: str, proof: str) -> str:
         use(build)
         (self.place / "proof").write_text(proof)
-        return self.expect(code, "check", self.place / "proof", "--cluster-file", self.cluster_file).out
-
-    @unittest.skipIf(HAS_RULES_5, "it checks links")
-    def test_the_released_program_ignores_links(self) -> None:
-        (self.place / "note").write_text(self.tree.note())
-        for arguments in (("--index", 5), ("--application", 4), ("--application", 4, "--at", self.first)):
-            use("now")
-            proof = self.expect(0, "proof", "--data", self.data, "--witnessed", self.place / "note", *arguments).out
-            plain = proof[:proof.index("— kezek/witnessed/")]
-            for linked in (proof, proof + proof.removeprefix(plain)):
-                self.assertEqual(self.check("then", linked), self.check("then", plain))
+        return self.expect(0, "check", self.place / "proof", "--cluster-file", self.cluster_file).out
 
     def test_a_released_proof_works_and_can_be_linked(self) -> None:
         proof = self.expect(0, "proof", "--data", self.data, "--application", 4, "--at", self.first).out
@@ -54,16 +45,11 @@ class Proofs(Ledger):
 
         policy = {"origin": self.tree.origin, "keys": [witness.key for witness in self.witnesses]}
         self.cluster_file.write_text(json.dumps(json.loads(self.cluster_file.read_text()) | {"witnesses": policy}))
-        self.assertIn("by 8 of 8 pinned witnesses", self.check("now", proof + self.tree.link(self.first)))
-        if HAS_RULES_5:
-            self.assertIn("by 8 of 8 pinned witnesses", self.check("then", proof + self.tree.link(self.first)))
-        else:
-            self.check("then", proof, code=2)  # It rejects a policy that it cannot enforce.
+        for build in BUILDS:
+            self.assertIn("by 8 of 8 pinned witnesses", self.check(build, proof + self.tree.link(self.first)))
 
 
-class ChangedVoters(unittest.TestCase):
-    """A cluster of released nodes grows from one voter to three, and then replaces the first."""
-
+class ClusterFiles(unittest.TestCase):
     def run_program(self, build: str, program: str, *words: object, may_fail: bool = False) -> str:
         done = subprocess.run([BUILDS[build] / "bin" / program, *map(str, words)], cwd=self.nodes.directory,
                               capture_output=True, text=True, timeout=cluster.PATIENCE_S)
@@ -88,6 +74,7 @@ class ChangedVoters(unittest.TestCase):
             (self.nodes.directory / f"{name}.{ending}").write_text(text)
 
     def test_each_build_reads_the_cluster_files_of_the_other(self) -> None:
+        """A cluster of released nodes grows from one voter to three, and then replaces the first."""
         self.nodes = self.enterContext(cluster.Cluster(1))
         self.nodes[1].program = str(BUILDS["then"] / "bin/kezekd")
         self.nodes.start().wait_ready()
@@ -116,6 +103,20 @@ class ChangedVoters(unittest.TestCase):
         self.run_program("then", "kezek", "member", "list", "--cluster-file", file)
         self.assertEqual(len(json.loads(file.read_text())["nodes"]), 4)
         self.run_program("now", "kezek-audit", "verify", "--data", "last", "--cluster-file", file)
+
+    def test_released_programs_read_the_cluster_file_of_a_restored_cluster(self) -> None:
+        self.nodes = self.enterContext(cluster.Cluster(2)).start().wait_ready()
+        self.save("first")
+        node = self.nodes[1]  # It keeps its key, so the file names that key for both clusters.
+        self.nodes.stop()
+        node.cluster_id, node.roster = "5f" * 16, f"1={node.host}:{node.peer}"
+        self.run_program("now", "kezek", "snapshot", "restore", node.directory, "--data", node.directory,
+                         "--cluster", node.roster, "--cluster-id", node.cluster_id)
+        node.start().wait_ready()
+        shutil.rmtree(self.nodes.directory / "config/kezek/known")
+        (self.nodes.directory / "restored").write_text(self.kezek("now", "cluster", "describe"))
+        self.run_program("then", "kezek", "member", "list", "--cluster-file", "restored")
+        self.run_program("now", "kezek-audit", "check", "first.proof", "--cluster-file", "restored")
 
 
 if __name__ == "__main__":

@@ -8,8 +8,8 @@
 
 #include <stdio.h>
 
-#define RELEASE        "131c91d"
-#define RELEASED_RULES 7
+#define RELEASE        "5a8ae6b"
+#define RELEASED_RULES 8
 
 /* What each released record version introduced. */
 static const struct {
@@ -29,7 +29,7 @@ static void the_values_above_are_those_of_the_latest_release(void **state)
     assert_non_null(file);
     assert_true(fread(script, 1, sizeof script - 1, file) > 0);
     assert_int_equal(fclose(file), 0);
-    if (strstr(script, "set -- " RELEASE) == NULL)
+    if (strstr(script, "commit=" RELEASE) == NULL)
         fail_msg("ops/released has a newer release than " RELEASE "; describe it in this file");
 }
 

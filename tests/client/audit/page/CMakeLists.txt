@@ -45,8 +45,9 @@ kz_agreement(restores chromium release tests/client/audit/test_restores.py)
 kz_agreement(rewritten_ledger chromium release tests/cluster/witnesses.py RewrittenLedger)
 kz_agreement(demonstration chromium release ops/demo/demonstrate.py --once
     --build ${PROJECT_BINARY_DIR} --directory ${CMAKE_CURRENT_BINARY_DIR}/demonstration)
-foreach(commit 9111fb5 623385f 58186e3)
-    kz_agreement(${commit} chromium release tests/released/stored_data.py)
-    set_property(TEST page_agrees_${commit} APPEND PROPERTY ENVIRONMENT KZ_RELEASED=${commit})
-    set_property(TEST page_agrees_${commit} PROPERTY FIXTURES_REQUIRED released_${commit})
+file(GLOB archives CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/released/archives/*.tar.xz)
+foreach(archive ${archives})
+    get_filename_component(release ${archive} NAME_WE)
+    kz_agreement(${release} chromium release tests/released/archives.py ${release}
+        Archive.test_proofs_and_cluster_files_still_verify_the_ledgers)
 endforeach()
