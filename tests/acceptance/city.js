@@ -47,25 +47,20 @@ test("a city's register comes in whole", () =>
     await goTo(page, "/en/staff/register");
     page.removeAllListeners("request"); // Reporting each request to the test costs more than the request.
 
-    // As a benchmark's baseline, release 58186e3 has all steps on one page, and is measured up to the import.
     await page.locator("#file").waitFor({ state: "attached" });
-    const hasSteps = (await page.locator(".stages").count()) > 0;
-
     await timed("read the file", async () => {
       await choose(page, [HEADINGS, ...rows]);
-      await page.locator('#questions select[id^="column."]').selectOption("kindergarten");
-      await page.locator(hasSteps ? "#questions + .button" : "#questions > .button").last().click();
+      await answerAboutPlaces(page);
       await button("Compare with the queue").waitFor();
     });
     await timed("compare", async () => {
       await button("Compare with the queue").click();
-      await (hasSteps ? button("Continue").click() : page.locator("#places").waitFor());
+      await button("Continue").click();
     });
     await timed(`import ${COUNT} children and compare again`, async () => {
       await button("Bring in:").click();
       await page.locator("#letters, #site").first().waitFor();
     });
-    if (!hasSteps) return;
     await page.getByText("Nothing is left to write.").waitFor();
     const [, { queues }] = await town.get("/api/v1/territories/1/queues");
     assert.equal(queues.reduce((sum, { count }) => sum + count, 0), COUNT - Math.ceil(COUNT / 10));

@@ -318,14 +318,3 @@ test("a sheet gives an existing kindergarten its sections after a decision, and 
     ["№ 104 «Нұрбөбек»", true, "kk"],
   ]);
 });
-
-test("under older rules the page says what needs version 5, and writes the name", async () => {
-  await first.route("**/kindergartens/details", async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), has_details: false } }));
-  await openPage(first);
-  await press(first, kindergartens.add);
-  await first.getByText(kindergartens.older_rules).waitFor();
-  await first.fill("#name", "Ескі");
-  await first.keyboard.press("Enter");
-  await first.getByText(fill(kindergartens.added, { name: "Ескі" })).waitFor();
-  await first.unrouteAll({ behavior: "wait" }); // The page reads the list again, and the browser must outlast that.
-});

@@ -263,14 +263,3 @@ test("a slow second administrator creates no second application, and lost respon
   assert.deepEqual(created.map(({ child }) => child), [attending.child, waiting.child]);
   assert.equal(await slow.locator("[role=alert]").count(), 0);
 });
-
-test("under version 4 of the rules, both pages say what is missing", async () => {
-  const [page] = devices;
-  await page.route("**/api/v1/config", async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), rules: 4 } }));
-  await goTo(page, `/en${MOVE_PAGE}`);
-  await sees(page, move.older_rules);
-  await goTo(page, `/en/staff/years?territory=${TOWN}`);
-  await page.uncheck("#special");
-  await sees(page, years.older_rules);
-  await page.unrouteAll({ behavior: "wait" });
-});

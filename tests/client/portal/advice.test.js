@@ -22,7 +22,7 @@ function makeTown(details = {}) {
     { ...list, state: "published", choose_at: own.next_morning },
     { ...list, state: "open", bulletin: null, free: 5, places: [{ kindergarten: 3, free: 5 }] },
   ];
-  Object.assign(answers.config, { rules: 7, notifications: true });
+  Object.assign(answers.config, { notifications: true });
   answers[`applications/${NUMBER}`] = ({ headers }) => (headers.authorization ? own : { ...own, family: undefined });
   answers[`applications/${NUMBER}/addresses`] = { ways: ["mail"], push_key: null, addresses: [], contact: null, looks: [] };
   return { answers, own };

@@ -46,7 +46,7 @@ function townAfter(causes, state, { author = "department", type = "withdraw", qu
   return {
     ...answers,
     max_age: 0,
-    config: { ...answers.config, rules: 6, notifications: true, reason_days: 400 },
+    config: { ...answers.config, notifications: true, reason_days: 400 },
     cluster: { cluster, nodes: [{ id: 1, client: "127.0.0.1:7001", key: nodeKey.toString("hex") }] },
     [OWN]: { ...waiting, family, ...state },
     [`${OWN}/addresses`]: { ways: [], push_key: null, addresses: [], contact: null, contact_erased: null, looks: [] },

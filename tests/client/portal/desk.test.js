@@ -34,7 +34,6 @@ function makeTown(children, { role = "clerk", byWishes = true, first } = {}) {
   const answers = office([actor(role)], {
     ...addresses,
     max_age: 0,
-    config: { ...addresses.config, rules: 4 },
     territories: { index: 1, territories: [{ ...territory, settings: { ...territory.settings, by_wishes: byWishes } }] },
     "territories/1/kindergartens": { ...gardens, kindergartens: gardens.kindergartens.map((one) => ({ ...one, open: one.kindergarten !== 2 })) },
     "applications/search": { child: "00".repeat(16), applications: [] },
@@ -132,7 +131,7 @@ function withLanguages(language) {
     child(TWIN, { wishes: [4] }, { kind: "correctional" }),
     child(THIRD, { attends: 4, transfer: { destination: 1, last_day: "2026-12-01", confirmed: false, extended: false } }, { state: "enrolled", position: 0 }),
   ]);
-  Object.assign(made.answers, sections(language), { config: { ...made.answers.config, rules: 5 } });
+  Object.assign(made.answers, sections(language));
   return made;
 }
 
@@ -497,7 +496,7 @@ function makeSettings() {
 }
 
 async function chooseWishes(page) {
-  await page.locator(".entry .plain").first().click();
+  await page.locator(".entry .plain").nth(1).click();
   await page.locator("#by_wishes label").last().click();
   await settle(page);
 }

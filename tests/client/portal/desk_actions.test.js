@@ -8,7 +8,7 @@ import { findBarriers } from "./browser.js";
 import { settle } from "./chromium.js";
 import { languagesOf } from "./matrix.js";
 import { actor, found, foundCalled, goTo, IIN, nobody, office, work } from "./office.js";
-import { created, NUMBER, town } from "./town.js";
+import { created, NUMBER } from "./town.js";
 
 const clerk = [actor("clerk")];
 const administrator = [actor("administrator")];
@@ -40,8 +40,6 @@ const referred = {
   last_day: null,
   family: { ...nobody, kindergarten: 3, referral: 211904, last_day: "2026-12-01" },
 };
-/** A town whose rules have version 4. */
-const newest = (more) => office(clerk, { config: { ...town().config, rules: 4 }, ...more });
 const openTwins = async (page, other) => {
   await openAct(page, "twin");
   await page.fill("#twin", other);
@@ -54,7 +52,7 @@ const openNew = async (page) => {
   await page.locator("#date").waitFor();
 };
 
-const chief = (more) => office(administrator, { config: { ...town().config, rules: 4 }, "territories/1/joining": joining, ...more });
+const chief = (more) => office(administrator, { "territories/1/joining": joining, ...more });
 const joining = { index: 211904, date: "2024-03-11", position: 12, back: 33, forward: 0 };
 const WORDS = Object.fromEntries(
   ["kk", "ru", "en"].map((language) => [language, JSON.parse(readFileSync(new URL(`../../../client/common/i18n/desk/${language}.json`, import.meta.url)))]),
@@ -76,9 +74,9 @@ const STATES = [
   ["/staff/desk", office(clerk, search(referred)), find, ".slip"],
   ["/staff/desk", office(clerk, search({ ...found, territory: 2, family: undefined })), find, ".notice"],
   ["/staff/desk", office(clerk, search()), openNew, "#date"],
-  ["/staff/desk", newest(search(referred)), (page) => openAct(page, "extend").then(() => page.fill("#date", "5.12.2026")), "form.card .bold"],
-  ["/staff/desk", newest(search(referred)), (page) => openAct(page, "revoke"), "form.card"],
-  ["/staff/desk", newest({ "applications/97189": { ...found, application: 97189 } }), (page) => openTwins(page, "97189"), "#paper"],
+  ["/staff/desk", office(clerk, search(referred)), (page) => openAct(page, "extend").then(() => page.fill("#date", "5.12.2026")), "form.card .bold"],
+  ["/staff/desk", office(clerk, search(referred)), (page) => openAct(page, "revoke"), "form.card"],
+  ["/staff/desk", office(clerk, { "applications/97189": { ...found, application: 97189 } }), (page) => openTwins(page, "97189"), "#paper"],
   ["/staff/desk", chief(), openRedate, "#then .bold"],
   ["/staff/desk", chief(), (page) => openRedate(page).then(() => write(page)), ".summary"],
   ["/staff/desk", chief(search(withTwins(NUMBER, 97189, 97190))), find, ".twin"],
@@ -265,13 +263,12 @@ test("a family without a phone gets paper that says all", async () => {
     for (const part of ["Айгөлек", "Бәйтерек көшесі, 3", "2026 ж. 1 желтоқсан", "туу туралы куәлігі", String(NUMBER)]) {
       assert.ok(paper.replace(/\s+/g, " ").includes(part), `${part}: ${paper}`);
     }
-    await page.getByText("Серверлер ереженің 6-нұсқасына көшкенше").waitFor(); // A false privilege.
   });
 });
 
 test("twins name each other, three in a ring, once the clerk has read what follows", async () => {
   const sent = [];
-  const answers = newest({});
+  const answers = office(clerk, {});
   for (const [i, application] of [NUMBER, 97189, 97190].entries()) {
     answers[`applications/${application}`] = { ...found, application, birth_year: 2022 };
     answers[`applications/${application}/twin`] = ({ body }) => {
@@ -352,7 +349,7 @@ test("an administrator sees what a proven date does before it is written, and wh
 });
 
 test("a waiting child is offered a kindergarten only while a place is open to it, and the card has one primary button", async () => {
-  const answers = newest({ max_age: 0 });
+  const answers = office(clerk, { max_age: 0 });
   const { desk, unavailable } = WORDS.kk;
   await work("/kk/staff/desk", answers, async (page) => {
     await find(page);
@@ -368,7 +365,7 @@ test("a waiting child is offered a kindergarten only while a place is open to it
 test("twins are shown, and a wrong one is parted from the two others", async () => {
   const sent = [];
   const children = [withTwins(NUMBER, 97189, 97190), withTwins(97189, 97190, NUMBER), withTwins(97190, NUMBER, 97189)];
-  const answers = newest(search(children[0]));
+  const answers = office(clerk, search(children[0]));
   for (const child of children) {
     answers[`applications/${child.application}`] = child;
     answers[`applications/${child.application}/twin`] = ({ body }) => {

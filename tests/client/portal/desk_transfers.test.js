@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/* The desk's actions of version 5 of the rules: a child's place, its transfer, a start date and its identity. */
+/* The desk's actions for a child's place, its transfer, a start date and its identity. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -36,7 +36,6 @@ function makeTown(application, { role = "clerk" } = {}) {
   const acts = ["attend", "leave", "postpone", "identify", "wish", "decline", "extend", "revoke", "secret"];
   state.answers = office([actor(role)], {
     max_age: 0,
-    config: { ...town().config, rules: 5 },
     territories: { index: 1, territories: [{ ...territory, settings: { ...territory.settings, by_wishes: true, transfers: true } }] },
     [`applications/${NUMBER}`]: application,
     "applications/search": { child: PSEUDONYM, applications: [] },

@@ -25,7 +25,6 @@ function townWith(own = {}, changes = {}, reader = "en") {
   Object.assign(answers.first.territory.settings, { by_wishes: true, transfers: true });
   Object.assign(list, { kind: application.kind, state: "open" });
   if (application.kind === "ordinary") Object.assign(list, { free: 10, places: [...list.places, { kindergarten: 4, free: 4 }] });
-  answers.config.rules = 6;
   answers[PATH] = application;
   answers[`${PATH}/wish`] = ({ body }) => {
     application.family.wishes = JSON.parse(body).kindergartens;

@@ -21,7 +21,7 @@ const inState = (state) => ({ ...called, state, sentence: state, bulletin: null,
 function townWith(application, own) {
   const answers = structuredClone(town({ max_age: 0 }));
   Object.assign(answers.first.territory.settings, { by_wishes: true, transfers: true });
-  Object.assign(answers.config, { rules: 6, notifications: true });
+  Object.assign(answers.config, { notifications: true });
   answers[PATH] = { ...application, family: { ...family, wishes: [], attends: null, transfer: null, until: null, ...own } };
   answers[`${PATH}/addresses`] = { ways: [], push_key: null, addresses: [], contact: null, contact_erased: null, looks: [] };
   for (const action of ["withdraw", "decline", "ready", "claim", "wish"]) answers[`${PATH}/${action}`] = accepted(waiting);

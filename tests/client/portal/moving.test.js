@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/* The family's side of version 5 of the rules: a transfer, a start date, and the town's details. */
+/* The family's side of a transfer, a start date, and the town's details. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
@@ -26,12 +26,11 @@ const historyOf = (causes) => {
   return { application: NUMBER, index: waiting.index, from: "2026-08-26", more: false, days: [{ date: "2026-11-24", before: 0, after: 0, moves }] };
 };
 
-/** Returns the answers of a town at version 5, where the child attends kindergarten 1 unless OWN says otherwise. */
+/** Returns the answers of a town where the child attends kindergarten 1 unless OWN says otherwise. */
 function townWith(own = {}, { causes = ["own_enrolled"], settings, closed, application = enrolled } = {}) {
   const answers = structuredClone(town({ max_age: 0 }));
   Object.assign(answers.first.territory.settings, { by_wishes: true, transfers: true }, settings);
   answers.first.territory.contacts.birth_years = { from: 2021, to: 2023 };
-  answers.config.rules = 5;
   answers.first.changes = answers[`${PATH}/changes`] = historyOf(causes);
   const attends = application === enrolled ? 1 : null;
   answers[PATH] = { ...application, family: { ...family, wishes: [], attends, transfer: null, until: null, ...own } };
@@ -211,22 +210,6 @@ test("a family takes a break, with and without an end date, changes the date, an
     await shows(page, "Sending the list does not end your break");
   };
   return visit(`/en${PAGE}`, answers, act, { remembers: FAMILY });
-});
-
-test("at version 4 of the rules, neither a transfer nor a start date is offered", () => {
-  const answers = town({ max_age: 0 });
-  answers.config.rules = 4;
-  const act = async (page) => {
-    for (const application of [enrolled, waiting, resting]) {
-      answers[PATH] = { ...application, family: { ...family, wishes: [] } };
-      await page.show(`/en${PAGE}`);
-      await page.locator(application === enrolled ? "h1[aria-live]" : ".menu [href='#wishes']").waitFor();
-      if (application === waiting) await openView(page, "break");
-      await settle(page);
-      assert.doesNotMatch(await page.innerText("main"), /should return|break ends|another|transfer|recorded for/i, application.state);
-    }
-  };
-  return visit(BLANK, answers, act, { remembers: FAMILY });
 });
 
 const HAS_PLACE = { status: 409, body: { type: "duplicate", reason: "has_place", title: "Балада орын бар.", status: 409 } };

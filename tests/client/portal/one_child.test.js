@@ -31,7 +31,7 @@ const child = (application, family, more) => ({
 
 /** A town with three applications. The first belongs to IIN once that has been entered. */
 function makeTown(first = child(NUMBER), role = "clerk") {
-  const answers = office([actor(role)], { max_age: 0, config: { ...town().config, rules: 6 } });
+  const answers = office([actor(role)], { max_age: 0 });
   answers["territories/1/joining"] = { index: 211904, date: "2024-03-11", position: 12, back: 33, forward: 0 };
   let applications = [];
   answers[SEARCH] = ({ body }) => ({

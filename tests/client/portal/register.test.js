@@ -248,26 +248,12 @@ test("the register is not closed while children are missing, and the question co
   });
 });
 
-test("under rules that cannot record a place, such a child is listed and never waits", async () => {
-  const { known, answers } = makeQueue();
-  const rows = withTitles(makeRegister(3).map((row, i) => [...row.slice(0, 7), i === 0 ? "зачислен" : ""]));
-  rows[2][7] = "Статус";
-  await open(answers, async (page) => {
-    await choose(page, { name: "register.csv", mimeType: "text/csv", buffer: Buffer.from(toCsv(rows)) });
-    for (const name of ["Ұсынылған жауаптарды қабылдау", "Кезекпен салыстыру", "Кезекке енгізу: 2"]) await press(page, name);
-    await isIn(page, 2);
-    assert.match(await textOf(page), /Енгізуге болмайтын балалар: 1 .*5-нұсқасы керек/);
-  });
-  assert.equal(known.length, 2);
-});
-
 test("only the ticked children get new codes, after a question, and a family's own application stays", async () => {
   const { known, answers } = makeQueue();
   const secrets = [];
   const renew = ({ body }) => {
     const record = Buffer.from(JSON.parse(body).record, "base64");
     const one = known.find(({ application }) => application === Number(record.readBigInt64LE(32)));
-    if ("wishes" in JSON.parse(body).seen) return { status: 412, body: { type: "changed", title: "…", status: 412 } }; // Version 3 has none.
     secrets.push(one.application);
     one.secret = hex(record, 40, 56);
     return accepted({ ...one, position: 1 });

@@ -7,7 +7,7 @@ import { BLANK, findBarriers } from "./browser.js";
 import { languagesOf } from "./matrix.js";
 import { actor, goTo, office, work } from "./office.js";
 import { inspectScreens } from "./screens.js";
-import { town } from "./town.js";
+import { RULES, town } from "./town.js";
 
 const PATH = "/kk/staff/settings";
 const [territory] = town().territories.territories;
@@ -16,9 +16,9 @@ const figures = { by_turn: 1112, by_speed: 15, returned: 10, half_days: 2, most_
 const tried = { from: "2026-05-25", to: "2026-11-24", was: figures, with: { ...figures, by_turn: 650, half_days: null } };
 const towns = (settings) => ({ index: 211960, territories: [{ ...territory, settings }] });
 
-/** A town whose rules have version 4, and what else it answers. */
+/** Opens the settings of a town that also answers MORE. */
 const open = (act, more = {}, options = {}) =>
-  work(PATH, office([actor("administrator")], { config: { ...town().config, rules: 4 }, "territories/1/trial": tried, ...more }), act, options);
+  work(PATH, office([actor("administrator")], { "territories/1/trial": tried, ...more }), act, options);
 
 const row = (page, name) => page.locator(".rows > li", { hasText: name }).first();
 const change = (page, name) => row(page, name).getByRole("button", { name: "Өзгерту" }).click();
@@ -113,13 +113,12 @@ test("a change can be taken back, and a wrong one is not offered", async () => {
   });
 });
 
-/** A town at version 5 of the rules. `sent` gets the records of its policies. */
-function makeVersion5(settings) {
+/** A town with these SETTINGS. `sent` gets the records of its policies. */
+function makeTown(settings) {
   const sent = [];
   const accept = (body) => sent.push(Buffer.from(JSON.parse(body).record, "base64")) && { index: 211960 };
   const answers = {
-    config: { ...town().config, rules: 5 },
-    territories: towns({ ...now, transfers: false, ...settings }),
+    territories: towns({ ...now, transfers: false, protect_deadlines: false, ...settings }),
     policies: ({ body }) => accept(body),
   };
   return { sent, answers };
@@ -128,7 +127,7 @@ function makeVersion5(settings) {
 const TRANSFERS = "Балабақшалар арасында ауысу";
 
 test("transfers need places by wishes, and a policy carries the setting only when it changes", async () => {
-  const { sent, answers } = makeVersion5();
+  const { sent, answers } = makeTown({ protect_deadlines: true });
   await open(async (page) => {
     await change(page, TRANSFERS);
     await page.check("#transfers [value=true]");
@@ -158,46 +157,33 @@ test("transfers need places by wishes, and a policy carries the setting only whe
   assert.deepEqual(sent.map((record) => [record[0], ...record.subarray(70)]), [[4, 2, 0, 2], [2], [4, 0, 0, 1]]);
 });
 
-test("a cluster at version 4 is not offered transfers", () =>
-  open(async (page) => {
-    await row(page, "Таңдау мерзімі").waitFor();
-    assert.equal(await page.getByText(TRANSFERS).count(), 0);
-  }, { territories: towns({ ...now, transfers: false }) }));
-
 test("pausing the lists says that deadlines continue, and how to suspend them", () =>
-  work("/en/staff/settings", office([actor("administrator")], makeVersion5().answers), async (page) => {
+  work("/en/staff/settings", office([actor("administrator")], makeTown().answers), async (page) => {
     await page.locator(".entry .plain").nth(-2).click();
     await page.check("#halted [value=true]");
     await page.locator(".notice", { hasText: /Deadlines continue[^]*calendar/ }).waitFor();
   }));
 
 test("transfers are accessible and fit (matrix)", () => {
-  const byWishes = () => makeVersion5({ by_wishes: true }).answers;
+  const byWishes = () => makeTown({ by_wishes: true }).answers;
   const switchOn = async (page) => {
-    await page.locator(".entry .plain").nth(1).click();
+    await page.locator(".entry .plain").nth(2).click();
     await page.check("#transfers [value=true]");
   };
   const screens = [
     ["settings-transfers", "/staff/settings", byWishes, switchOn, ".notice"],
-    ["settings-needs-wishes", "/staff/settings", () => makeVersion5().answers, switchOn, "#transfers .error"],
+    ["settings-needs-wishes", "/staff/settings", () => makeTown().answers, switchOn, "#transfers .error"],
   ];
   const answers = office([actor("administrator")]);
   return work(BLANK, answers, (page) => inspectScreens(page, answers, screens));
 });
 
-/** Like makeVersion5(), at version 6. */
-function makeVersion6(settings) {
-  const { sent, answers } = makeVersion5({ protect_deadlines: false, ...settings });
-  return { sent, answers: { ...answers, config: { ...answers.config, rules: 6 } } };
-}
-
 test("deadlines are protected with a territory's first settings, and otherwise only on request", async () => {
   const cases = [
-    ["a new territory", makeVersion6({ register_closed: false }), undefined, true],
-    ["one that declines", makeVersion6({ register_closed: false }), "false", false],
-    ["an existing one", makeVersion6({ referral_days: 7 }), undefined, false],
-    ["one that follows the advice", makeVersion6({ referral_days: 7 }), "true", true],
-    ["version 5", makeVersion5({ register_closed: false, protect_deadlines: false }), undefined, false],
+    ["a new territory", makeTown({ register_closed: false }), undefined, true],
+    ["one that declines", makeTown({ register_closed: false }), "false", false],
+    ["an existing one", makeTown({ referral_days: 7 }), undefined, false],
+    ["one that follows the advice", makeTown({ referral_days: 7 }), "true", true],
   ];
   for (const [name, { sent, answers }, choice, isSet] of cases) {
     await open(async (page) => {
@@ -209,7 +195,7 @@ test("deadlines are protected with a territory's first settings, and otherwise o
       }
       await write(page);
       await page.getByText("Жазылды.").waitFor();
-      assert.equal(await page.getByText("кеңес береміз").count(), Number(!isSet && answers.config.rules === 6), name);
+      assert.equal(await page.getByText("кеңес береміз").count(), Number(!isSet), name);
     }, answers);
     assert.deepEqual([sent[0][0] === 5, sent[0].at(-1) === 2], [isSet, isSet], name);
   }
@@ -221,22 +207,57 @@ test("the protection of deadlines is accessible and fits (matrix)", () => {
     await page.check("#protect_deadlines [value=true]");
   };
   const answers = office([actor("administrator")]);
-  return work(BLANK, answers, (page) => inspectScreens(page, answers, [["settings-protection", "/staff/settings", () => makeVersion6().answers, switchOn, ".notice"]]));
+  return work(BLANK, answers, (page) => inspectScreens(page, answers, [["settings-protection", "/staff/settings", () => makeTown().answers, switchOn, ".notice"]]));
 });
 
-test("older nodes, a closed register and a new town are told as what they are", async () => {
+test("a closed register and a new town are told as what they are", async () => {
   const answers = {
-    config: { ...town().config, rules: 3 },
     territories: towns({ ...now, register_closed: true }),
     "territories/1/trial": { from: null, to: null, was: null, with: null },
   };
   await open(async (page) => {
-    await change(page, "Орын қалай беріледі");
-    await page.getByText("Серверлердің бәрі мұны әлі білмейді.").waitFor();
+    await row(page, "Ескі тізілім").waitFor();
     assert.equal(await row(page, "Ескі тізілім").getByRole("button").count(), 0);
     await change(page, "Таңдау мерзімі");
     await page.fill("#access_days", "5");
     await page.getByRole("button", { name: "Есептеу" }).click();
     await page.getByText("Кезектің тарихы бір айға да толмады.").waitFor();
   }, answers);
+});
+
+const UPGRADING = { config: { ...town().config, rules: RULES - 1 } };
+
+test("staff see a banner until the cluster has the newest rules, and families see none", () => {
+  const answers = office([actor("administrator")], { ...UPGRADING, max_age: 0 });
+  return work("/en/staff/settings", answers, async (page) => {
+    await page.getByText("The update of the servers is not finished yet.").waitFor();
+    await goTo(page, "/en/help");
+    assert.equal(await page.locator(".upgrade").count(), 0);
+
+    await page.clock.install();
+    await goTo(page, "/en/staff/settings");
+    await page.locator(".entry").first().waitFor();
+    await page.locator(".upgrade").waitFor();
+    answers.config = town().config;
+    await page.clock.fastForward("01:00");
+    await page.locator(".upgrade").waitFor({ state: "detached" });
+  });
+});
+
+test("a change that needs newer rules is refused in words", () => {
+  const title = "Серверлердің бәрі мұны әлі білмейді.";
+  const policies = { status: 409, body: { type: "older_rules", title, status: 409 } };
+  const act = async (page) => {
+    await change(page, "Таңдау мерзімі");
+    await page.fill("#access_days", "5");
+    await write(page);
+    await page.getByRole("alert").getByText(title).waitFor();
+  };
+  return open(act, { ...UPGRADING, policies });
+});
+
+test("the banner of an upgrade is accessible and fits (matrix)", () => {
+  const answers = office([actor("administrator")]);
+  const screens = [["upgrade", "/staff/settings", () => UPGRADING, undefined, ".upgrade"]];
+  return work(BLANK, answers, (page) => inspectScreens(page, answers, screens));
 });

@@ -42,7 +42,7 @@ function makeTown(wishes = [], addresses = [MAIL]) {
     first: { ...answers.first, territory },
     territories: { index: 1, territories: [territory] },
     "territories/1/kindergartens": { index: 1, territory: 1, kindergartens },
-    config: { ...answers.config, rules: 4, notifications: true },
+    config: { ...answers.config, notifications: true },
     [`applications/${NUMBER}/addresses`]: ({ body }) => {
       if (body) notified.addresses = [{ ...MAIL, confirmed: false, notification: "confirm", outcome: "told" }];
       return notified;
@@ -727,7 +727,6 @@ function makeState(state, details, { addresses, settings, own, history } = {}) {
     Object.assign(kindergartens[i], { taught_in, groups: kazakh.groups, section: { ...section, name: LONG_NAME, title: `${LONG_NAME} (казахский язык)` } });
   }
   Object.assign(made.twin, ENROLLED, { kind: made.own.kind }).family.attends = 2;
-  answers.config.rules = 6;
   answers[`applications/${NUMBER}/claim`] = refusal(503, "busy");
   answers[`requests/${"0".repeat(32)}`] = refusal(404, "not_found");
   const time = "2026-11-24T07:00:00+05:00";

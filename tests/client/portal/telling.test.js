@@ -78,12 +78,10 @@ test("a number is typed once, is used only as the family allows, and each kind o
     assert.doesNotMatch(await page.evaluate(() => JSON.stringify([localStorage, sessionStorage])), /Айгүл|0000067/);
   }));
 
-test("a full list and a wrong name are recognized by their reasons, and by the details of an older gateway", async () => {
+test("a full list and a wrong name are recognized by their reasons", async () => {
   for (const [more, text] of [
     [{ reason: "addresses_full", detail: "reworded" }, "at most five addresses"],
-    [{ detail: "an application has at most 5 addresses" }, "at most five addresses"],
     [{ reason: "bad_name", detail: "reworded" }, "a shorter name"],
-    [{ detail: "name: must not be empty" }, "a shorter name"],
   ])
     await open({}, async (page, state) => {
       await page.fill("#contact-phone", CONTACT.phone);

@@ -5,6 +5,10 @@ import { readFileSync } from "node:fs";
 export const NUMBER = 97188;
 export const CODE = "2103060685294028731657363698840123331093";
 
+const SUPPORTED = readFileSync(new URL("../../../statemachine/rules/supported_version.c", import.meta.url), "utf8");
+/** The newest version of the rules. */
+export const RULES = Number(/kz_rules_known\(void\)\s*{\s*return (\d+);/.exec(SUPPORTED)[1]);
+
 const DAY = "2026-11-24";
 const NOW = `${DAY}T07:02:00+05:00`;
 const index = 211904;
@@ -226,6 +230,6 @@ export const town = (changed = {}) => ({
       places,
     })),
   },
-  config: { version: "0.1.0", cluster: "9f1c27d05ab84e3396107be2d41f08ac", demo: false, clock_rate: 1, rules: 3 },
+  config: { version: "0.1.0", cluster: "9f1c27d05ab84e3396107be2d41f08ac", demo: false, clock_rate: 1, rules: RULES },
   ...changed,
 });

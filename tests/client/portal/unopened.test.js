@@ -96,7 +96,7 @@ test("opening needs both the contacts and a kindergarten", () => {
 });
 
 test("an unopened town is no destination of a move, and the desk enters no undated application there", () => {
-  const answers = office(CHIEF, { ...having(CITY, ...VILLAGES), config: { ...town().config, rules: 5 } });
+  const answers = office(CHIEF, having(CITY, ...VILLAGES));
   answers["applications/search"].applications = [];
   return work("/en/staff/move?territory=2", answers, async (page) => {
     await page.locator("#into").waitFor();

@@ -11,9 +11,6 @@ export const mayBeDemo = (): boolean =>
 /** What a demonstration has of its own; elsewhere nothing is asked. */
 export const useConfig = () => useAsk<Config>(mayBeDemo() ? "config" : null).value;
 
-/** The version of the rules that holds: an act that a later one has is not offered. */
-export const useRules = (): number => useAsk<Config>("config").value?.rules ?? 0;
-
 /** Whether the town has a notifier, or undefined until that is known. If the answer cannot be read, it is true, so that
  * the request for the addresses shows what is wrong. `outage` is set if the notifier's machine did not answer. */
 export function useNotifier(isWanted = true): { exists?: boolean; outage?: Problem } {

@@ -11,5 +11,5 @@ export type ResponseOf<Name extends keyof operations> = operations[Name]["respon
   ? Body
   : never;
 
-/** Makes optional members required. It is for members that only older gateways or other queries omit. */
+/** Makes optional members required. It is for members that the gateway always sends in reply to the portal's query. */
 export type With<T, Names extends keyof T> = T & Required<Pick<T, Names>>;

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The actions that apply to an application: the likely one as a button, and the others under their headings. */
 import type { JSX } from "preact";
+import { network } from "words";
 import { act_group as headings, desk } from "words/desk";
 
 import type { Bulletins } from "../data/answers";
 import { useAsk } from "../data/ask";
-import type { Config } from "../data/config";
 import { useTowns } from "../data/territories";
 import { Button } from "../parts/button";
-import { Pending } from "../parts/failed";
 import { territoriesOf } from "../staff/scope";
 import { nearTime } from "../words/dates";
 import { t } from "../words/say";
@@ -24,14 +23,12 @@ interface ActListProps extends Pick<FormProps, "application" | "session" | "acto
 
 export function ActList({ application, session, actor, settings, hasNotifier, hasSlips, onChoose }: ActListProps): JSX.Element {
   const isOther = (territory: number): boolean => territory !== application.territory;
-  const config = useAsk<Config>("config");
   const bulletins = useAsk<Bulletins>(`bulletins?territory=${application.territory}`);
   const towns = useTowns({ onlyOpen: true });
   // The list appears at once, so that no action moves under the pointer. If the places or towns are unknown, the form decides.
-  if (!config.value || ![bulletins, towns].every(({ value, problem }) => value || problem)) return <Pending {...config} />;
+  if (![bulletins, towns].every(({ value, problem }) => value || problem)) return <p role="status">{network.loading}</p>;
 
   const office = {
-    rules: config.value.rules,
     settings,
     isAdministrator: actor.role === "administrator",
     hasNotifier,

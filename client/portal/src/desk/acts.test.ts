@@ -10,7 +10,7 @@ import { actsOf, hintsOf, likelyAct, type Office } from "./acts";
 import { effectOf, type Facts } from "./correction";
 
 const settings = { transfers: true, by_wishes: true } as Settings;
-const CLERK: Office = { rules: 6, settings, isAdministrator: false, hasNotifier: false, hasOpenPlace: false, hasOtherTowns: false, administersOthers: false };
+const CLERK: Office = { settings, isAdministrator: false, hasNotifier: false, hasOpenPlace: false, hasOtherTowns: false, administersOthers: false };
 const transfer = { destination: 3, last_day: "2026-12-01", confirmed: false, extended: false, single: false };
 const lapse = { kindergarten: 3, date: "2026-11-23", last_day: "2026-12-07", outcome: "waiting" } as const;
 
@@ -43,7 +43,7 @@ test("each state has its actions, and at most one likely action", () => {
   for (const [application, likely, acts] of cases) assert.deepEqual([likelyAct(application, CLERK), actsOf(application, CLERK).join(" ")], [likely, acts]);
 });
 
-test("the role, the town and the version of the rules add and remove actions", () => {
+test("the role and the town add and remove actions", () => {
   const national = { isAdministrator: true, hasOtherTowns: true, administersOthers: true };
   const off = { settings: { ...settings, transfers: false } };
   assert.equal(difference(child("waiting"), national), "redate identify move");
@@ -54,9 +54,6 @@ test("the role, the town and the version of the rules add and remove actions", (
   assert.equal(difference(child("enrolled", { attends: 1 }), { ...off, hasNotifier: true }), "-transfer_wish");
   assert.equal(difference(child("enrolled", { attends: 1, wishes: [3] }), { ...off, hasNotifier: true }), "contact");
   assert.equal(difference(child("enrolled", { attends: 1 }), { settings: undefined }), "");
-  assert.equal(difference({ ...child("referred"), category: "first_priority" }, { rules: 5 }), "-reclassify -correct");
-  assert.equal(difference(child("resting"), { rules: 4 }), "-attend -postpone");
-  assert.equal(difference(child("referred"), { rules: 3 }), "-extend -revoke -unsuitable -twin -correct");
 });
 
 test("a hint names only somebody who could act", () => {
@@ -67,16 +64,15 @@ test("a hint names only somebody who could act", () => {
   assert.deepEqual(hintsOf(child("enrolled", { attends: 1 }), { ...CLERK, isAdministrator: true, settings: { ...settings, transfers: false } }), [unavailable.transfers_off]);
 });
 
-test("a correction cancels only what the clerk sees, only for a wrong fact, and only from version 6", () => {
+test("a correction cancels only what the clerk sees, and only for a wrong fact", () => {
   const facts: Facts = { category: "first_priority", birth_year: 2022, kind: "ordinary" };
-  function effect(state: State, change: Partial<Facts>, rules = 6, owed = false): string {
-    const { cancels, isRefused, isAdverse } = effectOf(change.category ? "reclassify" : "correct", { ...child(state), ...facts, owed }, { ...facts, ...change }, rules);
+  function effect(state: State, change: Partial<Facts>, owed = false): string {
+    const { cancels, isRefused, isAdverse } = effectOf(change.category ? "reclassify" : "correct", { ...child(state), ...facts, owed }, { ...facts, ...change });
     return isRefused ? "refused" : cancels ? "cancels" : isAdverse ? "adverse" : "harmless";
   }
-  const inStates = (change: Partial<Facts>, rules?: number): string[] => (["waiting", "called", "referred"] as const).map((state) => effect(state, change, rules));
+  const inStates = (change: Partial<Facts>): string[] => (["waiting", "called", "referred"] as const).map((state) => effect(state, change));
   for (const change of [{ birth_year: 2021 }, { kind: "correctional" }, { category: "general" }] as const) assert.deepEqual(inStates(change), ["adverse", "cancels", "cancels"]);
   assert.deepEqual(inStates({}), ["harmless", "refused", "refused"]);
   assert.deepEqual(inStates({ category: "out_of_turn" }), ["harmless", "harmless", "refused"]);
-  assert.deepEqual(inStates({ category: "general" }, 5), ["adverse", "adverse", "refused"]);
-  assert.equal(effect("waiting", { category: "general" }, 6, true), "cancels");
+  assert.equal(effect("waiting", { category: "general" }, true), "cancels");
 });

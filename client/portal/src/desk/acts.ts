@@ -18,8 +18,6 @@ export type Act = (typeof GROUPS)[keyof typeof GROUPS][number];
 
 /** What decides, besides the application, which actions apply. */
 export interface Office {
-  /** The active version of the rules. */
-  rules: number;
   /** Missing if the territory could not be read. */
   settings?: Settings;
   isAdministrator: boolean;
@@ -46,7 +44,7 @@ export const extendedDays = ({ family, as_of }: Application) => ({
 /** Returns the actions that the rules accept for APPLICATION now. */
 export function actsOf(application: Application, office: Office): Act[] {
   const { state, category, family } = application;
-  const { rules, settings, isAdministrator } = office;
+  const { settings, isAdministrator } = office;
   const is = (...states: State[]): boolean => states.includes(state);
   const transfer = family?.transfer;
   const live = isLive(application);
@@ -56,27 +54,27 @@ export function actsOf(application: Application, office: Office): Act[] {
   const applies: Record<Act, unknown> = {
     claim: is("called") || (is("waiting", "resting") && office.hasOpenPlace),
     renew: family?.lapse,
-    extend: rules >= 4 && (is("referred") || transfer) && !(transfer ?? family)?.extended && first <= last,
+    extend: (is("referred") || transfer) && !(transfer ?? family)?.extended && first <= last,
     decline: is("referred"),
     transfer_wish: attends && !transfer && (settings?.transfers !== false || wishesOf(application).length > 0),
     transfer_decline: transfer,
-    revoke: rules >= 4 && (is("referred") || transfer?.single),
-    unsuitable: rules >= 4 && is("referred"),
-    attend: rules >= 5 && is("waiting", "resting", "enrolled") && !attends,
+    revoke: (is("referred") || transfer?.single),
+    unsuitable: is("referred"),
+    attend: is("waiting", "resting", "enrolled") && !attends,
     leave: attends && !transfer,
     wish: takesWishes(application) && family?.wishes,
     ready: is("resting"),
     rest: is("waiting", "called"),
-    postpone: rules >= 5 && is("resting"),
-    reclassify: is("referred") ? rules >= 6 && category !== "general" : live,
-    twin: rules >= 4 && live,
+    postpone: is("resting"),
+    reclassify: is("referred") ? category !== "general" : live,
+    twin: live,
     part: live && family?.twins?.length,
     reinstate: !live && !transfer,
     withdraw: live,
-    correct: hasNoOffer || (rules >= 6 && live),
-    redate: rules >= 4 && hasNoOffer && isAdministrator,
-    identify: rules >= 5 && (live || attends) && isAdministrator,
-    move: rules >= 5 && hasNoOffer && isAdministrator && office.hasOtherTowns && office.administersOthers,
+    correct: live,
+    redate: hasNoOffer && isAdministrator,
+    identify: (live || attends) && isAdministrator,
+    move: hasNoOffer && isAdministrator && office.hasOtherTowns && office.administersOthers,
     secret: live || attends,
     contact: office.hasNotifier && isReachable(application),
   };
@@ -106,7 +104,6 @@ export function hintsOf(application: Application, office: Office): string[] {
     state === "called" && unavailable.called,
     family?.transfer && unavailable.in_transfer,
     lacks("transfer_wish", { settings: undefined }) && unavailable.transfers_off,
-    lacks("correct", { rules: 6 }) && unavailable.cancel,
     (lacks("redate", { isAdministrator: true }) || lacks("identify", { isAdministrator: true })) && unavailable.administrator,
     lacks("move", { isAdministrator: true, administersOthers: true }) && unavailable.move,
   ];

@@ -5,7 +5,7 @@ import { category, ending, kind, listed } from "words";
 import { attended, desk, outcome, unavailable } from "words/desk";
 
 import type { Application, Territory } from "../data/answers";
-import { useNotifier, useRules } from "../data/config";
+import { useNotifier } from "../data/config";
 import { isSection } from "../data/sections";
 import { fullName, useTerritory } from "../data/territories";
 import { Way } from "../parts/button";
@@ -43,7 +43,6 @@ const townName = (town?: Territory): string => (town ? fullName(town.name, town.
 export function Card({ application, born, session, actor, writing, forms, revision, hasSlips, isAdding, onPrinted, onChanged, onOpen }: CardProps) {
   const { exists } = useNotifier();
   const hasNotifier = exists === true;
-  const rules = useRules();
   const [act, setAct] = useState<Act>();
   useLayoutEffect(() => void (isAdding && setAct(undefined)), [isAdding]);
   const town = useTerritory(application.territory).value;
@@ -61,7 +60,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
     onPrinted(printed);
   };
   const common = { application, session, actor, kindergartens, settings: town?.settings, hasNotifier };
-  const form = { ...common, born, town: town?.name, contacts: town?.contacts, rules, lacksNotifier: exists === false, writing, onDone: done, onClose: close };
+  const form = { ...common, born, town: town?.name, contacts: town?.contacts, lacksNotifier: exists === false, writing, onDone: done, onClose: close };
   const hasList = isLive(application) ? application.family?.wishes : isAttending(application) && wishesOf(application).length > 0;
   const attends = application.family?.attends ?? null;
   const mayReassign = isOurs && !application.family?.transfer && isSection(kindergartens.find(attends), application.kind);

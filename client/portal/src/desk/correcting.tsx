@@ -17,11 +17,11 @@ import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 
 export function Correcting({ act, ...form }: FormProps & { act: Correction }): JSX.Element {
-  const { application, kindergartens, contacts, rules, writing, onDone } = form;
+  const { application, kindergartens, contacts, writing, onDone } = form;
   const { application: number, state, family } = application;
   const [facts, setFacts] = useState<Facts>(application);
   const { category, birth_year, kind } = facts;
-  const { changesQueue, isAdverse, cancels, isRefused } = effectOf(act, application, facts, rules);
+  const { changesQueue, isAdverse, cancels, isRefused } = effectOf(act, application, facts);
   const needsPaper = act === "reclassify" && category !== "general";
   const hasOffer = state === "called" || state === "referred";
   const moves = hasOffer ? cancels : changesQueue || category !== application.category;
@@ -55,7 +55,7 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
     >
       {(errorOf) => (
         <>
-          {hasOffer && rules >= 6 && <p class="notice note bold">{t(words[`${act}_${state}`], { name: kindergartens.labelOf(family?.kindergarten ?? 0) })}</p>}
+          {hasOffer && <p class="notice note bold">{t(words[`${act}_${state}`], { name: kindergartens.labelOf(family?.kindergarten ?? 0) })}</p>}
           {act === "correct" ? (
             <QueueChoice value={facts} now={application.as_of} onChange={(part) => setFacts({ ...facts, ...part })} error={errorOf("year")} />
           ) : (

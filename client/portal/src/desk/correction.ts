@@ -15,15 +15,15 @@ interface Effect {
   isRefused: boolean;
 }
 
-export function effectOf(act: Correction, application: Application, facts: Facts, rules: number): Effect {
+export function effectOf(act: Correction, application: Application, facts: Facts): Effect {
   const { state, owed = false } = application;
   const hasOffer = state === "called" || state === "referred";
   if (act === "correct") {
     const changesQueue = facts.birth_year !== application.birth_year || facts.kind !== application.kind;
-    const cancels = rules >= 6 && changesQueue && hasOffer;
+    const cancels = changesQueue && hasOffer;
     return { changesQueue, isAdverse: changesQueue || owed, cancels, isRefused: hasOffer && !cancels };
   }
   const lowers = isLower(facts.category, application.category);
-  const cancels = rules >= 6 && lowers && (hasOffer || owed);
+  const cancels = lowers && (hasOffer || owed);
   return { changesQueue: false, isAdverse: lowers, cancels, isRefused: state === "referred" && !cancels };
 }

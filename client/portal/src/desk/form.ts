@@ -60,8 +60,6 @@ export interface FormProps {
   settings?: Settings;
   contacts?: Contacts;
   kindergartens: Places;
-  /** The active version of the rules. */
-  rules: number;
   /** Both are false until it is known whether the town has a notifier. */
   hasNotifier: boolean;
   lacksNotifier: boolean;

@@ -7,7 +7,7 @@ import { staff } from "words/staff";
 
 import type { Application, Category, Territory } from "../data/answers";
 import type { Asked } from "../data/ask";
-import { useNotifications, useRules } from "../data/config";
+import { useNotifications } from "../data/config";
 import { birthOf, isAdult } from "../data/iin";
 import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
@@ -93,8 +93,7 @@ function Form({ identity, child, existing, town, isLoading, choice, writing, onD
   const [paper, setPaper] = useState("");
   const [date, setDate] = useState("");
   const [wished, setWished] = useState({ territory: town.territory, list: [] as number[] });
-  const takesList = useRules() >= 4;
-  const places = usePlaces(takesList ? town.territory : undefined, { birth_year: queue.birth_year ?? 0, kind: queue.kind });
+  const places = usePlaces(town.territory, { birth_year: queue.birth_year ?? 0, kind: queue.kind });
   const list = wished.territory === town.territory ? wished.list.filter(places.takes) : [];
   const [contact, setContact] = useState(NO_CONTACT);
   const hasNotifier = useNotifications();
@@ -165,15 +164,13 @@ function Form({ identity, child, existing, town, isLoading, choice, writing, onD
           {!town.settings.register_closed && (
             <Field id="date" label={desk.earlier} hint={desk.date_form} value={date} onInput={setDate} error={errorOf("date")} maxLength={30} />
           )}
-          {takesList && (
-            <WishFields
-              key={town.territory}
-              kindergartens={places}
-              queue={queue.birth_year ? { territory: town.territory, birth_year: queue.birth_year, kind: queue.kind } : undefined}
-              list={list}
-              onChange={(next) => setWished({ territory: town.territory, list: next })}
-            />
-          )}
+          <WishFields
+            key={town.territory}
+            kindergartens={places}
+            queue={queue.birth_year ? { territory: town.territory, birth_year: queue.birth_year, kind: queue.kind } : undefined}
+            list={list}
+            onChange={(next) => setWished({ territory: town.territory, list: next })}
+          />
           {hasNotifier && (
             <>
               <h3 class="note">{contactWords.optional}</h3>

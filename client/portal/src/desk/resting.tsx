@@ -16,7 +16,7 @@ import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 
 export function Resting(form: FormProps): JSX.Element {
-  const { application, rules, writing, onDone } = form;
+  const { application, writing, onDone } = form;
   const [typed, setTyped] = useState("");
   const isOnBreak = application.state === "resting";
   const hasEnd = isOnBreak || typed.trim() !== "";
@@ -38,7 +38,7 @@ export function Resting(form: FormProps): JSX.Element {
       seen={desk.seen_child}
       onWrite={write}
     >
-      {(errorOf) => rules >= 5 && <Field id="date" label={words.until} hint={`${words.return_early} ${isOnBreak ? desk.date_form : words.until_optional}`} value={typed} onInput={setTyped} error={errorOf("date")} maxLength={30} />}
+      {(errorOf) => <Field id="date" label={words.until} hint={`${words.return_early} ${isOnBreak ? desk.date_form : words.until_optional}`} value={typed} onInput={setTyped} error={errorOf("date")} maxLength={30} />}
     </ActForm>
   );
 }

@@ -2,7 +2,7 @@
 /** Adds sections to a kindergarten. What is left to write is derived from the ledger, so a repeated call, from any browser,
  * finishes an interrupted one. Each write depends on the state that was read, so concurrent calls add each section once. */
 import { network } from "words";
-import { dividing as words, kindergartens } from "words/kindergartens";
+import { dividing as words } from "words/kindergartens";
 
 import { Problem } from "../data/ask";
 import { grantSections } from "../invitations/sectionRights";
@@ -43,7 +43,6 @@ async function advance(author: Author, list: StoredKindergartens, whole: Whole, 
   if ((whole.keeper ?? keeper) !== keeper) throw new Problem("other_choice", words.other_choice, 409);
   const missing = languages.find((code) => code !== keeper && ![...sections, ...unfinished].some(({ language }) => language === code));
   if (!missing && unfinished.length === 0) return false;
-  if (!list.has_details) throw new Problem("older_rules", kindergartens.older_rules, 409);
 
   const content = parentContent(whole, addition);
   if (missing) {

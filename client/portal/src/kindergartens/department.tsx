@@ -30,12 +30,12 @@ const pathOf = (territory: number): string => `territories/${territory}/details`
 
 export function Department(props: DepartmentProps): JSX.Element {
   const { author, list, onDone } = props;
-  const asked = useAsk<StoredDetails>(list.has_details ? pathOf(list.territory) : null, { authorize: author.session.authorize });
+  const asked = useAsk<StoredDetails>(pathOf(list.territory), { authorize: author.session.authorize });
   return (
     <section>
       <Heading title={words.department} onBack={onDone} />
-      <p>{list.has_details ? words.department_intro : words.older_rules}</p>
-      {list.has_details && !asked.value && (asked.problem ? <Failed {...asked} /> : <p role="status">{network.loading}</p>)}
+      <p>{words.department_intro}</p>
+      {!asked.value && (asked.problem ? <Failed {...asked} /> : <p role="status">{network.loading}</p>)}
       {asked.value && <Form {...props} stored={asked.value} />}
     </section>
   );

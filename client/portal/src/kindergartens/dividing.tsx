@@ -6,7 +6,6 @@ import { button } from "words";
 import { dividing as words } from "words/kindergartens";
 
 import { useAsk } from "../data/ask";
-import { useRules } from "../data/config";
 import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
@@ -36,7 +35,6 @@ export function Dividing({ author, whole: first, onDone }: DividingProps): JSX.E
   const asked = useAsk<Closure>(isFirst ? `kindergartens/${parent}/closure?scope=ordinary` : null, { authorize: author.session.authorize });
   const [keeper, setKeeper] = useState(whole.keeper);
   const saving = useSaving();
-  const rules = useRules();
   const languages = [...new Set([...whole.unfinished.map(({ language }) => language), ...languagesWithoutSection(whole)])];
   const namesOf = (codes: string[]): string => codes.map((code) => languageName(code, content)).join(", ");
   const unnamed = groupsOf(content).filter((group) => !isSpecial(group) && group.language === undefined).length;
@@ -59,7 +57,7 @@ export function Dividing({ author, whole: first, onDone }: DividingProps): JSX.E
         <>
           {isFirst && <h3 class="note">{t(words.stays, { language: namesOf([keeper]) })}</h3>}
           {isFirst && (asked.value ? <Staying closure={asked.value} /> : <Pending {...asked} />)}
-          {isFirst && <p class="note">{rules && rules < 6 ? words.notifies_later : words.notifies}</p>}
+          {isFirst && <p class="note">{words.notifies}</p>}
           {isFirst && <p class="note">{words.special}</p>}
           {isFirst && unnamed > 0 && <p class="notice note">{t(words.unnamed_groups, { n: unnamed })}</p>}
           <h3 class="note">{t(words.new, { languages: namesOf(languages.filter((code) => code !== keeper)) })}</h3>

@@ -55,7 +55,7 @@ async function rename(author: Author, seen: StoredKindergarten, name: string): P
 }
 
 export function Editor({ author, list, whole, onDone, ...ways }: EditorProps): JSX.Element {
-  const { territory, has_details } = list;
+  const { territory } = list;
   /** What the ledger has, as far as this form knows. */
   const [base, setBase] = useState<StoredKindergarten>(whole?.parent ?? { territory, kindergarten: 0, name: "", open: true, source: "none", entry: 0, content: {}, problem: null });
   const [sections, setSections] = useState(sectionLanguagesOf(whole));
@@ -101,27 +101,21 @@ export function Editor({ author, list, whole, onDone, ...ways }: EditorProps): J
       {outdated && <Conflict {...outdated} />}
       <DetailsForm {...checked} onSave={save}>
         <Field id="name" label={fact.name} hint={words.name_hint} error={errorOf("name")} value={typedName} onInput={setName} />
-        {has_details ? (
-          <>
-            <TextFields keys={KINDERGARTEN_TEXTS} hints={districts.length > 0 ? { district: t(words.districts, { districts: districts.slice(0, 12).join(", ") }) } : {}} {...fields} />
-            <LanguageFields sections={sections} {...fields} />
-            <GroupFields {...fields} />
-          </>
-        ) : (
-          <p class="notice note">{words.older_rules}</p>
-        )}
+        <TextFields keys={KINDERGARTEN_TEXTS} hints={districts.length > 0 ? { district: t(words.districts, { districts: districts.slice(0, 12).join(", ") }) } : {}} {...fields} />
+        <LanguageFields sections={sections} {...fields} />
+        <GroupFields {...fields} />
       </DetailsForm>
-      {whole && <Ways whole={whole} canDivide={has_details} {...ways} />}
+      {whole && <Ways whole={whole} {...ways} />}
     </section>
   );
 }
 
 /** The other things that can be done to a kindergarten. */
-function Ways({ whole, canDivide, onToggle, onDivide }: Pick<EditorProps, "onToggle" | "onDivide"> & { whole: Whole; canDivide: boolean }): JSX.Element {
+function Ways({ whole, onToggle, onDivide }: Pick<EditorProps, "onToggle" | "onDivide"> & { whole: Whole }): JSX.Element {
   const { parent, open, sections, unfinished } = whole;
   return (
     <div class="note">
-      {canDivide && unfinished.length + languagesWithoutSection(whole).length > 0 && (
+      {unfinished.length + languagesWithoutSection(whole).length > 0 && (
         <Way icon="plus" onClick={onDivide}>
           {unfinished.length > 0 ? dividing.finish : dividing.add}
         </Way>

@@ -19,8 +19,8 @@ const FIRST_COUNT = 30;
 
 interface Actions {
   onEdit: (parent: number) => void;
-  /** Leads to adding sections. It is missing while the rules have no details. */
-  onDivide?: (parent: number) => void;
+  /** Leads to adding sections. */
+  onDivide: (parent: number) => void;
 }
 
 /** The families' filter searches the address, so it is given all the texts that staff search by. */
@@ -49,7 +49,7 @@ function Row({ whole, onEdit, onDivide }: Actions & { whole: Whole }): JSX.Eleme
         {!whole.open && <span class="back"> · {fact.closed}</span>}
         <p class="quiet">{[shown(content.address), shown(content.district)].filter(Boolean).join(" · ")}</p>
         <p class="quiet">{languagesText(whole)}</p>
-        {onDivide && lacksSections(whole) && (
+        {lacksSections(whole) && (
           <>
             <p class="small">{whole.sections.length > 0 ? t(dividing.lacks_some, { languages: lacking.join(", ") }) : dividing.lacks_all}</p>
             <button type="button" class="plain small" onClick={() => onDivide(kindergarten)}>
@@ -71,7 +71,7 @@ function Unfinished({ whole: { parent }, onDivide }: Pick<Actions, "onDivide"> &
   return (
     <div class="notice note">
       <p>{t(dividing.unfinished, { name: parent.name })}</p>
-      <Button onClick={() => onDivide?.(parent.kindergarten)}>
+      <Button onClick={() => onDivide(parent.kindergarten)}>
         {dividing.finish}
         <span class="unseen">: {parent.name}</span>
       </Button>
@@ -85,7 +85,7 @@ export function List({ all, ...actions }: Actions & { all: Whole[] }): JSX.Eleme
   const { fields, fitting } = useFilter(sorted);
   const [wantsLacking, setWantsLacking] = useState(false);
   const closed = all.filter(({ open }) => !open).length;
-  const lackingCount = actions.onDivide && all.length > FIRST_COUNT ? all.filter(lacksSections).length : 0;
+  const lackingCount = all.length > FIRST_COUNT ? all.filter(lacksSections).length : 0;
   const listed = fitting.map(({ kindergarten }) => wholes.get(kindergarten)!).filter((whole) => !wantsLacking || lackingCount === 0 || lacksSections(whole));
   if (all.length === 0) return <p>{words.none}</p>;
   return (

@@ -31,13 +31,12 @@ function findMistake({ name, calls, program }: Draft, phone: string): Errors | u
   return calls && !name.trim() ? { name: words.no_name } : undefined;
 }
 
-/** Up to 0.5, a 400 response has only a detail, and no reason. */
 function errorsOf(purpose: Purpose, problem: Problem): Errors {
   if (problem.status === 429 && problem.wait >= SHORT_WAIT_S) return { [purpose]: telling.tomorrow };
   if (problem.status !== 400) return { [purpose]: explain(problem) };
-  const { reason, detail } = problem.more;
-  if (reason === "addresses_full" || detail?.includes("5 addresses")) return { [purpose]: telling.full };
-  if (reason === "bad_name" || detail?.startsWith("name")) return { name: words.wrong_name };
+  const { reason } = problem.more;
+  if (reason === "addresses_full") return { [purpose]: telling.full };
+  if (reason === "bad_name") return { name: words.wrong_name };
   return purpose === "mail" || purpose === "push" ? { [purpose]: telling[`wrong_${purpose}`] } : { phone: telling.wrong_program };
 }
 

@@ -68,7 +68,7 @@ export function Section({ application, child, outage, onAddresses }: SectionProp
         {problem && <p class="bold">{explain(problem)}</p>}
         {problem && <Button onClick={again}>{button.again}</Button>}
       </div>
-      {value?.addresses.some(({ news }) => news === "year") && application.position > 0 && <p>{telling.year}</p>}
+      {value?.addresses.some(({ notification }) => notification === "year") && application.position > 0 && <p>{telling.year}</p>}
       {value && <Contacts {...{ application, child, revoked }} answer={value} onAnswer={asked.take} />}
     </section>
   );

@@ -44,7 +44,7 @@ export function BreakEnding({ application, child, sending }: OwnSituation): VNod
   );
 }
 
-/** Begins a break, or sets the end date of one. Before version 5 of the rules, the gateway sends no `until` and takes no date. */
+/** Begins a break, or sets the end date of one. */
 export function BreakForm({ application, child, sending }: OwnSituation): VNode {
   const { state, family } = application;
   const today = nowOf(application);
@@ -70,7 +70,7 @@ export function BreakForm({ application, child, sending }: OwnSituation): VNode 
         {!isResting && act.rest_how} {!!family?.twins?.length && words.twins}
       </p>
       <p>{words.advance}</p>
-      {!isResting && family?.until !== undefined && <Checkbox id="has-date" label={words.has_date} isChecked={hasDate} onChange={setHasDate} />}
+      {!isResting && <Checkbox id="has-date" label={words.has_date} isChecked={hasDate} onChange={setHasDate} />}
       {hasDate && (
         <>
           <p>{words.how}</p>

@@ -18,12 +18,12 @@ export function Page() {
   const { town, question } = useTownQuestion(town_search.for_help);
   const { department, phone, address: place, hours, url, objections } = town?.contacts ?? {};
   const code = <a href={`/${language}/receipt`}>{receipt.enter}</a>;
-  const { rules = 0, population_check } = useAsk<Config>("config").value ?? {};
+  const { population_check } = useAsk<Config>("config").value ?? {};
   const points = [
     [help.number, help.number_how, code],
     [help.code, help.code_how],
     [help.stranger, help.stranger_how],
-    [help.iin, rules > 0 && rules < 5 ? help.iin_how : help.iin_correct],
+    [help.iin, help.iin_correct],
     ...(population_check ? [[help.unconfirmed, help.unconfirmed_how]] : []),
     [apply.no_iin, apply.no_iin_how],
     [help.twins, help.twins_how],

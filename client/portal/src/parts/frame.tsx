@@ -13,6 +13,7 @@ import { dayAndHour } from "../words/dates";
 import { address, t } from "../words/say";
 import { Icon } from "./icons";
 import { Requests } from "./requests";
+import { UpgradeNotice } from "./upgradeNotice";
 
 const LANGUAGES = { kk: ["ҚАЗ", "Қазақша"], ru: ["РУС", "Русский"], en: ["ENG", "English"] };
 
@@ -75,7 +76,7 @@ export function Frame({ sky, band, territory, fragment, isFolded, children }: Fr
       <main class={isFolded ? "folded" : undefined}>
         <div class="band">
           {asOf && <p class="old" role="status">{t(position.unanswered, { when: dayAndHour(asOf) })}</p>}
-          {!IS_STAFF_PAGE && <Requests />}
+          {IS_STAFF_PAGE ? <UpgradeNotice /> : <Requests />}
           {band}
         </div>
         <div class="body">{children}</div>

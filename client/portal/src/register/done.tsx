@@ -131,11 +131,11 @@ function Close({ counts, ledger, job }: Omit<DoneProps, "children" | "reachable"
   const [isClosed, setClosed] = useState(ledger.settings.register_closed);
   const work = useWork("register");
   const writing = useWriting(session, actor);
-  const isProtecting = getsProtection(ledger.settings, ledger.rules);
+  const isProtecting = getsProtection(ledger.settings);
 
   async function close() {
     const { settings } = await readAgain(job);
-    const protection = isProtecting && getsProtection(settings, ledger.rules) && { protect_deadlines: true };
+    const protection = isProtecting && getsProtection(settings) && { protect_deadlines: true };
     const policy = policyOf(town.territory, settings, { register_closed: true, ...protection });
     if (await writing.send("policies", policy, { seen: settings })) setClosed(true);
   }

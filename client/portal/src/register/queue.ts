@@ -5,7 +5,6 @@ import { useEffect, useMemo } from "preact/hooks";
 
 import type { Kind, Kindergarten, Settings, Territory } from "../data/answers";
 import { ask, type Question } from "../data/ask";
-import type { Config } from "../data/config";
 import { readIin } from "../data/iin";
 import type { Schemas } from "../data/schemas";
 import { hashCode } from "../data/secret";
@@ -22,8 +21,6 @@ import type { Checked, Child } from "./model";
 import { askPseudonyms } from "./pseudonyms";
 
 const CHILDREN_MAX = 1000;
-/** The first version of the rules that records a child's place. */
-const ATTENDANCE_RULES = 5;
 
 /** Whoever brings in a register, where, and who wants to know how far it is. */
 export interface Job {
@@ -166,11 +163,10 @@ export async function compare(checked: Checked, job: Job): Promise<Ledger> {
   const { gone, missing } = await compareOthers(others, checked, pseudonyms, job);
   // Without a signature, the gateway's cache could still show a register as open that has just been closed.
   const signed = { authorize: job.session.authorize };
-  const [{ rules }, { settings }, { kindergartens }] = await Promise.all([
-    read<Config>("config", job),
+  const [{ settings }, { kindergartens }] = await Promise.all([
     read<Territory>(`territories/${territory}`, job, signed),
     read<Schemas["Kindergartens"]>(`territories/${territory}/kindergartens`, job, signed),
   ]);
   const numbers = new Map(missing.length > 0 ? [...pseudonyms].map(([iin, child]) => [child, iin]) : []);
-  return { children, gone, missing, now, rules, hasAttendance: rules >= ATTENDANCE_RULES, kindergartens, settings, numbers };
+  return { children, gone, missing, now, kindergartens, settings, numbers };
 }

@@ -79,14 +79,14 @@ function writeYears(job: Job, town: Territory, year: number): Promise<void> {
   });
 }
 
-/** Closes the years to new applications if the rules HAVE_DETAILS, and then ends the existing ones. Throws: a Problem. */
-export async function closeYears(job: Job, town: Territory, closing: Closing, haveDetails: boolean): Promise<{ ended: number; refusals: Refusals }> {
+/** Closes the years to new applications, and then ends the existing ones. Throws: a Problem. */
+export async function closeYears(job: Job, town: Territory, closing: Closing): Promise<{ ended: number; refusals: Refusals }> {
   if (!isSchoolAge(closing.year, town.now)) throw new RangeError(`${closing.year} has not reached school age`);
   const refusals: Refusals = new Map();
   let ended = 0;
 
   job.begin(words.preparing);
-  if (haveDetails) await writeYears(job, town, closing.year);
+  await writeYears(job, town, closing.year);
   for (let round = 0; ; round++) {
     job.begin(words.reading);
     const { applications } = await patiently(job, () => readCurrent(job.session, town.territory, closing.year));

@@ -36,11 +36,10 @@ interface FormProps {
   town: Territory;
   /** The live and the attending applications of all children of school age. */
   all: Listed[];
-  haveDetails: boolean;
   onClose: (closing: Closing) => void;
 }
 
-export function ClosingForm({ town, all, haveDetails, onClose }: FormProps): JSX.Element {
+export function ClosingForm({ town, all, onClose }: FormProps): JSX.Element {
   const [typed, change] = useChoices(town);
   const [isAsking, setAsking] = useState(false);
   const year = String(typed.year);
@@ -50,7 +49,7 @@ export function ClosingForm({ town, all, haveDetails, onClose }: FormProps): JSX
   const closing = { ...typed, kept };
   const ending = chosen.filter((one) => isClosed(one, closing));
   const isShut = (town.contacts.birth_years?.from ?? 0) > typed.year;
-  const isDone = ending.length === 0 && (isShut || !haveDetails);
+  const isDone = ending.length === 0 && isShut;
 
   return (
     <>
@@ -75,7 +74,7 @@ export function ClosingForm({ town, all, haveDetails, onClose }: FormProps): JSX
       )}
       <section>
         <h2>{isDone ? t(words.nothing, { year }) : reorganising.effect}</h2>
-        {!isDone && <Effect {...{ town, chosen, ending, closing, haveDetails }} />}
+        {!isDone && <Effect {...{ town, chosen, ending, closing }} />}
         {chosen.length > 0 && <Counts chosen={chosen} closing={closing} />}
       </section>
       <section>
@@ -124,25 +123,25 @@ function describeYears(town: Territory, year: number): string[] {
   return before === to ? [refuses] : [refuses, t(words.end_removed, { year: String(before) })];
 }
 
-interface EffectProps extends Pick<FormProps, "town" | "haveDetails"> {
+interface EffectProps extends Pick<FormProps, "town"> {
   chosen: Listed[];
   ending: Listed[];
   closing: Closing;
 }
 
-function Effect({ town, chosen, ending, closing, haveDetails }: EffectProps): JSX.Element {
+function Effect({ town, chosen, ending, closing }: EffectProps): JSX.Element {
   const counted = (sentence: string, some: Listed[]): string | false => some.length > 0 && t(sentence, { n: some.length });
   const withdrawn = ending.filter(({ attends }) => !attends);
   return (
     <Points
       sentences={[
-        ...(haveDetails ? describeYears(town, closing.year) : [words.older_rules]),
+        ...describeYears(town, closing.year),
         counted(words.withdraws, withdrawn),
         counted(words.calls, ending.filter(({ state }) => state === "called")),
         counted(words.returns, ending.filter(({ state }) => state === "referred")),
         counted(words.leaves, ending.filter(({ attends }) => attends)),
         closing.includesAttending && counted(words.in_transfer, chosen.filter(({ in_transfer }) => in_transfer)),
-        withdrawn.length > 0 && (haveDetails ? words.notifies : words.notifies_without_reason),
+        withdrawn.length > 0 && words.notifies,
         ending.length > withdrawn.length && words.attending_told,
         ending.length > 0 && words.erases,
         withdrawn.length > 0 && words.undo,

@@ -2,12 +2,11 @@
 /** The forms that close a territory to new applications, move its children into another one, and reopen it. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { kind as kinds, problem as problems } from "words";
+import { kind as kinds } from "words";
 import { move as words, reorganising } from "words/reorganising";
 
 import type { Territory } from "../data/answers";
-import { Problem, useAsk } from "../data/ask";
-import type { Config } from "../data/config";
+import { Problem } from "../data/ask";
 import { fullName, useTerritory, useTowns } from "../data/territories";
 import { isSame } from "../kindergartens/content";
 import { Button, Way } from "../parts/button";
@@ -31,7 +30,6 @@ export function Village(scope: Scope): JSX.Element {
   const { session, territory: village } = scope;
   const closed = closureOf(village);
   const isUnopened = village.contacts.closed?.unopened;
-  const config = useAsk<Config>("config");
   const [chosen, choose] = useState<number>();
   const [refusals, setRefusals] = useState<Refusals>();
   const { work, isBusy, start } = useJob(scope, scope.refresh);
@@ -56,8 +54,6 @@ export function Village(scope: Scope): JSX.Element {
     });
 
   if (isBusy) return <Running work={work} />;
-  if (!config.value) return <Pending {...config} />;
-  if (config.value.rules < 5) return <p>{`${words.older_rules} ${problems.older_rules}`}</p>;
   return (
     <>
       <Refused problem={work.problem} />

@@ -2,8 +2,6 @@
 /** Decides when the portal adds `protect_deadlines` (R55) to a change of the settings. */
 import type { Settings } from "../data/answers";
 
-export const PROTECTION_RULES = 6;
-
 /** The settings of a territory without any policy (R11). */
 export const DEFAULTS: Required<Settings> = {
   evening: "18:00",
@@ -27,4 +25,4 @@ export const hasDefaults = (now: Settings): boolean =>
   Object.entries(DEFAULTS).every(([key, value]) => key === "protect_deadlines" || now[key as keyof Settings] === value);
 
 /** A territory gets the protection with its first settings. Any other territory decides for itself. */
-export const getsProtection = (now: Settings, rules: number): boolean => rules >= PROTECTION_RULES && now.protect_deadlines === false && hasDefaults(now);
+export const getsProtection = (now: Settings): boolean => now.protect_deadlines === false && hasDefaults(now);

@@ -4,7 +4,6 @@ import { setting, settings as words } from "words/settings";
 
 import type { Settings } from "../data/answers";
 import { t } from "../words/say";
-import { PROTECTION_RULES } from "./protection";
 
 export type Name = keyof Settings;
 export type NamesOf<Value> = { [One in Name]-?: Required<Settings>[One] extends Value ? One : never }[Name];
@@ -17,8 +16,6 @@ export interface Setting {
   means: (settings: Settings) => string;
   /** What else an administrator should know before changing it. */
   follows?: (settings: Settings) => string[];
-  /** The version of the rules before which it is not shown. */
-  since?: number;
   /** A replay of the territory's history cannot show its effect. */
   isUnsimulated?: true;
 }
@@ -37,7 +34,6 @@ export const PROTECTION = {
   value: ({ protect_deadlines }) => (protect_deadlines ? setting.protection_on : setting.protection_off),
   means: ({ protect_deadlines }) => (protect_deadlines ? setting.protection_on_how : setting.protection_off_how),
   follows: ({ protect_deadlines }) => (protect_deadlines ? [setting.protection_limits] : []),
-  since: PROTECTION_RULES,
   isUnsimulated: true,
 } satisfies Setting;
 
@@ -58,7 +54,6 @@ const LISTED = [
     means: ({ transfers }) => (transfers ? setting.transfers_on_how : setting.transfers_off_how),
     follows: ({ transfers }) =>
       transfers ? [setting.transfers_safe, setting.transfers_one_place, setting.transfers_by_wishes] : [setting.transfers_go_on, setting.transfers_apply_again],
-    since: 5,
     isUnsimulated: true,
   },
   { names: ["access_days", "access_unit"], title: setting.access, value: daysOf, means: () => setting.access_how },

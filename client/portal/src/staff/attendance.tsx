@@ -39,7 +39,6 @@ export function Attendance({ session, own, town, writing, onChange, reload }: Se
 
   useLayoutEffect(() => departed && heading.current?.focus(), [departed]);
 
-  if (!own.attending) return null;
   const title = t(words.attending, { n: own.attending.length });
   function open(child: InPart<Attending>): void {
     writing.forget();

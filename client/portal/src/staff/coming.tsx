@@ -59,9 +59,9 @@ export function Coming({ session, own, town, writing, onChange, reload, later }:
   const title = t(referred.some(isArriving) ? arrival.coming : kindergarten.coming, { n: referred.length });
   const isMatch = ({ application }: { application: number }) => !!matches?.applications.includes(application);
   const shown = matches ? referred.filter(isMatch) : isWhole ? referred : referred.slice(0, FIRST_ROWS);
-  const endedMatches = matches && shown.length === 0 && !own.attending?.some(isMatch) ? own.ended.filter(isMatch) : [];
+  const endedMatches = matches && shown.length === 0 && !own.attending.some(isMatch) ? own.ended.filter(isMatch) : [];
   const notFound = own.withheld.length > 0 ? kindergarten.none_visible : kindergarten.not_found;
-  const notExpected = own.attending?.some(isMatch) ? arrival.attends : endedMatches.length > 0 ? kindergarten.found_ended : notFound;
+  const notExpected = own.attending.some(isMatch) ? arrival.attends : endedMatches.length > 0 ? kindergarten.found_ended : notFound;
   const outcome = shown.some(isArriving) ? arrival.found : shown.length > 0 ? kindergarten.found : notExpected;
   /** A list that is older than the confirmation does not show it yet. */
   const pending = own.arriving.find((child) => child.application === confirmed?.application && (child.confirmed || child.part.own.index < confirmed.index));

@@ -4,7 +4,6 @@ import { useState } from "preact/hooks";
 import { button } from "words";
 import { kindergarten } from "words/staff";
 
-import { useRules } from "../data/config";
 import { Button } from "../parts/button";
 import { dayMonth, daysBetween } from "../words/dates";
 import { t } from "../words/say";
@@ -15,11 +14,8 @@ import type { InPart, Whole } from "./whole";
 const FIRST_ROWS = 5;
 /** A lapse can be undone for this many days (R56). */
 const RENEWAL_DAYS = 14;
-const RENEWAL_VERSION = 6;
 
-export function EndedRows({ ended, own: { now, referred, attending = [] } }: { ended: InPart<Ended>[]; own: Whole }) {
-  /** The advice has a deadline, so it is also given while the version of the rules is unknown. */
-  const canRenew = (useRules() || RENEWAL_VERSION) >= RENEWAL_VERSION;
+export function EndedRows({ ended, own: { now, referred, attending } }: { ended: InPart<Ended>[]; own: Whole }) {
   const isBack = (number: number) => [...referred, ...attending].some(({ application }) => application === number);
   const hasLapse = ended.some(({ application, how, date }) => how === "lapsed" && !isBack(application) && daysBetween(date, now) <= RENEWAL_DAYS);
   return (
@@ -34,7 +30,7 @@ export function EndedRows({ ended, own: { now, referred, attending = [] } }: { e
       </ul>
       {hasLapse && (
         <p class="notice note">
-          {kindergarten.after_lapse} {canRenew && kindergarten.ask_renewal}
+          {kindergarten.after_lapse} {kindergarten.ask_renewal}
         </p>
       )}
     </>

@@ -30,8 +30,7 @@ export interface Whole extends Pick<OwnKindergarten, "name" | "index" | "now" | 
   places: InPart<OwnPlaces>[];
   referred: InPart<Referred>[];
   ended: InPart<Ended>[];
-  /** It is undefined before version 5 of the rules. */
-  attending?: InPart<Attending>[];
+  attending: InPart<Attending>[];
   arriving: InPart<Arriving>[];
   wishing: InPart<Schemas["Wishing"]>[];
 }
@@ -72,7 +71,7 @@ export function joinSections(read: OwnKindergarten, actor: Actor, written: Recor
     places: rows((own) => own.places, (a, b) => b.birth_year - a.birth_year),
     referred: rows((own) => own.referred),
     ended: rows((own) => own.ended, (a, b) => b.date.localeCompare(a.date)),
-    attending: read.attending && rows((own) => own.attending, (a, b) => a.birth_year - b.birth_year),
+    attending: rows((own) => own.attending, (a, b) => a.birth_year - b.birth_year),
     arriving: rows((own) => own.arriving),
     wishing: rows((own) => own.wishing, (a, b) => a.birth_year - b.birth_year),
   };

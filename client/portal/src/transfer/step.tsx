@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The card with the next step of an enrolled child's family. The gateway sends `attends` only from version 5 of the
- * rules on, and before that there is no such step. */
+/** The card with the next step of an enrolled child's family. */
 import { language } from "calendar";
 import type { VNode } from "preact";
 import { useEffect } from "preact/hooks";

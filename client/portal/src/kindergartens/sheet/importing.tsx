@@ -37,7 +37,6 @@ export function Import(props: ImportProps): JSX.Element {
       <section hidden={work.sentence !== undefined}>
         <Heading title={kindergartens.import} onBack={props.onDone} />
         <p>{words.intro}</p>
-        {!props.list.has_details && <p class="notice">{words.older_rules}</p>}
         <FileChooser onOpened={setOpened} rowCountMax={ROW_COUNT_MAX} />
         {rowCount > ROW_COUNT_MAX && (
           <p class="error" role="alert">

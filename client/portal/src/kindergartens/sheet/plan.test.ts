@@ -200,14 +200,6 @@ test("a similar name is a question, and a corrected name may not be another kind
   assert.deepEqual(["балапан", "ә".repeat(61), " "].map((name) => planOf(sheets, list, () => "other", { names: { [id]: name } }).added[0].fault), ["taken", "long", "empty"]);
 });
 
-test("without details in the rules, the names are written once", () => {
-  const sheets = [sheet(`Наименование | Адрес\n${LEGAL} | Абая 1`)];
-  const names = { [planOf(sheets).added[0].id]: "Пятый" };
-  const older = (...all: StoredKindergarten[]): StoredKindergartens => ({ ...listOf(...all), has_details: false });
-  assert.deepEqual(contentsOf(planOf(sheets, older(), undefined, { names }).added), { Пятый: {} });
-  assert.equal(planOf(sheets, older(stored(1, "Пятый")), undefined, { names, written: names }).unchanged.length, 1);
-});
-
 test("after an interruption anywhere, a random file completes the same list and then changes nothing", () => {
   let seed = 1;
   const below = (count: number): number => (seed = (seed * 48271) % 2147483647) % count;

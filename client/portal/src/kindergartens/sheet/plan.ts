@@ -51,7 +51,6 @@ export interface Plan {
 }
 
 interface Planning extends Reading {
-  seen: StoredKindergartens;
   /** The stored districts that have translations, by each of their spellings. */
   districts: Map<string, unknown>;
 }
@@ -59,9 +58,8 @@ interface Planning extends Reading {
 const isNaming = ({ name, whole }: Item): boolean => name !== whole?.parent.name;
 
 function contentOf(listing: Listing, whole: Whole | undefined, planning: Planning): Content {
-  const { seen, districts } = planning;
+  const { districts } = planning;
   const before = whole?.parent.content ?? {};
-  if (!seen.has_details) return before;
   const [first, ...others] = listing.rows;
   const isLegal = listing.written !== listing.short && listing.written !== oneLine(whole?.parent.name ?? "") && listing.legalNames.length === 0;
   const cells = isLegal ? [...first.cells, { role: "legal_name" as const, heading: "", text: listing.written }] : first.cells;
@@ -78,7 +76,7 @@ function nameOf(listing: Listing, stored: StoredKindergarten, account: Account):
 
 /** Returns the item for LISTING, or undefined if it has recorded its rows as left out. */
 function itemOf(listing: Listing, whole: Whole | undefined, planning: Planning): Item | undefined {
-  const { account, remarks, seen } = planning;
+  const { account, remarks } = planning;
   const stored = whole?.parent;
   const [first, ...others] = listing.rows;
   const leave = (rows: typeof others, reason: Reason): undefined => void rows.forEach((row) => account.leave(row, reason));
@@ -89,7 +87,7 @@ function itemOf(listing: Listing, whole: Whole | undefined, planning: Planning):
   const applied = contentOf(listing, whole, planning);
   const changed = differingKeys(stored?.content ?? {}, applied);
   const content = changed.length > 0 ? tidy(applied, KINDERGARTEN_TEXTS) : applied;
-  const division = seen.has_details ? divisionOf(whole, content, first, account) : undefined;
+  const division = divisionOf(whole, content, first, account);
   // The parent's details must also have room for `section`.
   const section = division && { section: { parent: stored?.kindergarten ?? NUMBER_MAX, language: division.keeper } };
   const [fault] = changed.length > 0 || division ? kindergartenFaults({ ...tidy(content, KINDERGARTEN_TEXTS), ...section }) : [];
@@ -113,12 +111,10 @@ export function compare(tables: Table[], decisions: Decisions, seen: StoredKinde
   const parents = [...wholes.keys()];
   const translated = parents.map(({ content }) => content.district).filter(isObject);
   const districts = new Map(translated.flatMap((district) => versionsOf(district).map((text) => [text, district] as const)));
-  const planning: Planning = { account, seen, remarks: [], districts, ownNames: parents.flatMap(({ content }) => ownNamesOf({ language_names: content.language_names })) };
+  const planning: Planning = { account, remarks: [], districts, ownNames: parents.flatMap(({ content }) => ownNamesOf({ language_names: content.language_names })) };
   const rows = readRows(tables, account);
-  if (seen.has_details) {
-    unifyDistricts(rows, parents, account);
-    liftSections(rows, [...wholes.values()]);
-  }
+  unifyDistricts(rows, parents, account);
+  liftSections(rows, [...wholes.values()]);
   const listings = gatherListings(rows, account);
   const matches = matchListings(listings, parents, account);
 

@@ -9,7 +9,6 @@ import { Section } from "../../calendar/section";
 import { HolidayWarning } from "../../calendar/warning";
 import { Year } from "../../calendar/year";
 import { ask, useAsk } from "../../data/ask";
-import type { Config } from "../../data/config";
 import { Failed, Pending } from "../../parts/failed";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 
@@ -27,22 +26,19 @@ function Days({ scope }: { scope: Scope }): JSX.Element {
   const path = `territories/${scope.territory.territory}/calendar`;
   const question = { authorize: scope.session.authorize };
   const asked = useAsk<Calendar>(path, question);
-  const config = useAsk<Config>("config");
   const calendar = asked.value;
 
-  if (!calendar || !config.value) return <Pending {...(calendar ? config : asked)} />;
-  const hasLocalDays = config.value.rules >= 5;
-  const hasHolidays = hasLocalDays || scope.actor.territory === 0;
+  if (!calendar) return <Pending {...asked} />;
   const common = { scope, calendar, reload: () => ask<Calendar>(path, question).then(asked.take, asked.again) };
   return (
     <>
       <Failed {...asked} />
       <HolidayWarning calendar={calendar} />
       <div class="columns">
-        {hasHolidays && <Section id="holidays" title={words.holidays} Form={HolidaysForm} {...common} />}
+        <Section id="holidays" title={words.holidays} Form={HolidaysForm} {...common} />
         <div>
-          {hasHolidays && <Section id="decree" title={words.decree} Form={DecreeForm} {...common} />}
-          {hasLocalDays ? <Section id="period" title={words.period} Form={PeriodForm} {...common} /> : <p class="notice">{words.older_rules}</p>}
+          <Section id="decree" title={words.decree} Form={DecreeForm} {...common} />
+          <Section id="period" title={words.period} Form={PeriodForm} {...common} />
         </div>
       </div>
       <Year calendar={calendar} />

@@ -85,7 +85,7 @@ function Kindergartens({ session, actor, territory, refresh }: Scope): JSX.Eleme
       )}
       {/* The list stays mounted, so that its search survives an edit. */}
       <div hidden={view.part !== "list"}>
-        <List all={wholes} onEdit={(parent) => show({ part: "edit", parent })} onDivide={list.has_details ? divide : undefined} />
+        <List all={wholes} onEdit={(parent) => show({ part: "edit", parent })} onDivide={divide} />
       </div>
     </>
   );

@@ -2,11 +2,10 @@
 /** For administrators: a town's settings, what each means for families, and what another one would change. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { button, problem as problems } from "words";
+import { button } from "words";
 import { settings as words } from "words/settings";
 
 import type { Settings } from "../../data/answers";
-import { useRules } from "../../data/config";
 import { useFragment } from "../../data/fragment";
 import { Button } from "../../parts/button";
 import { Edit, type EditProps } from "../../settings/edit";
@@ -23,16 +22,14 @@ import { useWriting } from "../../staff/writing";
 export const title = words.title;
 
 export function Page() {
-  const rules = useRules();
   return (
     <TerritoryGate role="administrator" title={title} intro={words.intro}>
-      {(scope) => <Rules {...scope} rules={rules} />}
+      {(scope) => <Rules {...scope} />}
     </TerritoryGate>
   );
 }
 
-/** RULES is the active version of the rules. */
-function Rules({ session, actor, territory: town, refresh, rules }: Scope & { rules: number }) {
+function Rules({ session, actor, territory: town, refresh }: Scope) {
   const { territory, settings: now } = town;
   const [chosen, setChosen] = useState<Typed>({});
   const [last, setLast] = useState<Setting>();
@@ -40,13 +37,12 @@ function Rules({ session, actor, territory: town, refresh, rules }: Scope & { ru
   const [isWritten, setWritten] = useState(false);
   const shown = useRef(now);
   const writing = useWriting(session, actor);
-  const isFirstChange = getsProtection(now, rules) && changesOf(now, read(now, chosen)).length > 0;
+  const isFirstChange = getsProtection(now) && changesOf(now, read(now, chosen)).length > 0;
   const typed = isFirstChange ? { protect_deadlines: "true", ...chosen } : chosen;
   const wanted = read(now, typed);
   const wrong = wrongIn(wanted);
   const changes = Object.keys(wrong).length === 0 ? changesOf(now, wanted) : [];
   const place = last && changes.includes(last) ? last : changes[0];
-  const offered = SETTINGS.filter(({ since = 0 }) => rules >= since);
   const keepsClaims = !now.by_wishes && !wanted.by_wishes;
   const changesQueue = changes.some(({ isUnsimulated }) => !isUnsimulated);
 
@@ -86,9 +82,9 @@ function Rules({ session, actor, territory: town, refresh, rules }: Scope & { ru
         {isWritten && words.written}
       </p>
       <ul class="rows">
-        {offered.map((one) => (
+        {SETTINGS.map((one) => (
           <li key={one.title}>
-            <Row key={one.value(now)} of={one} rules={rules} now={now} typed={typed} wrong={wrong} onType={(more) => type(one, more)}>
+            <Row key={one.value(now)} of={one} now={now} typed={typed} wrong={wrong} onType={(more) => type(one, more)}>
               {one === WAY && keepsClaims && <KeepClaims {...{ session, actor, refresh }} territory={town} />}
             </Row>
             {one === place && (
@@ -133,21 +129,15 @@ const Changes = ({ old, now }: { old: Settings; now: Settings }) => (
 );
 
 interface RowProps extends Omit<EditProps, "onType"> {
-  /** The version that holds. */
-  rules: number;
   onType: (typed: Typed) => void;
   /** They are shown below the fields. */
   children: ComponentChildren;
 }
 
-/** The nodes take these from version 4 of the rules on. */
-const NEWER: Name[] = ["by_wishes", "halted"];
-
 /** One setting, and the fields to change it. Closing them leaves it as it is. */
-function Row({ of, rules, now, typed, wrong, onType, children }: RowProps) {
+function Row({ of, now, typed, wrong, onType, children }: RowProps) {
   const [isOpen, setOpen] = useState(false);
   const isFinal = now.register_closed && of.names.includes("register_closed");
-  const isNewer = rules > 0 && rules < 4 && of.names.some((name) => NEWER.includes(name));
   const own = Object.fromEntries(Object.entries(typed).filter(([name]) => of.names.includes(name as Name)));
   const act = isOpen ? button.cancel : words.change;
   const entry = useRef<HTMLDivElement>(null);
@@ -179,11 +169,7 @@ function Row({ of, rules, now, typed, wrong, onType, children }: RowProps) {
       </div>
       {isOpen && (
         <div class="opened">
-          {isNewer ? (
-            <p>{problems.older_rules}</p>
-          ) : (
-            <Edit of={of} now={now} typed={typed} wrong={wrong} onType={(name, text) => onType({ ...own, [name]: text })} />
-          )}
+          <Edit of={of} now={now} typed={typed} wrong={wrong} onType={(name, text) => onType({ ...own, [name]: text })} />
           {children}
         </div>
       )}

@@ -4,8 +4,6 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { reorganising_pages as pages, years as words } from "words/reorganising";
 
-import { ask } from "../../data/ask";
-import type { Config } from "../../data/config";
 import { lastSchoolYear } from "../../data/years";
 import { Pending } from "../../parts/failed";
 import { closeYears } from "../../reorganising/closing";
@@ -30,10 +28,7 @@ export function Page(): JSX.Element {
 
 function Years(scope: Scope): JSX.Element {
   const { session, territory: town } = scope;
-  const read = useRead(async () => {
-    const [{ applications }, { rules }] = await Promise.all([readCurrent(session, town.territory, lastSchoolYear(town.now)), ask<Config>("config")]);
-    return { all: applications, haveDetails: rules >= 5 };
-  });
+  const read = useRead(() => readCurrent(session, town.territory, lastSchoolYear(town.now)));
   const [result, setResult] = useState<{ ended: number; refusals: Refusals }>();
   const { work, isBusy, start } = useJob(scope, () => {
     scope.refresh();
@@ -54,11 +49,11 @@ function Years(scope: Scope): JSX.Element {
       {!value && <Pending {...read} />}
       {value && (
         <ClosingForm
-          {...value}
+          all={value.applications}
           town={town}
           onClose={(closing) => {
             setResult(undefined);
-            start(async (job) => setResult(await closeYears(job, town, closing, value.haveDetails)));
+            start(async (job) => setResult(await closeYears(job, town, closing)));
           }}
         />
       )}

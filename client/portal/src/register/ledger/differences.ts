@@ -18,7 +18,7 @@ export type Doubt = "changed" | "entered" | "offered" | "absent" | "ended" | "pl
 
 /** Why the rules would refuse a correction. `cancels`: it ends a call or a referral (R57), which needs a reason for the family and
  * is therefore done at the desk. `notifier`: it is not known what the correction would erase. */
-export type Obstacle = "cancels" | "called" | "referred" | "paused" | "enrolled" | "transfer" | "rules" | "notifier";
+export type Obstacle = "cancels" | "called" | "referred" | "paused" | "enrolled" | "transfer" | "notifier";
 
 export interface Correction {
   subject: Subject;
@@ -40,18 +40,12 @@ export interface Comparison {
   /** The live or attending applications of earlier imports that the file does not mention. */
   missing: Known[];
   now: string;
-  /** The version of the rules. */
-  rules: number;
-  /** Whether the rules can record a child's place, which needs version 5. */
-  hasAttendance: boolean;
   /** The notifier did not answer, so no application has `stored`. */
   isNotifierDown?: boolean;
 }
 
 /** Returns the kindergarten that the file means for a child with a place, or undefined while that is not known. */
 export type KindergartenOf = (child: Compared) => number | undefined;
-
-const CANCEL_RULES = 6;
 
 const FACTS: Record<Subject, Fact> = {
   date: "date",
@@ -126,7 +120,7 @@ function findMisordered({ children, now }: Comparison): Set<Compared> {
   return misordered;
 }
 
-function subjectsOf(child: Present, { now, hasAttendance }: Comparison, isMisordered: boolean, kindergarten?: number): Subject[] {
+function subjectsOf(child: Present, { now }: Comparison, isMisordered: boolean, kindergarten?: number): Subject[] {
   const { known } = child;
   if (child.attends === undefined && !isLive(known)) return ["returns"];
   const differs: Partial<Record<Subject, boolean>> = {
@@ -134,8 +128,7 @@ function subjectsOf(child: Present, { now, hasAttendance }: Comparison, isMisord
     order: isMisordered,
     category: known.category !== child.category,
     queue: known.birth_year !== child.birth_year || known.kind !== child.kind,
-    // The page does not ask for kindergartens while it cannot record places.
-    attends: hasAttendance ? kindergarten !== undefined && kindergarten !== known.attends && !isUnfinished(child) : child.attends !== undefined && isLive(known),
+    attends: kindergarten !== undefined && kindergarten !== known.attends && !isUnfinished(child),
   };
   return SUBJECTS.filter((subject) => differs[subject]);
 }
@@ -146,13 +139,12 @@ export function findCorrections(comparison: Comparison, kindergartenOf: Kinderga
     const { known, attends, isImported } = wanted;
     if (!known) return [];
     const kindergarten = attends === undefined ? undefined : kindergartenOf(wanted);
-    const found = subjectsOf({ ...wanted, known }, comparison, misordered.has(wanted), kindergarten).map((subject) => ({
+    return subjectsOf({ ...wanted, known }, comparison, misordered.has(wanted), kindergarten).map((subject) => ({
       ...correctionOf(subject, known, isImported),
-      ...(comparison.rules >= CANCEL_RULES && cancels(subject, known, wanted) && { obstacle: "cancels" as const }),
+      ...(cancels(subject, known, wanted) && { obstacle: "cancels" as const }),
       wanted,
       kindergarten,
     }));
-    return comparison.hasAttendance ? found : found.map((one) => (one.subject === "attends" ? { ...one, obstacle: "rules" } : one));
   });
   const all = [
     ...corrections,

@@ -4,7 +4,6 @@
 import { losses as words } from "words/importing";
 
 import { Problem } from "../../data/ask";
-import type { Config } from "../../data/config";
 import type { Schemas } from "../../data/schemas";
 import { drawCode, hashCode } from "../../data/secret";
 import type { Command } from "../../record/record";
@@ -12,7 +11,7 @@ import { type Entry, type Refusal, type Steps, writeLanes } from "../../staff/ba
 import { isRefusal, partsOf, type Tell } from "../../staff/bulk";
 import { keepAll, recallAll } from "../kept";
 import { groupBy } from "../layout/marks";
-import { codeKey, type Job, read } from "../queue";
+import { codeKey, type Job } from "../queue";
 import { type Correction, erases, type KindergartenOf } from "./differences";
 import { type Compared, type Known, localTime, type Present } from "./known";
 import { readStored } from "./stored";
@@ -22,8 +21,6 @@ import { listToWrite, type Wishing } from "./wishes";
 const REQUEST_PREFIX = "6b7a722f";
 const UNDO_PREFIX = `${REQUEST_PREFIX}756e646f`;
 const CORRECTION_PREFIX = `${REQUEST_PREFIX}636f7272`;
-/** The first version of the rules that has wishes and twins. Under an earlier one, a precondition on them never holds. */
-const WISH_RULES = 4;
 /** The notifier is asked again before the entries of this many applications, which take a few seconds. */
 const CHECKED_TOGETHER = 500;
 
@@ -40,9 +37,8 @@ async function writeAll<T>(
   { isSequential = false, prefix = REQUEST_PREFIX } = {},
 ): Promise<Refusal<T>[]> {
   if (job.signal.aborted) return [];
-  const { rules } = await read<Config>("config", job);
   const seenOf: SeenOf = ({ state, category, birth_year, kind, applied_ms, attends, wishes }, twins) => ({
-    seen: { state, category, birth_year, kind, applied_at: localTime(applied_ms, job.town.now), attends, ...(rules >= WISH_RULES && { wishes, twins }) },
+    seen: { state, category, birth_year, kind, applied_at: localTime(applied_ms, job.town.now), attends, wishes, twins },
   });
   const lanes = [...groupBy(items, (item) => `${queueOf(item).birth_year} ${queueOf(item).kind}`).values()];
   const writer = { ...job, prefix, isSequential };

@@ -32,7 +32,7 @@ const compared = (child: Child, known?: Known): Compared => ({ ...child, child: 
 
 /** Returns each correction as its subject, and its obstacle or else its doubt. Every place is in kindergarten 3. */
 const offered = (children: Compared[], more: Partial<Comparison> = {}): string[] =>
-  findCorrections({ children, gone: [], missing: [], now: NOW, rules: 5, hasAttendance: true, ...more }, () => 3).map(({ subject, doubt, obstacle }) =>
+  findCorrections({ children, gone: [], missing: [], now: NOW, ...more }, () => 3).map(({ subject, doubt, obstacle }) =>
     [subject, obstacle ? `!${obstacle}` : doubt && `?${doubt}`].filter(Boolean).join(""),
   );
 
@@ -70,18 +70,12 @@ test("a correction that ends the wait of a family that uses the portal is not ti
   assert.deepEqual(all({}, true), ["date", "attends!notifier", "left!notifier", "missing!notifier"]);
 });
 
-test("under version 4, a waiting child's place is a difference even if its kindergarten is not known", () => {
-  const comparison = { children: [compared(row({ attends: "" }), application())], gone: [], missing: [], now: NOW, rules: 4, hasAttendance: false };
-  assert.deepEqual(findCorrections(comparison, () => undefined).map(({ subject, obstacle }) => [subject, obstacle]), [["attends", "rules"]]);
-});
-
-test("from version 6, a correction that ends a call or a referral is left to the desk", () => {
-  const under = (rules: number, child: Partial<Child>): string[] =>
-    (["waiting", "called", "referred"] as const).flatMap((state) => offered([compared(row({ category: "first_priority", ...child }), application({ category: "first_priority", state }))], { rules }));
-  assert.deepEqual(under(5, { birth_year: 2021 }), ["queue", "queue!called", "queue!referred"]);
-  assert.deepEqual(under(6, { birth_year: 2021 }), ["queue", "queue!cancels", "queue!cancels"]);
-  assert.deepEqual(under(6, { category: "general" }), ["category", "category!cancels", "category!cancels"]);
-  assert.deepEqual(under(6, { category: "out_of_turn" }), ["category", "category", "category!referred"]);
+test("a correction that ends a call or a referral is left to the desk", () => {
+  const inStates = (child: Partial<Child>): string[] =>
+    (["waiting", "called", "referred"] as const).flatMap((state) => offered([compared(row({ category: "first_priority", ...child }), application({ category: "first_priority", state }))]));
+  assert.deepEqual(inStates({ birth_year: 2021 }), ["queue", "queue!cancels", "queue!cancels"]);
+  assert.deepEqual(inStates({ category: "general" }), ["category", "category!cancels", "category!cancels"]);
+  assert.deepEqual(inStates({ category: "out_of_turn" }), ["category", "category", "category!referred"]);
 });
 
 test("a tick does not outlast somebody else's change, and a group's tick leaves such changes alone", () => {
@@ -130,7 +124,6 @@ test("what the state does not allow has its reason", () => {
   assert.deepEqual(one({ birth_year: 2021, attends: "3" }, { state: "paused" }), ["queue", "attends!paused"]);
   assert.deepEqual(one({}, { state: "enrolled", attends: 2, changed: ["place"] }), ["returns!enrolled"]);
   assert.deepEqual(one({ attends: "3" }, { state: "enrolled", attends: 2, in_transfer: true }), ["attends!transfer"]);
-  assert.deepEqual(offered([compared(row({ attends: "3" }), application())], { hasAttendance: false }), ["attends!rules"]);
 });
 
 test("shifted numbers are corrected only where they change the order", () => {

@@ -24,7 +24,7 @@ const child = (more: Partial<Compared>, known?: Partial<Known>): Compared =>
   ({ child: "c", kind: "ordinary", isUndated: true, isImported: true, ...more, known: known && { kind: more.kind ?? "ordinary", state: "waiting", changed: [], ...known } }) as Compared;
 
 const settled = (children: Compared[], answers: Answers = {}): Settled =>
-  settle(findNames({ children, kindergartens: TOWN, hasAttendance: true, settings: { by_wishes: true } as Settings }), answers);
+  settle(findNames({ children, kindergartens: TOWN, settings: { by_wishes: true } as Settings }), answers);
 
 function placeOf(attends: string, language?: string, more: Partial<Compared> = {}): number | undefined {
   const one = child({ attends, language, ...more });
@@ -72,7 +72,7 @@ test("another section of the named kindergarten is a difference only if the file
   function differences(attends: string, language?: string, recorded = 4): unknown[] {
     const children = [child({ attends, language }, { state: "enrolled", attends: recorded })];
     const places = settled(children);
-    const found = findCorrections({ children, gone: [], missing: [], now: "2026-11-24T10:00:00+05:00", rules: 6, hasAttendance: true }, places.kindergartenOf);
+    const found = findCorrections({ children, gone: [], missing: [], now: "2026-11-24T10:00:00+05:00" }, places.kindergartenOf);
     return [...found.map(({ kindergarten }) => kindergarten), ...places.sections.map(() => "asked")];
   }
   assert.deepEqual([differences("Балапан"), differences("Балапан", "смешанный"), differences("Балапан", "рус"), differences("Достык", "рус", 7)].flat(), []);

@@ -71,13 +71,13 @@ function matcherOf(wholes: Map<number, Whole>): (text: string) => Match {
   };
 }
 
-export function findNames({ children, kindergartens, hasAttendance, settings }: Pick<Ledger, "children" | "kindergartens" | "hasAttendance" | "settings">): Named {
+export function findNames({ children, kindergartens, settings }: Pick<Ledger, "children" | "kindergartens" | "settings">): Named {
   const wholes = new Map(wholesOf(kindergartens).map((whole) => [whole.kindergarten, whole]));
   const match = matcherOf(wholes);
   const mentions = children.filter((one) => one.child).flatMap((child): Mention[] => {
     const { attends, known, wishes = [] } = child;
     if (attends === undefined) return settings.by_wishes ? wishes.map((text) => ({ topic: "wish", text, child })) : [];
-    return hasAttendance && (attends || !known?.attends) ? [{ topic: "place", text: attends, child }] : [];
+    return attends || !known?.attends ? [{ topic: "place", text: attends, child }] : [];
   });
   const names = new Map<string, NameQuestion>();
   for (const mention of mentions) {

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { button } from "words";
-import { ledger as words, obstacle, places as placeWords } from "words/importing";
+import { ledger as words, places as placeWords } from "words/importing";
 import { register } from "words/register";
 
 import { useNotifications } from "../../data/config";
@@ -40,18 +40,16 @@ export type Act = (begin: (sentence: string) => void, compare: () => Promise<Led
 const isLeftOut = ({ wrong }: Fault): boolean => !["twice", "overruled", "left", "skipped", "stray_iin"].includes(wrong);
 
 /** Divides the children of the file by what is left to do for them. */
-function divide({ children, hasAttendance }: Ledger, places: Places) {
-  const lacksRules = (child: Compared): boolean => child.attends !== undefined && !hasAttendance;
+function divide({ children }: Ledger, places: Places) {
   const absent = children.filter((child) => !child.known || isUnfinished(child));
-  const toBring = absent.filter((child) => child.child && !lacksRules(child));
+  const toBring = absent.filter((child) => child.child);
   const present = children.filter((child): child is Present => child.known !== undefined && isActive(child.known) && !isUnfinished(child));
   // A letter would tell a family whose place is not recorded yet that its child waits.
   const settled = present.filter(({ isImported, attends, known }) => isImported && (attends === undefined || !isLive(known)));
-  const reasonOf = (child: Compared): string => (child.child ? obstacle.rules : words.nobody);
   return {
     toBring,
     ready: toBring.filter((child) => child.attends === undefined || places.kindergartenOf(child) !== undefined),
-    barred: absent.filter((child) => !child.child || lacksRules(child)).map((child): Line => ({ row: child, iin: child.iin, text: reasonOf(child) })),
+    barred: absent.filter((child) => !child.child).map((child): Line => ({ row: child, iin: child.iin, text: words.nobody })),
     wishing: children.filter((child) => child.child && listToWrite(child, places)),
     present,
     ours: settled.filter(({ code }) => code),

@@ -4,20 +4,9 @@
 import { losses as words } from "words/importing";
 
 import { ask, Problem } from "../../data/ask";
-import type { ResponseOf, Schemas } from "../../data/schemas";
+import type { Schemas } from "../../data/schemas";
 import type { Job, Ledger } from "../queue";
 import type { Known, Stored } from "./known";
-
-const isNotFound = (error: unknown): boolean => error instanceof Problem && error.status === 404;
-
-/** A gateway of an earlier release also answers the list with 404, although it has a notifier. */
-async function hasNotifier(): Promise<boolean> {
-  try {
-    return (await ask<ResponseOf<"areNotificationsOffered">>("applications/1/addresses/offered")).notifications;
-  } catch (error) {
-    return !isNotFound(error);
-  }
-}
 
 /** Returns what is stored now, by number, for at least the APPLICATIONS. Throws: a Problem if that is not known. */
 export async function readStored(applications: Known[], { town, session }: Job): Promise<Map<number, Stored>> {
@@ -32,8 +21,9 @@ export async function readStored(applications: Known[], { town, session }: Job):
       after = page.next;
     }
   } catch (error) {
-    if (!(error instanceof Problem) || (error.status < 500 && !isNotFound(error))) throw error;
-    if (!isNotFound(error) || (await hasNotifier())) throw new Problem("not_done", words.unknown);
+    if (!(error instanceof Problem)) throw error;
+    // A portal without a notifier answers 404, and stores nothing.
+    if (error.status !== 404) throw error.status < 500 ? error : new Problem("not_done", words.unknown);
   }
   return stored;
 }
