@@ -81,6 +81,10 @@ class Administrator:
         machine.run("sudo apt install ./kezek_*.deb", LONG_S)
         return machine
 
+    def replace_package_file(self, machine: machines.Machine) -> None:
+        machine.run("rm kezek_*.deb")
+        machine.put(self.package, self.package.name)
+
     def new_machine(self) -> machines.Machine:
         return self.install(self.town.add())
 

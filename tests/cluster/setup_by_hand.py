@@ -1,33 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The scenario of setup_town.py for a town that was set up by hand with the programs of a released commit."""
+"""The scenario of setup_town.py for a town that was set up by hand with the last release."""
 from __future__ import annotations
 
 import os
-import pathlib
-import subprocess
 
 import machines
 import setup_witnesses
 import stock_witness
-from attack import ROOT, Skip, demand
+from attack import demand
 from setup_actors import (DOMAIN, EMAIL, LONG_S, WAIT_FOR_GATEWAY, Administrator, Visitors, let_time_pass,
                           printed_command, upkeep)
-
-PROGRAMS = {"kezek": "bin", "kezek-audit": "bin", "kezekd": "sbin", "kezek-gateway": "sbin"}
-
-
-def install_released(machine: machines.Machine) -> machines.Machine:
-    built = subprocess.run([ROOT / "ops/released", "623385f"], stdout=subprocess.PIPE, text=True)
-    if built.returncode != 0:
-        raise Skip("the released commit cannot be built here")
-    for name, folder in PROGRAMS.items():
-        machine.put(pathlib.Path(built.stdout.strip(), "bin", name), name)
-        machine.run(f"sudo install {name} /usr/{folder}/{name} && rm {name}")
-    return machine
+from setup_upgrades import released_package
 
 
 def set_up_by_hand(first: machines.Machine, backup: machines.Machine, acme_url: str) -> None:
-    """Follows the released guide, with one node."""
+    """Sets up one node, a portal and a backup."""
     first.run(f"""
         printf '%s\\n' 'id = 1' 'data = /var/lib/kezek' 'client = {first.address}:7001' 'peer = {first.address}:7002' \\
             'admin = 127.0.0.1:7003' 'cluster-id = {os.urandom(16).hex()}' '[cluster]' '1 = {first.address}:7002' |
@@ -65,7 +52,7 @@ def set_up_by_hand(first: machines.Machine, backup: machines.Machine, acme_url: 
 
 def restore_from_loose_files(admin: Administrator, visitors: Visitors, backup: machines.Machine, copies: bytes,
                              child) -> None:
-    """Restores on a new machine from what the released guide told the operator to keep, without any key."""
+    """Restores on a new machine from the operator's own copies of the secrets, without any key."""
     new = admin.new_machine()
     new.put(copies, "copies.tar")
     visitors.outside.point(DOMAIN, new.address)
@@ -83,13 +70,15 @@ def restore_from_loose_files(admin: Administrator, visitors: Visitors, backup: m
 
 
 def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
-    first, backup = install_released(admin.new_machine()), install_released(admin.new_machine())
+    released = Administrator(admin.town, released_package())
+    first, backup = released.new_machine(), released.new_machine()
     visitors.outside.point(DOMAIN, first.address)
     set_up_by_hand(first, backup, visitors.outside.acme_url)
     child = visitors.apply()
     visitors.subscribe(child)
     for machine in (first, backup):  # As in any upgrade, the node keeps running its old version.
-        machine.run("sudo apt reinstall ./kezek_*.deb", LONG_S)
+        admin.replace_package_file(machine)
+        machine.run("sudo apt install ./kezek_*.deb", LONG_S)
     first.run(WAIT_FOR_GATEWAY)
     configuration = "cat /etc/kezek/*.conf /etc/nginx/sites-enabled/kezek.conf"
     before = first.run(configuration)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The scenario of setup_town.py in which a town that the package of 58186e3 made goes through a year of changes."""
+"""The scenario of setup_town.py in which a town that the last release made goes through a year of changes."""
 from __future__ import annotations
 
 import cluster
@@ -63,9 +63,10 @@ class Year:
 def change_everything(admin: Administrator, visitors: Visitors, year: Year, recovery_file: bytes) -> None:
     outside, (first, second, third, backup) = visitors.outside, admin.town
     for machine in (backup, first, second, third):
-        machine.run("rm kezek_*.deb")
-        machine.put(admin.package, admin.package.name)
-        admin.type(machine, "sudo apt install ./kezek_*.deb >/dev/null && sudo kezek-setup upgrade --yes")
+        admin.replace_package_file(machine)
+        admin.type(machine, "sudo kezek-setup upgrade ./kezek_*.deb --yes")
+        upkeep(first, second)
+        demand("upkeep" not in admin.check(second), "the further portal does not follow the first machine")
     admin.enter_holidays(first)
     year.demand_service("the upgrade")
 
@@ -123,7 +124,7 @@ def live_a_second_year(admin: Administrator, visitors: Visitors) -> None:
         witness.add_log(*printed_log(founder.type(first, SHOW)))
         founder.type(first, f"{SHOW} add '{witness.key} {url}'")
         second, third, backup = (founder.new_machine() for _ in range(3))
-        for machine, kind in ((second, "node"), (third, "node"), (second, "gateway"), (backup, "backup")):
+        for machine, kind in ((second, "node"), (third, "node"), (backup, "backup")):
             founder.type(machine, founder.invite(first, kind))
         outside.point(DOMAIN, first.address, second.address)
         year.refer_the_children()

@@ -5,18 +5,17 @@ from __future__ import annotations
 import concurrent.futures
 import json
 import re
-import subprocess
 
 import cluster
-from attack import ROOT, Skip, demand
+from attack import demand
 from machines import Machine
 from setup_actors import (DOMAIN, LONG_S, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, add_village,
                           call_first_child, kezek, printed_command, roles, set_village_hour, upkeep)
 from setup_failures import type_with_interruptions
+from setup_upgrades import released_package
 
 TAKE_OVER = "sudo kezek-setup take-over --recovery-file recovery.txt"
 RENEW = "sudo certbot renew --force-renewal --no-random-sleep-on-renew"
-RELEASE_0_3, RELEASE_WITHOUT_RIGHTS = "3b42e97", "57999c4"
 PARTNER_KEY, LOCAL_KEY = "5b" * 32, "5c" * 32
 
 
@@ -171,15 +170,6 @@ def empty_the_only_node(admin: Administrator, visitors: Visitors) -> None:
     demand("backup" not in admin.check(first) | admin.check(backup), "the backup does not follow the restored town")
 
 
-def install_released_setup(commit: str, *town: Machine) -> None:
-    released = subprocess.run(["git", "-C", ROOT, "archive", f"{commit}:ops", "kezek_setup", "nginx"],
-                              capture_output=True)
-    if released.returncode != 0:
-        raise Skip("the released commit is not in this repository")
-    for machine in town:
-        machine.copy("cd /usr/share/kezek; sudo rm -r kezek_setup; sudo tar -x", released.stdout)
-
-
 def keys_with_roles(machine: Machine) -> set[str]:
     return {row["key_hash"] for row in kezek(machine, "actor list") if row["role"] != "none"}
 
@@ -202,7 +192,7 @@ def unconfirmed_actors(admin: Administrator, machine: Machine) -> list[str]:
 
 
 def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
-    """Three first machines in turn are lost just after they have issued invitations."""
+    """Two first machines in turn are lost just after they have issued invitations."""
     first, second, third, fourth, backup = (admin.new_machine() for _ in range(5))
     visitors.outside.point(DOMAIN, first.address)
     admin.type(first, TOWN)
@@ -213,7 +203,7 @@ def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
     demand("another invited node" in admin.type(third, printed_command(earlier)), "both nodes have become portals")
     admin.type(backup, admin.invite(first, "backup"))
     demand("Next," not in admin.type(first, "sudo kezek-setup town"), "a running town is called new")
-    partner = kezek(first, f"actor add --role portal --key-hash {PARTNER_KEY}")["number"]
+    kezek(first, f"actor add --role portal --key-hash {PARTNER_KEY}")
 
     late = invite_unnoticed(admin, first, [second, third, backup], "administrator", "standby", "gateway", "backup")
     admin.type(fourth, admin.invite(first, "node"))
@@ -235,45 +225,29 @@ def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
     demand("keys" not in admin.check(second), "check still reports a key")
 
     late = invite_unnoticed(admin, second, [third, fourth, backup], "administrator", "standby")
-    second.destroy()
-    visitors.outside.point(DOMAIN, third.address)
-    install_released_setup(RELEASE_WITHOUT_RIGHTS, third)
-    admin.type(third, TAKE_OVER)
-    third.run("sudo apt reinstall ./kezek_*.deb", LONG_S)
-    third.run(WAIT_FOR_GATEWAY)
-    admin.type(third, f"sudo kezek-setup keys --confirm {partner}")  # Without a record, it may be an invitation.
-    demand(len(unconfirmed_actors(admin, third)) == len(late) == 3, "an earlier release's leftovers are not listed")
-
-    latest = invite_unnoticed(admin, third, [fourth, backup], "administrator")
-    admin.check(backup)  # It waits until the mirror has that entry.
-    for machine in (third, fourth):
+    admin.check(backup)  # It waits until the mirror has those entries.
+    for machine in (second, third, fourth):
         machine.destroy()
     visitors.outside.point(DOMAIN, backup.address)
-    output = admin.type(backup, "sudo kezek-setup restore --recovery-file recovery.txt")
-    demand(all(key in output for key in late | latest) and not latest & keys_with_roles(backup),
+    output = admin.type(backup, "sudo kezek-setup restore --recovery-file recovery.txt && rm recovery.txt")
+    demand(all(key in output for key in late) and not late & keys_with_roles(backup),
            "the restore overlooks an invitation")
-    for number in unconfirmed_actors(admin, backup):
-        kezek(backup, f"actor revoke {number}")
-    backup.run("rm recovery.txt")
-    demand("keys" not in admin.check(backup) and not late & keys_with_roles(backup), "the advice does not help")
+    demand("keys" not in admin.check(backup), "check still reports a key")
 
 
 def take_over_after_an_upgrade(admin: Administrator, visitors: Visitors) -> None:
-    """kezek-setup 0.3.0 makes the town. After the upgrade, a plain node takes over, and then its own successor."""
-    first, second, third, backup = town = [admin.new_machine() for _ in range(4)]
-    install_released_setup(RELEASE_0_3, *town)
+    """An upgraded plain node takes over in a town of the last release, and then its own successor does."""
+    released = Administrator(admin.town, released_package())
+    first, second, third, backup = (released.new_machine() for _ in range(4))
     visitors.outside.point(DOMAIN, first.address)
     admin.type(first, TOWN)
     recovery_file = admin.take_recovery_file(first)
     for machine, kind in ((second, "node"), (third, "node"), (backup, "backup")):
-        admin.type(machine, admin.invite(first, kind))
+        admin.type(machine, f"{admin.invite(first, kind)} --no-portal")
     visitors.subscribe(child := visitors.apply())
-    for machine in (second, first, third, backup):
-        machine.run("sudo apt reinstall ./kezek_*.deb", LONG_S)
-        first.run(WAIT_FOR_GATEWAY)
-        upkeep(first, backup)
-        _, lines = first.attempt("sudo kezek-setup check", LONG_S)  # The released version prints fewer of them.
-        demand(re.search(r"^ok +backup", lines, re.MULTILINE), f"after the upgrade of {machine.name}:\n{lines}")
+    admin.replace_package_file(third)
+    admin.type(third, "sudo kezek-setup upgrade ./kezek_*.deb")
+    upkeep(first)
     demand_following(first, second, third, backup)
 
     first.destroy()

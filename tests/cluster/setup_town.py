@@ -19,6 +19,7 @@ import setup_alerts
 import setup_by_hand
 import setup_changes
 import setup_failures
+import setup_full_stop
 import setup_keys
 import setup_recovery
 import setup_restores
@@ -237,7 +238,7 @@ SCENARIOS = {function.__name__: function for function in (
     setup_alerts.tell_the_operator, setup_changes.change_the_settings, setup_changes.change_the_machines,
     setup_restores.rehearse_and_rewind, setup_upgrades.upgrade_and_downgrade, setup_second_year.live_a_second_year,
     setup_recovery.lose_nodes_and_disks, setup_keys.lose_files_and_keys, setup_survival.end_late_invitations,
-    use_debian_13)}
+    setup_full_stop.upgrade_with_a_full_stop, setup_full_stop.thaw_each_release, use_debian_13)}
 # The scenarios that follow each row of the table in backup-and-recovery.md, and of "All keys" in keys.md.
 RECOVERY_ROWS = {
     "All nodes lost power.": ["lose_nodes_and_disks"],
@@ -266,7 +267,8 @@ def main(package: str, *names: str) -> None:
     releases = {name: MINIMAL_ROOTS.get(name, PREINSTALLED) for name in names or SCENARIOS}
     if releases.keys() & {"keep_a_witness", "adopt_a_released_town", "rehearse_and_rewind", "live_a_second_year"}:
         stock_witness.programs()  # The namespaces have no route to the package archive.
-    if releases.keys() & {"upgrade_and_downgrade", "live_a_second_year"}:
+    if releases.keys() & {"upgrade_and_downgrade", "live_a_second_year", "adopt_a_released_town",
+                          "take_over_after_an_upgrade"}:
         setup_upgrades.released_package()
     machines.enter(*set(releases.values()))
     for name, release in releases.items():

@@ -1,26 +1,23 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The scenario of setup_town.py in which a town of release 58186e3 is upgraded in a careless order, and downgraded."""
+"""The scenario of setup_town.py in which a town of the last release is upgraded in a careless order, and downgraded."""
 from __future__ import annotations
 
-import pathlib
-import re
 import subprocess
 from concurrent import futures
 
-import cluster
-from attack import NOT_RUN, Skip, demand
+from attack import NOT_RUN, ROOT, Skip, demand
 from machines import Machine
-from setup_actors import DOMAIN, LONG_S, TOWN, Administrator, Visitors, upkeep
+from setup_actors import DOMAIN, LONG_S, TOWN, Administrator, Child, Visitors, upkeep
 
 UPGRADE = "sudo kezek-setup upgrade --yes"
 INSTALL = "sudo apt install ./new.deb"
+UPGRADE_TO_NEW = f"{UPGRADE} new.deb"
 DOWNGRADE = f"{UPGRADE} kezek_*.deb"
 
 
 def released_package() -> str:
     """The first call builds it, which needs the network."""
-    built = subprocess.run([pathlib.Path(__file__).resolve().parents[2] / "ops/released", "--package", "58186e3"],
-                           stdout=subprocess.PIPE, text=True)
+    built = subprocess.run([ROOT / "ops/released", "--package"], stdout=subprocess.PIPE, text=True)
     if built.returncode == NOT_RUN:
         raise Skip("the released commit is not in this clone")
     built.check_returncode()
@@ -37,8 +34,7 @@ def keep_the_quorum(admin: Administrator, second: Machine, third: Machine) -> No
     before = last_downtime(third)
     for machine in (second, third):
         demand("restart of kezekd is pending" in machine.run(INSTALL, LONG_S), "apt does not name the restart")
-    admin.mistype(third, "sudo kezek-setup check", "the node still runs 0.2.0")
-    admin.mistype(third, "sudo kezek-setup upgrade", "version 8 of the rules", 2)
+    admin.mistype(third, "sudo kezek-setup check", "the node still runs")
     second.cut()
     admin.mistype(third, UPGRADE, f"{second.address}:7001")
     second.heal()
@@ -56,17 +52,27 @@ def keep_the_quorum(admin: Administrator, second: Machine, third: Machine) -> No
     demand("Restarted" not in admin.type(third, "sudo kezek-setup upgrade"), "a repetition restarted something")
 
 
-def downgrade_a_node(admin: Administrator, first: Machine, third: Machine) -> None:
-    upkeep(first, third, first, third)
-    third.run("sudo test -e /var/lib/kezek-setup/secrets.age\n"
-              "sudo sed -i '1a confine-reads = yes' /etc/kezek/kezekd.conf")
-    admin.mistype(third, DOWNGRADE, "confine-reads")
-    third.run("sudo sed -i /confine-reads/d /etc/kezek/kezekd.conf")
-    admin.type(third, DOWNGRADE)
-    third.run("sudo kezek-setup upkeep; systemctl is-active kezek-upkeep.timer\n"
-              "sudo test ! -e /var/lib/kezek-setup/secrets.age")
-    output = first.attempt("sudo kezek-setup check", LONG_S)[1]
-    demand(re.search(r"versions.*\(node 3\)[^:]*: no version", output), f"the downgrade is invisible: {output}")
+def demand_service(admin: Administrator, visitors: Visitors, child: Child) -> None:
+    """Each machine understands what the others send, and both portals serve families."""
+    first, second, *others = admin.town
+    upkeep(first, second, *others)
+    for machine in admin.town:
+        demand(admin.check(machine).keys() <= {"versions"}, f"check finds faults on {machine.name}")
+    for machine in (second, first):
+        visitors.outside.addresses[DOMAIN] = machine.address
+        visitors.demand_duplicate(child)
+        visitors.subscribe(visitors.apply())
+
+
+def refuse_an_unknown_option(admin: Administrator, machine: Machine) -> None:
+    machine.run("sudo sed -i '1a later-option = yes' /etc/kezek/kezekd.conf")
+    admin.mistype(machine, DOWNGRADE, "later-option")
+    machine.run("sudo sed -i /later-option/d /etc/kezek/kezekd.conf")
+
+
+def repack(machine: Machine, name: str, control_edit: str) -> None:
+    machine.run(f"dpkg-deb --raw-extract new.deb {name}; sed -i '{control_edit}' {name}/DEBIAN/control\n"
+                f"echo >> {name}/etc/kezek/tell; dpkg-deb --root-owner-group -Znone --build {name}")
 
 
 def upgrade_and_downgrade(admin: Administrator, visitors: Visitors) -> None:
@@ -76,32 +82,31 @@ def upgrade_and_downgrade(admin: Administrator, visitors: Visitors) -> None:
     admin.type(first, TOWN)
     for machine, kind in ((second, "node"), (third, "node"), (backup, "backup")):
         admin.type(machine, admin.invite(first, kind))
+    visitors.outside.point(DOMAIN, first.address, second.address)
+    admin.take_recovery_file(first)
+    admin.enter_holidays(first)
     upkeep(first, backup)
     visitors.subscribe(child := visitors.apply())
     for machine in admin.town:
         machine.put(admin.package, "new.deb")
 
     keep_the_quorum(admin, second, third)
-    admin.mistype(first, f"{INSTALL} && {UPGRADE}", f"would stop the backup at {backup.address}")
-    downgrade_a_node(admin, first, third)
-    for command in (f"{INSTALL} && {UPGRADE}", DOWNGRADE, f"{INSTALL} && {UPGRADE}"):
-        for machine in (backup, first):
+    demand_service(admin, visitors, child)
+    refuse_an_unknown_option(admin, second)
+    for steps in (((second, DOWNGRADE), (first, UPGRADE_TO_NEW)),
+                  ((backup, UPGRADE_TO_NEW), (first, DOWNGRADE)),
+                  ((backup, DOWNGRADE), (backup, UPGRADE_TO_NEW), (first, UPGRADE_TO_NEW), (second, UPGRADE_TO_NEW))):
+        for machine, command in steps:
             admin.type(machine, command)
-        visitors.demand_duplicate(child)
-        visitors.subscribe(visitors.apply())
+        demand_service(admin, visitors, child)
+    admin.demand_clean()
 
-    admin.type(third, f"{INSTALL} && {UPGRADE}")
-    cluster.wait_for(lambda: "kezek_rules_version 5" not in first.run("curl -sSf 127.0.0.1:7003/metrics"),
-                     what="the new rules")
-    upkeep(backup)  # It waits for the latest entry.
-    for machine in (first, backup):
-        admin.mistype(machine, DOWNGRADE, "no longer possible")
-    upkeep(first, second, third, first, second, third, backup)
-    demand("ok   versions" in admin.mistype(first, "sudo kezek-setup check", "versions"), "the upgrade is unfinished")
-
-    first.run("dpkg-deb --raw-extract new.deb newer; sed -i '/^Version:/s/$/+1/' newer/DEBIAN/control\n"
-              "echo >> newer/etc/kezek/tell; echo '# edited' | sudo tee --append /etc/kezek/tell\n"
-              "dpkg-deb --root-owner-group -Znone --build newer")
+    repack(first, "older", "/^Kezek-Rules:/d")
+    admin.mistype(first, f"{UPGRADE} older.deb", "the oldest supported version is 0.6.0")
+    repack(first, "later", "/^Version:/s/$/+1/; /^Kezek-Rules:/s/$/0/")
+    admin.mistype(first, f"{UPGRADE} later.deb", f"would stop the backup at {backup.address}")
+    repack(first, "newer", "/^Version:/s/$/+1/")
+    first.run("echo '# edited' | sudo tee --append /etc/kezek/tell")
     demand("Restarted kezekd" in admin.type(first, "sudo kezek-setup upgrade newer.deb"), "the old node still runs")
     first.run("grep edited /etc/kezek/tell")
     admin.mistype(first, "sudo kezek-setup check", "FIX  versions")
