@@ -98,7 +98,7 @@ static const char *unavailable_reason(const struct kz_call *call)
         return "this gateway's mirror differs from the cluster's ledger; see /readyz";
     if (kz_mirror_stopped(call->gateway->mirror, &reason) != KZ_OK)
         return is_ready && call->route->method == KZ_HTTP_GET ? NULL : reason;
-    return is_ready ? NULL : "the gateway has just started and is still reading the ledger";
+    return is_ready ? NULL : "the gateway has not read the ledger yet; if this lasts, see /readyz";
 }
 
 static bool check_mirror(struct kz_call *call)
