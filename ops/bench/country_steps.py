@@ -103,7 +103,7 @@ def measure_requests(site: Site, staff: device.Device) -> dict[str, float]:
             status, wait_ms = longest_wait_beside(site, (path, body), staff.authorize(method, path, body=body))
             if status != 503:
                 break
-        if status not in (200, 404):  # An earlier version lacks some routes.
+        if status not in (200, 404):  # The searches and the request id match nothing.
             raise RuntimeError(f"{method} {path} got the status {status}")
         waits[path] = max(wait_ms, waits.get(path, 0))
     return waits

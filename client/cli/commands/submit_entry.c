@@ -157,7 +157,7 @@ static int set_default(struct command_builder *builder, const struct kz_field *f
 {
     const char *type = builder->self->entry_type;
 
-    /* An added field gets no default, because older nodes cannot decode it. A territory keeps the
+    /* An added field gets no default, because older rules do not have it. A territory keeps the
      * current value of any such setting that an entry omits. */
     if (field->since > 0) return EXIT_OK;
     if (strcmp(type, "policy") == 0 || strcmp(type, "territory") == 0 ||

@@ -153,7 +153,7 @@ static struct kezek_command protecting_policy(const struct kezek_territory *stat
     char value[KZ_TEXT_SIZE_MAX];
 
     /* A field that cannot be set is reported as missing when the command is submitted. Added
-     * settings are omitted, because older nodes may not know them. */
+     * settings are omitted, because the rules in force may lack them. */
     for (unsigned i = 0; i < schema->count && schema->fields[i].since == 0; i++) {
         if (kz_cli_field_value(KZ_ITEM_TERRITORY, state, schema->fields[i].name, value))
             (void)kezek_command_set(&command, schema->fields[i].name, value, &error);
