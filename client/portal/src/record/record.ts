@@ -37,7 +37,7 @@ const IS_SIGNED = 2;
 const DAY_MS = 86_400_000;
 const SIGNED_SINCE = 2;
 
-/** Returns the lowest version that can represent COMMAND, so that older nodes accept whatever they know. */
+/** Returns the lowest version that can represent COMMAND, so that older rules accept whatever they have. */
 function versionOf(command: Command): number {
   const { since, added, fields } = types[command.type];
   const forms: Record<string, unknown> = fields;
