@@ -82,10 +82,14 @@ def prepare_node(state: State, operator: cluster.Cluster, parcel: ticket.Parcel,
 
 
 def join_as_node(state: State, parcel: ticket.Parcel, arguments: argparse.Namespace) -> str:
+    if "is_standby" not in parcel:
+        raise Failure("this invitation was made by a version older than 0.6.0. Upgrade the town, and get a new one on "
+                      "its first machine with `sudo kezek-setup invite node`")
     with cluster.connect(cluster.Key(bytes.fromhex(parcel["operator_key"])), parcel["cluster_file"]) as operator:
         if not operator.responding_nodes():
-            raise Failure(f"no node of the town responds. {node.FIREWALL_ADVICE}. Correct the cause, and run this "
-                          "command again")
+            troubles = "".join(f"  {row['trouble']}\n" for row in operator.rows_despite_failure("endpoint", "health"))
+            raise Failure(f"this machine can use no node of the town:\n{troubles}{node.FIREWALL_ADVICE}. Correct the "
+                          "cause, and run this command again")
         while True:
             node_id = prepare_node(state, operator, parcel, arguments.address)
             say(f"Starting node {node_id}, and copying the ledger")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The parts of kezek-setup that need neither root nor systemd. tests/cluster/setup_town.py runs the whole program.
-foreach(part alerts backup changes checks command_line configuration confinement notifier_store outbound population
-             transfer upgrade witness)
+foreach(part alerts backup changes checks command_line configuration confinement notifier_store old_town outbound
+             population transfer upgrade witness)
     add_test(NAME setup_${part} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
 endforeach()
 add_test(NAME syncs_setup COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_syncs.py)
