@@ -141,8 +141,9 @@ class Unsigned(DeskTown):
                     ("explain", first, "--by", "day"), ("explain", first, "--passed-by", third))
         findings, moves = (self.expect(0, *words, "--data", self.data, "-o", "json").out
                            for words in (("findings",), ("explain", first)))
+        move = next(line for line in map(json.loads, moves.splitlines()) if 0 < line["before"] != line["after"])
         return ([self.expect(0, *words, "--data", self.data).out for words in commands],
-                json.loads(findings)["favours"][0], json.loads(moves.splitlines()[1])["author"])
+                json.loads(findings)["favours"][0], move["author"])
 
     def test_an_unsigned_entry_of_staff_is_attributed_to_nobody(self):
         texts, favour, author = self.outputs()
