@@ -91,9 +91,11 @@ class Partners(unittest.TestCase):
         with socket.socket(socket.AF_UNIX) as keys:
             keys.connect(str(path))
             answers = keys.makefile("rb")
+            keys.sendall(b"status\n")
+            fingerprint = answers.readline().decode().split(":")[1][22 * 8:23 * 8]
             told = 0
             for _ in range(burst // 1000 + 1):
-                keys.sendall(1000 * f"{portal.iin(1)}\n".encode())
+                keys.sendall(1000 * f"{portal.iin(1)} {fingerprint}\n".encode())
                 told += sum(answers.readline() != b"busy\n" for _ in range(1000))
         self.assertGreaterEqual(told, burst)
         self.assertLess(told, burst + 900)

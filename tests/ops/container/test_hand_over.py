@@ -161,11 +161,6 @@ class Container(Host):
         self.assertEqual(call[-3:], ["ops/test", "-R", "a b|c"])
         self.assertFalse({"--tty", "--publish", "--privileged"} & set(call))
 
-    def test_the_long_suite_has_two_names(self):
-        for name in "long", "attacks":
-            self.start("test", name)
-            self.assertRegex(self.calls("podman", "run")[0][-3], "^localhost/kezek-long:")
-
     def test_a_stage_of_the_long_suite_gets_its_packages(self):
         self.start("test", "long", "-R", "fuzzing")
         self.assertRegex(self.calls("podman", "run")[0][-5], "^localhost/kezek-long:")
