@@ -3,6 +3,7 @@
  * subcommand. */
 #include "client/cli/cli.h"
 
+#include "client/common/crypto/program_start.h"
 #include "log/files/standard_streams.h"
 
 #include <stdio.h>
@@ -78,5 +79,6 @@ static int run(int argc, char **argv)
 int main(int argc, char **argv)
 {
     kz_streams_ensure_open();
+    if (!kz_crypto_start("kezek", KZ_CRYPTO_TLS)) return EXIT_REFUSED;
     return kz_streams_finish("kezek", run(argc, argv));
 }

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* OpenSSL's allocation hooks, implemented with realloc() and free(). */
-#include "client/common/crypto/crypto_heap.h"
+/* OpenSSL's allocation hooks, and the self-test at a program's start. */
+#include "client/common/crypto/program_start.h"
 
 #include "statemachine/base/assert.h"
 
 #include <openssl/crypto.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 static void *heap_realloc(void *memory, size_t size, const char *file, int line)
@@ -30,8 +31,13 @@ static void heap_free(void *memory, const char *file, int line)
     free(memory);
 }
 
-void kz_crypto_heap_install(void)
+bool kz_crypto_start(const char *program, enum kz_crypto_use use)
 {
+    struct kz_error error;
     int is_installed = CRYPTO_set_mem_functions(heap_malloc, heap_realloc, heap_free);
     KZ_ASSERT(is_installed == 1);
+
+    if (kz_crypto_self_test(use, &error) == KZ_OK) return true;
+    (void)fprintf(stderr, "%s: %s\n", program, error.text);
+    return false;
 }
