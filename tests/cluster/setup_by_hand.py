@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 
 import machines
 import setup_witnesses
@@ -10,11 +11,11 @@ import stock_witness
 from attack import demand
 from setup_actors import (DOMAIN, EMAIL, LONG_S, WAIT_FOR_GATEWAY, Administrator, Visitors, let_time_pass,
                           printed_command, upkeep)
-from setup_upgrades import released_package
+from setup_upgrades import GRANT, PARTNER_KEY, released_package
 
 
 def set_up_by_hand(first: machines.Machine, backup: machines.Machine, acme_url: str) -> None:
-    """Sets up one node, a portal and a backup."""
+    """Sets up one node, a portal and a backup. Their keys, and a partner's, have roles for only one territory."""
     first.run(f"""
         printf '%s\\n' 'id = 1' 'data = /var/lib/kezek' 'client = {first.address}:7001' 'peer = {first.address}:7002' \\
             'admin = 127.0.0.1:7003' 'cluster-id = {os.urandom(16).hex()}' '[cluster]' '1 = {first.address}:7002' |
@@ -31,10 +32,11 @@ def set_up_by_hand(first: machines.Machine, backup: machines.Machine, acme_url: 
         sed 's/kezek.example.kz/{DOMAIN}/' /etc/kezek/messages.conf.example | sudo tee /etc/kezek/messages.conf
         printf 'mail-server = smtp://mail.test\\nmail-from = kezek@{DOMAIN}\\n' | sudo tee -a /etc/kezek/messages.conf
         sudo systemctl enable --now kezek-pseudonyms kezek-messages kezek-gateway
-        kezek actor set 4 --role portal --territory 0 \\
+        kezek actor set 4 --role portal --territory 1 \\
             --key-hash "$(sudo kezek --key /var/lib/kezek-gateway/key key show)"
-        kezek actor set 6 --role auditor --territory 0 \\
+        kezek actor set 6 --role auditor --territory 1 \\
             --key-hash "$(sudo kezek --key /var/lib/kezek-messages/key key show)"
+        kezek actor set 7 --role portal --territory 1 --key-hash {PARTNER_KEY}
         sudo apt install nginx certbot
         sudo certbot certonly -n --agree-tos -m {EMAIL} --server {acme_url} --webroot -w /var/www/html -d {DOMAIN}
         sudo mkdir /etc/ssl/kezek
@@ -47,7 +49,24 @@ def set_up_by_hand(first: machines.Machine, backup: machines.Machine, acme_url: 
     backup.put(first.get("kezek.cluster"), "kezek.cluster")
     key_hash = backup.run("""sudo cp kezek.cluster /etc/kezek/cluster.kezek; sudo systemctl -q enable --now kezek-backup
         sudo kezek --key /var/lib/kezek-backup/key key show""").strip()
-    first.run(f"kezek --cluster-file kezek.cluster actor set 5 --role auditor --territory 0 --key-hash {key_hash}")
+    first.run(f"kezek --cluster-file kezek.cluster actor set 5 --role auditor --territory 1 --key-hash {key_hash}")
+
+
+def install_and_grant(admin: Administrator, first: machines.Machine, backup: machines.Machine) -> None:
+    """Only the first machine has an administrator's key. As in any upgrade, its node keeps running the old version."""
+    for machine in (first, backup):
+        admin.replace_package_file(machine)
+    output = admin.type(first, "sudo apt install ./kezek_*.deb")
+    demand(sorted(re.findall(r"Granted the role auditor to (\S+)", output)) == ["kezek-gateway", "kezek-messages"]
+           and f"{GRANT} {PARTNER_KEY}" in output, "the package grants or lists the wrong keys")
+    first.run(WAIT_FOR_GATEWAY)
+    upgrade = "sudo kezek-setup upgrade ./kezek_*.deb"
+    command = f"{GRANT} {backup.run('sudo kezek --key /var/lib/kezek-backup/key key show').strip()}"
+    for _ in ("the released command", "the new one"):
+        admin.mistype(backup, upgrade, command)
+    demand(command in admin.check(backup)["reads"], "check overlooks the backup's role")
+    admin.type(first, command)
+    admin.type(backup, upgrade)
 
 
 def restore_from_loose_files(admin: Administrator, visitors: Visitors, backup: machines.Machine, copies: bytes,
@@ -76,10 +95,7 @@ def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
     set_up_by_hand(first, backup, visitors.outside.acme_url)
     child = visitors.apply()
     visitors.subscribe(child)
-    for machine in (first, backup):  # As in any upgrade, the node keeps running its old version.
-        admin.replace_package_file(machine)
-        machine.run("sudo apt install ./kezek_*.deb", LONG_S)
-    first.run(WAIT_FOR_GATEWAY)
+    install_and_grant(admin, first, backup)
     configuration = "cat /etc/kezek/*.conf /etc/nginx/sites-enabled/kezek.conf"
     before = first.run(configuration)
 

@@ -7,12 +7,14 @@ from concurrent import futures
 
 from attack import NOT_RUN, ROOT, Skip, demand
 from machines import Machine
-from setup_actors import DOMAIN, LONG_S, TOWN, Administrator, Child, Visitors, upkeep
+from setup_actors import DOMAIN, LONG_S, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, kezek, upkeep
 
 UPGRADE = "sudo kezek-setup upgrade --yes"
 INSTALL = "sudo apt install ./new.deb"
 UPGRADE_TO_NEW = f"{UPGRADE} new.deb"
 DOWNGRADE = f"{UPGRADE} kezek_*.deb"
+GRANT = "kezek actor add --role auditor --key-hash"
+PARTNER_KEY = "5b" * 32
 
 
 def released_package() -> str:
@@ -64,6 +66,23 @@ def demand_service(admin: Administrator, visitors: Visitors, child: Child) -> No
         visitors.subscribe(visitors.apply())
 
 
+def upgrade_with_confined_services(admin: Administrator, first: Machine, second: Machine) -> None:
+    """The released command upgrades the first machine while both gateways and the notifier have one territory."""
+    own = {machine.run(f"sudo kezek --key /var/lib/kezek-{name}/key key show").strip()
+           for machine, name in ((first, "gateway"), (first, "messages"), (second, "gateway"))}
+    kezek(first, f"actor add --role portal --territory 1 --key-hash {PARTNER_KEY}")
+    for row in kezek(first, "actor list"):
+        if row["key_hash"] in own:
+            kezek(first, f"actor set {row['number']} --role {row['role']} --territory 1 --key-hash {row['key_hash']}")
+    admin.type(first, UPGRADE_TO_NEW)
+    second.run(WAIT_FOR_GATEWAY)
+    auditors = {row["key_hash"] for row in kezek(first, "actor list")
+                if (row["role"], row["territory"]) == ("auditor", 0)}
+    demand(own <= auditors and PARTNER_KEY not in auditors, "the upgrade has granted the role to the wrong keys")
+    output = admin.type(first, UPGRADE)
+    demand("Granted" not in output and f"{GRANT} {PARTNER_KEY}" in output, "a repetition names the wrong keys")
+
+
 def refuse_an_unknown_option(admin: Administrator, machine: Machine) -> None:
     machine.run("sudo sed -i '1a later-option = yes' /etc/kezek/kezekd.conf")
     admin.mistype(machine, DOWNGRADE, "later-option")
@@ -93,8 +112,11 @@ def upgrade_and_downgrade(admin: Administrator, visitors: Visitors) -> None:
     keep_the_quorum(admin, second, third)
     demand_service(admin, visitors, child)
     refuse_an_unknown_option(admin, second)
-    for steps in (((second, DOWNGRADE), (first, UPGRADE_TO_NEW)),
-                  ((backup, UPGRADE_TO_NEW), (first, DOWNGRADE)),
+    admin.type(second, DOWNGRADE)
+    second.run("curl -sf 127.0.0.1:7003/metrics | grep -x 'kezek_reads_confined 1'")
+    upgrade_with_confined_services(admin, first, second)
+    demand_service(admin, visitors, child)
+    for steps in (((backup, UPGRADE_TO_NEW), (first, DOWNGRADE)),
                   ((backup, DOWNGRADE), (backup, UPGRADE_TO_NEW), (first, UPGRADE_TO_NEW), (second, UPGRADE_TO_NEW))):
         for machine, command in steps:
             admin.type(machine, command)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Checks what the operator has to keep in order: keys, witnesses, holidays, deadlines and confined reads."""
+"""Checks what the operator has to keep in order: keys, witnesses, holidays, deadlines and the mirrors' roles."""
 import datetime
 import shlex
 from collections.abc import Iterator
@@ -8,7 +8,7 @@ from kezek_setup.base import paths
 from kezek_setup.checks.finding import (CHORE_GRACE_S, ELSEWHERE, UNREACHABLE, Finding, Problem, blocked, here,
                                         service_failed, unknown, verdict)
 from kezek_setup.checks.survey import Machine
-from kezek_setup.parts import cluster, confinement, history, holidays, log_identity, portal, recovery, rights, witnesses
+from kezek_setup.parts import cluster, history, holidays, log_identity, mirror_keys, portal, recovery, rights, witnesses
 
 TERRITORIES_SHOWN = ACTORS_SHOWN = 5
 
@@ -120,20 +120,20 @@ def check_deadlines(machine: Machine) -> Finding:
 
 
 def check_reads(machine: Machine) -> Finding:
-    if not paths.NODE_CONFIG.exists():
+    if not (services := mirror_keys.services(machine.state)):
         return ELSEWHERE
     if not machine.has_quorum:
         return UNREACHABLE
-    if confinement.is_in_effect():
-        return Finding("ok", "this node confines keys to their territories; the other nodes are not checked")
-    advice = [f"If this key is a gateway's, notifier's or backup's, first: {cluster.typed_command()} actor add "
-              f"--role auditor --key-hash {key}" for key in confinement.keys_that_lose_the_ledger(machine.cluster)]
-    if not confinement.is_configured():
-        advice.append(f"sudo sed -i -e '1i {confinement.OPTION} = yes' -e '/^\\s*{confinement.OPTION}/d' "
-                      f"{paths.NODE_CONFIG}")
-    advice += ["sudo kezek-setup upgrade", "Repeat this on the other nodes, one at a time."]
-    if len(machine.cluster.rows("territory", "list")) > 1:
-        return verdict([Problem("keys are not confined to their territories", "a key of one territory can read the "
-                                "children of all territories at this node", advice, CHORE_GRACE_S, is_shared=True)])
-    return Finding("-", "keys are not confined to their territories, which is recommended before you add a second one",
-                   advice)
+    watchers = mirror_keys.Watchers.among(machine.cluster.rows("actor", "list"))
+    if lacking := sorted(watchers.confined & services.keys()):
+        return verdict(Problem(f"the key {key[:16]} cannot mirror the ledger",
+                               f"{services[key]} has no role for all territories, which its mirror needs",
+                               [f"With an administrator's key: {mirror_keys.command_for(key)}"], is_shared=True)
+                       for key in lacking)
+    if revoked := sorted(services.keys() - watchers.unconfined):  # The service's own check says what to do.
+        return unknown(f"cannot be checked while the key of {services[revoked[0]]} has no role")
+    others = sorted(watchers.confined)
+    advice = [mirror_keys.OTHERS_ADVICE, *map(mirror_keys.command_for, others[:ACTORS_SHOWN])] if others else []
+    if len(others) > ACTORS_SHOWN:
+        advice.append("`kezek actor list` shows the others.")
+    return Finding("ok", f"{', '.join(services.values())} may mirror the whole ledger", advice)

@@ -8,7 +8,7 @@ import functools
 from collections.abc import Callable
 from pathlib import Path
 
-from kezek_setup.base import files, paths, tasks
+from kezek_setup.base import paths, tasks
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure, say
 from kezek_setup.checks import finding, survey
@@ -60,8 +60,6 @@ def run_check(name: str, machine: Machine) -> Finding:
 
 def failure_of(name: str, error: Failure) -> Finding:
     causes = [finding.NO_WRITES, finding.disk_failed(), finding.service_failed(portal.GATEWAY)]
-    if name == "reads":
-        causes.append(finding.node_failed(files.read_options(paths.NODE_CONFIG).get("id", "")))
     return finding.blocked(Problem(finding.here(f'the check "{name}" fails'), f"cannot be checked: {error}",
                                    causes=causes))
 

@@ -10,7 +10,7 @@ import sys
 from kezek_setup.base import paths
 from kezek_setup.base.system import Failure, say
 from kezek_setup.commands import consent, keys, questions
-from kezek_setup.parts import cluster, confinement
+from kezek_setup.parts import cluster
 
 
 def parse_device(text: str) -> str:
@@ -32,11 +32,7 @@ def appoint(administrator: cluster.Cluster, domain: str, territory: int, link: s
         if not sys.stdin.isatty():
             raise questions.Invalid("missing: --device LINK. On a terminal, this command asks for it")
     key_hash = questions.ask("Link", parse_device) if link is None else parse_device(link)
-    consequences = [f"The device {keys.portal_digits(key_hash)} becomes an administrator of {names[0]} (territory "
-                    f"{territory}). Compare these digits with its owner by telephone."]
-    if paths.NODE_CONFIG.exists() and not confinement.is_configured():
-        consequences.append("At the nodes, its key can also read other territories. `sudo kezek-setup check` says how "
-                            "to prevent that.")
-    consent.require(consequences, is_confirmed)
+    consent.require([f"The device {keys.portal_digits(key_hash)} becomes an administrator of {names[0]} (territory "
+                     f"{territory}). Compare these digits with its owner by telephone."], is_confirmed)
     administrator.run("actor", "add", "--role", "administrator", "--territory", str(territory), "--key-hash", key_hash)
     say(f"That device now administers {names[0]}.")

@@ -9,8 +9,8 @@ from kezek_setup.backup import links, rewind, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import (alerts, cluster, confinement, erasure, further_gateway, history, introductions, node,
-                               portal, roster, web)
+from kezek_setup.parts import (alerts, cluster, erasure, further_gateway, history, introductions, node, portal,
+                               roster, web)
 from kezek_setup.transfer import client, mailbox, ticket
 
 SUMMARY = "Join a town as a node, a further gateway or the backup."
@@ -76,8 +76,7 @@ def prepare_node(state: State, operator: cluster.Cluster, parcel: ticket.Parcel,
     node_id: int = max(parcel["node_id"], recent.highest_node_id + 1)
     discard_attempt(state, members, cluster_id)
     node.require_room(state)
-    node.configure(state, node_id, cluster_id, address, is_joining=True,
-                   tuning=confinement.node_options(parcel["confines_reads"]))
+    node.configure(state, node_id, cluster_id, address, is_joining=True, tuning={})
     return node_id
 
 

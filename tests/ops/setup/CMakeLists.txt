@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # The parts of kezek-setup that need neither root nor systemd. tests/cluster/setup_town.py runs the whole program.
-foreach(part alerts backup changes checks command_line configuration confinement notifier_store old_town outbound
-             population transfer upgrade witness)
+foreach(part alerts backup changes checks command_line configuration notifier_store old_town outbound population
+             transfer upgrade witness)
     add_test(NAME setup_${part} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
 endforeach()
 add_test(NAME syncs_setup COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_syncs.py)
 kz_suite(quick syncs_setup)
-foreach(part failover holidays rights succession)
+foreach(part failover holidays mirror_keys rights succession)
     add_test(NAME setup_${part} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
     set_tests_properties(setup_${part} PROPERTIES SKIP_RETURN_CODE 77
         ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>")
