@@ -10,13 +10,13 @@ import cluster
 from attack import demand
 from machines import Machine
 from setup_actors import (DOMAIN, LONG_S, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, add_village,
-                          call_first_child, kezek, printed_command, roles, set_village_hour, upkeep)
+                          call_first_child, kezek, printed_command, printed_link, roles, set_village_hour, upkeep)
 from setup_failures import type_with_interruptions
-from setup_upgrades import released_package
+from setup_upgrades import PARTNER_KEY, released_package
 
 TAKE_OVER = "sudo kezek-setup take-over --recovery-file recovery.txt"
 RENEW = "sudo certbot renew --force-renewal --no-random-sleep-on-renew"
-PARTNER_KEY, LOCAL_KEY = "5b" * 32, "5c" * 32
+LOCAL_KEY = "5c" * 32
 
 
 def add(admin: Administrator, first: Machine, words: str, has_portal: bool = False) -> Machine:
@@ -185,6 +185,15 @@ def invite_unnoticed(admin: Administrator, first: Machine, others: list[Machine]
     return keys_with_roles(first) - before
 
 
+def admit_browser(admin: Administrator, visitors: Visitors, first: Machine) -> str:
+    """Returns the hash of the browser's key."""
+    link = printed_link(admin.type(first, "sudo kezek-setup invite administrator"))
+    before = keys_with_roles(first)
+    demand(visitors.use_browser("accept", link) and visitors.use_browser("write"), "the link made no administrator")
+    [key_hash] = keys_with_roles(first) - before
+    return key_hash
+
+
 def unconfirmed_actors(admin: Administrator, machine: Machine) -> list[str]:
     numbers = re.findall(r"^(\d+) .*UNCONFIRMED", admin.type(machine, "sudo kezek-setup keys"), re.MULTILINE)
     demand(bool(numbers) == ("unconfirmed" in admin.check(machine).get("keys", "")), "check and keys disagree")
@@ -192,7 +201,7 @@ def unconfirmed_actors(admin: Administrator, machine: Machine) -> list[str]:
 
 
 def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
-    """Two first machines in turn are lost just after they have issued invitations."""
+    """Two first machines in turn are lost just after they have issued invitations, one of which a browser uses."""
     first, second, third, fourth, backup = (admin.new_machine() for _ in range(5))
     visitors.outside.point(DOMAIN, first.address)
     admin.type(first, TOWN)
@@ -206,6 +215,7 @@ def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
     kezek(first, f"actor add --role portal --key-hash {PARTNER_KEY}")
 
     late = invite_unnoticed(admin, first, [second, third, backup], "administrator", "standby", "gateway", "backup")
+    late.add(browser := admit_browser(admin, visitors, first))
     admin.type(fourth, admin.invite(first, "node"))
     local = kezek(first, f"actor add --role administrator --territory 1 --key-hash {LOCAL_KEY}")["number"]
     first.destroy()
@@ -218,12 +228,14 @@ def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
     output = admin.type(second, f"{TAKE_OVER} && rm recovery.txt")
     demand(not late & keys_with_roles(second) and PARTNER_KEY in keys_with_roles(second), "the wrong keys have roles")
     demand(LOCAL_KEY in output and f"at {fourth.address}:7001 is not in" in output, "a later right is not listed")
+    demand(browser in output and "needs a new link" in output, "the takeover does not say who needs a new link")
     demand(unconfirmed_actors(admin, second) == [str(local)], "the wrong keys are unconfirmed")
     admin.type(second, f"sudo kezek-setup keys --confirm {local}")
     admin.type(second, f"sudo kezek-setup retire {first.address} --yes")
     admin.type(fourth, admin.invite(second, "node --no-portal"))
     demand("keys" not in admin.check(second), "check still reports a key")
 
+    browser = admit_browser(admin, visitors, second)
     late = invite_unnoticed(admin, second, [third, fourth, backup], "administrator", "standby")
     admin.check(backup)  # It waits until the mirror has those entries.
     for machine in (second, third, fourth):
@@ -232,6 +244,7 @@ def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
     output = admin.type(backup, "sudo kezek-setup restore --recovery-file recovery.txt && rm recovery.txt")
     demand(all(key in output for key in late) and not late & keys_with_roles(backup),
            "the restore overlooks an invitation")
+    demand(browser in keys_with_roles(backup), "the restore has revoked a browser that the secrets confirm")
     demand("keys" not in admin.check(backup), "check still reports a key")
 
 

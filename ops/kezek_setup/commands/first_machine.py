@@ -119,9 +119,9 @@ def consequences(state: State, former: Secrets, domain: str) -> list[str]:
     if former.is_of(state):
         return ["Missing secrets are put back, and the portal restarts. A notifier's store that is put back repeats "
                 "recent notifications."]
-    ended = "stop working" if former.description.get("rights") else "are revoked or listed"
-    revoked = [f"The keys of the former first machine are revoked, and unused invitations {ended}. Other rights that "
-               "it granted after these secrets are revoked or listed. A machine that joined then must join again."]
+    revoked = ["The keys of the former first machine are revoked, and unused invitations stop working. Of the rights "
+               "that it granted after these secrets, those for all territories are revoked, and the others are listed. "
+               "A machine that joined then must join again, and an administrator's browser needs a new link."]
     return [f"This machine becomes the first machine of {domain}, and notifies real families. Recent notifications "
             "may be repeated.", *(revoked if former.description else [])]
 

@@ -6,29 +6,33 @@ from typing import Any
 from kezek_setup.base import system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import say
-from kezek_setup.parts import cluster, guests, rights
-
-INVITED_ROLES = ("administrator", "operator", *guests.ROLES.values())
+from kezek_setup.commands import keys
+from kezek_setup.parts import cluster, rights
 
 
 def describe(grant: rights.Grant) -> str:
     scope = f" in territory {grant.territory}" if grant.territory else ""
-    return (f"  actor {grant.number} ({grant.role}{scope}), granted at {system.format_time(grant.time / 1000)}, "
-            f"key {grant.key_hash}")
+    device = f", device {keys.portal_digits(grant.key_hash)}" if grant.role == "administrator" else ""
+    return (f"  actor {grant.number} ({grant.role}{scope}){device}, granted at "
+            f"{system.format_time(grant.time / 1000)}, key {grant.key_hash}")
 
 
-def revoke_invitations(found: rights.Rights, administrator: cluster.Cluster, issuers: Collection[str],
-                       since_ms: float = 0) -> None:
-    """Revokes each key that ISSUERS may have generated. A browser's key has replaced its link's, so it is not one."""
-    candidates = {grant.number: grant for grant in found.unconfirmed() if grant.granter in issuers
-                  and grant.role in INVITED_ROLES and not grant.territory and grant.time >= since_ms}
-    kept = {grant.key_hash for grant in found.in_force() if grant.number not in candidates}
-    if revoked := [grant for grant in candidates.values() if grant.key_hash not in kept]:
-        say("Revoking these keys, which the secrets do not list. Invite any machine that has joined with one again,\n"
-            "and repeat any grant that you made by hand:")
-    for grant in revoked:
-        say(describe(grant))
-        administrator.revoke(grant.key_hash)
+def revoke_unconfirmed(found: rights.Rights, administrator: cluster.Cluster) -> None:
+    """Revokes each unconfirmed right for all territories, also those that the holders grant meanwhile."""
+    roles: set[str] = set()
+    # An operator's territory limits nothing, because it can add a node.
+    while due := [grant for grant in found.unconfirmed() if not grant.territory or grant.role == "operator"]:
+        if not roles:
+            say("Revoking these rights for all territories, which the secrets do not confirm:")
+        for grant in due:
+            say(describe(grant))
+            administrator.revoke_actor(grant.number, grant.territory, grant.key_hash)
+            roles.add(grant.role)
+        found.read(administrator)
+    if "administrator" in roles:
+        say("Each of these administrators' browsers needs a new link: sudo kezek-setup invite administrator")
+    if roles:
+        say("If a machine has joined with one of these keys, invite it again. Repeat any grant that you made by hand.")
 
 
 def review(state: State, administrator: cluster.Cluster, description: dict[str, Any], archived_s: float,
@@ -36,7 +40,6 @@ def review(state: State, administrator: cluster.Cluster, description: dict[str, 
     """Adopts the record in a lost machine's DESCRIPTION. GIVEN has the hash of the operator's own key, if any."""
     record = description.get("rights")
     found = rights.Rights(state, administrator, record)
-    earlier = set(found.lost) if record else set()
     working = {grant.key_hash for grant in found.in_force() if grant.role == "administrator"}
     # A person can have both roles too. Without an archive, nothing tells such a key from the lost machine's.
     vouched = {grant.key_hash for grant in found.in_force()
@@ -45,18 +48,18 @@ def review(state: State, administrator: cluster.Cluster, description: dict[str, 
     if not record:
         found.presume(archived_s * 1000)
     found.confirm_keys(given)
-    revoke_invitations(found, administrator, found.lost - earlier - working, 0 if record else archived_s * 1000)
-    found.read(administrator)
+    if description:  # Without an archive, nothing shows which machines are lost, and surviving ones would stop.
+        revoke_unconfirmed(found, administrator)
     found.save()
 
 
 def review_own(state: State, administrator: cluster.Cluster) -> None:
-    """An older copy of the ledger can contain this machine's own invitations that have since ended."""
+    """An older copy of the ledger can contain rights that this machine granted, and that have since ended."""
     if (record := rights.stored()) is not None:
         found = rights.Rights(state, administrator, record)
         found.confirm_keys({key for guest in state.guests for key in (guest.key_hash, guest.temporary_key_hash)})
         found.lost |= found.own
-        revoke_invitations(found, administrator, found.own)
+        revoke_unconfirmed(found, administrator)
 
 
 def report(state: State, administrator: cluster.Cluster) -> None:

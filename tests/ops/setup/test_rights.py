@@ -85,28 +85,47 @@ class FirstMachine(Town):
 
 
 class Successor(FirstMachine):
-    def test_later_invitations_are_revoked_and_other_later_rights_are_listed_until_they_are_confirmed(self):
+    def test_later_rights_for_all_territories_are_revoked_and_others_are_listed_until_they_are_confirmed(self):
         partner, trusted = self.grant("portal"), self.use_link(self.grant("administrator"))
         open_link = self.grant("administrator")
         self.state.guests.append(Guest("administrator", open_link.hash, expires=time.time() + 3600))
         former = self.archive()
         invitations = [self.grant(role) for role in ("administrator", "operator", "auditor", "portal")]
         browser, local = self.use_link(open_link), self.grant("administrator", territory=1)
-        in_turn, colleague = self.grant("operator", invitations[0]), self.grant("auditor", trusted)
+        in_turn = [self.grant("operator", invitations[0], 1), self.grant("administrator", browser)]
+        colleague, clerk = self.grant("auditor", trusted), self.grant("clerk", browser, 1)
         self.machine.grant(partner.hash, "administrator")
         self.take_over(former)
-        self.expect([trusted, colleague, self.backup], [browser, local, in_turn, partner], invitations)
+        self.expect([trusted, colleague, self.backup, partner, self.spare], [local, clerk],
+                    [*invitations, browser, *in_turn])
+        self.assertFalse(self.machine.is_administered_by(partner))
+        self.assertTrue(self.machine.is_administered_by(self.spare))
+        self.assertRegex(self.output.getvalue(), f"(?s){keys.portal_digits(browser.hash)}.*invite administrator")
         self.assertIn(invitations[1].hash, self.output.getvalue())
-        self.assertIn(f"actor {self.number_of(browser)} (administrator)", self.check().text)
-        self.assertEqual(self.keys().count("UNCONFIRMED"), 4)
+        self.assertIn(f"actor {self.number_of(local)} (administrator)", self.check().text)
+        self.assertEqual(self.keys().count("UNCONFIRMED"), 2)
 
-        late = self.grant("auditor", browser)
+        late, returned = self.grant("clerk", local, 1), self.use_link(self.grant("administrator"))
         self.take_over(self.archive())
-        self.expect(unconfirmed=[browser, local, in_turn, partner, late])
+        self.expect([returned], [local, clerk, late])
         self.assertRaisesRegex(Failure, "has no role", self.keys, "--confirm", "999")
-        self.machine.revoke(in_turn.hash)
-        self.assertNotIn("UNCONFIRMED", self.keys("--confirm", *map(self.number_of, (browser, local, partner))))
+        self.machine.revoke(clerk.hash)
+        self.assertNotIn("UNCONFIRMED", self.keys("--confirm", self.number_of(local)))
         self.assertEqual(self.check().status, "ok")
+
+    def test_an_administrator_that_a_browser_admits_during_the_takeover_is_revoked_too(self):
+        former = self.archive()
+        browser, admitted = self.use_link(self.grant("administrator")), []
+        revoke_actor = cluster.Cluster.revoke_actor
+
+        def admit_and_revoke(*arguments):
+            if not admitted:
+                admitted.append(self.grant("administrator", browser))
+            revoke_actor(*arguments)
+
+        self.patch(cluster.Cluster, "revoke_actor", admit_and_revoke)
+        self.take_over(former)
+        self.expect([self.backup], revoked=[browser, admitted[0]])
 
     def test_the_keys_that_an_abandoned_successor_granted_are_revoked(self):
         former = self.archive()
@@ -119,10 +138,9 @@ class Successor(FirstMachine):
     def test_an_archive_of_an_earlier_release_is_dated_by_its_time(self):
         clerk, doubtful = self.grant("clerk", territory=1), self.grant("portal")
         former = self.archive(is_released=True)
-        self.assertNotIn("stop working", first_machine.consequences(State(), former, "a.test")[1])
         link, late_clerk = self.grant("administrator"), self.grant("clerk", territory=1)
         self.take_over(former)
-        self.expect([clerk, self.backup], [doubtful, late_clerk], [link])
+        self.expect([clerk, self.backup], [late_clerk], [doubtful, link])
 
     def test_invitations_that_an_earlier_release_left_are_listed(self):
         trusted, clerk = self.use_link(self.grant("administrator")), self.grant("clerk", territory=1)
@@ -140,13 +158,14 @@ class Successor(FirstMachine):
         self.take_over(first_machine.Secrets({}, {}, self.spare, {}))
         self.expect(unconfirmed=[link, lost, self.backup])
 
-    def test_an_older_ledger_does_not_revive_this_machines_own_invitation(self):
+    def test_an_older_ledger_does_not_revive_this_machines_own_invitation_or_browser(self):
         partner = self.grant("portal")
         self.archive()
         forgotten, issued = self.grant("administrator"), self.grant("administrator")
         self.state.guests.append(Guest("administrator", issued.hash, expires=time.time() + 3600))
+        browser = self.use_link(self.grant("administrator"))
         inheritance.review_own(self.state, self.machine)
-        self.expect([partner, issued, self.backup], revoked=[forgotten])
+        self.expect([partner, issued, self.backup], revoked=[forgotten, browser])
 
     def test_no_successor_is_abandoned_while_any_machine_answers_as_the_first_one(self):
         self.state.guests.append(Guest("gateway", self.grant("portal").hash, machine_id="g", address="gateway"))
