@@ -257,12 +257,14 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
     if (status != KZ_OK) return status;
 
     struct kz_log *log = kz_alloc_zeroed(sizeof *log);
-    log->read_only = mode == KZ_LOG_READ_ONLY;
+    log->read_only = mode == KZ_LOG_READ_ONLY || mode == KZ_LOG_READ_LOCKED;
+    enum kz_store_access access = log->read_only ? KZ_STORE_READ : KZ_STORE_WRITE;
+    if (mode == KZ_LOG_READ_LOCKED) access = KZ_STORE_READ_UNREGISTERED;
     log->mark_file.descriptor = -1;
     log->wal.file.descriptor = -1;
     log->watch = kz_file_watch_create(directory);
     kz_wal_cache_init(&log->wal_cache);
-    status = kz_store_open(path, log->read_only, map_size, &log->store, error);
+    status = kz_store_open(path, access, map_size, &log->store, error);
     if (status == KZ_OK) status = load(log, directory, error);
     if (status == KZ_OK && !log->read_only) status = watch_own_files(log, error);
     if (status == KZ_OK && !log->read_only) status = try_to_write(log, error);

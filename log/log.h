@@ -32,6 +32,8 @@ enum kz_log_mode {
     KZ_LOG_CREATE,    /* Opens DIR/ledger, and creates it if it does not exist. */
     KZ_LOG_EXISTING,  /* Fails with KZ_NOT_FOUND if DIR/ledger does not exist. */
     KZ_LOG_READ_ONLY, /* Opens an existing DIR/ledger, and never writes to it. */
+    /* Reads without LMDB's lock file. The caller's lock on DIR must exclude all writers. */
+    KZ_LOG_READ_LOCKED,
 };
 
 /* Opens DIRECTORY/ledger. MAP_SIZE is the maximum size of the ledger, in bytes of address space. If

@@ -33,11 +33,11 @@ enum kz_status kz_ledger_access_open(const char *path, enum kz_log_mode mode,
                             "of one, an import, or a complete copy from `kezek snapshot save`",
                             path);
     }
-    status = kz_directory_lock(path, false, &source.lock, error);
-    if (status == KZ_LOCKED && mode == KZ_LOG_READ_ONLY)
-        kz_error_set(error, status, "%s is in use: use a copy from `kezek snapshot save`", path);
+    bool is_reader = mode == KZ_LOG_READ_ONLY;
+    status = is_reader ? kz_directory_lock_shared(path, &source.lock, error)
+                       : kz_directory_lock(path, false, &source.lock, error);
     if (status != KZ_OK) return status;
-    status = kz_log_open(path, mode, 0, &source.log, error);
+    status = kz_log_open(path, is_reader ? KZ_LOG_READ_LOCKED : mode, 0, &source.log, error);
     if (status != KZ_OK) {
         kz_directory_unlock(source.lock);
         return status;
@@ -58,8 +58,8 @@ enum kz_status kz_ledger_access_open_live(const char *path, struct kz_ledger_acc
      * while they are being read. */
     if (access(name, W_OK) != 0)
         return kz_error_set(error, KZ_LOCKED,
-                            "%s is in use, and reading it now requires write permission: make a "
-                            "copy with `kezek snapshot save`, and read the copy",
+                            "%s is in use, and reading it now requires write permission: run "
+                            "this command as the directory's owner",
                             path);
     status = kz_log_open(path, KZ_LOG_READ_ONLY, 0, &source.log, error);
     if (status == KZ_OK) *out_source = source;

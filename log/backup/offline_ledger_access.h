@@ -12,8 +12,9 @@ struct kz_ledger_access {
     struct kz_log *log;
 };
 
-/* Locks PATH and opens its ledger. Errors: KZ_NOT_FOUND (PATH holds no ledger), and those of
- * kz_copy_kind_check(), kz_directory_lock() and kz_log_open(). */
+/* Locks PATH and opens its ledger. With KZ_LOG_READ_ONLY, the lock is shared with other readers.
+ * Errors: KZ_NOT_FOUND (PATH holds no ledger), and those of kz_copy_kind_check(),
+ * kz_directory_lock() and kz_log_open(). */
 enum kz_status kz_ledger_access_open(const char *path, enum kz_log_mode mode,
                                      struct kz_ledger_access *out_source, struct kz_error *error);
 

@@ -15,15 +15,16 @@
 enum kz_status kz_path_join(const char *directory, const char *name,
                             char out_path[static KZ_PATH_SIZE], struct kz_error *error);
 
-/* Takes an exclusive lock on DIRECTORY/lock. Pass OUT_LOCK to kz_directory_unlock() to release it.
- *
- * If CREATE is true, a missing directory is created. If it is false and the directory is read-only
- * and has no lock file, the function succeeds without locking and sets OUT_LOCK to -1.
- *
- * Errors: KZ_LOCKED (ERROR names the process that holds the lock), KZ_NOT_FOUND, KZ_IO.
- */
+/* Takes a writer's exclusive lock on DIRECTORY/lock. Pass OUT_LOCK to kz_directory_unlock() to
+ * release it. If CREATE is true, a missing directory is created.
+ * Errors: KZ_LOCKED (ERROR says who holds the lock), KZ_NOT_FOUND, KZ_IO. */
 enum kz_status kz_directory_lock(const char *directory, bool create, int *out_lock,
                                  struct kz_error *error);
+
+/* Takes a reader's lock, which excludes only writers. If the directory is read-only and has no lock
+ * file, succeeds without locking and sets OUT_LOCK to -1. Errors: those of kz_directory_lock(). */
+enum kz_status kz_directory_lock_shared(const char *directory, int *out_lock,
+                                        struct kz_error *error);
 void kz_directory_unlock(int lock);
 
 /* Syncs DIRECTORY, which makes the names of its files durable. Errors: KZ_IO. */

@@ -260,14 +260,7 @@ void kz_store_close(struct kz_store *store)
  * the environment is closed. */
 static int open_with_map(struct kz_store *store, unsigned flags, uint64_t map_size)
 {
-    int code = kz_lock_file_open(store->path, &store->lock_file);
-    /* If this user may not write LMDB's lock file, as in a read-only copy of a ledger, the ledger
-     * is read without LMDB's locking. That is safe, because the caller has locked the whole
-     * directory, so no process writes to it. */
-    if ((code == EACCES || code == EROFS) && (flags & MDB_RDONLY) != 0) {
-        flags |= MDB_NOLOCK;
-        code = 0;
-    }
+    int code = (flags & MDB_NOLOCK) != 0 ? 0 : kz_lock_file_open(store->path, &store->lock_file);
     if (code != 0) return code;
     code = mdb_env_create(&store->environment);
     if (code == 0) kz_guard_install(store->environment);
@@ -405,15 +398,16 @@ static enum kz_status prepare_to_write(const struct kz_store *store, struct kz_e
     return code == MDB_SUCCESS ? KZ_OK : kz_lmdb_fail(store, code, error);
 }
 
-enum kz_status kz_store_open(const char *path, bool read_only, uint64_t map_size,
+enum kz_status kz_store_open(const char *path, enum kz_store_access access, uint64_t map_size,
                              struct kz_store **out_store, struct kz_error *error)
 {
     struct kz_store *store = allocate(path);
+    unsigned flags = access == KZ_STORE_WRITE ? 0 : MDB_RDONLY;
+    if (access == KZ_STORE_READ_UNREGISTERED) flags |= MDB_NOLOCK;
     enum kz_status status = check_file(path, error);
-    if (status == KZ_OK)
-        status = open_environment(store, read_only ? MDB_RDONLY : 0, map_size, error);
+    if (status == KZ_OK) status = open_environment(store, flags, map_size, error);
     if (status == KZ_OK) status = check_length(store, error);
-    if (status == KZ_OK && !read_only) status = prepare_to_write(store, error);
+    if (status == KZ_OK && access == KZ_STORE_WRITE) status = prepare_to_write(store, error);
     if (status == KZ_OK) {
         int code = open_tables(store, MDB_RDONLY, 0);
         if (code != MDB_SUCCESS) status = kz_lmdb_fail(store, code, error);

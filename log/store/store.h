@@ -30,12 +30,18 @@ struct kz_store;
 struct MDB_txn;
 struct MDB_cursor;
 
-/* Opens the LMDB environment in the directory PATH. Unless READ_ONLY is set, it also validates
- * LMDB's list of free pages, which only a writer uses. MAP_SIZE is the maximum size of the store in
- * bytes. 0 selects 1 TiB, or as much of that as the process can map.
+enum kz_store_access {
+    KZ_STORE_WRITE,
+    KZ_STORE_READ, /* The reader registers in LMDB's lock file, so another process may write. */
+    KZ_STORE_READ_UNREGISTERED, /* The lock file is not opened. No process may write. */
+};
+
+/* Opens the LMDB environment in the directory PATH. For a writer, it also validates LMDB's list of
+ * free pages, which only a writer uses. MAP_SIZE is the maximum size of the store in bytes. 0
+ * selects 1 TiB, or as much of that as the process can map.
  * Errors: KZ_NOT_FOUND (PATH does not exist), KZ_MALFORMED (PATH holds no ledger), KZ_CORRUPT,
  * KZ_NEWER, KZ_LOCKED, KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
-enum kz_status kz_store_open(const char *path, bool read_only, uint64_t map_size,
+enum kz_status kz_store_open(const char *path, enum kz_store_access access, uint64_t map_size,
                              struct kz_store **out_store, struct kz_error *error);
 
 /* Creates an environment with all tables empty. PATH must be an empty directory. */

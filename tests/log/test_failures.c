@@ -349,7 +349,7 @@ static void a_newer_format_is_told_apart(void **state)
     struct kz_error error = {.text = ""};
     kz_log_close(open_log(directory));
     (void)snprintf(path, sizeof path, "%s/ledger", directory);
-    assert_int_equal(kz_store_open(path, false, 0, &store, &error), KZ_OK);
+    assert_int_equal(kz_store_open(path, KZ_STORE_WRITE, 0, &store, &error), KZ_OK);
     assert_int_equal(kz_transaction_begin_write(store, 0, &error, &transaction), KZ_OK);
     assert_int_equal(
         kz_store_table_replace(&transaction, KZ_STORE_TABLE_HEAD, 0, sizeof bytes, &room), KZ_OK);
@@ -370,7 +370,7 @@ static enum kz_status status_with_head(const struct kz_summary_row *head)
     struct kz_transaction transaction;
     struct kz_error error = {.text = ""};
     (void)snprintf(path, sizeof path, "%s/ledger", directory);
-    assert_int_equal(kz_store_open(path, false, 0, &store, &error), KZ_OK);
+    assert_int_equal(kz_store_open(path, KZ_STORE_WRITE, 0, &store, &error), KZ_OK);
     assert_int_equal(kz_transaction_begin_write(store, 0, &error, &transaction), KZ_OK);
     assert_int_equal(kz_summary_row_write(&transaction, &written), KZ_OK);
     assert_int_equal(kz_transaction_commit(&transaction), KZ_OK);

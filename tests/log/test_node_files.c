@@ -116,6 +116,28 @@ static void a_directory_is_locked_by_one_process(void **state)
     kz_directory_unlock(other);
 }
 
+static void readers_share_a_directory_but_not_with_a_writer(void **state)
+{
+    (void)state;
+    int readers[2] = {-1, -1};
+    int writer = -1;
+    struct kz_error error;
+    assert_int_equal(kz_directory_lock(directory, false, &writer, &error), KZ_OK);
+    assert_int_equal(kz_directory_lock_shared(directory, &readers[0], &error), KZ_LOCKED);
+    assert_non_null(strstr(error.text, "which writes to it"));
+    kz_directory_unlock(writer);
+
+    for (int i = 0; i < 2; i++)
+        assert_int_equal(kz_directory_lock_shared(directory, &readers[i], &error), KZ_OK);
+    for (int i = 0; i < 2; i++) {
+        assert_int_equal(kz_directory_lock(directory, false, &writer, &error), KZ_LOCKED);
+        assert_non_null(strstr(error.text, "a program that reads it"));
+        kz_directory_unlock(readers[i]);
+    }
+    assert_int_equal(kz_directory_lock(directory, false, &writer, &error), KZ_OK);
+    kz_directory_unlock(writer);
+}
+
 static void a_directory_is_made_only_when_asked(void **state)
 {
     (void)state;
@@ -160,6 +182,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_content_with_more_than_its_fields_is_refused, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(a_directory_is_locked_by_one_process, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(readers_share_a_directory_but_not_with_a_writer, set_up,
+                                        tear_down),
         cmocka_unit_test_setup_teardown(a_directory_is_made_only_when_asked, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_directory_that_is_made_is_durable_in_its_parent, set_up,
                                         tear_down),

@@ -198,7 +198,7 @@ static void put_older(const struct kz_batch *entry)
     struct kz_transaction transaction;
     struct kz_error error = {.text = ""};
     (void)snprintf(path, sizeof path, "%s/ledger", directory);
-    assert_int_equal(kz_store_open(path, false, 0, &store, &error), KZ_OK);
+    assert_int_equal(kz_store_open(path, KZ_STORE_WRITE, 0, &store, &error), KZ_OK);
     assert_int_equal(kz_transaction_begin_read(store, &error, &transaction), KZ_OK);
     assert_int_equal(kz_summary_row_read(&transaction, &head), KZ_OK);
     kz_transaction_abort(&transaction);

@@ -225,7 +225,7 @@ static bool reopen_ledger(void)
 static bool reopen_store(void)
 {
     struct kz_store *store = NULL;
-    enum kz_status status = kz_store_open("killed/ledger", false, 0, &store, NULL);
+    enum kz_status status = kz_store_open("killed/ledger", KZ_STORE_WRITE, 0, &store, NULL);
 
     kz_store_close(store);
     return status == KZ_OK;

@@ -422,10 +422,10 @@ static enum kz_status open_medium(const char *path, struct kz_store **out_store,
     return KZ_OK;
 }
 
-enum kz_status kz_store_open(const char *path, bool read_only, uint64_t map_size,
+enum kz_status kz_store_open(const char *path, enum kz_store_access access, uint64_t map_size,
                              struct kz_store **out_store, struct kz_error *error)
 {
-    (void)read_only;
+    (void)access;
     (void)map_size;
     return open_medium(path, out_store, error);
 }
