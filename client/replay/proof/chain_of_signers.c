@@ -151,10 +151,10 @@ bool kz_verifier_take_if_trusted(struct kz_checkpoint_verifier *verifier,
     verifier->has_reached_file |=
         follows_changes(&file->history, checkpoint->at) && has_nodes_of(members, file);
     /* Former voters must not choose who signs after the history ends. */
-    const struct kz_signers nodes = kz_signers_count_nodes(file, checkpoint->at, checkpoint);
+    const struct kz_signers latest = kz_signers_count_latest(file, checkpoint);
     if (!is_in_history || verifier->has_reached_file)
         verifier->learned = *members;
-    else if (kz_signers_are_majority(&nodes))
+    else if (kz_signers_are_majority(&latest))
         verifier->learned = last_members(file);
     return true;
 }
@@ -164,8 +164,7 @@ bool kz_checkpoint_verifier_has_former_keys(const struct kz_checkpoint_verifier 
     const struct kz_trusted_cluster *file = verifier->cluster_file;
     const struct kz_verified_checkpoint *trusted = &verifier->trusted;
     return file != NULL && trusted->entry > 0 &&
-           !kz_signers_are_present(file, trusted->cluster, &trusted->checkpoint,
-                                   has_nodes_of(&verifier->members, file));
+           !kz_signers_are_present(file, trusted->cluster, &trusted->checkpoint);
 }
 
 bool kz_checkpoint_verifier_is_refuted(const struct kz_checkpoint_verifier *verifier,

@@ -355,12 +355,13 @@ static void a_checkpoint_is_trusted_only_through_the_file_or_a_chain_of_single_c
         {"456", "a123:1-3 b456:5-30", "a123 v | *s12 | s12", true},
         /* Former voters do not choose who signs after the history, but its last voters continue. */
         {"123", "b1:1-6 b23:5-6", "b1+9 v | *s1 b19 t | s19", true},
-        {"1234", "b123:1-4", "b123 v | s123 | *s12", true},
-        {"1234", "b123:1-4", "b123 v | *s12 | s12", true},
+        {"1234", "b123:1-4", "b123 v | s123 | *s12", false},
+        {"1234", "b123:1-4", "b123 v | s12 | *s12", false},
+        {"1234567", "b123:1-4", "b123+4 v | s12 b1234 | *s124", false},
         {"1234567", "b1234:1-4", "b1234 v | s1234 b12345 | *s125", true},
         /* A file can list more nodes than a membership has room for. */
         {"123456789ABCDEFGHIJKLMNOPQRSTUV", "b123456789ABCDEFG:1-4",
-         "b123456789ABCDEFG v | s123456789ABCDEFG | *s123456789", true},
+         "b123456789ABCDEFG v | s123456789ABCDEFG | *s123456789", false},
         /* A checkpoint in the history vouches for a standby only after the history's last change.
          */
         {"12", "b1:1-4 b2:3-4", "b12+9 v | s12 b129 | *s19", true},

@@ -229,33 +229,31 @@ static void each_cluster_of_a_restored_ledger_has_its_own_voters(void **state)
     check_proofs(cases, COUNT_OF(cases));
 }
 
-static void a_majority_of_the_nodes_is_needed_too_if_a_standby_may_vote_by_now(void **state)
+static void a_majority_of_the_nodes_is_needed_too_only_if_the_voters_have_changed(void **state)
 {
     static const struct {
         const char *nodes, *history;
         uint64_t at;
         const char *signers;
-        bool knows_all_nodes, is_present;
+        bool is_present;
     } cases[] = {
-        {"12345", "b123:2-60", 60, "12", true, true},
-        {"12345", "b123:2-60", 61, "12", true, false},
-        {"12345", "b123:2-60", 60, "12", false, false},
-        {"12345", "b123:2-60 outdated", 60, "12", true, false},
-        {"12345", "b123:2-60 outdated", 61, "124", false, true},
-        {"12345", "b123:2-60", 60, "145", true, false},
+        {"12345", "b123:2-60", 60, "12", true},
+        {"12345", "b123:2-60", 61, "12", true},
+        {"12345", "b123:2-60 outdated", 60, "12", false},
+        {"12345", "b123:2-60 outdated", 61, "124", true},
+        {"12345", "b123:2-60", 60, "145", false},
         /* Once one of the last voters is retired, only the nodes count. */
-        {"1<70 2345", "b123:2-60", 60, "23", true, false},
-        {"1<70 2345", "b123:2-60", 60, "345", true, true},
-        {"12 3<1 45", "b123:1-60", 60, "12", true, false},
-        {"12345 6<70", "b6:2-59 b123:2-60", 60, "12", true, true},
+        {"1<70 2345", "b123:2-60", 60, "23", false},
+        {"1<70 2345", "b123:2-60", 60, "345", true},
+        {"12 3<1 45", "b123:1-60", 60, "12", false},
+        {"12345 6<70", "b6:2-59 b123:2-60", 60, "12", true},
     };
     (void)state;
     for (size_t i = 0; i < COUNT_OF(cases); i++) {
         struct kz_checkpoint_fields fields = {.at = cases[i].at};
         sign(cluster_id('b'), &fields, cases[i].signers);
         const struct kz_trusted_cluster *file = file_of(cases[i].nodes, cases[i].history);
-        if (kz_signers_are_present(file, cluster_id('b'), &fields, cases[i].knows_all_nodes) !=
-            cases[i].is_present)
+        if (kz_signers_are_present(file, cluster_id('b'), &fields) != cases[i].is_present)
             fail_msg("case %zu", i);
     }
 }
@@ -326,7 +324,7 @@ static void a_refusal_says_whether_a_newer_file_can_help(void **state)
         {"123", "", 'b', 50, "189", "majority; 2 signed with keys that are not in the cluster"},
         {"123", "", 'b', 50, "11", "majority; 1 signed with keys"},
         {"123", "b123:2-60", 'b', 60, "1", "not a majority."},
-        {"123", "b1:2-60", 'b', 61, "1", "majority; the voter history ends earlier"},
+        {"123", "b1:2-60", 'b', 61, "2", "majority; the voter history ends earlier"},
         {"1<40 2345", "", 'b', 40, "21", "not a majority."},
         {"1<40 2345", "", 'b', 41, "219", "node 1 signed with was retired after entry 40."},
         {"234", "b1:2-9 b5=1:2-9 b234:2-60", 'b', 41, "1", "node 1 signed with was retired"},
@@ -406,7 +404,7 @@ int main(void)
         cmocka_unit_test(a_key_is_retired_after_its_last_period_unless_the_history_ends_there),
         cmocka_unit_test(the_rest_may_sign_only_if_the_next_change_removes_one_voter),
         cmocka_unit_test(each_cluster_of_a_restored_ledger_has_its_own_voters),
-        cmocka_unit_test(a_majority_of_the_nodes_is_needed_too_if_a_standby_may_vote_by_now),
+        cmocka_unit_test(a_majority_of_the_nodes_is_needed_too_only_if_the_voters_have_changed),
         cmocka_unit_test(the_search_for_a_voters_signature_stays_within_the_checkpoint),
         cmocka_unit_test(one_wrong_signature_of_a_known_key_invalidates_a_proof),
         cmocka_unit_test(keys_that_share_a_signature_do_not_overflow_the_list_of_signers),
