@@ -51,6 +51,9 @@ static const char *explain_result(uint8_t result, const char *type)
 {
     if (result == KZ_RESULT_INVALID) return explain_invalid(type);
     if (result == KZ_RESULT_DUPLICATE) return explain_duplicate(type);
+    if (result == KZ_RESULT_WRONG_STATE && strcmp(type, "application") == 0)
+        return "the territory takes no new applications, or none for this birth year; see `closed` "
+               "and `birth_years` in its details, or ask its department";
     if (result == KZ_RESULT_WRONG_STATE && strcmp(type, "renew") == 0)
         return "the application has no lapse that can be undone; that is possible only once, "
                "within 14 days, and not after a new referral, a requested rest or the "

@@ -7,9 +7,9 @@ kz_library(kz_replacement_hint peers/replacement_hint.c LINKS kz_record)
 kz_library(kz_hashing ledger/checkpoint_merkle_roots.c LINKS kz_log kz_waiting)
 kz_library(kz_core
     diagnostics.c
-    clients/answers.c clients/authorization.c clients/core_metrics.c clients/inflight.c clients/membership_changes.c
-    clients/membership_checks.c clients/proposals.c clients/queries.c clients/read_access.c clients/read_requests.c
-    clients/session_handshake.c clients/watchers.c clients/write_readiness.c
+    clients/answers.c clients/authorization.c clients/core_metrics.c clients/inflight.c clients/intake.c
+    clients/membership_changes.c clients/membership_checks.c clients/proposals.c clients/queries.c
+    clients/read_access.c clients/read_requests.c clients/session_handshake.c clients/watchers.c clients/write_readiness.c
     ledger/apply.c ledger/bootstrap_and_join.c ledger/checkpoints.c ledger/digest_and_version_agreement.c
     ledger/extent.c ledger/leader_preference.c ledger/scheduled_entries.c ledger/startup_replay.c ledger/state_image.c
     ledger/confirmed_clock.c ledger/storage_requests.c ledger/timestamps.c
@@ -17,4 +17,4 @@ kz_library(kz_core
     peers/peer_messages.c peers/peers.c peers/progress.c peers/round_trip.c
     repair/repair.c repair/scrub.c
     step/committed_entries.c step/core.c step/events.c step/invariants.c step/peer_admission.c
-    LINKS kz_driver kz_replacement_hint kz_replies kz_statemachine kz_waiting kz_crypto)
+    LINKS kz_driver kz_replacement_hint kz_replies kz_statemachine kz_waiting kz_crypto kz_json)

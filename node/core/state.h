@@ -12,6 +12,7 @@
 
 #include "node/core/clients/authorization.h"
 #include "node/core/clients/inflight.h"
+#include "node/core/clients/intake.h"
 #include "node/core/clients/membership_changes.h"
 #include "node/core/clients/read_requests.h"
 #include "node/core/core.h"
@@ -173,6 +174,7 @@ struct kz_core {
     bool notified_behind;
     struct kz_inflight inflight;
     struct kz_quota quota;
+    struct kz_intake_cache intakes;
     struct kz_reads reads;
     struct kz_changes changes;
     /* The events of the SUBMIT frames that arrived in this step. */

@@ -73,9 +73,6 @@ class Town(portal.Town):
         file.write_text(json.dumps(details))
         self.kezek("details", "set", territory, file, *(["--kindergarten", kindergarten] if kindergarten else []))
 
-    def write_as_portal(self, *words: object) -> dict:
-        return self.write(*words, who="gateway")
-
     def pass_night(self, evening: str, morning: str) -> None:
         """Moves the clock to both instants, and waits until the places are published and no call is due any more."""
         def lists() -> list[dict]:

@@ -56,17 +56,14 @@ test("each list names its families, leads to the desk, and survives the loss of 
 });
 
 test("a clerk keeps or withdraws the applications that a partner entered regardless", async () => {
-  async function enter(year) {
-    const options = ["--territory", 1, "--birth-year", year, "--kind", "ordinary", "--category", "general"];
-    return (await town.write_as_portal("apply", ...options, "--child", randomBytes(16).toString("hex"))).index;
-  }
+  const enter = (year) => town.append_unchecked({ type: "application", actor: 2, territory: 1, birth_year: year,
+                                                  kind: "ordinary", category: "general", child: randomBytes(16).toString("hex"),
+                                                  evidence: "00".repeat(16), secret_hash: "00".repeat(32) });
   const ancient = await enter(2001);
   await town.describe(1, { birth_years: { from: 2021, to: 2023 } });
   const early = await enter(2024);
   await town.describe(1, { closed: {}, birth_years: { from: 2021, to: 2024 } });
   const late = await enter(2022);
-  await town.stop("gateway");
-  await town.start_gateway(); // This also starts the notifier.
 
   await onPhone(async (page) => {
     const rowOf = (number) => page.locator(`#irregular a[href$="=${number}"]`);

@@ -261,7 +261,6 @@ void kz_sim_start(struct kz_sim *sim, uint64_t id)
         .election_timeout_ms = sim->options.election_ms,
         .heartbeat_ms = sim->options.election_ms / HEARTBEATS,
         .refusals_per_minute = sim->options.refusals,
-        .confines_reads = sim->options.confines_reads,
         .pending_max = sim->options.pending_max,
         .entries_max = sim->options.entries_max,
         .digest_interval = sim->options.digest_interval,

@@ -33,7 +33,6 @@ struct kz_sim_options {
     uint32_t clock_confirm_ms; /* 0: the core's default */
     uint32_t pending_max;      /* 0: the core's default */
     uint32_t refusals;         /* 0: the core's default */
-    bool confines_reads;
     uint64_t entries_max;     /* 0: the core's default */
     uint32_t digest_interval; /* 0: the core's default */
     size_t queued_max; /* bytes under way to a client; 0: what a watcher may be sent at once */

@@ -50,13 +50,9 @@ static void apply(struct kezek_connection *connection, const char *path, char **
                                         kezek_draw_code(family.code, &error) != KEZEK_OK))
         fail("application", error.text);
 
-    /* An earlier run may have succeeded just before the territory closed. */
     enum kezek_code earlier = find_outcome(connection, family.request);
-    if (earlier != KEZEK_OK) {
-        if (family.application != 0)
-            fail(path, "this file holds an earlier application; use a new file");
-        check_admission(connection, command.territory, command.birth_year);
-    }
+    if (earlier != KEZEK_OK && family.application != 0)
+        fail(path, "this file holds an earlier application; use a new file");
     /* A refusal uses up the request id, so the corrected application needs a new one. */
     if (earlier == KEZEK_REFUSED && kezek_draw_request(family.request, &error) != KEZEK_OK)
         fail("application", error.text);

@@ -3,7 +3,7 @@
  * endings of a move and of a closing have no mark, and are recognized by the state around them. */
 #include "client/replay/explain/operation.h"
 
-#include "client/replay/explain/admission.h"
+#include "client/common/json/admission.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
 #include "statemachine/record/date.h"
@@ -51,14 +51,10 @@ static int32_t today_in(const struct kz_machine *machine, uint32_t number)
 
 static struct kz_admission admission_of(const struct kz_machine *machine, uint32_t territory)
 {
-    char problem[KZ_DETAILS_PROBLEM_SIZE];
     struct kz_text text;
 
     if (kz_machine_details(machine, territory, 0, &text) == 0) return (struct kz_admission){0};
-    json_t *details = kz_details_parse(text, problem);
-    struct kz_admission admission = kz_admission_on(details, today_in(machine, territory));
-    json_decref(details);
-    return admission;
+    return kz_admission_parse(text, today_in(machine, territory));
 }
 
 bool kz_operation_has_same_code(const struct kz_machine *machine, uint64_t a, uint64_t b)

@@ -68,7 +68,6 @@ void kz_core_metrics(const struct kz_core *core, struct kz_core_metrics *out_met
     out_metrics->disk_full = core->own.disk_full;
     out_metrics->disk_stalled = core->own.disk_stalled;
     out_metrics->memory_full = core->own.memory_full;
-    out_metrics->confines_reads = core->options.confines_reads;
     out_metrics->ledger_large = out_metrics->last_index > core->options.entries_max / 2;
     out_metrics->damaged_index = core->repairing.repair.fault.index;
     out_metrics->scrubbed_index = core->scrub.next > 0 ? core->scrub.next - 1 : 0;

@@ -36,12 +36,13 @@ if(TARGET kezekd)
     add_test(NAME keys_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_keys.py)
     add_test(NAME actors_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_actors.py)
     add_test(NAME consequences_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_consequences.py)
+    add_test(NAME scopes_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_scopes.py)
     add_test(NAME transfers_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_transfers.py)
     add_test(NAME endpoints_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_endpoints.py)
     add_test(NAME addresses_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_addresses.py)
     add_test(NAME describe_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_describe.py)
     add_test(NAME territory_import_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_territory_import.py)
-    set_tests_properties(cli_live transfers_live consequences_live older_register_live keys_live actors_live
+    set_tests_properties(cli_live transfers_live consequences_live older_register_live keys_live actors_live scopes_live
         addresses_live describe_live endpoints_live load_checks_live listings_live territory_import_live PROPERTIES
         ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
     set_tests_properties(addresses_live PROPERTIES SKIP_RETURN_CODE 77)

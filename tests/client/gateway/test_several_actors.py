@@ -31,6 +31,9 @@ class SeveralActors(unittest.TestCase):
         register.chmod(0o700)
         town.options += ["--population-program", register, "--population-timeout-ms", 20000]
         town.start_keys()
+        town.start_gateway(says=f"kezek actor add --role auditor --key-hash {key[1]}".encode())
+        town.stop("gateway")
+        town.kezek("actor", "add", "--role", "auditor", *key)
         town.start_gateway()
 
     def apply(self, territory, code):

@@ -114,6 +114,17 @@ class WorkList(TownCase):
                          [["by_family", "reachable"], ["by_family"], ["by_family", "has_contact"], ["by_family"],
                           ["has_contact"], None, None])
 
+    def test_only_the_territorys_clerks_and_administrators_read_it(self):
+        stranger = self.appoint("clerk", 2)
+        for path in WORK, IRREGULAR, UNREACHED:
+            statuses = [self.staff(device, path)[0] for device in (self.administrator, self.head, stranger)]
+            self.assertEqual([*statuses, self.town.get(path)[0]], [200, 403, 403, 401])
+            self.assertEqual(self.staff(self.clerk, f"{path}?after=-1")[0], 400)
+
+
+class Irregular(TownCase):
+    pages = WorkList.pages
+
     def test_applications_that_a_portal_entered_regardless_stay_until_staff_decide(self):
         town = self.town
         town.write("territory", "set", 4, "--name", "Қоянды", "--utc-offset-minutes", 300)
@@ -132,6 +143,11 @@ class WorkList(TownCase):
         def enter(birth_year: int, who: str = "gateway") -> int:
             return self.enter(4, birth_year, who).number
 
+        def slip_in(birth_year: int, actor: int = 2) -> int:
+            return town.append_unchecked({"type": "application", "actor": actor, "territory": 4, "kind": "ordinary",
+                                          "birth_year": birth_year, "category": "general", "evidence": "00" * 16,
+                                          "child": os.urandom(16).hex(), "secret_hash": portal.Code().hash})
+
         def appoint_partner(role: str) -> None:
             key = town.kezek("key", "show", who="partner").strip()
             town.write("actor", "set", 9, "--role", role, "--territory", 4, "--key-hash", key)
@@ -141,12 +157,12 @@ class WorkList(TownCase):
         ancient = enter(2001)
         describe({"birth_years": {"from": 2021, "to": 2023}})
         enter(2021), enter(2023)
-        old, young = enter(2020), enter(2024)
+        old, young = slip_in(2020), slip_in(2024)
         describe({"closed": {}, "birth_years": {"from": 2021, "to": 2023}})
         appoint_partner("clerk")
         enter(2022, "partner"), enter(2022, "chief")
         appoint_partner("portal")
-        withdrawn, redated, early = enter(2022), enter(2022), enter(2022, "partner")
+        withdrawn, redated, early = slip_in(2022), slip_in(2022), slip_in(2022, actor=9)
         reasons = dict.fromkeys((ancient, old, young), "birth_year_closed")
         reasons |= dict.fromkeys((withdrawn, redated, early), "territory_closed")
         expect(reasons)
@@ -167,15 +183,8 @@ class WorkList(TownCase):
         town.write("reinstate", withdrawn)
         describe({"birth_years": {"from": 2021, "to": 2024}})
         enter(2024)
-        last = enter(2025)
+        last = slip_in(2025)
         expect({young: "before_opening", early: "before_opening", last: "birth_year_closed"})
-
-    def test_only_the_territorys_clerks_and_administrators_read_it(self):
-        stranger = self.appoint("clerk", 2)
-        for path in WORK, IRREGULAR, UNREACHED:
-            statuses = [self.staff(device, path)[0] for device in (self.administrator, self.head, stranger)]
-            self.assertEqual([*statuses, self.town.get(path)[0]], [200, 403, 403, 401])
-            self.assertEqual(self.staff(self.clerk, f"{path}?after=-1")[0], 400)
 
 
 class Declines(TownCase):

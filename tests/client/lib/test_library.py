@@ -103,7 +103,7 @@ class Library(unittest.TestCase):
         libraries = next(root.rglob("libkezek.so")).parent
         self.assertTrue((root / "usr/share/doc/kezek/openapi.json").exists())
         environment = dict(os.environ, PKG_CONFIG_PATH=str(libraries / "pkgconfig"), LD_LIBRARY_PATH=str(libraries))
-        for name, packages in ("portal", ["libkezek", "jansson"]), ("uv", ["libkezek_uv"]):
+        for name, packages in ("portal", ["libkezek"]), ("uv", ["libkezek_uv"]):
             flags = run("pkg-config", "--cflags", "--libs", *packages, env=environment).split()
             sources = map(str, (root / "usr/share/doc/kezek/examples" / name).glob("*.c"))
             run("cc", *WARNINGS, *sources, "-o", str(root / name), *flags)

@@ -147,12 +147,14 @@ static void on_members(void *data, const struct kezek_answer *answer)
     struct kz_write_probe *probe = data;
     struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS,
                                    .freshness = KEZEK_LOCAL};
-    bool is_portal = kz_machine_portal_actor(kz_mirror_machine(probe->gateway->mirror),
-                                             kezek_client_key_hash(probe->client), 0) != 0;
+    /* Only a working mirror shows the key's other actors. */
+    bool is_no_portal = kz_mirror_problem(probe->gateway->mirror) == NULL &&
+                        kz_machine_portal_actor(kz_mirror_machine(probe->gateway->mirror),
+                                                kezek_client_key_hash(probe->client), 0) == 0;
 
     if (answer->code == KEZEK_OK || answer->code == KEZEK_REFUSED)
         probe->is_revoked = answer->code == KEZEK_REFUSED;
-    if (answer->code == KEZEK_REFUSED || (probe->has_wrong_role && !is_portal)) {
+    if (answer->code == KEZEK_REFUSED || (probe->has_wrong_role && is_no_portal)) {
         fail_for_role(probe);
     } else if (answer->code == KEZEK_PROTOCOL) {
         fail(probe, OBSTACLE_PROTOCOL, "%s", answer->text);

@@ -3,8 +3,8 @@
 #ifndef KZ_VIEWS_ADMISSION_H
 #define KZ_VIEWS_ADMISSION_H
 
+#include "client/common/json/admission.h"
 #include "client/gateway/views/view.h"
-#include "client/replay/explain/admission.h"
 
 /* Returns false if TERRITORY does not exist. */
 bool kz_admission_read(const struct kz_view *view, uint32_t territory,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which new applications a territory takes, according to its details and the current year. The
  * portal's counterpart is client/portal/src/data/years.ts. */
-#ifndef KZ_EXPLAIN_ADMISSION_H
-#define KZ_EXPLAIN_ADMISSION_H
+#ifndef KZ_JSON_ADMISSION_H
+#define KZ_JSON_ADMISSION_H
 
 #include "client/common/json/details_content.h"
 
@@ -24,6 +24,9 @@ struct kz_admission {
 
 /* Returns the admission on the local DATE under DETAILS, which may be NULL or localized. */
 struct kz_admission kz_admission_on(const json_t *details, int32_t date);
+
+/* Does the same for the CONTENT of a territory's `details` entry. */
+struct kz_admission kz_admission_parse(struct kz_text content, int32_t date);
 
 bool kz_admission_takes_year(const struct kz_admission *admission, int birth_year);
 

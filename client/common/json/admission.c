@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads the keys `closed` and `birth_years` of a territory's details. */
-#include "client/replay/explain/admission.h"
+#include "client/common/json/admission.h"
 
 #include "statemachine/record/date.h"
 
@@ -33,6 +33,16 @@ struct kz_admission kz_admission_on(const json_t *details, int32_t date)
         admission.oldest = admission.from;
         admission.closed_until = admission.from <= at_school ? admission.from - 1 : at_school;
     }
+    return admission;
+}
+
+struct kz_admission kz_admission_parse(struct kz_text content, int32_t date)
+{
+    char problem[KZ_DETAILS_PROBLEM_SIZE];
+    json_t *details = kz_details_parse(content, problem);
+    const struct kz_admission admission = kz_admission_on(details, date);
+
+    json_decref(details);
     return admission;
 }
 
