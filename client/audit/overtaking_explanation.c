@@ -25,17 +25,11 @@ static enum kz_status take_step(void *context, const struct kz_replay_step *step
     return KZ_OK;
 }
 
-/* An application that was made after the last replayed entry is no error. */
-static int check_application(struct kz_log *log, const struct kz_machine *machine, uint64_t number)
+static int check_application(const struct kz_machine *machine, uint64_t number)
 {
-    struct kz_error error = {.text = ""};
-    uint32_t territory = kz_machine_application_territory(machine, number);
-    if (number > kz_machine_applied(machine)) {
-        enum kz_status status = kz_when_territory_of(log, number, &territory, &error);
-        if (status != KZ_OK && status != KZ_NOT_FOUND) return kz_report_error(&error);
-    }
-    if (territory != 0) return KZ_EXIT_OK;
-    kz_report("application %" PRIu64 " does not exist, or was refused", number);
+    if (kz_machine_application_territory(machine, number) != 0) return KZ_EXIT_OK;
+    kz_report("application %" PRIu64 " does not exist as of entry %" PRIu64 ", or was refused",
+              number, kz_machine_applied(machine));
     return KZ_EXIT_NOT_FOUND;
 }
 
@@ -54,7 +48,7 @@ int kz_overtaking_explain(struct kz_log *log, uint32_t territory, uint64_t appli
 
     if (kz_replay_run(&replay, &machine, &error) != KZ_OK) exit_code = kz_report_error(&error);
     for (int i = 0; i < 2 && exit_code == KZ_EXIT_OK; i++)
-        exit_code = check_application(log, machine, pair.history.applications[i]);
+        exit_code = check_application(machine, pair.history.applications[i]);
     if (exit_code == KZ_EXIT_OK)
         kz_passing_text_print(catalogue, machine, &pair.history, from, stdout);
     kz_machine_destroy(machine);

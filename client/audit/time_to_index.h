@@ -14,6 +14,8 @@
  * - If WHEN is a period, such as a day or a minute, the result is the last entry before the period
  *   ends. A warning is printed if the ledger ends before the period begins.
  * - If WHEN is empty, the result is the ledger's last entry.
+ * - The result never exceeds kz_audit_shown_end(). A later index is an error, and so is a period
+ *   before the ledger's start.
  *
  * A period without a UTC offset is local time in TERRITORY, or in the ledger's first territory if
  * TERRITORY is 0. Converting a local time may scan the whole ledger. If the directory has state
@@ -23,17 +25,15 @@
 int kz_when_find_last(const struct kz_ledger_access *source, const struct kz_when *when,
                       uint32_t territory, uint64_t *out_index);
 
-/* Converts WHEN to the index of the first entry of a range.
- * - If WHEN is an entry index, the result is that index.
- * - If WHEN is a period, such as a day or a minute, the result is the first entry at or after its
- *   start. If all entries are earlier, it is the last index plus 1.
- * - If WHEN is empty, the result is 1.
- *
- * A period without a UTC offset is local time in TERRITORY, or in the ledger's first territory if
- * TERRITORY is 0. Reports any error, and returns an exit code.
- */
-int kz_when_find_first(const struct kz_ledger_access *source, const struct kz_when *when,
-                       uint32_t territory, uint64_t *out_index);
+/* Converts the options FROM and TO to the first and the last entry of a period. TO is converted as
+ * above. FROM is an entry index, the first entry at or after the start of a time, or 1 if it is
+ * empty. A period without entries is an error. Reports any error, and returns an exit code. */
+int kz_when_find_period(const struct kz_ledger_access *source, const struct kz_when *from,
+                        const struct kz_when *to, uint32_t territory, uint64_t *out_from,
+                        uint64_t *out_to);
+
+/* Returns true if the entries FROM to TO are at least one. Otherwise prints an error. */
+bool kz_when_check_period(uint64_t from, uint64_t to);
 
 /* Finds the territory of application NUMBER. An application's number is the index of the entry in
  * LOG that created it. Errors: KZ_NOT_FOUND if that entry does not exist or is not an application,

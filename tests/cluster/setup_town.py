@@ -139,7 +139,7 @@ def lose_everything(admin: Administrator, visitors: Visitors) -> None:
            "the notification addresses or the push key have changed")
     demand("00-00-02" in str(visitors.request("territories")[1]), "the contacts are lost")
     new.put(proof.encode(), "saved.proof")
-    admin.type(new, "kezek-audit check saved.proof --cluster-file /etc/kezek/cluster.kezek")
+    admin.mistype(new, "kezek-audit check saved.proof", "restored since", exit_code=3)
     demand(admin.check(new).keys() == {"machines", "certificate", "keys", "backup"}, "check misjudges a restored town")
     admin.type(backup, printed_command(output))
     admin.type(new, "rm recovery.txt && sudo kezek-setup town && grep -q contacts /etc/kezek/gateway.conf")

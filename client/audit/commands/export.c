@@ -12,6 +12,7 @@
 #include "client/audit/read_ahead.h"
 #include "client/audit/replay.h"
 #include "client/audit/time_to_index.h"
+#include "client/audit/verification/inputs.h"
 #include "client/common/json/json_lines.h"
 
 #include <errno.h>
@@ -171,7 +172,7 @@ static int export_to(int file, const struct kz_ledger_access *directory, uint64_
     if (status == KZ_OK)
         status = kz_read_ahead_start(directory->log, from, to, kind, &reader, &error);
     if (status == KZ_OK) {
-        status = write_all(writer, reader, to < from ? 0 : to - from + 1, &error);
+        status = write_all(writer, reader, to + 1 - from, &error);
         kz_read_ahead_stop(reader);
     }
     free(writer->tail.results);
@@ -205,16 +206,8 @@ static int export_range(const struct kz_ledger_access *directory, const struct k
 {
     uint64_t from = 0;
     uint64_t to = 0;
-    int exit_code = kz_when_find_first(directory, first, 0, &from);
-    if (exit_code == KZ_EXIT_OK) exit_code = kz_when_find_last(directory, last, 0, &to);
-    if (exit_code != KZ_EXIT_OK) return exit_code;
-    if (from <= to + 1) return export_directory(directory, from, to, out);
-
-    /* The range is reversed, which is a usage error. An empty range (FROM = TO + 1) is valid, and
-     * was handled above. */
-    kz_report("nothing to export: the range would begin at entry %" PRIu64 " and end at %" PRIu64,
-              from, to);
-    return KZ_EXIT_USAGE;
+    int exit_code = kz_when_find_period(directory, first, last, 0, &from, &to);
+    return exit_code == KZ_EXIT_OK ? export_directory(directory, from, to, out) : exit_code;
 }
 
 int kz_audit_export(const struct kz_audit_command *self, int count, char **arguments)
@@ -232,7 +225,10 @@ int kz_audit_export(const struct kz_audit_command *self, int count, char **argum
          .help = "File to which the entries are written (default: standard output)"},
     };
     if (!kz_audit_read_options(self, options, 4, count, arguments, &exit_code)) return exit_code;
-    if (!kz_audit_check_output(out, data)) return KZ_EXIT_USAGE;
+    if (!kz_audit_check_output(out, data) ||
+        !kz_audit_check_output(out, kz_audit_inputs()->cluster_file) ||
+        !kz_audit_check_output(out, kz_audit_inputs()->note.path))
+        return KZ_EXIT_USAGE;
 
     struct kz_ledger_access directory;
     exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &directory);

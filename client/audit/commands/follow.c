@@ -2,6 +2,7 @@
 /* The command `kezek-audit follow`, which keeps a mirror of a running cluster's ledger and checks
  * the result of each new entry and every checkpoint. */
 #include "client/audit/audit.h"
+#include "client/audit/verification/saved_proof_comparison.h"
 #include "client/replay/mirror/end_index.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/mirror/mirror.h"
@@ -35,7 +36,8 @@ struct session {
     /* The last entry and its time when the mirror first became current, or 0 before that. */
     uint64_t current_index;
     int64_t current_time_ms;
-    bool is_announced; /* True once that entry has been reported as stored. */
+    bool is_announced;        /* True once that entry has been reported as stored. */
+    const char *cluster_file; /* It may be NULL. */
     const char *status_file;
     uint64_t status_due_ms;
     bool has_status_failed;
@@ -106,8 +108,9 @@ static void refresh_status(struct session *session)
 
 static void stop(struct session *session)
 {
-    write_status(session, session->exit_code == KZ_EXIT_OK ? "the mirror was stopped"
-                                                           : kz_mirror_problem(session->mirror));
+    const char *problem =
+        session->exit_code == KZ_EXIT_OK ? NULL : kz_mirror_problem(session->mirror);
+    write_status(session, problem == NULL ? "the mirror was stopped" : problem);
     kz_event_loop_close_signals(session->signals, 2);
     uv_close((uv_handle_t *)&session->timer, NULL);
     kz_mirror_close(session->mirror, NULL, NULL);
@@ -164,6 +167,25 @@ static void show_progress(struct session *session)
     session->quiet_ms = 0;
 }
 
+/* Returns the exit code of a mirror that has reached --to. A mirror checks checkpoints with the
+ * ledger's own keys, so this compares the last one with the cluster file. */
+static int check_signers(const struct session *session)
+{
+    struct kz_trusted_cluster file;
+    struct kz_error error = {.text = ""};
+    const struct kz_verified_checkpoint *last = kz_mirror_checkpoint(session->mirror);
+    if (session->cluster_file == NULL || last->entry == 0) return KZ_EXIT_OK;
+    if (kz_saved_proof_read_cluster(session->cluster_file, &file, &error) != KZ_OK)
+        return kz_report_error(&error);
+    if (kz_signers_are_present(&file, last->cluster, &last->checkpoint)) return KZ_EXIT_OK;
+
+    clear_line(session);
+    kz_report("the entries are stored, but too few of the present nodes in %s signed them. To "
+              "confirm them, pass the mirror to `kezek-audit verify --checkpoint` with a new copy",
+              session->cluster_file);
+    return KZ_EXIT_UNCONFIRMED;
+}
+
 static void on_timer(uv_timer_t *timer)
 {
     struct session *session = timer->data;
@@ -178,7 +200,9 @@ static void on_timer(uv_timer_t *timer)
         if (mismatch == KZ_OK) show_progress(session);
         return;
     }
-    if (status != KZ_OK)
+    if (status == KZ_OK)
+        session->exit_code = check_signers(session);
+    else
         session->exit_code =
             status == KZ_MISMATCH || status == KZ_CORRUPT ? KZ_EXIT_NOT_VERIFIED : KZ_EXIT_FAILED;
     stop(session);
@@ -188,8 +212,10 @@ static int follow(const struct kz_mirror_options *given, uint64_t to, const char
 {
     uv_loop_t loop;
     struct kz_error error;
-    struct session session = {
-        .on_terminal = isatty(STDERR_FILENO) == 1, .to = to, .status_file = status_file};
+    struct session session = {.on_terminal = isatty(STDERR_FILENO) == 1,
+                              .to = to,
+                              .cluster_file = given->cluster_file,
+                              .status_file = status_file};
     struct kz_mirror_options options = *given;
     options.on_event = on_event;
     options.context = &session;
@@ -236,7 +262,7 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
          .help = "Directory that stores the mirror. It is created if it does not exist"},
         {"--cluster-file", kz_option_text, .out = &request.cluster_file, .value_name = "FILE",
          .help = "File with the nodes' addresses and keys. The mirror adds new nodes to it "
-                 "(default: $KEZEK_CLUSTER_FILE)"},
+                 "(default: $KEZEK_CLUSTER_FILE, or /etc/kezek/cluster.kezek)"},
         {"--endpoints", kz_option_text, .out = &request.endpoints, .value_name = "ADDR:PORT,…",
          .help = "Client addresses of the nodes, without their keys (default: $KEZEK_ENDPOINTS)"},
         {"--key", kz_option_text, .out = &request.key_file, .value_name = "FILE",
@@ -255,8 +281,11 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
-    const char *cluster_file =
-        request.cluster_file != NULL ? request.cluster_file : getenv("KEZEK_CLUSTER_FILE");
-    if (!kz_audit_check_output(status_file, cluster_file)) return KZ_EXIT_USAGE;
+    if (request.cluster_file == NULL && request.endpoints == NULL) {
+        request.cluster_file = kz_audit_configured_keys();
+        request.endpoints = getenv("KEZEK_ENDPOINTS");
+        if (request.endpoints != NULL && request.endpoints[0] == '\0') request.endpoints = NULL;
+    }
+    if (!kz_audit_check_output(status_file, request.cluster_file)) return KZ_EXIT_USAGE;
     return follow(&request, to, status_file);
 }

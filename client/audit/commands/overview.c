@@ -69,13 +69,14 @@ static uint32_t find_territory(const struct overview_request *request,
 }
 
 /* Begins the overview as of the entry AT. Returns an exit code, and prints any error. */
-static int begin(const struct overview_request *request, struct kz_log *log, uint64_t at,
-                 const struct kz_change_index *changes, struct overview_result *out_result)
+static int begin(const struct overview_request *request, const struct kz_ledger_access *copy,
+                 uint64_t at, const struct kz_change_index *changes,
+                 struct overview_result *out_result)
 {
     struct kz_error error = {.text = ""};
     struct kz_history_state state;
 
-    if (kz_history_state_open(request->data, log, at, &state, &error) != KZ_OK)
+    if (kz_history_state_open(kz_audit_caches(copy), copy->log, at, &state, &error) != KZ_OK)
         return kz_report_error(&error);
     struct details_lookup lookup = {.contacts = request->contacts};
     const struct kz_overview_source source = {state.machine, changes, request->language,
@@ -129,11 +130,11 @@ static int run(const struct overview_request *request, const struct kz_catalogue
     int exit_code = kz_audit_open(request->data, KZ_LOG_READ_ONLY, &source);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     exit_code = kz_when_find_last(&source, &request->at, (uint32_t)request->territory, &at);
-    if (exit_code == KZ_EXIT_OK &&
-        kz_audit_open_change_index(request->data, source.log, at, &changes, &error) != KZ_OK)
+    if (exit_code == KZ_EXIT_OK && kz_audit_open_change_index(kz_audit_caches(&source), source.log,
+                                                              at, &changes, &error) != KZ_OK)
         exit_code = kz_report_error(&error);
     if (exit_code == KZ_EXIT_OK) {
-        exit_code = begin(request, source.log, at, &changes, &result);
+        exit_code = begin(request, &source, at, &changes, &result);
         json_t *json = exit_code == KZ_EXIT_OK ? complete(&result, &changes) : NULL;
         kz_change_index_close(&changes);
         if (json != NULL) print(request, catalogue, json);

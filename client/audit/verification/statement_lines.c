@@ -83,6 +83,7 @@ void kz_statement_print_line(const struct kz_statement_style *style, const char 
         {"application", format_number(values->application, &(struct short_text){""})},
         {"territory", format_number(values->territory, &(struct short_text){""})},
         {"year", format_number(values->year, &(struct short_text){""})},
+        {"outcome", values->outcome},
         {"name", values->name},
         {"other", values->other},
         {"since", values->since},

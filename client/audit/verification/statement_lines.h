@@ -26,7 +26,7 @@ struct kz_statement_values {
     uint64_t first, last; /* Entry indexes. */
     uint64_t count, total, required;
     uint64_t application, territory, year;
-    const char *name, *other;
+    const char *outcome, *name, *other;
     const char *since, *time;
 };
 

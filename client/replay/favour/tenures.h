@@ -31,7 +31,7 @@ struct kz_tenures {
 
 /* Returns true if ENTRY lacks the signature that its actor's ROLE requires. Only a portal does not
  * sign. Before a ledger's first signature, such entries are an imported history. After it, they
- * are attributed to nobody. */
+ * are attributed to nobody, and an accepted one fails verification. */
 static inline bool kz_entry_lacks_signature(const struct kz_entry *entry, uint8_t role)
 {
     return entry->signature.key_size == 0 && role < KZ_ROLE_END && role != KZ_PORTAL;

@@ -78,6 +78,7 @@ enum kz_status kz_history_state_advance(struct kz_history_state *state, struct k
 bool kz_history_state_near(const char *data, struct kz_log *log, uint64_t at,
                            struct kz_history_state *out_state)
 {
+    if (data == NULL) return false;
     struct kz_history_image image;
     struct kz_history_state state = {.arena = kz_arena_create()};
     if (!kz_history_image_open(data, log, at, state.arena, &image, NULL)) {

@@ -18,7 +18,7 @@ struct kz_history_state {
 
 /* Rebuilds the state after the entry AT of LOG, whose directory is DATA. Any thread may call this.
  * It takes about 0.5 s per million entries after the nearest image, or after the beginning if there
- * is no image.
+ * is no image or DATA is NULL.
  *
  * Errors:
  * - KZ_NOT_FOUND if LOG ends before AT.
@@ -31,7 +31,7 @@ enum kz_status kz_history_state_open(const char *data, struct kz_log *log, uint6
 
 /* Loads the newest saved state (state image) of the ledger LOG at or before the entry AT. DATA is
  * the ledger's data directory. No entries are replayed, so OUT_STATE may be older than AT. Returns
- * false if there is no such image. */
+ * false if there is no such image, or if DATA is NULL. */
 bool kz_history_state_near(const char *data, struct kz_log *log, uint64_t at,
                            struct kz_history_state *out_state);
 

@@ -174,6 +174,7 @@ class Passing(Pair):
     def test_entries_before_the_range_appear_only_as_reasons(self):
         self.add(CLERK, "rest", self.first)
         called = self.call(self.second)
+        self.apply(7)
         words = "explain", self.first, "--passed-by", self.second
         self.assertEqual(self.output(*words, "--from", called), self.output(*words))
         self.assertRegex(self.output(*words, "--from", called + 1), "^No entry in this range")

@@ -52,7 +52,6 @@ class Points(audit.Case):
             ("2024-02-28T23:59:59", "2024-02-29T00:00:00", [4, 5]),
             ("2024-02-29T00:00:01", "2024-02-29T23:59:58", [6]),
             ("2024-02-28T17:59Z", "2024-02-28T13:00-05:00", [4, 5]),
-            ("2024-03-02", "2024-03-02", []),
             ("3", "2024-02-28", [3, 4]),
         ):
             self.assertEqual(self.indexes("--from", first, "--to", last), expected, (first, last))
@@ -71,7 +70,7 @@ class Points(audit.Case):
             words = ("positions", "--data", data, "--territory", number, "--at", "2024-03-01")
             self.assertEqual(len(self.expect(0, *words).out.splitlines()) - 1, 1 - expected)
             words = ("explain", "--data", data, "--application", 10, "--from", "2024-03-02", "-o", "json")
-            self.assertEqual(len(self.expect(0, *words).out.splitlines()), expected)
+            self.assertEqual(len(self.expect(0 if expected else 4, *words).out.splitlines()), expected)
 
     def test_a_refused_entry_does_not_change_the_local_time(self):
         entries = [{"index": i, "time": time, **entry} for i, (time, entry) in enumerate(ENTRIES, 1)]
@@ -97,7 +96,7 @@ class Points(audit.Case):
         entries = [{"index": i, "time": time * (i > 1), **entry} for i, (time, entry) in enumerate(ENTRIES, 1)]
         data = self.place / "untimed"
         self.import_text(0, audit.lines_of(*entries), data)
-        self.assertIn("on 2024-02-28 at 12:00", self.expect(0, "export", "--data", data, "--to", "2020-01-01").error)
+        self.assertIn("on 2024-02-28 at 12:00", self.expect(2, "export", "--data", data, "--to", "2020-01-01").error)
 
     def test_only_a_terminal_is_warned_that_a_year_is_an_index(self):
         words = "export", "--data", self.data, "--to", "2025"

@@ -21,8 +21,6 @@ struct kz_listing {
     /* The last entry that the nodes of a cluster file signed, or 0. */
     uint64_t signed_up_to;
     bool has_former_keys; /* True if the present voters did not sign it. */
-    /* True for an empty period or an unknown territory, where an empty list means nothing. */
-    bool has_empty_scope;
     /* kz_listing_conclude() sets the other members. */
     const struct kz_favour_list *list;
     const struct kz_machine *machine;

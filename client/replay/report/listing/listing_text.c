@@ -120,7 +120,7 @@ static void write_authors(const struct kz_listing *listing, const struct kz_favo
     for (uint32_t i = 0; i <= favour->entries.count; i++) {
         const struct kz_action *action = kz_listing_action(
             listing, i == 0 ? favour->author_entry : favour->entries.items[i - 1]);
-        uint32_t actor = action->author == KZ_AUTHOR_UNSIGNED ? UINT32_MAX : action->actor;
+        uint32_t actor = action->actor;
         if (i > 0 && (actor == 0 || action->author == KZ_PORTAL ||
                       kz_application_map_get(&named, actor) != 0))
             continue;
@@ -213,7 +213,6 @@ void kz_listing_write_text(const struct kz_listing *listing, FILE *out)
             write_finding(listing, kind, i, out);
         (void)fputc('\n', out);
     }
-    if (is_empty && listing->has_empty_scope) return;
     write_message(listing, "notice", is_empty ? "nothing" : "note", 0, out);
     (void)fputc('\n', out);
     if (listing->list->favours.count == 0) write_scope(listing, out);
