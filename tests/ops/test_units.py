@@ -2,6 +2,8 @@
 """The settings of the systemd units on which the programs rely."""
 import pathlib
 import re
+import subprocess
+import tempfile
 import unittest
 
 UNITS = pathlib.Path(__file__).resolve().parents[2] / "ops/systemd"
@@ -13,6 +15,21 @@ class Units(unittest.TestCase):
         units = [path for path in UNITS.glob("*.service") if ENDS_ITS_CHILDREN.search(path.read_text())]
         self.assertGreaterEqual(len(units), 4)
         self.assertEqual([path.name for path in units if "\nKillMode=mixed\n" not in path.read_text()], [])
+
+    def test_the_nightly_verification_succeeds_only_if_a_cluster_file_confirms_the_mirror(self) -> None:
+        unit = (UNITS / "kezek-verify.service").read_text()
+        self.assertNotIn("SuccessExitStatus", unit)
+        script = re.findall(r"(?ms)^ExecStart=/bin/sh -c '(.*?)'$", unit)[0].replace("\\\n", " ").replace("$$", "$")
+        # The exit codes with the installed file, of `cluster describe`, with the new file, and of the unit.
+        for installed, describe, new, expected in (0, 1, 7, 0), (7, 0, 0, 7), (3, 0, 0, 0), (3, 0, 3, 3), (3, 1, 0, 1):
+            with tempfile.TemporaryDirectory() as place:
+                for name, body in (("kezek", f"exit {describe}"),
+                                   ("kezek-audit", f'case "$*" in */etc/*) exit {installed};; *) exit {new};; esac')):
+                    pathlib.Path(place, name).write_text(f"#!/bin/sh\n{body}\n")
+                    pathlib.Path(place, name).chmod(0o700)
+                done = subprocess.run(["/bin/sh", "-c", script.replace("/var/lib/kezek-backup", place)],
+                                      env={"PATH": place}, check=False)
+                self.assertEqual(done.returncode, expected, (installed, describe, new))
 
 
 if __name__ == "__main__":
