@@ -76,7 +76,8 @@ def list_requests(town: portal.Town, family: raw_http.Family, waiting: list[int]
     own, receipt = f"{APPLICATIONS}/{family[0]}", raw_http.receipt(family[1])
     numbers = random.Random(1).sample(waiting, min(len(waiting), 5000))
     kindergartens, search = "/api/v1/territories/1/kindergartens", f"{APPLICATIONS}/search"
-    foreign_clerk = office.Member(town, 10, "clerk", territory=2).device.authorize("POST", search)
+    foreign_clerk = office.Member(town, 10, "clerk", territory=2).device
+    searches = [{"iin": portal.iin(child)} for child in range(100, 1100)]
     strangers = [device.Device(999) for _ in range(3)]
     enrolments: list[Request] = []
     for number, stranger in zip(numbers[:30], itertools.cycle(strangers)):
@@ -91,7 +92,8 @@ def list_requests(town: portal.Town, family: raw_http.Family, waiting: list[int]
         "idle-streams": [(f"/api/v1/events?application={number}", None, {}) for number in numbers],
         "forms-of-one-address": [(APPLICATIONS, raw_http.application_form(child), {}) for child in range(100, 2100)],
         "forms-for-one-child": [(APPLICATIONS, raw_http.application_form(2), {})],
-        "foreign-searches": [(search, {"iin": portal.iin(child)}, foreign_clerk) for child in range(100, 1100)],
+        "foreign-searches": [(search, body, foreign_clerk.authorize("POST", search, body=raw_http.encode_body(body)))
+                             for body in searches],
         "position-pages": [(f"/en/n/{number}", None, {}) for number in numbers],
         "histories": [(f"{APPLICATIONS}/{number}/changes?from=all", None, {}) for number in numbers],
         "anonymous-lists": [(kindergartens, None, {})],

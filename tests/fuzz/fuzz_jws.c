@@ -20,7 +20,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     memcpy(token, data, size);
     token[size] = '\0';
     (void)kz_jws_check(token, &request, SIGNED_S, key_hash);
-    (void)kz_jws_covers_body(token);
     free(token);
     return 0;
 }

@@ -74,7 +74,7 @@ AREAS = {
     "gateway": {
         "client/gateway/api/call/access.c": "except refuse_role",
         "client/gateway/api/call/authentication.c": "",
-        "client/gateway/base/jws.c": "matches_request matches_body check_parts kz_jws_check kz_jws_covers_body",
+        "client/gateway/base/jws.c": "matches_request matches_body check_parts kz_jws_check",
     },
     "rights": {
         "node/core/clients/authorization.c": "except deny kz_authorization_refused counter_of kz_quota_count "

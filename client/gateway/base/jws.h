@@ -2,7 +2,7 @@
 /* Verification of signed requests. Staff and partners sign a request with a compact JSON Web
  * Signature (JWS, RFC 7515). Browsers use the algorithm ES256, and keys made by `kezek` use EdDSA
  * (RFC 8037). The JWS header contains the public key, and the payload contains the request's
- * method, path and time, and optionally the hash of its body. */
+ * method, path and time, and the hash of its body if it has one. */
 #ifndef KZ_GATEWAY_BASE_JWS_H
 #define KZ_GATEWAY_BASE_JWS_H
 
@@ -26,8 +26,5 @@ struct kz_jws_target {
  * signing key in the ledger to OUT_KEY_HASH. Otherwise returns an error message for developers. */
 const char *kz_jws_check(const char *token, const struct kz_jws_target *request, int64_t now_s,
                          uint8_t out_key_hash[static 32]);
-
-/* Returns true if TOKEN has a `body_sha256`. It does not verify TOKEN. */
-bool kz_jws_covers_body(const char *token);
 
 #endif

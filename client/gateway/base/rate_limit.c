@@ -49,6 +49,7 @@ static const struct quota defaults[KZ_LIMIT_END] = {
     [KZ_LIMIT_RETRY_WAITS] = {512, DAY_MS},
     [KZ_LIMIT_MIRROR_WAITS] = {512, DAY_MS},
     [KZ_LIMIT_NOTIFIER_WAITS] = {512, DAY_MS},
+    [KZ_LIMIT_APPLICATIONS_IN_FLIGHT] = {1, DAY_MS},
 };
 
 struct counter {

@@ -221,6 +221,8 @@ json_t *kz_request_list_looks(const struct kz_notifier_request *request)
     bool has_more = list.has_more || count < list.count;
     json_t *looks = json_array();
     for (const struct kz_look *look = list.looks; look < list.looks + count; look++) {
+        /* The actor's number may have belonged to another territory before. */
+        if (request->actor.territory != 0 && request->actor.territory != look->territory) continue;
         /* The time is in UTC if a restored ledger lacks the territory. */
         struct kz_local local = {.date = 0};
         (void)kz_local_read(&request->view, look->territory, &local);

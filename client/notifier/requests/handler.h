@@ -4,8 +4,7 @@
  * The notifier verifies family codes, staff signatures and roles itself, instead of trusting the
  * gateway. An attacker who controls the gateway therefore cannot list the stored data. The attacker
  * can act only as the families that send their codes during the attack, and can repeat only the
- * requests that staff sign during it. It can alter the body of such a request only if the token has
- * no `body_sha256`.
+ * requests that staff sign during it.
  *
  * A request is the HTTP request's body, as a JSON object on one line, with these further members:
  *

@@ -47,7 +47,8 @@ def application(child, address=CROWD, **members):
 
 
 def staff_request(member, path, body=None):
-    return raw_http.encode(path, body, member.device.authorize("GET" if body is None else "POST", path) | CROWD)
+    method, content = ("GET", None) if body is None else ("POST", raw_http.encode_body(body))
+    return raw_http.encode(path, body, member.device.authorize(method, path, body=content) | CROWD)
 
 
 class Connection:

@@ -43,10 +43,7 @@ class Partner:
 
 
 def join(signer: Partner | Device, header: dict, method: str, path: str, ago_s: int = 0, *, body: object = None) -> str:
-    """Returns the token for a request. `body` is its exact bytes, or a value that is encoded as Town.ask() does.
-
-    Without `body`, the token has no hash, like that of a client written for version 0.2.
-    """
+    """Returns the token for a request. `body` is its exact bytes, or a value that is encoded as Town.ask() does."""
     payload = {"method": method, "path": path, "iat": int(time.time()) - ago_s}
     if body is not None:
         payload["body_sha256"] = url(hashlib.sha256(body if isinstance(body, bytes) else json.dumps(body).encode()).digest())

@@ -14,11 +14,15 @@ Headers = dict[str, str]
 Family = tuple[int, portal.Code]
 
 
+def encode_body(body: object) -> bytes:
+    return json.dumps(body, separators=(",", ":")).encode()
+
+
 def encode(path: str, body: object = None, headers: Headers | None = None) -> bytes:
     """Returns a GET request or, with a body, a POST request that has a new idempotency key."""
     method, content, fields = "GET", b"", {"Host": "a", "Accept-Language": "en"}
     if body is not None:
-        method, content = "POST", json.dumps(body, separators=(",", ":")).encode()
+        method, content = "POST", encode_body(body)
         fields |= {"Content-Length": str(len(content)), "Idempotency-Key": secrets.token_hex(16)}
     lines = "".join(f"{name}: {value}\r\n" for name, value in (fields | (headers or {})).items())
     return f"{method} {path} HTTP/1.1\r\n{lines}\r\n".encode() + content

@@ -166,10 +166,11 @@ class Contacts(TownCase):
             self.post(each, "/contact", CONTACT)
 
         def ask(signed: str, action: str, number: int, ago_s: int = 0, **more: object) -> dict:
-            token = self.clerk.authorize("POST", signed, ago_s)["Authorization"].split()[1]
+            token = self.clerk.authorize("POST", signed, ago_s, body={})["Authorization"].split()[1]
+            request = {"do": action, "application": number, "index": 0, "code": "", "staff": token, "query": ""} | more
             with socket.socket(socket.AF_UNIX) as link:
                 link.connect(str(self.town.directory / "messages.socket"))
-                link.sendall(json.dumps({"do": action, "application": number, "staff": token, **more}).encode() + b"\n")
+                link.sendall(json.dumps(request, separators=(",", ":")).encode() + b"\n")
                 return json.loads(link.makefile().readline())
 
         self.assertEqual(ask(f"{family.path}/look", "look", family.number), SHOWN)
@@ -178,9 +179,20 @@ class Contacts(TownCase):
                        ask(f"{family.path}/remind", "look", family.number),
                        ask(f"{family.path}/look", "list", family.number),
                        ask(f"{family.path}/look", "look", family.number, staff=""),
-                       ask(f"{family.path}/contact/erase", "contact", family.number, query="/erase", **CONTACT)):
+                       ask(f"{family.path}/contact/erase", "contact", family.number, query="/erase")):
             self.assertEqual(answer["problem"], "unauthorized")
         self.assertIs(ask(f"{family.path}/look", "look", family.number, index=10**9)["behind"], True)
+
+    def test_an_administrator_lists_only_the_looks_in_its_territory(self) -> None:
+        family, clerk, foreign = self.join(), self.appoint("clerk"), self.appoint("administrator")
+        self.post(family, "/contact", CONTACT)
+        self.look(clerk, family)
+        path = f"/api/v1/actors/{clerk.number}/looks"
+        self.assertEqual(len(self.staff(self.administrator, path)[1]["looks"]), 1)
+        for moved, role in (clerk, "clerk"), (foreign, "administrator"):
+            self.town.kezek("actor", "set", moved.number, "--role", role, "--territory", 2,
+                            "--key-hash", moved.key_hash)
+        self.assertEqual(self.staff(foreign, path)[1]["looks"], [])
 
     def test_nothing_is_shown_if_the_look_cannot_be_recorded(self):
         family = self.join()
@@ -196,7 +208,7 @@ class Contacts(TownCase):
         self.post(family, "/contact", CONTACT)
         self.look(self.clerk, family)
         path = f"{family.path}/look"
-        headers = flooder.authorize("POST", path)
+        headers = flooder.authorize("POST", path, body={})
         # On a slow disk a look can time out after it was recorded, so the list below has the exact count.
         statuses = [self.town.ask("POST", path, {}, headers)[0] for _ in range(300)]
         self.assertLessEqual(set(statuses), {200, 503})
@@ -278,10 +290,8 @@ class Contacts(TownCase):
         self.assertEqual(self.look(self.clerk, new)[1], {"name": "Д", "phone": "+77019999999"})
         self.assertEqual(self.look(self.clerk, known)[1], SHOWN)
         longest = [rows[0] | {"name": "𐰀" * 100}]
-        # Without a hash of the body, the size limit applies after the escapes are removed.
-        token = self.administrator.authorize("POST", path)
-        self.assertEqual(self.town.ask("POST", path, {"contacts": longest * 20}, token)[0], 200)
-        self.assertEqual(self.staff(self.administrator, path, {"contacts": longest * 21})[0], 400)
+        self.assertEqual(self.staff(self.administrator, path, {"contacts": longest})[0], 200)
+        self.assertEqual(self.staff(self.administrator, path, {"contacts": rows[:1] * 21})[0], 400)
         self.assertEqual(self.staff(self.clerk, path, {"contacts": rows})[0], 403)
         self.assertEqual(self.staff(self.administrator, "/api/v1/territories/2/contacts", {"contacts": rows})[0], 403)
 

@@ -102,6 +102,7 @@ static void a_token_is_valid_only_for_its_request_and_five_minutes(void **state)
         {PAYLOAD("POST", "/ab", 700) "}", "", "", false},
         {PAYLOAD("POST", "/ab", 1299) "}", "", "", true},
         {PAYLOAD("POST", "/ab", 1300) "}", "", "", false},
+        {PAYLOAD("POST", "/ab", 1000) "}", "", "{}", false},
         {PAYLOAD("POST", "/ab", 1000) ",\"body_sha256\":\"" BODY_HASH "\"}", "", "{}", true},
         {PAYLOAD("POST", "/ab", 1000) ",\"body_sha256\":\"" BODY_HASH "\"}", "", "{ }", false},
         {PAYLOAD("POST", "/ab", 1000) ",\"body_sha256\":\"\"}", "", "{}", false},
@@ -160,7 +161,6 @@ static void a_token_that_names_a_body_is_checked_against_the_body_of_the_request
     struct kz_call call = call_of(&for_families, child, "Authorization", token);
     (void)state;
 
-    assert_true(kz_jws_covers_body(token));
     request.method = KZ_HTTP_POST;
     assert_mentions(kz_auth_authenticate(&call), "another body");
     request.body = body;
@@ -168,8 +168,10 @@ static void a_token_that_names_a_body_is_checked_against_the_body_of_the_request
     assert_null(kz_auth_authenticate(&call));
     request.method = KZ_HTTP_GET;
     assert_mentions(kz_auth_authenticate(&call), "another request");
-    assert_false(kz_jws_covers_body(sign_path("", "/")));
-    assert_false(kz_jws_covers_body(""));
+    call = call_of(&for_families, child, "Authorization", sign_path("Staff ", "/"));
+    request.body = body;
+    request.body_size = strlen(body);
+    assert_mentions(kz_auth_authenticate(&call), "lacks the claim body_sha256");
 }
 
 static void the_gateway_blames_its_clock_only_if_the_cluster_agrees_with_the_device(void **state)

@@ -91,7 +91,8 @@ class HeadRights(unittest.TestCase):
 
     def use(self, secret: str) -> Json:
         path = "/api/v1/invitations/use"
-        return dict(json.loads(self.town.ask("POST", path, {"secret": secret}, self.phone.authorize("POST", path))[2]))
+        body = {"secret": secret}
+        return dict(json.loads(self.town.ask("POST", path, body, self.phone.authorize("POST", path, body=body))[2]))
 
     def test_a_merged_list_has_one_row_for_all_sections_of_a_key(self) -> None:
         self.grant(self.set_kindergarten(next(KINDERGARTENS)))

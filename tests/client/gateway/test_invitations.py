@@ -67,7 +67,7 @@ class Invitations(unittest.TestCase):
     def link(self, action: str, secret: str, phone: device.Device | None = None) -> str:
         """Returns the link's state, or the type of the error."""
         path = f"/api/v1/invitations/{action}"
-        headers = phone.authorize("POST", path) if phone else {}
+        headers = phone.authorize("POST", path, body={"secret": secret}) if phone else {}
         body = json.loads(self.town.ask("POST", path, {"secret": secret}, headers)[2])
         return str(body.get("state") or body["type"])
 

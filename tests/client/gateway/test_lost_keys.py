@@ -102,8 +102,9 @@ class People(Case):
         self.town.catch_up()
         answers = {}
         for name in "old", "new":
-            headers = device.Partner(self.town.directory / name / "kezek/key").introduce("POST", "/api/v1/pseudonyms")
-            answers[name] = self.town.ask("POST", "/api/v1/pseudonyms", {"iin": [portal.iin(1)]}, headers)
+            path, body = "/api/v1/pseudonyms", {"iin": [portal.iin(1)]}
+            headers = device.Partner(self.town.directory / name / "kezek/key").introduce("POST", path, body=body)
+            answers[name] = self.town.ask("POST", path, body, headers)
         self.assertEqual((answers["old"][0], answers["new"][0]), (401, 200))
         self.assertIn(f"kezek actor add --role portal --key-hash {old}", answers["old"][2].decode())
 

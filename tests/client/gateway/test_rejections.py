@@ -43,9 +43,10 @@ class Rejections(unittest.TestCase):
         self.town.kezek("actor", "set", 20, "--role", "clerk", "--territory", 1, "--key-hash", clerk.key_hash)
         family = {"Authorization": f"Receipt {portal.Code().digits}"}
         for method, path in itertools.chain(operations(1), operations(999)):
-            for headers in {}, family, stranger.authorize(method, path), clerk.authorize(method, path):
+            body = {} if method == "POST" else None
+            for headers in {}, family, *(key.authorize(method, path, body=body) for key in (stranger, clerk)):
                 # ask() also checks that openapi.json describes the response.
-                status = self.town.ask(method, path, {} if method == "POST" else None, headers)[0]
+                status = self.town.ask(method, path, body, headers)[0]
                 if method == "POST":
                     self.assertGreaterEqual(status, 400, path)
         self.assertEqual(self.town.state(), b"ready\n")

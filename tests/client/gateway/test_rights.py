@@ -22,6 +22,7 @@ PRIVATE = {
     "family": r'"family":\{',
     "wishes": r'"wishes":\[|"renewed":',
     "changed_wishes": r'"changed_wishes":',
+    "application": r'"applications":\[\{"application":\d+,"territory"',
     "history": r'"own_wished"',
     "entry": r'"entry":"',
     "deadline": r"UID:(papers|transfer)",
@@ -181,6 +182,14 @@ class Rights(RightsCase):
     def test_each_caller_reads_exactly_what_the_table_says(self):
         self.check_table("GET")
 
+    def test_a_proof_from_before_the_place_shows_its_head_no_entry(self) -> None:
+        application = self.scene.take("waiting")
+        proof = wire.Request(f"{application.path}/proof")
+        self.assertIn("entry", self.send(proof.but(code=application.code)).json())
+        self.scene.write(f"{application.path}/attend", "attend",
+                         {"application": application.number, "kindergarten": 1, "evidence": scene.EVIDENCE})
+        self.assertNotIn("entry", self.send(proof.but(staff=self.scene.keys["head"])).json())
+
     # ---- Guesses ----
 
     def check_guesses(self, row, cell, request, member, values, request_id=None):
@@ -275,12 +284,13 @@ class Rights(RightsCase):
 
     def test_a_token_fits_only_its_own_request(self):
         wrong_claims = [{"body_sha256": wire.body_hash(b'{"another": "body"}')}, {"body_sha256": ""},
-                        {"body_sha256": 1}, {"path": "/api/v1/staff"}, {"method": "GET"}, {"iat": 1}]
+                        {"body_sha256": 1}, {"body_sha256": None}, {"path": "/api/v1/staff"}, {"method": "GET"},
+                        {"iat": 1}]
         for caller in "administrator", "partner", "family_through_partner":
             for row, cell, request, _ in self.accepted(caller, [row for row in ROWS if row.method == "POST"]):
                 if request.record:
                     continue
-                self.check_status(row, cell, request.but(claims={"body_sha256": None}), "a token without a hash")
+                self.check_status(row, cell, request)
                 for claims in wrong_claims:
                     self.expect(self.send(request.but(claims=claims)).status == 401, row, cell,
                                 f"a token with a wrong `{next(iter(claims))}` is accepted")

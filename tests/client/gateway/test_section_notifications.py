@@ -114,7 +114,7 @@ class SectionNotifications(unittest.TestCase):
         def look(family: Family, count: int = 1) -> int:
             """Returns the status of the last look."""
             path = f"/api/v1/applications/{family[0]}/addresses/look"
-            headers = head.authorize("POST", path)
+            headers = head.authorize("POST", path, body={})
             return [town.ask("POST", path, {}, headers)[0] for _ in range(count)][-1]
 
         town.wait_for(lambda: look(russian) == 200)

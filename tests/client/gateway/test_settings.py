@@ -27,7 +27,8 @@ class Settings(unittest.TestCase):
 
     def tried(self, who: device.Device | None, settings: dict, territory: int = 1):
         path = f"/api/v1/territories/{territory}/trial"
-        status, _, text = self.town.ask("POST", path, settings, who.authorize("POST", path) if who else {})
+        headers = who.authorize("POST", path, body=settings) if who else {}
+        status, _, text = self.town.ask("POST", path, settings, headers)
         return status, json.loads(text)
 
     def settings(self) -> dict:

@@ -182,12 +182,12 @@ class Staff(unittest.TestCase):
         self.assertEqual((status, problem["type"]), (409, "wrong_state"))
 
     def check_other_town(self, town, clerk) -> None:
-        """A clerk who knows the child finds out in which town it waits, and no more."""
+        """A clerk who knows the child does not find its application in another town."""
         town.kezek("territory", "set", 2, "--name", "Көктал", "--utc-offset-minutes", 300)
         body = {"territory": 2, **QUEUE, "iin": portal.iin(5), "secret_hash": portal.Code().hash}
-        number = town.post("/api/v1/applications", body)[1]["application"]
+        self.assertEqual(town.post("/api/v1/applications", body)[0], 201)
         found = self.ask(town, clerk, "/api/v1/applications/search", {"iin": portal.iin(5)})[1]["applications"]
-        self.assertEqual([(one["application"], one["territory"], "family" in one) for one in found], [(number, 2, False)])
+        self.assertEqual(found, [])
 
     def check_enrolling(self, town, head, clerk, number) -> None:
         path = f"/api/v1/applications/{number}"

@@ -60,7 +60,7 @@ class TransferNotifications(unittest.TestCase):
 
     def as_head(self, head: Device, family: Family, action: str) -> tuple[int, dict[str, Any]]:
         path = f"/api/v1/applications/{family[0]}/addresses/{action}"
-        status, _, text = self.town.ask("POST", path, {}, head.authorize("POST", path))
+        status, _, text = self.town.ask("POST", path, {}, head.authorize("POST", path, body={}))
         return status, json.loads(text)
 
     def stored(self) -> set[int]:

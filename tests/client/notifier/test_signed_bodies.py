@@ -19,9 +19,9 @@ def compact(value):
 
 
 class SigningCase(TownCase):
-    def send(self, path, body, *, has_hash=True):
+    def send(self, path, body):
         """Posts the exact bytes BODY as the administrator."""
-        headers = self.administrator.authorize("POST", path, body=body if has_hash else None)
+        headers = self.administrator.authorize("POST", path, body=body)
 
         def attempt():
             with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.town.port, timeout=60)) as link:
@@ -51,8 +51,7 @@ class SignedBodies(SigningCase):
         family, other = self.join(), self.join()
         body = compact(SHOWN | {"application": other.number})
         self.assertEqual(self.send(f"{family.path}/contact", body)[0], 400)
-        self.assertEqual(self.send(f"{family.path}/contact", body, has_hash=False)[0], 200)
-        self.assertEqual([self.look(self.clerk, each)[0] for each in (family, other)], [200, 404])
+        self.assertEqual([self.look(self.clerk, each)[0] for each in (family, other)], [404, 404])
 
     def test_a_signed_form_unsubscribes(self):
         path = f"{self.join().path}/unsubscribe?token={'1' * 32}"
@@ -75,6 +74,13 @@ class SignedBodies(SigningCase):
         self.assertEqual(self.look(self.clerk, family), (200, SHOWN))
         self.assertIsNone(self.ask(compact(envelope | body)))
         self.assertEqual(self.look(self.clerk, family), (200, body))
+
+    def test_a_token_without_the_hash_stores_nothing(self) -> None:
+        family = self.join()
+        token = self.clerk.authorize("POST", f"{family.path}/contact")["Authorization"].split()[1]
+        envelope = {"do": "contact", "application": family.number, "index": 0, "code": "", "staff": token, "query": ""}
+        self.assertEqual(self.ask(compact(envelope | SHOWN)), "unauthorized")
+        self.assertEqual(self.look(self.clerk, family)[0], 404)
 
 
 if __name__ == "__main__":

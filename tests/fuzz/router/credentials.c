@@ -77,7 +77,6 @@ static json_t *encode_part(json_t *json)
     return part;
 }
 
-/* The token covers a body of even size, so that both forms of token occur. */
 static void write_token(FILE *out, const char *prefix, char caller, const char *start,
                         const char *body)
 {
@@ -91,7 +90,7 @@ static void write_token(FILE *out, const char *prefix, char caller, const char *
                               encode_base64(kz_key_public(key), KZ_KEY_SIZE, true)));
     json_t *claims = json_pack("{ss ss sI}", "method", start[0] == 'P' ? "POST" : "GET", "path",
                                start + strcspn(start, "/"), "iat", (json_int_t)time(NULL));
-    if (strlen(body) % 2 == 0)
+    if (body[0] != '\0')
         (void)json_object_set_new(claims, "body_sha256", encode_base64(hash, sizeof hash, true));
     json_t *payload = encode_part(claims);
     json_t *text = json_sprintf("%s.%s", json_string_value(header), json_string_value(payload));

@@ -148,7 +148,7 @@ void kz_budget_refund(struct kz_call *call, enum kz_limit limit)
 static bool reserve_application(struct kz_call *call)
 {
     json_int_t territory = json_integer_value(json_object_get(call->body, "territory"));
-    bool is_partner = call->principal.is_partner && kz_auth_is_partner_of(call, territory);
+    bool is_partner = kz_auth_is_partner_of(call, territory);
 
     if (kz_call_is_retry(call)) {
         /* It needs a pseudonym again, for which a partner's daily limit is higher than the hourly

@@ -217,10 +217,7 @@ void kz_population_check(struct kz_population *population,
         .callback = callback,
         .data = data,
     };
-    if (population->needs_parent && question->parent_iin == NULL) {
-        finish(check, KZ_POPULATION_NO_PARENT);
-        return;
-    }
+    KZ_ASSERT(!population->needs_parent || question->parent_iin != NULL);
     STAILQ_INSERT_TAIL(&population->waiting, check, link);
     start_waiting(population);
 }

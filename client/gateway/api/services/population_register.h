@@ -27,14 +27,13 @@ enum kz_population_result {
     KZ_POPULATION_LIMITED,    /* A rate limit was reached, and the program did not run. */
     KZ_POPULATION_FAILED,     /* The program gave no answer in time. */
     KZ_POPULATION_OVERLOADED, /* No slot became free in time. */
-    KZ_POPULATION_NO_PARENT,  /* The register needs a parent's number, and there was none. */
     KZ_POPULATION_RESULT_END,
 };
 
 /* The data of one check. What its members point to must stay valid until the check ends. */
 struct kz_population_question {
     const char *iin;
-    const char *parent_iin; /* It may be NULL, and is ignored unless the register needs it. */
+    const char *parent_iin; /* It is ignored, and may be NULL, unless the register needs it. */
     uint16_t birth_year;
     const void *sender; /* A client's address, or the hash of a partner's key. */
     size_t sender_size;

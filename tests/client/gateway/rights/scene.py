@@ -27,7 +27,8 @@ ACTORS = {
     "destination_head": ("kindergarten", 1, 2), "other_head": ("kindergarten", 1, 3),
     "foreign_administrator": ("administrator", 2, 0), "foreign_clerk": ("clerk", 2, 0),
     "foreign_head": ("kindergarten", 2, 4),
-    "auditor": ("auditor", 0, 0), "operator": ("operator", 0, 0), "portal": ("portal", 0, 0),
+    "auditor": ("auditor", 0, 0), "local_auditor": ("auditor", 1, 0),
+    "operator": ("operator", 0, 0), "portal": ("portal", 0, 0),
 }
 REVOKED = ["administrator", "clerk", "head", "auditor", "operator", "portal"]
 # The key in the header Kezek-Partner.
@@ -63,16 +64,17 @@ class Application:
         return "enrolled" if self.state in ("attending", "moving", "left") else self.state
 
 
-def queue_of(state):
+def queue_of(state, kind="ordinary"):
     """Each state has its own queue, so that a place which one application gives up changes no other state."""
-    return {"birth_year": 2025 - STATES.index(state), "kind": "ordinary"}
+    return {"birth_year": 2025 - STATES.index(state), "kind": kind}
 
 
 class History(stories.Smooth):
-    """The ledger with which the town starts. It has `count` applications in each state."""
+    """The ledger with which the town starts. It has `count` applications of `queue_kind` in each state."""
 
-    def __init__(self, count):
+    def __init__(self, count, queue_kind="ordinary"):
         super().__init__()
+        self.queue_kind = queue_kind
         self.write("version", rules=6)
         self.write("territory", territory=2, name="Ақсу", utc_offset_minutes=300)
         for territory, kindergarten in (1, 3), (2, 4):
@@ -95,7 +97,7 @@ class History(stories.Smooth):
         self.policy(**SETTINGS)
         self.write_each("moving", "wish", **amends.wish_fields([2]))
         for _ in range(count):  # The leader pairs each of these children with a moving one.
-            number = self.apply_for(**queue_of("moving"))
+            number = self.apply_for(**queue_of("moving", self.queue_kind))
             self.write("attend", application=number, kindergarten=2, evidence=EVIDENCE)
             self.write("wish", application=number, **amends.wish_fields([1]))
         for kindergarten in 2, 3:  # Each becomes its own only section, which changes the wishes for it.
@@ -104,7 +106,7 @@ class History(stories.Smooth):
 
     def join(self, state):
         code, replaced = portal.Code(), portal.Code()
-        number = self.apply_for(secret_hash=replaced.hash, **queue_of(state))
+        number = self.apply_for(secret_hash=replaced.hash, **queue_of(state, self.queue_kind))
         self.write("secret", application=number, secret_hash=code.hash)
         self.write("wish", application=number, **amends.wish_fields([3]))
         return Application(number, state, code, replaced)
@@ -115,7 +117,8 @@ class History(stories.Smooth):
 
     def call(self, evening, morning, *states):
         for state in states:
-            self.write("vacancy", kindergarten=1, places=len(self.applications[state]), **queue_of(state))
+            self.write("vacancy", kindergarten=1, places=len(self.applications[state]),
+                       **queue_of(state, self.queue_kind))
         bulletin = self.evening(evening)
         self.morning(morning)
         for state in states:
@@ -181,13 +184,13 @@ class Scene:
     def new_iin(self):
         return portal.iin(next(self.numbers))
 
-    def iin_of(self, application):
-        """Returns the child's identity number. An imported application gets one on the first call."""
+    def iin_of(self, application, iin=None):
+        """Returns the child's identity number. An imported application gets `iin` or a new one on the first call."""
         def write(kind, **fields):
             self.write(f"{application.path}/{kind}", kind, fields | {"application": application.number})
 
         if application.iin is None:
-            application.iin = self.new_iin()
+            application.iin = iin or self.new_iin()
             child = self.require(Request("/api/v1/pseudonyms", {"iin": [application.iin]}, staff=self.chief))["child"]
             if application.state in ("withdrawn", "left"):  # R52 refuses to identify these.
                 write("reinstate")
@@ -205,9 +208,9 @@ class Scene:
 
 
 @contextlib.contextmanager
-def start(count, *options):
+def start(count, *options, kind="ordinary"):
     """Yields a scene with `count` applications in each state. Afterwards, all its services must exit with 0."""
-    history = History(count)
+    history = History(count, kind)
     town = portal.Town("2026-11-25T10:00:00+05:00", 1, 0, *portal.PAGES, *options, entries=history.entries)
     town.options += ["--messages", str(town.directory / "messages.socket")]
     with town:

@@ -142,7 +142,7 @@ static void write_population(FILE *out, const struct kz_population_metrics *metr
     static const char *const results[KZ_POPULATION_RESULT_END] = {
         [KZ_POPULATION_CONFIRMED] = "confirmed",   [KZ_POPULATION_REFUSED] = "refused",
         [KZ_POPULATION_LIMITED] = "limited",       [KZ_POPULATION_FAILED] = "failed",
-        [KZ_POPULATION_OVERLOADED] = "overloaded", [KZ_POPULATION_NO_PARENT] = "no_parent",
+        [KZ_POPULATION_OVERLOADED] = "overloaded",
     };
     const char *name = "kezek_gateway_population_checks_total";
 
@@ -151,8 +151,8 @@ static void write_population(FILE *out, const struct kz_population_metrics *metr
                  "1. Present only with the option population-program.",
                  metrics->is_up);
     (void)fprintf(out,
-                  "# HELP %s Checks in the population register by result. After failed, overloaded "
-                  "and no_parent, the application is accepted unchecked.\n# TYPE %s counter\n",
+                  "# HELP %s Checks in the population register by result. After failed and "
+                  "overloaded, the application is accepted unchecked.\n# TYPE %s counter\n",
                   name, name);
     for (unsigned i = 0; i < KZ_POPULATION_RESULT_END; i++)
         (void)fprintf(out, "%s{result=\"%s\"} %" PRIu64 "\n", name, results[i],

@@ -205,7 +205,7 @@ static void reply_command_proof(struct kz_call *call, const struct kz_applicatio
     uint64_t position = 0;
     uint64_t at = 0;
 
-    if (!call->principal.is_family && !kz_auth_has_role(call, KZ_CLERK, view->queue.territory, 0)) {
+    if (!kz_auth_is_family_or_clerk(call, view->queue.territory)) {
         kz_reply_error(call, call->principal.has_key ? "not_allowed" : "unauthorized",
                        "entry: needs the family code, or the role clerk in this territory");
     } else if (index <= kz_mirror_applied(gateway->mirror) &&
@@ -260,7 +260,8 @@ void kz_get_proof(struct kz_call *call)
     json_t *response =
         json_pack("{sI sI sI so ss}", "application", (json_int_t)number, "position",
                   (json_int_t)position, "at", (json_int_t)at, "time", time, "proof", text);
-    if (kz_auth_may_see_private(call, number) && prove_entry(gateway, number, text) == KZ_OK) {
+    if (kz_auth_is_family_or_clerk(call, view.queue.territory) &&
+        prove_entry(gateway, number, text) == KZ_OK) {
         append_link(gateway, text);
         (void)json_object_set_new(response, "entry", json_string(text));
     }

@@ -23,15 +23,14 @@ static bool is_child(const struct kz_call *call, uint64_t application)
            memcmp(view.child, call->child, sizeof view.child) == 0;
 }
 
-/* Responds with all applications of the child. For an application in another territory, the clerk
- * sees only the public details. */
+/* Responds with the child's applications in the clerk's territories. Even the public details of any
+ * other one would reveal whose it is, and with that the child's kind and category. */
 static void on_searched(struct kz_call *call)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view view;
     char hex[2 * KZ_ID_SIZE + 1];
     uint64_t number = 0;
-    bool is_found = false;
     const char *iin = json_string_value(json_object_get(call->body, "iin"));
 
     /* Without the pseudonym, a clerk cannot sign an application for a placeholder. */
@@ -42,12 +41,11 @@ static void on_searched(struct kz_call *call)
     }
     json_t *list = json_array();
     while ((number = kz_machine_next_application_of(machine, call->child, number)) != 0) {
-        if (!kz_machine_application(machine, number, &view)) continue;
-        bool is_own = kz_auth_has_role(call, KZ_CLERK, view.queue.territory, 0);
-        (void)json_array_append_new(list, kz_application_read(call, number, is_own));
-        is_found = is_found || is_own;
+        if (kz_machine_application(machine, number, &view) &&
+            kz_auth_has_role(call, KZ_CLERK, view.queue.territory, 0))
+            (void)json_array_append_new(list, kz_application_read(call, number, true));
     }
-    if (is_found) kz_budget_refund(call, KZ_LIMIT_MISSES);
+    if (json_array_size(list) > 0) kz_budget_refund(call, KZ_LIMIT_MISSES);
     kz_reply(call, 200,
              json_pack("{ss so}", "child", kz_hex_write(call->child, KZ_ID_SIZE, hex),
                        "applications", list));
