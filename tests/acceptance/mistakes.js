@@ -195,6 +195,7 @@ test("while the notifier is down, a quiet ending waits, and another decision get
       let link;
       while (!(link = (await town.texts(1)).find(({ to }) => to === `+7701000006${i}`))) await pause();
       await family.evaluate((fragment) => (location.hash = fragment), link.text.match(/#confirm=\w+/)[0]);
+      await family.getByRole("button", { name: telling.confirm, exact: true }).click();
       await sees(family, telling.confirmed);
     }
   });

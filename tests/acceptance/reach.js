@@ -39,6 +39,7 @@ async function subscribe(family, application) {
   const [{ to, text }] = await town.texts(1);
   assert.equal(to, "+77010000067");
   await family.evaluate((fragment) => (location.hash = fragment), text.match(/#confirm=\w+/)[0]);
+  await family.getByRole("button", { name: telling.confirm, exact: true }).click();
   await family.getByText(telling.confirmed).waitFor();
   await family.getByText(telling.how).waitFor();
   assert.doesNotMatch(await family.innerText("#telling"), /Айгүл|701/);

@@ -143,6 +143,7 @@ test("the effect of a move is shown before anything is written", async () => {
     await family.keyboard.press("Enter");
     const [{ text }] = await town.texts(1);
     await family.evaluate((fragment) => (location.hash = fragment), text.match(/#confirm=\w+/)[0]);
+    await family.getByRole("button", { name: telling.confirm, exact: true }).click();
     await sees(family, telling.confirmed);
   });
   const [page] = devices;

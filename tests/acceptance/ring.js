@@ -188,6 +188,7 @@ step("a family that declines cancels the ring, and the others keep their places 
   await english.page.keyboard.press("Enter");
   const [{ text }] = await town.texts(1);
   await english.page.evaluate((fragment) => (location.hash = fragment), text.match(/#confirm=\w+/)[0]);
+  await english.page.getByRole("button", { name: telling.confirm, exact: true }).click();
   await english.page.getByText(telling.confirmed).waitFor();
   await openView(english.page);
 

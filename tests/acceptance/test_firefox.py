@@ -80,6 +80,7 @@ class MainPath(unittest.TestCase):
         family.submit("#contact-phone", PHONE)
         family.read(say("telling.asked"))
         family.open(self.link_in_mail(0, rf"{number}#confirm=\w+"))
+        family.press(say("telling.confirm"), ".link-answer button")
         family.read(say("telling.confirmed"))
 
     def get_a_place(self, family: webdriver.Browser, number: int) -> None:

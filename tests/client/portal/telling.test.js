@@ -204,8 +204,11 @@ test("an iPhone is told how it gets notifications", () => {
   return open({}, act, { path: BLANK, userAgent: "Mozilla/5.0 (iPhone; CPU iPhone OS 17_0 like Mac OS X)" });
 });
 
-test("a confirmation link needs no code, survives a notifier that is down, and leaves the address bar", () => {
+test("a confirmation link needs a press but no code, survives a notifier that is down, and leaves the address bar", () => {
   const act = async (page, state) => {
+    await page.getByText("Switch on notifications?").waitFor();
+    assert.deepEqual(page.requests.filter((request) => request.method() === "POST"), []);
+    await press(page, "Switch on");
     await page.getByText("nothing has changed").waitFor();
     state.failure = undefined;
     await press(page, "Try again");
@@ -218,6 +221,7 @@ test("a confirmation link needs no code, survives a notifier that is down, and l
 
     state.failure = refusal(404, "not_found"); // The same in a tab that has the page open.
     await page.evaluate((token) => (location.hash = `confirm=${token}`), tokenOf(2));
+    await press(page, "Switch on");
     await page.locator(".band > [role=alert]:first-child", { hasText: /did not work.*no longer valid/ }).waitFor();
     await page.evaluate(() => (location.hash = "confirm=abc"));
     await page.getByText("This link is incomplete").waitFor();

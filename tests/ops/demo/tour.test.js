@@ -156,6 +156,7 @@ test("the link of a text message is in the terminal, where the banner says that 
   await page.check("#contact-program");
   await guest.press(words.contact.save);
   await page.goto((await readTerminal(/(http:\S+#confirm=\w+)\n/))[1]);
+  await guest.press(words.telling.confirm);
   await guest.see(page.getByText(words.telling.confirmed), "confirmed");
   await guest.follow("waiting");
 });

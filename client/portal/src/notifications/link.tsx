@@ -23,10 +23,10 @@ function bringIntoView(element: Element | null) {
 /** The fragment stays in the address until it is dealt with, so that a reload or a change of language keeps it. */
 const forgetFragment = () => history.replaceState(null, "", location.pathname + location.search);
 
-/** Confirms an address at once. Before it unsubscribes one, it asks, because mail scanners open links too. */
+/** Confirms or unsubscribes an address only after a press, because mail scanners open links too. */
 export function Link({ number, fragment, onDone }: LinkProps) {
   const [, action, token] = /^#(confirm|stop)=([0-9a-f]{32})$/.exec(fragment) ?? [];
-  const [isAsking, setAsking] = useState(action === "stop");
+  const [isAsking, setAsking] = useState(!!action);
   const [result, setResult] = useState<{ text: string; isFinal: boolean; isFailure: boolean }>();
 
   function finish(text?: string, isFailure = false) {
@@ -50,14 +50,17 @@ export function Link({ number, fragment, onDone }: LinkProps) {
   }
   useEffect(() => {
     if (!action) finish(telling.broken_link, true);
-    if (action === "confirm") send();
   }, []);
 
   if (isAsking) {
+    const [question, how, act] =
+      action === "stop"
+        ? [telling.stop_question, telling.stop_how, telling.stop]
+        : [telling.confirm_question, telling.confirm_how, telling.confirm];
     return (
       <section class="screen link-answer" ref={bringIntoView}>
-        <Confirm question={telling.stop_question} act={telling.stop} onYes={send} onNo={() => finish()}>
-          {telling.stop_how}
+        <Confirm question={question} act={act} onYes={send} onNo={() => finish()}>
+          {how}
         </Confirm>
       </section>
     );
