@@ -48,7 +48,7 @@ function titles(file) {
 }
 
 /** Groups of the heaviest pages. No code may enumerate their keys. */
-const TREE_SHAKEN = ["about", "apply", "button", "check", "choice", "closure", "date", "decided", "demand", "filtering", "form", "frame", "home", "how",
+const TREE_SHAKEN = ["about", "apply", "button", "check", "choice", "closure", "date", "decided", "deleting", "demand", "filtering", "form", "frame", "home", "how",
   "network", "objecting", "order", "privacy", "persistence", "places", "position", "receipt", "referral", "refused", "staff", "standing", "state", "table",
   "task", "teaching", "town", "town_search", "turn", "twins", "views", "wait", "when", "wishes"];
 

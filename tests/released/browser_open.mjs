@@ -34,6 +34,11 @@ async function family(page, { application, code }) {
   assert.equal(await checkPrivateView(page, application), code);
   const names = await page.evaluate(() => Object.keys(localStorage));
   assert.deepEqual(names.filter((name) => name.startsWith("kezek.towns.")), []);
+  await page.show("/en/delete");
+  await press(page, `Delete the data of application ${application}`);
+  await press(page, "Delete the code");
+  await page.getByText("The data has been deleted.").waitFor();
+  assert.deepEqual(await page.evaluate(() => ({ ...localStorage })), { "kezek.children": "[]", "kezek.deletions": "1" });
 }
 
 async function unsent(page) {

@@ -80,6 +80,10 @@ async function keep(url, response) {
   const text = await response.text();
   await cache.put(url.split("#")[0], new Response(text, response));
   await Promise.all((text.match(ASSETS) ?? []).map(async (path) => (await cache.match(path)) ?? cache.add(path)));
+  // A family must be able to delete its child without a network, even if it has never opened that page.
+  const language = /^\/(kk|ru|en)\/(?!staff)/.exec(new URL(url).pathname)?.[1];
+  const deletion = `${location.origin}/${language}/delete`;
+  if (language && !(await cache.match(deletion))) await keep(deletion, await fetch(deletion));
 }
 
 /** These never change. What a page loads with import() is kept too, so that it is there without a network. */
@@ -92,9 +96,17 @@ async function fromCache(request) {
   return response;
 }
 
-/** Shows a notification. It replaces an earlier one only if that has the same link and the same text. */
-const show = ({ text, link }) =>
-  self.registration.showNotification("Kezek", { body: text, data: link, tag: `${link} ${text}`, renotify: true });
+/** Shows a notification. It replaces an earlier one only if that has the same link and the same text. One about a child
+ * that was deleted without a network is not shown, and the siblings move to a new subscription, which ends the old one. */
+async function show({ text, link }) {
+  const tokens = await withTokens("readonly", (store) => store.getAll()).catch(() => []);
+  const number = Number(/\/n\/(\d+)/.exec(link)?.[1]);
+  if (tokens.some(({ hadDeletion }) => hadDeletion) && !tokens.some(({ application }) => application === number)) {
+    await (await self.registration.pushManager.getSubscription())?.unsubscribe();
+    return renewPush();
+  }
+  await self.registration.showNotification("Kezek", { body: text, data: link, tag: `${link} ${text}`, renotify: true });
+}
 
 /** Opens the page that has the news, or brings it to the front. */
 async function lead(notification) {
@@ -151,7 +163,7 @@ async function renewChild(saved, subscription) {
     const request = store.get(application);
     request.onsuccess = () => {
       if (request.result?.token !== token) return; // A page has forgotten the child or subscribed again meanwhile.
-      if (ok) store.put({ ...saved, endpoint });
+      if (ok) store.put({ application, token, key: saved.key, endpoint });
       else store.delete(application);
     };
     return request;

@@ -23,7 +23,7 @@ if(TARGET kezekd)
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
 endif()
 # COST: the longest tests of all begin first, so that no core idles at the end.
-foreach(name advice attendance country decisions desk desk_actions desk_transfers families head live moving one_child pages past_places population public push receipt register second_tap settings staff staff_country steps telling unopened witnesses)
+foreach(name advice attendance country decisions desk desk_actions desk_transfers families head live moving one_child pages past_places population public push receipt register second_tap settings shared_device staff staff_country steps telling unopened witnesses)
     add_test(NAME portal_${name} COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/${name}.test.js)
     set_tests_properties(portal_${name} PROPERTIES COST 100
         ENVIRONMENT "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")

@@ -168,10 +168,9 @@ test("cards and confirmations of a child in both queues name the queue", async (
   const children = [waiting, special].map((seen) => ({ application: seen.application, code: CODE, seen }));
   await visit("/en/", answers, async (page) => {
     assert.match(await textOf(page, ".child"), /ordinary queue.*special needs queue/);
-    for (const path of [PLACES, `/en/n/${NUMBER + 1}#leave`]) {
+    for (const path of [`${PLACES}#2022-correctional-${NUMBER + 1}`, `/en/n/${NUMBER + 1}#leave`]) {
       await page.show(path);
       await page.locator(".band", { hasText: /special\sneeds queue/ }).waitFor();
-      assert.equal(await page.locator("#child").count(), 0);
     }
   }, { remembers: { "kezek.children": children } });
 });

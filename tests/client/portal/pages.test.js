@@ -26,6 +26,7 @@ const PATHS = [
   "/offline",
   "/staff",
   "/privacy/1",
+  "/delete",
 ];
 const SMALL = { remembers: FAMILY, width: 320 };
 const BYTES_MAX = 60 * 1024;

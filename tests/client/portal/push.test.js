@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { BLANK, FAMILY, reload, visit } from "./browser.js";
+import { BLANK, FAMILY, follow, reload, visit } from "./browser.js";
 import { launchBrowser } from "./chromium.js";
 import { digestOf, MAIL, notifier, PUSH_KEY, refusal, tokenOf } from "./notifier.js";
 import { CODE, NUMBER, town } from "./town.js";
@@ -135,13 +135,21 @@ test("a subscription of the released portal gets its token and keeps its languag
   open({ addresses: [listed(1)], present: 1, tokens: [saved(SIBLING, 1)] }, async (page, state) => {
     await until(page, async () => (await useTokens(page)).length === 2);
     assert.deepEqual(state.addresses.map(({ digest, language }) => [digest, language]), [[digestOf(endpoint(1)), "kk"]]);
+    const children = [...FAMILY["kezek.children"], { application: SIBLING, code: "0".repeat(40) }];
+    await page.evaluate((all) => localStorage.setItem("kezek.children", JSON.stringify(all)), children);
     await page.show(`/en/receipt/${NUMBER}`);
     await page.getByRole("button", { name: "Delete the code" }).click();
     await page.locator(".notice .button").first().click();
     await page.waitForURL("**/en/");
-    assert.deepEqual(await useTokens(page), [saved(SIBLING, 1)]);
+    assert.deepEqual(await useTokens(page), [{ ...saved(SIBLING, 1), hadDeletion: true }]);
     await until(page, () => state.addresses.length === 0);
     assert.deepEqual(state.posted.at(-1), { action: "/unsubscribe", token: tokenOf(2), by: undefined });
+    assert.equal(await page.evaluate(() => sessionStorage.present), "1", "the sibling needs the subscription");
+
+    await page.show("/en/delete");
+    await page.getByRole("button", { name: String(SIBLING) }).click();
+    await follow(page.locator(".notice .button").first());
+    assert.deepEqual([await useTokens(page), await page.evaluate(() => sessionStorage.present)], [[], "0"]);
   }));
 
 for (const [name, browser] of [
@@ -158,7 +166,7 @@ for (const [name, browser] of [
     }));
 }
 
-test("the worker renews a subscription for each child, retries on the next visit, and shows all news", async (t) => {
+test("the worker renews a subscription for each child, retries on the next visit, and shows all news but a deleted child's", async (t) => {
   const browser = await launchBrowser("CHROMIUM_FULL"); // The headless shell shows no notifications.
   t.after(() => browser.close());
   const own = notifier({ addresses: [listed(1)] });
@@ -188,5 +196,10 @@ test("the worker renews a subscription for each child, retries on the next visit
     const shown = () => worker.evaluate(async () => (await self.registration.getNotifications()).map(({ body, data }) => [body, data]));
     await until(page, async () => (await shown()).some(([body]) => body === texts[1]));
     assert.deepEqual((await shown()).sort(), texts.map((text) => [text, PAGE]));
+
+    await useTokens(page, { ...saved(NUMBER, 11), hadDeletion: true });
+    await fire("push", { text: "The deleted child has a place.", link: `/en/n/${SIBLING + 2}` });
+    assert.equal((await shown()).length, texts.length);
+    assert.deepEqual(await useTokens(page), [saved(NUMBER, 12), saved(SIBLING, 12)]);
   }, { browser, serviceWorkers: "allow" });
 });

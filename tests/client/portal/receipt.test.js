@@ -78,7 +78,7 @@ test("another tab drops a deleted code, and an unanswered application does not b
     await page.evaluate((text) => localStorage.setItem("kezek.sending.apply.1", text), written);
     await deleteCode(page);
     assert.doesNotMatch(await page.evaluate(() => JSON.stringify({ ...localStorage })), new RegExp(CODE));
-    await second.locator("#code").waitFor();
+    await second.waitForURL("**/en/");
   }, { remembers: FAMILY }));
 
 test("the receipt's number cannot be taken for the position, and deleting the code mentions the history", () =>

@@ -604,16 +604,19 @@ test("a phone without the twin's code asks for it, and returns to the list", asy
   }, { remembers: FAMILY });
 });
 
-test("a sibling in the same queue gets the list too, unless it has another one of its own", async () => {
+test("a sibling in the same queue gets the list only when its box is ticked", async () => {
   const { answers, twin } = makeTown();
   await visit(`${PAGE}#wishes`, answers, async (page) => {
-    await addAndSend(page, "№ 2 «Сад»");
+    await press(page, "№ 2 «Сад»");
+    await press(page, REVIEW);
+    await settle(page);
+    await page.locator(".twin input").check();
+    await page.getByRole("button", { name: "Отправить список", exact: true }).click();
     await page.getByText("У обоих детей одинаковый список.").waitFor();
-    twin.family.wishes = [7];
     await reload(page);
     await addAndSend(page, "№ 3 «Сад»");
     await settle(page);
-    assert.deepEqual(twin.family.wishes, [7]);
+    assert.deepEqual(twin.family.wishes, [2]);
 
     // The sibling may have left the queue, so it is not named before it has been read.
     answers[`applications/${TWIN}`] = () => new Promise(() => {});

@@ -44,8 +44,16 @@ export function Summary({ rows, onChange }: { rows: Row[]; onChange: (step: numb
   );
 }
 
+interface RefusedProps {
+  problem: Problem;
+  contacts?: Contacts;
+  answers: Answers;
+  /** The application was sent with the code of the one in the other queue. */
+  isSecond: boolean;
+}
+
 /** Why there is no application, and where help is. It takes the focus. */
-export function Refused({ problem, contacts, answers }: { problem: Problem; contacts?: Contacts; answers: Answers }) {
+export function Refused({ problem, contacts, answers, isSecond }: RefusedProps) {
   const needsDesk = problem.type === "not_confirmed" || problem.type === "too_many";
   const hasPlace = problem.more.reason === "has_place";
   const box = useRef<HTMLElement>(null);
@@ -59,9 +67,9 @@ export function Refused({ problem, contacts, answers }: { problem: Problem; cont
           <Department contacts={contacts} />
         </div>
       )}
-      {hasPlace ? (
-        <ToTransfer why={problem.title} answers={answers} />
-      ) : (
+      {hasPlace && <ToTransfer why={problem.title} answers={answers} />}
+      {problem.type === "duplicate" && !isSecond && <p class="note">{apply.both_how}</p>}
+      {!hasPlace && (
         <p>
           <a href={`/${language}/help`}>{apply.duplicate_help}</a>
         </p>
@@ -71,10 +79,10 @@ export function Refused({ problem, contacts, answers }: { problem: Problem; cont
 }
 
 /** The child attends a kindergarten (R46). The refusal does not name its application, so this offers each enrolled child
- * of that queue that the phone has, and the way to enter a code. */
-function ToTransfer({ why, answers: { territory, year, kind } }: { why: string; answers: Answers }) {
+ * of that town and year that the phone has, and the way to enter a code. */
+function ToTransfer({ why, answers: { territory, year } }: { why: string; answers: Answers }) {
   const enrolled = children().filter(
-    ({ seen }) => seen?.state === "enrolled" && seen.territory === territory && seen.birth_year === year && seen.kind === kind,
+    ({ seen }) => seen?.state === "enrolled" && seen.territory === territory && seen.birth_year === year,
   );
   return (
     <div>

@@ -13,7 +13,7 @@ export const isIphone = () => /iPhone|iPad/.test(navigator.userAgent);
 
 const digestOf = async ({ endpoint }: { endpoint: string }) => toHex(await sha256(fromText(endpoint))).slice(0, 16);
 
-async function findSubscription(): Promise<PushSubscription | null | undefined> {
+export async function findSubscription(): Promise<PushSubscription | null | undefined> {
   if (!canPush()) return undefined;
   return (await navigator.serviceWorker.getRegistration())?.pushManager.getSubscription();
 }

@@ -8,6 +8,8 @@ export interface PushToken {
   key: string;
   /** The endpoint that the notifier has. */
   endpoint: string;
+  /** A child was deleted from this browser, and the notifier may still have the endpoint for it. */
+  hadDeletion?: true;
 }
 
 /** Resolves to undefined in a browser that forbids the storage. Its subscription works until it is replaced. */

@@ -11,7 +11,7 @@ import { type Change, changeOf, type Command, describe, seenOf } from "./change"
 import { childOf, FIND, keepChild } from "./children";
 import { convertRefusals, keepNotice, notices, receiptNoticeName, receiptPath } from "./notices";
 import type { Schemas } from "./schemas";
-import { keep, namesOf, recall } from "./store";
+import { isOutdated, keep, namesOf, recall } from "./store";
 
 export interface Written {
   path: string;
@@ -121,7 +121,7 @@ function onSilence(name: string, delivery: Delivery): void {
 
 async function attempt(name: string) {
   const delivery = deliveries.get(name);
-  if (!delivery) return;
+  if (!delivery || isOutdated()) return;
   refresh(name, delivery);
   tell(name);
   const { written } = delivery;
@@ -138,7 +138,7 @@ async function attempt(name: string) {
     if (passes(error)) wait = error.wait || PAUSE;
     else if (Date.now() < (written.until ?? 0)) wait = WAIT_MAX_S;
   }
-  if (deliveries.get(name) !== delivery || delivery.written !== written) return;
+  if (deliveries.get(name) !== delivery || delivery.written !== written || isOutdated()) return;
   clearTimeout(delivery.timer);
   if (wait > 0) {
     if (delivery.state === "sending") delivery.state = "unsent";
@@ -197,11 +197,9 @@ export function discard(name: string): void {
   forgetNotice(name);
 }
 
-/** Removes all writes that contain the CODE of APPLICATION, and their notices. */
-export function discardAll(application: number, code: string): void {
-  const names = [...namesOf(KEPT).map((kept) => kept.slice(KEPT.length)), ...notices().map(({ name }) => name)];
-  names.filter((name) => name.endsWith(`.${application}`) || recall<Written>(KEPT + name)?.drawn === code).forEach(discard);
-}
+/** Returns the new applications whose outcome is unknown, also those that were given up, with their names in the store. */
+export const unansweredApplications = (): (Written & { stored: string })[] =>
+  namesOf(KEPT).map((stored) => ({ ...recall<Written>(stored)!, stored })).filter(({ drawn }) => drawn);
 
 /** Once a page: sends what waits, again as soon as there is a network, and heeds what other tabs did with it. */
 export function sendKept() {

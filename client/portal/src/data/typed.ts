@@ -37,6 +37,16 @@ export function keepTyped(last?: "last") {
   }
 }
 
+/** Removes what was typed into any page of this tab. */
+export function forgetTyped(): void {
+  isOver = true;
+  try {
+    for (const name of Object.keys(sessionStorage)) if (name.startsWith("kezek.typed")) sessionStorage.removeItem(name);
+  } catch {
+    // Nothing could be kept either.
+  }
+}
+
 /** Opens PATH in the place of this page, and of what the page added to the browser's history: so the back button leads to
  * where the family came from. */
 export function leaveFor(path: string) {

@@ -38,7 +38,7 @@ export function useFamily(application: Application | undefined, child: Child | u
   let list: ListFacts | undefined;
   if (sent && town?.settings.by_wishes) {
     const joined = twins.all.filter((twin) => twin.isJoined);
-    const differs = twins.all.some((twin) => hasOtherList(twin, sent) && (twin.isJoined || !twin.application?.family?.wishes?.length));
+    const differs = joined.some((twin) => hasOtherList(twin, sent));
     const open = sent.filter((number) => !kindergartens.isClosed(number));
     list = {
       sent,

@@ -10,9 +10,10 @@ import { Group, Iin, Town } from "../apply/questions";
 import { findLaterSteps, nameStep } from "../apply/sequence";
 import { useStep } from "../apply/step";
 import type { Territory } from "../data/answers";
-import { newKey, useAsk } from "../data/ask";
-import { childOf } from "../data/children";
+import { newKey } from "../data/ask";
+import { type Child, childOf } from "../data/children";
 import { type Config, useNotifier } from "../data/config";
+import { useKept } from "../data/kept";
 import { receiptPath } from "../data/notices";
 import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
@@ -23,21 +24,31 @@ import { KEPT_MS, leaveFor, useTyped } from "../data/typed";
 import { yearsOffered } from "../data/years";
 import { Button } from "../parts/button";
 import { Errors, useErrors } from "../parts/errors";
+import { Pending } from "../parts/failed";
 import { Frame } from "../parts/frame";
 import { Heading } from "../parts/heading";
-import { begin } from "../words/say";
+import { begin, t } from "../words/say";
 
 export const title = apply.title;
 
 const TITLES = { town: apply.town_question, iin: apply.iin_question, kind: apply.group_question };
+const OTHER_KIND = { ordinary: "correctional", correctional: "ordinary" } as const;
 const NOTHING: Answers = { iin: "", kind: "ordinary" };
 
-/** The code is drawn first and only its hash is sent, so a lost answer loses nothing. */
-async function makeApplication({ territory, year, kind, iin, parent }: Answers): Promise<Written> {
+/** Returns the child whose page has led here to join the other queue. Only then is a stored code sent, because the
+ * response would tell a stranger at this device whether an identity number is that child's. */
+function findFirst(): Required<Child> | undefined {
+  const child = childOf(Number(new URLSearchParams(location.search).get("with")));
+  return child?.seen && (child as Required<Child>);
+}
+
+/** The code is drawn first and only its hash is sent, so a lost answer loses nothing. CODE is that of the child's
+ * application in the other queue. */
+async function makeApplication({ territory, year, kind, iin, parent }: Answers, code?: string): Promise<Written> {
   const drawn = drawCode();
   const parent_iin = parent && digitsOf(parent);
   const body = { territory, birth_year: year, kind, iin: digitsOf(iin), parent_iin, secret_hash: await hashCode(drawn) };
-  return { path: APPLY, body, key: newKey(), drawn };
+  return { path: APPLY, body, key: newKey(), drawn, code };
 }
 
 /** Each application has a name of its own, whatever else waits. */
@@ -61,9 +72,11 @@ export function Page() {
 
 function Apply() {
   const towns = useTowns();
-  const config = useAsk<Config>("config").value;
+  const configuration = useKept<Config>("config");
+  const config = configuration.value;
+  const [first] = useState(findFirst);
   const hasNotifier = useNotifier().exists;
-  const [typed, setAnswers] = useTyped("answers", NOTHING);
+  const [typed, setAnswers] = useTyped(`answers${first?.application ?? ""}`, NOTHING);
   const [wanted, goTo] = useStep();
   const [isSent, setSent] = useState(false);
   const [name, setName] = useState(() => applicationsSent()[0] ?? newName());
@@ -80,8 +93,9 @@ function Apply() {
   }, [typed, wanted]);
 
   // Where there is one town, nobody is asked for it.
-  const only = towns.few?.length === 1 && !towns.few[0].unopened ? towns.few[0] : undefined;
-  const questions: Question[] = only ? ["iin", "kind"] : ["town", "iin", "kind"];
+  const single = towns.few?.length === 1 && !towns.few[0].unopened ? towns.few[0] : undefined;
+  const only = first ? { territory: first.seen.territory, name: undefined } : single;
+  const questions: Question[] = first ? ["iin"] : only ? ["iin", "kind"] : ["town", "iin", "kind"];
   // Until the configuration arrives after a reload, a parent's number that was already typed shows that it is needed.
   const needsParent = config ? config.population_check?.parent : typed.parent !== undefined;
   const asked = useTerritory(only?.territory ?? typed.territory);
@@ -90,8 +104,9 @@ function Apply() {
   const isGone = towns.few ? !towns.few.some(({ territory }) => territory === typed.territory) : asked.isAnswered && closed && !closed.unopened;
   const townNumber = only?.territory ?? (isGone ? undefined : typed.territory);
   const town = townNumber ? asked.value : undefined;
-  const answers = {
+  const answers: Answers = {
     ...typed,
+    kind: first ? OTHER_KIND[first.seen.kind] : typed.kind,
     territory: townNumber,
     isUnopened: !only && !isGone && (asked.isAnswered ? closed?.unopened : typed.isUnopened),
     place: only?.name ?? typed.place,
@@ -115,7 +130,7 @@ function Apply() {
         {isUnsent && (
           <section>
             <p>{apply.unsent_how}</p>
-            <Button onClick={another}>{apply.another}</Button>
+            {!first && <Button onClick={another}>{apply.another}</Button>}
             <Button onClick={() => giveUp(name).then(() => setName(newName()))}>{apply.stop}</Button>
           </section>
         )}
@@ -133,7 +148,7 @@ function Apply() {
     setSent(true); // Nobody sends it twice.
     chooseTown(answers.territory ?? 0);
     try {
-      const written = { ...(await makeApplication(answers)), steps: questions.length + 1 };
+      const written = { ...(await makeApplication(answers, first?.code)), steps: questions.length + 1 };
       if (keepWritten(name, written)) deliver(name);
       else setUnkept(written.drawn!);
     } finally {
@@ -146,7 +161,8 @@ function Apply() {
       band={
         <>
           <Heading caption={nameStep(step + 1, questions.length + 1, laterSteps)} title={question ? TITLES[question] : apply.check} onBack={step > 0 ? () => goTo(step - 1) : undefined} />
-          {(!question || !typed.iin) && sending.problem && <Refused problem={sending.problem} contacts={town?.contacts} answers={answers} />}
+          {(!question || !typed.iin) && sending.problem && <Refused problem={sending.problem} contacts={town?.contacts} answers={answers} isSecond={!!first} />}
+          {first && <p>{t(answers.kind === "ordinary" ? apply.second_ordinary : apply.second_correctional, { n: String(first.application) })}</p>}
           {question ? (
             <Ask
               key={question}
@@ -163,7 +179,9 @@ function Apply() {
         </>
       }
     >
-      {!question && <Send answers={answers} contacts={town?.contacts} onAnswer={(answer) => setAnswers({ ...answers, ...answer })} onSend={send} />}
+      {/* Only the configuration says whether the application needs the parent's number. */}
+      {!question && !config && <Pending {...configuration} />}
+      {!question && config && <Send answers={answers} contacts={town?.contacts} onAnswer={(answer) => setAnswers({ ...answers, ...answer })} onSend={send} />}
     </Frame>
   );
 }

@@ -27,6 +27,7 @@ export function Page() {
     ...(population_check ? [[help.unconfirmed, help.unconfirmed_how]] : []),
     [apply.no_iin, apply.no_iin_how],
     [help.twins, help.twins_how],
+    [help.both, apply.both_how],
     town?.settings.by_wishes ? [how.unwanted, how.unwanted_how] : [help.open, help.open_how],
     [help.offline, help.offline_how],
     ...(town?.settings.protect_deadlines ? [[how.outage, how.outage_how]] : []),

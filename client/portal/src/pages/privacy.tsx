@@ -6,12 +6,12 @@
  *
  *   what the ledger holds      docs/reference/ledger-format.md, desk/evidence.ts
  *   pseudonyms, the register   docs/operating/keys.md, docs/operating/population-register.md
- *   what a refusal reveals     R14 and R46 in docs/reference/rules.md
+ *   what a refusal reveals     client/gateway/api/handlers/family/new_application.c
  *   who sees what              tests/client/gateway/rights/table.txt, the public types in schema.c, `open-entries`
  *   contacts, looks, reasons   docs/reference/notifier.md
  *   backups                    DAYS_KEPT in ops/kezek_setup/backup/store.py
  *   logs                       ops/nginx/kezek.conf, which leaves the machine's access log on
- *   the browser's storage      data/store.ts, data/typed.ts, data/sending.ts, static/worker.js */
+ *   the browser's storage      data/store.ts, data/typed.ts, data/sending.ts, static/worker.js, deleting/forget.ts */
 import type { VNode } from "preact";
 import { objecting, privacy } from "words/families";
 

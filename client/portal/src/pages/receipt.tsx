@@ -7,20 +7,19 @@ import { button, position } from "words";
 import { apply, receipt } from "words/families";
 
 import type { Application, Territory } from "../data/answers";
-import { type Child, childOf, keepChild, takeCode, useChild } from "../data/children";
+import { allChildren, type Child, childOf, keepChild, takeCode, useChild } from "../data/children";
 import { keepNotice, receiptNoticeName } from "../data/notices";
 import { useTerritory } from "../data/territories";
+import { DeletionOffer } from "../deleting/offer";
 import { queueName, standingOf } from "../number/standing";
-import { Button, Way } from "../parts/button";
+import { Button } from "../parts/button";
 import { CodeDigits } from "../parts/code";
-import { Confirm } from "../parts/confirm";
 import { Field } from "../parts/field";
 import { Frame } from "../parts/frame";
 import { Heading } from "../parts/heading";
 import { Qr } from "../parts/qr";
 import { Share } from "../parts/share";
 import { Enter } from "../receipt/enter";
-import { forgetChild } from "../receipt/forget";
 import { type Guidance, useGuide } from "../receipt/guide";
 import { savePicture } from "../receipt/picture";
 import { fullDate, hour } from "../words/dates";
@@ -37,20 +36,25 @@ export function Page() {
     return application;
   });
   const child = childOf(number);
-  return child ? <Receipt child={child} /> : <Missing title={receipt.enter} />;
+  return child ? <Receipt child={child} /> : <Missing title={receipt.enter} number={number} />;
 }
 
 /** There is no code, or none that is valid. */
-const Missing = ({ title }: { title: string }) => (
-  <Frame
-    band={
-      <>
-        <h1>{title}</h1>
-        <Enter />
-      </>
-    }
-  />
-);
+function Missing({ title, number }: { title: string; number: number }) {
+  const child = allChildren().find(({ application }) => application === number);
+  return (
+    <Frame
+      band={
+        <>
+          <h1>{title}</h1>
+          <Enter />
+        </>
+      }
+    >
+      {child && <DeletionOffer owner={child} />}
+    </Frame>
+  );
+}
 
 function Receipt({ child }: { child: Child }) {
   const { value, isRefused, again } = useChild(child);
@@ -58,7 +62,7 @@ function Receipt({ child }: { child: Child }) {
 
   const { screen, guidance } = useGuide(child, value, town, again);
 
-  if (isRefused) return <Missing title={position.wrong_code} />;
+  if (isRefused) return <Missing title={position.wrong_code} number={child.application} />;
   return screen ?? <Slip {...{ child, value, town, guidance }} />;
 }
 
@@ -72,7 +76,6 @@ interface SlipProps {
 /** The receipt, and the ways to keep it. Right after the form, it is a step of the sequence. */
 function Slip({ child, value, town, guidance }: SlipProps) {
   const { application: number, code } = child;
-  const [isForgetting, forget] = useState(false);
 
   const { department, address: place, district, region = "" } = town?.contacts ?? {};
   const lines = value
@@ -136,23 +139,7 @@ function Slip({ child, value, town, guidance }: SlipProps) {
           </p>
         </section>
       )}
-      {isForgetting ? (
-        <Confirm
-          question={receipt.forget_question}
-          act={receipt.forget_act}
-          onYes={async () => {
-            await forgetChild(child);
-            location.replace(`/${language}/`);
-          }}
-          onNo={() => forget(false)}
-        >
-          {receipt.forget_how} {receipt.forget_history}
-        </Confirm>
-      ) : (
-        <Way icon="phone" onClick={() => forget(true)}>
-          {receipt.forget}
-        </Way>
-      )}
+      <DeletionOffer owner={child} />
     </Frame>
   );
 }

@@ -115,6 +115,11 @@ function Foot({ town }: { town?: Territory }) {
     <footer class="foot">
       {town && <p>{fullName(town.name, town.contacts)}</p>}
       <Department contacts={town?.contacts} />
+      {!IS_STAFF_PAGE && (
+        <p class="staff screen">
+          <a href={`/${language}/delete`}>{frame.delete}</a>
+        </p>
+      )}
       <p class="staff screen">
         <a href={`/${language}/staff`}>{frame.staff}</a>
       </p>

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
+import { language } from "calendar";
 import { type ComponentType, render } from "preact";
 
 import { sendKept } from "../data/sending";
 import { forgetOldCopies, isOutdated } from "../data/store";
+import { forgetTyped } from "../data/typed";
 import { ignoreSecondTaps } from "./secondTap";
 import { followTranslation } from "./translated";
 
-/** Empties the page first, because a reload can take long. */
+/** Leaves a page that may show a deleted child. It empties the page first, because the next one can take long. */
 function restart(page: HTMLElement): void {
   render(null, page);
-  location.reload();
+  forgetTyped();
+  location.replace(`/${language}/`);
 }
 
 /** Takes over what build.js wrote into the page's file. */

@@ -7,7 +7,7 @@ import type { Application, Kind } from "../data/answers";
 export interface Whose {
   birth_year: number;
   kind: Kind;
-  /** Without it, this phone's child of that queue that needs a place most. */
+  /** Without it, the device's only child, if it is in that queue. */
   application?: number;
 }
 

@@ -16,8 +16,6 @@ import { nameOf } from "./whose";
 interface ClaimProps {
   child: Child;
   application?: Application;
-  /** The phone has others too. */
-  isNamed: boolean;
   town: string;
   queue: ChildOf;
   claim: Sending;
@@ -27,7 +25,7 @@ interface ClaimProps {
 }
 
 /** Asks once more, sends the choice, and says what became of it. */
-export function Claim({ child, application, isNamed, town, queue, claim, chosen, onClosed }: ClaimProps) {
+export function Claim({ child, application, town, queue, claim, chosen, onClosed }: ClaimProps) {
   const send = () => {
     claim.send(application!, "claim", { kindergartens: [chosen!.kindergarten] }, child.code);
     onClosed();
@@ -48,7 +46,7 @@ export function Claim({ child, application, isNamed, town, queue, claim, chosen,
           onYes={send}
           onNo={onClosed}
         >
-          {isNamed && <p class="bold">{nameOf(child)}</p>}
+          <p class="bold">{nameOf(child)}</p>
           <p class="quiet">{queueName(queue, town)}</p>
           <p>{describeTeaching(chosen, queue)}</p>
           {application?.state !== "called" && <p>{places.ends_wait}</p>}

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
 import { button, position } from "words";
-import { help, how, standing } from "words/families";
+import { apply, help, how, standing } from "words/families";
 
 import type { Application, Changes } from "../data/answers";
+import { isLive } from "../data/application";
 import { saveReminder } from "../data/files";
 import type { Situation } from "../number/situation";
 import { Way } from "../parts/button";
@@ -20,6 +21,7 @@ export function Acts({ application, territory: town, child, changes, family }: S
   const [isCopied, share] = useShare(`${location.origin}/${language}/n/${number}`);
   const receipt = `/${language}/receipt/${number}`;
   const needsCode = state === "referred" && !child;
+  const mayJoinOther = child && (isLive(application) || !!application.family?.attends) && !town?.contacts.closed;
   return (
     <div class="rows open acts">
       <Way icon="phone" href={receipt}>
@@ -49,6 +51,11 @@ export function Acts({ application, territory: town, child, changes, family }: S
       {state === "waiting" && (
         <Way icon="list" href={`/${language}/queue/${territory}/${year}/${kind}?application=${number}`}>
           {standing.order}
+        </Way>
+      )}
+      {mayJoinOther && (
+        <Way icon="plus" href={`/${language}/apply?with=${number}`}>
+          {kind === "ordinary" ? apply.also_correctional : apply.also_ordinary}
         </Way>
       )}
       {application.family?.twins?.map((twin) => (

@@ -11,6 +11,7 @@ import { findLaterSteps, type LaterStep, nameStep } from "../apply/sequence";
 import type { Application, Territory } from "../data/answers";
 import type { Child } from "../data/children";
 import { useFragment } from "../data/fragment";
+import { DeletionOffer } from "../deleting/offer";
 import { useFamily } from "../number/family";
 import { findListTask } from "../number/progress";
 import { standingOf } from "../number/standing";
@@ -88,6 +89,7 @@ export function useGuide(child: Child, application: Application | undefined, tow
           <a href={guidance.href}>{receipt.skip}</a>
         </p>
       )}
+      {!following && <DeletionOffer owner={child} />}
     </Frame>
   );
   return { screen, guidance };

@@ -36,11 +36,10 @@ export function TwinList({ own, twin, wished, kindergartens, writes, again }: Tw
   };
   const sending = useSending(`wish.${number}`, onWritten, again);
   const isOnWay = sending.state !== "idle" || written > (application?.index ?? written);
-  const known = application?.family?.wishes ?? [];
   const differs = hasOtherList(twin, list);
 
-  // A list ends a rest, and another child's own list may be deliberate. Neither is changed unless the family ticks the box.
-  const isUsual = application?.state === "waiting" && (isJoined || known.length === 0 || !hasOtherList(twin, own.family!.wishes!));
+  // A list ends a break, and a child that only shares this device may be a stranger's. For both, the family must tick the box.
+  const isUsual = application?.state === "waiting" && isJoined;
   const [choice, choose] = useState<boolean>();
   const isIncluded = choice ?? isUsual;
   const send = () => sending.send(application!, "wish", { kindergartens: list }, child!.code);
@@ -48,6 +47,7 @@ export function TwinList({ own, twin, wished, kindergartens, writes, again }: Tw
   else writes.delete(number); // The checkbox redraws only this component, so the map is still the earlier one.
 
   const name = child?.name || t(twins.name, { n: String(number) });
+  const sendLabel = t(isJoined ? twins.both : twins.mine, { name });
   if (placedTwinsOf(own).includes(number)) {
     const { where, how, only } = adviseOnTwin(application, own, kindergartens);
     return (
@@ -86,7 +86,7 @@ export function TwinList({ own, twin, wished, kindergartens, writes, again }: Tw
       {differs && !isOnWay && !isSent && (
         <label>
           <input type="checkbox" checked={isIncluded} onChange={() => choose(!isIncluded)} />
-          <span>{t(twins.both, { name })}</span>
+          <span>{sendLabel}</span>
         </label>
       )}
       {differs && !isOnWay && (isSent ? list.length > 0 : isIncluded) && (
@@ -94,8 +94,8 @@ export function TwinList({ own, twin, wished, kindergartens, writes, again }: Tw
       )}
       {differs && !isOnWay && isSent && list.length > 0 && (
         <>
-          <p class="bold">{twins.differs}</p>
-          <Button onClick={send}>{t(twins.both, { name })}</Button>
+          {isJoined && <p class="bold">{twins.differs}</p>}
+          <Button onClick={send}>{sendLabel}</Button>
         </>
       )}
       {takesList(twin) && !lacksCode(twin) && !differs && isSent && list.length > 0 && <p role="status">{twins.same}</p>}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The other children who need the same list: the twins that a clerk recorded, and this phone's children in the same
- * queue. The rules place twins together only if each of them has the kindergarten on a list of its own (R32). */
+/** The other children who may need the same list: the twins that a clerk recorded, and this device's children in the same
+ * queue, who may be another family's. The rules place twins together only if each of them has the kindergarten on a list
+ * of its own (R32). */
 import { useEffect, useState } from "preact/hooks";
 
 import type { Application } from "../data/answers";
@@ -61,6 +62,6 @@ export function useTwins(own?: Application) {
       const isNamedBack = !!answers[number]?.application?.family?.twins?.includes(own!.application);
       return { number, isJoined: joined.includes(number) || isNamedBack, child: childOf(number), ...answers[number] };
     })
-    .filter((twin) => !twin.application || takesList(twin) || twin.isJoined);
+    .filter((twin) => twin.isJoined || !twin.application || (takesList(twin) && !lacksCode(twin)));
   return { all, again: () => setRound((old) => old + 1) };
 }

@@ -4,7 +4,7 @@
 import { useEffect, useState } from "preact/hooks";
 
 import type { Application, Kind } from "../data/answers";
-import type { Child } from "../data/children";
+import { allChildren, type Child } from "../data/children";
 import type { Schemas } from "../data/schemas";
 import { useSending } from "../data/sending";
 import { keep, recall } from "../data/store";
@@ -24,7 +24,15 @@ interface Draft {
 }
 
 const isSame = (a: number[], b: number[]) => a.join() === b.join();
-const starsName = ({ territory, birth_year, kind }: Queue) => `stars.${territory}.${birth_year}.${kind}`;
+const queueStarsName = ({ territory, birth_year, kind }: Queue) => `stars.${territory}.${birth_year}.${kind}`;
+
+/** The stars of a queue belong to this device's first child in it. A later child may be another family's. */
+export function starsName(about: Queue & { application?: number }): string {
+  const name = queueStarsName(about);
+  const first = allChildren().find(({ seen }) => !seen || queueStarsName(seen) === name);
+  return about.application && first && first.application !== about.application ? `own_stars.${about.application}` : name;
+}
+
 /** A list for a transfer has a draft of its own, so that what the family chose in the queue is not offered again. */
 const draftName = ({ application, family }: Application) => `wishes.${application}${family?.attends ? `.from.${family.attends}` : ""}`;
 
@@ -89,7 +97,7 @@ export function useWished(queue: Queue | undefined, child?: Child, application?:
     offer,
     change: (next) => {
       if (known) keep(draftName(application!), { list: next, from: known });
-      else keep(starsName(queue!), next);
+      else keep(starsName(application ?? queue!), next);
       draw({});
     },
     send: isTaken
