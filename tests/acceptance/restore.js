@@ -55,9 +55,9 @@ test("a restore that lost nothing is right, and one that lost entries says so", 
     await checkNumber(page, first, check.right);
     await page.getByText(check.restored).waitFor();
     assert.equal(await page.getByText(check.former_keys).count(), 0);
-    await checkFile(page, first, check.right);
+    await checkFile(page, first, check.unconfirmed);
     await page.getByText(check.former_keys).waitFor();
-    await onPhone((other) => checkFile(other, first, check.right));
+    await onPhone((other) => checkFile(other, first, check.unconfirmed));
 
     await town.back_up("older");
     const lost = await apply();
@@ -71,6 +71,6 @@ test("a restore that lost nothing is right, and one that lost entries says so", 
     await expectHeading(page, check.right);
     await checkFile(page, lost, check.lost);
     await page.getByText(check.lost_proof).waitFor();
-    await checkFile(page, first, check.right);
+    await checkFile(page, first, check.unconfirmed);
   });
 });

@@ -230,6 +230,29 @@ test("a check says which number it proved, and when, if the child has another on
   });
 });
 
+test("a proof that only former keys signed is neither green nor called wrong", async () => {
+  const { cluster, nodes } = answer().cluster;
+  const successors = nodes.map((node) => ({ ...node, id: node.id + 10, key: node.id.toString().padStart(64, "0") }));
+  const replaced = { cluster, nodes: [...nodes.map((node) => ({ ...node, until: 1_000_000 })), ...successors] };
+  await visit("/en/check/1007", { ...answer(), cluster: replaced }, async (page) => {
+    await page.locator(".turn h1", { hasText: "neither confirmed nor refuted" }).waitFor();
+    assert.equal(await page.locator(".seal.wrong").count(), 0);
+  });
+});
+
+test("a signature that the browser cannot check gets no verdict", async () => {
+  await visit("/en/check", answer(), async (page) => {
+    await page.evaluate(() => {
+      crypto.subtle.importKey = () => Promise.reject(new Error("no Ed25519"));
+      const digest = crypto.subtle.digest.bind(crypto.subtle);
+      crypto.subtle.digest = (name, bytes) => (name === "SHA-512" ? Promise.reject(new Error("no SHA-512")) : digest(name, bytes));
+      location.hash = "1007";
+    });
+    await page.getByRole("alert").getByText("This device could not finish the check").waitFor();
+    assert.equal(await page.locator(".seal").count(), 0);
+  });
+});
+
 test("a proof file is checked without the gateway's word, and another file is none", async () => {
   await visit("/kk/check", answer(), async (page) => {
     const choose = (text) => page.setInputFiles("input[type=file]", { name: "proof.txt", mimeType: "text/plain", buffer: Buffer.from(text) });

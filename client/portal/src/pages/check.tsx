@@ -29,6 +29,8 @@ import { begin, count, rich, t } from "../words/say";
 
 export const title = check.title;
 
+const SEALS = { good: "check", turn: "help", bad: "cross" } as const;
+
 type ProofAnswer = Schemas["Proof"];
 
 /** A checked proof, its text for whoever wants to keep it, and the checkpoint's time if the gateway told it. */
@@ -77,7 +79,7 @@ function withOutcome(checked: Checked, { sightings, addedLink }: Outcome): Check
 /** What is wrong with the number or the file. Returns: nothing if it is not their fault. */
 function mistakeIn(error: unknown): string | undefined {
   if (error instanceof SyntaxError) return check.no_proof;
-  if (!(error instanceof Problem)) throw error;
+  if (!(error instanceof Problem)) return undefined;
   if (error.status === 404) return check.unknown;
   return error.type === "wrong_state" ? check.not_waiting : undefined;
 }
@@ -109,7 +111,10 @@ export function Page() {
       }
       const found = mistakeIn(error);
       setMistake(found);
-      if (!found) setFailed({ problem: error as Problem, again: () => run(work) });
+      if (found) return;
+      if (error instanceof Problem) return setFailed({ problem: error, again: () => run(work) });
+      // Chromium repeats the failed import of a library only after a reload.
+      setFailed({ problem: new Problem("offline", check.not_checked), again: () => location.reload() });
     } finally {
       setChecking(false);
     }
@@ -128,7 +133,7 @@ export function Page() {
   }
 
   const isDisputed = isLedgerDisputed(status?.witnesses);
-  const sky = lost ? "bad" : checked && (checked.report.right && !isDisputed ? "good" : "bad");
+  const sky = lost ? "bad" : checked && skyOf(checked.report, isDisputed);
   const verdict = lost ? check.lost : checked && verdictOf(checked.report, isDisputed);
   const warning = <ForkWarning witnesses={status?.witnesses} />;
   const band = checked && !lost ? <Result {...checked} isDisputed={isDisputed} warning={warning} /> : [lost ? <Lost {...lost.loss} /> : <Invitation />, warning];
@@ -200,21 +205,30 @@ function whatIs(proof: Proof) {
 
 const territoryOf = ({ report: { proof }, territory }: Checked) => (proof.kind === "position" ? proof.queue.territory : territory);
 
-const verdictOf = ({ right }: Report, isDisputed: boolean) => (!right ? check.wrong : isDisputed ? observers.disputed : check.right);
+/** A proof is green only if `kezek-audit check` would exit with 0. */
+function skyOf({ right, hasFormerKeys }: Report, isDisputed: boolean): keyof typeof SEALS {
+  if (!right || isDisputed) return "bad";
+  return hasFormerKeys ? "turn" : "good";
+}
+
+function verdictOf({ right, hasFormerKeys }: Report, isDisputed: boolean): string {
+  if (!right) return check.wrong;
+  if (isDisputed) return observers.disputed;
+  return hasFormerKeys ? check.unconfirmed : check.right;
+}
 
 function Result({ isDisputed, warning, ...checked }: Checked & { isDisputed: boolean; warning: ComponentChildren }) {
   const { report, time, since, sightings } = checked;
   const { proof, findings, right } = report;
-  const isGood = right && !isDisputed;
+  const sky = skyOf(report, isDisputed);
   return (
     <>
-      <span class={isGood ? "seal" : "seal wrong"}>
-        <Icon name={isGood ? "check" : "cross"} size={48} />
+      <span class={sky === "bad" ? "seal wrong" : "seal"}>
+        <Icon name={SEALS[sky]} size={48} />
       </span>
-      <h1 class={right && isDisputed ? "verdict" : "huge verdict"}>{verdictOf(report, isDisputed)}</h1>
+      <h1 class={right && sky !== "good" ? "verdict" : "huge verdict"}>{verdictOf(report, isDisputed)}</h1>
       <p>
-        {whatIs(proof)}{" "}
-        {right ? check.by_device : check.what_now}
+        {whatIs(proof)} {!right ? check.what_now : !report.hasFormerKeys && check.by_device}
       </p>
       {time && since ? <Since time={time} now={since} /> : time && <p class="quiet">{dayAndHour(time)}</p>}
       {right && report.hasFormerKeys && <p class="card">{check.former_keys}</p>}

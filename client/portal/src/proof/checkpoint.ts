@@ -75,14 +75,16 @@ export function readCheckpoint(note: string): Checkpoint {
   };
 }
 
-/** Whether KEY signed CHECKPOINT. Throws a RangeError if its signature is there and wrong. */
+class ChangedSignature extends Error {}
+
+/** Whether KEY signed CHECKPOINT. Throws a ChangedSignature if its signature is there and wrong. */
 async function isSigned(checkpoint: Checkpoint, key: Bytes): Promise<boolean> {
   const name = `kezek/${checkpoint.cluster}`;
   const hint = (await sha256(join(fromText(`${name}\n`), Uint8Array.of(ED25519), key))).slice(0, HINT_SIZE);
   const own = checkpoint.signatures.filter((line) => areEqual(line.hint, hint));
 
   for (const { signature } of own) {
-    if (!(await isSignedBy(key, signature, fromText(checkpoint.text)))) throw new RangeError("a changed signature");
+    if (!(await isSignedBy(key, signature, fromText(checkpoint.text)))) throw new ChangedSignature();
   }
   return own.length > 0;
 }
@@ -104,7 +106,7 @@ export async function countSigners(
       if (!signers.some((signer) => signer.key === key)) await isSigned(checkpoint, fromHex(key));
     }
   } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
+    if (!(error instanceof ChangedSignature)) throw error;
     nodes.clear();
   }
   return { signed: nodes.size, of };

@@ -11,11 +11,13 @@ async function importKey(key: Bytes): Promise<CryptoKey | null> {
   }
 }
 
+/** Throws if the check could not be made, for example because the library did not load. */
 export async function isSignedBy(key: Bytes, signature: Bytes, text: Bytes): Promise<boolean> {
+  if (key.length !== 32 || signature.length !== 64) return false;
   const imported = await importKey(key);
   // WebKitGTK accepts an unreduced S, so WebCrypto gets only an S below 2^252.
   if (imported && signature[63] < 16) return crypto.subtle.verify("Ed25519", imported, signature, text);
   const { hashes, verifyAsync } = await import("@noble/ed25519");
   if (!(crypto.subtle as unknown)) hashes.sha512Async = async (text) => (await import("./sha512")).sha512(text) as Bytes;
-  return verifyAsync(signature, text, key, { zip215: false }).catch(() => false);
+  return verifyAsync(signature, text, key, { zip215: false });
 }
