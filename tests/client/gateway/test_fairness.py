@@ -10,7 +10,7 @@ import device
 import office
 import portal
 import raw_http
-from crowded_town import CROWD, NEIGHBOUR, CrowdedTown, application, command, count_statuses, paused, staff_request
+from crowded_town import CROWD, NEIGHBOUR, CrowdedTown, application, command, count_statuses, paused
 from raw_http import APPLICATIONS, encode
 
 KIB, MIB = 1024, 1024 * 1024
@@ -43,15 +43,21 @@ class Memory(unittest.TestCase):
     def test_each_route_limits_its_body(self):
         town, family = self.town, self.town.families[0]
         administrator = office.Member(town, 10, "administrator", 0)
+
+        def signed(path: str, body: object, size: int) -> bytes:
+            """Returns a request whose token covers the body after it is padded to `size`."""
+            content = raw_http.encode_body(body).ljust(size)
+            return encode(path, body, administrator.device.authorize("POST", path, body=content) | CROWD)
+
         for request, size_max, status in (
             (encode(KINDERGARTENS), 256, 200),
             (application(1), 8 * KIB, 201),
             (command(family, "wish", {"kindergartens": [1]}), 8 * KIB, 200),
             (command(family, "claim", {"kindergartens": [1]}), 8 * KIB, 200),
             (encode(f"{APPLICATIONS}/find", {"secret_hash": family[1].hash}), 8 * KIB, 200),
-            (staff_request(administrator, f"{APPLICATIONS}/search", {"iin": portal.iin(1)}), 8 * KIB, 200),
-            (staff_request(administrator, "/api/v1/details", {}), 16 * KIB, 400),
-            (staff_request(administrator, "/api/v1/territories/1/known", {}), 64 * KIB, 400),
+            (signed(f"{APPLICATIONS}/search", {"iin": portal.iin(1)}, 8 * KIB), 8 * KIB, 200),
+            (signed("/api/v1/details", {}, 16 * KIB), 16 * KIB, 400),
+            (signed("/api/v1/territories/1/known", {}, 64 * KIB), 64 * KIB, 400),
         ):
             with self.subTest(request.split()[1]):
                 self.assertEqual(town.send(pad(request, size_max)).status, status)
