@@ -196,6 +196,18 @@ class Races(unittest.TestCase):
             self.assertEqual([probe.status for probe in probes], [409, 409])
         self.assertEqual([self.town.get(f"/api/v1/requests/{key}")[0] for key in keys], [200, 404, 404])
 
+    def test_a_lagging_gateway_writes_nothing_into_a_territory_that_has_just_closed(self) -> None:
+        body, used, key = form(portal.iin(1), "ordinary"), secrets.token_hex(16), secrets.token_hex(16)
+        self.town.post(APPLICATIONS, form(portal.iin(2), "ordinary"), key=used)
+        (self.town.directory / "closed.json").write_text('{"closed": {}}')
+        with second_gateway.start(self.town) as (second, relay):
+            with relay.holding_mirror():
+                self.town.write("details", "set", 1, self.town.directory / "closed.json")
+                link = crowded_town.Connection(second.port).send(wire.Request(APPLICATIONS, body, id=key).encode())
+                self.assertEqual(second.post(APPLICATIONS, body, key=used)[0], 422)
+            self.assertEqual(link.read().status, 503)
+            self.assertEqual(second.post(APPLICATIONS, body, key=key)[1]["type"], "territory_closed")
+
     def test_of_simultaneous_applications_only_one_reaches_the_ledger(self) -> None:
         for child, kinds in enumerate(list(itertools.product(KINDS, KINDS)) * 5):
             requests = [wire.Request(APPLICATIONS, form(portal.iin(child), kind)) for kind in kinds]
