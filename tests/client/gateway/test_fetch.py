@@ -147,6 +147,16 @@ class Fetch(FetchCase):
         self.assertIn("by 1 of 1 pinned witnesses",
                       self.verify(witnesses={"origin": ORIGIN, "keys": [self.witness.vkey]}))
 
+    def test_with_a_cluster_file_the_download_is_verified_and_kept(self):
+        file, genuine = self.town.directory / "named.cluster", self.town.get("/api/v1/cluster")[1]
+        for code, members in (0, genuine), (7, {"cluster": "ab" * 16, "nodes": genuine["nodes"]}):
+            file.write_text(json.dumps(members))
+            for options, variables in (("--cluster-file", file), None), ((), {"KEZEK_CLUSTER_FILE": str(file)}):
+                actual, output = self.fetch(*options, variables=variables)
+                self.assertEqual(actual, code, output)
+                self.assertNotIn("not verified yet", output)
+                self.out.unlink()
+
     def test_a_ledger_that_ends_at_a_boundary_has_the_specified_bytes(self):
         self.proxy.faults["/api/v1/witnesses"] = lambda _: (200, {}, b'{"origin":null}')
         responses = {}

@@ -217,7 +217,7 @@ class Explanations(audit.Case):
             (4, ["--application", 1], "entry 1 is not an application"),
             (4, ["--application", refused], f"application {refused} was refused"),
             (4, ["--application", 401], "there is no application 401: the ledger ends at 400"),
-            (2, ["--application", refused, "--from", 399, "--to", 397], "the range would begin at entry 399 and end at 397"),
+            (4, ["--application", refused, "--from", 399, "--to", 397], "it would begin at entry 399 and end at 397"),
             (2, ["--application", refused, "--lang", "de"], '--lang must be kk, ru or en, not "de"'),
             (2, ["--application", refused, "-o", "csv"], '-o must be table, json or json-all, not "csv"'),
             (2, ["--application", refused, "--by", "year"], '--by must be day, not "year"'),

@@ -75,6 +75,30 @@ class Voters(Case):
         for mirror in self.mirrors:
             self.assertNotIn("Forged", self.export(mirror))
 
+    def test_a_mirror_that_ends_with_former_keys_exits_with_3(self) -> None:
+        def signed(name: str) -> int:
+            """Writes an entry, and returns the index of a checkpoint that covers it."""
+            def find() -> int:
+                self.run_program(KEZEK_AUDIT, "follow", "--data", str(place / name), "--endpoints", node.endpoint,
+                                 "--to", str(int(node.metrics()["kezek_applied_index"])))
+                export = self.run_program(KEZEK_AUDIT, "export", "--data", str(place / name))
+                entries = map(json.loads, export.splitlines())
+                return max((entry["index"] for entry in entries if entry.get("at", 0) >= index), default=0)
+            index, node = self.write(name), next(node for node in self.nodes if node.is_running())
+            return int(cluster.wait_for(find, what="a checkpoint"))
+
+        self.nodes = self.enterContext(cluster.Cluster(1)).start().wait_ready()
+        place, self.mirrors = self.nodes.directory, []
+        self.nodes.joiner(2)
+        early = signed("early")
+        self.add(2)
+        self.remove(1)
+        late = signed("late")
+        (place / "new.kezek").write_text(self.kezek("cluster", "describe"))
+        for code, index in (3, early), (0, late):
+            self.run_program(KEZEK_AUDIT, "follow", "--data", str(place / "mirror"), "--to", str(index),
+                             "--cluster-file", str(place / "new.kezek"), code=code)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -373,7 +373,7 @@ class Reports(audit.Case):
         page = self.place / "report.html"
         for code, sentence, *arguments in (
             (2, "--lang must be kk, ru or en", "--out", page, "--lang", "de"),
-            (2, "nothing to report", "--out", page, "--from", 3, "--to", 2),
+            (4, "the period is empty", "--out", page, "--from", 3, "--to", 2),
             (2, "--territory must be a number", "--out", page, "--territory", 0),
             (4, "territory 9", "--out", page, "--territory", 9),
             (2, "--out", "--lang", "en"),
