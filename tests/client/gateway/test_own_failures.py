@@ -58,9 +58,11 @@ class Families(Case):
         town, code = self.town, portal.Code()
         town.kezek("territory", "set", 2, "--name", "Текелі", "--utc-offset-minutes", 300)
         own = f"{APPLICATIONS}/{town.post(APPLICATIONS, form(1, code))[1]['application']}"
-        losses = ("auditor",), ("portal", 2), ("none",), ("portal", 0, secrets.token_hex(32))
+        losses = ("auditor",), ("none",), ("portal", 0, secrets.token_hex(32)), ("portal", 2)
         for child, loss in enumerate(losses, 2):
             with self.subTest(loss):
+                if loss == ("portal", 2):  # Its mirror needs a role for all territories.
+                    town.kezek("actor", "add", "--role", "auditor", "--key-hash", self.key)
                 self.set_actor(*loss)
                 if loss == ("portal", 2):
                     town.catch_up()

@@ -52,6 +52,8 @@ class Paging(TownCase):
         cls.chief = cls.appoint("administrator", 0)
         for number in 3, 4, 5:
             town.write("kindergarten", "set", number, "--territory", 1, "--name", f"№ {number}", "--open", "true")
+        for _ in range(3):  # A territory without details takes every year.
+            self.enter(1, 2001)
         details = town.directory / "details.json"
         for number, (region, district) in enumerate(["Aa", "Aa", "Aa", "Ab", "Ac", "Bd", "Ce"], 1):
             if number > 2:
@@ -72,8 +74,6 @@ class Paging(TownCase):
         for number in waiting:
             town.write("wish", number, 5)
         town.write("kindergarten", "set", 5, "--open", "false")
-        for _ in range(3):
-            self.enter(1, 2001)
         cls.application = waiting[-1]
         for day, category in (25, "first_priority"), (26, "out_of_turn"):
             town.set_clock(f"2026-11-{day}T18:00:05+05:00")
