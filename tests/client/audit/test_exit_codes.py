@@ -199,7 +199,8 @@ class EmptyScopes(Commands):
     def test_an_empty_period_has_no_result(self) -> None:
         for words, period in itertools.product(
                 (("journal",), ("export",), ("findings",), ("findings", "-o", "csv"), ("explain", self.children[0]),
-                 ("explain", self.children[0], "--passed-by", self.children[5]), ("report", "--out", self.place / "page")),
+                 ("explain", self.children[0], "--passed-by", self.children[5]),
+                 ("report", "--out", self.place / "page")),
                 (("--from", 21, "--to", 20), ("--from", 25, "--to", 20), ("--from", "2199-01-01"))):
             self.assert_not_found(*words, *period)
         self.assertFalse((self.place / "page").exists())
