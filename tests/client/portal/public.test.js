@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { BLANK, FAMILY, findBarriers, follow, visit } from "./browser.js";
 import { settle } from "./chromium.js";
 import { languagesOf } from "./matrix.js";
-import { NUMBER, town, waiting } from "./town.js";
+import { NUMBER, signersOfGolden, town, waiting } from "./town.js";
 
 const golden = (name) => readFileSync(new URL(`../replay/proof/golden/${name}`, import.meta.url), "utf8");
 const proof = (application, position, text = golden(`position-${application}`)) => ({
@@ -36,7 +36,7 @@ function answer() {
     "applications/1011/proof": proof(1007, 1), // Right, but another child's.
     "applications/1005/proof": busy,
     "applications/1006/proof": { ...busy, body: { ...busy.body, date: "2026-11-24", hour: "07:00" } },
-    cluster: JSON.parse(golden("cluster.kezek")),
+    cluster: signersOfGolden(),
   };
 }
 
@@ -231,9 +231,7 @@ test("a check says which number it proved, and when, if the child has another on
 });
 
 test("a proof that only former keys signed is neither green nor called wrong", async () => {
-  const { cluster, nodes } = answer().cluster;
-  const successors = nodes.map((node) => ({ ...node, id: node.id + 10, key: node.id.toString().padStart(64, "0") }));
-  const replaced = { cluster, nodes: [...nodes.map((node) => ({ ...node, until: 1_000_000 })), ...successors] };
+  const replaced = JSON.parse(golden("cluster.kezek"));
   await visit("/en/check/1007", { ...answer(), cluster: replaced }, async (page) => {
     await page.locator(".turn h1", { hasText: "neither confirmed nor refuted" }).waitFor();
     assert.equal(await page.locator(".seal.wrong").count(), 0);

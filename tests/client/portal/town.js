@@ -233,3 +233,9 @@ export const town = (changed = {}) => ({
   config: { version: "0.1.0", cluster: "9f1c27d05ab84e3396107be2d41f08ac", demo: false, clock_rate: 1, rules: RULES },
   ...changed,
 });
+
+/** Returns the cluster file of the golden proofs as it was before node 4 replaced node 3, which signed them. */
+export function signersOfGolden() {
+  const file = JSON.parse(readFileSync(new URL("../replay/proof/golden/cluster.kezek", import.meta.url), "utf8"));
+  return { ...file, nodes: file.nodes.filter(({ id }) => id !== 4).map(({ id, client, key }) => ({ id, client, key })) };
+}

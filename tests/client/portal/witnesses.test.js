@@ -8,7 +8,7 @@ import { BLANK, visit } from "./browser.js";
 import { settle } from "./chromium.js";
 import { actor, office, work } from "./office.js";
 import { inspectScreens } from "./screens.js";
-import { town } from "./town.js";
+import { signersOfGolden, town } from "./town.js";
 import { bigEndian, makeWitness } from "./witness.js";
 
 const ORIGIN = "kezek.example.kz";
@@ -36,7 +36,7 @@ const statusOf = (witnesses, restart = null) => ({
 const checkWith = (link, witnesses) => ({
   ...town(),
   max_age: 0,
-  cluster: JSON.parse(golden("cluster.kezek")),
+  cluster: signersOfGolden(),
   "applications/1007/proof": { application: 1007, position: 1, at: 21, time: "2026-11-24T07:00:02+05:00", proof: PROOF + link },
   witnesses,
 });
