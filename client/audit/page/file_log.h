@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* If the page was given a cluster file, a ledger that its commands open ends at the last signed
- * entry. No view or table can therefore show the tail. */
+/* A ledger that the page's commands open ends at the last signed entry, if it has one. No view or
+ * table can therefore show the tail. */
 #ifndef KZ_AUDIT_PAGE_FILE_LOG_H
 #define KZ_AUDIT_PAGE_FILE_LOG_H
 

@@ -13,7 +13,9 @@ import re
 import sys
 
 import audit
+import signing
 from desk_town import CHIEF, CLERK, DAY, HOUR, PAPER, PORTAL, DeskTown
+from ledger_file import encode
 from test_checkpoints import CLUSTER, Ledger, golden, membership, second
 from witness_notes import Tree, Witness
 
@@ -99,6 +101,17 @@ def write_visits(out: pathlib.Path, town: DeskTown) -> None:
         town.time += 41 * DAY
 
 
+def write_unsigned_staff(out: pathlib.Path, town: DeskTown) -> None:
+    """Writes a ledger in which an administrator's unsigned application follows a signed one."""
+    key = signing.Key("P-256")
+    town.import_any([audit.MEMBERSHIP | {"cluster": signing.CLUSTER}, audit.TERRITORY,
+                     {"index": 3, "time": audit.TERRITORY["time"], "type": "actor", "number": 1,
+                      "role": "administrator", "territory": 0, "kindergarten": 0, "key_hash": key.hash},
+                     key.sign_entry(audit.application(4, 4, actor=1)), audit.application(5, 5, actor=1)],
+                    town.place / "unsigned-staff")
+    town.run_audit("pack", "--data", town.place / "unsigned-staff", "--out", out / "unsigned-staff.ledger")
+
+
 def write_files(out: pathlib.Path, town: DeskTown) -> None:
     children = tell_story(town)
     ledger = signable(town)
@@ -120,6 +133,10 @@ def write_files(out: pathlib.Path, town: DeskTown) -> None:
     position = town.expect(0, "proof", "--data", data, "--application", children[5]).out
     tree = Tree(ORIGIN, [golden.record(line) for line in ledger.lines[:signed]], [(witness, town.time // 1000)])
     early = Tree(ORIGIN, tree.records[:children[-1]], tree.cosigners)
+    (out / "rolled-back.ledger").write_bytes(encode(tree.records[:older], note=tree.note().encode()))
+    voters = [{"cluster": CLUSTER, "id": signer.node, "key": signer.key.hex(), "from": 1, "until": 9} for signer in SIGNERS]
+    standbys = [second.Signer(node, bytes([node]) * 32) for node in (4, 5, 6)]
+    with_standbys = json.loads(second.cluster_file(CLUSTER, SIGNERS + standbys)) | {"cluster nodes": voters}
     retired = [(signer, 1000) for signer in SIGNERS]
     successors = [second.Signer(node, bytes([node]) * 32) for node in (4, 5)]
     texts = {
@@ -128,6 +145,7 @@ def write_files(out: pathlib.Path, town: DeskTown) -> None:
         "witnessed.cluster": json.dumps(json.loads(cluster) | {"witnesses": {"origin": ORIGIN, "keys": [witness.key]}}),
         "one-new.cluster": second.cluster_file(CLUSTER, SIGNERS[:2] + successors[:1], retired[2:]),
         "two-new.cluster": second.cluster_file(CLUSTER, SIGNERS[:1] + successors, retired[1:]),
+        "standbys.cluster": json.dumps(with_standbys),
         "town.note": tree.note(),
         "early.note": early.note(),
         "outage.note": Tree(ORIGIN, tree.records, []).note(),
@@ -145,7 +163,7 @@ def write_files(out: pathlib.Path, town: DeskTown) -> None:
 
 if __name__ == "__main__":
     audit.PROGRAM = sys.argv[1]
-    for write in write_files, write_transfer, write_visits:
+    for write in write_files, write_transfer, write_visits, write_unsigned_staff:
         case = DeskTown()
         case.setUp()
         try:

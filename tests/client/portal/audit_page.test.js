@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /* kezek-audit.html as an auditor uses it: opened from a file, with the ledger of tests/client/audit/page_files.py. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,9 +23,8 @@ let directory, children, browser, page;
 
 const bytesOf = (name) => readFileSync(join(directory, name));
 const file = (name, content = bytesOf(name)) => ({ name, mimeType: "application/octet-stream", buffer: Buffer.from(content) });
-/** The page's tables end at the last signed entry, as signed.ledger does. */
-const dataFor = (args) => (args.includes("--cluster-file") ? "town.ledger" : "signed.ledger");
-const native = (...args) => execFileSync(KEZEK_AUDIT, [...args, "--data", dataFor(args)], { cwd: directory, stdio: "pipe" });
+const runProgram = (...args) => spawnSync(KEZEK_AUDIT, args, { cwd: directory, encoding: "utf8" });
+const native = (...args) => execFileSync(KEZEK_AUDIT, [...args, "--data", "town.ledger"], { cwd: directory, stdio: "pipe" });
 const plain = (text) => text.replace(/\s+/g, " ").trim();
 const press = (name) => page.getByRole("button", { name, exact: true }).first().click();
 const choose = (...files) => page.setInputFiles("[type=file]", files.map((one) => (typeof one === "string" ? file(one) : one)));
@@ -401,6 +400,43 @@ describe("the audit page", () => {
       assert.equal(await verify(...files), sky);
       await assertShows("h1", title);
       assert.equal(/former keys/.test(await page.innerText(".band")), sky === "turn");
+    }
+  });
+
+  it("is green exactly if kezek-audit exits with 0 and does not say that a ledger is only consistent", async () => {
+    for (const [sky, code, name, cluster] of [
+      ["good", 0, "town.ledger", "town.cluster"],
+      ["good", 0, "town.ledger", "standbys.cluster"],
+      ["good", 0, "former.proof", "standbys.cluster"],
+      ["turn", 0, "town.ledger"],
+      ["turn", 3, "town.ledger", "two-new.cluster"],
+      ["turn", 3, "former.proof", "one-new.cluster"],
+      ["bad", 7, "unsigned-staff.ledger"],
+      ["bad", 7, "rolled-back.ledger"],
+      ["bad", 7, "rolled-back.ledger", "town.cluster"],
+    ]) {
+      const command = name.endsWith(".proof") ? ["check", name] : ["verify", "--data", name];
+      const keys = cluster ? ["--cluster-file", cluster] : [];
+      const program = runProgram(...command, ...keys, "--lang", "en");
+      await page.goto(ADDRESS);
+      assert.deepEqual([await verify(name, ...keys.slice(1)), program.status], [sky, code], `${name} with ${cluster}`);
+      assert.ok(plain(await page.textContent(".statement")).includes(plain(program.stdout.split("\n")[0])), name);
+    }
+  });
+
+  it("saves tables that end with the last signed entry, also without keys and with former keys", async () => {
+    const { last } = JSON.parse(native("verify", "--cluster-file", "town.cluster", "-o", "json"));
+    for (const keys of [[], ["--cluster-file", "two-new.cluster"]]) {
+      await page.goto(ADDRESS);
+      await verify("town.ledger", ...keys.slice(1));
+      await press(sections.tables);
+      let saved;
+      for (const [i, command] of [["findings", "-o", "csv"], ["table"], ["journal"]].entries()) {
+        const [download] = await Promise.all([page.waitForEvent("download"), page.locator(".way").nth(i).click()]);
+        saved = readFileSync(await download.path(), "utf8");
+        assert.equal(saved, runProgram(...command, "--data", "town.ledger", ...keys, "--lang", "en").stdout);
+      }
+      assert.equal(Number.parseInt(saved.trimEnd().split("\n").at(-1)), last);
     }
   });
 

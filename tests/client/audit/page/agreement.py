@@ -87,7 +87,8 @@ class Comparison(unittest.TestCase):
             code, _ = self.assert_same(["check", "proof", "--cluster-file", "cluster", *language])
         else:
             code = self.compare_ledger(["--data", "ledger", *itertools.chain(*names.items())], language)
-        if not ONLY_IN_A_DIRECTORY.search(str(done.stderr)):
+        # The page has no option that could select an unknown territory or an empty period.
+        if done.returncode != 4 and not ONLY_IN_A_DIRECTORY.search(str(done.stderr)):
             self.assertEqual(code, done.returncode, words)
         self.codes.append(code)
 
@@ -97,7 +98,7 @@ class Comparison(unittest.TestCase):
         self.assertIsNone(review.reason, review.error)
         summary = json.loads(review.out)
         good = "verified" if "cluster" in options else "consistent"
-        self.assertIn(summary.get("level"), [good] if review.code == 0 else ["failed", None])
+        self.assertIn(summary.get("level"), {0: [good], 3: ["unconfirmed"]}.get(review.code, ["failed", None]))
         if "problem" in summary:
             return review.code
         self.assert_same(["statement", *language], ["verify", *options, *language])
@@ -106,25 +107,24 @@ class Comparison(unittest.TestCase):
         for format_ in "csv", "json":
             words = ["findings", "-o", format_, *language]
             _, findings = self.assert_same(words, words + options)
-        if review.code == 0:
+        if review.code in (0, 3):
             for territory in summary["territories"][-2:]:
                 words = ["findings", "-o", "json", "--territory", territory["territory"]]
                 self.assert_same(words, words + options)
             self.assertIn(summary["root"], self.native("root", "--data", "ledger", "--at", summary["last"])[1])
-            for command, option in ("journal", "--to"), ("table", "--at"):
-                words = [command, "--data", "ledger", *language]
-                self.assert_same(words, [*words, option, summary["last"]])
+            for command in "journal", "table":
+                self.assert_same([command, "--data", "ledger", *language])
             if summary["root"] not in self.seen:
                 self.seen.add(summary["root"])
-                self.compare_views(json.loads(findings)["favours"], summary["last"], language)
+                self.compare_views(json.loads(findings)["favours"], language)
         return review.code
 
-    def compare_views(self, favours, last, language):
+    def compare_views(self, favours, language):
         for favour in favours[:2]:
             child = favour["gained"][0]
             for view in ("--by", "day"), ("-o", "json-all"):
                 words = ["explain", child["application"], "--data", "ledger", *view, *language]
-                self.assert_same(words, [*words, "--to", last])
+                self.assert_same(words)
             queue = ["--data", "ledger", "--territory", favour["territory"], "--birth-year", child["birth_year"],
                      "--kind", child["kind"]]
             moments = min(favour["entries"][0]["index"], child["index"]) - 1, child["index"]

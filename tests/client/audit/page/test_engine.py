@@ -85,6 +85,17 @@ class Engine(audit.Case):
             return all[2] === "Ed25519" ? Promise.reject(new Error("unknown")) : original.apply(this, all); }""")
         self.assert_signatures_are_judged_natively()
 
+    def test_a_browser_without_p256_gives_no_verdict(self):
+        self.open()
+        self.replace("SubtleCrypto.prototype.importKey", "() => Promise.reject(new Error('unknown'))")
+        self.assertEqual(self.page.run(*REVIEW).reason, "old_browser")
+
+    def test_an_unknown_territory_has_no_clean_list_of_findings(self):
+        self.open()
+        self.page.run(*REVIEW)
+        outcome = self.page.run("findings", "-o", "json", "--territory", 33)
+        self.assertEqual((outcome.code, outcome.out), (4, ""))
+
     def test_nothing_is_released_if_signatures_cannot_be_verified(self):
         self.open()
         self.replace("SubtleCrypto.prototype.verify", "() => Promise.reject(new Error('broken'))")

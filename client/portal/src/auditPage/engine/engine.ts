@@ -113,7 +113,9 @@ export class Engine {
           onProgress?.(reply.progress);
         } else if (reply.type === "assumed") {
           total += reply.count;
-          verified = verified.then(() => verify(reply.batch)).catch((error) => this.stop(new EngineError("crashed", String(error))));
+          verified = verified
+            .then(() => verify(reply.batch))
+            .catch((error) => this.stop(error instanceof EngineError ? error : new EngineError("crashed", String(error))));
         } else {
           hasEnded = true;
           await verified;
