@@ -16,6 +16,7 @@ kz_acceptance(acceptance_quickstart quickstart)
 kz_acceptance(acceptance_long index release)
 foreach(name
         attendance
+        both_queues
         calendar
         city
         desk
