@@ -214,6 +214,8 @@ class EmptyScopes(Commands):
         for words in (("positions", "--birth-year", 2012), ("positions", "--kind", "correctional"),
                       ("queue", 1, 2012, "ordinary"), ("queue", 1, 2021, "correctional", "-o", "json")):
             self.assert_not_found(*words)
+        self.assertIn("no ordinary queue for the birth year 2012",
+                      self.expect(4, "queue", 1, 2012, "ordinary", "--data", self.genuine).error)
 
     def test_an_application_after_the_period_has_no_history(self) -> None:
         first, last = self.children[0], self.children[5]
