@@ -134,7 +134,8 @@ def write_files(out: pathlib.Path, town: DeskTown) -> None:
     tree = Tree(ORIGIN, [golden.record(line) for line in ledger.lines[:signed]], [(witness, town.time // 1000)])
     early = Tree(ORIGIN, tree.records[:children[-1]], tree.cosigners)
     (out / "rolled-back.ledger").write_bytes(encode(tree.records[:older], note=tree.note().encode()))
-    voters = [{"cluster": CLUSTER, "id": signer.node, "key": signer.key.hex(), "from": 1, "until": 9} for signer in SIGNERS]
+    voters = [{"cluster": CLUSTER, "id": signer.node, "key": signer.key.hex(), "from": 1, "until": 9}
+              for signer in SIGNERS]
     standbys = [second.Signer(node, bytes([node]) * 32) for node in (4, 5, 6)]
     with_standbys = json.loads(second.cluster_file(CLUSTER, SIGNERS + standbys)) | {"cluster nodes": voters}
     retired = [(signer, 1000) for signer in SIGNERS]
