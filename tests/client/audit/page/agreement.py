@@ -10,6 +10,7 @@ print the same bytes and return the same exit code. A new forgery in SCRIPT is t
 import hashlib
 import itertools
 import json
+import os
 import pathlib
 import re
 import runpy
@@ -44,7 +45,11 @@ class Comparison(unittest.TestCase):
                 and done.returncode != 2 and "--help" not in words and "--all-signatures" not in words):
             with tempfile.TemporaryDirectory(prefix="kz-agreement-") as place:
                 self.place = pathlib.Path(place)
-                self.compare(list(map(str, words[1:])), pathlib.Path(options.get("cwd") or ".").resolve(), done)
+                given = list(map(str, words[1:]))
+                configured = (options.get("env") or os.environ).get("KEZEK_CLUSTER_FILE")
+                if configured and "--cluster-file" not in given:
+                    given += ["--cluster-file", str(configured)]
+                self.compare(given, pathlib.Path(options.get("cwd") or ".").resolve(), done)
         return done
 
     def native(self, *words):
