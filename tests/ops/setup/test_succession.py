@@ -5,6 +5,7 @@ import json
 import os
 import random
 import socketserver
+import subprocess
 import sys
 import threading
 import time
@@ -30,7 +31,7 @@ os.environ["PATH"] = f"{os.path.dirname(os.environ['KEZEK'])}:{os.environ['PATH'
 class Town(sandbox.Sandbox):
     def setUp(self):
         super().setUp()
-        nodes = self.enterContext(real.Cluster(1)).start().wait_ready()
+        self.nodes = nodes = self.enterContext(real.Cluster(1)).start().wait_ready()
         recovery, self.first = cluster.Key.generate(), cluster.ensure_key(paths.MACHINE_KEY)
         self.administrator = self.enterContext(cluster.connect(recovery, endpoint=nodes.endpoints))
         for key in (recovery, self.first):
@@ -40,6 +41,20 @@ class Town(sandbox.Sandbox):
 
 
 class ClusterFile(Town):
+    def test_an_audit_with_it_does_not_count_a_standby_as_a_voter(self):
+        self.administrator.grant(self.first.hash, "operator")
+        standby = self.nodes.joiner(2).start().wait_live()
+        with cluster.connect(self.first) as operator:
+            operator.run("member", "add", f"2=127.0.0.1:{standby.peer}", "--client", standby.endpoint)
+            cluster.refresh_cluster_file(self.state)
+            refreshed = paths.CLUSTER_FILE.stat().st_ino
+            cluster.refresh_cluster_file(self.state)
+            self.assertEqual(paths.CLUSTER_FILE.stat().st_ino, refreshed)
+            operator.run("snapshot", "save", str(self.root / "copy"))
+        verdict = subprocess.run(["kezek-audit", "verify", "--data", self.root / "copy", "--cluster-file",
+                                  paths.CLUSTER_FILE], capture_output=True, text=True)
+        self.assertEqual(verdict.returncode, 0, verdict.stdout + verdict.stderr)
+
     def test_it_has_no_history_before_a_restore(self):
         self.assertEqual(set(json.loads(paths.CLUSTER_FILE.read_text())), {"cluster", "nodes"})
 
