@@ -135,7 +135,7 @@ async function checkForkAndRestart(staff, first, linked, witnesses) {
     await expectText(page, restart);
     await openProof(page, linked);
     await expectText(page, SEEN);
-    await expectHeading(page, check.right);
+    await expectHeading(page, check.unconfirmed);
     assert.match(await saveProof(page), /kezek\/witnessed\/kezek\.example\.kz\/restart-/);
   });
   await show(staff, "staff-restart", "/staff/overview", ".witnesses");
