@@ -44,6 +44,29 @@ bool kz_cluster_file_is_address(const char *text, size_t size)
     return port >= 1 && port <= 65535;
 }
 
+struct kz_voter_history kz_cluster_file_voters(const struct kz_trusted_cluster *cluster)
+{
+    struct kz_voter_history history = {.last = KZ_VOTERS_ONLY};
+    for (unsigned i = 0; i < cluster->count; i++) {
+        const struct kz_trusted_node *node = &cluster->nodes[i];
+        if (node->until > 0 || node->is_standby) continue;
+        struct kz_voter_period *period = &history.periods[history.count++];
+        *period = (struct kz_voter_period){
+            .id = node->id, .from = KZ_VOTERS_ONLY, .until = KZ_VOTERS_ONLY};
+        memcpy(period->cluster, cluster->id, KZ_ID_SIZE);
+        memcpy(period->key, node->key, KZ_KEY_SIZE);
+    }
+    return history;
+}
+
+bool kz_cluster_file_has_standby(const struct kz_trusted_cluster *cluster)
+{
+    for (unsigned i = 0; i < cluster->count; i++) {
+        if (cluster->nodes[i].until == 0 && cluster->nodes[i].is_standby) return true;
+    }
+    return false;
+}
+
 uint64_t kz_cluster_file_kept(const struct kz_trusted_cluster *file,
                               const uint8_t cluster[static KZ_ID_SIZE])
 {

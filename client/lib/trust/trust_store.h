@@ -87,6 +87,9 @@ bool kz_trust_store_add(struct kz_trust_store *store, const struct kz_trusted_no
  * Stored keys that are not in the list are retired permanently as of the ledger entry LAST_INDEX.
  * The list must therefore be current, and must not come from a lagging node.
  *
+ * The voter history is marked as outdated exactly if its last voters are not the list's. A file
+ * without a history gets the list's voters once there is a standby.
+ *
  * Changes are written to the cluster file or, if that fails, to `updates_path`. If neither can be
  * written, the next client that starts will try again.
  */

@@ -14,6 +14,8 @@
 #include <stdint.h>
 
 #define KZ_VOTER_PERIODS_MAX 64
+/* A history that ends at this entry covers no checkpoint. It only tells voters from standbys. */
+#define KZ_VOTERS_ONLY 1
 
 /* A node was a voter of a cluster, with one key, for the entries `from` to `until` inclusive. */
 struct kz_voter_period {
@@ -29,7 +31,7 @@ struct kz_voter_history {
     uint64_t last; /* The last entry that the history covers. */
     /* The cluster id at that entry. It is set only by kz_voter_history_take(). */
     uint8_t cluster[KZ_ID_SIZE];
-    /* True if nodes were added to the cluster file after its history was made. */
+    /* True if the voters may have changed since the history ends. */
     bool is_outdated;
     unsigned count;
     struct kz_voter_period periods[KZ_VOTER_PERIODS_MAX];

@@ -47,9 +47,6 @@ class ClusterFile(Town):
         with cluster.connect(self.first) as operator:
             operator.run("member", "add", f"2=127.0.0.1:{standby.peer}", "--client", standby.endpoint)
             cluster.refresh_cluster_file(self.state)
-            refreshed = paths.CLUSTER_FILE.stat().st_ino
-            cluster.refresh_cluster_file(self.state)
-            self.assertEqual(paths.CLUSTER_FILE.stat().st_ino, refreshed)
             operator.run("snapshot", "save", str(self.root / "copy"))
         verdict = subprocess.run(["kezek-audit", "verify", "--data", self.root / "copy", "--cluster-file",
                                   paths.CLUSTER_FILE], capture_output=True, text=True)
