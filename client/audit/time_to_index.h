@@ -14,7 +14,7 @@
  * - If WHEN is a period, such as a day or a minute, the result is the last entry before the period
  *   ends. A warning is printed if the ledger ends before the period begins.
  * - If WHEN is empty, the result is the ledger's last entry.
- * - The result never exceeds kz_audit_shown_end(). A later index is an error, and so is a period
+ * - The result satisfies kz_audit_may_show(). Any other index is an error, and so is a period
  *   before the ledger's start.
  *
  * A period without a UTC offset is local time in TERRITORY, or in the ledger's first territory if

@@ -136,13 +136,18 @@ class Signers(Commands):
             self.assertIn("consistent", said)
             self.assertNotRegex(said, r"\bverified")
 
-    def test_an_export_or_a_hash_with_the_tail_gives_3(self) -> None:
+    def test_an_export_or_a_hash_leaves_out_the_tail_or_gives_3(self) -> None:
         forged = self.write([*self.lines, self.forged_entries()[0] | {"time": self.lines[-1]["time"] + HOUR}])
         for command, option in ("export", "--to"), ("root", "--at"), ("digest", "--at"):
-            outcome = self.expect(3, command, "--data", forged, *self.trusted)
-            self.assertIn(f"pass {self.ends[2]} as", outcome.error)
+            outcome = self.expect(0, command, "--data", forged, *self.trusted)
+            self.assertIn("were left out", outcome.error)
+            self.assertEqual(outcome.out, self.expect(0, command, "--data", self.genuine).out)
+            outcome = self.expect(3, command, "--data", forged, *self.trusted, option, len(self.lines) + 1)
             self.assertEqual(outcome.out, self.expect(0, command, "--data", forged).out)
-            self.expect(0, command, "--data", forged, *self.trusted, option, self.ends[2])
+
+    def test_an_answer_may_end_with_the_checkpoint_that_follows_the_signed_entries(self) -> None:
+        self.assertEqual(self.expect(0, "positions", "--data", self.genuine, "--at", len(self.lines)).out,
+                         self.expect(0, "positions", "--data", self.genuine).out)
 
     def test_an_export_does_not_replace_the_cluster_file(self) -> None:
         for options in self.keys(second.cluster_file(CLUSTER, SIGNERS)):

@@ -229,6 +229,15 @@ test("a sibling keeps the stars of its queue, and does not inherit those of a de
     assert.deepEqual((await dump(page)).match(/stars[.\w]+/g), ["stars.1.2023.ordinary"]);
   }));
 
+test("a sibling in the same queue keeps its own stars", () =>
+  visit(BLANK, makeTown().answers, async (page) => {
+    await store(page, { "kezek.children": [child, other], [STARS]: [3], [`kezek.own_stars.${OTHER}`]: [1] });
+    await page.show("/en/delete");
+    await deleteBy(page, NAME);
+    await page.show(`/en/n/${OTHER}#wishes`);
+    await page.getByText("First choice").waitFor();
+  }));
+
 test("an application without a response shows its code before it is deleted", () =>
   visit(BLANK, makeTown({ applications: refusal(503, "busy") }).answers, async (page) => {
     await store(page, { "kezek.sending.apply.a": { path: "applications", body: { iin: IIN }, key: "a", drawn: CODE } });

@@ -109,12 +109,10 @@ class Mirrors(Town):
         paths.MACHINE_KEY.rename(self.personal)
         self.assertEqual((self.install(), self.can_mirror(self.gateway)), (0, True))
 
-    def test_a_node_on_another_machine_waits_while_it_would_refuse_every_gateway(self) -> None:
+    def test_a_node_whose_only_portals_are_partners_of_single_territories_is_upgraded(self) -> None:
         paths.GATEWAY_CONFIG.unlink()
-        self.confine(cluster.Key.generate(), "portal", 1)
-        self.assertEqual((self.install(), self.can_mirror(self.gateway)), (package_hooks.EXIT_HOLD, False))
-        self.administrator.grant(self.gateway.hash, "auditor")
-        self.assertEqual(self.install(), 0)
+        self.assertEqual((self.install(), self.can_mirror(self.gateway)), (0, False))
+        self.assertIn(mirror_keys.command_for(self.gateway.hash), self.output.getvalue())
 
     def test_after_a_full_stop_the_role_is_granted_once_the_nodes_respond(self) -> None:
         rows = cluster.Cluster.rows_unless_refused

@@ -80,7 +80,7 @@ export async function forget(owner?: Owner): Promise<void> {
     "children",
     ...unansweredApplications().flatMap(({ stored, code, drawn }) => (isOwners(code) || isOwners(drawn) ? [] : stored)),
     ...staying.flatMap(({ seen }) => (seen ? starsName(seen) : [])),
-    ...(staying.length > 0 ? ["languages"] : []),
+    ...(staying.length > 0 ? ["languages", "town", "seen.config"] : []),
   ];
   countDeletion();
   keep("children", staying);

@@ -29,8 +29,9 @@ const queueStarsName = ({ territory, birth_year, kind }: Queue) => `stars.${terr
 /** The stars of a queue belong to this device's first child in it. A later child may be another family's. */
 export function starsName(about: Queue & { application?: number }): string {
   const name = queueStarsName(about);
+  const own = `own_stars.${about.application}`;
   const first = allChildren().find(({ seen }) => !seen || queueStarsName(seen) === name);
-  return about.application && first && first.application !== about.application ? `own_stars.${about.application}` : name;
+  return about.application && (recall(own) || (first && first.application !== about.application)) ? own : name;
 }
 
 /** A list for a transfer has a draft of its own, so that what the family chose in the queue is not offered again. */
