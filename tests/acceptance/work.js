@@ -56,9 +56,7 @@ test("each list names its families, leads to the desk, and survives the loss of 
 });
 
 test("a clerk keeps or withdraws the applications that a partner entered regardless", async () => {
-  const enter = (year) => town.append_unchecked({ type: "application", actor: 2, territory: 1, birth_year: year,
-                                                  kind: "ordinary", category: "general", child: randomBytes(16).toString("hex"),
-                                                  evidence: "00".repeat(16), secret_hash: "00".repeat(32) });
+  const enter = (year) => town.slip_in(1, year);
   const ancient = await enter(2001);
   await town.describe(1, { birth_years: { from: 2021, to: 2023 } });
   const early = await enter(2024);

@@ -50,8 +50,8 @@ int kz_cli_fail_watch_refused(const struct kezek_client *client)
     char key[2 * KZ_HASH_SIZE + 1];
     return kz_cli_fail(EXIT_NOT_ALLOWED,
                        "not_allowed: reading the ledger's entries requires the role operator, "
-                       "auditor or portal for all territories. An administrator can allow it "
-                       "with:\n"
+                       "auditor or portal for all territories, because they show every child. An "
+                       "administrator of all territories can allow it with:\n"
                        "  kezek actor add --role auditor --key-hash %s",
                        kz_hex_write(kezek_client_key_hash(client), KZ_HASH_SIZE, key));
 }

@@ -130,6 +130,13 @@ class Signers(Commands):
             for options in self.keys(second.cluster_file(CLUSTER, signers)):
                 self.expect(code if options else 0, "import", "--from", lines, "--data", next(self.names), *options)
 
+    def test_an_import_fails_for_an_unsigned_entry_of_staff_in_its_tail(self) -> None:
+        forged = self.write([*self.lines, self.forged_entries()[2] | {"time": self.lines[-1]["time"] + HOUR}])
+        lines = self.place / "lines.jsonl"
+        self.expect(0, "export", "--data", forged, "--out", lines)
+        self.assertIn("has not signed it",
+                      self.expect(7, "import", "--from", lines, "--data", next(self.names), *self.trusted).error)
+
     def test_without_keys_nothing_is_called_verified(self) -> None:
         for words in ("verify",), ("verify", "--all-signatures"), ("verify", "-o", "json"), ("findings", "-o", "json"):
             said = self.expect(0, *words, "--data", self.genuine).out

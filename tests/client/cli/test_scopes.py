@@ -118,6 +118,7 @@ class Partners(Scopes):
 
     def test_a_closed_territory_or_year_takes_only_the_applications_of_staff(self):
         self.grant("partner", "portal", 0)
+        self.apply(year=2001, by="partner", code=1)
         years = {"birth_years": {"from": 2022, "to": 2024}}
         for details, year in (({"closed": {"unopened": True}}, 2024), ({"closed": {"merged_into": 2}}, 2024),
                               (years, 2021), (years, 2025), ({"phone": "1"}, 2001)):
@@ -126,7 +127,7 @@ class Partners(Scopes):
             self.assertEqual(json.loads(refusal.stdout)["result"], "wrong_state")
             self.assertIn("takes no new applications", refusal.stdout + refusal.stderr)
             self.apply(year=year)
-            self.apply(year=year, territory=2, by="partner")
+            self.apply(territory=2, by="partner")
         self.describe(years)
         for year in 2022, 2024:
             self.apply(year=year, by="partner")

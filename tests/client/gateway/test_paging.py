@@ -52,8 +52,9 @@ class Paging(TownCase):
         cls.chief = cls.appoint("administrator", 0)
         for number in 3, 4, 5:
             town.write("kindergarten", "set", number, "--territory", 1, "--name", f"№ {number}", "--open", "true")
-        for _ in range(3):  # A territory without details takes every year.
-            self.enter(1, 2001)
+        for _ in range(3):
+            town.slip_in(1, 2001)
+        cls.messenger.start()
         details = town.directory / "details.json"
         for number, (region, district) in enumerate(["Aa", "Aa", "Aa", "Ab", "Ac", "Bd", "Ce"], 1):
             if number > 2:

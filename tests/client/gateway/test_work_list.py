@@ -143,18 +143,16 @@ class Irregular(TownCase):
         def enter(birth_year: int, who: str = "gateway") -> int:
             return self.enter(4, birth_year, who).number
 
-        def slip_in(birth_year: int, actor: int = 2) -> int:
-            return town.append_unchecked({"type": "application", "actor": actor, "territory": 4, "kind": "ordinary",
-                                          "birth_year": birth_year, "category": "general", "evidence": "00" * 16,
-                                          "child": os.urandom(16).hex(), "secret_hash": portal.Code().hash})
+        def slip_in(birth_year: int, actor: int = 2, territory: int = 4) -> int:
+            return town.slip_in(territory, birth_year, actor)
 
         def appoint_partner(role: str) -> None:
             key = town.kezek("key", "show", who="partner").strip()
             town.write("actor", "set", 9, "--role", role, "--territory", 4, "--key-hash", key)
 
         # Neither an application from before a restriction nor one of staff is listed.
-        enter(2020), enter(2001, "chief"), self.enter(2, 2001)
-        ancient = enter(2001)
+        enter(2020), enter(2001, "chief"), slip_in(2001, territory=2)
+        ancient = slip_in(2001)
         describe({"birth_years": {"from": 2021, "to": 2023}})
         enter(2021), enter(2023)
         old, young = slip_in(2020), slip_in(2024)

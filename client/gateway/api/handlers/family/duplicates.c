@@ -24,6 +24,8 @@ struct kz_problem kz_duplicates_check(const struct kz_call *call,
             (is_partner || kz_auth_has_family_code(call->gateway, call->request, number)))
             continue;
         problem.code = "duplicate";
+        problem.detail = "the child has an application in this territory; to join the other queue, "
+                         "send that application's code as Authorization: Receipt CODE";
         if (other.attends != 0) problem.reason = "has_place";
     }
     return problem;
