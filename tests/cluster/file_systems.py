@@ -120,8 +120,7 @@ class NodeOnDisk(unittest.TestCase):
 
         audit = subprocess.run([PROGRAMS / "kezek-audit", "verify", "--data", self.node.directory],
                                capture_output=True, text=True, check=False)
-        self.assertEqual(audit.returncode, 1, audit.stderr)
-        self.assertRegex(audit.stderr, LOCK_FULL)
+        self.assertEqual(audit.returncode, 0, audit.stderr)  # A reader does not write the lock file.
         self.assert_recovers()
 
 

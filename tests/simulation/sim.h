@@ -33,8 +33,8 @@ struct kz_sim_options {
     uint32_t clock_confirm_ms; /* 0: the core's default */
     uint32_t pending_max;      /* 0: the core's default */
     uint32_t refusals;         /* 0: the core's default */
-    uint64_t entries_max;     /* 0: the core's default */
-    uint32_t digest_interval; /* 0: the core's default */
+    uint64_t entries_max;      /* 0: the core's default */
+    uint32_t digest_interval;  /* 0: the core's default */
     size_t queued_max; /* bytes under way to a client; 0: what a watcher may be sent at once */
     bool images;       /* a node that stops saves one */
     uint64_t state_bytes_max[KZ_SIM_NODES_MAX + 1]; /* by id; 0: no bound */

@@ -13,8 +13,6 @@
 
 #define GIVEN_SIZE_MAX 80
 
-#define HELP_WIDTH 80
-
 /* ---- Help ---- */
 
 /* Prints the option NAME, which has no dashes, with its description. */

@@ -130,13 +130,6 @@ class Signers(Commands):
             for options in self.keys(second.cluster_file(CLUSTER, signers)):
                 self.expect(code if options else 0, "import", "--from", lines, "--data", next(self.names), *options)
 
-    def test_an_import_fails_for_an_unsigned_entry_of_staff_in_its_tail(self) -> None:
-        forged = self.write([*self.lines, self.forged_entries()[2] | {"time": self.lines[-1]["time"] + HOUR}])
-        lines = self.place / "lines.jsonl"
-        self.expect(0, "export", "--data", forged, "--out", lines)
-        self.assertIn("has not signed it",
-                      self.expect(7, "import", "--from", lines, "--data", next(self.names), *self.trusted).error)
-
     def test_without_keys_nothing_is_called_verified(self) -> None:
         for words in ("verify",), ("verify", "--all-signatures"), ("verify", "-o", "json"), ("findings", "-o", "json"):
             said = self.expect(0, *words, "--data", self.genuine).out
@@ -173,6 +166,10 @@ class Contradictions(Commands):
         self.lines.append({"time": time, "type": "reclassify", "actor": CLERK, "application": self.children[3],
                            "category": "out_of_turn", "evidence": PAPER})
         reason = f"entry {len(self.lines)} is bad: its actor has not signed it"
+        lines = self.place / "lines.jsonl"
+        self.expect(0, "export", "--data", self.write(self.lines), "--out", lines)  # The entry is in the tail.
+        imported = self.expect(7, "import", "--from", lines, "--data", next(self.names), *self.trusted)
+        self.assertIn(reason, imported.error)
         self.sign()
         for options in (), self.trusted:
             self.assert_fails(self.write(self.lines), reason, *options)

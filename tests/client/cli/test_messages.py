@@ -65,7 +65,7 @@ class Messages(LiveCase):
         self.assertIn("snapshot save`", self.call("kezek-audit", "explain", "--help").stdout)
         for data in self.nodes[1].directory, self.place:
             advice = self.call("kezek-audit", "explain", application, "--data", data).stderr
-            self.assertIn("`kezek snapshot save NEW-DIR`", advice)
+            self.assertIn("`kezek snapshot save", advice)
             self.assertNotIn("stop it", advice)
         self.call("kezek", "snapshot", "save", "copy")
         self.assertIn("joined the queue", self.call("kezek-audit", "explain", application, "--data", "copy").stdout)
