@@ -80,18 +80,18 @@ static struct kz_application_view read_as(uint32_t actor, uint64_t number)
     return child;
 }
 
-static bool may_list(uint32_t actor, uint32_t kindergarten, uint8_t group)
+static bool may_list(uint32_t actor, uint32_t kindergarten, unsigned group)
 {
     struct kz_reader content;
-    const struct kz_query query = {KZ_QUERY_CHILDREN, .kindergarten = kindergarten, .group = group,
-                                   .first = 1, .count = 10};
+    const struct kz_query query = {KZ_QUERY_CHILDREN, .kindergarten = kindergarten,
+                                   .group = (uint8_t)group, .first = 1, .count = 10};
     return may_ask(actor, query, &content);
 }
 
 static void a_head_lists_only_the_children_that_it_has_or_expects(void **state)
 {
     (void)state;
-    for (uint8_t group = KZ_GROUP_ATTENDING; group <= KZ_GROUP_WISHING; group++) {
+    for (unsigned group = KZ_GROUP_ATTENDING; group <= KZ_GROUP_WISHING; group++) {
         assert_int_equal(may_list(HEAD, OWN, group), group != KZ_GROUP_WISHING);
         assert_false(may_list(HEAD, OTHER, group));
         assert_true(may_list(CLERK, OTHER, group));
