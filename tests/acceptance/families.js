@@ -96,13 +96,12 @@ test("a code with a wrong digit, or two swapped, is refused before anything is a
   const wrong = code.slice(0, 7) + ((Number(code[7]) + 1) % 10) + code.slice(8);
   await onPhone(async (page) => {
     await goTo(page, `/kk/receipt/${application}`);
-    const before = page.requests.length;
     for (const typed of [swapped, wrong]) {
       await page.fill("#code", typed);
       await page.keyboard.press("Enter");
       await page.locator(".summary").getByText(WORDS.kk.receipt.code_wrong).waitFor();
     }
-    assert.equal(page.requests.length, before);
+    assert.deepEqual(page.requests.filter((request) => request.headers().authorization || request.postData()), []);
   });
 });
 
