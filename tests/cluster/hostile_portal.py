@@ -162,7 +162,7 @@ class HostilePortal(unittest.TestCase):
         """All of them have the key of our connections, and kezek has it too."""
         self.enterContext(unittest.mock.patch.dict(os.environ, KEZEK_KEY=str(tls.identity())))
         for number, role, territory, by in ((ADMINISTRATOR, "administrator", 0, 0), (HONEST, "portal", 1, ADMINISTRATOR),
-                                            (HOSTILE, "portal", 1, ADMINISTRATOR)):
+                                            (HOSTILE, "portal", 1, ADMINISTRATOR), (99, "auditor", 0, ADMINISTRATOR)):
             run("kezek", "actor", "set", number, "--role", role, "--territory", territory, "--key-hash", tls.key_hash(),
                 "--actor", by, "--endpoints", self.endpoints)
 

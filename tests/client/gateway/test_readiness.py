@@ -52,8 +52,8 @@ def set_role(town, actor, who, role):
                    check=True, capture_output=True)
 
 
-def apply(town, child):
-    body = QUEUE | {"iin": portal.iin(child), "secret_hash": portal.Code().hash}
+def apply(town, child, **fields):
+    body = QUEUE | {"iin": portal.iin(child), "secret_hash": portal.Code().hash} | fields
     return town.post("/api/v1/applications", body)[0]
 
 
@@ -111,7 +111,7 @@ class Outages(Case):
     def test_applications_that_a_ready_leader_turns_away_are_reported(self):
         with portal.Town(INSTANT) as town:
             town.nodes[1].restart("--refusals-per-minute", "1").wait_ready()
-            town.wait_for(lambda: apply(town, 1) == 503)  # A duplicate uses up the quota.
+            town.wait_for(lambda: apply(town, 1, birth_year=2030) == 503)  # The rules' refusal uses up the quota.
             self.expect_unwritable(town, "the last application failed")
             town.set_clock("2026-11-24T11:00:00+05:00")
             self.assertEqual(apply(town, 2), 201)
