@@ -79,6 +79,8 @@ AREAS = {
     "rights": {
         "node/core/clients/authorization.c": "except deny kz_authorization_refused counter_of kz_quota_count "
                                              "kz_quota_wait_ms",
+        "node/core/clients/inflight.c": "kz_inflight_excludes",
+        "node/core/clients/intake.c": "",
         "node/core/clients/proposals.c": "find_denial",
         "node/core/clients/read_access.c": "",
         "node/core/clients/session_handshake.c": "kz_sessions_admit_watch refresh_principal",

@@ -13,13 +13,9 @@ from collections.abc import Iterator
 from unittest import mock
 
 import audit
-from desk_town import CLERK, HOUR, PAPER
-from ledger_file import encode
-from signing import Key
-from test_checkpoints import CLUSTER, golden, second
+from desk_town import HOUR
+from test_checkpoints import CLUSTER, second
 from test_signed_part import SIGNERS, STRANGERS, SignedTown
-from test_witnesses import COURT, ORIGIN, SEEN
-from witness_notes import Tree
 
 Words = tuple[object, ...]
 
@@ -30,7 +26,6 @@ class Commands(SignedTown):
         self.enterContext(mock.patch.dict(os.environ, KEZEK_CLUSTER_FILE="", KEZEK_ENDPOINTS="127.0.0.1:1"))
         self.lines = self.lines[:self.ends[2] + 1]  # The last entry is a checkpoint.
         self.genuine = self.write(self.lines, "genuine")
-        self.records = [golden.record(line) for line in self.lines]
         self.names = (self.place / f"out{number}" for number in itertools.count())
 
     def answers(self) -> list[Words]:
@@ -152,44 +147,6 @@ class Signers(Commands):
     def test_an_export_does_not_replace_the_cluster_file(self) -> None:
         for options in self.keys(second.cluster_file(CLUSTER, SIGNERS)):
             self.expect(2, "export", "--data", self.genuine, "--out", self.trusted[1], *options)
-
-
-class Contradictions(Commands):
-    def note(self, records: list[bytes]) -> bytes:
-        return Tree(ORIGIN, records, [(COURT, SEEN)]).note().encode()
-
-    def test_an_unsigned_privilege_fails_every_answer(self) -> None:
-        key, time = Key("Ed25519"), self.lines[-1]["time"]
-        signed = {"time": time, "type": "actor", "actor": 999, "number": 15, "role": "clerk", "territory": 1,
-                  "kindergarten": 0, "key_hash": key.hash}
-        self.lines.append(key.sign_entry(signed))  # The rules refuse it, but it is the ledger's first signature.
-        self.lines.append({"time": time, "type": "reclassify", "actor": CLERK, "application": self.children[3],
-                           "category": "out_of_turn", "evidence": PAPER})
-        reason = f"entry {len(self.lines)} is bad: its actor has not signed it"
-        lines = self.place / "lines.jsonl"
-        self.expect(0, "export", "--data", self.write(self.lines), "--out", lines)  # The entry is in the tail.
-        imported = self.expect(7, "import", "--from", lines, "--data", next(self.names), *self.trusted)
-        self.assertIn(reason, imported.error)
-        self.sign()
-        for options in (), self.trusted:
-            self.assert_fails(self.write(self.lines), reason, *options)
-
-    def test_a_file_that_contradicts_its_note_fails_with_any_keys(self) -> None:
-        file, given = self.place / "noted.ledger", self.place / "note"
-        given.write_bytes(self.note(self.records[:3]))
-        pinned = self.place / "pinned.kezek"
-        policy = {"origin": ORIGIN, "keys": [COURT.key], "required": 1}
-        pinned.write_text(json.dumps(json.loads(self.trusted[1].read_text()) | {"witnesses": policy}))
-        for records in [*self.records[:4], *self.records[5:]], self.records + self.records[:1]:
-            file.write_bytes(encode(self.records, note=self.note(records)))
-            self.assert_fails(file, "the witnessed note in", *self.trusted)
-            self.assert_fails(file, "the witnessed note in")
-            for options in (), self.trusted, ("--cluster-file", pinned, "--witnessed", given):
-                verdict = json.loads(self.expect(7, "verify", "--data", file, "-o", "json", *options).out)
-                self.assertEqual((verdict["flaw"], verdict["intact_up_to"]), ("contradicts_note", 0))
-                self.assertIn("contradicts the witnesses' note", verdict["text"])
-        file.write_bytes(encode(self.records, note=self.note(self.records)))
-        self.run_each(0, self.answers() + self.verdicts(), file, *self.trusted)
 
 
 class EmptyScopes(Commands):

@@ -41,6 +41,15 @@ static void a_code_opens_only_its_own_application(void **state)
     assert_false(kz_auth_has_family_code(&gateway, &request, child));
 }
 
+static void a_code_counts_where_a_family_or_a_clerk_is_needed(void **state)
+{
+    struct kz_call call = call_of(&for_families, child, "Authorization", "Receipt " CODE);
+    (void)state;
+
+    assert_null(kz_auth_authenticate(&call));
+    assert_true(kz_auth_is_family_or_clerk(&call, HOME));
+}
+
 static void a_code_opens_no_application_that_does_not_exist(void **state)
 {
     const struct kz_call call = call_of(&for_families, child, "Authorization", "Receipt " CODE);
@@ -309,6 +318,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_code_opens_only_its_own_application),
+        TEST(a_code_counts_where_a_family_or_a_clerk_is_needed),
         TEST(a_code_opens_no_application_that_does_not_exist),
         TEST(a_code_is_no_credential_on_a_route_without_an_application),
         TEST(a_replaced_code_opens_nothing_even_for_a_waiting_call),

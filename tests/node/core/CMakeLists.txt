@@ -8,10 +8,11 @@ endforeach()
 foreach(name changes keys members succession)
     kz_test(test_core_${name} test_${name}.c changing.c LINKS kz_test_sim)
 endforeach()
-foreach(name checkpoints clocks commands confinement digests full heads health intake progress reads scheduled_batches
+foreach(name checkpoints clocks commands confinement digests full heads health progress reads scheduled_batches
              stalls strangers transfers)
     kz_test(test_core_${name} test_${name}.c serving.c LINKS kz_test_sim)
 endforeach()
+kz_test(test_core_intake test_intake.c serving.c LINKS kz_test_sim kz_rules_check)
 kz_test(test_core_clock_steps test_clock_steps.c serving.c LINKS kz_test_sim)
 foreach(name retries roles)
     kz_test(test_core_${name} test_${name}.c city.c serving.c LINKS kz_test_sim)

@@ -146,6 +146,21 @@ static void ids_are_there_exactly_while_they_wait(void **state)
         assert_int_equal(has(request), model[request]);
 }
 
+static void only_an_intake_that_is_still_in_flight_excludes(void **state)
+{
+    const struct kz_application_fields child = {.territory = 1, .birth_year = 2021};
+    struct kz_waiter opening = waiter(1, 1), closure = waiter(2, 2);
+    (void)state;
+
+    opening.intake = (struct kz_intake){1, 2020, 2022};
+    closure.intake = (struct kz_intake){1, 1, 0};
+    kz_inflight_add(&inflight, &opening);
+    kz_inflight_add(&inflight, &closure);
+    assert_true(kz_inflight_excludes(&inflight, &child));
+    (void)kz_inflight_pop_back(&inflight);
+    assert_false(kz_inflight_excludes(&inflight, &child));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -155,6 +170,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(deferred_commands_leave_in_the_order_in_which_they_came,
                                         begin, end),
         cmocka_unit_test_setup_teardown(ids_are_there_exactly_while_they_wait, begin, end),
+        cmocka_unit_test_setup_teardown(only_an_intake_that_is_still_in_flight_excludes, begin,
+                                        end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

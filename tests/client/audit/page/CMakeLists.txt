@@ -30,8 +30,8 @@ function(kz_agreement name browser label script)
 endfunction()
 
 set(audit $<TARGET_FILE:kezek-audit>)
-foreach(name audit checkpoints exit_codes findings ledger_file sections signatures signed_part statements
-        verdicts voter_histories witnesses)
+foreach(name audit checkpoints contradictions exit_codes findings ledger_file sections signatures signed_part
+        statements verdicts voter_histories witnesses)
     kz_agreement(${name} chromium release tests/client/audit/test_${name}.py ${audit})
 endforeach()
 set_property(TEST page_agrees_signed_part APPEND PROPERTY ENVIRONMENT KZ_SEEDS=60)
