@@ -57,7 +57,7 @@ class AuditPage(unittest.TestCase):
         browser.read("newspaper.example", ".statement")
         browser.press(say("audit_section.tables"))
         browser.press(say("audit_tables.journal"))
-        expected = subprocess.run([os.environ["KEZEK_AUDIT"], "journal", "--data", "signed.ledger", "--lang", "ru"],
+        expected = subprocess.run([os.environ["KEZEK_AUDIT"], "journal", "--data", "town.ledger", "--lang", "ru"],
                                   cwd=self.directory, capture_output=True, check=True).stdout
         webdriver.cluster.wait_for(lambda: expected in self.read_saved("kezek-journal.csv"), what="the saved table")
 
