@@ -1,17 +1,26 @@
 # SPDX-License-Identifier: Apache-2.0
 # Kezek's two images, which ops/container and compose.yaml build. BASE must be Debian 12 or 13.
 ARG BASE=docker.io/library/debian:13
+ARG MICROMAMBA=docker.io/mambaorg/micromamba:2
+
+FROM ${MICROMAMBA} AS micromamba
 
 # ---- tools: the environment of ops/try and ops/test. It has no sources, because the checkout is mounted. ----
 
 FROM ${BASE} AS compilers
 COPY ops/setup ops/packages.txt ops/debian-release ops/debian-mirror ops/private-apt.sh ops/progress ops/raft-source \
-    /opt/setup/ops/
+    ops/toolchain /opt/setup/ops/
 COPY ops/cmake/KezekRaft.cmake /opt/setup/ops/cmake/
 COPY ops/cmake/libraft /opt/setup/ops/cmake/libraft
 # policy-rc.d keeps packages from starting their servers.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d && \
-    /opt/setup/ops/setup unit && apt-get -qq install --no-install-recommends -y tini >/dev/null && apt-get clean
+    apt-get -qq update && apt-get -qq install --no-install-recommends -y ca-certificates tini >/dev/null
+COPY --from=micromamba /bin/micromamba /usr/local/bin/
+# The secrets are the optional output of ops/network-settings. No layer records them.
+RUN --mount=type=secret,id=settings --mount=type=secret,id=authorities.pem \
+    if [ -f /run/secrets/settings ]; then while read -r line; do export "$line"; done </run/secrets/settings; fi && \
+    /opt/setup/ops/toolchain --install
+RUN /opt/setup/ops/setup unit && apt-get clean
 
 FROM compilers AS tools
 ARG PACKAGES=run
@@ -35,14 +44,13 @@ ENV CMAKE_PREFIX_PATH=/opt/setup/build/libraft
 COPY . /kezek
 WORKDIR /kezek
 ARG KZ_PACKAGE_VERSION=""
-# The secrets are the optional output of ops/network-settings. No layer records them.
 RUN --mount=type=secret,id=settings --mount=type=secret,id=authorities.pem \
     if [ -f /run/secrets/settings ]; then while read -r line; do export "$line"; done </run/secrets/settings; fi && \
     cmake --preset release -DKZ_TESTS=OFF -DKZ_REQUIRE_PORTAL=ON && cmake --build --preset release && \
     DESTDIR=/staging cmake --install build/release --strip >/dev/null
 # kezek-town needs Python, which the image does not have. The packages are those of the libraries that the others link.
 RUN rm /staging/usr/local/bin/kezek-town && \
-    objdump -p /staging/usr/local/*bin/* | sed -n "s|^ *NEEDED *|*/$(gcc -print-multiarch)/|p" | \
+    objdump -p /staging/usr/local/*bin/* | sed -n "s|^ *NEEDED *|*/$(uname -m)-linux-gnu/|p" | \
     xargs dpkg-query --search | cut -d : -f 1 | sort -u >/staging/packages
 
 FROM ${BASE} AS programs

@@ -22,7 +22,6 @@
 #include "log/files/file_watch.h"
 #include "statemachine/record/record.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct kz_ledger_file;

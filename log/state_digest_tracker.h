@@ -27,7 +27,6 @@
 #include "statemachine/image/image.h"
 #include "statemachine/record/record.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The version of the rules in which `checkpoint` entries replace `digest` entries. */

@@ -11,8 +11,6 @@
 #include "log/log.h"
 #include "statemachine/base/arena.h"
 
-#include <stdbool.h>
-
 struct kz_read_ahead;
 
 enum kz_read_ahead_kind {

@@ -4,7 +4,6 @@
 #ifndef KZ_CLI_LINE_INPUT_H
 #define KZ_CLI_LINE_INPUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define INPUT_SIZE (256 * 1024)

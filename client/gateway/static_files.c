@@ -8,7 +8,6 @@
 #include "statemachine/record/enums.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

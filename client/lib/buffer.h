@@ -3,7 +3,6 @@
 #ifndef KZ_LIB_BUFFER_H
 #define KZ_LIB_BUFFER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

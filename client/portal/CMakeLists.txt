@@ -10,7 +10,8 @@ endif()
 # `npm ci` writes this file last, so it marks a complete installation. All build trees share that installation.
 set(installed ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.package-lock.json)
 add_custom_command(OUTPUT ${installed}
-    COMMAND test ${installed} -nt package-lock.json || ${NPM} ci --ignore-scripts --no-audit --no-fund --loglevel=error
+    COMMAND test ${installed} -nt package-lock.json ||
+        ${NPM} ci --engine-strict --ignore-scripts --no-audit --no-fund --loglevel=error
     DEPENDS package-lock.json
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
     COMMENT "Installing the portal's npm dependencies" VERBATIM)

@@ -10,7 +10,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { pathToFileURL } from "node:url";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 
 import esbuild from "esbuild";
@@ -24,7 +24,7 @@ const HEAVIEST = { html: 14 * KIB, css: 8 * KIB, js: 30 * KIB };
 const GZIP = { level: constants.Z_BEST_COMPRESSION, memLevel: 7 }; // Shorter blocks suit code that is mixed with texts.
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: Number(process.env.BROTLI_QUALITY ?? 11) } };
 
-const here = dirname(fileURLToPath(import.meta.url));
+const here = import.meta.dirname;
 const out = resolve(process.argv[2] ?? join(here, "dist"));
 const pages = (await readdir(join(here, "src/pages"), { recursive: true }))
   .filter((name) => name.endsWith(".tsx"))
@@ -53,7 +53,7 @@ async function renderPages(language) {
     ...common,
     platform: "node",
     define: { IS_STAFF_PAGE: "false" },
-    target: "node18",
+    target: "node26",
     plugins: [spoken(language)],
     stdin: {
       contents: `import { h } from "preact";

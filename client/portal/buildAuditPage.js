@@ -8,8 +8,7 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join, resolve } from "node:path";
 
 import esbuild from "esbuild";
 
@@ -18,7 +17,7 @@ import { checkPatterns, OLDEST_BROWSERS } from "./browsers.js";
 /** The Debian packages of which the module contains code. */
 const DEBIAN_PACKAGES = ["libjansson-dev", "libxxhash-dev", "wasi-libc"];
 
-const here = dirname(fileURLToPath(import.meta.url));
+const here = import.meta.dirname;
 /** @type {Set<string>} */
 const npmPackages = new Set();
 

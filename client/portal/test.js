@@ -2,14 +2,13 @@
 /* Runs each *.test.ts in src and in tests/client/portal: node test.js. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 
 import esbuild from "esbuild";
 
 import { spoken } from "./spoken.js";
 
-const here = dirname(fileURLToPath(import.meta.url));
+const here = import.meta.dirname;
 const root = join(here, "../..");
 const tests = ["client/portal/src", "tests/client/portal"]
   .flatMap((top) => readdirSync(join(root, top), { recursive: true }).map((name) => join(top, name)))
@@ -19,8 +18,6 @@ const folder = mkdtempSync(join(here, "dist-test-")); // Here, so that packages 
 try {
   await esbuild.build({
     absWorkingDir: here,
-    // Node 18 has no global crypto yet.
-    banner: { js: 'import { webcrypto } from "node:crypto"; globalThis.crypto ??= webcrypto;' },
     bundle: true,
     entryPoints: tests.map((name) => join(root, name)),
     format: "esm",
@@ -33,7 +30,7 @@ try {
     packages: "external",
     platform: "node",
     plugins: [spoken("kk")],
-    target: "node18",
+    target: "node26",
   });
   const files = tests.map((name) => join(folder, name.replace(/\.ts$/, ".mjs")));
   process.exitCode = spawnSync(process.execPath, ["--test", ...files], { cwd: here, stdio: "inherit" }).status;

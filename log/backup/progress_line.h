@@ -4,7 +4,6 @@
 #ifndef KZ_BACKUP_PROGRESS_LINE_H
 #define KZ_BACKUP_PROGRESS_LINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct kz_progress_line {

@@ -7,8 +7,6 @@
 
 #include "statemachine/base/status.h"
 
-#include <stdbool.h>
-
 #define KZ_STAGING_PATH_SIZE 4096
 
 struct kz_staging {

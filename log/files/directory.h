@@ -7,7 +7,6 @@
 #include "statemachine/base/status.h"
 
 #include <dirent.h>
-#include <stdbool.h>
 
 #define KZ_PATH_SIZE 4096
 

@@ -138,7 +138,7 @@ static void detach(pid_t parent)
     (void)close(file);
 }
 
-static _Noreturn void run(struct kz_image_job *job, pid_t parent)
+[[noreturn]] static void run(struct kz_image_job *job, pid_t parent)
 {
     uint64_t size = 0;
 

@@ -16,7 +16,6 @@
 #include "statemachine/base/status.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

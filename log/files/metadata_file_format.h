@@ -29,7 +29,6 @@
 #include "statemachine/base/status.h"
 #include "statemachine/record/record.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

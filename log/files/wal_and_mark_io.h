@@ -16,7 +16,6 @@
 
 #include "log/files/directory.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

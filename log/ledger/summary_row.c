@@ -13,7 +13,7 @@
 #define CHECKSUM_SIZE 8
 #define ROW_SIZE_MAX  (FIELDS_SIZE + KZ_RESULTS_PER_BLOCK + CHECKSUM_SIZE)
 
-static const uint8_t magic[MAGIC_SIZE] = "KZLEDGER";
+[[gnu::nonstring]] static const uint8_t magic[MAGIC_SIZE] = "KZLEDGER";
 
 /* Returns the number of entries whose results are stored in HEAD rather than in the table
  * `results`. */

@@ -13,7 +13,7 @@
 #include <openssl/sha.h>
 #include <string.h>
 
-_Static_assert(KZ_LEAF_HASH_SIZE == SHA256_DIGEST_LENGTH, "the size of a SHA-256");
+static_assert(KZ_LEAF_HASH_SIZE == SHA256_DIGEST_LENGTH, "the size of a SHA-256");
 
 static void hash_one(uint8_t prefix, const uint8_t *bytes, size_t size, uint8_t *out_hash)
 {

@@ -17,8 +17,6 @@
 #include "log/merkle/hash.h"
 #include "statemachine/base/status.h"
 
-#include <stdbool.h>
-
 #define KZ_PROOF_HASHES_MAX 64
 
 /* The hashes of a proof, from the lowest level up to the root. */

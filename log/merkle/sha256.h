@@ -3,7 +3,6 @@
 #ifndef KZ_MERKLE_SHA256_H
 #define KZ_MERKLE_SHA256_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,8 +7,6 @@
 
 #include "log/merkle/hash.h"
 
-#include <stdbool.h>
-
 /* The largest input, in bytes, that fits into two SHA-256 blocks together with its one-byte prefix
  * and the padding. The ledger record of an `application` entry is within this limit. */
 #define KZ_SHA256_AVX512_SIZE_MAX 118

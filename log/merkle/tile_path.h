@@ -3,7 +3,6 @@
 #ifndef KZ_MERKLE_TILE_PATH_H
 #define KZ_MERKLE_TILE_PATH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

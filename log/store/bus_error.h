@@ -8,7 +8,6 @@
 #define KZ_STORE_BUS_ERROR_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 enum kz_bus_cause {
     KZ_BUS_BEYOND_END,
@@ -28,7 +27,7 @@ struct kz_bus_error {
 void kz_bus_error_examine(const void *address, struct kz_bus_error *out_error);
 
 /* Writes a message about ERROR to standard error, and exits with code 1. */
-__attribute__((noreturn)) void kz_bus_error_exit(const struct kz_bus_error *error);
+[[noreturn]] void kz_bus_error_exit(const struct kz_bus_error *error);
 
 /* Returns true if the file system that holds PATH has almost no free space. One that reports no
  * size is never full. */

@@ -16,7 +16,7 @@
 #define ROW_SIZE_MAX 8192 /* An upper bound on the size of a row in any table, in bytes. */
 
 /* The jump target of this thread's current guarded read, or NULL outside such a read. */
-static _Thread_local sigjmp_buf *current_guard;
+static thread_local sigjmp_buf *current_guard;
 
 enum jump { JUMP_NONE, JUMP_CORRUPT, JUMP_UNREADABLE };
 

@@ -4,7 +4,7 @@
 
 #include "log/store/lmdb_errors.h"
 
-static _Thread_local char this_thread; /* Its address identifies the thread. */
+static thread_local char this_thread; /* Its address identifies the thread. */
 
 struct MDB_txn *kz_pinned_read_begin(struct kz_store *store)
 {

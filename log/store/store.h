@@ -10,7 +10,6 @@
 
 #include "statemachine/base/status.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

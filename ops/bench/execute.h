@@ -6,7 +6,6 @@
 
 #include "statemachine/rules/machine.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define EXECUTE_MAX 16

@@ -17,7 +17,6 @@
 
 #include <jansson.h>
 #include <kezek/kezek_client.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LOAD_GAPS_MAX 64

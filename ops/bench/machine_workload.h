@@ -16,7 +16,6 @@
 
 #include "statemachine/rules/machine.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CHUNK_ENTRIES_MAX    1024

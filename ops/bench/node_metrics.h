@@ -5,7 +5,6 @@
 #define KZ_BENCH_NODE_METRICS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define METRICS_NODES_MAX 16

@@ -3,7 +3,6 @@
 #ifndef KZ_BENCH_OPTIONS_H
 #define KZ_BENCH_OPTIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

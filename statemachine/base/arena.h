@@ -21,7 +21,6 @@
 #include "statemachine/base/allocator.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

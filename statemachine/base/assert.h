@@ -11,6 +11,6 @@
     } while (0)
 
 /* Writes "FILE:LINE: MESSAGE" to standard error and aborts the process. */
-__attribute__((noreturn)) void kz_panic(const char *file, int line, const char *message);
+[[noreturn]] void kz_panic(const char *file, int line, const char *message);
 
 #endif

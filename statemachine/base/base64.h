@@ -3,7 +3,6 @@
 #ifndef KZ_BASE_BASE64_H
 #define KZ_BASE_BASE64_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

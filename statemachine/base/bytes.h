@@ -9,7 +9,6 @@
 #ifndef KZ_BASE_BYTES_H
 #define KZ_BASE_BYTES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

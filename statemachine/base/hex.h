@@ -3,7 +3,6 @@
 #ifndef KZ_BASE_HEX_H
 #define KZ_BASE_HEX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

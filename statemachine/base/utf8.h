@@ -4,7 +4,6 @@
 #ifndef KZ_BASE_UTF8_H
 #define KZ_BASE_UTF8_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Returns true if the SIZE bytes at TEXT are valid UTF-8 and contain no NUL. */

@@ -23,7 +23,6 @@
 #include "statemachine/containers/ranked_set.h"
 #include "statemachine/containers/record_table.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KZ_BTREE_NODE_MAX 64

@@ -17,8 +17,6 @@
 
 #include "statemachine/base/assert.h"
 
-#include <stdbool.h>
-
 #define PAGES_SEGMENT_SHIFT 6
 #define PAGE_LOAD_MAX       3072 /* Keeps pages at 28 to 84 KiB, so copying one is fast. */
 #define LINE                8    /* The number of cells in one cache line. */

@@ -20,7 +20,6 @@
 #include "statemachine/base/allocator.h"
 #include "statemachine/image/image.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct kz_rank_key {

@@ -8,7 +8,6 @@
 #ifndef KZ_RECORD_DATE_H
 #define KZ_RECORD_DATE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

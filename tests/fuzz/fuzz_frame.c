@@ -4,7 +4,6 @@
 #include "client/common/protocol/frame.h"
 #include "statemachine/base/assert.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

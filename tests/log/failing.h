@@ -3,8 +3,6 @@
 #ifndef KZ_TEST_LOG_FAILING_H
 #define KZ_TEST_LOG_FAILING_H
 
-#include <stdbool.h>
-
 /* With CALLS_LEFT at 0 the next call fails with CALL_ERRNO; negative: none does. fdatasync() is
  * among them; a test adds those that it needs. */
 extern int calls_left;

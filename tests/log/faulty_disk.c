@@ -369,8 +369,8 @@ static int model_sync_all(int descriptor)
 }
 
 /* Defines the C library's SYMBOL as another name of FUNCTION. */
-#define REPLACE(symbol, function)                                  \
-    extern __typeof__(function) replaced_##symbol __asm__(#symbol) \
+#define REPLACE(symbol, function)                              \
+    extern typeof(function) replaced_##symbol __asm__(#symbol) \
         __attribute__((alias(#function), visibility("default")))
 
 REPLACE(pwrite, model_write);

@@ -9,7 +9,6 @@
 #ifndef KZ_TESTS_FAULTY_DISK_H
 #define KZ_TESTS_FAULTY_DISK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -44,8 +44,8 @@ static const struct {
 static char data[PATH_SIZE + 2];
 static bool fails_to_read;
 
-__typeof__(kz_transaction_begin_read) real_begin_read __asm__("__real_kz_transaction_begin_read");
-__typeof__(kz_transaction_begin_read) fake_begin_read __asm__("__wrap_kz_transaction_begin_read");
+typeof(kz_transaction_begin_read) real_begin_read __asm__("__real_kz_transaction_begin_read");
+typeof(kz_transaction_begin_read) fake_begin_read __asm__("__wrap_kz_transaction_begin_read");
 
 enum kz_status fake_begin_read(struct kz_store *store, struct kz_error *error,
                                struct kz_transaction *out_transaction)

@@ -20,9 +20,9 @@ static struct kz_error error;
 static int reads_left = -1; /* The read transaction that finds this at 0 cannot begin. */
 static unsigned wal_sync_count;
 
-__typeof__(kz_wal_file_sync) fake_sync __asm__("__wrap_kz_wal_file_sync");
-__typeof__(kz_transaction_begin_read) real_begin_read __asm__("__real_kz_transaction_begin_read");
-__typeof__(kz_transaction_begin_read) fake_begin_read __asm__("__wrap_kz_transaction_begin_read");
+typeof(kz_wal_file_sync) fake_sync __asm__("__wrap_kz_wal_file_sync");
+typeof(kz_transaction_begin_read) real_begin_read __asm__("__real_kz_transaction_begin_read");
+typeof(kz_transaction_begin_read) fake_begin_read __asm__("__wrap_kz_transaction_begin_read");
 
 enum kz_status fake_begin_read(struct kz_store *store, struct kz_error *reason,
                                struct kz_transaction *out_transaction)

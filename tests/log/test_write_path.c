@@ -38,10 +38,10 @@ static void fail_calls(enum disk_call call, unsigned count, int code)
     fault.code = code;
 }
 
-__typeof__(kz_entries_append) real_append __asm__("__real_kz_entries_append");
-__typeof__(kz_entries_append) fake_append __asm__("__wrap_kz_entries_append");
-__typeof__(kz_summary_row_write) real_write __asm__("__real_kz_summary_row_write");
-__typeof__(kz_summary_row_write) fake_write __asm__("__wrap_kz_summary_row_write");
+typeof(kz_entries_append) real_append __asm__("__real_kz_entries_append");
+typeof(kz_entries_append) fake_append __asm__("__wrap_kz_entries_append");
+typeof(kz_summary_row_write) real_write __asm__("__real_kz_summary_row_write");
+typeof(kz_summary_row_write) fake_write __asm__("__wrap_kz_summary_row_write");
 
 static bool step_fails(void)
 {

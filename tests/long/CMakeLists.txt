@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The stages of `ops/test long`, as the tests of a separate project. The script `stage` has their commands.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(kezek_long_suite LANGUAGES NONE)
 enable_testing()
 

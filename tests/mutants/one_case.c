@@ -16,7 +16,7 @@ int _cmocka_run_group_tests(const char *group, const struct CMUnitTest *const te
                             const size_t count, CMFixtureFunction set_up,
                             CMFixtureFunction tear_down)
 {
-    __typeof__(_cmocka_run_group_tests) *run;
+    typeof(_cmocka_run_group_tests) *run;
     *(void **)&run = dlsym(RTLD_NEXT, "_cmocka_run_group_tests");
     const char *name = getenv("KZ_CASE");
     int failures = 0;

@@ -80,7 +80,7 @@ class Source:
         logical = [other for other in range(at, end) if self.words[other] in ("&&", "||")]
         while (at := at + 1) < end:
             word = self.words[at]
-            if word in ("KZ_ASSERT", "_Static_assert", "static_assert"):
+            if word in ("KZ_ASSERT", "static_assert"):
                 at = self.partner[at + 1]
             elif word == "if" and not any(at < other < self.partner[at + 1] for other in logical):
                 yield "skip", at + 2, self.partner[at + 1] - 1, at

@@ -8,7 +8,6 @@
 #define KZ_TESTS_MUTANTS_SWITCH_H
 
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>

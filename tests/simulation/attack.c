@@ -98,7 +98,7 @@ static void judge_out(const struct attack *attack)
     }
 }
 
-static _Noreturn void do_not_converge(const struct attack *attack)
+[[noreturn]] static void do_not_converge(const struct attack *attack)
 {
     for (unsigned id = 1; id <= attack->sim.options.nodes; id++) {
         const struct kz_sim_node *node = &attack->sim.nodes[id];

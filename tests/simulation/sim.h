@@ -12,7 +12,6 @@
 #include "log/merkle/tree.h"
 #include "node/core/core.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -9,7 +9,7 @@
 
 struct kz_verdict *kz_verdict;
 
-_Noreturn void kz_broken(const char *format, ...)
+[[noreturn]] void kz_broken(const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);

@@ -6,7 +6,6 @@
 
 #include "tests/simulation/reach.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct kz_verdict {
@@ -24,6 +23,6 @@ struct kz_verdict {
 extern struct kz_verdict *kz_verdict;
 
 /* Ends the run: what it says has to hold does not. */
-_Noreturn void kz_broken(const char *format, ...) __attribute__((format(printf, 1, 2)));
+[[noreturn]] void kz_broken(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

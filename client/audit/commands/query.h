@@ -4,7 +4,6 @@
 #ifndef KZ_COMMANDS_QUERY_H
 #define KZ_COMMANDS_QUERY_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Returns true if the COUNT ARGUMENTS begin with the name of a supported query. */

@@ -1,14 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 # Builds kezek-audit.html. Its WebAssembly module takes no compiler or option from the preset, and contains no
 # absolute path, so that every build of a commit with the same toolchain gives the same bytes.
-find_program(KZ_WASM_CLANG clang)
-find_program(KZ_WASM_LINKER wasm-ld)
+find_program(KZ_WASM_CLANG clang-22)
+find_program(KZ_WASM_LINKER wasm-ld-22)
 find_program(NODE node)
 find_file(KZ_WASI_LIBC libc.a PATHS /usr/lib/wasm32-wasi NO_DEFAULT_PATH)
-set(clang ${KZ_WASM_CLANG} --target=wasm32-wasi)
+# Debian's libraries have the former name of the target wasm32-wasip1.
+set(target --target=wasm32-wasi -Wno-deprecated)
+set(clang ${KZ_WASM_CLANG} ${target})
 execute_process(COMMAND ${clang} -print-libgcc-file-name OUTPUT_VARIABLE runtime OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 if(NOT (TARGET kz_npm_packages AND NODE AND KZ_WASM_LINKER AND KZ_WASI_LIBC AND EXISTS "${runtime}"))
-    set(advice "Install its toolchain: apt install clang lld wasi-libc libclang-rt-dev-wasm32 npm")
+    set(advice "Install Node.js 26, and: apt install clang-22 lld-22 wasi-libc libclang-rt-22-dev-wasm32")
     if(KZ_REQUIRE_PORTAL)
         message(FATAL_ERROR "This build must include the audit page. ${advice}")
     endif()
@@ -27,16 +29,17 @@ endforeach()
 get_target_property(warnings kz_options INTERFACE_COMPILE_OPTIONS)
 list(FILTER warnings INCLUDE REGEX "^-W")
 set(platform ${CMAKE_CURRENT_SOURCE_DIR}/platform)
-set(optimization -O2 -flto -msimd128 -msign-ext -mnontrapping-fptoint)
-set(options -std=c17 -fno-strict-aliasing ${optimization} ${warnings} -Wno-gnu-statement-expression
+# Only the named extensions are used, because the default ones would need newer browsers.
+set(optimization -O2 -flto -mcpu=mvp -msimd128 -msign-ext -mnontrapping-fptoint)
+set(options -std=c23 -fno-strict-aliasing ${optimization} ${warnings} -Wno-gnu-statement-expression
     -DNDEBUG -D_GNU_SOURCE -D_WASI_EMULATED_MMAN -D_WASI_EMULATED_GETPID -include ${platform}/linux_calls.h
     -ffile-prefix-map=${PROJECT_SOURCE_DIR}/= -I${PROJECT_SOURCE_DIR} -I${PROJECT_SOURCE_DIR}/client/include
-    -I${platform}/include -I${PROJECT_BINARY_DIR}/client/common/i18n/include
+    -I${platform}/include
     -nostdlibinc -isystem ${CMAKE_CURRENT_BINARY_DIR}/include -idirafter /usr/include/wasm32-wasi)
 # With this macro, the xxHash of Debian 13 expects Emscripten's emulation of ARM's vector instructions.
 list(APPEND options -U__wasm_simd128__)
 # ops/lint reads this file.
-string(JOIN "\n" lines --target=wasm32-wasi ${options})
+string(JOIN "\n" lines ${options} ${target})
 file(CONFIGURE OUTPUT options.txt CONTENT "${lines}\n")
 
 include(sources.cmake)
@@ -45,7 +48,7 @@ foreach(source ${sources})
     string(REPLACE / - name ${source}.obj)
     set(object ${CMAKE_CURRENT_BINARY_DIR}/${name})
     add_custom_command(OUTPUT ${object}
-        COMMAND ${clang} ${options} -MD -MF ${object}.d -c ${PROJECT_SOURCE_DIR}/${source} -o ${object}
+        COMMAND ${KZ_WASM_CLANG} ${options} ${target} -MD -MF ${object}.d -c ${PROJECT_SOURCE_DIR}/${source} -o ${object}
         DEPENDS ${PROJECT_SOURCE_DIR}/${source} ${KZ_WASM_CLANG}
         DEPFILE ${object}.d
         COMMENT "Compiling ${source} to WebAssembly" VERBATIM)

@@ -10,7 +10,6 @@
 #include "client/common/i18n/catalogue.h"
 #include "statemachine/base/status.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct kz_statement_style {

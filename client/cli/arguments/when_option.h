@@ -6,7 +6,6 @@
 #ifndef KZ_ARGUMENTS_WHEN_OPTION_H
 #define KZ_ARGUMENTS_WHEN_OPTION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KZ_WHEN_FORMS "an index, a date or a time (2024-05-14, 14.05.2024, 2024-05-14T07:00)"

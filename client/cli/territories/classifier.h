@@ -10,7 +10,6 @@
 #define KZ_CLI_TERRITORIES_CLASSIFIER_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KZ_KATO_REGION_UNIT        10000000

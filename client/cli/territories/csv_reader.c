@@ -2,7 +2,6 @@
 /* The CSV reader. A quotation mark is special only at the start of a cell. */
 #include "client/cli/territories/csv_reader.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 static const char *read_cell(struct kz_csv_reader *csv, char out[static KZ_CSV_CELL_SIZE])

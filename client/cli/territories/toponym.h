@@ -4,8 +4,6 @@
 #ifndef KZ_CLI_TERRITORIES_TOPONYM_H
 #define KZ_CLI_TERRITORIES_TOPONYM_H
 
-#include <stdbool.h>
-
 /* Longer names are cut. They are still too long for the ledger, so they are never written. */
 #define KZ_TOPONYM_SIZE 512
 

@@ -6,8 +6,6 @@
 
 #include "client/common/crypto/self_test.h"
 
-#include <stdbool.h>
-
 /* Runs the self-test for USE. If it fails, prints the reason after PROGRAM's name and returns
  * false, and the program must exit with 1. This must be the process's first use of OpenSSL.
  *

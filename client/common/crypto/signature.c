@@ -87,7 +87,7 @@ static size_t to_der(const uint8_t *signature, uint8_t out_der[static 80])
 
 /* The last P-256 key of a thread. An import has one key for all its entries, and preparing it takes
  * a third of a verification's time. */
-static _Thread_local uint8_t last_spki[P256_SPKI_SIZE];
+static thread_local uint8_t last_spki[P256_SPKI_SIZE];
 static pthread_key_t last_context;
 
 static void free_context(void *context)

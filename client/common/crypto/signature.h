@@ -3,7 +3,6 @@
 #ifndef KZ_CRYPTO_SIGNATURE_H
 #define KZ_CRYPTO_SIGNATURE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 
 #include "statemachine/base/utf8.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 static bool begins(const char *text, size_t size, const char *with, size_t with_size)

@@ -9,6 +9,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -24,10 +25,10 @@ static bool parse_number(const char *text, size_t size, int64_t min, int64_t max
     if (size == negative) return false;
     for (size_t i = negative; i < size; i++) {
         if (text[i] < '0' || text[i] > '9') return false;
-        if (__builtin_mul_overflow(value, 10, &value)) return false;
-        if (__builtin_sub_overflow(value, text[i] - '0', &value)) return false;
+        if (ckd_mul(&value, value, 10)) return false;
+        if (ckd_sub(&value, value, text[i] - '0')) return false;
     }
-    if (!negative && __builtin_sub_overflow(0, value, &value)) return false;
+    if (!negative && ckd_sub(&value, 0, value)) return false;
     if (value < min || value > max) return false;
     *out = value;
     return true;

@@ -8,7 +8,6 @@
 #include "statemachine/base/status.h"
 #include "statemachine/record/record.h"
 
-#include <stdbool.h>
 #include <sys/socket.h>
 
 #define KZ_NODE_ID_MAX 1000000

@@ -4,7 +4,6 @@
 #ifndef KZ_PROCESS_INI_LINES_H
 #define KZ_PROCESS_INI_LINES_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 struct kz_ini_lines {

@@ -16,7 +16,7 @@
 #define LINE_SIZE 1024 /* Less than PIPE_BUF, so that a write to a pipe is atomic. */
 
 /* The lines that this thread has written and dropped in the current second. */
-static _Thread_local struct budget {
+static thread_local struct budget {
     time_t second;
     unsigned written;
     unsigned long omitted;

@@ -10,7 +10,6 @@
 
 #include "client/common/process/config_file.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

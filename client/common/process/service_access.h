@@ -14,7 +14,6 @@
 
 #include "statemachine/base/status.h"
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct kz_service_access {

@@ -9,7 +9,6 @@
 #define KZ_RESOLVER_RESOLVER_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* How long a lookup may run before a remembered address is used. */

@@ -4,7 +4,6 @@
 #ifndef KZ_API_RATE_LIMIT_H
 #define KZ_API_RATE_LIMIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

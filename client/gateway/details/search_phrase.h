@@ -6,7 +6,6 @@
 
 #include "client/gateway/details/search_text.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KZ_TERRITORY_TEXT_SIZE 256 /* The capacity for the text of a search. */

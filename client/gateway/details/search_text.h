@@ -4,7 +4,6 @@
 #ifndef KZ_DETAILS_SEARCH_TEXT_H
 #define KZ_DETAILS_SEARCH_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The size of each folded letter. A digit has one byte. */

@@ -5,7 +5,6 @@
 #define KZ_HTTP_CURL_TRANSFERS_H
 
 #include <curl/curl.h>
-#include <stdbool.h>
 #include <uv.h>
 
 struct kz_transfers;

@@ -6,7 +6,6 @@
 #define KZ_HTTP_IP_ADDRESS_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #define KZ_IP_NETWORKS_MAX 64

@@ -15,7 +15,6 @@
 #include "client/gateway/http/limits.h"
 
 #include <llhttp.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 enum kz_http_method { KZ_HTTP_GET, KZ_HTTP_HEAD, KZ_HTTP_POST, KZ_HTTP_OPTIONS, KZ_HTTP_OTHER };

@@ -3,7 +3,6 @@
 #ifndef KZ_HTTP_RESPONSE_H
 #define KZ_HTTP_RESPONSE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct kz_http_response {

@@ -7,7 +7,6 @@
 #include "client/gateway/ipc/server.h"
 #include "statemachine/base/allocator.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,6 @@
 #ifndef KZ_IPC_LINE_OUTPUT_H
 #define KZ_IPC_LINE_OUTPUT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 

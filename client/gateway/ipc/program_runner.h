@@ -13,7 +13,6 @@
 #define KZ_IPC_PROGRAM_RUNNER_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <uv.h>
 
 /* The end of one run. */

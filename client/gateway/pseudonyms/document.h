@@ -6,8 +6,6 @@
 #ifndef KZ_PSEUDONYMS_DOCUMENT_H
 #define KZ_PSEUDONYMS_DOCUMENT_H
 
-#include <stdbool.h>
-
 #define KZ_DOCUMENT_PREFIX         "document:"
 #define KZ_DOCUMENT_CHARACTERS_MAX 60
 /* The buffer size for a canonical form, including the NUL. */

@@ -4,8 +4,6 @@
 #ifndef KZ_PSEUDONYMS_IIN_H
 #define KZ_PSEUDONYMS_IIN_H
 
-#include <stdbool.h>
-
 #define KZ_IIN_DIGITS 12
 
 /* Returns true if TEXT has 12 digits and a correct check digit. The check detects most single-digit

@@ -5,7 +5,6 @@
 #ifndef KZ_WHATIF_LAUNCHER_H
 #define KZ_WHATIF_LAUNCHER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <uv.h>
 

@@ -4,7 +4,6 @@
 
 #include "statemachine/base/infallible_allocation.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 
 void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t real, uint64_t simulated)

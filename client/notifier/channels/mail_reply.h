@@ -5,7 +5,6 @@
 
 #include "client/notifier/channels/sender.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define KZ_MAIL_REPLY_SIZE 1024

@@ -6,7 +6,6 @@
 
 #include "statemachine/base/status.h"
 
-#include <stdbool.h>
 #include <sys/socket.h>
 
 #define KZ_PUSH_SERVICES_MAX 20

@@ -5,8 +5,6 @@
 
 #include "client/notifier/store/decisions.h"
 
-#include <stdbool.h>
-
 /* The size of a buffer for a telephone number: a plus, at most 15 digits (E.164), and a NUL. */
 #define KZ_PHONE_SIZE          17
 #define KZ_NAME_CHARACTERS_MAX 100

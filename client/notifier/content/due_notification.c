@@ -22,7 +22,7 @@
 #define CLOSED_PLACE  0x20U /* The kindergarten of the referral is closed. */
 #define NO_LIST       0x40U /* Places go by wishes, and the family has none. */
 #define PASSED_OVER   0x80U /* The family was passed over with its present list. */
-_Static_assert(KZ_WISHES_MAX == 5, "CLOSED_WISHES has one bit for each wish");
+static_assert(KZ_WISHES_MAX == 5, "CLOSED_WISHES has one bit for each wish");
 
 #define BIT KZ_NOTIFICATION_BIT
 

@@ -4,7 +4,7 @@
 
 #include "statemachine/base/assert.h"
 
-_Static_assert(KZ_NOTIFICATION_END < 64, "each kind is a bit of kz_notified_state.pending");
+static_assert(KZ_NOTIFICATION_END < 64, "each kind is a bit of kz_notified_state.pending");
 
 const char *kz_notification_name(enum kz_notification notification)
 {

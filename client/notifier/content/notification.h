@@ -3,7 +3,6 @@
 #ifndef KZ_NOTIFIER_CONTENT_NOTIFICATION_H
 #define KZ_NOTIFIER_CONTENT_NOTIFICATION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The numbers are stored, so new kinds are added at the end. docs/reference/notifications.md says

@@ -20,7 +20,7 @@
 #define OUTLOOK   0
 
 #define AFTER(event) (1U << KZ_STATE_AFTER(KZ_##event))
-_Static_assert(KZ_STATE_AFTER(KZ_ATTENDANCE_EVENT_END) <= 32, "a set of states has 32 bits");
+static_assert(KZ_STATE_AFTER(KZ_ATTENDANCE_EVENT_END) <= 32, "a set of states has 32 bits");
 
 const struct kz_transition_row kz_transitions[] = {
     /* The clock (R22 to R25c, R55). */

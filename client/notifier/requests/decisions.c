@@ -10,8 +10,8 @@
 #include "statemachine/record/date.h"
 
 #define ROW_SIZE_MAX (KZ_REASON_SIZE + 160)
-_Static_assert(ROW_SIZE_MAX < (KZ_IPC_RESPONSE_SIZE - 100) / KZ_DECISIONS_MAX,
-               "all decisions about an application must fit a response");
+static_assert(ROW_SIZE_MAX < (KZ_IPC_RESPONSE_SIZE - 100) / KZ_DECISIONS_MAX,
+              "all decisions about an application must fit a response");
 
 static json_t *describe(const struct kz_local *local, const struct kz_decision *decision)
 {

@@ -24,7 +24,6 @@
 
 #include "statemachine/base/status.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -9,8 +9,6 @@
 
 #include "statemachine/base/status.h"
 
-#include <stdbool.h>
-
 struct kz_store_probe;
 
 /* DIRECTORY must outlive the probe. SOCKET_PATH is the notifier's main socket.

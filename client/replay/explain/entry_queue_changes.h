@@ -22,8 +22,6 @@
 #include "client/replay/explain/operation.h"
 #include "statemachine/rules/machine.h"
 
-#include <stdbool.h>
-
 /* The value of a step's `set_before` or `set_after` (the group in which an application waits) for
  * an application that is not waiting at all. */
 #define KZ_NOT_WAITING KZ_WAITING_SETS
@@ -93,8 +91,8 @@ struct kz_step {
     uint32_t detail;
 };
 
-_Static_assert(KZ_AUTHOR_END <= 8 && KZ_CATEGORY_END <= 8, "a step has three bits for each");
-_Static_assert(sizeof(struct kz_step) == 48, "steps are stored in a file and must have no padding");
+static_assert(KZ_AUTHOR_END <= 8 && KZ_CATEGORY_END <= 8, "a step has three bits for each");
+static_assert(sizeof(struct kz_step) == 48, "steps are stored in a file and must have no padding");
 
 /* Returns true if STEP changes neither the state of its application nor any position. */
 bool kz_step_is_note(const struct kz_step *step);

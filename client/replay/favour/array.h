@@ -5,14 +5,14 @@
 
 #include "statemachine/base/infallible_allocation.h"
 
-#define KZ_ARRAY(type)           \
-    struct {                     \
-        __typeof__(type) *items; \
-        uint32_t count;          \
-        uint32_t capacity;       \
+#define KZ_ARRAY(type)       \
+    struct {                 \
+        typeof(type) *items; \
+        uint32_t count;      \
+        uint32_t capacity;   \
     }
 
-#define KZ_ARRAY_ITEM_SIZE(array) sizeof(__typeof__(*(array).items))
+#define KZ_ARRAY_ITEM_SIZE(array) sizeof(typeof(*(array).items))
 
 #define KZ_ARRAY_PUSH(array, item)                                                     \
     ((array).items = kz_alloc_reserve((array).items, (array).count, &(array).capacity, \

@@ -22,7 +22,7 @@ struct actor_row {
     uint32_t kindergarten; /* 0 unless the entry makes the actor a head. */
 };
 
-_Static_assert(KZ_ROW_IS_LIKE_STEP(struct actor_row), "the index reads an actor row as a step");
+static_assert(KZ_ROW_IS_LIKE_STEP(struct actor_row), "the index reads an actor row as a step");
 
 /* ---- Rows ---- */
 

@@ -21,8 +21,8 @@ struct attendance_row {
     uint8_t zero[16];
 };
 
-_Static_assert(KZ_ROW_IS_LIKE_STEP(struct attendance_row),
-               "the index reads an attendance row as a step");
+static_assert(KZ_ROW_IS_LIKE_STEP(struct attendance_row),
+              "the index reads an attendance row as a step");
 
 bool kz_reassignments_add_row(struct kz_steps *rows, const struct kz_machine *machine,
                               const struct kz_entry *entry)

@@ -23,7 +23,7 @@ struct section_row {
     uint8_t zero_2[17];
 };
 
-_Static_assert(KZ_ROW_IS_LIKE_STEP(struct section_row), "the index reads a section row as a step");
+static_assert(KZ_ROW_IS_LIKE_STEP(struct section_row), "the index reads a section row as a step");
 
 bool kz_sections_add_rows(struct kz_steps *rows, const struct kz_machine *machine,
                           const struct kz_entry *entry)

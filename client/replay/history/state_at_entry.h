@@ -9,8 +9,6 @@
 #include "statemachine/base/arena.h"
 #include "statemachine/rules/machine.h"
 
-#include <stdbool.h>
-
 struct kz_history_state {
     struct kz_arena *arena; /* The memory of the state machine. */
     struct kz_machine *machine;

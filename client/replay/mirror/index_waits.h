@@ -3,7 +3,6 @@
 #ifndef KZ_MIRROR_INDEX_WAITS_H
 #define KZ_MIRROR_INDEX_WAITS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct kz_index_wait {

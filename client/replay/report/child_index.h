@@ -7,8 +7,6 @@
 #include "client/replay/report/count_map.h"
 #include "statemachine/rules/machine.h"
 
-#include <stdbool.h>
-
 /* An element of the list of applications whose pseudonyms have, or once had, the same hash. */
 struct kz_child_link {
     uint32_t application;

@@ -4,7 +4,6 @@
 
 #include "statemachine/base/assert.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 
 #define CAPACITY_MIN 64

@@ -8,7 +8,6 @@
 
 #include "client/common/i18n/catalogue.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

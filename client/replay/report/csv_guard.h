@@ -4,7 +4,6 @@
 #ifndef KZ_REPORT_CSV_GUARD_H
 #define KZ_REPORT_CSV_GUARD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Returns true if a spreadsheet in Kazakh, Russian or English may take the SIZE bytes at TEXT for a

@@ -8,8 +8,6 @@
 #include "client/replay/report/replaced_values.h"
 #include "statemachine/rules/machine.h"
 
-#include <stdbool.h>
-
 /* The author of an entry is normally recorded as the role (enum kz_role) that its actor had at the
  * time. These values extend that enum for entries that no registered actor wrote. */
 enum kz_author_kind {

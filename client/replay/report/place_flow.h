@@ -13,8 +13,6 @@
 #include "client/replay/report/count_map.h"
 #include "statemachine/rules/machine.h"
 
-#include <stdbool.h>
-
 struct kz_flow {
     /* The number of places that were free or reserved when the reporting period began. */
     uint64_t before;

@@ -6,8 +6,6 @@
 #include "client/replay/report/count_map.h"
 #include "statemachine/rules/machine.h"
 
-#include <stdbool.h>
-
 enum kz_transfer_shape { KZ_SHAPE_SINGLE, KZ_SHAPE_PAIR, KZ_SHAPE_RING, KZ_SHAPE_END };
 
 enum kz_transfer_shape kz_transfer_shape_of(const struct kz_transfer_fields *members);

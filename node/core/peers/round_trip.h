@@ -14,7 +14,6 @@
 #ifndef KZ_PEERS_ROUND_TRIP_H
 #define KZ_PEERS_ROUND_TRIP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KZ_ROUND_TRIP_SAMPLES 8 /* The number of recent round trips that the estimates use. */

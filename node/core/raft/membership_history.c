@@ -13,9 +13,9 @@
 #define EMPTY_PAYLOAD_SIZE   16
 #define EMPTY_PAYLOAD_FORMAT 1
 
-_Static_assert((int)KZ_STANDBY == (int)RAFT_STANDBY && (int)KZ_VOTER == (int)RAFT_VOTER &&
-                   (int)KZ_SPARE == (int)RAFT_SPARE,
-               "member roles must equal libraft's");
+static_assert((int)KZ_STANDBY == (int)RAFT_STANDBY && (int)KZ_VOTER == (int)RAFT_VOTER &&
+                  (int)KZ_SPARE == (int)RAFT_SPARE,
+              "member roles must equal libraft's");
 
 /* ---- The list of memberships ---- */
 

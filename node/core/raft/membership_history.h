@@ -16,7 +16,6 @@
 #include "statemachine/record/record.h"
 
 #include <raft.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct kz_held_membership {

@@ -51,8 +51,8 @@ static const struct layout layouts[] = {
                  AT(timeout_now.last_log_term)}},
 };
 
-_Static_assert(sizeof(raft_term) == 8 && sizeof(raft_index) == 8 && sizeof(bool) == 1,
-               "struct layout assumes these field sizes");
+static_assert(sizeof(raft_term) == 8 && sizeof(raft_index) == 8 && sizeof(bool) == 1,
+              "struct layout assumes these field sizes");
 
 size_t kz_raft_message_encode(const struct raft_message *message, size_t entries_size,
                               uint8_t frame[static KZ_RAFT_APPEND_HEADER_SIZE])

@@ -3,7 +3,6 @@
 #ifndef KZ_BASE_CLOCKS_AND_MEMORY_H
 #define KZ_BASE_CLOCKS_AND_MEMORY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

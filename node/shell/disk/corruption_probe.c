@@ -34,8 +34,7 @@ static void on_crash(int number, siginfo_t *info, void *context)
 }
 
 /* Opens the ledger and exits. All messages go to the descriptor OUTPUT. */
-__attribute__((noreturn)) static void run_child(const char *directory, uint64_t map_size,
-                                                int output)
+[[noreturn]] static void run_child(const char *directory, uint64_t map_size, int output)
 {
     const struct sigaction action = {.sa_sigaction = on_crash,
                                      .sa_flags = (int)(SA_SIGINFO | SA_RESETHAND)};

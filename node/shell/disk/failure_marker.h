@@ -9,8 +9,6 @@
 #ifndef KZ_DISK_FAILURE_MARKER_H
 #define KZ_DISK_FAILURE_MARKER_H
 
-#include <stdbool.h>
-
 /* Creates the marker. An empty file needs no data block, so this usually works on a full disk. A
  * failure is logged. */
 void kz_failure_marker_create(const char *directory);

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Builds libraft from KZ_RAFT_SOURCE where ops/setup cannot install Debian's package. It installs the same files as that
 # package, so that the released commits find it too.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(libraft LANGUAGES C)
 
 include(../KezekRaft.cmake)

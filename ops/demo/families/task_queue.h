@@ -4,7 +4,6 @@
 #ifndef KZ_TASK_QUEUE_H
 #define KZ_TASK_QUEUE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct task {

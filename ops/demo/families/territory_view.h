@@ -8,7 +8,6 @@
 
 #include "statemachine/record/record.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define VIEW_CITY          1 /* The territory whose places are distributed. */

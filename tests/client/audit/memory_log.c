@@ -22,12 +22,12 @@ void memory_log_add(struct memory_log *log, const uint8_t *record, size_t size)
     kz_batch_put(log->entries, 1, record, (uint32_t)size);
 }
 
-__typeof__(kz_log_applied_index) fake_applied_index __asm__("__wrap_kz_log_applied_index");
-__typeof__(kz_log_file) fake_file __asm__("__wrap_kz_log_file");
-__typeof__(kz_log_last_index) fake_last_index __asm__("__wrap_kz_log_last_index");
-__typeof__(kz_log_memberships) fake_memberships __asm__("__wrap_kz_log_memberships");
-__typeof__(kz_log_read) fake_read __asm__("__wrap_kz_log_read");
-__typeof__(kz_log_read_leaves) fake_read_leaves __asm__("__wrap_kz_log_read_leaves");
+typeof(kz_log_applied_index) fake_applied_index __asm__("__wrap_kz_log_applied_index");
+typeof(kz_log_file) fake_file __asm__("__wrap_kz_log_file");
+typeof(kz_log_last_index) fake_last_index __asm__("__wrap_kz_log_last_index");
+typeof(kz_log_memberships) fake_memberships __asm__("__wrap_kz_log_memberships");
+typeof(kz_log_read) fake_read __asm__("__wrap_kz_log_read");
+typeof(kz_log_read_leaves) fake_read_leaves __asm__("__wrap_kz_log_read_leaves");
 
 /* The log stores no results. */
 uint64_t fake_applied_index(const struct kz_log *log)

@@ -11,10 +11,10 @@ static struct kz_error error;
 static bool is_crowded; /* True if too many applications wait for every checkpoint to sign them. */
 static bool is_unreadable;
 
-__typeof__(kz_machine_waiting) real_waiting __asm__("__real_kz_machine_waiting");
-__typeof__(kz_machine_waiting) fake_waiting __asm__("__wrap_kz_machine_waiting");
-__typeof__(kz_log_last_index) fake_last_index __asm__("__wrap_kz_log_last_index");
-__typeof__(kz_ledger_voters_read) fake_read_voters __asm__("__wrap_kz_ledger_voters_read");
+typeof(kz_machine_waiting) real_waiting __asm__("__real_kz_machine_waiting");
+typeof(kz_machine_waiting) fake_waiting __asm__("__wrap_kz_machine_waiting");
+typeof(kz_log_last_index) fake_last_index __asm__("__wrap_kz_log_last_index");
+typeof(kz_ledger_voters_read) fake_read_voters __asm__("__wrap_kz_ledger_voters_read");
 
 uint64_t fake_waiting(const struct kz_machine *machine)
 {

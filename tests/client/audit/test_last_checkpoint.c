@@ -14,8 +14,8 @@ static struct memory_log copy;
 static struct kz_signed_part part;
 static struct kz_error error;
 
-__typeof__(kz_record_type) real_type __asm__("__real_kz_record_type");
-__typeof__(kz_record_type) checked_type __asm__("__wrap_kz_record_type");
+typeof(kz_record_type) real_type __asm__("__real_kz_record_type");
+typeof(kz_record_type) checked_type __asm__("__wrap_kz_record_type");
 
 /* Checks the function's precondition, which is a complete header. */
 enum kz_entry_type checked_type(const uint8_t *record)

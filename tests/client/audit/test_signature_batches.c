@@ -33,12 +33,12 @@ static struct {
 static struct kz_signatures *signatures;
 static struct kz_error error;
 
-__typeof__(sysconf) fake_sysconf __asm__("__wrap_sysconf");
-__typeof__(pthread_create) fake_create __asm__("__wrap_pthread_create");
-__typeof__(pthread_join) fake_join __asm__("__wrap_pthread_join");
-__typeof__(pthread_create) real_create __asm__("__real_pthread_create");
-__typeof__(pthread_join) real_join __asm__("__real_pthread_join");
-__typeof__(kz_signature_verify) fake_verify __asm__("__wrap_kz_signature_verify");
+typeof(sysconf) fake_sysconf __asm__("__wrap_sysconf");
+typeof(pthread_create) fake_create __asm__("__wrap_pthread_create");
+typeof(pthread_join) fake_join __asm__("__wrap_pthread_join");
+typeof(pthread_create) real_create __asm__("__real_pthread_create");
+typeof(pthread_join) real_join __asm__("__real_pthread_join");
+typeof(kz_signature_verify) fake_verify __asm__("__wrap_kz_signature_verify");
 
 long fake_sysconf(int name)
 {

@@ -21,9 +21,9 @@ static const char *name; /* The script of `copy`. */
 static uint64_t visited; /* The last entry that the caller's callback received. */
 static uint64_t applied; /* The last entry of the state that the caller received, or 0. */
 
-__typeof__(pthread_create) fake_create __asm__("__wrap_pthread_create");
-__typeof__(kz_audit_access) fake_access __asm__("__wrap_kz_audit_access");
-__typeof__(kz_ledger_access_close) fake_close __asm__("__wrap_kz_ledger_access_close");
+typeof(pthread_create) fake_create __asm__("__wrap_pthread_create");
+typeof(kz_audit_access) fake_access __asm__("__wrap_kz_audit_access");
+typeof(kz_ledger_access_close) fake_close __asm__("__wrap_kz_ledger_access_close");
 
 /* Without threads, the reads have a fixed order. */
 /* NOLINTNEXTLINE(readability-non-const-parameter): the C library declares the parameters. */

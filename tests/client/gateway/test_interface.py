@@ -20,21 +20,11 @@ import portal
 import route_table
 
 HERE = pathlib.Path(__file__).resolve().parent
-NODE_LEAST = (20, 19)
 CALLS = [call for path in contract.DESCRIBED["paths"].values() for call in path.values()]
-
-
-def node_version() -> tuple[int, ...]:
-    if shutil.which("npm") is None or shutil.which("node") is None:
-        return (0,)
-    said = subprocess.run(["node", "--version"], capture_output=True, text=True, check=True).stdout
-    return tuple(int(number) for number in re.findall(r"\d+", said))
 
 
 class Interface(unittest.TestCase):
     def test_a_linter_finds_nothing(self):
-        if node_version() < NODE_LEAST:
-            self.skipTest("redocly needs node 20.19 and npm")
         folder = pathlib.Path(sys.argv[1])
         folder.mkdir(exist_ok=True)
         for name in "package.json", "package-lock.json":

@@ -17,7 +17,7 @@
 #define COUNT(array) (sizeof(array) / sizeof *(array))
 
 /* Declares the replacement of a function. CMakeLists.txt passes each such name to --wrap. */
-#define WRAP(name) __typeof__(name) __wrap_##name, __real_##name
+#define WRAP(name) typeof(name) __wrap_##name, __real_##name
 
 #define CLUSTER_ID   ((const uint8_t *)"a fuzzed cluster")
 #define WITNESS_NAME "witness.invalid"

@@ -10,12 +10,12 @@
 struct kz_core core;
 struct surroundings around;
 
-__typeof__(kz_driver_membership) fake_membership __asm__("__wrap_kz_driver_membership");
-__typeof__(kz_driver_membership_index) fake_index __asm__("__wrap_kz_driver_membership_index");
-__typeof__(kz_machine_waiting) real_waiting __asm__("__real_kz_machine_waiting");
-__typeof__(kz_machine_waiting) fake_waiting __asm__("__wrap_kz_machine_waiting");
-__typeof__(kz_peers_send) fake_send __asm__("__wrap_kz_peers_send");
-__typeof__(kz_peers_refuse) fake_refuse __asm__("__wrap_kz_peers_refuse");
+typeof(kz_driver_membership) fake_membership __asm__("__wrap_kz_driver_membership");
+typeof(kz_driver_membership_index) fake_index __asm__("__wrap_kz_driver_membership_index");
+typeof(kz_machine_waiting) real_waiting __asm__("__real_kz_machine_waiting");
+typeof(kz_machine_waiting) fake_waiting __asm__("__wrap_kz_machine_waiting");
+typeof(kz_peers_send) fake_send __asm__("__wrap_kz_peers_send");
+typeof(kz_peers_refuse) fake_refuse __asm__("__wrap_kz_peers_refuse");
 
 const struct kz_membership_fields *fake_membership(const struct kz_driver *driver)
 {

@@ -14,7 +14,7 @@ static void leaf_of(uint64_t index, uint8_t out_leaf[static KZ_HASH_SIZE])
     kz_put_u64(out_leaf, index);
 }
 
-__typeof__(kz_log_read_leaves) fake_read_leaves __asm__("__wrap_kz_log_read_leaves");
+typeof(kz_log_read_leaves) fake_read_leaves __asm__("__wrap_kz_log_read_leaves");
 
 enum kz_status fake_read_leaves(struct kz_log *log, uint64_t first, uint32_t count,
                                 uint8_t (*out)[KZ_HASH_SIZE], struct kz_error *error)

@@ -27,8 +27,8 @@ struct command {
 
 static _Atomic unsigned verified_count;
 
-__typeof__(kz_signature_verify) real_verify __asm__("__real_kz_signature_verify");
-__typeof__(kz_signature_verify) counted_verify __asm__("__wrap_kz_signature_verify");
+typeof(kz_signature_verify) real_verify __asm__("__real_kz_signature_verify");
+typeof(kz_signature_verify) counted_verify __asm__("__wrap_kz_signature_verify");
 
 bool counted_verify(const uint8_t *spki, size_t spki_size, const void *text, size_t text_size,
                     const uint8_t signature[static KZ_SIGNATURE_SIZE])

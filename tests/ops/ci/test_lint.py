@@ -40,7 +40,7 @@ class Lint(unittest.TestCase):
             "tests/clean.c": '#include "header.h"\n',
             "tests/untyped.py": UNTYPED_PYTHON,
             "ops/typed.py": "import untyped\n\nuntyped.identity(1)\n",
-            "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(planted C)\n"
+            "CMakeLists.txt": "cmake_minimum_required(VERSION 4.4)\nproject(planted C)\n"
                               "set(CMAKE_EXPORT_COMPILE_COMMANDS ON)\n"
                               "add_library(planted log/product.c tests/source.c tests/clean.c)\n",
         }

@@ -9,9 +9,10 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-SCRIPTS = "try test container debian-release network-settings progress version archived-commit packages.txt".split()
+SCRIPTS = "try test container debian-release network-settings progress version archived-commit".split()
+SCRIPTS += ["packages.txt", "toolchain"]
 TOOLS = "bash basename cat cksum cmp cp cut date dirname env git grep mkdir mktemp printenv rm sed".split()
-TOOLS += "sleep tail tr".split()
+TOOLS += "sleep sort tail tr".split()
 FEDORA = "ID=fedora\nVERSION_ID=42\n"
 
 # Each fake records its call as one line, with a tab after each word.
@@ -78,8 +79,24 @@ class Host(unittest.TestCase):
 
 
 class Choice(Host):
+    def fake_toolchain(self):
+        for name, version in {"cc": "16", "cmake": "cmake version 4.10.1", "node": "v26.0.0"}.items():
+            self.fake(name, f"echo {version}")
+
+    def test_debian_with_an_old_or_missing_tool_names_it_and_uses_a_container(self):
+        self.fake("podman", ENGINE)
+        (self.state / "os-release").write_text("ID=debian\nVERSION_CODENAME=trixie\n")
+        for name, body, reason in (("cc", "echo 9", "GCC 16 (found: 9)"), ("node", "exit 127", "Node.js 26 (found: none)"),
+                                   ("cmake", "echo cmake version 4.3.9", "CMake 4.4 (found: 4.3.9)")):
+            self.fake_toolchain()
+            self.fake(name, body)
+            for script in "try", "test":
+                self.assertIn(f"needs {reason}.", self.start(script))
+                self.assertTrue(self.calls("podman", "run"))
+
     def test_debian_12_and_13_build_natively(self):
         self.fake("podman", ENGINE)
+        self.fake_toolchain()
         for codename in "bookworm", "trixie":
             (self.state / "os-release").write_text(f"ID=debian\nVERSION_CODENAME={codename}\n")
             self.start("try", status=42)

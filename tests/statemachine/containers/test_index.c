@@ -10,7 +10,6 @@
 #include "statemachine/containers/hash_index.h"
 #include "tests/statemachine/containers/support.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -4,7 +4,6 @@
 #ifndef KZ_PAGE_PLATFORM_HOST_H
 #define KZ_PAGE_PLATFORM_HOST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -20,6 +19,6 @@ bool kz_host_verify(const uint8_t *spki, size_t spki_size, const void *text, siz
                     const uint8_t *signature);
 
 /* Ends the command without an outcome. */
-KZ_HOST("out_of_memory") _Noreturn void kz_host_out_of_memory(void);
+[[noreturn]] KZ_HOST("out_of_memory") void kz_host_out_of_memory(void);
 
 #endif

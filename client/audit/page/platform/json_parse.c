@@ -9,7 +9,6 @@
 
 #include <errno.h>
 #include <math.h>
-#include <stdbool.h>
 
 #define DIGITS "0123456789"
 

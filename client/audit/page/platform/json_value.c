@@ -5,7 +5,6 @@
 
 #include "statemachine/base/infallible_allocation.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Returns the content of JSON, or an empty value if JSON is NULL or does not have TYPE. */

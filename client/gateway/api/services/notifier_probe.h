@@ -6,8 +6,6 @@
 
 #include "client/gateway/ipc/client.h"
 
-#include <stdbool.h>
-
 /* NOTIFIER is the client for SOCKET_PATH. */
 struct kz_notifier_probe *kz_notifier_probe_open(uv_loop_t *loop, struct kz_ipc_client *notifier,
                                                  const char *socket_path);

@@ -5,7 +5,6 @@
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/infallible_allocation.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

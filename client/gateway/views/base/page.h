@@ -5,7 +5,6 @@
 #define KZ_VIEWS_PAGE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KZ_PAGE_LIMIT_MAX    1000

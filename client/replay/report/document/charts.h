@@ -6,8 +6,6 @@
 
 #include "client/replay/report/document/html_writer.h"
 
-#include <stdbool.h>
-
 #define KZ_COLUMNS_MAX 12
 
 /* One segment of a bar. Its tone is 1 (the darkest) to 4, or 5 for the warning colour. */

@@ -7,7 +7,7 @@
 #include <dlfcn.h>
 #include <jansson.h>
 
-#define REAL(name) (__extension__(__typeof__(name) *) find_real(#name))
+#define REAL(name) (__extension__(typeof(name) *) find_real(#name))
 
 static void *find_real(const char *name)
 {

@@ -3,7 +3,6 @@
 #ifndef KZ_TESTS_JSON_COMPARISON_H
 #define KZ_TESTS_JSON_COMPARISON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Returns true if both refuse TEXT or both read the same value, as a cluster file and as a

@@ -15,7 +15,7 @@
 #define FRAME_SIZE_MAX 512
 #define TIME_MS        1796101200000
 
-static const uint8_t cluster[KZ_ID_SIZE] = "kezek-fake-node!";
+[[gnu::nonstring]] static const uint8_t cluster[KZ_ID_SIZE] = "kezek-fake-node!";
 /* The record of the command `ready` for application 1. */
 static const uint8_t record[40] = {1, KZ_READY, [12] = 9, [32] = 1};
 
@@ -169,8 +169,8 @@ static const struct {
     {"item-details", KZ_ITEM_DETAILS, &(struct kz_details_view){40, {"{}", 2}}},
     {"item-day", KZ_ITEM_DAY, &(struct kz_day_view){20803, false, true}},
 };
-_Static_assert(sizeof items / sizeof items[0] == KZ_ITEM_END - 2,
-               "add the item here; only those of the answer to MEMBERS are not in the table");
+static_assert(sizeof items / sizeof items[0] == KZ_ITEM_END - 2,
+              "add the item here; only those of the answer to MEMBERS are not in the table");
 
 /* The line of an item has only the item, without the ANSWER around it. */
 static void add_answers(void)

@@ -20,7 +20,7 @@ const { outputFiles } = await createRequire(portal)("esbuild").build({
     contents: modules.map((name) => `export * from "./src/${name}";`).join("\n"),
     resolveDir: fileURLToPath(portal),
   },
-  target: "node18",
+  target: "node26",
   write: false,
 });
 const functions = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);

@@ -4,7 +4,6 @@
  * in seconds as a native 64-bit integer, which the test may increase at any moment. */
 #include <dlfcn.h>
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

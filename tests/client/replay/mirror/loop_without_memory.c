@@ -2,7 +2,6 @@
 /* A library for LD_PRELOAD that makes realloc() fail inside uv_loop_init(). libuv allocates its
  * table of watchers there, and calls abort() if that fails. */
 #include <dlfcn.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -10,7 +9,7 @@ void *__libc_realloc(void *memory, size_t size);
 void *realloc(void *memory, size_t size);
 int uv_loop_init(void *loop);
 
-static _Thread_local bool is_in_loop_init;
+static thread_local bool is_in_loop_init;
 
 void *realloc(void *memory, size_t size)
 {

@@ -66,7 +66,7 @@ static void make_signature(const uint8_t *key, const void *text, size_t size,
     memset(out_signature + KZ_SHA256_SIZE, key[KZ_KEY_SIZE - 1], KZ_SHA256_SIZE);
 }
 
-__typeof__(kz_signature_verify) fake_verify __asm__("__wrap_kz_signature_verify");
+typeof(kz_signature_verify) fake_verify __asm__("__wrap_kz_signature_verify");
 
 bool fake_verify(const uint8_t *spki, size_t spki_size, const void *text, size_t text_size,
                  const uint8_t signature[static KZ_SIGNATURE_SIZE])

@@ -10,7 +10,6 @@
 #include "tests/node/core/raft/disk.h"
 #include "tests/node/core/raft/records.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KZ_NODES_MAX 5

@@ -4,8 +4,8 @@
 
 #include "node/core/raft/membership_history.h"
 
-__typeof__(raft_configuration_encode) real_encode __asm__("__real_raft_configuration_encode");
-__typeof__(raft_configuration_encode) checked_encode __asm__("__wrap_raft_configuration_encode");
+typeof(raft_configuration_encode) real_encode __asm__("__real_raft_configuration_encode");
+typeof(raft_configuration_encode) checked_encode __asm__("__wrap_raft_configuration_encode");
 
 /* libraft's encoder requires at least one server, but not every build of libraft asserts that. */
 int checked_encode(const struct raft_configuration *configuration, struct raft_buffer *out_payload)

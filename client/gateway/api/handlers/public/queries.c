@@ -13,7 +13,6 @@
 #include "client/gateway/api/state/recent_entries.h"
 #include "client/gateway/base/cluster_clock.h"
 #include "client/gateway/ipc/notifier_line.h"
-#include "client/gateway/openapi.h"
 #include "client/gateway/views/applications/calendar_reminder.h"
 #include "client/gateway/views/applications/forecast.h"
 #include "client/gateway/views/queues/wishless_counts.h"
@@ -41,6 +40,9 @@ void kz_get_cluster(struct kz_call *call)
 
 void kz_get_openapi(struct kz_call *call)
 {
+    static const unsigned char openapi[] = {
+#embed "openapi.json"
+    };
     kz_reply_bytes(call, 200, "application/json", openapi, sizeof openapi);
 }
 
