@@ -56,7 +56,7 @@ def read_failures(build: pathlib.Path, console: str) -> list[Failure]:
     if not (build / RESULTS).exists():
         return []
     outputs = dict(LOGGED_TEST.findall((build / "Testing/Temporary/LastTest.log").read_text(errors="replace")))
-    summary = console.rpartition("tests failed out of")[2]
+    summary = console.rpartition("% tests passed")[2]
     listed = summary.partition("The following tests FAILED:")[2]
     return [Failure(name, verdict, outputs[name]) for name, verdict in SUMMARY_LINE.findall(listed)]
 

@@ -146,13 +146,24 @@ class PlainBuild(unittest.TestCase):
         self.assertTrue("kezekd_fake" in commands, "The default target does not build kezekd_fake.")
 
 
+class Compiler(unittest.TestCase):
+    def test_the_old_compiler_of_debian_is_refused_by_name(self):
+        with tempfile.TemporaryDirectory() as build:
+            done = subprocess.run(["cmake", "-S", ROOT, "-B", build, "-G", "Ninja", "-DCMAKE_C_COMPILER=/usr/bin/gcc"],
+                                  capture_output=True, text=True)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn("needs GCC 16 or Clang 22, but /usr/bin/gcc is GNU", " ".join(done.stderr.split()))
+
+
 class Npm(unittest.TestCase):
     @unittest.skipUnless(shutil.which("npm"), "npm is not installed")
     def test_a_failed_installation_shows_its_reason(self):
         project = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for name in "CMakeLists.txt", "package.json", "package-lock.json":
+        for name in "package.json", "package-lock.json":
             shutil.copy(ROOT / "client/portal" / name, project)
-        subprocess.run(["cmake", "-Wno-dev", "-G", "Ninja", "-DCMAKE_INSTALL_DATADIR=share", "-B", "build"],
+        (project / "CMakeLists.txt").write_text(
+            f'cmake_minimum_required(VERSION 4.4)\nproject(portal NONE)\ninclude("{ROOT}/client/portal/CMakeLists.txt")')
+        subprocess.run(["cmake", "-G", "Ninja", "-DCMAKE_INSTALL_DATADIR=share", "-B", "build"],
                        cwd=project, check=True, capture_output=True)
         offline = {"npm_config_offline": "true", "npm_config_cache": str(project / "empty")}
         done = subprocess.run(["ninja", "-C", project / "build", "kz_npm_packages"], env=os.environ | offline,

@@ -141,7 +141,7 @@ class Retry(unittest.TestCase):
         self.add("skipped", "exit 77")
         output = self.run_ci(0)
         self.assertEqual(re.findall(r"FLAKY: (\w+) .*\nthe first reason", output), ["node", "page"])
-        self.assertEqual(re.findall(r"(\d+) tests failed out of", output), ["2", "0", "0"])
+        self.assertEqual(re.findall(r"% tests passed(?:, (\d+) tests failed)? out of", output), ["2", "", ""])
         self.assertEqual([self.runs(name) for name in ("node", "page", "node_stable")], [2, 2, 1])
 
     def test_a_flaky_unit_test_is_not_repeated(self):

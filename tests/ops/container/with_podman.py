@@ -45,24 +45,33 @@ def make_base_image():
 
 
 @contextlib.contextmanager
-def default_base_image():
-    """Stands in for the image that Compose would pull, unless this machine has it.
+def stand_in(argument, prepare):
+    """Stands in for the image that the Containerfile's ARGUMENT names, unless this machine has it.
 
-    The stand-in also has this network's settings for npm, which a machine with direct access does not need.
+    PREPARE fills a directory, and returns the lines of the stand-in's Containerfile.
     """
-    name = re.search(r"^ARG BASE=(.*)", (ROOT / "Containerfile").read_text(), re.MULTILINE)[1]
+    name = re.search(rf"^ARG {argument}=(.*)", (ROOT / "Containerfile").read_text(), re.MULTILINE)[1]
     if succeeds("podman", "image", "exists", name):
         yield
         return
     with tempfile.TemporaryDirectory(dir=CHECKOUT.parent) as directory:
-        settings = output(ROOT / "ops/network-settings", directory, "/opt/network").splitlines()
-        lines = [f"FROM {BASE}", "COPY . /opt/network", *(f"ENV {setting}" for setting in settings)]
-        pathlib.Path(directory, "Containerfile").write_text("\n".join(lines))
+        pathlib.Path(directory, "Containerfile").write_text("\n".join(prepare(directory)))
         output("podman", "build", "--quiet", "--timestamp=0", "--tag", name, directory)
     try:
         yield
     finally:
         output("podman", "untag", name, name)
+
+
+def prepare_base(directory):
+    """Compose passes on no network settings, so this image has them. A machine with direct access needs none."""
+    settings = output(ROOT / "ops/network-settings", directory, "/opt/network").splitlines()
+    return [f"FROM {BASE}", "COPY . /opt/network", *(f"ENV {setting}" for setting in settings)]
+
+
+def prepare_micromamba(directory):
+    shutil.copy2(shutil.which("micromamba"), directory)
+    return ["FROM scratch", "COPY micromamba /bin/"]
 
 
 def copy_sources():
@@ -91,8 +100,8 @@ def check_portal(port):
 
 def main():
     os.environ["PATH"] += ":/usr/sbin:/sbin"
-    if os.geteuid() != 0 or not all(map(shutil.which, ("podman", "podman-compose", "debootstrap"))):
-        skip("root, Podman, podman-compose and debootstrap (ops/setup long)")
+    if os.geteuid() != 0 or not all(map(shutil.which, ("podman", "podman-compose", "debootstrap", "micromamba"))):
+        skip("root, micromamba, Podman, podman-compose and debootstrap (ops/setup long)")
     if not succeeds("unshare", "--mount", "--net", "true") or not succeeds("podman", "info"):
         skip("a machine on which Podman can run containers")
     CHECKOUT.mkdir(parents=True, exist_ok=True)
@@ -101,7 +110,11 @@ def main():
     copy_sources()
     (CHECKOUT.parent / "os-release").write_text("ID=fedora\n")
     os.environ.update(KZ_OS_RELEASE=str(CHECKOUT.parent / "os-release"), KZ_BASE_IMAGE=BASE, KZ_ENGINE="podman")
+    with stand_in("MICROMAMBA", prepare_micromamba):
+        run_containers()
 
+
+def run_containers():
     with subprocess.Popen([CHECKOUT / "ops/try"], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           text=True) as process:
         try:
@@ -114,7 +127,7 @@ def main():
     assert process.returncode == 0, process.returncode
     assert not output("ss", "-Hltn", f"sport = :{port}"), "the container still runs"
     output(CHECKOUT / "ops/container", "image")
-    with default_base_image():
+    with stand_in("BASE", prepare_base):
         subprocess.run([sys.executable, pathlib.Path(__file__).with_name("with_compose.py")], check=True)
 
 

@@ -26,7 +26,10 @@ class Words(unittest.TestCase):
             self.assertEqual(list(self.texts[language]), list(self.texts["kk"]), language)
 
     def test_no_group_hides_another_in_the_catalogues_that_the_programs_join(self):
-        folders = re.search(r"foreach\(folder ([^)]+)\)", (WORDS / "CMakeLists.txt").read_text())[1].split()
+        embedded = re.findall(r'#embed "(.*)(..)\.json"', (WORDS / "catalogue.c").read_text())
+        folders = [folder for folder, language in embedded if language == "en"]
+        self.assertIn("staff/", folders)
+        self.assertEqual(embedded, [(folder, language) for language in ("kk", "ru", "en") for folder in folders])
         groups = [group for folder in folders for group in json.loads((WORDS / folder / "en.json").read_bytes())]
         self.assertEqual([group for group in groups if groups.count(group) > 1], [])
 

@@ -65,7 +65,7 @@ static enum kz_status read_file(const char *text)
     FILE *file = tmpfile();
     assert_non_null(file);
     assert_true(fputs(text, file) >= 0);
-    rewind(file);
+    assert_int_equal(fseek(file, 0, SEEK_SET), 0);
     enum kz_status status =
         kz_config_file_parse(file, "FILE", on_setting, &fixture.parser, &fixture.error);
     assert_int_equal(fclose(file), 0);

@@ -113,6 +113,7 @@ static void add_queries(void)
                              .numbers = numbers};
     char name[16];
 
+    /* NOLINTNEXTLINE(bugprone-too-small-loop-variable): the bound is a small constant. */
     for (query.what = 1; query.what < KZ_QUERY_END; query.what++) {
         query.local = query.what == KZ_QUERY_STATUS;
         kz_query_encode(&writer, TAG, &query);
@@ -223,7 +224,7 @@ static void every_message_has_the_released_bytes(void **state)
 
     assert_true(golden != NULL && written != NULL);
     write_lines(written);
-    rewind(written);
+    assert_int_equal(fseek(written, 0, SEEK_SET), 0);
     while (fgets(expected, sizeof expected, golden) != NULL) {
         assert_non_null(fgets(actual, sizeof actual, written));
         assert_string_equal(actual, expected);

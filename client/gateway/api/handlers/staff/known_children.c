@@ -213,6 +213,7 @@ static bool find_changes(const struct kz_call *call, struct selection *selection
     }
     for (queue.birth_year = KZ_BIRTH_YEAR_MIN; queue.birth_year <= KZ_BIRTH_YEAR_MAX;
          queue.birth_year++)
+        /* NOLINTNEXTLINE(bugprone-too-small-loop-variable): the bound is a small constant. */
         for (queue.kind = 0; queue.kind < KZ_KIND_END; queue.kind++)
             if (!scan_history(call, kz_change_index_history(changes, queue), selection))
                 return false;
