@@ -86,7 +86,9 @@ class Choice(Host):
     def test_debian_with_an_old_or_missing_tool_names_it_and_uses_a_container(self):
         self.fake("podman", ENGINE)
         (self.state / "os-release").write_text("ID=debian\nVERSION_CODENAME=trixie\n")
-        for name, body, reason in (("cc", "echo 9", "GCC 16 (found: 9)"), ("node", "exit 127", "Node.js 26 (found: none)"),
+        for name, body, reason in (("cc", "echo 9", "GCC 16 (found: 9)"),
+                                   ("cc", "echo clang version 19.1", "Clang 22 (found: 19.1)"),
+                                   ("node", "exit 127", "Node.js 26 (found: none)"),
                                    ("cmake", "echo cmake version 4.3.9", "CMake 4.4 (found: 4.3.9)")):
             self.fake_toolchain()
             self.fake(name, body)
