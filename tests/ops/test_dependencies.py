@@ -162,7 +162,7 @@ class Npm(unittest.TestCase):
         for name in "package.json", "package-lock.json":
             shutil.copy(ROOT / "client/portal" / name, project)
         (project / "CMakeLists.txt").write_text(
-            f'cmake_minimum_required(VERSION 4.4)\nproject(portal NONE)\ninclude("{ROOT}/client/portal/CMakeLists.txt")')
+            f'cmake_minimum_required(VERSION 4.4)\nproject(p NONE)\ninclude("{ROOT}/client/portal/CMakeLists.txt")')
         subprocess.run(["cmake", "-G", "Ninja", "-DCMAKE_INSTALL_DATADIR=share", "-B", "build"],
                        cwd=project, check=True, capture_output=True)
         offline = {"npm_config_offline": "true", "npm_config_cache": str(project / "empty")}
