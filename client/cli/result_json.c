@@ -96,7 +96,8 @@ void kz_cli_add_fields(const struct cli *cli, json_t *object, enum kz_item item,
     if (strcmp(name, "…") != 0) return;
     for (unsigned i = 0; i < table->count; i++) {
         const struct kz_item_field *item_field = &table->fields[i];
-        if (item_field->size > 0 && (done & UINT64_C(1) << i) == 0)
+        bool is_revision = strstr(item_field->field.name, "revision") != NULL; /* It is opaque. */
+        if (item_field->size > 0 && !is_revision && (done & UINT64_C(1) << i) == 0)
             kz_cli_add(object, item_field->field.name,
                        value_of(cli, item_field, source, offset_minutes));
     }

@@ -14,6 +14,7 @@
 #include "node/core/clients/inflight.h"
 #include "node/core/clients/intake.h"
 #include "node/core/clients/membership_changes.h"
+#include "node/core/clients/preconditions.h"
 #include "node/core/clients/read_requests.h"
 #include "node/core/core.h"
 #include "node/core/diagnostics.h"
@@ -173,6 +174,7 @@ struct kz_core {
     /* True if clients were notified that this node lags far behind the leader. */
     bool notified_behind;
     struct kz_inflight inflight;
+    struct kz_subject_entries subjects;
     struct kz_quota quota;
     struct kz_intake_cache intakes;
     struct kz_reads reads;

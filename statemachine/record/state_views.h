@@ -56,8 +56,9 @@ struct kz_application_view {
     /* The index of the `transfer` entry, or 0 if the application is in no transfer. All members
      * have the same value, so it must not be shown to families or to the public. */
     uint64_t transfer;
-    bool confirmed; /* True if the destination has accepted the child's documents (R50). */
-    int32_t until;  /* In the state `resting`, the end date of the rest (R51). Otherwise 0. */
+    bool confirmed;    /* True if the destination has accepted the child's documents (R50). */
+    int32_t until;     /* In the state `resting`, the end date of the rest (R51). Otherwise 0. */
+    uint32_t revision; /* It is set only in the answer to a query. */
 };
 
 struct kz_queue_view {
@@ -108,6 +109,7 @@ struct kz_places_view {
 struct kz_territory_view {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
+    uint32_t revision, policy_revision;
 };
 
 #endif

@@ -69,8 +69,9 @@ static uint64_t submit_command(struct kz_sim_client *client, const struct kz_ent
     struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
     struct kz_message_writer submit;
     kz_submit_begin(&submit, &writer);
-    kz_submit_add(&submit, &(struct kz_command){record, (uint16_t)size, independent,
-                                                client->forges ? wrong_code : client->code, false});
+    kz_submit_add(&submit,
+                  &(struct kz_command){record, (uint16_t)size, independent,
+                                       client->forges ? wrong_code : client->code, .revision = 0});
     uint64_t tag = client->next_tag++;
     kz_message_finish(&submit, tag);
     kz_sim_send(client, &writer);

@@ -16,6 +16,10 @@
 #define FLAG_INDEPENDENT   1u
 #define FLAG_CODE          2u
 #define FLAG_DEFAULT_ACTOR 4u
+#define FLAG_ORDERED       8u
+#define FLAG_TIED          16u
+#define FLAG_REVISION      32u
+#define FLAG_END           64u
 
 #define FLAG_HAS_ACTORS 1u
 #define FLAG_IS_LOCAL   2u
@@ -124,19 +128,31 @@ void kz_submit_begin(struct kz_message_writer *submit, struct kz_writer *writer)
     kz_write_u32(writer, 0);
 }
 
+void kz_submit_follow(struct kz_message_writer *submit, uint64_t tag)
+{
+    KZ_ASSERT(submit->count == 0 && tag != 0);
+    kz_write_u64(submit->writer, tag);
+    if (!submit->writer->failed) kz_put_u16(submit->frame + KZ_FRAME_HEADER_SIZE + 2, 1);
+}
+
 bool kz_submit_add(struct kz_message_writer *submit, const struct kz_command *command)
 {
     if (submit->count == KZ_COMMANDS_MAX || command->size > KZ_RECORD_SIZE_MAX) return false;
     size_t code_size = command->code == NULL ? 0 : KZ_CODE_SIZE;
-    size_t size = COMMAND_PREFIX_SIZE + (size_t)command->size + code_size;
+    size_t size = COMMAND_PREFIX_SIZE + (size_t)command->size + code_size +
+                  (command->revision != 0 ? sizeof command->revision : 0);
     if (!has_space(submit, KZ_CLIENT_FRAME_SIZE_MAX, size)) return false;
     kz_write_u16(submit->writer, command->size);
     kz_write_u8(submit->writer, (uint8_t)((command->independent ? FLAG_INDEPENDENT : 0) |
                                           (command->code != NULL ? FLAG_CODE : 0) |
-                                          (command->has_default_actor ? FLAG_DEFAULT_ACTOR : 0)));
+                                          (command->has_default_actor ? FLAG_DEFAULT_ACTOR : 0) |
+                                          (command->is_ordered ? FLAG_ORDERED : 0) |
+                                          (command->is_tied ? FLAG_TIED : 0) |
+                                          (command->revision != 0 ? FLAG_REVISION : 0)));
     kz_write_u8(submit->writer, 0);
     kz_write_bytes(submit->writer, command->record, command->size);
     kz_write_bytes(submit->writer, command->code, code_size);
+    if (command->revision != 0) kz_write_u32(submit->writer, command->revision);
     submit->count++;
     kz_put_u16(submit->frame + KZ_FRAME_HEADER_SIZE, (uint16_t)submit->count);
     return true;
@@ -149,11 +165,21 @@ static bool read_command(struct kz_reader *reader, struct kz_command *out_comman
     uint8_t zero = kz_read_u8(reader);
     const uint8_t *record = kz_read_bytes(reader, size);
     const uint8_t *code = (flags & FLAG_CODE) != 0 ? kz_read_bytes(reader, KZ_CODE_SIZE) : NULL;
-    if (reader->failed || flags > (FLAG_INDEPENDENT | FLAG_CODE | FLAG_DEFAULT_ACTOR) || zero != 0)
+    bool has_revision = (flags & FLAG_REVISION) != 0;
+    uint32_t revision = has_revision ? kz_read_u32(reader) : 0;
+    if (reader->failed || flags >= FLAG_END || zero != 0 || has_revision != (revision != 0))
         return false;
 
-    *out_command = (struct kz_command){record, size, (flags & FLAG_INDEPENDENT) != 0, code,
-                                       (flags & FLAG_DEFAULT_ACTOR) != 0};
+    *out_command = (struct kz_command){
+        .record = record,
+        .size = size,
+        .independent = (flags & FLAG_INDEPENDENT) != 0,
+        .code = code,
+        .has_default_actor = (flags & FLAG_DEFAULT_ACTOR) != 0,
+        .is_ordered = (flags & FLAG_ORDERED) != 0,
+        .is_tied = (flags & FLAG_TIED) != 0,
+        .revision = revision,
+    };
     return true;
 }
 
@@ -161,13 +187,19 @@ enum kz_status kz_submit_decode(const struct kz_frame *frame, struct kz_command_
 {
     struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_SUBMIT);
     uint16_t count = kz_read_u16(&reader);
-    uint16_t zero = kz_read_u16(&reader);
-    if (reader.failed || zero != 0 || count == 0 || count > KZ_COMMANDS_MAX) return KZ_MALFORMED;
+    uint16_t flag = kz_read_u16(&reader);
+    uint64_t follows = flag == 1 ? kz_read_u64(&reader) : 0;
+    if (reader.failed || flag != (follows != 0) || count == 0 || count > KZ_COMMANDS_MAX)
+        return KZ_MALFORMED;
 
-    struct kz_command_reader commands = {reader, count, 0};
+    struct kz_command_reader commands = {.reader = reader, .count = count, .follows = follows};
     struct kz_command command;
-    for (unsigned i = 0; i < count; i++)
-        if (!read_command(&reader, &command)) return KZ_MALFORMED;
+    bool may_tie = false;
+    for (unsigned i = 0; i < count; i++) {
+        if (!read_command(&reader, &command) || (command.is_tied && !may_tie)) return KZ_MALFORMED;
+        may_tie = !command.is_tied;
+        commands.has_ordered |= command.is_ordered;
+    }
     if (!kz_reader_done(&reader)) return KZ_MALFORMED;
 
     *out_reader = commands;
@@ -179,6 +211,12 @@ bool kz_command_next(struct kz_command_reader *commands, struct kz_command *out_
     if (commands->taken == commands->count) return false;
     commands->taken++;
     return read_command(&commands->reader, out_command);
+}
+
+bool kz_answer_is_settled(const struct kz_answer *answer)
+{
+    /* libkezek signs such a command and sends it again. */
+    return answer->code <= KZ_ANSWER_MALFORMED && answer->reason != KZ_REASON_NOT_SIGNED;
 }
 
 void kz_results_encode(struct kz_writer *writer, uint64_t tag, const struct kz_answer *answers,

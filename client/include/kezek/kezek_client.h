@@ -34,11 +34,10 @@ typedef void (*kezek_changed_callback)(void *data, const struct kezek_changed *c
  * called later with DATA, exactly once, either during the client's I/O or from
  * kezek_client_destroy().
  *
- * Commands that are submitted before the output is next sent are batched. Commands reach the ledger
- * in the order of submission, even across lost connections and changes of leader, with two
- * exceptions. First, later commands can overtake a command that waits for a retry because the node
- * was busy. Second, a node that rejected a command because it was not the leader can accept the
- * next command if it has become the leader in between.
+ * Commands that are submitted before the output is next sent are batched. Commands enter the ledger
+ * in the order of submission, whatever causes a retry (guarantee G32). A command that is
+ * `independent` takes no part in that order. After a command has failed, later ones continue. To
+ * prevent a gap, cancel them in its callback.
  *
  * Before you submit the same command again, set its `submitted` member to false, unless its outcome
  * was KEZEK_UNKNOWN or KEZEK_CLOSED.
@@ -65,6 +64,13 @@ KEZEK_API enum kezek_code kezek_client_submit_record(struct kezek_client *client
                                                      const uint8_t *record, size_t size,
                                                      kezek_outcome_callback callback, void *data,
                                                      struct kezek_error *error);
+
+/* Does the same, but only if the record's object has REVISION (see struct kezek_command). */
+KEZEK_API enum kezek_code kezek_client_submit_record_if(struct kezek_client *client,
+                                                        const uint8_t *record, size_t size,
+                                                        uint32_t revision,
+                                                        kezek_outcome_callback callback, void *data,
+                                                        struct kezek_error *error);
 
 /* Cancels all pending requests and the watch that were started with DATA. Their callbacks are not
  * called again, so DATA may be freed, unless the options' `on_state` uses it too. A command or a

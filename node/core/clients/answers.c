@@ -10,6 +10,7 @@
 
 #include "node/core/clients/authorization.h"
 #include "node/core/clients/inflight.h"
+#include "node/core/clients/preconditions.h"
 #include "node/core/peers/connection_table.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
@@ -60,8 +61,12 @@ void kz_answers_fail_after(struct kz_core *core, uint64_t keep, enum kz_answer_c
     const struct kz_answer answer = {
         .code = (uint8_t)code, .reason = (uint8_t)reason, .retry_ms = KZ_RETRY_MS};
     const struct kz_waiter *waiter;
+    kz_preconditions_forget_after(core, keep);
     while ((waiter = kz_inflight_back(&core->inflight)) != NULL && waiter->index > keep) {
         const struct kz_waiter failed = kz_inflight_pop_back(&core->inflight);
+        struct kz_link_state *link = kz_links_find(&core->links, failed.submission->link);
+        /* This node may lead again before the command's successors arrive. */
+        if (link != NULL) link->order.end = 0;
         kz_submission_answer(core, failed.submission, failed.slot, &answer);
     }
 }

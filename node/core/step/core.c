@@ -63,7 +63,8 @@ static void take_options(struct kz_core *core, const struct kz_core_options *opt
 static void init_parts(struct kz_core *core, const struct kz_core_options *options)
 {
     kz_links_init(&core->links);
-    kz_inflight_init(&core->inflight, core->options.pending_max, options->seed);
+    /* The extra slot is for a tied command, which must not be parted from its predecessor. */
+    kz_inflight_init(&core->inflight, core->options.pending_max + 1, options->seed);
     kz_quota_init(&core->quota, core->options.refusals_per_minute);
     kz_clock_init(&core->clock, options->id, options->demo_clock ? options->demo_rate : 1);
     kz_reads_init(core);

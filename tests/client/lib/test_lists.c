@@ -54,7 +54,9 @@ static void a_page_of_territories_says_where_the_next_begins(void **state)
     struct kz_writer *writer = begin_page(KZ_QUERY_TERRITORIES, 7, 2);
     struct kz_territory_view view = {
         {1, {"Astana", 6}, 300},
-        {1, 1080, 420, 1, 3, 4, KZ_CALENDAR_DAYS, 5, 6, 7, true, 0, 0, 0, 0}};
+        {1, 1080, 420, 1, 3, 4, KZ_CALENDAR_DAYS, 5, 6, 7, true, 0, 0, 0, 0},
+        8,
+        9};
     say_item(KZ_ITEM_TERRITORY, writer, &view);
     view.territory = (struct kz_territory_fields){2, {"Oral", 4}, 300};
     say_item(KZ_ITEM_TERRITORY, writer, &view);
@@ -64,6 +66,8 @@ static void a_page_of_territories_says_where_the_next_begins(void **state)
     assert_int_equal(territories[0].territory, 1);
     assert_string_equal(territories[0].name, "Astana");
     assert_string_equal(territories[0].access_unit, "calendar");
+    assert_int_equal(territories[0].revision, 8);
+    assert_int_equal(territories[0].policy_revision, 9);
     assert_int_equal(territories[1].territory, 2);
     assert_string_equal(territories[1].name, "Oral");
 }
@@ -72,8 +76,7 @@ static void kindergartens_and_actors_are_told(void **state)
 {
     (void)state;
     uint64_t tag = ask_for(KEZEK_ASK_KINDERGARTENS, KZ_PAGE_MAX, kindergartens);
-    const struct kz_kindergarten_fields kindergarten = {
-        .kindergarten = 7, .territory = 3, .name = {"Балапан", 14}, .open = true};
+    const struct kz_kindergarten_view kindergarten = {{7, 3, {"Балапан", 14}, true}, 8};
     say_item(KZ_ITEM_KINDERGARTEN, begin_page(KZ_QUERY_KINDERGARTENS, 0, 1), &kindergarten);
     say_reply(tag);
     assert_int_equal(got.answer.next, 0);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Commands that are sent again, and what is said when their time is over. */
+#include "client/lib/relay.h"
 #include "tests/client/lib/submitting.h"
 
 /* ---- Again ---- */
@@ -147,10 +148,53 @@ static void a_node_gets_one_submit_until_it_has_taken_one(void **state)
     scripted_finish(&script);
 }
 
-static void the_busy_are_overtaken(void **state)
+static void ignore_outcome(void *data, const struct kezek_outcome *outcome)
+{
+    (void)data;
+    (void)outcome;
+}
+
+static void only_an_independent_command_overtakes_the_busy(void **state)
 {
     uint64_t tag = begin_with(1);
     (void)state;
+    scripted_answer(&script, tag, 1, busy(500));
+    scripted_submit(&script, 2);
+    scripted_expect_silence(&script);
+    struct kezek_command other = {sizeof other, .type = "withdraw", .application = 3,
+                                  .independent = true};
+    assert_int_equal(kezek_client_submit(script.client, &other, ignore_outcome, NULL, NULL),
+                     KEZEK_OK);
+    scripted_pass(&script, 0);
+    (void)scripted_expect_submit(&script, 3, 1);
+    scripted_pass(&script, 500);
+    (void)scripted_expect_submit(&script, 1, 2);
+    scripted_finish(&script);
+}
+
+static void a_busy_command_is_resent_once_its_successors_are_answered(void **state)
+{
+    (void)state;
+    scripted_answer(&script, begin_with(1), 1, (struct kz_answer){.index = 9});
+    scripted_submit(&script, 2);
+    uint64_t second = scripted_expect_submit(&script, 2, 1);
+    scripted_submit(&script, 3);
+    uint64_t third = scripted_expect_submit(&script, 3, 1);
+    scripted_answer(&script, second, 1, busy(50));
+    scripted_pass(&script, 100);
+    scripted_expect_silence(&script);
+    scripted_answer(&script, third, 1, busy(50));
+    (void)scripted_expect_submit(&script, 2, 1);
+    scripted_pass(&script, 50);
+    (void)scripted_expect_submit(&script, 3, 1);
+    scripted_finish(&script);
+}
+
+static void a_relay_lets_other_senders_overtake_the_busy(void **state)
+{
+    uint64_t tag = begin_with(1);
+    (void)state;
+    kz_relay_enable(script.client);
     scripted_answer(&script, tag, 1, busy(500));
     scripted_submit(&script, 2);
     (void)scripted_expect_submit(&script, 2, 1);
@@ -311,7 +355,9 @@ int main(void)
         cmocka_unit_test(nothing_overtakes_what_no_node_takes),
         cmocka_unit_test(what_is_sent_again_keeps_its_place),
         cmocka_unit_test(a_node_gets_one_submit_until_it_has_taken_one),
-        cmocka_unit_test(the_busy_are_overtaken),
+        cmocka_unit_test(only_an_independent_command_overtakes_the_busy),
+        cmocka_unit_test(a_busy_command_is_resent_once_its_successors_are_answered),
+        cmocka_unit_test(a_relay_lets_other_senders_overtake_the_busy),
         cmocka_unit_test(a_new_leader_is_not_made_to_wait_for),
         cmocka_unit_test(never_sent_was_not_appended),
         cmocka_unit_test(what_is_sent_again_keeps_its_end),

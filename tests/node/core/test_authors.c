@@ -33,7 +33,7 @@ static uint64_t submit(const struct message *messages, size_t count, bool indepe
     for (const struct message *message = messages; message < messages + count; message++)
         assert_true(
             kz_submit_add(&frame, &(struct kz_command){message->record, (uint16_t)message->size,
-                                                       independent, message->code, false}));
+                                                       independent, message->code, .revision = 0}));
     kz_message_finish(&frame, client.next_tag);
     kz_sim_send(&client, &writer);
     return client.next_tag++;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Compares the encoding of every message, query and item with golden/frames.txt, which has the
- * frames of protocol version 7 as release 0.6.0 encodes them. Each line is a name and a frame in
+ * frames of the present protocol version. Each line is a name and a frame in
  * hexadecimal. With --print, the program prints the lines of this build instead.
  *
  * A later version may only add lines, append fields, and announce itself in HELLO and WELCOME. */
@@ -83,6 +83,19 @@ static void add_commands(void)
     add_line("changed");
 }
 
+static void add_ordered_commands(void)
+{
+    struct kz_message_writer submit;
+
+    kz_submit_begin(&submit, &writer);
+    kz_submit_follow(&submit, 6);
+    kz_submit_add(&submit,
+                  &(struct kz_command){record, sizeof record, .is_ordered = true, .revision = 7});
+    kz_submit_add(&submit, &(struct kz_command){record, sizeof record, .is_tied = true});
+    kz_message_finish(&submit, TAG);
+    add_line("submit-ordered");
+}
+
 static void add_watch(void)
 {
     static const uint8_t previous_hash[KZ_HASH_SIZE] = {6, 7};
@@ -150,7 +163,8 @@ static const struct {
                                    .destination = 18,
                                    .transfer = 19,
                                    .confirmed = true,
-                                   .until = 20}},
+                                   .until = 20,
+                                   .revision = 21}},
     {"item-position", KZ_ITEM_POSITION, &(struct kz_position_view){77, 255}},
     {"item-queue", KZ_ITEM_QUEUE, &(struct kz_queue_view){{0, 0, 0}, 1, 2, 3, 4, 5, 6, 7}},
     {"item-bulletin", KZ_ITEM_BULLETIN,
@@ -160,10 +174,11 @@ static const struct {
     {"item-territory", KZ_ITEM_TERRITORY,
      &(struct kz_territory_view){{5, {"Shahar", 6}, -300},
                                  {5, 1, 2, 3, 4, 6, 1, 7, 8, 9, true, KZ_SETTING_ON, KZ_SETTING_OFF,
-                                  .protect_deadlines = KZ_SETTING_ON}}},
+                                  .protect_deadlines = KZ_SETTING_ON},
+                                 21,
+                                 22}},
     {"item-kindergarten", KZ_ITEM_KINDERGARTEN,
-     &(struct kz_kindergarten_fields){
-         .kindergarten = 7, .territory = 3, .name = {"Balapan", 7}, .open = true}},
+     &(struct kz_kindergarten_view){{7, 3, {"Balapan", 7}, true}, 23}},
     {"item-actor", KZ_ITEM_ACTOR,
      &(struct kz_actor_fields){9, KZ_ROLE_KINDERGARTEN, 3, 7, {1, 2, 3}}},
     {"item-child", KZ_ITEM_CHILD, &(struct kz_child_view){12}},
@@ -209,6 +224,7 @@ static void write_lines(FILE *out)
     writer = fresh();
     add_greetings();
     add_commands();
+    add_ordered_commands();
     add_watch();
     add_queries();
     add_answers();

@@ -224,7 +224,8 @@ static void an_unknown_flag_of_a_command_is_malformed(void **state)
         uint8_t body[9 + KZ_CODE_SIZE] = {1,  0, 0, 0, 1, 0, (uint8_t)flags, (uint8_t)(flags >> 8),
                                           'a'};
         struct kz_frame frame = {KZ_MESSAGE_SUBMIT, TAG, body, 9 + code_size};
-        assert_int_equal(takes_submit(&frame), flags <= 7);
+        assert_int_equal(takes_submit(&frame),
+                         flags <= 15); /* It has no predecessor or revision. */
     }
 }
 

@@ -190,6 +190,9 @@ void connect_client(bool is_local);
 uint64_t send_request(const struct kz_writer *writer);
 /* Submits COUNT commands in one frame. The reply is that to the first, and `answers` has all. */
 uint64_t submit_all(const struct kz_entry *entries, unsigned count, bool are_independent);
+/* Does the same with the flags in OPTIONS, after the SUBMIT with the tag FOLLOWS, or 0. */
+uint64_t submit_as(uint64_t follows, const struct kz_entry *entries,
+                   const struct kz_command *options, unsigned count);
 uint64_t submit(struct kz_entry entry);
 /* Submits ENTRY as a command that does not depend on earlier ones. */
 uint64_t submit_independent(struct kz_entry entry);

@@ -28,20 +28,32 @@ void connect_client(bool is_local)
     deliver_frame(script.client, &writer, 0);
 }
 
-uint64_t submit_all(const struct kz_entry *entries, unsigned count, bool are_independent)
+uint64_t submit_as(uint64_t follows, const struct kz_entry *entries,
+                   const struct kz_command *options, unsigned count)
 {
     struct kz_writer writer = begin_request();
     struct kz_message_writer message;
     kz_submit_begin(&message, &writer);
+    if (follows != 0) kz_submit_follow(&message, follows);
     for (unsigned i = 0; i < count; i++) {
         uint8_t record[KZ_RECORD_SIZE_MAX];
         size_t size = kz_record_encode(&entries[i], record, sizeof(record));
         assert_true(size > 0);
-        kz_submit_add(&message,
-                      &(struct kz_command){record, (uint16_t)size, are_independent, NULL, false});
+        struct kz_command command = options[i];
+        command.record = record;
+        command.size = (uint16_t)size;
+        kz_submit_add(&message, &command);
     }
     kz_message_finish(&message, 0);
     return send_request(&writer);
+}
+
+uint64_t submit_all(const struct kz_entry *entries, unsigned count, bool are_independent)
+{
+    struct kz_command options[KZ_COMMANDS_MAX];
+    for (unsigned i = 0; i < count; i++)
+        options[i] = (struct kz_command){.independent = are_independent};
+    return submit_as(0, entries, options, count);
 }
 
 uint64_t submit(struct kz_entry entry)

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* How the gateway relays the commands of unrelated senders over one client. */
+#ifndef KZ_LIB_RELAY_H
+#define KZ_LIB_RELAY_H
+
+#include <kezek/kezek_client.h>
+
+/* Lets the commands of CLIENT overtake one that waits, so that no sender waits for another. */
+void kz_relay_enable(struct kezek_client *client);
+
+/* Ties the command that was just submitted to the one that was submitted directly before it, which
+ * must not be tied itself. The leader appends the two in one batch. If the first has an outdated
+ * revision or must be sent again, the second gets the same answer. */
+void kz_relay_tie_last(struct kezek_client *client);
+
+#endif
