@@ -413,9 +413,10 @@ int kz_cli_fail_refused(struct kezek_connection *connection, const struct kezek_
     char why[REFUSAL_TEXT_SIZE];
 
     if (outcome->record != NULL) sent.actor = kz_record_actor(outcome->record);
-    /* A node that denies the right to a command gives its reason, and the state adds nothing. */
-    bool has_reason = strcmp(outcome->result, "not_allowed") == 0 &&
-                      strcmp(outcome->text, kz_result_text(KZ_RESULT_NOT_ALLOWED)) != 0;
+    /* If the node gave a reason, the state adds nothing. */
+    bool has_reason = outcome->reason != NULL ||
+                      (strcmp(outcome->result, "not_allowed") == 0 &&
+                       strcmp(outcome->text, kz_result_text(KZ_RESULT_NOT_ALLOWED)) != 0);
     /* The present state does not explain an earlier refusal. */
     bool is_explained = !has_reason && !outcome->repeated &&
                         kz_cli_explain_refusal(connection, &sent, outcome->result, why);

@@ -410,15 +410,47 @@ static void warn(const struct command_builder *builder, const struct kezek_outco
     }
 }
 
-/* Fetches the current state of the territory that a `territory` or `policy` command changes.
- * Returns an exit code. */
+/* States the present revision of the command's application. Returns an exit code. */
+static int expect_application(struct command_builder *builder)
+{
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_APPLICATION,
+                                            .number = builder->command.application};
+    const struct kezek_answer *answer = kezek_ask(builder->connection, &question);
+
+    if (answer->code == KEZEK_OK) builder->command.revision = answer->application->revision;
+    /* After these answers, the command is refused with a better reason. */
+    bool is_answered = answer->code == KEZEK_OK || answer->code == KEZEK_NOT_FOUND ||
+                       answer->code == KEZEK_REFUSED;
+    return is_answered ? EXIT_OK : kz_cli_fail_answer(answer);
+}
+
+/* Reads the object that the command replaces or gives up, and states its revision, so that the
+ * command cannot undo a concurrent one. Returns an exit code. */
 static int find_changed(struct command_builder *builder)
 {
-    bool is_territory = strcmp(builder->self->entry_type, "territory") == 0;
-    if (!is_territory && strcmp(builder->self->entry_type, "policy") != 0) return EXIT_OK;
-    int code = find_territory(builder);
-    /* A missing territory is not an error for `territory set`, which then creates it. */
-    return is_territory && code == EXIT_NOT_FOUND ? EXIT_OK : code;
+    const char *type = builder->self->entry_type;
+    uint32_t *revision = &builder->command.revision;
+    int code = EXIT_OK;
+
+    if (strcmp(type, "secret") == 0 || strcmp(type, "decline") == 0)
+        return expect_application(builder);
+    if (strcmp(type, "policy") == 0) {
+        code = find_territory(builder);
+        *revision = builder->territory.policy_revision;
+        return code;
+    }
+    if (strcmp(type, "territory") == 0) {
+        code = find_territory(builder);
+        *revision = builder->territory.revision;
+    } else if (strcmp(type, "kindergarten") == 0) {
+        code = find_kindergarten(builder);
+        *revision = builder->kindergarten.revision;
+    } else if (strcmp(type, "details") == 0) {
+        *revision = builder->cli->details_revision;
+    }
+    if (code != EXIT_NOT_FOUND) return code;
+    *revision = KEZEK_REVISION_ABSENT; /* The command creates the object. */
+    return EXIT_OK;
 }
 
 int kz_cli_entry(const struct cli *cli, const struct subcommand *self)

@@ -49,7 +49,7 @@ static int open_territory(const struct cli *cli, const struct subcommand *self,
             "the details of territory %u are too large; shorten them with `kezek details set`",
             stored->number);
     code = kz_stored_territory_count_kindergartens(connection, stored->number, &kindergartens);
-    if (code == EXIT_OK) code = kz_cli_submit_details(cli, self, content);
+    if (code == EXIT_OK) code = kz_cli_submit_details(cli, self, content, stored->details_revision);
     if (code == EXIT_OK) warn_of_omissions(stored, kindergartens);
     return code;
 }

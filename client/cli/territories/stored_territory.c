@@ -22,6 +22,12 @@ json_t *kz_stored_territory_parse(const struct kezek_answer *answer)
     return kz_details_parse((struct kz_text){content, (uint16_t)strlen(content)}, problem);
 }
 
+uint32_t kz_stored_territory_details_revision(const struct kezek_answer *answer)
+{
+    if (answer->code == KEZEK_OK) return (uint32_t)answer->details->index;
+    return answer->code == KEZEK_NOT_FOUND ? KEZEK_REVISION_ABSENT : 0;
+}
+
 static void on_answer(void *data, const struct kezek_answer *answer)
 {
     struct territory_query *query = data;
@@ -37,6 +43,7 @@ static void on_answer(void *data, const struct kezek_answer *answer)
         query->territory->state = *answer->territory;
     } else {
         query->territory->has_details = true;
+        query->territory->details_revision = kz_stored_territory_details_revision(answer);
         query->territory->details = kz_stored_territory_parse(answer);
     }
 }
@@ -64,7 +71,8 @@ int kz_stored_territory_fetch(struct kezek_connection *connection,
         struct kezek_question question = {sizeof question, .what = KEZEK_ASK_DETAILS,
                                           .territory = territories[i]->number};
         json_decref(territories[i]->details);
-        *territories[i] = (struct kz_stored_territory){.number = question.territory};
+        *territories[i] = (struct kz_stored_territory){.number = question.territory,
+                                                       .details_revision = KEZEK_REVISION_ABSENT};
         queries[i] = (struct territory_query){&code, territories[i], NULL};
         ask(connection, &question, &queries[i]);
         question.what = KEZEK_ASK_TERRITORY;

@@ -11,15 +11,18 @@ struct kz_stored_territory {
     bool exists;
     struct kezek_territory state; /* Valid only if the territory exists. */
     bool has_details;
+    uint32_t details_revision;
     json_t *details; /* NULL unless they are a JSON object. The owner releases the reference. */
 };
 
-/* The maximum number of territories that are read or written at once. It is far below the number of
- * requests at which a node answers "busy", which would change the order of commands. */
+/* The maximum number of territories that are read or written at once. */
 #define KZ_TERRITORY_BATCH 32
 
 /* Returns the details in ANSWER as a new JSON object, or NULL if it has no such object. */
 json_t *kz_stored_territory_parse(const struct kezek_answer *answer);
+
+/* Returns the revision of the details in ANSWER, or 0 if the query failed. */
+uint32_t kz_stored_territory_details_revision(const struct kezek_answer *answer);
 
 /* Reads the current values of COUNT territories, at most a batch, whose `number` is set. */
 int kz_stored_territory_fetch(struct kezek_connection *connection,

@@ -49,3 +49,10 @@ if(TARGET kezekd)
     kz_suite(quick cli_live NEEDS kezekd kezek kezek-audit)
     kz_shorten(keys_live endpoints_live)
 endif()
+
+# The library that makes a disk hang is not built for the sanitizers.
+if(TARGET kezekd AND NOT KZ_SANITIZE AND NOT KZ_COVERAGE)
+    add_test(NAME concurrent_changes_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_concurrent_changes.py)
+    set_tests_properties(concurrent_changes_live PROPERTIES
+        ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>")
+endif()
