@@ -20,9 +20,12 @@ AREAS = {
     },
     "reads": {
         "node/core/clients/answers.c": "",
+        "node/core/clients/command_checks.c": "decide decide_new",
         "node/core/clients/membership_changes.c": "is_settled evaluate",
         "node/core/clients/membership_checks.c": "check_signed count_others check_majority",
-        "node/core/clients/proposals.c": "decide is_confirmed process_deferred kz_proposals_run",
+        "node/core/clients/ordering.c": "",
+        "node/core/clients/preconditions.c": "kz_preconditions_are_pending kz_preconditions_hold is_in_flight",
+        "node/core/clients/proposals.c": "is_confirmed process_deferred kz_proposals_run",
         "node/core/clients/read_requests.c": "except kz_reads_finish add is_late",
         "node/core/ledger/storage_requests.c": "kz_storage_write kz_storage_on_stored kz_storage_on_failed",
         "node/core/peers/connection_table.c": "kz_links_end_step",
@@ -79,9 +82,9 @@ AREAS = {
     "rights": {
         "node/core/clients/authorization.c": "except deny kz_authorization_refused counter_of kz_quota_count "
                                              "kz_quota_wait_ms",
-        "node/core/clients/inflight.c": "kz_inflight_excludes",
+        "node/core/clients/command_checks.c": "find_denial",
+        "node/core/clients/inflight.c": "kz_inflight_excludes kz_inflight_replaces_code",
         "node/core/clients/intake.c": "",
-        "node/core/clients/proposals.c": "find_denial",
         "node/core/clients/read_access.c": "",
         "node/core/clients/session_handshake.c": "kz_sessions_admit_watch refresh_principal",
         "node/core/peers/identity_pins.c": "kz_durable_has_regressed kz_pins_match",
