@@ -229,6 +229,77 @@ static void an_unknown_flag_of_a_command_is_malformed(void **state)
     }
 }
 
+static void order_ties_and_revisions_come_back(void **state)
+{
+    (void)state;
+    const struct kz_command commands[] = {
+        {.record = (const uint8_t *)"a", .size = 1, .revision = 0x01020304},
+        {.record = (const uint8_t *)"b", .size = 1, .is_tied = true, .is_ordered = true},
+    };
+    struct kz_writer writer = fresh();
+    struct kz_message_writer submit;
+    kz_submit_begin(&submit, &writer);
+    kz_submit_follow(&submit, UINT64_MAX - 1);
+    for (size_t i = 0; i < 2; i++)
+        assert_true(kz_submit_add(&submit, &commands[i]));
+    kz_message_finish(&submit, TAG);
+    is_exactly_one_message(&writer, takes_submit);
+
+    struct kz_frame frame = parsed(&writer);
+    struct kz_command_reader reader;
+    struct kz_command command;
+    assert_int_equal(kz_submit_decode(&frame, &reader), KZ_OK);
+    assert_int_equal(reader.follows, UINT64_MAX - 1);
+    assert_true(reader.has_ordered);
+    for (size_t i = 0; i < 2; i++) {
+        assert_true(kz_command_next(&reader, &command));
+        assert_int_equal(command.is_ordered, commands[i].is_ordered);
+        assert_int_equal(command.is_tied, commands[i].is_tied);
+        assert_int_equal(command.revision, commands[i].revision);
+    }
+}
+
+static void a_submit_that_follows_the_tag_zero_is_malformed(void **state)
+{
+    (void)state;
+    for (uint8_t flag = 0; flag < 3; flag++) {
+        for (uint8_t tag = 0; tag < 2; tag++) {
+            const uint8_t body[] = {1, 0, flag, 0, tag, 0, 0, 0, 0, 0, 0, 0, 1, 0, 8, 0, 'a'};
+            struct kz_frame frame = {KZ_MESSAGE_SUBMIT, TAG, body, sizeof body};
+            assert_int_equal(takes_submit(&frame), flag == 1 && tag == 1);
+        }
+    }
+}
+
+static void a_revision_of_zero_is_malformed(void **state)
+{
+    (void)state;
+    for (uint8_t revision = 0; revision < 2; revision++) {
+        const uint8_t body[] = {1, 0, 0, 0, 1, 0, 32, 0, 'a', revision, 0, 0, 0};
+        struct kz_frame frame = {KZ_MESSAGE_SUBMIT, TAG, body, sizeof body};
+        assert_int_equal(takes_submit(&frame), revision != 0);
+    }
+}
+
+/* Bit i of `tied` says whether command i is tied. */
+static void a_tied_command_is_malformed_at_the_start_and_after_a_tied_one(void **state)
+{
+    (void)state;
+    for (unsigned tied = 0; tied < 16; tied++) {
+        struct kz_writer writer = fresh();
+        struct kz_message_writer submit;
+        kz_submit_begin(&submit, &writer);
+        for (unsigned i = 0; i < 4; i++) {
+            const struct kz_command command = {
+                .record = (const uint8_t *)"a", .size = 1, .is_tied = (tied >> i & 1) != 0};
+            assert_true(kz_submit_add(&submit, &command));
+        }
+        kz_message_finish(&submit, TAG);
+        struct kz_frame frame = parsed(&writer);
+        assert_int_equal(takes_submit(&frame), (tied & 1) == 0 && (tied & tied >> 1) == 0);
+    }
+}
+
 static void a_submit_takes_no_more_than_its_bounds(void **state)
 {
     (void)state;
@@ -430,6 +501,10 @@ int main(void)
         cmocka_unit_test(a_family_s_code_comes_back_behind_its_command),
         cmocka_unit_test(a_submit_has_the_bytes_of_the_protocol),
         cmocka_unit_test(an_unknown_flag_of_a_command_is_malformed),
+        cmocka_unit_test(order_ties_and_revisions_come_back),
+        cmocka_unit_test(a_submit_that_follows_the_tag_zero_is_malformed),
+        cmocka_unit_test(a_revision_of_zero_is_malformed),
+        cmocka_unit_test(a_tied_command_is_malformed_at_the_start_and_after_a_tied_one),
         cmocka_unit_test(a_submit_takes_no_more_than_its_bounds),
         cmocka_unit_test(a_full_writer_refuses_a_command_and_stays_good),
         cmocka_unit_test(a_submit_without_commands_is_malformed),
