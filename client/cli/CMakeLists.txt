@@ -13,7 +13,7 @@ kz_library(kz_cli
     commands/request_status.c commands/restore.c commands/restore_point.c commands/show_and_position.c
     commands/snapshot_save_and_status.c commands/submit_entry.c commands/territory_listing.c commands/watch.c
     commands/closure_report.c commands/free_places.c commands/pseudonyms_accept.c commands/revocation.c
-    commands/calendar_listing.c commands/section_report.c
+    commands/application_list.c commands/calendar_listing.c commands/section_report.c
     commands/children.c commands/details.c commands/twin_warnings.c attendance_refusals.c
     endpoints/endpoint_set.c endpoints/health_and_status.c endpoints/member_discovery.c
     territories/classifier.c territories/csv_reader.c territories/import.c territories/import_matching.c

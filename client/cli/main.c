@@ -79,6 +79,7 @@ static int run(int argc, char **argv)
 int main(int argc, char **argv)
 {
     kz_streams_ensure_open();
+    kz_cli_output_init();
     if (!kz_crypto_start("kezek", KZ_CRYPTO_TLS)) return EXIT_REFUSED;
     return kz_streams_finish("kezek", run(argc, argv));
 }

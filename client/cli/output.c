@@ -5,6 +5,7 @@
 
 #include "client/common/process/version.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/base/utf8.h"
 #include "statemachine/record/date.h"
 
@@ -18,6 +19,16 @@
 #define COLUMNS_MAX 24
 #define CELL_SIZE   1200
 #define DAY_SECONDS 86400
+
+static void *allocate(size_t size)
+{
+    return kz_alloc_resize(NULL, size);
+}
+
+void kz_cli_output_init(void)
+{
+    json_set_alloc_funcs(allocate, free);
+}
 
 int kz_cli_fail(int code, const char *format, ...)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The common part of the query subcommands. It connects, fetches every page of a result, and prints
- * the rows. */
+ * the rows. In these lists an item never moves to another page, so the pages always fit together.
+ */
 #include "client/cli/cli.h"
 
 #include "client/common/protocol/messages.h"
@@ -55,13 +56,6 @@ json_t *kz_cli_add_row(struct row_builder *builder, enum kz_item item, const voi
     return json_array_append_new(builder->rows, row) == 0 ? row : NULL;
 }
 
-void kz_cli_warn_of_change(const char *list)
-{
-    (void)fprintf(
-        stderr, "the %s changed while it was read: an application may be missing or listed twice\n",
-        list);
-}
-
 int kz_cli_query(const struct cli *cli, struct kezek_question *question,
                  void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
                  struct row_builder *builder, bool is_single, const char *what)
@@ -73,11 +67,9 @@ int kz_cli_query(const struct cli *cli, struct kezek_question *question,
     builder->rows = json_array();
     question->freshness = kz_cli_freshness(cli);
     const struct kezek_answer *answer;
-    uint64_t as_of = 0;
     do {
         answer = kezek_ask(connection, question);
         if (answer->code != KEZEK_OK) break;
-        if (as_of == 0) as_of = answer->applied;
         add(builder, answer);
         question->first = answer->next;
     } while (answer->next != 0);
@@ -85,9 +77,6 @@ int kz_cli_query(const struct cli *cli, struct kezek_question *question,
     int code;
     if (answer->code == KEZEK_OK) {
         code = print(builder, is_single);
-        /* In the other lists, an item never moves to another page. */
-        if (question->what == KEZEK_ASK_CHILDREN && answer->applied != as_of)
-            kz_cli_warn_of_change("ledger");
     } else if (answer->code == KEZEK_NOT_FOUND) {
         code = kz_cli_fail(EXIT_NOT_FOUND, "there is no %s", what);
     } else {

@@ -127,12 +127,34 @@ static void a_page_has_a_beginning_and_a_bound(void **state)
     scripted_finish(&script);
 }
 
+static void only_the_page_that_ends_a_truncated_list_fails(void **state)
+{
+    (void)state;
+    const uint32_t count = 47660; /* As many places as fit into a frame. */
+
+    for (uint32_t first = count - 2; first < count; first++) {
+        uint64_t tag = 0;
+        const struct kezek_question question = {
+            .what = KEZEK_ASK_PLACES, .first = first, .count = 2};
+        begin_with(question, keep, sizeof got.content.places[0], &tag);
+        struct kz_writer *writer = begin_reply(KZ_QUERY_PLACES);
+        kz_write_u32(writer, count);
+        for (uint32_t i = 0; i < count; i++)
+            say_item(KZ_ITEM_PLACES, writer, &(struct kz_places_view){.kindergarten = 1});
+        say_reply(tag);
+        assert_int_equal(got.answer.code, first == count - 2 ? KEZEK_OK : KEZEK_PROTOCOL);
+        assert_int_equal(got.answer.next, first == count - 2 ? count : 0);
+        scripted_finish(&script);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_page_of_territories_says_where_the_next_begins),
         cmocka_unit_test(kindergartens_and_actors_are_told),
         cmocka_unit_test(more_than_was_asked_for_is_malformed),
+        cmocka_unit_test(only_the_page_that_ends_a_truncated_list_fails),
         cmocka_unit_test(a_page_has_a_beginning_and_a_bound),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

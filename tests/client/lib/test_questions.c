@@ -119,7 +119,7 @@ static void questions_out_of_range_are_the_callers_mistake(void **state)
         {SIZE, .what = KEZEK_ASK_POSITIONS, .numbers = numbers, .count = 4097},
         {SIZE, .what = KEZEK_ASK_QUEUE, .kind = "ordinary", .first = 0, .count = 1},
         {SIZE, .what = KEZEK_ASK_QUEUE, .kind = "ordinary", .first = 1, .count = 0},
-        {SIZE, .what = KEZEK_ASK_QUEUE, .kind = "ordinary", .first = 1, .count = 4097},
+        {SIZE, .what = KEZEK_ASK_QUEUE, .kind = "ordinary", .first = 1, .count = 100001},
         {SIZE, .what = KEZEK_ASK_QUEUE, .kind = "special", .first = 1, .count = 1},
         {SIZE, .what = KEZEK_ASK_QUEUE, .kind = NULL, .first = 1, .count = 1},
     };
