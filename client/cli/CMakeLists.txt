@@ -6,7 +6,8 @@ kz_library(kz_cli
     actors/single_administrator_warning.c
     arguments/completion.c arguments/global_options.c arguments/help.c arguments/parameter_help.c arguments/parser.c
     arguments/parameter_texts.c arguments/suggest.c arguments/values.c arguments/when_option.c
-    commands/bulk_load.c commands/bulk_load_check.c commands/bulk_load_report.c commands/checkpoint.c
+    commands/bulk_load.c commands/bulk_load_check.c commands/bulk_load_order.c commands/bulk_load_report.c
+    commands/checkpoint.c
     commands/clock_show_and_accept.c commands/duplicate_refusal_explanation.c
     commands/key_and_cluster_describe.c commands/kindergarten_listing.c commands/member.c commands/member_common.c
     commands/member_replace.c commands/queue_and_place_listing.c commands/register_closure_prompt.c

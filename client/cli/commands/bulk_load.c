@@ -3,8 +3,12 @@
  * and has many commands in flight at once.
  *
  * A regular file is validated first, and nothing is sent if any line is not a valid command. From a
- * pipe, all lines before the invalid one are sent. The load also stops when the cluster does not
- * respond. Commands that are refused or held back are reported, and the load continues.
+ * pipe, all lines before the invalid one are sent. Commands that are refused or held back are
+ * reported, and the load continues.
+ *
+ * What a load has written is a prefix of its input, apart from those commands. libkezek and the
+ * leader keep the order through retries, but the library goes on after it has given up a command.
+ * The load therefore cancels all later lines at that moment, and stops.
  *
  * Lines are read in batches, whose references are queried together. A batch ends early when the
  * input pauses, so that no line waits for a later one.
@@ -29,8 +33,7 @@
 #include <unistd.h>
 
 /* The maximum number of commands that await a response. It is below the node's own limit for one
- * connection. Above that limit, the node would answer a command with "busy". The command would have
- * to be sent again, and would enter the ledger after commands that follow it in the file. */
+ * connection, above which commands would have to be signed and sent again. */
 #define IN_FLIGHT_MAX 4096
 /* The timeout for one command. A node temporarily blocks a user who has had too many commands
  * refused within a minute. The timeout is longer than such a block, so that the load waits and then
@@ -41,10 +44,43 @@
 #define TURN_MS          20
 #define SAMPLE_SIZE      512
 
+static void on_state(void *data, const struct kezek_state *state)
+{
+    struct load *load = data;
+
+    load->actor = state->actor;
+}
+
+/* Returns true if the leader refused a command because of the client's key or clock. Such a cause
+ * applies to every line, and can pass at any of them. */
+static bool is_client_refused(const struct kezek_outcome *outcome)
+{
+    return outcome->reason != NULL &&
+           (strcmp(outcome->reason, "no_actor") == 0 || strcmp(outcome->reason, "signed_at") == 0);
+}
+
+/* Cancels the pending lines after LINE, which has failed with OUTCOME. The library sends commands
+ * in order, so if it never sent LINE, it sent none of them. */
+static void cancel_successors(struct loaded_line *line, const struct kezek_outcome *outcome)
+{
+    for (struct loaded_line *later = line->next; later != NULL; later = later->next) {
+        if (later->has_outcome) continue;
+        kezek_client_cancel(kezek_connection_client(line->load->connection), later);
+        later->outcome.code = outcome->record != NULL ? KEZEK_UNKNOWN : KEZEK_UNAVAILABLE;
+        later->has_outcome = true;
+    }
+}
+
 static void on_outcome(void *data, const struct kezek_outcome *outcome)
 {
-    if (outcome->code == KEZEK_OK) kz_load_note_accepted(data);
-    kz_load_report_outcome(data, outcome);
+    struct loaded_line *line = data;
+
+    line->stops_load = outcome->result == NULL || is_client_refused(outcome);
+    line->load->is_stopped |= line->stops_load;
+    /* After a refusal, the leader goes on with the lines in flight, so their results are needed. */
+    if (outcome->result == NULL) cancel_successors(line, outcome);
+    if (outcome->code == KEZEK_OK) kz_load_note_accepted(line);
+    kz_load_report_outcome(line, outcome);
 }
 
 /* Parses the JSON line TEXT, and writes the binary encoding of its command to OUT. If the line has
@@ -87,28 +123,34 @@ static size_t read_record(struct load *load, const char *text, size_t size,
     return kz_record_encode(&line.entry, out, KZ_RECORD_SIZE_MAX);
 }
 
-/* Submits the command of LINE, or holds it back. */
+/* Submits the command of LINE or holds it back. Frees LINE instead if the load has stopped. */
 static void start_line(struct load *load, struct loaded_line *line)
 {
     struct kezek_outcome outcome = load->failure;
     struct kezek_error error;
 
+    bool may_send =
+        !load->is_stopped && outcome.code == KEZEK_OK && kz_load_may_send(line, &outcome);
+    if (load->is_stopped) {
+        free(line);
+        return;
+    }
     *(load->first == NULL ? &load->first : &load->last->next) = line;
     load->last = line;
-    if (outcome.code == KEZEK_OK && kz_load_may_send(line, &outcome)) {
+    if (may_send) {
         outcome.code =
             kezek_client_submit_record(kezek_connection_client(load->connection), line->record,
                                        line->record_size, on_outcome, line, &error);
         if (outcome.code == KEZEK_OK) return;
         (void)snprintf(outcome.text, sizeof outcome.text, "%s", error.text);
     }
-    kz_load_report_outcome(line, &outcome);
+    on_outcome(line, &outcome);
 }
 
 /* Starts the lines of the batch, without running too far ahead of the cluster. */
 static void send_batch(struct load *load)
 {
-    kz_load_check_references(load);
+    if (!load->is_stopped) kz_load_check_references(load);
     for (size_t i = 0; i < load->batch_count; i++) {
         struct loaded_line *line = load->batch[i];
         if (i % LINES_PER_TURN == 0) {
@@ -117,20 +159,17 @@ static void send_batch(struct load *load)
             if (line->number > IN_FLIGHT_MAX)
                 kz_load_report_until(load, line->number - IN_FLIGHT_MAX);
         }
-        if (load->unanswered == 0)
-            start_line(load, line);
-        else
-            free(line);
+        start_line(load, line);
     }
     load->batch_count = 0;
     (void)json_object_clear(load->references);
 }
 
 /* Waits for more input from a pipe, and meanwhile processes the responses to submitted commands. A
- * regular file never needs waiting. */
+ * regular file never needs waiting, and a load that stops does not wait any longer. */
 static void wait_for_input(struct load *load, const struct input *input)
 {
-    while (load->is_sending && !kz_input_ready(input, 0)) {
+    while (load->is_sending && !load->is_stopped && !kz_input_ready(input, 0)) {
         send_batch(load);
         bool busy = kezek_client_waiting(kezek_connection_client(load->connection)) > 0;
         if (!busy && kz_input_ready(input, TURN_MS)) return;
@@ -153,12 +192,12 @@ static bool is_other_format(const char *text, size_t size)
            memmem(text, size, "\n{\"", 3) == NULL;
 }
 
-/* Takes the next line that is not blank. Returns false at the end of the input, or after reporting
- * a read error or a file in another format. */
+/* Takes the next line that is not blank. Returns false at the end of the input, if the load has
+ * stopped, or after reporting a read error or a file in another format. */
 static bool next_line(struct load *load, struct input *input, const char **out_text,
                       size_t *out_size)
 {
-    for (;;) {
+    while (!load->is_stopped) {
         if (kz_input_take(input, out_text, out_size)) {
             load->lines++;
             load->bytes += *out_size;
@@ -174,7 +213,7 @@ static bool next_line(struct load *load, struct input *input, const char **out_t
             return false;
         } else if (!input->ended) {
             wait_for_input(load, input);
-            kz_input_read(input);
+            if (!load->is_stopped) kz_input_read(input);
         } else {
             break;
         }
@@ -229,10 +268,11 @@ static void send_all(struct load *load, struct input *input)
     load->lines = load->bytes = load->commands = 0;
     input->start = input->end = 0;
     input->ended = false;
-    while (!load->malformed && load->unanswered == 0 && next_line(load, input, &text, &size))
+    while (!load->malformed && next_line(load, input, &text, &size))
         add_line(load, text, size);
     send_batch(load);
     kz_load_report_until(load, UINT64_MAX);
+    kz_load_report_misplaced(load);
     kz_load_report_progress(load, true);
 }
 
@@ -242,8 +282,11 @@ static int run(struct load *load, struct input *input, bool is_regular)
     if (is_regular || load->is_dry_run) check_lines(load, input);
     if (load->malformed && (!load->is_dry_run || json_object_size(load->references) == 0))
         return EXIT_REFUSED;
+    struct cli cli = *load->cli;
+    cli.on_state = on_state;
+    cli.on_state_data = load;
     load->connection =
-        kz_cli_connect(load->cli, false, load->is_dry_run ? CHECK_TIMEOUT_MS : TIMEOUT_MS);
+        kz_cli_connect(&cli, false, load->is_dry_run ? CHECK_TIMEOUT_MS : TIMEOUT_MS);
     if (load->connection == NULL) return EXIT_USAGE;
 
     if (load->is_dry_run) {
@@ -254,6 +297,7 @@ static int run(struct load *load, struct input *input, bool is_regular)
         return kz_cli_fail(EXIT_REFUSED, "cannot rewind %s: %s", load->path, strerror(errno));
     send_all(load, input);
     kz_load_report_summary(load);
+    if (load->misplaced > 0) return EXIT_REFUSED; /* A retry would hide the fault. */
     if (load->unanswered > 0) return EXIT_UNAVAILABLE;
     return load->malformed || load->refused > 0 ? EXIT_REFUSED : EXIT_OK;
 }
@@ -283,15 +327,16 @@ int kz_cli_load(const struct cli *cli, const struct subcommand *self)
     if (S_ISREG(status.st_mode)) load.bytes_total = (uint64_t)status.st_size;
     load.references = json_object();
     load.known = json_object();
-    load.creators = json_object();
+    load.held = json_object();
     load.requests = json_object();
     int code = run(&load, &input, S_ISREG(status.st_mode));
     if (load.is_dry_run) kz_load_report_dry_run(&load, code == EXIT_OK);
     json_decref(load.references);
     json_decref(load.known);
-    json_decref(load.creators);
+    json_decref(load.held);
     json_decref(load.requests);
     kz_load_forget_children(&load);
+    kz_load_order_finish(&load.order);
     kezek_disconnect(load.connection);
     (void)close(input.file);
     return code;

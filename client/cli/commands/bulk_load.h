@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of a running `kezek load`, which submits the commands in a file. bulk_load.c reads and
- * submits the commands, bulk_load_check.c checks them, bulk_load_report.c prints the outcomes, and
- * duplicate_refusal_explanation.c explains applications for a child that already has one. */
+ * submits the commands, bulk_load_check.c checks them, bulk_load_report.c prints the outcomes,
+ * bulk_load_order.c verifies the order of their entries, and duplicate_refusal_explanation.c
+ * explains applications for a child that already has one. */
 #ifndef KZ_COMMANDS_BULK_LOAD_H
 #define KZ_COMMANDS_BULK_LOAD_H
 
@@ -9,10 +10,26 @@
 
 #define LOAD_BATCH_MAX 4096
 
+/* The lines from `first` to `last`. Both are 0 if there are none. */
+struct load_range {
+    uint64_t first;
+    uint64_t last;
+};
+
+/* The state of bulk_load_order.c. */
+struct load_order {
+    uint64_t *indexes; /* The increasing indexes of the lines, from the first new entry on. */
+    uint32_t count;
+    uint32_t capacity;
+    uint64_t highest_index; /* It is UINT64_MAX after a line that has left a gap. */
+    uint64_t highest_line;
+};
+
 struct load {
     const struct cli *cli;
     const char *path; /* The name of the input, as used in messages. */
     struct kezek_connection *connection;
+    uint32_t actor; /* The connection's actor, or 0 if it has none yet. */
     uint64_t lines; /* The number of lines read so far. */
     uint64_t bytes;
     uint64_t bytes_total; /* The size of the input, or 0 if it is unknown. */
@@ -23,6 +40,7 @@ struct load {
     bool needs_new_ids;      /* True if the ledger has the request id of a refused line. */
     bool is_dry_run;
     bool is_sending;                           /* False while the file is being checked. */
+    bool is_stopped;                           /* True if no further line may be started. */
     uint64_t commands;                         /* The number of lines read that are not blank. */
     struct loaded_line *batch[LOAD_BATCH_MAX]; /* The lines that are read, but not yet started. */
     size_t batch_count;
@@ -33,14 +51,20 @@ struct load {
     json_t *references;
     /* Maps a reference to true unless it is missing, or to a started line that may create it. */
     json_t *known;
-    /* Maps an actor to the territory in which it has created something, or to 0 for all. */
-    json_t *creators;
-    int check_code;               /* The exit code of a query that failed, or EXIT_OK. */
+    json_t *held;        /* Maps a territory to its first application that was held back. */
+    uint64_t actor_line; /* A started line that may change the connection's actor, or 0. */
+    int check_code;      /* The exit code of a query that failed, or EXIT_OK. */
     struct kezek_outcome failure; /* Why a query had no answer, unless its code is KEZEK_OK. */
     json_t *requests;             /* In a dry run, the first line that has each request id. */
     /* The number of commands that were neither accepted nor refused, for example after a
      * timeout. */
     uint64_t unanswered;
+    struct load_range uncertain; /* The lines without a result that may be in the ledger. */
+    uint64_t last_written;       /* The last line that is or may be in the ledger, or 0. */
+    struct load_order order;
+    uint64_t misplaced;      /* The number of lines that overtook an earlier one. */
+    struct load_range ahead; /* The latest of them, until they are reported. */
+    uint64_t overtaken;      /* The line that those overtook. */
     /* The number of commands that would be at risk of being applied twice if the file were loaded
      * again. A command is counted if it may have reached the ledger and its line has no request id.
      * Each run generates a new id for such a line, so the cluster cannot detect the repetition. */
@@ -64,6 +88,7 @@ struct loaded_line {
     uint64_t number;
     bool is_request_generated; /* True if the request id was generated because the line had none. */
     bool has_outcome;
+    bool stops_load; /* True if it was not completed, so that no later line may be written. */
     struct kezek_outcome outcome;
     size_t record_size;
     uint8_t record[]; /* The command, with room for a signature. */
@@ -75,8 +100,9 @@ void kz_load_check_entry(struct load *load, const struct kz_entry *entry);
 /* Queries the noted references together, and the UTC offset. A dry run reports each missing one. */
 void kz_load_check_references(struct load *load);
 
-/* Returns false if LINE needs something missing, and fills OUT_REFUSAL. It may first wait for an
- * earlier line. Call it for each line in order, after kz_load_check_references(). */
+/* Returns false if LINE needs something missing, and fills OUT_REFUSAL. It first waits for an
+ * earlier line that creates what it needs, and also returns false if the load stops meanwhile. Call
+ * it for each line in order, after kz_load_check_references(). */
 bool kz_load_may_send(const struct loaded_line *line, struct kezek_outcome *out_refusal);
 
 /* Notes what the accepted command of LINE has created. */
@@ -87,6 +113,15 @@ void kz_load_report_until(struct load *load, uint64_t number);
 
 /* Stores the OUTCOME of the started LINE, and reports and frees the lines that are due. */
 void kz_load_report_outcome(struct loaded_line *line, const struct kezek_outcome *outcome);
+
+/* Returns the number of an earlier line that LINE has overtaken in the ledger, or 0 if there is
+ * none. Call it for each line in order, once the line has its outcome. */
+uint64_t kz_load_order_check(struct load_order *order, const struct loaded_line *line);
+
+void kz_load_order_finish(struct load_order *order);
+
+/* Prints the lines that were out of order and are not reported yet. */
+void kz_load_report_misplaced(struct load *load);
 
 #define LOAD_REASON_SIZE 320
 

@@ -4,9 +4,10 @@
  *
  * 1. Nothing is ever deleted, so only a missing reference is queried again, once for each batch.
  * 2. A reference that the key may not query counts as present, so that the rules decide.
- * 3. A line waits for the outcome of an earlier line that creates what it needs, unless that
- *    line is sure to succeed: its fields are in range, its request id is unused, and its author
- *    has the right. Always waiting would cost a round trip for each creation. */
+ * 3. A line waits for the outcome of an earlier line that creates what it needs, or that may change
+ *    the actor that libkezek would make its author.
+ * 4. Once an application is held back, so are all later ones of its territory. They would otherwise
+ *    be ahead of it in the queue when the file is loaded again. */
 #include "client/cli/commands/bulk_load.h"
 
 #include "statemachine/base/assert.h"
@@ -16,7 +17,7 @@
 #include <string.h>
 
 #define QUERIES_MAX    1536 /* With the commands in flight, this is below the node's limit. */
-#define REFERENCE_SIZE (2 * KZ_ID_SIZE + 1) /* A request id is a reference too. */
+#define REFERENCE_SIZE sizeof "kindergarten -9223372036854775808"
 
 enum use { USE_NONE, USE_NEEDS, USE_CREATES };
 
@@ -52,10 +53,7 @@ static void note_reference(struct load *load, const struct kz_entry *entry,
     char name[REFERENCE_SIZE];
     enum use use = read_reference(entry, field, name);
 
-    if (use == USE_CREATES && !load->is_dry_run) { /* It would fail with a used request id. */
-        use = kz_has_request(entry->request) ? USE_NEEDS : USE_NONE;
-        kz_hex_write(entry->request, KZ_ID_SIZE, name);
-    }
+    if (use == USE_CREATES && !load->is_dry_run) return;
     if (use == USE_NEEDS && entry->type == KZ_APPLICATION && load->territory == 0) {
         load->territory = entry->application.territory; /* Its query returns the UTC offset. */
     } else if (use == USE_NONE || is_present(load, name)) {
@@ -133,16 +131,19 @@ static void on_answer(void *data, const struct kezek_answer *answer)
 
 static void ask(struct reference_query *query)
 {
+    uint32_t number = (uint32_t)strtoul(strchr(query->name, ' '), NULL, 10);
     /* CHILDREN is the only query that looks up one kindergarten. */
-    struct kezek_question question = {sizeof question, .what = KEZEK_ASK_REQUEST,
-                                      .group = "arriving", .first = 1, .count = 1};
+    const struct kezek_question question = {
+        sizeof question,
+        .what = query->name[0] == 't' ? KEZEK_ASK_TERRITORY : KEZEK_ASK_CHILDREN,
+        .territory = number,
+        .kindergarten = number,
+        .group = "arriving",
+        .first = 1,
+        .count = 1,
+    };
     struct kezek_error error;
 
-    if (!kz_hex_read(query->name, question.request, KZ_ID_SIZE)) {
-        question.what = query->name[0] == 't' ? KEZEK_ASK_TERRITORY : KEZEK_ASK_CHILDREN;
-        question.territory = (uint32_t)strtoul(strchr(query->name, ' '), NULL, 10);
-        question.kindergarten = question.territory;
-    }
     if (kezek_client_ask(kezek_connection_client(query->load->connection), &question, on_answer,
                          query, &error) != KEZEK_OK)
         on_answer(query, &(struct kezek_answer){.code = error.code, .text = "out of memory"});
@@ -172,38 +173,44 @@ static void decode(const struct loaded_line *line, struct kz_entry *out_entry)
     KZ_ASSERT(status == KZ_OK);
 }
 
-/* Returns the territory in which ENTRY creates something, or 0 if it needs the rights in all. */
-static json_int_t scope_of(const struct kz_entry *entry, char out_actor[static NAME_SIZE])
-{
-    (void)snprintf(out_actor, NAME_SIZE, "%u", entry->actor);
-    return entry->type == KZ_KINDERGARTEN ? entry->kindergarten.territory : 0;
-}
-
-/* An administrator has the rights either in one territory or in all (R30). */
 void kz_load_note_accepted(const struct loaded_line *line)
 {
     struct kz_entry entry;
     char name[REFERENCE_SIZE];
-    char actor[NAME_SIZE];
 
     decode(line, &entry);
-    if (read_reference(&entry, kz_schema_of(entry.type)->fields, name) != USE_CREATES) return;
-    kz_cli_add(line->load->known, name, json_true());
-    json_int_t scope = scope_of(&entry, actor);
-    const json_t *earlier = json_object_get(line->load->creators, actor);
-    if (earlier != NULL && json_integer_value(earlier) != scope) scope = 0;
-    kz_cli_add(line->load->creators, actor, json_integer(scope));
+    if (read_reference(&entry, kz_schema_of(entry.type)->fields, name) == USE_CREATES)
+        kz_cli_add(line->load->known, name, json_true());
 }
 
-/* Returns true if an accepted line has shown that the author of ENTRY has the right to write it. */
-static bool may_create(const struct load *load, const struct kz_entry *entry)
+/* Returns true if ENTRY may change the connection's actor. The first actor of a ledger does so for
+ * every key, because commands need an author from then on. */
+static bool may_change_author(const struct load *load, const struct kz_entry *entry)
 {
-    char actor[NAME_SIZE];
-    json_int_t scope = scope_of(entry, actor);
-    const json_t *proven = json_object_get(load->creators, actor);
+    const uint8_t *own_key = kezek_client_key_hash(kezek_connection_client(load->connection));
 
-    return proven != NULL &&
-           (json_integer_value(proven) == 0 || json_integer_value(proven) == scope);
+    return entry->type == KZ_ACTOR &&
+           (load->actor == 0 || entry->actor_entry.number == load->actor ||
+            memcmp(entry->actor_entry.key_hash, own_key, KZ_HASH_SIZE) == 0);
+}
+
+/* Waits until the connection knows its actor. A node announces a new actor just after the result of
+ * the entry, and therefore before it answers another query. Returns false if the load has stopped,
+ * or after filling OUT_FAILURE. */
+static bool wait_for_author(struct load *load, struct kezek_outcome *out_failure)
+{
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
+                                            .freshness = KEZEK_LOCAL};
+
+    if (load->actor_line == 0) return true;
+    kz_load_report_until(load, load->actor_line);
+    load->actor_line = 0;
+    if (load->is_stopped) return false;
+    const struct kezek_answer *answer = kezek_ask(load->connection, &question);
+    if (answer->code == KEZEK_OK) return true;
+    *out_failure = (struct kezek_outcome){.code = answer->code};
+    (void)snprintf(out_failure->text, sizeof out_failure->text, "%s", answer->text);
+    return false;
 }
 
 static bool is_missing(struct load *load, const char *name)
@@ -212,37 +219,51 @@ static bool is_missing(struct load *load, const char *name)
     return !is_present(load, name);
 }
 
+/* Returns true if LINE, which has ENTRY, is held back for the reference NAME. Fills OUT_REFUSAL in
+ * that case. */
+static bool hold_back(const struct loaded_line *line, const struct kz_entry *entry,
+                      const char *name, struct kezek_outcome *out_refusal)
+{
+    struct load *load = line->load;
+    bool is_application = entry->type == KZ_APPLICATION;
+    const json_t *held = is_application ? json_object_get(load->held, name) : NULL;
+    bool exists = !is_missing(load, name);
+
+    if (exists && held == NULL) return false;
+    *out_refusal = (struct kezek_outcome){
+        KEZEK_REFUSED, .result = name[0] == 't' ? "unknown_territory" : "unknown_kindergarten"};
+    if (exists)
+        (void)snprintf(out_refusal->text, sizeof out_refusal->text,
+                       "there was no %s at line %lld, so this line was not sent ahead of that one; "
+                       "load the file again, and keep the request id",
+                       name, json_integer_value(held));
+    else
+        (void)snprintf(out_refusal->text, sizeof out_refusal->text,
+                       "there is no %s, so this line was not sent; create it or correct the line, "
+                       "and keep the request id",
+                       name);
+    if (is_application && held == NULL)
+        kz_cli_add(load->held, name, json_integer((json_int_t)line->number));
+    return true;
+}
+
 bool kz_load_may_send(const struct loaded_line *line, struct kezek_outcome *out_refusal)
 {
     struct load *load = line->load;
     struct kz_entry entry;
     char name[REFERENCE_SIZE];
     char created[REFERENCE_SIZE] = "";
-    bool is_predictable = true;
 
+    if (!wait_for_author(load, out_refusal)) return false;
     decode(line, &entry);
     const struct kz_schema *schema = kz_schema_of(entry.type);
     for (unsigned i = 0; i < schema->count; i++) {
         enum use use = read_reference(&entry, &schema->fields[i], name);
-        is_predictable &= kz_field_in_range(&schema->fields[i], &entry);
         if (use == USE_CREATES) memcpy(created, name, sizeof created);
-        if (use != USE_NEEDS || !is_missing(load, name)) continue;
-        *out_refusal = (struct kezek_outcome){.code = KEZEK_UNAVAILABLE};
-        if (load->unanswered > 0) return false; /* The earlier line may have created it. */
-        *out_refusal = (struct kezek_outcome){
-            KEZEK_REFUSED, .result = name[0] == 't' ? "unknown_territory" : "unknown_kindergarten"};
-        (void)snprintf(out_refusal->text, sizeof out_refusal->text,
-                       "there is no %s, so this line was not sent; create it or correct the line, "
-                       "and keep the request id",
-                       name);
-        return false;
+        if (use == USE_NEEDS && hold_back(line, &entry, name, out_refusal)) return false;
     }
-    is_predictable &= !is_present(load, kz_hex_write(entry.request, KZ_ID_SIZE, name));
-    if (json_object_get(load->references, name) != NULL) kz_cli_add(load->known, name, json_true());
     if (created[0] != '\0' && !is_present(load, created))
-        kz_cli_add(load->known, created,
-                   is_predictable && may_create(load, &entry)
-                       ? json_true()
-                       : json_integer((json_int_t)line->number));
-    return true;
+        kz_cli_add(load->known, created, json_integer((json_int_t)line->number));
+    if (may_change_author(load, &entry)) load->actor_line = line->number;
+    return !load->is_stopped;
 }

@@ -5,12 +5,14 @@
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define PROGRESS_MS 200
 #define BAR_WIDTH   40
+#define RANGE_SIZE  56
 
 /* Erases the progress bar. The next progress update redraws it. */
 static void clear_bar(struct load *load)
@@ -20,6 +22,60 @@ static void clear_bar(struct load *load)
 }
 
 /* ---- Individual lines ---- */
+
+/* Prints "FILE:LINE: " and a message on standard error. */
+__attribute__((format(printf, 3, 4))) static void print_error(struct load *load, uint64_t number,
+                                                              const char *format, ...)
+{
+    char text[1024];
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    clear_bar(load);
+    (void)fprintf(stderr, "%s:%" PRIu64 ": %s\n", load->path, number, text);
+}
+
+static void extend(struct load_range *range, uint64_t number)
+{
+    if (range->first == 0) range->first = number;
+    range->last = number;
+}
+
+static const char *range_text(struct load_range range, char out[static RANGE_SIZE])
+{
+    if (range.first == range.last)
+        (void)snprintf(out, RANGE_SIZE, "line %" PRIu64, range.first);
+    else
+        (void)snprintf(out, RANGE_SIZE, "lines %" PRIu64 " to %" PRIu64, range.first, range.last);
+    return out;
+}
+
+void kz_load_report_misplaced(struct load *load)
+{
+    char lines[RANGE_SIZE];
+
+    if (load->ahead.first == 0) return;
+    print_error(load, load->ahead.first,
+                "out of order: %s entered the ledger ahead of line %" PRIu64,
+                range_text(load->ahead, lines), load->overtaken);
+    load->ahead = (struct load_range){};
+}
+
+/* Stops the load if LINE has overtaken another one. Adjacent lines share one message. */
+static void check_order(const struct loaded_line *line)
+{
+    struct load *load = line->load;
+    uint64_t overtaken = kz_load_order_check(&load->order, line);
+
+    if (overtaken != load->overtaken) kz_load_report_misplaced(load);
+    load->overtaken = overtaken;
+    if (overtaken == 0) return;
+    extend(&load->ahead, line->number);
+    load->misplaced++;
+    load->is_stopped = true;
+}
 
 static void note_result(const struct loaded_line *line, const struct kezek_outcome *outcome)
 {
@@ -40,7 +96,10 @@ static void report_line(const struct loaded_line *line, const struct kezek_outco
 {
     struct load *load = line->load;
 
+    check_order(line);
     load->answered++;
+    if (outcome->index > 0 || outcome->code == KEZEK_UNKNOWN) load->last_written = line->number;
+    if (outcome->code == KEZEK_UNKNOWN) extend(&load->uncertain, line->number);
     load->unsafe_to_repeat +=
         line->is_request_generated && (outcome->code == KEZEK_OK || outcome->code == KEZEK_UNKNOWN);
     if (outcome->result != NULL) note_result(line, outcome);
@@ -50,10 +109,8 @@ static void report_line(const struct loaded_line *line, const struct kezek_outco
     }
     load->refused += outcome->result != NULL;
     load->unanswered += outcome->result == NULL;
-    /* When the cluster does not respond, many commands fail without a result. Print only the first
-     * of those failures. */
+    /* Only the first line without a result is printed. The summary covers the others. */
     if (outcome->result == NULL && load->unanswered > 1) return;
-    clear_bar(load);
     if (outcome->result != NULL) {
         char reason[LOAD_REASON_SIZE];
         bool is_remembered = outcome->repeated && !line->is_request_generated;
@@ -62,12 +119,11 @@ static void report_line(const struct loaded_line *line, const struct kezek_outco
                                (outcome->index > 0 || strcmp(outcome->result, "conflict") == 0);
         bool is_known = strcmp(outcome->result, "duplicate") == 0 &&
                         kz_load_explain_duplicate(load, outcome, reason);
-        (void)fprintf(stderr, "%s:%" PRIu64 ": %s: %s%s\n", load->path, line->number,
-                      outcome->result,
-                      is_remembered ? "refused earlier, and not tried again: " : "",
-                      is_known ? reason : outcome->text);
+        print_error(load, line->number, "%s: %s%s", outcome->result,
+                    is_remembered ? "refused earlier, and not tried again: " : "",
+                    is_known ? reason : outcome->text);
     } else {
-        (void)fprintf(stderr, "%s:%" PRIu64 ": %s\n", load->path, line->number, outcome->text);
+        print_error(load, line->number, "%s", outcome->text);
     }
 }
 
@@ -101,9 +157,8 @@ void kz_load_report_until(struct load *load, uint64_t number)
 
 void kz_load_report_malformed(struct load *load, const char *why)
 {
-    clear_bar(load);
-    (void)fprintf(stderr, "%s:%" PRIu64 ": %s; nothing %swas sent\n", load->path, load->lines, why,
-                  load->is_sending ? "after it " : "");
+    print_error(load, load->lines, "%s; nothing %swas sent", why,
+                load->is_sending ? "after it " : "");
     load->malformed = true;
 }
 
@@ -131,6 +186,25 @@ void kz_load_report_progress(struct load *load, bool last)
 
 /* ---- The summary ---- */
 
+/* Says how far a load that has stopped may have come. */
+static void print_stop(const struct load *load)
+{
+    char lines[RANGE_SIZE];
+
+    (void)fprintf(stderr, "%s: the load stopped; ", load->path);
+    if (load->uncertain.first != 0)
+        (void)fprintf(stderr, "%s may have been written, but ", range_text(load->uncertain, lines));
+    if (load->last_written == 0)
+        (void)fputs("it wrote nothing\n", stderr);
+    else
+        (void)fprintf(stderr, "it wrote nothing after line %" PRIu64 "\n", load->last_written);
+    if (load->misplaced > 0)
+        (void)fputs("the ledger does not have the order of the file, and loading it again does not "
+                    "repair that. Compare `kezek queue` with the lines named above, and check that "
+                    "all nodes are upgraded\n",
+                    stderr);
+}
+
 /* Explains how to resume a `kezek load` that stopped before the end of the file. */
 static void print_resume_hint(const struct load *load)
 {
@@ -141,7 +215,7 @@ static void print_resume_hint(const struct load *load)
                       "applied twice. Remove the lines that were answered (-o jsonl prints them), "
                       "and give each line a request id\n",
                       load->unsafe_to_repeat);
-    } else if (load->unanswered > 0) {
+    } else if (load->is_stopped && load->misplaced == 0) {
         (void)fputs("load the file again; lines that are already in the ledger have no effect\n",
                     stderr);
     }
@@ -168,8 +242,10 @@ void kz_load_report_summary(const struct load *load)
     if (load->unanswered > 0) {
         (void)fprintf(out, ", %" PRIu64 " without an answer", load->unanswered);
     }
+    if (load->misplaced > 0) (void)fprintf(out, ", %" PRIu64 " out of order", load->misplaced);
     (void)fprintf(out, ", in %" PRIu64 ".%" PRIu64 " s\n", took_ms / 1000, took_ms / 100 % 10);
-    if (load->unanswered > 0 || load->malformed) print_resume_hint(load);
+    if (load->is_stopped) print_stop(load);
+    if (load->is_stopped || load->malformed) print_resume_hint(load);
     if (load->needs_new_ids) (void)kz_cli_fail(EXIT_OK, NEW_REQUEST_HINT);
 }
 

@@ -32,6 +32,7 @@ if(TARGET kezekd)
     add_test(NAME cli_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_live.py)
     add_test(NAME older_register_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_older_register.py)
     add_test(NAME load_checks_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_load_checks.py)
+    add_test(NAME load_order_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_load_order.py)
     add_test(NAME listings_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_listings.py)
     add_test(NAME keys_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_keys.py)
     add_test(NAME actors_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_actors.py)
@@ -43,8 +44,8 @@ if(TARGET kezekd)
     add_test(NAME describe_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_describe.py)
     add_test(NAME territory_import_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_territory_import.py)
     set_tests_properties(cli_live transfers_live consequences_live older_register_live keys_live actors_live scopes_live
-        addresses_live describe_live endpoints_live load_checks_live listings_live territory_import_live PROPERTIES
-        ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
+        addresses_live describe_live endpoints_live load_checks_live load_order_live listings_live territory_import_live
+        PROPERTIES ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
     set_tests_properties(addresses_live PROPERTIES SKIP_RETURN_CODE 77)
     kz_suite(quick cli_live NEEDS kezekd kezek kezek-audit)
     kz_shorten(keys_live endpoints_live)

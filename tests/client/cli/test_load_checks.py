@@ -87,10 +87,17 @@ class LoadChecks(LiveCase):
     def test_a_slow_pipe_sees_what_is_created_in_the_meantime(self) -> None:
         with subprocess.Popen([KEZEK, "load", "-", "--endpoints", self.node.address], stdin=subprocess.PIPE,
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as load:
-            print(child(1, 4), end="", file=load.stdin, flush=True)
+            print(kindergarten(1, 7, territory=4), end="", file=load.stdin, flush=True)
             self.assertIn(":1: unknown_territory", load.stderr.readline())
             self.add_territory(4)
-            self.assertIn("2 commands, 1 ok, 1 unknown_territory", load.communicate(child(1, 4))[0])
+            self.assertIn("2 commands, 1 ok, 1 unknown_t", load.communicate(kindergarten(1, 7, territory=4))[0])
+
+    def test_no_child_overtakes_one_that_was_held_back(self) -> None:
+        text = child(1, 4) + territory(2, 4) + child(3, 4) + child(4) + kindergarten(5, 7, territory=4)
+        self.assertEqual(self.results(text), ["held", "ok", "held", "ok", "ok"])
+        self.assertEqual(self.results(text, code=0), ["ok"] * 5)
+        self.assertIn(":3: unknown_territory: there was no territory 5 at line 1,",
+                      self.load(child(6, 5) + territory(7, 5) + child(8, 5), code=1))
 
     def test_a_remembered_refusal_names_its_remedy(self):
         self.assertIn(HINT, self.load(line(1, type="withdraw", application=999), code=1))
