@@ -5,13 +5,14 @@
  *    a signal stops the import only between batches.
  * 2. The details come last. An unused territory without details is therefore incomplete, and the
  *    next import completes it unless it is linked. No other existing territory is ever marked as
- * unopened.
- * 3. An entry replaces all details, and the ledger has no conditional write. Each batch is read
- *    again just before it is written, so that only a change within that round trip can be lost.
+ *    unopened. If an entry has no result, the territory's later ones are cancelled.
+ * 3. An entry replaces all details or settings. Each batch is read again just before it is written,
+ *    and its entries state those revisions, so that they undo no concurrent change.
  */
 #include "client/cli/territories/import.h"
 
 #include "client/cli/territories/kato_details.h"
+#include "client/lib/relay.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -30,6 +31,7 @@ static const struct kezek_territory initial_state = {
     .access_unit = "working",
     .referral_days = 5,
     .unused_limit = 3,
+    .revision = KEZEK_REVISION_ABSENT,
 };
 
 static volatile sig_atomic_t stop_signal;
@@ -121,6 +123,8 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     struct territory_write *write = data;
 
     write->may_be_written |= outcome->code == KEZEK_OK || outcome->code == KEZEK_UNKNOWN;
+    if (outcome->result == NULL)
+        kezek_client_cancel(kezek_connection_client(write->import->connection), write);
     if (outcome->code != KEZEK_OK) {
         fail(write, kz_cli_exit_code(outcome->code, outcome->result), outcome->text);
     } else if (write->has_failed && write->item->action == KZ_IMPORT_CREATE) {
@@ -148,7 +152,8 @@ static void submit(struct territory_write *write, struct kezek_command command)
 static struct kezek_command protecting_policy(const struct kezek_territory *state)
 {
     const struct kz_schema *schema = kz_schema_of(KZ_POLICY);
-    struct kezek_command command = {sizeof command, .type = "policy"};
+    struct kezek_command command = {sizeof command, .type = "policy",
+                                    .revision = state->policy_revision};
     struct kezek_error error;
     char value[KZ_TEXT_SIZE_MAX];
 
@@ -171,7 +176,8 @@ static void submit_entries(struct territory_write *write)
 
     /* The name in the `territory` entry follows a renaming, unless somebody chose another one. */
     if (!stored->exists || (strcmp(state->name, previous) == 0 && strcmp(name, previous) != 0)) {
-        struct kezek_command command = {sizeof command, .type = "territory"};
+        struct kezek_command command = {sizeof command, .type = "territory",
+                                        .revision = state->revision};
         struct kezek_error error;
         char offset[sizeof "-2147483648"];
         /* Assigning an offset of 0 would leave the field missing. */
@@ -180,9 +186,15 @@ static void submit_entries(struct territory_write *write)
         (void)snprintf(command.name, sizeof command.name, "%s", name);
         submit(write, command);
     }
-    if (write->item->action == KZ_IMPORT_CREATE && !state->protect_deadlines)
+    if (write->item->action == KZ_IMPORT_CREATE && !state->protect_deadlines) {
         submit(write, protecting_policy(state));
-    submit(write, (struct kezek_command){.type = "details", .content = write->content});
+        /* A new territory's policy has no revision yet, so it depends on the creating entry. */
+        if (!stored->exists && *write->code == EXIT_OK)
+            kz_relay_tie_last(kezek_connection_client(write->import->connection));
+    }
+    submit(write, (struct kezek_command){.type = "details",
+                                         .content = write->content,
+                                         .revision = stored->details_revision});
 }
 
 /* ---- Batches ---- */

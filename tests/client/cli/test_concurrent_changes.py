@@ -29,7 +29,7 @@ class ConcurrentChanges(LiveCase):
             for words in commands:
                 runs.append(subprocess.Popen([KEZEK, *words, "--timeout", "60"], env=environment, text=True,
                                              stdout=subprocess.PIPE, stderr=subprocess.PIPE))
-                cluster.wait_for(lambda: self.nodes[1].metrics()["kezek_pending_commands"] == len(runs))
+                cluster.wait_for(lambda: self.nodes[1].metrics()["kezek_pending_commands"] >= len(runs))
         outputs = [each.communicate(timeout=60) for each in runs]
         return [subprocess.CompletedProcess(each.args, each.returncode, *output) for each, output in zip(runs, outputs)]
 
@@ -79,6 +79,19 @@ class ConcurrentChanges(LiveCase):
             self.expect_second_told(self.details("+77010000001", *more), self.details("+77010000002", *more))
             self.expect_second_told(self.details("+77010000003", *more), ["details", "remove", "3", *more])
             self.assertIn("+77010000003", self.kezek("details", "show", "3", *more).stdout)
+
+    def test_an_import_overwrites_no_territory_settings_or_details(self):
+        first, second, third = "901000200", "901010000", "903220100"  # Each run begins with the next one alone.
+        importing = ["territory", "import", os.path.join(os.path.dirname(__file__), "classifier.csv"), "--link=3=none"]
+        self.expect_second_told(["territory", "set", first, "--name", "Шу", "--utc-offset-minutes", "360"], importing)
+        self.assertEqual(self.shown("territory", "show", first)["utc_offset_minutes"], 360)
+        self.assertFalse(self.shown("policy", "show", first)["protect_deadlines"])
+        self.kezek("territory", "set", second, "--name", "Тараз", "--utc-offset-minutes", "300")
+        self.expect_second_told(["policy", "set", second, "--access-days", "11"], importing)
+        self.assertEqual(self.shown("policy", "show", second)["access_days"], 11)
+        self.kezek("territory", "set", third, "--name", "Желді", "--utc-offset-minutes", "300")
+        self.expect_second_told(["details", "set", third, self.details("+77010000001")[-1]], importing)
+        self.assertIn("+77010000001", self.kezek("details", "show", third).stdout)
 
     def test_only_one_new_code_is_printed(self):
         secret = ["secret", self.apply()]

@@ -15,6 +15,8 @@ from typing import Any
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "cluster"))
 
 import cluster  # noqa: E402
+import fake_node as fake  # noqa: E402
+from cli_case import Case  # noqa: E402
 
 KEZEK = os.environ.get("KEZEK", "kezek")
 FILE = pathlib.Path(__file__).with_name("classifier.csv")
@@ -285,6 +287,16 @@ class TerritoryImport(unittest.TestCase):
         self.assertIn(b"run the same command again", b"".join(iter(lambda: os.read(controller, 1), b"\0")))
         self.assertEqual([self.details(number)["closed"] for number in self.territories()], [UNOPENED])
         self.assertEqual(self.load()["created"], 9)
+
+
+class FailingNode(Case):
+    def test_details_are_not_resent_after_an_earlier_entry_has_failed(self) -> None:
+        """They would mark the territory as complete, so the next import would not add that entry."""
+        self.node.contents[fake.TERRITORIES] = fake.page(0)
+        self.node.answers = [fake.applied(1), fake.result(fake.BUSY, retry_ms=600_000), fake.result(fake.BUSY)]
+        done = self.kezek("territory", "import", str(FILE), code=3)
+        self.assertEqual(len(self.node.records), 3)
+        self.assertIn("may be open to applications", done.stderr)
 
 
 if __name__ == "__main__":
