@@ -170,6 +170,7 @@ char *kz_view_order_csv(const struct kz_view *view, struct kz_queue_id queue,
         file.csv = &csv;
     }
     write_order(view, queue, &file);
-    (void)fclose(file.out);
+    bool is_whole = ferror(file.out) == 0 && fclose(file.out) == 0;
+    KZ_ASSERT(is_whole); /* Without memory, the file would lack rows. */
     return text;
 }
