@@ -26,13 +26,19 @@ class Relay:
         self.exempt: set[socket.socket] = set()
         self.is_open = threading.Event()
         self.is_open.set()
+        self.may_answer = threading.Event()
+        self.may_answer.set()
         threading.Thread(target=self.accept, daemon=True).start()
 
     def accept(self) -> None:
         with contextlib.suppress(OSError):
             while True:
                 client = self.listener.accept()[0]
-                node = socket.create_connection(self.node)
+                try:
+                    node = socket.create_connection(self.node)
+                except ConnectionRefusedError:  # The node is restarting.
+                    client.close()
+                    continue
                 self.received[client] = 0
                 for pair in (client, node), (node, client):
                     threading.Thread(target=self.copy, args=pair, daemon=True).start()
@@ -43,6 +49,8 @@ class Relay:
                 if target in self.received and target not in self.exempt:
                     self.received[target] += len(data)
                     self.is_open.wait()
+                if target in self.received:
+                    self.may_answer.wait()
                 target.sendall(data)
 
     @contextlib.contextmanager
@@ -55,18 +63,27 @@ class Relay:
         finally:
             self.is_open.set()
 
+    @contextlib.contextmanager
+    def holding_answers(self) -> Iterator[None]:
+        """Holds back everything that the node sends."""
+        self.may_answer.clear()
+        try:
+            yield
+        finally:
+            self.may_answer.set()
+
 
 @contextlib.contextmanager
-def start(town: AnyTown) -> Iterator[tuple[AnyTown, Relay]]:
+def start(town: AnyTown, name: str = "second") -> Iterator[tuple[AnyTown, Relay]]:
     """Yields the town as the clients of another gateway see it, and that gateway's relay to the only node."""
     second, relay = copy.copy(town), Relay(town.nodes.endpoints)
     second.port = portal.cluster.free_ports(1)[0]
-    second.start("second", "--listen", f"127.0.0.1:{second.port}", "--endpoints", relay.endpoint,
+    second.start(name, "--listen", f"127.0.0.1:{second.port}", "--endpoints", relay.endpoint,
                  "--key", town.directory / "gateway/kezek/key", "--data", town.directory / f"second-{second.port}",
                  *town.options)
     try:
         second.wait_for(lambda: second.state() == b"ready\n")
         yield second, relay
     finally:
-        second.stop("second")
+        second.stop(name)
         relay.listener.close()

@@ -3,11 +3,9 @@
 """Tests kindergartens, the public details from the ledger and from the contacts file, and a territory's calendar."""
 from __future__ import annotations
 
-import concurrent.futures
 import json
 import pathlib
 import secrets
-import signal
 import struct
 import tempfile
 import typing
@@ -193,25 +191,6 @@ class Details(unittest.TestCase):
         self.assertEqual(change(2, name)[0], 200)
         self.assertEqual([refusal(change(number, name)) for number in (2, 999)],
                          [(412, "changed_details"), (404, "unknown_kindergarten")])
-
-    def test_of_two_simultaneous_edits_only_one_is_submitted(self) -> None:
-        name = self.administrator.read("/api/v1/kindergartens/3")[1]["name"]
-        edits: list[typing.Callable[[str], office.Response]] = [
-            lambda text: self.write(0, {"phone": text}, seen={"entry": 0}),
-            lambda text: self.administrator.write("/api/v1/kindergartens", "kindergarten",
-                                                  {"seen": {"name": name, "open": True}}, kindergarten=3, territory=1,
-                                                  open=True, name=text)]
-        node = self.town.nodes[1].process
-        for edit in edits:
-            with concurrent.futures.ThreadPoolExecutor() as pool:
-                node.send_signal(signal.SIGSTOP)
-                try:
-                    sent = [pool.submit(edit, text) for text in "12"]
-                    concurrent.futures.wait(sent, return_when=concurrent.futures.FIRST_COMPLETED)
-                finally:
-                    node.send_signal(signal.SIGCONT)
-            self.assertEqual(sorted(one.result()[0] for one in sent), [200, 503])
-            self.assertEqual(edit("3")[0], 412)
 
     def test_a_local_day_off_holds_in_one_territory_and_a_holiday_in_all(self) -> None:
         wednesday = {"territory": 1, "date": 20782, "working": False}

@@ -121,11 +121,13 @@ bool kz_budget_reserve(struct kz_call *call, enum kz_limit limit, struct kz_subj
     return false;
 }
 
-bool kz_budget_is_reserved(const struct kz_call *call, enum kz_limit limit)
+unsigned kz_budget_reserved_count(const struct kz_call *call, enum kz_limit limit)
 {
+    unsigned count = 0;
+
     for (unsigned i = 0; i < call->reservation_count; i++)
-        if (call->reservations[i].limit == limit) return true;
-    return false;
+        count += call->reservations[i].limit == limit;
+    return count;
 }
 
 void kz_budget_spend(struct kz_call *call, enum kz_limit limit)

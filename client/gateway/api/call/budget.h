@@ -25,7 +25,8 @@ bool kz_budget_reserve(struct kz_call *call, enum kz_limit limit, struct kz_subj
 uint32_t kz_budget_try(struct kz_call *call, enum kz_limit limit, struct kz_subject subject,
                        uint16_t count);
 
-bool kz_budget_is_reserved(const struct kz_call *call, enum kz_limit limit);
+/* Returns the number of reservations of LIMIT that CALL has. */
+unsigned kz_budget_reserved_count(const struct kz_call *call, enum kz_limit limit);
 
 /* kz_budget_spend() spends one reserved use of LIMIT, and kz_budget_refund() takes back all that
  * CALL has spent of it. Without such a reservation, they do nothing. */

@@ -1,24 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The conditions of a write that depend on the ledger's state. */
+/* The conditions of a write that depend on the ledger's state.
+ *
+ * A write is conditional if its body has `seen`, or if it replaces settings, a kindergarten,
+ * details or a family code. It takes these steps:
+ * 1. It waits until the mirror has every entry that was acknowledged before the request arrived.
+ * 2. It gets `changed` if the mirror differs from `seen`, or if what it replaces has changed since
+ *    step 1.
+ * 3. Its handler runs, and the command states the mirror's revision of its subject.
+ * 4. If the leader has another revision, it writes nothing. The change may concern only values that
+ *    the sender did not state, so the write waits for the mirror, and returns to step 2.
+ *
+ * A family's claim must not wait. Its handler compares `seen`, and it states no revision. */
 #ifndef KZ_API_PRECONDITIONS_H
 #define KZ_API_PRECONDITIONS_H
 
 #include "client/gateway/api/call/reply.h"
 
-/* Returns true if the handler of CALL may run now. Otherwise takes over the call:
- * - If the rules in force do not know its command, it sends an error response.
- * - If its body has `seen`, it waits until the mirror is current. It then runs the handler if the
- *   application or the settings still have those values, and otherwise responds with `changed`.
- *   A family's claim must not wait, so its handler makes the comparison.
- * The comparison reads private data, so the caller must be authorized. */
+/* Returns true if the handler of CALL may run now. Otherwise takes over the call, because it is
+ * conditional, or because the rules in force do not know its command. The caller must be
+ * authorized. */
 bool kz_preconditions_check(struct kz_call *call);
 
-/* Returns true if the mirror's application has the values in the `seen` of CALL, or if CALL has no
- * `seen`. */
-bool kz_preconditions_is_as_seen(const struct kz_call *call);
-
-/* Responds with `changed` and returns true if the mirror differs from the `seen` of CALL. */
-bool kz_preconditions_refuse_changed(struct kz_call *call);
+/* Takes over CALL, whose revision the leader refused when it had applied the entry INDEX. */
+void kz_preconditions_recheck(struct kz_call *call, uint64_t index);
 
 /* Responds with `busy`, because the cluster's last entry is unknown. */
 void kz_preconditions_refuse_uncompared(struct kz_call *call);

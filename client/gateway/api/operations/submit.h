@@ -6,19 +6,14 @@
 
 #include "client/gateway/api/call/reply.h"
 
-/* Registers CALL as an edit of KINDERGARTEN or, if that is 0, of TERRITORY, until it responds. The
- * mirror does not show a write that is in flight, so two edits of the same version would both pass
- * the comparison with `seen`. If another edit of the object is in flight, therefore, responds with
- * `busy` and returns false. Requests without `seen` are exempt. */
-bool kz_write_begin_edit(struct kz_call *call, uint32_t territory, uint32_t kindergarten);
-
 /* If the gateway's key has the role portal, makes a family's COMMAND an unsigned command of the
  * portal actor for its territory. Without such an actor, it will be refused without an entry. */
 void kz_write_choose_actor(const struct kz_call *call, struct kezek_command *command);
 
 /* Submits COMMAND to the cluster, with the request id of CALL. On success, waits until the
  * gateway's mirror has applied the new entry, and then calls DONE. DONE must respond.
- * On failure, sends an error response and does not call DONE. */
+ * On failure, sends an error response and does not call DONE. If the leader refuses the revision
+ * that CALL states, the route's handler may run again instead (see preconditions.h). */
 void kz_write_submit(struct kz_call *call, struct kezek_command *command,
                      void (*done)(struct kz_call *call));
 

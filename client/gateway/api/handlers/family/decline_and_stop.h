@@ -1,13 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* POST /api/v1/applications/N/decline with `stop`, which declines a transfer and removes all
- * wishes.
- *
- * A `decline` alone makes the child a mover again, and the leader may match it at once (R48). The
- * two commands are therefore submitted in the same turn of the event loop. libkezek sends them in
- * one SUBMIT, and the leader appends them in one batch, with no clock entry between them. A
- * family's `wish` has a request id that is derived from the idempotency key, so a retry repeats
- * both commands.
- */
+ * wishes. A `decline` alone makes the child a mover again, and the leader may match it at once
+ * (R48). A family's `wish` has a request id that is derived from the idempotency key. */
 #ifndef KZ_HANDLERS_DECLINE_AND_STOP_H
 #define KZ_HANDLERS_DECLINE_AND_STOP_H
 

@@ -5,8 +5,8 @@
 #include "client/gateway/api/handlers/family/decline_and_stop.h"
 #include "client/gateway/api/handlers/family/place_claims.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/operations/command_pair.h"
 #include "client/gateway/api/operations/section_checks.h"
-#include "client/gateway/api/operations/submit.h"
 #include "client/gateway/api/state/family_code_index.h"
 #include "client/gateway/views/applications/ending.h"
 #include "statemachine/base/hex.h"
@@ -95,6 +95,26 @@ void kz_post_decline(struct kz_call *call)
         kz_post_change(call);
     } else {
         kz_decline_and_stop(call, on_changed);
+    }
+}
+
+void kz_post_revoke(struct kz_call *call)
+{
+    struct kz_application_view application = {};
+    struct kz_signed_command wish;
+
+    (void)kz_machine_application(kz_mirror_machine(call->gateway->mirror), call->numbers[0],
+                                 &application);
+    if (json_object_get(call->body, "wish") == NULL) {
+        kz_post_change(call);
+    } else if (!kz_pair_read_wish(call, "wish", &wish)) {
+        kz_reply_error(call, "invalid",
+                       "wish: must be a signed `wish` for this application, "
+                       "with its own request id");
+    } else if (kz_pair_check(call, KZ_REFERRED, "wish: is only for a child with a referral") &&
+               kz_section_check_kind(call, application.queue.kind, wish.entry.wish.kindergartens,
+                                     KZ_WISHES_MAX)) {
+        kz_pair_submit_signed(call, &wish, on_changed);
     }
 }
 

@@ -10,6 +10,7 @@
 #include "client/gateway/api/call/budget.h"
 #include "client/gateway/api/operations/place_availability_times.h"
 #include "client/gateway/api/operations/preconditions.h"
+#include "client/gateway/api/operations/seen_values.h"
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/api/state/delayed_claims.h"
 #include "client/gateway/api/state/read_your_writes.h"
@@ -176,8 +177,8 @@ static bool reply_if_changed(struct claim *claim)
 {
     struct kz_call *call = claim->call;
 
-    if (is_mirror_behind(claim) || !kz_preconditions_refuse_changed(call)) return false;
-    (void)finish(claim);
+    if (is_mirror_behind(claim) || kz_seen_holds(call)) return false;
+    kz_seen_reply_changed(finish(claim));
     return true;
 }
 
@@ -346,7 +347,7 @@ static void try_first_wish(struct claim *claim)
     if (reply_if_key_is_used(claim)) return;
     if (claim->seen_index != 0) {
         if (!reply_if_changed(claim)) try_wish(claim);
-    } else if (!call->is_caught_up || kz_preconditions_is_as_seen(call)) {
+    } else if (!call->is_caught_up || kz_seen_holds(call)) {
         try_wish(claim);
     } else if (kezek_client_ask(call->write.client, &status, on_last_index, claim, NULL) !=
                KEZEK_OK) {

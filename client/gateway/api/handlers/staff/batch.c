@@ -31,6 +31,7 @@ struct command_batch {
     struct kz_call *call;
     bool is_sequential;
     bool is_stopped;
+    bool was_current;
     uint64_t deadline_ms;
     size_t count;
     size_t begun_count;
@@ -105,6 +106,7 @@ static void begin_part(struct command_batch *batch)
     call->language = whole->language;
     call->part.on_response = on_response;
     call->part.data = part;
+    call->part.was_current = batch->is_sequential ? &batch->was_current : NULL;
     if (batch->is_stopped || uv_now(whole->gateway->loop) > batch->deadline_ms) {
         kz_reply_error(call, "busy", "the batch stopped before this request; send it again");
     } else {

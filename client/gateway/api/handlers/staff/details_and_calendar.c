@@ -50,31 +50,14 @@ static bool check_content(const struct kz_details_fields *details,
     return is_valid;
 }
 
-/* Returns true if the request names the entry that the user edited, and another one has replaced
- * it. A retry is exempt if its first attempt is already in the ledger. */
-static bool is_outdated(const struct kz_call *call, const struct kz_details_fields *details)
-{
-    const json_t *seen = json_object_get(json_object_get(call->body, "seen"), "entry");
-    struct kz_text text;
-    uint64_t entry = kz_machine_details(kz_mirror_machine(call->gateway->mirror),
-                                        details->territory, details->kindergarten, &text);
-
-    return seen != NULL && (uint64_t)json_integer_value(seen) != entry &&
-           !kz_call_is_in_ledger(call);
-}
-
 void kz_post_details(struct kz_call *call)
 {
-    static const struct kz_problem changed = {.code = "changed", .reason = "changed_details"};
     const struct kz_details_fields *details = &call->command->entry.details;
     char problem[KZ_DETAILS_PROBLEM_SIZE];
 
     if (!check_content(details, problem)) {
         kz_reply_error(call, "invalid", problem);
-    } else if (is_outdated(call, details)) {
-        kz_reply_problem(call, &changed);
-    } else if (kz_section_check_details(call) &&
-               kz_write_begin_edit(call, details->territory, details->kindergarten)) {
+    } else if (kz_section_check_details(call)) {
         kz_write_submit_signed(call, kz_write_reply_index);
     }
 }

@@ -150,6 +150,8 @@ void kz_post_enrol(struct kz_call *call)
      * a stored record. */
     if (kz_call_is_in_ledger(call)) {
         kz_write_submit_signed(call, on_enrolled);
+    } else if (call->write.precondition.refusal_count > 0) {
+        on_enrol_compared(call); /* The first attempt has paid for the pseudonym. */
     } else {
         kz_child_lookup(call, on_enrol_compared);
     }

@@ -31,18 +31,6 @@ void kz_get_closure(struct kz_call *call)
     }
 }
 
-/* Returns true if the body has no `seen`, or if it has the name and the state of CURRENT. */
-static bool is_as_seen(const struct kz_call *call, const struct kz_kindergarten_fields *current)
-{
-    const json_t *seen = json_object_get(call->body, "seen");
-    json_t *now = json_pack("{ss% sb}", "name", current->name.bytes, (size_t)current->name.size,
-                            "open", (int)current->open);
-    bool is_same = seen == NULL || json_equal(seen, now);
-
-    json_decref(now);
-    return is_same;
-}
-
 /* Returns the reason to refuse FIELDS, whose `code` is NULL if there is none. The entry would
  * create or replace alike, so the request id states which of the two the client intends. */
 static struct kz_problem find_problem(const struct kz_call *call,
@@ -70,8 +58,6 @@ static struct kz_problem find_problem(const struct kz_call *call,
     if (!is_creation && !exists)
         return (struct kz_problem){.code = "unknown_kindergarten",
                                    .detail = "to create it, derive the request id from its number"};
-    if (exists && !is_as_seen(call, &current))
-        return (struct kz_problem){.code = "changed", .reason = "changed_details"};
     return (struct kz_problem){.code = NULL};
 }
 
@@ -81,7 +67,7 @@ void kz_post_kindergarten(struct kz_call *call)
     const struct kz_problem problem = find_problem(call, fields);
     if (problem.code != NULL) {
         kz_reply_problem(call, &problem);
-    } else if (kz_write_begin_edit(call, fields->territory, fields->kindergarten)) {
+    } else {
         kz_write_submit_signed(call, kz_write_reply_index);
     }
 }

@@ -7,6 +7,7 @@
 #include "client/gateway/api/handlers/family/resting_application.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/state/recent_entries.h"
+#include "client/gateway/views/applications/code_tag.h"
 #include "client/replay/history/classifier.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -270,26 +271,29 @@ static json_t *describe_import(const struct kz_mirror *mirror, const struct know
 
 static json_t *describe(const struct kz_call *call, const struct known *known)
 {
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     const struct kz_application_view *view = &known->view;
     const struct kz_entry_summary *first = &known->first;
     char child[2 * KZ_ID_SIZE + 1];
     char code[2 * KZ_ID_SIZE + 1];
+    char tag[KZ_CODE_TAG_TEXT_SIZE];
     uint8_t secret[KZ_ID_SIZE] = {0};
 
-    (void)kz_machine_secret(kz_mirror_machine(call->gateway->mirror), view->number, secret);
+    (void)kz_machine_secret(machine, view->number, secret);
     const char *origin = known->is_imported ? "import" : first->has_applied_at ? "dated" : "new";
     json_t *attends = view->attends == 0 ? NULL : json_integer(view->attends);
     return json_pack(
-        "{sI ss ss ss sI ss so* si ss ss so so* sI so so so*}", "application",
+        "{sI ss ss ss sI ss ss so* si ss ss so so* sI so so so*}", "application",
         (json_int_t)view->number, "child", kz_hex_write(view->child, KZ_ID_SIZE, child), "kind",
         kz_enum_name(&kz_kind_names, view->queue.kind), "state",
         kz_enum_name(&kz_application_state_names, view->state), "applied_ms",
         (json_int_t)view->applied_at, "secret", kz_hex_write(secret, sizeof secret, code),
-        "attends", attends, "birth_year", (int)view->queue.birth_year, "category",
-        kz_enum_name(&kz_category_names, view->category), "origin", origin, "changed",
-        describe_changes(known), "in_transfer", view->transfer == 0 ? NULL : json_true(),
-        "position", (json_int_t)view->position, "wishes", describe_wishes(view), "authors",
-        describe_authors(known), "imported", describe_import(call->gateway->mirror, known));
+        "code_tag", kz_code_tag_write(machine, view->number, tag), "attends", attends, "birth_year",
+        (int)view->queue.birth_year, "category", kz_enum_name(&kz_category_names, view->category),
+        "origin", origin, "changed", describe_changes(known), "in_transfer",
+        view->transfer == 0 ? NULL : json_true(), "position", (json_int_t)view->position, "wishes",
+        describe_wishes(view), "authors", describe_authors(known), "imported",
+        describe_import(call->gateway->mirror, known));
 }
 
 /* Returns the number of bytes that it has added to the response. */
