@@ -111,20 +111,13 @@ test("a clerk is told to have the kindergarten's other places withdrawn, and an 
 
 test("an unsuitable special group leaves the list, and the child is not referred to its open places meanwhile", async () => {
   const first = (await town.index()) + 1;
-  await openForm(clerk, children.specialLast, desk.unsuitable);
-  await confirm(clerk);
-  await clerk.getByText(fill(unsuitable.report_again, { n: 1 })).waitFor();
-
-  await openForm(clerk, children.specialAmongFree, desk.unsuitable);
-  await clerk.fill("#reason", "The family asked for it.");
-  await clerk.check("#seen");
-  await clerk.locator("form.card .filled").click();
-  await clerk.locator(".summary").getByText(phantom.must_retract).waitFor();
-  await openForm(administrator, children.specialAmongFree, desk.unsuitable);
-  await confirm(administrator);
-  await administrator.getByText(fill(unsuitable.report_again, { n: 3 })).waitFor();
+  for (const name of ["specialLast", "specialAmongFree"]) {
+    await openForm(clerk, children[name], desk.unsuitable);
+    await confirm(clerk);
+    await clerk.getByText(unsuitable.report_again).waitFor();
+  }
   const entries = (await town.entries(first)).map(({ type, places, first: wish }) => [type, places ?? wish]);
-  assert.deepEqual(entries, [["revoke", undefined], ["wish", 2], ["retract", 2], ["revoke", undefined], ["wish", 0]]);
+  assert.deepEqual(entries, [["revoke", undefined], ["wish", 2], ["revoke", undefined], ["wish", 0]]);
   for (const name of ["specialLast", "specialAmongFree"]) assert.equal((await show(name)).state, "waiting");
 });
 

@@ -24,6 +24,9 @@ const child = (application, family = {}, more = {}) => ({ ...found, application,
 const referred = (application, family) =>
   child(application, { kindergarten: 3, referral: 211630, last_day: "2026-12-01", ...family }, { state: "referred", position: 0 });
 
+const recordOf = ({ record }) => Buffer.from(record, "base64");
+const wishesIn = (record) => [40, 44, 48, 52, 56].map((at) => record.readUInt32LE(at)).filter(Boolean);
+
 /** A town that assigns places by wishes and has these applications. Kindergarten 2 is closed. `written` lists the accepted
  * entries, and `refusals` has, by path, the answer that the next request gets instead. */
 function makeTown(children, { role = "clerk", byWishes = true, first } = {}) {
@@ -48,16 +51,17 @@ function makeTown(children, { role = "clerk", byWishes = true, first } = {}) {
       const refused = refusals[path];
       delete refusals[path];
       if (refused) return refused;
-      written.push([path.replace("applications/", ""), ...apply(Buffer.from(JSON.parse(body).record, "base64"))]);
+      written.push([path.replace("applications/", ""), ...apply(recordOf(JSON.parse(body)), JSON.parse(body))]);
       return response;
     };
   };
   for (const one of children) {
     const path = `applications/${one.application}`;
     answers[path] = one;
-    accept(`${path}/wish`, (record) => (one.family.wishes = [40, 44, 48, 52, 56].map((at) => record.readUInt32LE(at)).filter(Boolean)));
+    accept(`${path}/wish`, (record) => (one.family.wishes = wishesIn(record)));
     accept(`${path}/twin`, (record) => (one.family.twins = [record.readUInt32LE(40)]));
-    for (const act of ["secret", "revoke"]) accept(`${path}/${act}`, () => []);
+    accept(`${path}/secret`, () => []);
+    accept(`${path}/revoke`, (_, { wish }) => (wish ? wishesIn(recordOf(wish)) : []));
   }
   accept("retractions", (record) => [record.readInt32LE(record.length - 4)], answers["kindergartens/3"]);
   accept("applications", () => {
@@ -240,27 +244,33 @@ test("a revocation waits until the free places are known, and withdraws those of
   assert.deepEqual(written, [["retractions", 5], [`${NUMBER}/revoke`]]);
 });
 
-test("a clerk is not told to revoke again if the child has a new referral before the unsuitable group leaves its list", async () => {
-  const { answers, written, refusals } = makeTown([{ ...referred(NUMBER, { wishes: [3, 1] }), kind: "correctional" }]);
-  refusals[`applications/${NUMBER}/wish`] = refusal(409, "changed");
-  await work(PATH, answers, async (page) => {
-    await open(page, desk.unsuitable);
-    await submit(page);
-    await sees(page, unsuitable.still_listed);
-  });
-  assert.deepEqual(written, [[`${NUMBER}/revoke`]]);
-});
-
-test("a kindergarten's refusal of an ordinary child costs no turn, and takes it off the family's list", async () => {
+test("a kindergarten's refusal costs no turn, and one request takes it off the list in spite of its open places", async () => {
   const { answers, written } = makeTown([referred(NUMBER, { wishes: [3, 1], by_grant: true })]);
-  answers["kindergartens/3"].places = [];
   await work(PATH, answers, async (page) => {
     await open(page, desk.unsuitable);
     for (const text of [outcome.unsuitable_first, outcome.choose_another, unsuitable.seen]) await sees(page, text);
     await submit(page);
     await sees(page, desk.written);
+    await sees(page, unsuitable.report_again);
   });
-  assert.deepEqual(written, [[`${NUMBER}/revoke`], [`${NUMBER}/wish`, 1]]);
+  assert.deepEqual(written, [[`${NUMBER}/revoke`, 1]]);
+});
+
+test("a clerk gets no slip if another has given the family a new code meanwhile", async () => {
+  const [shown, now] = ["1", "2"].map((digit) => child(NUMBER, { code_tag: digit.repeat(16) }));
+  const { answers } = makeTown([shown]);
+  let seen;
+  answers[`applications/${NUMBER}/secret`] = ({ body }) => {
+    seen = JSON.parse(body).seen;
+    return { status: 412, body: { ...refusal(412, "changed").body, now } };
+  };
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.secret);
+    await submit(page);
+    await sees(page, desk.code_replaced);
+    assert.equal(await page.locator(".slip").count(), 0);
+  });
+  assert.equal(seen.code_tag, shown.family.code_tag);
 });
 
 test("a form whose act would be a duplicate names the other application and promises nothing", async () => {

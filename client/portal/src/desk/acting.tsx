@@ -53,7 +53,8 @@ export function Acting({ act, ...form }: FormProps & { act: Simple }) {
       : act === "extend" ? { type: act, application: number, last_day: day! }
       : act === "renew" ? { type: act, application: number, evidence: decided.mark!.evidence }
       : { type: act, application: number };
-    const besides = act === "claim" || act === "ready" ? {} : seenOf(application); // Neither can cost the family anything.
+    const stated = seenOf(application, act === "secret" ? { code_tag: application.family?.code_tag } : {});
+    const besides = act === "claim" || act === "ready" ? {} : stated; // Neither can cost the family anything.
     const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/${act}`, command, besides, request);
     if (!answer) return;
     const became = act === "renew" && answer.state === "referred" ? renewal.done_referred : told.joining && becameOf(application, answer.position);

@@ -110,11 +110,12 @@ export function hintsOf(application: Application, office: Office): string[] {
   return hints.filter((hint): hint is string => Boolean(hint));
 }
 
-/** What the clerk sees of an application. If it is something else by now, nothing is written. */
-export const seenOf = ({ state, category, birth_year, kind, applied_at, last_day, family }: Application) => ({
+/** What the clerk sees of an application, with what the act REPLACES. If one differs by now, nothing is written. */
+export const seenOf = ({ state, category, birth_year, kind, applied_at, last_day, family }: Application, replaces = {}) => ({
   seen: {
     ...{ state, category, birth_year, kind, applied_at, last_day },
     ...{ referral: family?.referral, extended: family?.extended, twins: family?.twins },
     ...{ attends: family?.attends, transfer: family?.transfer, until: family?.until, lapse: family?.lapse },
+    ...replaces,
   },
 });

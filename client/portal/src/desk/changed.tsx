@@ -40,11 +40,14 @@ export function Changed({ before, now, onClose }: { before: Application; now: Ap
     [desk.list, ({ family }) => names(...(family?.wishes ?? []))],
   ];
   const lines = [...LINES, ...[...places, ...MORE].filter(([, valueOf]) => valueOf(before) !== valueOf(now))];
+  const hasNewCode = before.family?.code_tag !== now.family?.code_tag;
+  const hasOnlyNewCode = hasNewCode && lines.every(([, valueOf]) => valueOf(before) === valueOf(now));
+  const rows = lines.map(([name, valueOf]) => [name, valueOf(before), valueOf(now)]);
   return (
     <section class="summary" role="alert">
       <h3>{desk.changed}</h3>
-      <p>{desk.nothing_written}</p>
-      <Table head={["", desk.before, desk.now]} rows={lines.map(([name, valueOf]) => [name, valueOf(before), valueOf(now)])} changeClass="bold back" />
+      <p>{hasNewCode ? desk.code_replaced : desk.nothing_written}</p>
+      {!hasOnlyNewCode && <Table head={["", desk.before, desk.now]} rows={rows} changeClass="bold back" />}
       <Button filled onClick={onClose}>
         {desk.look_again}
       </Button>

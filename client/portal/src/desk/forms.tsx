@@ -14,6 +14,7 @@ import { Resting } from "./resting";
 import { Revoking } from "./revoking";
 import { Together } from "./together";
 import { TransferDeclining, TransferWishing } from "./transferring";
+import { Unsuitable } from "./unsuitable";
 import { Wishing } from "./wishing";
 
 export { Additions } from "./additions";
@@ -26,7 +27,8 @@ export function Form({ act, ...props }: FormProps & { act: Act }) {
   if (act === "move") return <Moving {...props} />;
   if (act === "wish") return <Wishing {...props} />;
   if (act === "contact") return <ContactForm {...props} />;
-  if (act === "revoke" || act === "unsuitable") return <Revoking act={act} {...props} />;
+  if (act === "revoke") return <Revoking {...props} />;
+  if (act === "unsuitable") return <Unsuitable {...props} />;
   if (act === "twin") return <Together {...props} />;
   if (act === "part") return <Parting {...props} />;
   if (act === "redate") return <Redating {...props} />;

@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The form that revokes a referral (R37) or a single (R50) whose place does not exist. The free places of the same queue
  * cannot exist either, and the child could be referred to one of them at once (R25b). An administrator's device therefore
- * retracts them first. A clerk may not (R30), and is told who can.
- *
- * The act `unsuitable` revokes the referral of a child that the kindergarten cannot take, and then removes that
- * kindergarten from the list, which a referred child cannot change (R31). Its places do exist, so the head reports them
- * again. */
-import { desk, phantom, act_step as step, unsuitable } from "words/desk";
+ * retracts them first. A clerk may not (R30), and is told who can. */
+import { desk, phantom, act_step as step } from "words/desk";
 
 import type { Application } from "../data/answers";
 import { ask, Problem, unlessSilent, useAsk } from "../data/ask";
-import { listAfter } from "../losses/losses";
 import { Failed } from "../parts/failed";
 import type { Arriving, OwnKindergarten } from "../staff/answers";
 import type { Writing } from "../staff/writing";
@@ -22,7 +17,6 @@ import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 import { destinationOf, wishesOf } from "./related";
 import { type Step, useSteps } from "./steps";
-import { wishSteps } from "./wishFields";
 
 /** The most places that one `retract` entry can name. */
 const PLACES_MAX = 1000;
@@ -33,13 +27,6 @@ const inQueue = <T extends Queued>(rows: T[], { birth_year, kind }: Queued) => r
 
 /** Counts the free places of the application's queue in all stages. */
 const freeIn = ({ places }: OwnKindergarten, application: Application) => inQueue(places, application).reduce((sum, { free }) => sum + free, 0);
-
-/** Counts the places to retract so that the child is not referred to an open one before its list is changed. `retract` takes
- * the reported ones first (R20). */
-function grantableIn(own: OwnKindergarten, application: Application, byWishes?: boolean): number {
-  const countOf = (stage: string) => freeIn({ ...own, places: own.places.filter(({ state }) => state === stage) }, application);
-  return byWishes !== false && wishesOf(application).includes(own.kindergarten) && countOf("open") > 0 ? countOf("reported") + countOf("open") : 0;
-}
 
 function retractions(own: OwnKindergarten, { birth_year, kind }: Application, count: number): Step[] {
   const steps: Step[] = [];
@@ -66,12 +53,7 @@ function warningsOf(own: OwnKindergarten, application: Application, mayRetract: 
   return others.length > 0 ? [...sentences, t(phantom.others, { applications: others.join(", ") })] : sentences;
 }
 
-/** Returns the entry that takes the kindergarten off the list of a child whose referral has just been revoked, if it is there. */
-function unlisting(application: Application): Step[] {
-  return wishSteps([{ ...application, state: "waiting" }], listAfter({ type: "unsuitable" }, application));
-}
-
-export function Revoking({ act, ...form }: FormProps & { act: "revoke" | "unsuitable" }) {
+export function Revoking(form: FormProps) {
   const { application, session, settings, onDone } = form;
   const { authorize } = session;
   const administrator = session.actors.find(({ role, territory }) => role === "administrator" && [0, application.territory].includes(territory));
@@ -83,43 +65,35 @@ export function Revoking({ act, ...form }: FormProps & { act: "revoke" | "unsuit
   const asked = useAsk<OwnKindergarten>(path, { authorize });
   const { unfinished, write } = useSteps(writing, onDone);
   const own = asked.value;
-  const isUnsuitable = act === "unsuitable";
-  const countIn = (kindergarten: OwnKindergarten) => (isUnsuitable ? grantableIn(kindergarten, application, settings?.by_wishes) : freeIn(kindergarten, application));
-  const free = own ? countIn(own) : 0;
-  const reportAgain = t(unsuitable.report_again, { n: free + 1 });
-  const isBlocked = isUnsuitable && free > 0 && !administrator;
+  const free = own ? freeIn(own, application) : 0;
 
   /** Reads the places and the referral again, so that nothing is written that the form did not announce. */
   async function revoke({ request, ...decided }: Decided) {
     const number = application.application;
     const now = await unlessSilent(ask<OwnKindergarten>(path, { authorize }));
     asked.take(now);
-    const freeNow = countIn(now);
-    if ((freeNow > 0 || isUnsuitable) && freeNow !== free) throw new Problem("places_changed", phantom.changed);
+    const freeNow = freeIn(now, application);
+    if (freeNow > 0 && freeNow !== free) throw new Problem("places_changed", phantom.changed);
     const transfer = application.family?.transfer;
     const isSameTransfer = (row: Arriving) => row.application === number && row.last_day === transfer?.last_day && row.confirmed === transfer.confirmed;
     const isReferred = transfer ? now.arriving?.some(isSameTransfer) : now.referred.some(({ referral }) => referral === application.family?.referral);
     const last: Step = { name: transfer ? step.revoke_transfer : step.revoke, path: `applications/${number}/revoke`, command: { type: "revoke", application: number }, besides: seenOf(application), request };
     const before = administrator && isReferred ? retractions(now, application, freeNow) : [];
-    const after = isUnsuitable ? unlisting(application).map((one) => ({ ...one, ifRefused: unsuitable.still_listed })) : [];
-    await write({ steps: [...before, last, ...after], printed: { ...decided, application: number, became: isUnsuitable ? reportAgain : undefined } });
+    await write({ steps: [...before, last], printed: { ...decided, application: number } });
   }
 
   if (unfinished) return unfinished;
-  const warnings = isUnsuitable
-    ? [free > 0 && t(unsuitable.open, { n: free }), free > 0 && (administrator ? phantom.retracted : phantom.must_retract), reportAgain]
-    : own && warningsOf(own, application, Boolean(administrator), settings?.by_wishes);
+  const warnings = own && warningsOf(own, application, Boolean(administrator), settings?.by_wishes);
   return (
     <ActForm
       form={form}
-      title={desk[act]}
+      title={desk.revoke}
       adverse="change"
-      wrong={{ then: isBlocked && phantom.must_retract }}
-      then={own && paragraphs([...(warnings ?? []), ...outcomeOf({ type: act }, form)])}
-      seen={isUnsuitable ? unsuitable.seen : free > 0 ? phantom.seen : desk.seen_revoke}
+      then={own && paragraphs([...(warnings ?? []), ...outcomeOf({ type: "revoke" }, form)])}
+      seen={free > 0 ? phantom.seen : desk.seen_revoke}
       better={{ no_place: phantom.changed }}
       isWaiting={!own}
-      label={free > 0 && !administrator && !isUnsuitable ? phantom.write_anyway : undefined}
+      label={free > 0 && !administrator ? phantom.write_anyway : undefined}
       onWrite={revoke}
     >
       {() => !own && <Failed {...asked} />}

@@ -16,8 +16,6 @@ export interface Step {
   besides?: object;
   /** The request id, if a reason refers to it. */
   request?: string;
-  /** Replaces the advice to repeat the act if this entry is refused for good. */
-  ifRefused?: string;
 }
 
 /** An act of which only the first `written` steps are in the ledger. */

@@ -4,16 +4,14 @@
 import { useState } from "preact/hooks";
 import { attended, attending as words, desk, list as lists, outcome } from "words/desk";
 
-import { newKey } from "../data/ask";
 import { Choice } from "../parts/choice";
-import { signCommand } from "../staff/key";
 import { ActForm, type Decided } from "./actForm";
 import { seenOf } from "./acts";
 import { paragraphs } from "./consequence";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 import { wishesOf } from "./related";
-import { wishCommand, WishFields } from "./wishFields";
+import { signWish, wishCommand, WishFields } from "./wishFields";
 
 export function TransferWishing(form: FormProps) {
   const { application, kindergartens, settings, hasNotifier, writing, onDone } = form;
@@ -26,8 +24,8 @@ export function TransferWishing(form: FormProps) {
 
   async function write(): Promise<void> {
     const number = application.application;
-    const seen = { ...seenOf(application).seen, wishes: known };
-    if (await writing.send(`applications/${number}/wish`, wishCommand(number, list), { seen })) onDone({ application: number, isForFamily: true, hasList: true });
+    const besides = seenOf(application, { wishes: known });
+    if (await writing.send(`applications/${number}/wish`, wishCommand(number, list), besides)) onDone({ application: number, isForFamily: true, hasList: true });
   }
   return (
     <ActForm
@@ -49,16 +47,14 @@ export function TransferWishing(form: FormProps) {
 }
 
 export function TransferDeclining(form: FormProps) {
-  const { application, session, actor, writing, onDone } = form;
+  const { application, writing, onDone } = form;
   const hasOtherWishes = wishesOf(application).some((wish) => wish !== application.family?.transfer?.destination);
   const [after, setAfter] = useState<"go_on" | "stop">();
   const stops = !hasOtherWishes || after === "stop";
 
-  /** The empty list travels in the same request, or the clock could begin another transfer between the two entries. */
   async function write({ request, ...decided }: Decided): Promise<void> {
     const number = application.application;
-    const author = { actor: actor.number, cluster: session.cluster, request: newKey(), now: Date.now() + session.ahead };
-    const stop = after === "stop" ? await signCommand(session.key, wishCommand(number, []), author) : undefined;
+    const stop = after === "stop" ? await signWish(form, []) : undefined;
     if (await writing.send(`applications/${number}/decline`, { type: "decline", application: number }, { ...seenOf(application), stop }, request)) onDone({ ...decided, application: number });
   }
   return (

@@ -34,7 +34,7 @@ export function Unfinished({ progress, writing, onFinish, onDone }: UnfinishedPr
       <Facts facts={steps.map(({ name }, i) => [name, i < written ? step.written : step.not_written])} />
       <Refused problem={writing.problem} />
       {isFinal ? (
-        <p>{steps[written].ifRefused ?? step.begin_again}</p>
+        <p>{step.begin_again}</p>
       ) : (
         <Button filled disabled={writing.isBusy} onClick={() => writing.once(() => onFinish(progress))}>
           {step.finish}

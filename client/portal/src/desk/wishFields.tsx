@@ -6,15 +6,18 @@ import { desk, list as words, outcome, act_step as step } from "words/desk";
 
 import type { Application, Settings } from "../data/answers";
 import { twinKindergartenOf } from "../data/application";
+import { newKey } from "../data/ask";
 import { Way } from "../parts/button";
 import { Choice } from "../parts/choice";
 import { Failed } from "../parts/failed";
 import type { Command } from "../record/record";
+import { signCommand, type SignedCommand } from "../staff/key";
 import { Adding } from "../wishes/adding";
 import { type ChildQueue, useDemand } from "../wishes/demand";
 import { Order } from "../wishes/order";
 import { WISHES_MAX } from "../wishes/wished";
 import { t } from "../words/say";
+import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 import type { Places } from "./places";
 import { takesWishes, wishesOf } from "./related";
@@ -24,6 +27,13 @@ import { markedName } from "./wishList";
 export function wishCommand(application: number, list: number[]): Command {
   const [first = 0, second = 0, third = 0, fourth = 0, fifth = 0] = list;
   return { type: "wish", application, first, second, third, fourth, fifth };
+}
+
+/** Signs LIST for the request that ends a referral or a transfer. In a request of its own, it could come after the
+ * child's next offer. */
+export function signWish({ application, session, actor }: FormProps, list: number[]): Promise<SignedCommand> {
+  const author = { actor: actor.number, cluster: session.cluster, request: newKey(), now: Date.now() + session.ahead };
+  return signCommand(session.key, wishCommand(application.application, list), author);
 }
 
 /** A child that has LIST already is left out, because the entry would end its rest (R31). A waiting child gets it again if the

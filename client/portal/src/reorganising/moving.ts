@@ -6,6 +6,7 @@ import { move as sentences, reorganising as words } from "words/reorganising";
 import type { Application, Territory } from "../data/answers";
 import { ask, Problem } from "../data/ask";
 import { readKindergartens } from "../kindergartens/create";
+import { saveKindergarten } from "../kindergartens/saving";
 import type { StoredDetails, StoredKindergarten, StoredKindergartens } from "../kindergartens/stored";
 import { forAll, patiently, writeOnce, WRITES } from "../staff/bulk";
 import { policyOf } from "../staff/policy";
@@ -158,8 +159,8 @@ export async function moveTerritory(inVillage: Job, inTown: Job, from: number, t
   // The kindergartens close last, so that no family is notified that one on its list has closed.
   const after = await look();
   inVillage.begin(sentences.closing);
-  await forAll(isVacated(after.moves) ? after.openKindergartens : [], inVillage, 1, async ({ kindergarten, name }) => {
-    await writeOnce("kindergartens", { type: "kindergarten", kindergarten, territory: from, open: false, name }, inVillage, inVillage.occasion);
+  await forAll(isVacated(after.moves) ? after.openKindergartens : [], inVillage, 1, async (kindergarten) => {
+    await saveKindergarten(inVillage, kindergarten, { open: false }, inVillage.occasion);
   });
   return refusalsAmong(refusals, after.moves.map(({ old }) => old));
 }

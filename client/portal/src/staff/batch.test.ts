@@ -14,7 +14,7 @@ const actor = { number: 41, role: "administrator", territory: 1, kindergarten: 0
 const LANE = Array.from({ length: 170 }, (_, i) => i + 1);
 const LARGEST = 4_294_967_294;
 const seen = {
-  ...{ state: "withdrawn", category: "first_priority", birth_year: 2022, kind: "correctional", twins: [] },
+  ...{ state: "withdrawn", category: "first_priority", birth_year: 2022, kind: "correctional", code_tag: "5b".repeat(8) },
   ...{ applied_at: "2026-11-23T10:00:00+05:00", attends: LARGEST, wishes: Array(5).fill(LARGEST) },
 };
 

@@ -25,7 +25,7 @@ const CORRECTION_PREFIX = `${REQUEST_PREFIX}636f7272`;
 const CHECKED_TOGETHER = 500;
 
 /** Returns the precondition that the application is still as KNOWN describes it, and has TWINS if they are given. */
-type SeenOf = (known: Known, twins?: number[]) => object;
+type SeenOf = (known: Known, twins?: number[]) => { seen: object };
 
 /** Writes the entries of all ITEMS, and returns the refusals in their order. Each queue is a lane, because the
  * application number decides between equal dates (R5). */
@@ -145,7 +145,8 @@ export async function renew(children: Present[], job: Job): Promise<Refusal<Comp
   const codes = await giveCodes(children, job);
   return writeErasing(children, ({ known }) => known, job, async function* (child, seenOf) {
     const secret_hash = await hashCode(codes.get(child)!);
-    yield change({ type: "secret", application: child.known.application, secret_hash }, seenOf(child.known));
+    const { application, code_tag } = child.known;
+    yield change({ type: "secret", application, secret_hash }, { seen: { ...seenOf(child.known).seen, code_tag } });
   });
 }
 
