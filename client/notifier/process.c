@@ -16,6 +16,7 @@
 #include "client/notifier/metrics.h"
 #include "client/notifier/push_key_check.h"
 #include "client/notifier/requests/handler.h"
+#include "client/notifier/requests/signing_order.h"
 #include "client/notifier/store/disk_probe.h"
 #include "client/replay/mirror/libuv_loop_setup.h"
 #include "client/replay/mirror/mirror.h"
@@ -52,6 +53,7 @@ struct process {
     struct kz_mail *mail;
     struct kz_push *push;
     struct kz_request_handler requests;
+    struct kz_signing_order signing_order;
     struct kz_retention retention;
     struct kz_ipc_server *server;
     /* True once the mirror has caught up after startup, so that notifications may be sent. */
@@ -286,6 +288,7 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
         .dispatcher = process->dispatcher,
         .push = process->push,
         .limits = kz_rate_limit_create(),
+        .signing_order = &process->signing_order,
         .loop = &process->loop,
         .current_state = current_state,
         .context = process,

@@ -27,4 +27,8 @@ struct kz_jws_target {
 const char *kz_jws_check(const char *token, const struct kz_jws_target *request, int64_t now_s,
                          uint8_t out_key_hash[static 32]);
 
+/* Returns the time at which TOKEN was signed, by the signer's clock, in seconds since 1970.
+ * kz_jws_check() must have accepted the token. */
+int64_t kz_jws_issued_s(const char *token);
+
 #endif

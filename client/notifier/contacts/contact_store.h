@@ -15,7 +15,9 @@ struct kz_family_contact {
      * erased it and when. */
     char name[KZ_NAME_SIZE];
     char phone[KZ_PHONE_SIZE];
-    int64_t at; /* When it was written or erased, on the cluster's clock. */
+    /* When it was written or erased, on the cluster's clock. Each change increases it, so it also
+     * serves as the contact's revision. */
+    int64_t at;
     bool is_by_staff;
 };
 

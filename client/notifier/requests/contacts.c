@@ -34,17 +34,55 @@ static json_t *respond(const struct kz_notifier_request *request)
                                       : kz_response_for_family(request);
 }
 
-/* Stores the texts of CONTACT as the contact of the request's application, and responds. */
+/* Returns the error response `changed`, which shows the contact only as a read would. */
+static json_t *refuse_changed(const struct kz_notifier_request *request, const char *detail)
+{
+    json_t *now = respond(request);
+
+    if (json_object_get(now, "problem") != NULL) return now;
+    return json_pack("{ss ss so}", "problem", "changed", "detail", detail, "now", now);
+}
+
+/* Returns true if writing CONTACT would only repeat STORED. The authors must be of one kind, so
+ * that a clerk cannot confirm a guess of what the family entered without a recorded look. */
+static bool is_repetition(const struct kz_family_contact *contact,
+                          const struct kz_family_contact *stored)
+{
+    return strcmp(contact->name, stored->name) == 0 && strcmp(contact->phone, stored->phone) == 0 &&
+           (contact->phone[0] == '\0' || contact->is_by_staff == stored->is_by_staff);
+}
+
+/* Stores the texts of CONTACT as the contact of the request's application, and responds. An
+ * outdated request changes nothing: it succeeds if it is a retry, and is refused otherwise. */
 static json_t *write_contact(const struct kz_notifier_request *request,
                              struct kz_family_contact *contact)
 {
+    struct kz_database *database = request->handler->database;
+    const json_t *seen = json_object_get(request->json, "seen");
+    const json_t *revision = json_object_get(seen, "contact_revision");
+    struct kz_family_contact stored;
     struct kz_error error;
 
+    if (seen != NULL && !json_is_integer(revision))
+        return kz_request_problem("invalid", "seen: must have the integer contact_revision");
+    if (kz_contact_read(database, request->view.machine, request->number, &stored, &error) != KZ_OK)
+        return kz_request_failure(&error);
     contact->application = request->number;
     memcpy(contact->code_hash, request->code_hash, KZ_ID_SIZE);
-    contact->at = request->view.now;
+    contact->at = request->view.now > stored.at ? request->view.now : stored.at + 1;
     contact->is_by_staff = request->actor.number != 0;
-    if (kz_contact_write(request->handler->database, contact, 1, &error) != KZ_OK)
+
+    bool is_in_order = kz_request_keep_order(request, NULL);
+    bool is_outdated = seen != NULL ? json_integer_value(revision) != stored.at : !is_in_order;
+    if (is_outdated && !is_repetition(contact, &stored))
+        return refuse_changed(
+            request, seen != NULL ? "seen: the contact has changed; show the user `now`, and send "
+                                    "its contact_revision to replace it"
+                                  : "iat: this key has signed a later change of the contact; send "
+                                    "seen.contact_revision to replace it");
+    if (contact->phone[0] == '\0' && stored.phone[0] == '\0') return respond(request);
+    /* A retry is written too, because the first attempt may have failed to sync. */
+    if (kz_contact_write(database, is_outdated ? &stored : contact, 1, &error) != KZ_OK)
         return kz_request_failure(&error);
     return respond(request);
 }
@@ -63,13 +101,6 @@ json_t *kz_request_set_contact(const struct kz_notifier_request *request)
 
 json_t *kz_request_erase_contact(const struct kz_notifier_request *request)
 {
-    struct kz_family_contact contact;
-    struct kz_error error;
-
-    if (kz_contact_read(request->handler->database, request->view.machine, request->number,
-                        &contact, &error) != KZ_OK)
-        return kz_request_failure(&error);
-    if (contact.phone[0] == '\0') return respond(request);
     return write_contact(request, &(struct kz_family_contact){.application = 0});
 }
 

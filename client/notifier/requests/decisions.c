@@ -67,6 +67,11 @@ static const struct kz_decision *find_earlier(const struct kz_decisions *stored,
     return NULL;
 }
 
+static bool is_same(const struct kz_decision *a, const struct kz_decision *b)
+{
+    return a->wants_quiet == b->wants_quiet && strcmp(a->reason, b->reason) == 0;
+}
+
 /* Returns an error response if the ledger already has the request of the resolved DECISION, and the
  * reason cannot be added to it. EARLIER is the stored reason for that request, or NULL. */
 static json_t *refuse_late(const struct kz_machine *machine, const struct kz_decision *decision,
@@ -82,11 +87,9 @@ static json_t *refuse_late(const struct kz_machine *machine, const struct kz_dec
                                   "request: this command was refused, is another key's, or "
                                   "concerns another application; use a new request id");
     if (earlier != NULL) {
-        bool is_retry = earlier->wants_quiet == decision->wants_quiet &&
-                        strcmp(earlier->reason, decision->reason) == 0;
-        return is_retry ? NULL
-                        : kz_request_problem("conflict", "request: this command is in the ledger, "
-                                                         "so its reason cannot be changed");
+        if (is_same(earlier, decision)) return NULL;
+        return kz_request_problem(
+            "conflict", "request: this command is in the ledger, so its reason cannot be changed");
     }
     if (!decision->wants_quiet) return NULL;
     return kz_request_problem("wrong_state", "quiet: the command is already in the ledger, and the "
@@ -108,6 +111,10 @@ json_t *kz_request_add_decision(const struct kz_notifier_request *request)
     const struct kz_decision *earlier = find_earlier(&stored, &decision);
     json_t *refusal = refuse_late(request->view.machine, &decision, earlier);
     if (refusal != NULL) return refusal;
+    if (!kz_request_keep_order(request, decision.request) && earlier != NULL &&
+        !is_same(earlier, &decision))
+        return kz_request_problem("conflict", "request: this key has signed a later reason for the "
+                                              "command; sign this one again to replace it");
     if (earlier == NULL && stored.count == KZ_DECISIONS_MAX)
         return kz_request_too_many("this application already has 30 reasons; give this one to the "
                                    "family on paper",

@@ -3,7 +3,9 @@
 #include "client/notifier/requests/request.h"
 
 #include "client/common/process/logger.h"
+#include "client/gateway/base/jws.h"
 #include "client/notifier/content/due_notification.h"
+#include "client/notifier/requests/signing_order.h"
 
 #include <string.h>
 
@@ -49,6 +51,18 @@ json_t *kz_request_refuse_ended(const struct kz_notifier_request *request)
     return kz_request_problem("wrong_state",
                               "the application is withdrawn, or is enrolled and has no wishes; an "
                               "enrolled child needs wishes for a transfer first");
+}
+
+bool kz_request_keep_order(const struct kz_notifier_request *request, const uint8_t *command)
+{
+    if (request->actor.number == 0) return true;
+    struct kz_signed_write write = {
+        .application = request->number,
+        .actor = request->actor.number,
+        .signed_s = kz_jws_issued_s(kz_request_text(request->json, "staff")),
+    };
+    if (command != NULL) memcpy(write.request, command, KZ_ID_SIZE);
+    return kz_signing_order_advance(request->handler->signing_order, &write);
 }
 
 int64_t kz_request_midnight(const struct kz_notifier_request *request, int32_t days)

@@ -10,6 +10,7 @@
 struct kz_database;
 struct kz_push;
 struct kz_rate_limit;
+struct kz_signing_order;
 
 /* The parts of the notifier that requests use. */
 struct kz_request_handler {
@@ -21,6 +22,7 @@ struct kz_request_handler {
     const struct kz_push *push; /* The Web Push channel, or NULL if it is disabled. */
     /* The rate limit for confirmation messages, whose recipients may not have asked for them. */
     struct kz_rate_limit *limits;
+    struct kz_signing_order *signing_order;
     uv_loop_t *loop;
     bool has_channel[KZ_CHANNEL_END];
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
@@ -63,6 +65,11 @@ json_t *kz_request_failure(const struct kz_error *error);
 /* Returns the error response `wrong_state` if the request's application is enrolled or withdrawn,
  * and otherwise NULL. */
 json_t *kz_request_refuse_ended(const struct kz_notifier_request *request);
+
+/* Records a write of the application's contact or, if COMMAND is not NULL, of the reason for the
+ * command with that request id. Returns false if the signer has already made a later one. A
+ * family's request has no time, so it is always in order. */
+bool kz_request_keep_order(const struct kz_notifier_request *request, const uint8_t *command);
 
 /* Returns the time at which the local day DAYS after today begins. */
 int64_t kz_request_midnight(const struct kz_notifier_request *request, int32_t days);

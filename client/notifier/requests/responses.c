@@ -81,10 +81,12 @@ static json_t *describe_ways(const struct kz_request_handler *handler)
     return json_pack("{so ss?}", "ways", ways, "push_key", handler->push == NULL ? NULL : key);
 }
 
-/* Adds the members `contact` and `contact_erased` to RESPONSE. At most one of them is not null. */
+/* Adds the contact's members to RESPONSE. At least one of `contact` and `contact_erased` is null.
+ */
 static void add_contact(const struct kz_notifier_request *request,
                         const struct kz_family_contact *contact, json_t *response)
 {
+    (void)json_object_set_new(response, "contact_revision", json_integer(contact->at));
     (void)json_object_set_new(response, "contact", json_null());
     (void)json_object_set_new(response, "contact_erased", json_null());
     if (contact->application == 0) return;
@@ -191,7 +193,8 @@ json_t *kz_response_for_staff(const struct kz_notifier_request *request)
     json_t *addresses = json_array();
     for (unsigned i = 0; i < count; i++)
         (void)json_array_append_new(addresses, describe_delivery(request, listed[i]));
-    return json_pack("{sb so sb so}", "has_contact", contact.phone[0] != '\0', "reminded_at",
+    return json_pack("{sb sI so sb so}", "has_contact", contact.phone[0] != '\0',
+                     "contact_revision", (json_int_t)contact.at, "reminded_at",
                      instant_or_null(request, is_relevant ? reminder.at : 0), "can_remind",
                      can_remind, "addresses", addresses);
 }

@@ -86,9 +86,9 @@ class TownCase(unittest.TestCase):
         self.assertEqual(status, 200, answer)
         return answer
 
-    def staff(self, device: Device, path: str, body: dict | None = None) -> tuple[int, dict]:
+    def staff(self, device: Device, path: str, body: dict | None = None, ago_s: int = 0) -> tuple[int, dict]:
         method = "GET" if body is None else "POST"
-        status, _, text = self.town.ask(method, path, body, device.authorize(method, path, body=body))
+        status, _, text = self.town.ask(method, path, body, device.authorize(method, path, ago_s, body=body))
         return status, json.loads(text)
 
     def look(self, device: Device, family: Family) -> tuple[int, dict]:
@@ -240,10 +240,61 @@ class Contacts(TownCase):
         self.assertEqual((page["contact"], page["contact_erased"]["by"]), (None, "staff"))
         self.assertEqual(self.look(self.clerk, family)[0], 404)
 
+    def test_the_second_of_two_concurrent_changes_is_refused_and_a_retry_of_the_first_is_not(self):
+        authors = {
+            "family": lambda family, resource, body: self.town.post(family.path + resource, body, family.code),
+            "clerk": lambda family, resource, body: self.staff(self.clerk, family.path + resource, body),
+            "colleague": lambda family, resource, body: self.staff(self.administrator, family.path + resource, body),
+        }
+        save, other = (("/contact", CONTACT | {"name": name}) for name in "БВ")
+        erase = "/contact/erase", {}
+        pairs = [("clerk", "colleague"), ("clerk", "family"), ("family", "clerk")]
+        for (first, second), (won, lost) in itertools.product(pairs, [(save, other), (save, erase), (erase, save)]):
+            with self.subTest(first=first, second=second, won=won, lost=lost):
+                family = self.join()
+                saved = self.post(family, "/contact", CONTACT | {"seen": {"contact_revision": 0}})
+                seen = {"seen": {"contact_revision": saved["contact_revision"]}}
+                status, answer = authors[first](family, won[0], won[1] | seen)
+                self.assertEqual(status, 200, answer)
+                status, problem = authors[second](family, lost[0], lost[1] | seen)
+                self.assertEqual((status, problem.get("type")), (412, "changed"))
+                self.assertNotIn("1234567", json.dumps(problem))
+                self.assertEqual(problem["now"]["contact_revision"], answer["contact_revision"])
+                self.assertEqual(authors[first](family, won[0], won[1] | seen), (200, answer))
+                self.assertEqual(self.look(self.clerk, family)[1].get("name"), won[1].get("name"))
+                seen = {"seen": {"contact_revision": answer["contact_revision"]}}
+                self.assertEqual(authors[second](family, lost[0], lost[1] | seen)[0], 200)
+
+    def test_a_retry_does_not_confirm_a_clerks_guess_of_a_familys_contact(self):
+        family = self.join()
+        self.post(family, "/contact", CONTACT)
+        guess = CONTACT | {"seen": {"contact_revision": 0}}
+        self.assertEqual(self.staff(self.clerk, f"{family.path}/contact", guess)[0], 412)
+
+    def test_a_delayed_request_without_seen_undoes_no_later_one_of_its_key(self):
+        family = self.join()
+        path, mistyped = f"{family.path}/contact", CONTACT | {"phone": "+77010000001"}
+        self.assertEqual(self.staff(self.clerk, path, CONTACT)[0], 200)
+        self.assertEqual(self.staff(self.clerk, path, mistyped, ago_s=30)[0], 412)
+        self.assertEqual(self.staff(self.clerk, f"{path}/erase", {}, ago_s=30)[0], 412)
+        self.assertEqual(self.staff(self.clerk, path, CONTACT, ago_s=30)[0], 200)
+        self.assertEqual(self.look(self.clerk, family)[1], SHOWN)
+        self.assertEqual(self.staff(self.clerk, f"{path}/erase", {})[0], 200)
+        self.assertEqual(self.staff(self.clerk, path, mistyped, ago_s=30)[0], 412)
+
+    def test_wrong_clocks_refuse_no_sequential_change(self):
+        family = self.join()
+        fast, slow = (self.clerk, -200), (self.administrator, 200)
+        for i, (device, ago_s) in enumerate([fast, slow, slow, fast, fast, slow]):
+            status, answer = self.staff(device, f"{family.path}/contact", CONTACT | {"name": f"Б{i}"}, ago_s)
+            self.assertEqual(status, 200, answer)
+        seen = {"seen": {"contact_revision": answer["contact_revision"]}}
+        self.assertEqual(self.staff(self.clerk, f"{family.path}/contact", CONTACT | seen)[0], 200)  # Corrected clock.
+
     def test_invalid_contacts_are_refused(self):
         family = self.join()
         for member, value in (("name", " "), ("name", "я" * 101), ("name", "a\nb"), ("name", "a\u202eb"), ("name", 5),
-                              ("phone", "701"), ("phone", None)):
+                              ("phone", "701"), ("phone", None), ("seen", {}), ("seen", {"contact_revision": "0"})):
             problem = self.post(family, "/contact", CONTACT | {member: value}, 400)
             self.assertRegex(problem["detail"], f"^{member}:")
             self.assertEqual(problem.get("reason"), "bad_name" if member == "name" else None)

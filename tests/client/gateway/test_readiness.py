@@ -124,7 +124,7 @@ class Outages(Case):
                 number, code = town.apply()
                 status, problem = town.post(f"/api/v1/applications/{number}/addresses/contact?lang=en", {}, code)
                 self.assertEqual((status, town.get("/readyz")[0]), (503, 200))
-                self.assertIn("cannot be saved", problem["title"])
+                self.assertIn("cannot be confirmed", problem["title"])
             wait_for_verdict(town, 200, path=NOTIFIER)
 
     def test_a_replaced_notifier_sends_nothing_from_a_node_that_missed_the_revocation(self):

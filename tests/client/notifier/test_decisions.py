@@ -139,6 +139,14 @@ class Decisions(DeskCase):
         self.assertEqual(refusal(self.post(unexplained, "5" * 32, who=second)), (409, "wrong_state"))
         self.assertEqual([len(self.listed(one)) for one in (done, unexplained, pending, taken)], [1, 0, 1, 0])
 
+    def test_a_delayed_reason_does_not_replace_its_correction(self) -> None:
+        family = self.town.apply()
+        request = self.explain(family)
+        for body, expected in ({"request": request}, 422), ({"request": secrets.token_hex(16)}, 200):
+            body["reason"] = "A draft."
+            delayed = self.clerk.device.authorize("POST", path_of(family), 30, body=body)
+            self.assertEqual(self.town.ask("POST", path_of(family), body, delayed)[0], expected)
+
     def test_invalid_input_is_refused_by_name(self) -> None:
         family = self.town.apply()
         cases: dict[str, list[typing.Any]] = {"request": ["0" * 32, "1" * 31, 7], "quiet": ["yes"],

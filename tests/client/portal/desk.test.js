@@ -357,6 +357,54 @@ test("the form and the slip for a new code say what is erased, and the slip outl
   });
 });
 
+test("a clerk neither replaces nor erases a contact that changed after the form was opened", async () => {
+  const { answers, state } = makeTown([child(NUMBER)]);
+  const byFamily = (contact) => Object.assign(state, { contact, contact_revision: state.contact_revision + 1 });
+  const other = { name: "Б", phone: "+77010000011" };
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.contact);
+    await settle(page);
+    await page.fill("#contact-name", CONTACT.name);
+    await page.fill("#contact-phone", CONTACT.phone);
+    byFamily(other);
+    await page.evaluate(() => dispatchEvent(new Event("online"))); // The page reads its data again.
+    await settle(page);
+    await submit(page);
+    await sees(page, contact.changed);
+    assert.deepEqual(state.contact, other);
+
+    byFamily(null);
+    await submit(page);
+    await sees(page, contact.erased_meanwhile);
+    state.failure = refusal(503, "busy");
+    await submit(page);
+    await sees(page, contact.unsure);
+    state.failure = undefined;
+    await submit(page);
+    await sees(page, contact.saved);
+
+    await button(page, desk.contact).click();
+    await button(page, contact.erase).click();
+    byFamily(other);
+    await button(page, contact.erase).click();
+    await sees(page, contact.changed);
+    await settle(page);
+    await button(page, read("addresses", "en").reach.show).click();
+    await sees(page, "+7 701 000 00 11");
+  });
+});
+
+test("a new application's contact does not replace one that was left meanwhile", async () => {
+  const first = { contact: { name: "Б", phone: "+77010000011" }, contact_revision: 1 };
+  const { answers, state } = makeTown([child(NUMBER)], { first });
+  await work(PATH, answers, async (page) => {
+    await enterNew(page);
+    await submit(page);
+    await sees(page, contact.kept_other);
+  });
+  assert.deepEqual(state.contact, first.contact);
+});
+
 test("a new application gets its slip and its list while the notifier hangs, and its contact afterwards", async () => {
   const { answers, written, state } = makeTown([child(NUMBER)]);
   let fail;
@@ -368,7 +416,7 @@ test("a new application gets its slip and its list while the notifier hangs, and
     await page.locator(".slip .digits").waitFor();
     await sees(page.locator(".slip"), "Айгөлек");
     fail();
-    await sees(page, contact.not_saved_with_application);
+    await sees(page, contact.unsure);
     assert.equal(await page.getByText(desk.contact_who).count(), 0);
     state.failure = undefined;
     await settle(page);
@@ -387,7 +435,7 @@ async function failAdditions(page, { refusals, state }) {
   await page.fill("#paper", "№ 1");
   await settle(page);
   await submit(page);
-  for (const text of [list.not_written, contact.not_saved_with_application]) await sees(page, text);
+  for (const text of [list.not_written, contact.unsure]) await sees(page, text);
   await settle(page);
   state.failure = undefined;
 }
@@ -414,7 +462,7 @@ test("an unsent list, an unsent contact and the slip of a mark outlast the next 
 
     await page.locator(".summary", { hasText: list.not_written }).getByRole("button").click();
     await sees(page.locator(".slip"), "Айгөлек");
-    await page.locator(".summary", { hasText: contact.not_saved_with_application }).getByRole("button").click();
+    await page.locator(".summary", { hasText: contact.unsure }).getByRole("button").click();
     await sees(page.locator(".slip"), desk.contact_who);
   });
   assert.deepEqual([made.written.at(-1), made.state.contact.phone], [[`${NUMBER}/wish`, 3], CONTACT.phone]);
@@ -428,7 +476,7 @@ test("a newer list or contact replaces only the unsent one of its kind", async (
     await add(page, "Балапан");
     await submit(page);
     await page.getByText(list.not_written).waitFor({ state: "detached" });
-    await sees(page, contact.not_saved_with_application);
+    await sees(page, contact.unsure);
 
     await button(page, desk.contact).click();
     await page.fill("#contact-name", CONTACT.name);

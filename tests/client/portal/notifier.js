@@ -35,9 +35,9 @@ function mask(way, address) {
 }
 
 /** Returns {state, answers}. The test may change STATE at any time: `addresses`, `contact`, `looks`, `ways`,
- * `reminded_at`, and `failure`, which replaces every answer. `state.posted` lists the POST requests. */
+ * `contact_revision`, `reminded_at`, and `failure`, which replaces every answer. `state.posted` lists the POST requests. */
 export function notifier(first = {}, application = NUMBER) {
-  const state = { ways: ["mail", "program", "push"], addresses: [], contact: null, looks: [], reminded_at: null, posted: [], ...first };
+  const state = { ways: ["mail", "program", "push"], addresses: [], contact: null, contact_revision: 0, looks: [], reminded_at: null, posted: [], ...first };
   let last = Math.max(0, ...state.addresses.map(({ number }) => number));
   const isReachable = () => state.addresses.some(({ confirmed, outcome }) => confirmed && outcome !== "failed");
   const isRemindedToday = () => state.reminded_at?.slice(0, 10) === waiting.as_of.slice(0, 10);
@@ -47,17 +47,24 @@ export function notifier(first = {}, application = NUMBER) {
     ways,
     push_key: ways.includes("push") ? PUSH_KEY : null,
     addresses,
+    contact_revision: state.contact_revision,
     contact_erased: state.contact_erased ?? null,
     contact: contact && { at: waiting.as_of, by: "family", ...contact, name: `${contact.name[0]}•••`, phone: maskPhone(contact.phone) },
     looks,
   });
   const forStaff = () => ({
     has_contact: state.contact !== null,
+    contact_revision: state.contact_revision,
     reminded_at: state.reminded_at,
     can_remind: isReachable() && !isRemindedToday(),
     addresses: state.addresses.map(({ way, confirmed, notification, outcome, told_at }) => ({ way, confirmed, notification, outcome, told_at })),
   });
-  const setContact = (contact, isStaff) => {
+  const setContact = (contact, seen, isStaff) => {
+    if (seen && seen.contact_revision !== state.contact_revision) {
+      const changed = refusal(412, "changed");
+      return { ...changed, body: { ...changed.body, now: isStaff ? forStaff() : forFamily() } };
+    }
+    state.contact_revision++;
     state.contact = contact && { ...contact, by: isStaff ? "staff" : "family" };
     state.contact_erased = contact ? null : { at: waiting.as_of, by: isStaff ? "staff" : "family" };
     return isStaff ? forStaff() : forFamily();
@@ -87,8 +94,9 @@ export function notifier(first = {}, application = NUMBER) {
       erase(({ number }) => tokenOf(number) === token);
       return { unsubscribed: true };
     },
-    "/contact": ({ name, phone }, { isStaff }) => (name && isPhone(phone) ? setContact({ name, phone }, isStaff) : refusal(400, "invalid")),
-    "/contact/erase": (_, { isStaff }) => setContact(null, isStaff),
+    "/contact": ({ name, phone, seen }, { isStaff }) =>
+      name && isPhone(phone) ? setContact({ name, phone }, seen, isStaff) : refusal(400, "invalid"),
+    "/contact/erase": ({ seen }, { isStaff }) => setContact(null, seen, isStaff),
     "/status": forStaff,
     "/look": () => (state.contact ? { name: state.contact.name, phone: state.contact.phone } : refusal(404, "not_found")),
     "/remind"() {

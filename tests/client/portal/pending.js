@@ -43,7 +43,7 @@ async function askToDecline(page) {
 async function decline(page) {
   await askToDecline(page);
   await page.getByRole("button", { name: "Give the referral back" }).click();
-  await page.getByText("nothing is recorded yet").waitFor();
+  await page.getByText("we do not know whether this is recorded").waitFor();
 }
 
 const card = (page) => page.locator(".card.refusal");

@@ -61,7 +61,7 @@ test("a number is typed once, is used only as the family allows, and each kind o
     await enter(page, "#contact-phone", "+7 (701) 000-00-67");
     await page.getByText("like this: name@example.kz").waitFor();
     assert.deepEqual(state.posted.slice(2, 4), [
-      { action: "/contact", ...CONTACT, by },
+      { action: "/contact", ...CONTACT, seen: { contact_revision: 0 }, by },
       { action: "", way: "program", language: "en", address: CONTACT.phone, by },
     ]);
     state.failure = refusal(429, "too_many", { "Retry-After": "40000" });
@@ -101,11 +101,34 @@ test("if one of two writes fails, the family reads which, and repeats only that 
     await page.route("**/addresses/contact", (route) => route.fulfill({ status: 504, body: "" }), { times: 1 });
     await enter(page, "#contact-name", CONTACT.name);
     await page.getByText("We have sent a link there").waitFor();
-    await alerts(page, "We could not save: the number for calls.");
+    await alerts(page, "we do not know whether this was saved: the number for calls.");
     await press(page, "Save contacts");
     await page.getByText("Your family left them").waitFor();
     assert.deepEqual(state.posted.map(({ action }) => action), ["", "/contact"]);
     assert.deepEqual(state.contact, { ...CONTACT, by: "family" });
+  }));
+
+test("a family neither replaces nor erases a number that changed after it began", () =>
+  open({}, async (page, state) => {
+    const byClerk = (phone) =>
+      Object.assign(state, { contact: { name: "Б", phone, by: "staff" }, contact_revision: state.contact_revision + 1 });
+    await page.fill("#contact-phone", CONTACT.phone);
+    await page.check("#contact-calls");
+    byClerk("+77010000011");
+    await page.evaluate(() => dispatchEvent(new Event("focus"))); // The list is read again while the family types.
+    await page.getByText("•• 11").waitFor();
+    await enter(page, "#contact-name", CONTACT.name);
+    await page.getByText("(changed)").waitFor();
+    assert.equal(state.contact.by, "staff");
+    await press(page, "Save contacts");
+    await page.getByText("Your family left them").waitFor();
+
+    byClerk("+77010000022");
+    await press(page, "Erase name and number");
+    await alerts(page, "(changed)");
+    await page.getByText("•• 22").waitFor();
+    await press(page, "Erase name and number");
+    await page.getByText("Your family erased").waitFor();
   }));
 
 test("notifications are promised only while a confirmed address works and the notifier answers", () =>
@@ -186,12 +209,12 @@ test("a notifier that is down is reported, and the section returns with it", () 
     await page.getByText("was delivered").waitFor();
   }));
 
-test("a proxy's first error for a lost notifier says that contacts cannot be saved", () =>
+test("a proxy's first error for a lost notifier says that changes cannot be confirmed", () =>
   visit(PAGE, town(withoutOwnNotifier(false)), async (page) => {
     await page.route("**/addresses/offered", (route) => route.fulfill({ status: 504, contentType: "text/html", body: "<h1>504</h1>" }));
     await page.route("**/addresses", () => {}); // This request is never answered.
     await page.reload();
-    await page.getByText("your contacts cannot be saved now").waitFor();
+    await page.getByText("cannot show your contacts or confirm changes").waitFor();
   }, { remembers: FAMILY }));
 
 test("an iPhone is told how it gets notifications", () => {
@@ -209,7 +232,8 @@ test("a confirmation link needs a press but no code, survives a notifier that is
     await page.getByText("Switch on notifications?").waitFor();
     assert.deepEqual(page.requests.filter((request) => request.method() === "POST"), []);
     await press(page, "Switch on");
-    await page.getByText("nothing has changed").waitFor();
+    await page.getByText("we do not know whether the link has worked").waitFor();
+    assert.equal(await page.getByText("The link did not work").count(), 0);
     state.failure = undefined;
     await press(page, "Try again");
     const said = page.getByText("Notifications are switched on");

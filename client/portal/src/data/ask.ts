@@ -34,6 +34,10 @@ export class Problem extends Error {
   }
 }
 
+/** Whether a write that ended in ERROR may have taken effect. Even a 503 can follow a success at another gateway. */
+export const isUnanswered = (error: unknown): boolean =>
+  error instanceof Problem && (error.type === "offline" || error.status >= 500);
+
 /** The newest ledger entry that any answer showed. An answer to a family or to staff is never older, unless the ledger was
  * put back from a backup: then its end is the newest. */
 let newest = 0;

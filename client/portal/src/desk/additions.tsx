@@ -11,7 +11,7 @@ import type { Actor } from "../staff/answers";
 import { Again, refusalOf } from "../staff/refused";
 import type { Session } from "../staff/session";
 import { useWriting } from "../staff/writing";
-import { saveContact } from "./contact";
+import { changeContact } from "./contact";
 import type { Printed } from "./form";
 import { saveReason } from "./reason";
 import { ReasonCheck } from "./reasonCheck";
@@ -35,8 +35,9 @@ export function Additions({ printed: { application, unsentList, unsentContact, u
       {unsentList && <AddList application={application} list={unsentList} {...props} />}
       {unsentContact && (
         <Saving
-          save={() => saveContact(application, unsentContact, session)}
+          save={() => changeContact(application, unsentContact, 0, session)}
           failure={words.not_saved_with_application}
+          better={{ unanswered: words.unsure, changed: words.kept_other }}
           onSaved={() => onAdded({ unsentContact: undefined, hasContact: true })}
           onPending={onPending}
         />
@@ -59,7 +60,11 @@ function AddList({ application, list, session, actor, onAdded, onPending }: Omit
   return <Outcome failure={listWords.not_written} problem={writing.problem} again={write} onPending={onPending} />;
 }
 
-type StepProps = { failure: string } & Partial<Pick<AdditionsProps, "onPending">>;
+interface StepProps extends Partial<Pick<AdditionsProps, "onPending">> {
+  failure: string;
+  /** Sentences that replace both `failure` and the gateway's, by the type of the problem. */
+  better?: Record<string, string>;
+}
 
 /** Calls SAVE at once, and again on request. */
 function Saving({ save, onSaved, ...step }: StepProps & { save: () => Promise<unknown>; onSaved: () => void }) {
@@ -74,7 +79,7 @@ function Saving({ save, onSaved, ...step }: StepProps & { save: () => Promise<un
   return <Outcome {...step} problem={problem} again={() => setAttempt(attempt + 1)} />;
 }
 
-function Outcome({ failure, problem, again, onPending }: StepProps & { problem?: Problem; again: () => void }) {
+function Outcome({ failure, better, problem, again, onPending }: StepProps & { problem?: Problem; again: () => void }) {
   const isUnknown = problem?.type === "unsure";
   const isPending = !problem || isUnknown;
   useLayoutEffect(() => {
@@ -85,9 +90,10 @@ function Outcome({ failure, problem, again, onPending }: StepProps & { problem?:
   if (!problem) return <p class="screen">{network.sending}</p>;
   return (
     <div class="summary screen" role="alert">
-      {!isUnknown && <p class="bold">{failure}</p>}
-      <p>{refusalOf(problem)}</p>
-      {isUnknown ? <Again problem={problem} /> : <Button onClick={again}>{button.again}</Button>}
+      {!isUnknown && !better?.[problem.type] && <p class="bold">{failure}</p>}
+      <p>{refusalOf(problem, undefined, better)}</p>
+      {isUnknown && <Again problem={problem} />}
+      {!isUnknown && problem.type !== "changed" && <Button onClick={again}>{button.again}</Button>}
     </div>
   );
 }

@@ -60,7 +60,7 @@ export function Card({ application, born, session, actor, writing, forms, revisi
     onPrinted(printed);
   };
   const common = { application, session, actor, kindergartens, settings: town?.settings, hasNotifier };
-  const form = { ...common, born, town: town?.name, contacts: town?.contacts, lacksNotifier: exists === false, writing, onDone: done, onClose: close };
+  const form = { ...common, born, town: town?.name, contacts: town?.contacts, lacksNotifier: exists === false, writing, onDone: done, onClose: close, onChanged };
   const hasList = isLive(application) ? application.family?.wishes : isAttending(application) && wishesOf(application).length > 0;
   const attends = application.family?.attends ?? null;
   const mayReassign = isOurs && !application.family?.transfer && isSection(kindergartens.find(attends), application.kind);

@@ -4,10 +4,11 @@ import { useState } from "preact/hooks";
 import { contact as words, desk } from "words/desk";
 
 import type { Contact } from "../data/answers";
-import { ask, Problem, unlessSilent, useAsk } from "../data/ask";
+import { ask, isUnanswered, Problem, unlessSilent } from "../data/ask";
 import { Way } from "../parts/button";
 import { Field } from "../parts/field";
 import type { ReachStatus } from "../staff/answers";
+import { useRead } from "../staff/read";
 import type { Session } from "../staff/session";
 import { paragraphs } from "./consequence";
 import { DeskForm } from "./deskForm";
@@ -21,9 +22,17 @@ export const wrongInContact = ({ name, phone }: Contact) => ({
   "contact-phone": phonesIn(phone).length !== 1 && words.wrong_phone,
 });
 
-/** Throws: a Problem. */
-export const saveContact = (application: number, { name, phone }: Contact, { authorize }: Session) =>
-  unlessSilent(ask(`applications/${application}/addresses/contact`, { authorize, body: { name: name.trim(), phone: phonesIn(phone)[0] } }));
+/** Stores CONTACT, or erases the stored one, unless its revision differs from SEEN.
+ * Throws: a Problem, of the type `unanswered` if the outcome is unknown. */
+export async function changeContact(application: number, contact: Contact | null, seen: number, { authorize }: Session) {
+  const path = `applications/${application}/addresses/contact${contact ? "" : "/erase"}`;
+  const texts = contact && { name: contact.name.trim(), phone: phonesIn(contact.phone)[0] };
+  try {
+    await unlessSilent(ask(path, { authorize, body: { ...texts, seen: { contact_revision: seen } } }));
+  } catch (error) {
+    throw isUnanswered(error) ? new Problem("unanswered", words.unsure) : error;
+  }
+}
 
 interface ContactFieldsProps {
   value: Contact;
@@ -38,23 +47,39 @@ export const ContactFields = ({ value, onChange, errorOf }: ContactFieldsProps) 
   </>
 );
 
-/** Returns a handler that puts FAILURE before the reason of a Problem. */
-const failsWith = (failure: string) => (error: unknown) => {
-  throw error instanceof Problem ? new Problem("not_done", `${failure} ${error.title}`) : error;
-};
+/** Returns what the clerk reads about PROBLEM. FAILURE comes before the reason of an ordinary refusal. */
+function explain({ type, title, more }: Problem, failure: string): string {
+  if (type === "changed") return (more.now as ReachStatus).has_contact ? words.changed : words.erased_meanwhile;
+  return type === "unanswered" ? title : `${failure} ${title}`;
+}
 
-export function ContactForm({ application: { application }, session, writing, onDone, onClose }: FormProps) {
+export function ContactForm({ application: { application }, session, writing, onDone, onClose, onChanged }: FormProps) {
   const { authorize } = session;
-  const status = useAsk<ReachStatus>(`applications/${application}/addresses/status`, { authorize }).value;
+  // Unlike useAsk(), this does not read again by itself, which would accept a change that the clerk has not seen.
+  const read = useRead(() => unlessSilent(ask<ReachStatus>(`applications/${application}/addresses/status`, { authorize })));
+  const [afterConflict, setAfterConflict] = useState<ReachStatus>();
+  const status = afterConflict ?? read.value;
   const [contact, setContact] = useState(NO_CONTACT);
   const [isErasing, setErasing] = useState(false);
 
+  async function change(wanted: Contact | null, failure: string) {
+    try {
+      await changeContact(application, wanted, status?.contact_revision ?? 0, session);
+    } catch (error) {
+      if (!(error instanceof Problem)) throw error;
+      if (error.type === "changed") {
+        setAfterConflict(error.more.now as ReachStatus);
+        onChanged();
+      }
+      throw new Problem("not_done", explain(error, failure));
+    }
+  }
   async function save() {
-    await saveContact(application, contact, session).catch(failsWith(words.not_saved));
+    await change(contact, words.not_saved);
     onDone({ application, outcome: words.saved, isForFamily: true, hasContact: true });
   }
   async function erase() {
-    await unlessSilent(ask(`applications/${application}/addresses/contact/erase`, { authorize, body: {} })).catch(failsWith(words.not_erased));
+    await change(null, words.not_erased);
     onDone({ application, outcome: words.erased, hasContact: false });
   }
 
@@ -66,6 +91,7 @@ export function ContactForm({ application: { application }, session, writing, on
       wrong={wrongInContact(contact)}
       then={paragraphs([status?.has_contact && words.replaces, desk.contact_who])}
       seen={desk.seen_child}
+      isWaiting={!read.value && !read.problem}
       label={words.save}
       onWrite={save}
       onClose={() => onClose()}

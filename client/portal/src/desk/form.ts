@@ -67,4 +67,6 @@ export interface FormProps {
   onDone: (printed: Printed) => void;
   /** `again`: somebody else changed the application meanwhile. */
   onClose: (again?: boolean) => void;
+  /** Reads the application again, and keeps the form open. */
+  onChanged: () => void;
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The one form for a family's contacts. Each purpose is a write of its own, and a failed one stays in the form. */
 import { language } from "calendar";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { contact as words, telling } from "words/addresses";
 
 import type { Addresses, TellingWay } from "../data/answers";
-import type { Problem } from "../data/ask";
+import { isUnanswered, type Problem } from "../data/ask";
 import { canPush, isIphone } from "../data/push";
 import { Button } from "../parts/button";
 import { Checkbox } from "../parts/checkbox";
@@ -40,10 +40,20 @@ function errorsOf(purpose: Purpose, problem: Problem): Errors {
   return purpose === "mail" || purpose === "push" ? { [purpose]: telling[`wrong_${purpose}`] } : { phone: telling.wrong_program };
 }
 
+/** Names the purposes that were refused, and separately those whose outcome is unknown. */
+function summarize(failed: Map<Purpose, unknown>): string {
+  const sentence = (text: string, isUnknown: boolean) => {
+    const some = [...failed].filter(([, problem]) => isUnanswered(problem) === isUnknown);
+    return some.length > 0 ? t(text, { what: some.map(([purpose]) => words[`for_${purpose}`]).join(", ") }) : "";
+  };
+  return `${sentence(words.not_saved, false)} ${sentence(words.maybe_saved, true)}`.trim();
+}
+
 export function Form({ answer: { ways, addresses, contact }, requests, onSaved }: { answer: Addresses; requests: Requests; onSaved: () => void }) {
   const [draft, setDraft] = useState(EMPTY);
   const [errors, setErrors] = useState<Errors>({});
   const change = (changed: Partial<Draft>) => setDraft((old) => ({ ...old, ...changed }));
+  useEffect(() => requests.endTyping, []);
 
   async function save() {
     const phone = draft.phone.replace(/[\s().\u2010-\u2015-]/g, "");
@@ -53,24 +63,23 @@ export function Form({ answer: { ways, addresses, contact }, requests, onSaved }
     setErrors({});
     const permission = draft.push ? Notification.requestPermission() : undefined;
     const writes = {
-      calls: () => requests.request("/contact", { name: draft.name.trim(), phone }),
+      calls: () => requests.changeContact({ name: draft.name.trim(), phone }),
       program: () => requests.request("", { way: "program", language, address: phone }),
       mail: () => requests.request("", { way: "mail", language, address: draft.mail.trim() }),
       push: () => requests.addThisBrowser(permission!),
     };
-    const failed: Purpose[] = [];
+    const failed = new Map<Purpose, unknown>();
     for (const purpose of chosen) {
       try {
         await writes[purpose]();
         change({ [purpose]: EMPTY[purpose] });
       } catch (problem) {
-        failed.push(purpose);
-        const form = t(words.not_saved, { what: failed.map((one) => words[`for_${one}`]).join(", ") });
+        const form = summarize(failed.set(purpose, problem));
         setErrors((old) => ({ ...old, ...errorsOf(purpose, problem as Problem), form }));
       }
     }
-    if (!failed.includes("calls") && !failed.includes("program")) change({ phone: "" });
-    if (failed.length === 0) onSaved();
+    if (!failed.has("calls") && !failed.has("program")) change({ phone: "" });
+    if (failed.size === 0) onSaved();
   }
 
   const isFull = addresses.length >= ADDRESSES_MAX;
@@ -87,7 +96,7 @@ export function Form({ answer: { ways, addresses, contact }, requests, onSaved }
     requests.run(save);
   };
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={submit} onInput={requests.beginTyping}>
       {field("phone", "tel", addresses.some(({ way }) => way === "program") ? words.old_number : undefined)}
       {isOffered("program") && consent("program")}
       {consent("calls")}

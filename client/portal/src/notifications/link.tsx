@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import { button } from "words";
 import { telling } from "words/addresses";
 
-import { ask, type Problem } from "../data/ask";
+import { ask, isUnanswered, type Problem } from "../data/ask";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 
@@ -45,7 +45,8 @@ export function Link({ number, fragment, onDone }: LinkProps) {
       const problem = error as Problem;
       if (problem.status === 404) return action === "stop" ? finish(telling.stopped) : finish(telling.old_link, true);
       setAsking(false);
-      setResult({ text: problem.status >= 500 ? telling.link_down : problem.title, isFinal: false, isFailure: true });
+      const isFailure = !isUnanswered(problem);
+      setResult({ text: isFailure ? problem.title : telling.link_down, isFinal: false, isFailure });
     }
   }
   useEffect(() => {

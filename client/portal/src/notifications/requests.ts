@@ -4,8 +4,8 @@ import { language } from "calendar";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { telling } from "words/addresses";
 
-import type { Address, Addresses } from "../data/answers";
-import { ask, Problem } from "../data/ask";
+import type { Address, Addresses, Contact } from "../data/answers";
+import { ask, Problem, unlessSilent } from "../data/ask";
 import type { Child } from "../data/children";
 import { findOwnDigest, register, repair, subscribe } from "../data/push";
 import { forgetPushToken, pushTokenOf } from "../data/pushTokens";
@@ -48,6 +48,25 @@ export function useRequests(child: Child, answer: Addresses, onAnswer: (answer: 
     if (saved) await forgetPushToken(child.application);
   }
 
+  /** The contact's revision when the family began to type. The list is read again meanwhile, unnoticed. */
+  const revisionAtStart = useRef<number>(undefined);
+  const beginTyping = () => void (revisionAtStart.current ??= answer.contact_revision);
+  const endTyping = () => void (revisionAtStart.current = undefined);
+  /** Saves CONTACT, or erases the one that is shown. If somebody else was first, the list shows that change. */
+  async function changeContact(contact?: Contact) {
+    const contact_revision = (contact && revisionAtStart.current) ?? answer.contact_revision ?? 0;
+    try {
+      await unlessSilent(request(contact ? "/contact" : "/contact/erase", { ...contact, seen: { contact_revision } }));
+      endTyping();
+    } catch (problem) {
+      if (problem instanceof Problem && problem.type === "changed") {
+        endTyping();
+        onAnswer(problem.more.now as Addresses);
+      }
+      throw problem;
+    }
+  }
+
   const isRunning = useRef(false);
   const [isBusy, setBusy] = useState(false);
   /** Runs one action at a time, so that a double tap does not use up two of the day's confirmation links. */
@@ -56,5 +75,6 @@ export function useRequests(child: Child, answer: Addresses, onAnswer: (answer: 
     setBusy((isRunning.current = true));
     action().finally(() => setBusy((isRunning.current = false)));
   }
-  return { request, addThisBrowser, erase, run, isBusy, own: answer.addresses.find(({ digest }) => digest === ownDigest) };
+  const own = answer.addresses.find(({ digest }) => digest === ownDigest);
+  return { request, addThisBrowser, erase, beginTyping, endTyping, changeContact, run, isBusy, own };
 }

@@ -62,7 +62,7 @@ export function Stored({ application, answer: { ways, addresses, contact, contac
           <li>
             <b>{contact.name} <span class="whole">{contact.phone}</span></b>
             <p class="quiet">{t(words[`by_${contact.by}`], when(contact.at))}</p>
-            <button type="button" class="plain" onClick={() => act(() => requests.request("/contact/erase", {}))}>
+            <button type="button" class="plain" onClick={() => act(() => requests.changeContact())}>
               {words.erase}
             </button>
           </li>

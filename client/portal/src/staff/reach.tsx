@@ -43,6 +43,7 @@ function Family({ session: { authorize }, application, now, isReferred }: ReachP
     const timer = setInterval(() => document.hidden || again(), REFRESH_MS);
     return () => clearInterval(timer);
   }, [again]);
+  useEffect(() => setContact(undefined), [status?.contact_revision]);
 
   /** A double click sends one request, because each look is recorded. */
   async function post<T>(action: string, onAnswer: (answer: T) => void, better: Record<string, string>) {

@@ -39,6 +39,16 @@ test("while its signature holds, a write without an answer is sent again as it w
   assert.equal(new Set(asked).size, 1);
 });
 
+test("neither a 503 nor a rate limit after it counts as a refusal", async () => {
+  const statuses = [503, 429, 503, 503, 503, 200];
+  const bodies = new Set<unknown>();
+  let waits = 0;
+  Date.now = own.now;
+  globalThis.fetch = async (_, init) => bodies.add(init?.body) && new Response("{}", { status: statuses.shift() });
+  await write(session, actor, "applications/5/withdraw", { type: "withdraw", application: 5 }, {}, async () => void waits++);
+  assert.deepEqual([statuses, bodies.size, waits], [[], 1, 1]);
+});
+
 test("later, the ledger is asked what became of it", async () => {
   const { asked, outcome } = await writeInSilence(6, { result: "ok", application: 5 });
   assert.equal(asked.at(-1), "GET /api/v1/requests/KEY ");

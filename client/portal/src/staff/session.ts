@@ -2,7 +2,7 @@
 /** What a staff member's page does in the name of this device: reads that it signs, and commands that it signs. */
 import { staff } from "words/staff";
 
-import { ask, newKey, Problem, unlessSilent } from "../data/ask";
+import { ask, newKey, Problem, unlessSilent, WAIT_MAX_S } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import type { Command } from "../record/record";
 import type { Actor, Staff } from "./answers";
@@ -54,7 +54,8 @@ export async function sessionOf(key: Key): Promise<Session> {
   }
 }
 
-/** Whether the same question may succeed later. */
+/** Whether the same question may succeed later. A write may have succeeded already, even after a 503, because a proxy
+ * may have given it to another gateway first. */
 export const mayHaveArrived = (problem: unknown) =>
   problem instanceof Problem && (problem.type === "offline" || problem.status === 503 || problem.status === 504);
 
@@ -131,18 +132,17 @@ export async function write<T>(
   const now = Date.now() + session.ahead;
   const send = prepareWrite<T>(session, actor, path, command, key, besides);
 
-  let mayBeWritten = false;
   for (let sent = 1; ; sent++) {
     try {
       const isOld = Date.now() + session.ahead > now + SIGNED_MS;
       return await (isOld ? askFate<T>(key) : send());
     } catch (problem) {
-      if (!(problem instanceof Problem) || !mayHaveArrived(problem)) throw problem;
-      mayBeWritten = mayBeWritten || problem.status !== 503;
-      if (sent % REPEATS === 0) {
-        if (!mayBeWritten) throw problem;
-        await waitForAgain();
-      } else if (problem.type === "silent") onSilence?.();
+      if (!(problem instanceof Problem)) throw problem;
+      // A rate limit refuses only this attempt, and says nothing about the earlier ones.
+      const isLimited = sent > 1 && problem.status === 429;
+      if (!isLimited && !mayHaveArrived(problem)) throw problem;
+      if (sent % REPEATS === 0 || (isLimited && problem.wait > WAIT_MAX_S)) await waitForAgain();
+      else if (problem.type === "silent") onSilence?.();
       else await new Promise((resolve) => setTimeout(resolve, problem.wait * 1000 || PAUSE_MS));
     }
   }
