@@ -122,6 +122,7 @@ class Mistakes(Case):
         rows = self.clerk.read(LAPSES)[1]["applications"]
         self.assertEqual(rows[0],
                          {"application": self.lapsed[0], "birth_year": 2016, "kind": "ordinary", "state": "paused",
+                          "category": "first_priority", "applied_at": self.read(self.lapsed[0])["applied_at"],
                           "lapse": LAPSE})
         self.assertEqual([row["application"] for row in rows], self.lapsed)
 

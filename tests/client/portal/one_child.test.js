@@ -397,6 +397,28 @@ test("the slip of undone lapses is not lost to the work list, another town or an
     assert.ok(await page.isEnabled("#town"));
   }));
 
+test("lapses are undone in the order of their queue, also if a renewal must be repeated", () => {
+  const answers = withLapse();
+  const { applications } = answers["territories/1/work/lapses"];
+  const children = [["general", 12], ["general", 11], ["general", 11], ["first_priority", 20], ["out_of_turn", 21]];
+  const rows = children.map(([category, day], i) => (
+    { ...applications[0], application: i + 1, category, applied_at: `2025-03-${day}T10:00:00+05:00` }
+  ));
+  answers["territories/1/work/lapses"] = { applications: rows, next: null };
+  const asked = [];
+  const busy = refusal(503, "busy", { "Retry-After": "0.01" });
+  for (const { application } of rows) {
+    answers[`applications/${application}/renew`] = () => (asked.push(application) === 1 ? busy : accepted(waiting));
+  }
+  return work("/en/staff/work?territory=1", answers, async (page) => {
+    await page.getByRole("button", { name: "Undo all these lapses" }).click();
+    await page.fill("#paper", "№ 8");
+    await write(page);
+    await page.locator("#renewals [role=status] .bold", { hasText: "5" }).waitFor();
+    assert.deepEqual(asked, [5, 5, 4, 2, 3, 1]);
+  });
+});
+
 test("a bulk write reports silence, is repeated with the same bytes, and its late answer counts", async () => {
   const answers = withLapse();
   const path = `applications/${NUMBER}/renew`;

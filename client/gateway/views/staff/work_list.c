@@ -200,15 +200,20 @@ json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
 static json_t *describe_lapse(void *context, const struct kz_application_view *application)
 {
     struct kz_lapse_view lapse;
+    struct kz_local local;
 
-    if (!kz_view_find_lapse(context, application->number, &lapse)) return NULL;
-    return json_pack("{sI si ss ss s{sI so so ss}}", "application", (json_int_t)application->number,
-                     "birth_year", (int)application->queue.birth_year, "kind",
-                     kz_enum_name(&kz_kind_names, application->queue.kind), "state",
-                     kz_enum_name(&kz_application_state_names, application->state), "lapse",
-                     "kindergarten", (json_int_t)lapse.kindergarten, "date",
-                     kz_json_date(lapse.date), "last_day", kz_json_date(lapse.last_day), "outcome",
-                     kz_enum_name(&kz_renewal_names, lapse.outcome));
+    if (!kz_view_find_lapse(context, application->number, &lapse) ||
+        !kz_local_read(context, application->queue.territory, &local))
+        return NULL;
+    return json_pack(
+        "{sI si ss ss so ss s{sI so so ss}}", "application", (json_int_t)application->number,
+        "birth_year", (int)application->queue.birth_year, "kind",
+        kz_enum_name(&kz_kind_names, application->queue.kind), "category",
+        kz_enum_name(&kz_category_names, application->category), "applied_at",
+        kz_json_instant(&local, application->applied_at), "state",
+        kz_enum_name(&kz_application_state_names, application->state), "lapse", "kindergarten",
+        (json_int_t)lapse.kindergarten, "date", kz_json_date(lapse.date), "last_day",
+        kz_json_date(lapse.last_day), "outcome", kz_enum_name(&kz_renewal_names, lapse.outcome));
 }
 
 json_t *kz_view_lapses(const struct kz_view *view, uint32_t territory,

@@ -8,14 +8,14 @@ import { ask, Problem } from "../data/ask";
 import { readKindergartens } from "../kindergartens/create";
 import { saveKindergarten } from "../kindergartens/saving";
 import type { StoredDetails, StoredKindergarten, StoredKindergartens } from "../kindergartens/stored";
-import { forAll, patiently, writeOnce, WRITES } from "../staff/bulk";
+import { forAll, forLanes, patiently, writeOnce, WRITES } from "../staff/bulk";
 import { policyOf } from "../staff/policy";
 import type { Session } from "../staff/session";
 import { t } from "../words/say";
 import { type Counterpart, createCounterparts, findCounterparts, isComplete, numbersOf } from "./counterparts";
 import { changeDetails, concernsOne, end, type Job, type Refusals, refusalsAmong, write } from "./job";
 import { groupBy, type Listed, type Listing, queueKey, readCurrent } from "./listing";
-import { arrival, copiedFacts, type Destination, isPassing, type Move, planMoves, preferences, settling, twinning } from "./plan";
+import { arrival, copiedFacts, type Destination, isPassing, type Move, planMoves, preferences, settling, twinning, wishingLanes } from "./plan";
 
 /** The two territories as they are now, and what is left to do. */
 export interface Survey {
@@ -82,16 +82,15 @@ async function moveChildren(inVillage: Job, inTown: Job, moves: Move[], village:
   const refusals: Refusals = new Map();
   const successors = new Map<number, number>();
 
-  /** Calls ACT for the moves of each of GROUPS in order. A group is repeated from its start after a lost response. */
+  /** Calls ACT for the moves of each of GROUPS in order. */
   async function forGroups(sentence: string, groups: Move[][], act: (move: Move) => Promise<void>): Promise<void> {
     inTown.begin(sentence);
-    await forAll(groups, inTown, WRITES, async (group) => {
-      for (const move of group.filter(({ old }) => !refusals.has(old.application))) {
-        await act(move).catch((problem) => {
-          if (!concernsOne(problem)) throw problem;
-          refusals.set(move.old.application, problem);
-        });
-      }
+    await forLanes(groups, inTown, WRITES, async (move) => {
+      if (refusals.has(move.old.application)) return;
+      await act(move).catch((problem) => {
+        if (!concernsOne(problem)) throw problem;
+        refusals.set(move.old.application, problem);
+      });
     });
   }
   async function enter(move: Move): Promise<void> {
@@ -113,7 +112,7 @@ async function moveChildren(inVillage: Job, inTown: Job, moves: Move[], village:
   await forGroups(sentences.linking, singly(live.filter(isSameQueue)), async (move) => {
     for (const command of twinning(move, successors)) await write(inTown, command);
   });
-  await forGroups(sentences.finishing, singly(moves), async (move) => {
+  await forGroups(sentences.finishing, wishingLanes(moves, destination), async (move) => {
     for (const command of preferences(move, successors.get(move.old.application)!, destination)) await write(inTown, command);
     await end(inVillage, move.old, copiedFacts(move.old, village.now));
   });

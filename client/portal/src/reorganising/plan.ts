@@ -8,12 +8,12 @@
  */
 import { fromText, toHex } from "../bytes";
 import type { Category, Kind, Territory } from "../data/answers";
-import { isLower } from "../data/callingOrder";
+import { callingOrder, isLower } from "../data/callingOrder";
 import type { Command } from "../record/record";
 import { localTime } from "../register/ledger/known";
 import { addDays } from "../words/dates";
 import type { ApplicationCommand } from "./job";
-import { groupBy, type Listed } from "./listing";
+import { groupBy, type Listed, queueKey } from "./listing";
 
 /** Why an application stays in the village:
  * - `turn`: the child is called, referred or in a transfer there.
@@ -160,6 +160,17 @@ export function preferences({ old, there, isOwn }: Move, application: number, de
   if (until && until > destination.town.now.slice(0, 10)) commands.push({ type: "postpone", application, until });
   if (!until && old.state === "resting") commands.push({ type: "rest", application });
   return commands;
+}
+
+/** Divides MOVES, which are sorted by date, into lanes whose preferences may be written concurrently. An open place
+ * goes at once to the first child that wishes for it (R25b), so the lists of a queue share a lane, in calling order. */
+export function wishingLanes(moves: Move[], { town }: Destination): Move[][] {
+  const lanes = groupBy(moves, ({ old }) => (old.wishes.length > 0 ? queueKey(old) : String(old.application)));
+  return [...lanes.values()].map((lane) => {
+    const live = lane.filter(({ old }) => !old.attends).map((move) => ({ move, category: move.old.category }));
+    // A waiting child gets a free place before a mover does (R48).
+    return [...callingOrder(live, town.settings).map(({ move }) => move), ...lane.filter(({ old }) => old.attends)];
+  });
 }
 
 /** Returns what OLD must still have when it ends, besides its state and its queue. NOW is the village's time. */

@@ -8,7 +8,7 @@ import type { StoredKindergarten } from "../kindergartens/stored";
 import { type Closing, nextStage, readKept, yearsAfter } from "./closing";
 import { detailsOf, findCounterparts, isComplete, missingLanguages, numbersOf } from "./counterparts";
 import type { Listed } from "./listing";
-import { arrival, copiedFacts, type Destination, planMoves, preferences, settling, wishesOf } from "./plan";
+import { arrival, copiedFacts, type Destination, planMoves, preferences, settling, wishesOf, wishingLanes } from "./plan";
 import { positionsOf, setbacksOf } from "./setback";
 
 const NOW = "2026-11-24T10:00:00+05:00";
@@ -37,6 +37,14 @@ function plan(village: Listed[], town: Listed[], destination = into()): string[]
     return commands.map(({ type }) => type).join(" ");
   });
 }
+
+test("the lists of a queue are written one after another, in calling order", () => {
+  const wishing = (application: number, more = {}): Listed => listed(application, { wishes: [7], ...more });
+  const village = [wishing(1, ATTENDS), wishing(2), listed(3), wishing(4), wishing(5, { category: "first_priority" })];
+  const moves = planMoves([...village, wishing(6, { birth_year: 2023 })], [], into(RATIO));
+  const lanes = wishingLanes(moves, into(RATIO)).map((lane) => lane.map(({ old }) => old.application));
+  assert.deepEqual(lanes, [[5, 2, 4, 1], [3], [6]]);
+});
 
 test("school age begins in September of the year in which a child turns six", () => {
   assert.deepEqual([isSchoolAge(2020, "2026-08-31T23:59:59+05:00"), isSchoolAge(2020, "2026-09-01T00:00:00+05:00")], [false, true]);

@@ -36,9 +36,11 @@ export function pauseAfter({ wait }: Problem, signal?: AbortSignal): Promise<voi
   });
 }
 
-/** Calls ACT for all ITEMS, TOGETHER at a time, and repeats a call while the gateway is unreachable or busy.
+/** Calls ACT for the items of all LANES, and repeats a call while the gateway is unreachable or busy. TOGETHER lanes
+ * run at a time, and an item begins only after the previous one of its lane has ended.
  * Throws: the first other error, once the calls that were running have ended. */
-export async function forAll<T>(items: T[], { tell }: { tell: Tell }, together: number, act: (item: T) => Promise<void>): Promise<void> {
+export async function forLanes<T>(lanes: T[][], { tell }: { tell: Tell }, together: number, act: (item: T) => Promise<void>): Promise<void> {
+  const all = lanes.flat().length;
   let next = 0;
   let done = 0;
   const errors: unknown[] = [];
@@ -47,21 +49,27 @@ export async function forAll<T>(items: T[], { tell }: { tell: Tell }, together: 
     while (errors.length === 0) {
       try {
         await act(item);
-        return tell({ done: ++done, all: items.length });
+        return tell({ done: ++done, all });
       } catch (problem) {
         if (!mayHaveArrived(problem)) return void errors.push(problem);
-        tell({ done, all: items.length, problem: problem as Problem });
+        tell({ done, all, problem: problem as Problem });
         await pauseAfter(problem as Problem);
       }
     }
   }
   async function work(): Promise<void> {
-    while (next < items.length && errors.length === 0) await complete(items[next++]);
+    while (next < lanes.length && errors.length === 0) {
+      for (const item of lanes[next++]) await complete(item);
+    }
   }
-  tell({ done, all: items.length });
+  tell({ done, all });
   await Promise.all(Array.from({ length: together }, work));
   if (errors.length > 0) throw errors[0];
 }
+
+/** Like forLanes(), for ITEMS that do not depend on each other. */
+export const forAll = <T>(items: T[], job: { tell: Tell }, together: number, act: (item: T) => Promise<void>): Promise<void> =>
+  forLanes(items.map((item) => [item]), job, together, act);
 
 /** Calls ACT until the gateway has answered it. Throws: a Problem. */
 export async function patiently<T>(job: { tell: Tell }, act: () => Promise<T>): Promise<T> {

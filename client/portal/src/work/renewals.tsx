@@ -10,6 +10,7 @@ import { desk, renewal, renewal_outcome as outcomes } from "words/desk";
 import { lapses as words } from "words/work";
 
 import { newKey } from "../data/ask";
+import { callingOrder, type Ratio } from "../data/callingOrder";
 import type { Schemas } from "../data/schemas";
 import { DeskForm } from "../desk/deskForm";
 import { type Mark, markOf } from "../desk/evidence";
@@ -19,7 +20,8 @@ import { PrintButton, useDiscarding } from "../desk/unprinted";
 import { Button } from "../parts/button";
 import { Facts } from "../parts/facts";
 import { useLeaveWarning } from "../parts/leaving";
-import { forAll, isRefusal, writeOnce, WRITES } from "../staff/bulk";
+import { groupBy, queueKey } from "../reorganising/listing";
+import { forLanes, isRefusal, writeOnce, WRITES } from "../staff/bulk";
 import { Refused } from "../staff/refused";
 import type { Scope } from "../staff/territoryGate";
 import { useWork, Working } from "../staff/working";
@@ -35,6 +37,13 @@ interface RenewalsProps {
   rows: Lapsed[];
   scope: Scope;
   onClose: () => void;
+}
+
+/** Returns the ROWS of each queue in calling order (R6), because the first renewal gets a kindergarten's last place. */
+function inQueueOrder(rows: Lapsed[], ratio: Ratio): Lapsed[][] {
+  const byDate = rows.map((row) => ({ kind: "ordinary", category: "general", applied_at: "", ...row }) as const);
+  byDate.sort((a, b) => Date.parse(a.applied_at) - Date.parse(b.applied_at) || a.application - b.application);
+  return [...groupBy(byDate, queueKey).values()].map((queue) => callingOrder(queue, ratio));
 }
 
 export function Renewals({ rows, scope, onClose }: RenewalsProps): JSX.Element {
@@ -61,7 +70,7 @@ export function Renewals({ rows, scope, onClose }: RenewalsProps): JSX.Element {
     begin(words.running);
     const pages = await readAll<Schemas["Lapses"]>(`territories/${territory}/work/lapses`, scope.session);
     const left = pages.flatMap(({ applications }) => applications).filter(({ application, lapse }) => lapse.date === date && numbers.includes(application));
-    await forAll(left, work, WRITES, async ({ application }) => {
+    await forLanes(inQueueOrder(left, scope.territory.settings), work, WRITES, async ({ application }) => {
       try {
         const command = { type: "renew", application, evidence: made.evidence } as const;
         renewed.set(application, (await writeOnce<Schemas["Changed"]>(`applications/${application}/renew`, command, scope, occasion)).state);
