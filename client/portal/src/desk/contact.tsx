@@ -24,7 +24,8 @@ export const wrongInContact = ({ name, phone }: Contact) => ({
 
 /** Stores CONTACT, or erases the stored one, unless its revision differs from SEEN.
  * Throws: a Problem, of the type `unanswered` if the outcome is unknown. */
-export async function changeContact(application: number, contact: Contact | null, seen: number, { authorize }: Session) {
+export async function changeContact(application: number, contact: Contact | null, seen: number, session: Session) {
+  const { authorize } = session;
   const path = `applications/${application}/addresses/contact${contact ? "" : "/erase"}`;
   const texts = contact && { name: contact.name.trim(), phone: phonesIn(contact.phone)[0] };
   try {
@@ -56,7 +57,8 @@ function explain({ type, title, more }: Problem, failure: string): string {
 export function ContactForm({ application: { application }, session, writing, onDone, onClose, onChanged }: FormProps) {
   const { authorize } = session;
   // Unlike useAsk(), this does not read again by itself, which would accept a change that the clerk has not seen.
-  const read = useRead(() => unlessSilent(ask<ReachStatus>(`applications/${application}/addresses/status`, { authorize })));
+  const path = `applications/${application}/addresses/status`;
+  const read = useRead(() => unlessSilent(ask<ReachStatus>(path, { authorize })));
   const [afterConflict, setAfterConflict] = useState<ReachStatus>();
   const status = afterConflict ?? read.value;
   const [contact, setContact] = useState(NO_CONTACT);

@@ -39,7 +39,12 @@ export function pauseAfter({ wait }: Problem, signal?: AbortSignal): Promise<voi
 /** Calls ACT for the items of all LANES, and repeats a call while the gateway is unreachable or busy. TOGETHER lanes
  * run at a time, and an item begins only after the previous one of its lane has ended.
  * Throws: the first other error, once the calls that were running have ended. */
-export async function forLanes<T>(lanes: T[][], { tell }: { tell: Tell }, together: number, act: (item: T) => Promise<void>): Promise<void> {
+export async function forLanes<T>(
+  lanes: T[][],
+  { tell }: { tell: Tell },
+  together: number,
+  act: (item: T) => Promise<void>,
+): Promise<void> {
   const all = lanes.flat().length;
   let next = 0;
   let done = 0;
@@ -68,7 +73,7 @@ export async function forLanes<T>(lanes: T[][], { tell }: { tell: Tell }, togeth
 }
 
 /** Like forLanes(), for ITEMS that do not depend on each other. */
-export const forAll = <T>(items: T[], job: { tell: Tell }, together: number, act: (item: T) => Promise<void>): Promise<void> =>
+export const forAll = <T>(items: T[], job: { tell: Tell }, together: number, act: (item: T) => Promise<void>) =>
   forLanes(items.map((item) => [item]), job, together, act);
 
 /** Calls ACT until the gateway has answered it. Throws: a Problem. */

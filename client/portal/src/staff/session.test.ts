@@ -45,7 +45,8 @@ test("neither a 503 nor a rate limit after it counts as a refusal", async () => 
   let waits = 0;
   Date.now = own.now;
   globalThis.fetch = async (_, init) => bodies.add(init?.body) && new Response("{}", { status: statuses.shift() });
-  await write(session, actor, "applications/5/withdraw", { type: "withdraw", application: 5 }, {}, async () => void waits++);
+  const command = { type: "withdraw", application: 5 } as const;
+  await write(session, actor, "applications/5/withdraw", command, {}, async () => void waits++);
   assert.deepEqual([statuses, bodies.size, waits], [[], 1, 1]);
 });
 
