@@ -9,8 +9,8 @@ kz_library(kz_test_sim
 set(copier ${PROJECT_SOURCE_DIR}/statemachine/positions/waiting_list_copy.c)
 set_source_files_properties(${copier} PROPERTIES COMPILE_DEFINITIONS kz_waiting_continue=kz_waiting_continue_real)
 kz_program(kezek-sim
-    attack.c beyond.c boots.c checks.c families.c faults.c harm.c kezek_sim.c liveness.c mirrors.c movers.c operator.c
-    reach.c renewals.c shrink.c slices.c steward.c verdict.c ${copier}
+    attack.c authors.c beyond.c boots.c checks.c families.c faults.c harm.c kezek_sim.c liveness.c mirrors.c movers.c
+    operator.c reach.c renewals.c shrink.c slices.c steward.c stream.c verdict.c ${copier}
     LINKS kz_test_sim kz_process)
 
 # kz_simulation(NAME arguments of tests/simulation/run)
@@ -68,10 +68,13 @@ kz_simulation_mode(lasting 24)
 kz_simulation_mode(renewals 24)
 
 kz_simulation_reaches(sim_ordinary even_clusters pauses boot_waits accepted_steps lead_hand_overs later_slices
-    watched_entries resumed_watches)
+    watched_entries resumed_watches ordered_entries full_leaders pool_rejections ordered_deferrals met_preconditions
+    failed_preconditions)
 kz_simulation_reaches(sim_members refused_changes)
-kz_simulation_reaches(sim_renewals renewals cancellations outages)
-kz_simulation_reaches(sim_transfers singles pairs)
+kz_simulation_reaches(sim_renewals renewals cancellations outages raced_grants)
+kz_simulation_reaches(sim_transfers singles pairs raced_transfers)
 kz_simulation_seed(accepted_boots ordinary 38)
+kz_simulation_seed(exhausted_quotas ordinary 114)
 kz_simulation_seed(expired_waits ordinary 383)
+kz_simulation_seed(failed_hand_overs renewals 10)
 kz_simulation_seed(slow_hand_overs lasting 16)

@@ -42,7 +42,13 @@ static void after_step(void *context, struct kz_sim_node *node)
 {
     struct attack *attack = context;
     kz_checks_step(&attack->checks, node);
-    kz_reach_count_logged(node->core);
+    kz_reach_count_step(node->core);
+}
+
+static void before_entry(void *context, uint64_t index, const struct kz_entry *entry)
+{
+    struct attack *attack = context;
+    kz_authors_on_entry(&attack->harm.authors, index, entry);
 }
 
 /* One millisecond. */
@@ -54,6 +60,7 @@ static void tick(struct attack *attack)
     if (attack->needs_operator && attack->sim.now_ms % ACCEPT_MS == 0)
         kz_operator_accept_clocks(&attack->harm.person);
     kz_families_run(&attack->families);
+    kz_authors_run(&attack->harm.authors);
     kz_steward_run(&attack->steward);
     kz_sim_run(&attack->sim, 1);
 }
@@ -243,6 +250,17 @@ static void await_mirrors(struct attack *attack)
     }
 }
 
+static void await_streams(struct attack *attack, uint64_t end_ms)
+{
+    const struct kz_stream *stream;
+    while ((stream = kz_authors_find_unsettled(&attack->harm.authors)) != NULL) {
+        if (attack->sim.now_ms > end_ms)
+            kz_broken("command %u of stream %u is not settled %d ms after healing",
+                      stream->first_unsettled, stream->number, SETTLE_MS);
+        tick(attack);
+    }
+}
+
 static void settle(struct attack *attack)
 {
     uint64_t end = attack->sim.now_ms + SETTLE_MS;
@@ -257,6 +275,7 @@ static void settle(struct attack *attack)
         }
         tick(attack);
     }
+    await_streams(attack, end);
     while (kz_machine_is_calling(attack->checks.machine)) {
         if (attack->sim.now_ms > end) kz_broken("a grant or a transfer stays due after healing");
         tick(attack);
@@ -299,6 +318,8 @@ void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict)
     options.journal = open_journal(plan);
     kz_sim_init(&attack.sim, &options);
     kz_checks_init(&attack.checks, &attack.sim, attack.harm.is_out);
+    attack.checks.before_entry = before_entry;
+    attack.checks.context = &attack;
     kz_families_init(&attack.families, &attack.sim, plan->mode);
     if (plan->mode == KZ_MODE_LASTING) { /* These runs are long, so their traffic is light. */
         attack.families.every_ms = 300;
@@ -317,9 +338,12 @@ void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict)
         if (!attack.harm.is_out[id]) kz_steward_judge(&attack.steward, &attack.sim.nodes[id].disk);
     }
     kz_checks_end(&attack.checks, &attack.families, attack.harm.is_out);
+    for (unsigned i = 0; i < KZ_AUTHORS; i++)
+        kz_stream_check_responses(&attack.harm.authors.all[i].stream);
 
     if (plan->mode == KZ_MODE_BEYOND) kz_go_beyond(&attack.sim, &attack.checks);
 
+    verdict->reached[KZ_REACH_POOL_REJECTIONS] = attack.sim.pool_rejection_count;
     verdict->answers = attack.families.answers;
     kz_families_finish(&attack.families);
     kz_steward_finish(&attack.steward);

@@ -258,6 +258,7 @@ static void commit_entry(struct kz_checks *checks, const struct kz_sim_entry *st
         kz_broken("entry %" PRIu64 " is no record", checks->count);
     judge_backdating(checks, checks->count, stored->term, &entry);
     judge_leap(checks, checks->count, &entry);
+    checks->before_entry(checks->context, checks->count, &entry);
     replay(checks, checks->count, &entry, committed);
     const char *wrong = kz_notary_take(&checks->notary, checks->machine, stored, &entry,
                                        (enum kz_result)committed->result);

@@ -12,6 +12,7 @@
  *   ledger time: what a right clock may have said  judge_time()
  *   no time of before an outage                    judge_backdating()
  *   no leap of a day that nothing confirms         judge_leap()
+ *   order and preconditions of commands            stream.h, authors.h
  *   a request acts once                            note_request()
  *   places, children, grants (docs/reference/rules.md)            judge_grant(), kz_checks_domain()
  *   bounds of memory                               judge_bounds() */
@@ -62,6 +63,9 @@ struct kz_checks {
     bool was_synchronized[KZ_SIM_NODES_MAX + 1]; /* By id, at any time in the run. */
     uint64_t outage_term;   /* The highest term before the last outage of all machines. */
     int64_t outage_wall_ms; /* The true time at its end, or 0 if it bounds nothing. */
+    /* Called for each committed entry, before `machine` applies it. */
+    void (*before_entry)(void *context, uint64_t index, const struct kz_entry *entry);
+    void *context;
 };
 
 /* IS_OUT: whose disk holds no longer what it held. */

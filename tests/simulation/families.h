@@ -19,6 +19,8 @@
 #define KZ_CLERK_ACTOR   2
 #define KZ_PORTAL_ACTOR  3
 
+extern const uint8_t kz_family_code[KZ_CODE_SIZE]; /* Every application begins with this code. */
+
 enum kz_errand_state {
     KZ_ERRAND_NEW,       /* to be sent */
     KZ_ERRAND_SENT,      /* waits for its answer */
@@ -90,5 +92,8 @@ void kz_families_probe(struct kz_families *families);
 void kz_families_close(struct kz_families *families);
 /* Returns: the first errand that waits for anything; KZ_ERRANDS_MAX for none. */
 uint32_t kz_families_unsettled(const struct kz_families *families);
+/* Returns how long a client waits before it retries after ANSWER. The limit of refusals asks for up
+ * to a minute, but the fault `quota` ends sooner. */
+uint32_t kz_retry_delay_ms(const struct kz_answer *answer);
 
 #endif

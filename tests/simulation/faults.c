@@ -63,6 +63,10 @@ static const struct {
     [KZ_FAULT_LEAD] = {"lead", NODE, ANY, 5000},
     [KZ_FAULT_SLICES] = {"slices", NOBODY, NOTHING, 3000},
     [KZ_FAULT_WATCH] = {"watch", NODE, ANY, 800},
+    [KZ_FAULT_STREAM] = {"stream", NOBODY, COUNT, 800},
+    [KZ_FAULT_POOL] = {"pool", NOBODY, LONG_MS, 4000},
+    [KZ_FAULT_QUOTA] = {"quota", NOBODY, SHORT_MS, 2000},
+    [KZ_FAULT_MOVE] = {"move", NODE, SHORT_MS, 1500},
 };
 
 static const char *const mode_names[KZ_MODE_END] = {"ordinary", "hostile",   "beyond",  "members",
@@ -171,24 +175,46 @@ static bool may_happen(const struct kz_plan *plan, enum kz_fault_kind kind)
     }
 }
 
+/* Adds faults of one KIND throughout the run, OFTEN_MS apart on average. */
+static void draw_series(struct kz_plan *plan, uint64_t *chance, enum kz_fault_kind kind,
+                        uint64_t often_ms)
+{
+    for (uint64_t at = 300;;) {
+        at += 1 + draw(chance, 2 * often_ms);
+        if (at >= plan->run_ms) return;
+        uint64_t subject = draw_subject(plan, chance, kinds[kind].subject);
+        add(plan,
+            &(struct kz_sim_fault){at, kind, subject, draw_measure(chance, kinds[kind].measure)});
+    }
+}
+
 /* A swarm: half of all kinds, at rates from rare to thick. The rules of time apply only while
  * there is a leader, so some runs have more of their faults, and fewer of all others. */
 static void draw_faults(struct kz_plan *plan, uint64_t *chance)
 {
     bool favours_time = plan->options.demo_rate == 0 && draw(chance, 2) == 0;
-    for (enum kz_fault_kind kind = 0; kind < KZ_FAULT_KIND_END; kind++) {
+    for (enum kz_fault_kind kind = 0; kind < KZ_FAULT_STREAM; kind++) {
         bool is_favoured = favours_time && concerns_time(kind);
         bool on = draw(chance, 8) < (is_favoured ? 7 : 4) && may_happen(plan, kind);
         uint64_t often = kinds[kind].often_ms / 4 + draw(chance, (uint64_t)kinds[kind].often_ms);
         if (favours_time && !is_favoured && kinds[kind].subject != ODD_NODE) often *= 6;
         if (plan->mode == KZ_MODE_RENEWALS) often *= 4; /* A lapse needs days without an outage. */
-        for (uint64_t at = 300; on;) {
-            at += 1 + draw(chance, 2 * often);
-            if (at >= plan->run_ms) break;
-            uint64_t subject = draw_subject(plan, chance, kinds[kind].subject);
-            add(plan, &(struct kz_sim_fault){at, kind, subject,
-                                             draw_measure(chance, kinds[kind].measure)});
-        }
+        if (on) draw_series(plan, chance, kind, often);
+    }
+}
+
+/* Adds streams to half of the runs, with the faults and limits that make them retry. The mode
+ * `lasting` omits the faults that pause writes, because it bounds such pauses. */
+static void draw_streams(struct kz_plan *plan, uint64_t *chance)
+{
+    if (draw(chance, 2) == 0) return;
+
+    draw_series(plan, chance, KZ_FAULT_STREAM, plan->run_ms / 8);
+    if (draw(chance, 2) == 0) plan->options.pending_max = 6 + (uint32_t)draw(chance, 16);
+    for (enum kz_fault_kind kind = KZ_FAULT_POOL; kind <= KZ_FAULT_MOVE; kind++) {
+        bool may_pause = kind != KZ_FAULT_POOL;
+        if (draw(chance, 4) == 0 || (may_pause && plan->mode == KZ_MODE_LASTING)) continue;
+        draw_series(plan, chance, kind, kinds[kind].often_ms);
     }
 }
 
@@ -294,6 +320,7 @@ void kz_plan_make(struct kz_plan *plan, uint64_t seed, enum kz_attack_mode mode)
         draw_faults(plan, &chance);
     for (uint64_t id = 1; mode == KZ_MODE_FAR && id <= plan->options.nodes; id++)
         add(plan, &(struct kz_sim_fault){0, KZ_FAULT_PLACE, id, draw_measure(&chance, WAYS_MS)});
+    draw_streams(plan, &chance);
 }
 
 void kz_plan_finish(struct kz_plan *plan)
@@ -330,6 +357,11 @@ static bool read_nodes(struct kz_plan *plan, const char *line)
     return true;
 }
 
+static bool read_limit(struct kz_plan *plan, const char *line)
+{
+    return sscanf(line, "in-flight %" SCNu32, &plan->options.pending_max) == 1;
+}
+
 bool kz_plan_read(struct kz_plan *plan, FILE *file, unsigned *out_line)
 {
     char line[LINE_MAX_SIZE];
@@ -347,7 +379,7 @@ bool kz_plan_read(struct kz_plan *plan, FILE *file, unsigned *out_line)
             has_mode = sscanf(line, "mode %31s", mode) == 1 && kz_mode_named(mode) != KZ_MODE_END;
             if (!has_mode) return false;
             (void)start_plan(plan, seed, kz_mode_named(mode));
-        } else if (!read_nodes(plan, line) && !read_fault(plan, line)) {
+        } else if (!read_nodes(plan, line) && !read_limit(plan, line) && !read_fault(plan, line)) {
             return false;
         }
     }
@@ -358,6 +390,8 @@ void kz_plan_write(const struct kz_plan *plan, FILE *file)
 {
     (void)fprintf(file, "seed %" PRIu64 "\nmode %s\nnodes %u\n", plan->seed,
                   kz_mode_name(plan->mode), plan->options.nodes);
+    if (plan->options.pending_max != 0)
+        (void)fprintf(file, "in-flight %" PRIu32 "\n", plan->options.pending_max);
     for (uint32_t i = 0; i < plan->count; i++) {
         const struct kz_sim_fault *fault = &plan->faults[i];
         (void)fprintf(file, "%" PRIu64 " %s %" PRIu64 " %" PRIu64 "\n", fault->at_ms,

@@ -7,6 +7,7 @@
  *   seed 17                    first; latencies and the clients' doings follow from it
  *   mode ordinary              or hostile, beyond, members, far
  *   nodes 4                    optional: another number of nodes than the seed's default
+ *   in-flight 6                optional: the nodes' limit of commands in flight
  *   1234 crash 2 50            at 1,234 ms, its name, its two numbers
  *
  * Node 0 is the one that leads then.
@@ -69,6 +70,11 @@ enum kz_fault_kind {
     KZ_FAULT_LEAD,    /* node, a number: it is restarted with another value of the option `lead` */
     KZ_FAULT_SLICES,  /* from now on, positions are copied in small slices (slices.h) */
     KZ_FAULT_WATCH,   /* node, a number: a mirror connects to it (mirrors.h) */
+    KZ_FAULT_STREAM,  /* each author writes so many commands (authors.h) */
+    KZ_FAULT_POOL,    /* all nodes, for ms: their signature pools are slow and small */
+    KZ_FAULT_QUOTA,   /* the leader, for ms: an actor may have one refused entry per minute */
+    KZ_FAULT_MOVE,    /* node, for ms more than a hand-over lasts: it is paused, and an operator
+                         moves the leader to it */
     KZ_FAULT_KIND_END,
 };
 

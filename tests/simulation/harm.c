@@ -22,6 +22,8 @@
 #define ALONE_MS    300 /* some entries of a leader */
 #define START_READS 32  /* about as many reads as the opening of a ledger makes */
 #define BOOT_MS     600 /* The longest time that a machine needs to boot. */
+#define SMALL_QUOTA 1
+#define BURST       4 /* The commands that each author writes during `quota` and `move`. */
 #define DAY_MS      INT64_C(86400000)
 
 static void later(struct kz_harm *harm, uint64_t in_ms, enum kz_undo_kind kind, uint64_t a,
@@ -455,6 +457,33 @@ static void block(struct kz_sim *sim, const struct kz_sim_fault *fault)
     }
 }
 
+/* Changes the limit of refusals in the running process, so that its connections stay open. */
+static void set_quota(struct kz_harm *harm, uint64_t id, uint32_t per_minute)
+{
+    struct kz_core *core = harm->sim->nodes[id].core;
+    if (core != NULL) core->quota.per_minute = per_minute;
+}
+
+static void shrink_quota(struct kz_harm *harm, uint64_t id, uint64_t for_ms)
+{
+    set_quota(harm, id, SMALL_QUOTA);
+    kz_authors_write(&harm->authors, BURST);
+    later(harm, for_ms, KZ_UNDO_QUOTA, id, 0);
+}
+
+/* The leader gives up a hand-over after an election timeout. Meanwhile the authors write and the
+ * pools are slow, so that it may reject one SUBMIT and be ready again for the next. */
+static void move_leader(struct kz_harm *harm, uint64_t id, uint64_t pause_ms)
+{
+    struct kz_sim *sim = harm->sim;
+    if (id == kz_sim_leader(sim)) id = 1 + id % sim->options.nodes;
+    uint64_t timeout_ms = sim->options.election_ms;
+    sim->nodes[id].paused_until_ms = sim->now_ms + timeout_ms + pause_ms;
+    sim->slow_pools_until_ms = sim->now_ms + 2 * timeout_ms;
+    kz_operator_move_leader(&harm->person, id);
+    later(harm, timeout_ms - kz_sim_random(sim, 20), KZ_UNDO_STREAM, 0, BURST);
+}
+
 static void do_operation(struct kz_harm *harm, const struct kz_sim_fault *fault)
 {
     switch (fault->kind) {
@@ -464,6 +493,10 @@ static void do_operation(struct kz_harm *harm, const struct kz_sim_fault *fault)
     case KZ_FAULT_UPDATE: kz_operator_update_twice(&harm->person, fault->b); break;
     case KZ_FAULT_LEAD: change_lead(harm, fault->a, fault->b); break;
     case KZ_FAULT_SLICES: kz_slices_shrink(); break;
+    case KZ_FAULT_STREAM: kz_authors_write(&harm->authors, fault->b); break;
+    case KZ_FAULT_POOL: harm->sim->slow_pools_until_ms = harm->sim->now_ms + fault->b; break;
+    case KZ_FAULT_QUOTA: shrink_quota(harm, fault->a, fault->b); break;
+    case KZ_FAULT_MOVE: move_leader(harm, fault->a, fault->b); break;
     default: kz_mirrors_move(&harm->mirrors, fault->a, fault->b); break;
     }
 }
@@ -521,6 +554,8 @@ static void undo(struct kz_harm *harm, const struct kz_undo *undo)
     case KZ_UNDO_READABLE: node->disk.unreadable = false; break;
     case KZ_UNDO_CLOCK: node->clock_off_ms = 0; break;
     case KZ_UNDO_JUMP: set_jump(harm, 0); break;
+    case KZ_UNDO_QUOTA: set_quota(harm, undo->a, harm->sim->options.refusals); break;
+    case KZ_UNDO_STREAM: kz_authors_write(&harm->authors, undo->b); break;
     case KZ_UNDO_POWER_CUT: cut_power(harm, undo->a, undo->b); break;
     case KZ_UNDO_PUT_BACK: put_back(harm, undo->a); break;
     }
@@ -624,6 +659,7 @@ static void look_after(struct kz_harm *harm, uint64_t id)
     node->paused_until_ms = 0;
     node->clock_off_ms = 0;
     node->drift_ppm = 0;
+    set_quota(harm, id, harm->sim->options.refusals);
     kz_boots_heal(&harm->boots, id);
     node->disk.full = false;
     node->disk.slow_ms = 0;
@@ -642,6 +678,7 @@ void kz_harm_heal(struct kz_harm *harm)
     memset(harm->rot_end, 0, sizeof harm->rot_end);
     set_jump(harm, 0);
     kz_sim_heal(harm->sim);
+    harm->sim->slow_pools_until_ms = 0;
     harm->sim->options.late_one_in = 0;
     for (unsigned id = 1; id <= harm->sim->options.nodes; id++)
         look_after(harm, id);
@@ -651,6 +688,7 @@ void kz_harm_init(struct kz_harm *harm, struct kz_sim *sim, struct kz_families *
                   struct kz_checks *checks)
 {
     *harm = (struct kz_harm){.sim = sim, .families = families, .checks = checks};
+    kz_authors_init(&harm->authors, checks, families);
     kz_boots_init(&harm->boots, checks);
     kz_mirrors_init(&harm->mirrors, checks);
     kz_operator_init(&harm->person, checks);
@@ -658,6 +696,7 @@ void kz_harm_init(struct kz_harm *harm, struct kz_sim *sim, struct kz_families *
 
 void kz_harm_finish(struct kz_harm *harm)
 {
+    kz_authors_finish(&harm->authors);
     kz_mirrors_finish(&harm->mirrors);
     kz_operator_finish(&harm->person);
     for (unsigned id = 1; id <= harm->sim->options.nodes; id++)

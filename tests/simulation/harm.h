@@ -3,6 +3,7 @@
 #ifndef KZ_TEST_HARM_H
 #define KZ_TEST_HARM_H
 
+#include "tests/simulation/authors.h"
 #include "tests/simulation/boots.h"
 #include "tests/simulation/checks.h"
 #include "tests/simulation/families.h"
@@ -23,6 +24,8 @@ enum kz_undo_kind {
     KZ_UNDO_READABLE,
     KZ_UNDO_CLOCK,
     KZ_UNDO_JUMP,
+    KZ_UNDO_QUOTA,
+    KZ_UNDO_STREAM,    /* the second step of a move */
     KZ_UNDO_POWER_CUT, /* the second step of a blackout */
     KZ_UNDO_PUT_BACK,  /* no undoing: an old copy of the node's disk */
 };
@@ -39,6 +42,7 @@ struct kz_harm {
     struct kz_sim *sim;
     struct kz_families *families;
     struct kz_checks *checks; /* knows who is a member, and what is committed */
+    struct kz_sim_authors authors;
     struct kz_sim_boots boots;
     struct kz_sim_mirrors mirrors;
     struct kz_sim_operator person;

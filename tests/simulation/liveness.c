@@ -83,7 +83,7 @@ static void judge_slow_leader(struct kz_liveness *liveness, const struct kz_sim 
 
 void kz_liveness_on_fault(struct kz_liveness *liveness, const struct kz_sim_fault *fault)
 {
-    if (fault->kind == KZ_FAULT_WATCH) return;
+    if (fault->kind >= KZ_FAULT_WATCH && fault->kind <= KZ_FAULT_POOL) return;
     liveness->since_ms = fault->at_ms;
     liveness->fault_count++;
     liveness->has_stall |= fault->kind >= KZ_FAULT_STALL && fault->kind <= KZ_FAULT_STALL_READ;

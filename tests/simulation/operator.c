@@ -54,6 +54,12 @@ void kz_operator_accept_clocks(struct kz_sim_operator *person)
         kz_sim_change(&person->client, &(struct kz_change){.what = KZ_CHANGE_CLOCK});
 }
 
+void kz_operator_move_leader(struct kz_sim_operator *person, uint64_t id)
+{
+    if (begin(person, KZ_STEWARD_ACTOR, KZ_CHANGE_LEADER, 1))
+        kz_sim_change(&person->client, &(struct kz_change){.what = KZ_CHANGE_LEADER, .node = id});
+}
+
 static struct kz_text address(char out[static ADDRESS_SIZE], char kind, uint64_t id, uint32_t port)
 {
     (void)snprintf(out, ADDRESS_SIZE, "%c%" PRIu64 ":%u", kind, id, port);
@@ -118,7 +124,7 @@ void kz_operator_run(struct kz_sim_operator *person)
         person->awaited_count--;
         if (person->what == KZ_CHANGE_CLOCK)
             take_acceptance(person, &changed);
-        else
+        else if (person->what == KZ_CHANGE_UPDATE)
             take_update(person, frame.tag, &changed);
     }
     if (person->client.connection == NULL) person->awaited_count = 0;

@@ -32,6 +32,8 @@ bool kz_operator_is_waiting(const struct kz_sim_operator *person);
 void kz_operator_accept_clocks(struct kz_sim_operator *person);
 /* Sends two changes of a founder's client address at once. NUMBER selects the founder. */
 void kz_operator_update_twice(struct kz_sim_operator *person, uint64_t number);
+/* Runs `kezek leader move` to node ID, and ignores the response. */
+void kz_operator_move_leader(struct kz_sim_operator *person, uint64_t id);
 /* Runs one millisecond. */
 void kz_operator_run(struct kz_sim_operator *person);
 

@@ -26,14 +26,24 @@ enum kz_reach {
     KZ_REACH_LATER_SLICES,    /* Slices after which a copy of the positions was incomplete. */
     KZ_REACH_REFUSED_CHANGES, /* Membership changes that met an uncommitted one. */
     KZ_REACH_WATCHED_ENTRIES,
-    KZ_REACH_RESUMED_WATCHES, /* Watches that continued after an entry from another connection. */
+    KZ_REACH_RESUMED_WATCHES,   /* Watches that continued after an entry from another connection. */
+    KZ_REACH_ORDERED_ENTRIES,   /* First entries of the streams' ordered commands. */
+    KZ_REACH_FULL_LEADERS,      /* Steps that rejected a command at the limit of those in flight. */
+    KZ_REACH_EXHAUSTED_QUOTAS,  /* Commands of a stream that met the limit of refusals. */
+    KZ_REACH_POOL_REJECTIONS,   /* SUBMITs that a full signature pool moved ahead of others. */
+    KZ_REACH_ORDERED_DEFERRALS, /* Steps after which an ordered command was waiting. */
+    KZ_REACH_FAILED_HAND_OVERS, /* Hand-overs that a leader began and gave up. */
+    KZ_REACH_MET_PRECONDITIONS, /* Entries of commands with a revision. */
+    KZ_REACH_FAILED_PRECONDITIONS, /* Commands that were refused because of their revision. */
+    KZ_REACH_RACED_GRANTS,         /* Commands that were written while a grant, */
+    KZ_REACH_RACED_TRANSFERS,      /* or a transfer of their application was due. */
     KZ_REACH_END,
 };
 
 /* Counts one EVENT in the verdict of this process's run. */
 void kz_reach_count(enum kz_reach event);
-/* Counts the events that CORE logged in its last step. */
-void kz_reach_count_logged(const struct kz_core *core);
+/* Counts the events of CORE's last step. */
+void kz_reach_count_step(const struct kz_core *core);
 void kz_reach_print(const uint64_t counts[static KZ_REACH_END]);
 
 #endif

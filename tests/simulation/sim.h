@@ -161,6 +161,8 @@ struct kz_sim {
     size_t packet_size_max[KZ_SIM_NODES_MAX + 1];
     uint32_t out_ms[KZ_SIM_NODES_MAX + 1]; /* what each message of a node takes more, … */
     uint32_t in_ms[KZ_SIM_NODES_MAX + 1];  /* … and each one to it */
+    uint64_t slow_pools_until_ms;          /* Until this time, SUBMITs wait in a signature pool. */
+    uint64_t pool_rejection_count;
     struct kz_sim_connection *connections;
     uint8_t (*digests)[KZ_ID_SIZE]; /* by index, as the first node had it */
     uint64_t digests_capacity;
@@ -241,6 +243,9 @@ void kz_sim_connect_as(struct kz_sim *sim, struct kz_sim_client *client, uint64_
 void kz_sim_connect(struct kz_sim *sim, struct kz_sim_client *client, uint64_t node);
 void kz_sim_disconnect(struct kz_sim_client *client);
 void kz_sim_send(struct kz_sim_client *client, const struct kz_writer *frames);
+/* Encodes ENTRY, and signs it if CLIENT would. Returns the size of the record. */
+uint16_t kz_sim_encode(const struct kz_sim_client *client, const struct kz_entry *entry,
+                       uint8_t out_record[static KZ_RECORD_SIZE_MAX]);
 /* Submits one command. Returns: its tag. */
 uint64_t kz_sim_submit(struct kz_sim_client *client, const struct kz_entry *entry);
 uint64_t kz_sim_submit_independent(struct kz_sim_client *client, const struct kz_entry *entry);

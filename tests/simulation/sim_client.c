@@ -50,21 +50,28 @@ void kz_sim_send(struct kz_sim_client *client, const struct kz_writer *frames)
 static const uint8_t wrong_code[KZ_CODE_SIZE] = {255};
 static const uint8_t other_cluster[KZ_ID_SIZE] = {255};
 
-static uint64_t submit_command(struct kz_sim_client *client, const struct kz_entry *entry,
-                               bool independent)
+uint16_t kz_sim_encode(const struct kz_sim_client *client, const struct kz_entry *entry,
+                       uint8_t out_record[static KZ_RECORD_SIZE_MAX])
 {
-    uint8_t bytes[KZ_RECORD_SIZE_MAX + 64];
-    uint8_t record[KZ_RECORD_SIZE_MAX];
-    size_t size = kz_record_encode(entry, record, sizeof(record));
+    size_t size = kz_record_encode(entry, out_record, KZ_RECORD_SIZE_MAX);
     KZ_ASSERT(size > 0);
     if (client->portal != 0 && entry->actor != 0 && entry->actor != client->portal) {
         const struct kz_sim *sim = client->sim;
         bool borrows = client->forges && client->next_tag % 2 == 0;
         uint32_t signer = client->forges && !borrows ? FORGER : entry->actor;
-        size = kz_sim_sign(record, size, signer,
+        size = kz_sim_sign(out_record, size, signer,
                            borrows ? other_cluster : sim->nodes[1].disk.identity.cluster,
                            KZ_SIM_WALL_MS + (int64_t)sim->now_ms);
     }
+    return (uint16_t)size;
+}
+
+static uint64_t submit_command(struct kz_sim_client *client, const struct kz_entry *entry,
+                               bool independent)
+{
+    uint8_t bytes[KZ_RECORD_SIZE_MAX + 64];
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    size_t size = kz_sim_encode(client, entry, record);
 
     struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
     struct kz_message_writer submit;

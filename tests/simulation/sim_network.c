@@ -12,6 +12,10 @@
 #define HALF_OPEN_MS  300
 #define LATE_MS       800           /* what is late, by at most */
 #define QUEUED_MAX    (640u * 1024) /* for a client that reads */
+#define POOL_MS       20            /* The longest time that a slow pool needs for a SUBMIT. */
+#define STUCK_POOL_MS \
+    1000             /* The same in rare cases. A node can lose and win an election meanwhile. */
+#define POOLED_MAX 2 /* The SUBMITs of one connection that fit into a pool. */
 
 struct kz_sim_message {
     struct kz_sim_message *next;
@@ -19,6 +23,8 @@ struct kz_sim_message {
     int to;
     bool tell_drained;
     size_t size;
+    bool is_pooled;   /* It has arrived, and leaves the signature pool at `arrives_ms`. */
+    bool is_rejected; /* It found the signature pool full. */
     uint8_t bytes[];
 };
 
@@ -199,7 +205,7 @@ void kz_sim_network_post(struct kz_sim *sim, struct kz_sim_connection *connectio
     if (arrives < connection->stands_ms) arrives = connection->stands_ms;
     if (arrives < connection->arrival_ms[which]) arrives = connection->arrival_ms[which];
     connection->arrival_ms[which] = arrives;
-    *message = (struct kz_sim_message){NULL, arrives, which, tell_drained, size};
+    *message = (struct kz_sim_message){NULL, arrives, which, tell_drained, .size = size};
     memcpy(message->bytes, bytes, size);
     if (connection->ends[which].node == 0) connection->queued += size;
     KZ_ASSERT(connection->queued <=
@@ -320,7 +326,9 @@ static void deliver_to_node(struct kz_sim *sim, const struct kz_sim_connection *
         uint8_t *body = kz_alloc_resize(NULL, event.frame.body_size + 1);
         memcpy(body, event.frame.body, event.frame.body_size);
         event.frame.body = body;
-        if (connection->client != NULL && node->core != NULL)
+        if (message->is_rejected)
+            event.status = KZ_UNAVAILABLE;
+        else if (connection->client != NULL && node->core != NULL)
             body = check(sim, node, connection->client, &event, body);
         kz_sim_event(node, &event, body);
         at += taken;
@@ -357,6 +365,36 @@ static void tell_standing(struct kz_sim *sim, struct kz_sim_connection *connecti
     kz_sim_event(&sim->nodes[dialed->node], &peer, NULL);
 }
 
+/* Plays the shell's signature pool, and returns true if MESSAGE now waits in it. If the pool is
+ * full, the core gets the rejected SUBMIT before the earlier ones of its connection. */
+static bool enter_pool(struct kz_sim *sim, struct kz_sim_connection *connection,
+                       struct kz_sim_message *message)
+{
+    struct kz_frame frame;
+    size_t size;
+    if (message->is_pooled) {
+        connection->pooled_count--;
+        return false;
+    }
+    if (sim->now_ms >= sim->slow_pools_until_ms && connection->pooled_count == 0) return false;
+    if (connection->client == NULL || connection->ends[message->to].node == 0) return false;
+    enum kz_status status =
+        kz_frame_parse(message->bytes, message->size, KZ_CLIENT_FRAME_SIZE_MAX, &frame, &size);
+    if (status != KZ_OK || frame.type != KZ_MESSAGE_SUBMIT) return false;
+    if (connection->pooled_count == POOLED_MAX) {
+        message->is_rejected = true;
+        sim->pool_rejection_count++;
+        return false;
+    }
+    bool is_stuck = kz_sim_random(sim, 32) == 0;
+    if (connection->pooled_count == 0) connection->pool_done_ms = sim->now_ms;
+    connection->pool_done_ms += 1 + kz_sim_random(sim, is_stuck ? STUCK_POOL_MS : POOL_MS);
+    connection->pooled_count++;
+    message->is_pooled = true;
+    message->arrives_ms = connection->pool_done_ms;
+    return true;
+}
+
 static void deliver(struct kz_sim *sim, struct kz_sim_connection *connection)
 {
     struct kz_sim_message **at = &connection->messages;
@@ -365,7 +403,7 @@ static void deliver(struct kz_sim *sim, struct kz_sim_connection *connection)
         bool waits =
             sim->held[connection->ends[1 - message->to].node][connection->ends[message->to].node];
         if (waits && message->arrives_ms + LATE_MS < sim->now_ms) break; /* The list grows long. */
-        if (message->arrives_ms > sim->now_ms || waits) {
+        if (message->arrives_ms > sim->now_ms || waits || enter_pool(sim, connection, message)) {
             at = &message->next;
             continue;
         }

@@ -21,6 +21,8 @@ struct kz_sim_connection {
     struct kz_sim_client *client;
     uint64_t arrival_ms[2]; /* of the last message to each end */
     size_t queued;          /* bytes on their way to a client */
+    unsigned pooled_count;  /* The SUBMITs that wait in the node's signature pool. */
+    uint64_t pool_done_ms;  /* When the last of them leaves it. */
     bool closing;           /* by one end: once all messages have arrived */
     uint64_t dead_ms;       /* half open: who dialed is gone, who accepted learns it then; 0: no */
 };
