@@ -3,6 +3,7 @@
 """The gateway and the pseudonym server work with nodes, and with each other, in either version."""
 from __future__ import annotations
 
+import concurrent.futures
 import sys
 import unittest
 
@@ -51,6 +52,18 @@ class Services(unittest.TestCase):
             history = self.town.get(f"/api/v1/applications/{self.number}/changes?causes=3",
                                     Authorization=f"Receipt {self.code.digits}")[1]
             self.assertEqual([move["cause"] for day in history["days"] for move in day["moves"]], ["own_joined"])
+
+    def test_todays_gateway_passes_only_one_of_several_writes_to_the_released_leader(self) -> None:
+        def wish(_: int) -> int:
+            body = {"kindergartens": [1], "seen": {"wishes": []}}
+            return self.town.post(f"/api/v1/applications/{self.number}/wish", body, self.code)[0]
+
+        self.town.stop("gateway")
+        use_programs("now")
+        self.town.start_gateway()
+        self.apply(2, portal.Code(), 201)
+        with concurrent.futures.ThreadPoolExecutor(6) as pool:
+            self.assertEqual(sorted(pool.map(wish, range(6))), [200] + [412] * 5)
 
     def test_the_released_gateway_serves_todays_node(self) -> None:
         """The other node keeps the released program, so that the rules stay those that the gateway knows."""
