@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { inspect, press } from "./department.js";
-import { appoint, ask, fill, goTo, onPhone, openPhone, pause, settle, town, WORDS } from "./story.js";
+import { appoint, ask, fill, goTo, onPhone, openPhone, pause, reloadUntil, settle, town, WORDS } from "./story.js";
 
 const { staff, desk } = WORDS.en;
 const read = (folder) => JSON.parse(readFileSync(new URL(`../../client/common/i18n/${folder}/en.json`, import.meta.url)));
@@ -259,13 +259,13 @@ test("an administrator of both towns corrects the town, also after an interrupti
   await town.kezek("territory", "set", 2, "--name", "Ақтөбе", "--utc-offset-minutes", 300);
   const child = pseudonym();
   const [misplaced, twice] = [await enter(2026), await enter(2026, { child })];
-  await town.write("wish", misplaced.index, 1);
+  await town.write("wish", misplaced.index, 2);
   const own = await enter(2026, { territory: 2, child });
   await town.write("policy", "set", 2, "--register-closed", "true");
   const before = await familyOf(misplaced);
 
   await goTo(clerk, deskOf(misplaced.index));
-  while (!(await clerk.getByText(unavailable.move).isVisible())) await goTo(clerk, deskOf(misplaced.index));
+  await reloadUntil(clerk.getByText(unavailable.move));
   assert.equal(await clerk.getByRole("button", { name: desk.move }).count(), 0);
 
   await onPhone(async (page) => {
