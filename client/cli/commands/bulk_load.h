@@ -87,6 +87,7 @@ struct loaded_line {
     struct loaded_line *next;
     uint64_t number;
     bool is_request_generated; /* True if the request id was generated because the line had none. */
+    bool is_creator; /* True if it creates a territory or kindergarten that is not known yet. */
     bool has_outcome;
     bool stops_load; /* True if it was not completed, so that no later line may be written. */
     struct kezek_outcome outcome;
@@ -103,7 +104,7 @@ void kz_load_check_references(struct load *load);
 /* Returns false if LINE needs something missing, and fills OUT_REFUSAL. It first waits for an
  * earlier line that creates what it needs, and also returns false if the load stops meanwhile. Call
  * it for each line in order, after kz_load_check_references(). */
-bool kz_load_may_send(const struct loaded_line *line, struct kezek_outcome *out_refusal);
+bool kz_load_may_send(struct loaded_line *line, struct kezek_outcome *out_refusal);
 
 /* Notes what the accepted command of LINE has created. */
 void kz_load_note_accepted(const struct loaded_line *line);

@@ -178,9 +178,11 @@ void kz_load_note_accepted(const struct loaded_line *line)
     struct kz_entry entry;
     char name[REFERENCE_SIZE];
 
+    if (!line->is_creator) return;
     decode(line, &entry);
-    if (read_reference(&entry, kz_schema_of(entry.type)->fields, name) == USE_CREATES)
-        kz_cli_add(line->load->known, name, json_true());
+    enum use use = read_reference(&entry, kz_schema_of(entry.type)->fields, name);
+    KZ_ASSERT(use == USE_CREATES);
+    kz_cli_add(line->load->known, name, json_true());
 }
 
 /* Returns true if ENTRY may change the connection's actor. The first actor of a ledger does so for
@@ -247,7 +249,7 @@ static bool hold_back(const struct loaded_line *line, const struct kz_entry *ent
     return true;
 }
 
-bool kz_load_may_send(const struct loaded_line *line, struct kezek_outcome *out_refusal)
+bool kz_load_may_send(struct loaded_line *line, struct kezek_outcome *out_refusal)
 {
     struct load *load = line->load;
     struct kz_entry entry;
@@ -262,8 +264,8 @@ bool kz_load_may_send(const struct loaded_line *line, struct kezek_outcome *out_
         if (use == USE_CREATES) memcpy(created, name, sizeof created);
         if (use == USE_NEEDS && hold_back(line, &entry, name, out_refusal)) return false;
     }
-    if (created[0] != '\0' && !is_present(load, created))
-        kz_cli_add(load->known, created, json_integer((json_int_t)line->number));
+    line->is_creator = created[0] != '\0' && !is_present(load, created);
+    if (line->is_creator) kz_cli_add(load->known, created, json_integer((json_int_t)line->number));
     if (may_change_author(load, &entry)) load->actor_line = line->number;
     return !load->is_stopped;
 }
