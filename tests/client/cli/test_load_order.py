@@ -62,8 +62,11 @@ class LoadOrder(unittest.TestCase):
     def start(self, count: int, *options: str) -> None:
         self.nodes = self.enterContext(cluster.Cluster(count, *options)).start().wait_ready()
         self.kezek("territory", "set", "3", "--name", "Алматы", "--utc-offset-minutes", "300")
-        self.leader = self.nodes.leader()
-        self.followers = [node for node in self.nodes if node is not self.leader]
+        self.node = self.nodes[1]
+
+    def roles(self) -> tuple[cluster.Node, list[cluster.Node]]:
+        leader = self.nodes.leader()
+        return leader, [node for node in self.nodes if node is not leader]
 
     def kezek(self, *words: str, check: bool = True) -> str:
         return subprocess.run([KEZEK, *words, "--endpoints", self.nodes.endpoints], stdout=subprocess.PIPE, text=True,
@@ -73,7 +76,7 @@ class LoadOrder(unittest.TestCase):
         return line(request, type="actor", number=number, role=role, key_hash=self.kezek("key", "show").split()[-1])
 
     def wait_for_metric(self, name: str, value: int) -> None:
-        cluster.wait_for(lambda: self.leader.metrics()[name] >= value, what=f"{name} to reach {value}")
+        cluster.wait_for(lambda: sum(node.metrics()[name] for node in self.nodes) >= value, what=f"{value} of {name}")
 
     def assert_in_order(self, load: Load, count: int) -> None:
         indexes = [row["index"] for row in load.finish()]
@@ -86,15 +89,18 @@ class LoadOrder(unittest.TestCase):
         for first, load in loads.items():  # After an answer, the library sends many frames at once.
             load.feed(child(first + 1))
         self.wait_for_metric("kezek_answers_total", 1 + len(loads))
-        for node in self.followers:
+        leader, followers = self.roles()
+        answers = leader.metrics()["kezek_answers_total"]
+        for node in followers:
             node.process.send_signal(signal.SIGSTOP)
         with concurrent.futures.ThreadPoolExecutor(len(loads)) as feeders:
             for first, load in loads.items():
                 feeders.submit(load.feed, children(6000, first + 2))
-            self.wait_for_metric("kezek_answers_total", 2 + len(loads))  # Nothing commits, so this asks for a retry.
-            for node in self.followers:
+            # Nothing commits, so an answer asks for a retry. On a slow machine, the leader may step down first.
+            cluster.wait_for(lambda: leader.metrics()["kezek_answers_total"] > answers or not leader.is_leader())
+            for node in followers:
                 node.process.send_signal(signal.SIGCONT)
-            cluster.wait_for(lambda: self.followers[0].metrics()["kezek_appended_entries_total"] > 22_000)
+            self.wait_for_metric("kezek_proposals_total", 22_000)
             self.nodes.leader().kill()
         for load in loads.values():
             self.assert_in_order(load, 6001)
@@ -105,14 +111,15 @@ class LoadOrder(unittest.TestCase):
         load = Load(self, None)
         load.feed(child(1))
         self.wait_for_metric("kezek_proposals_total", 4)
-        self.followers[0].process.send_signal(signal.SIGSTOP)
-        with subprocess.Popen([KEZEK, "leader", "move", str(self.followers[0].number), "--timeout", "1", "--endpoints",
-                               self.leader.endpoint], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as move:
+        leader, (target, _) = self.roles()
+        target.process.send_signal(signal.SIGSTOP)
+        with subprocess.Popen([KEZEK, "leader", "move", str(target.number), "--timeout", "1", "--endpoints",
+                               leader.endpoint], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as move:
             count = 1
             while move.poll() is None:
                 load.feed(children(100, count + 1))
                 count += 100
-        self.followers[0].process.send_signal(signal.SIGCONT)
+        target.process.send_signal(signal.SIGCONT)
         self.assert_in_order(load, count)
 
     def test_long_signed_lines(self) -> None:
@@ -130,8 +137,8 @@ class LoadOrder(unittest.TestCase):
         Load(self, line(103, type="withdraw", application=999)).finish(code=1)
         text = child(1, actor=2) + child(2, actor=1) + child(3, actor=2)
         self.assertEqual(len(Load(self, text, "--timeout", "10").finish(code=3)), 1)
-        self.leader.extra = clock("2026-11-23T13:00:00+05:00")
-        self.leader.restart()
+        self.node.extra = clock("2026-11-23T13:00:00+05:00")
+        self.node.restart()
         self.assert_in_order(Load(self, text), 3)
 
     def test_a_second_load_completes_one_that_an_outage_stopped(self) -> None:
@@ -148,10 +155,10 @@ class LoadOrder(unittest.TestCase):
                 return True
             return text in load.errors()
 
-        cluster.wait_for(lambda: feed_until("no answer") or self.leader.metrics()["kezek_proposals_total"] > 1)
-        self.leader.stop()
+        cluster.wait_for(lambda: feed_until("no answer") or self.node.metrics()["kezek_proposals_total"] > 1)
+        self.node.stop()
         cluster.wait_for(lambda: feed_until("no answer"))
-        self.leader.start()
+        self.node.start()
         load.finish(code=3)
         self.assert_in_order(Load(self, children(count)), count)
 
@@ -175,7 +182,7 @@ class LoadOrder(unittest.TestCase):
         self.start(1)
         text = line(1001, type="actor", number=1, role="administrator", key_hash="ab" * 32) + children(300)
         self.assertEqual(["index" in row for row in Load(self, text).finish(code=1)][:3], [True, False, False])
-        self.assertEqual(self.leader.metrics()["kezek_proposals_total"], 2)
+        self.assertEqual(self.node.metrics()["kezek_proposals_total"], 2)
 
 
 if __name__ == "__main__":
