@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How the gateway relays the commands of unrelated senders over one client. */
+/* How Kezek's own programs relax or tighten the order of a client's commands. The gateway relays
+ * those of unrelated senders over one client. */
 #ifndef KZ_LIB_RELAY_H
 #define KZ_LIB_RELAY_H
 
