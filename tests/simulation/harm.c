@@ -222,14 +222,14 @@ static struct kz_durable durable_of(const struct kz_sim_disk *disk)
 }
 
 /* Returns: whether WITNESS heard more of node ID than its COPY says, and can be reached by it; one
- * that rots may end at its next write. */
+ * that rots may end at its next write, and one that lies at its next checkpoint. */
 static bool remembers(struct kz_harm *harm, struct kz_sim_node *witness, uint64_t id,
                       const struct kz_sim_disk *copy)
 {
     const struct kz_sim *sim = harm->sim;
     if (witness->id == id || !harm->checks->is_member[witness->id]) return false;
     if (witness->core == NULL || witness->stopping) return false;
-    if (kz_sim_disk_is_rotten(&witness->disk)) return false;
+    if (kz_sim_disk_is_rotten(&witness->disk) || witness->lies) return false;
     if (witness->paused_until_ms > sim->now_ms) return false;
     if (!kz_sim_reaches(sim, id, witness->id) || !kz_sim_reaches(sim, witness->id, id))
         return false;
