@@ -63,7 +63,8 @@ void kz_reach_count_step(const struct kz_core *core)
     const struct kz_inflight *inflight = &core->inflight;
     if (core->busy_count > 0 && kz_inflight_count(inflight) >= core->options.pending_max)
         kz_reach_count(KZ_REACH_FULL_LEADERS);
-    if (inflight->deferred > 0 && inflight->first_deferred->submitted.command.is_ordered)
+    if (inflight->first_deferred[KZ_LANE_DEPENDENT] != NULL &&
+        inflight->first_deferred[KZ_LANE_DEPENDENT]->submitted.command.is_ordered)
         kz_reach_count(KZ_REACH_ORDERED_DEFERRALS);
     count_failed_hand_over(core);
     for (uint32_t i = 0; i < core->log_event_count; i++) {

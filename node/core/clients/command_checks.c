@@ -112,6 +112,14 @@ static bool depends_on_flight(const struct kz_core *core, const struct kz_comman
            kz_preconditions_are_pending(core, command, entry);
 }
 
+static enum kz_lane lane_of(const struct kz_core *core, const struct kz_command *command,
+                            const struct kz_entry *entry, enum deferral reason)
+{
+    if (command->is_ordered) return KZ_LANE_DEPENDENT;
+    if (reason == UNCHECKED) return core->inflight.last_lane; /* It is tied to that command. */
+    return kz_preconditions_are_pending(core, command, entry) ? KZ_LANE_DEPENDENT : KZ_LANE_PLAIN;
+}
+
 /* Postpones the decision on COMMAND until a quorum has confirmed that this node is still the
  * leader. If it repeats or depends on an entry in flight, it also waits until all are applied. */
 static struct kz_answer defer(struct kz_core *core, const struct kz_proposal *proposal,
@@ -132,7 +140,7 @@ static struct kz_answer defer(struct kz_core *core, const struct kz_proposal *pr
     struct kz_command *kept = &deferred->submitted.command;
     if (given->code != NULL) kept->code = memcpy(deferred->bytes, given->code, KZ_CODE_SIZE);
     kept->record = memcpy(deferred->bytes + KZ_CODE_SIZE, given->record, given->size);
-    kz_inflight_defer(&core->inflight, deferred);
+    kz_inflight_defer(&core->inflight, lane_of(core, given, entry, reason), deferred);
     command->link->order.deferred += given->is_ordered;
     return answer_deferred;
 }

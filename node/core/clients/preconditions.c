@@ -65,6 +65,7 @@ bool kz_preconditions_are_pending(const struct kz_core *core, const struct kz_co
     /* This test is exact, because a claim that waited needlessly would lose its turn. */
     if (command->revision == 0)
         return command->code != NULL &&
+               is_in_flight(core, application(kz_record_application(entry))) &&
                kz_inflight_replaces_code(&core->inflight, kz_record_application(entry));
 
     const struct kz_entry_subject subject = kz_subject_of_entry(entry);

@@ -50,7 +50,7 @@ static void defer(uint64_t round)
     struct kz_deferred *deferred = calloc(1, sizeof(*deferred));
     assert_non_null(deferred);
     *deferred = (struct kz_deferred){.submitted.submission = submission, .round = round};
-    kz_inflight_defer(&inflight, deferred);
+    kz_inflight_defer(&inflight, KZ_LANE_PLAIN, deferred);
 }
 
 static bool has(uint64_t request)
@@ -99,7 +99,7 @@ static void whoever_waits_is_counted(void **state)
     assert_int_equal(kz_inflight_count(&inflight), 2 + 1);
     kz_inflight_pop_front(&inflight);
     assert_int_equal(kz_inflight_count(&inflight), 1 + 1);
-    free(kz_inflight_pop_deferred(&inflight));
+    free(kz_inflight_pop_deferred(&inflight, KZ_LANE_PLAIN));
     assert_int_equal(kz_inflight_count(&inflight), 1);
 }
 
@@ -109,7 +109,7 @@ static void deferred_commands_leave_in_the_order_in_which_they_came(void **state
     for (uint64_t round = 1; round <= 5; round++)
         defer(round);
     for (uint64_t round = 1; round <= 4; round++) {
-        struct kz_deferred *deferred = kz_inflight_pop_deferred(&inflight);
+        struct kz_deferred *deferred = kz_inflight_pop_deferred(&inflight, KZ_LANE_PLAIN);
         assert_int_equal(deferred->round, round);
         free(deferred);
     }

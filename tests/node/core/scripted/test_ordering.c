@@ -100,12 +100,24 @@ static void a_busy_command_does_not_end_the_deferred_ones_before_it(void **state
     assert_int_equal(script.answers[1].code, KZ_ANSWER_APPLIED);
 }
 
+static void a_refused_claim_does_not_wait_behind_a_load(void **state)
+{
+    (void)state;
+    lead("Vvv");
+    uint64_t load = defer_with_successor();
+    uint64_t claim = submit_independent(application(3));
+    confirm(2);
+    assert_reply(claim, KZ_ANSWER_REFUSED);
+    assert_waiting(load);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         SCRIPTED(only_an_unordered_command_overtakes_a_busy_one),
         SCRIPTED(a_message_out_of_sequence_is_rejected_without_harm_to_earlier_ones),
         SCRIPTED(nothing_follows_a_command_that_was_lost_with_the_leadership),
+        SCRIPTED(a_refused_claim_does_not_wait_behind_a_load),
         SCRIPTED(successors_wait_behind_a_deferred_command),
         SCRIPTED(a_busy_command_does_not_end_the_deferred_ones_before_it),
     };

@@ -95,6 +95,19 @@ static void changes_of_other_subjects_neither_delay_nor_refuse_a_command(void **
     assert_int_equal(metrics().last_index, last + 1);
 }
 
+static void a_refused_claim_does_not_wait_behind_a_command_with_a_revision(void **state)
+{
+    (void)state;
+    uint64_t number = begin_town(0);
+    hold_peers(true);
+    submit(secret(number, 3));
+    uint64_t waiting = submit_if(secret(number, 4), revision_of(secret(number, 4)));
+    uint64_t claim = submit_independent(about(KZ_READY, number, 5));
+    confirm(2);
+    assert_reply(claim, KZ_ANSWER_REFUSED);
+    assert_waiting(waiting);
+}
+
 static void a_command_waits_for_a_morning_in_flight(void **state)
 {
     (void)state;
@@ -190,6 +203,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         SCRIPTED(of_two_changes_of_one_subject_the_second_is_refused),
         SCRIPTED(changes_of_other_subjects_neither_delay_nor_refuse_a_command),
+        SCRIPTED(a_refused_claim_does_not_wait_behind_a_command_with_a_revision),
         SCRIPTED(a_command_waits_for_a_morning_in_flight),
         SCRIPTED(an_entry_that_was_lost_with_the_leadership_delays_nothing),
         SCRIPTED(only_the_commands_of_a_replaced_code_wait_for_its_replacement),
