@@ -142,8 +142,8 @@ static void act_on_application(const struct kz_sim_authors *authors, struct kz_s
     struct kz_stream_command command = {.is_independent = draw(authors, 4) == 0};
 
     if (choice < 3) {
-        command.entry =
-            (struct kz_entry){.type = KZ_SECRET, .actor = KZ_CLERK_ACTOR, .secret = {number}};
+        command.entry = (struct kz_entry){
+            .type = KZ_SECRET, .actor = KZ_CLERK_ACTOR, .secret = {.application = number}};
         kz_sha256(has_first ? other_code : kz_family_code, KZ_CODE_SIZE,
                   command.entry.secret.secret_hash);
     } else {

@@ -169,8 +169,10 @@ static struct kz_denial find_denial(struct kz_core *core, const struct kz_propos
     bool is_changed = !kz_preconditions_hold(core, &submitted->command, entry);
     if (!is_changed && !submitted->command.independent) return denial;
     enum kz_result result = kz_machine_validate(core->machine, entry);
-    /* An author could not read an object outside its scope, so reading again would not help. */
-    if (is_changed && result != KZ_RESULT_NOT_ALLOWED && result != KZ_RESULT_WRONG_TERRITORY)
+    /* The author cannot have read such an object, so reading it again would not help. */
+    bool is_unreadable = result == KZ_RESULT_NOT_ALLOWED || result == KZ_RESULT_WRONG_TERRITORY ||
+                         result == KZ_RESULT_UNKNOWN_APPLICATION;
+    if (is_changed && !is_unreadable)
         return (struct kz_denial){KZ_REASON_CHANGED, KZ_RESULT_WRONG_STATE, true};
     return (struct kz_denial){KZ_REASON_NONE, result, true};
 }

@@ -121,15 +121,13 @@ test("a departure and its place are each written once, after a double click and 
     await sees(page, /No place was reported.*602/);
     assert.deepEqual(written(), [["leave", 4, 33, 601], ["vacancy", 2021, 1, 1], ["leave", 4, 33, 602]]);
 
-    // Each entry is written, but its response is lost and the repeat is turned away.
+    // The departure is written, but its response is lost and one repeat is turned away. So is the first report.
     faults["applications/603/leave"] = [lost, { before: refusal(429, "too_many") }];
-    faults.vacancies = [lost, { before: refusal(429, "too_many") }];
+    faults.vacancies = [{ before: refusal(429, "too_many") }, lost];
     await depart(page, 603, "report");
     await press(page, "Record the departure");
-    await sees(page, "(too_many)");
-    await refresh(page); // The list no longer has the child.
-    await press(page, "Record the departure");
     await sees(page, "The departure is recorded, but");
+    await refresh(page); // The list no longer has the child.
     await press(page, "Report the place");
     await sees(page, /one place is reported.*603/);
     assert.deepEqual(written().slice(3), [["leave", 4, 33, 603], ["vacancy", 2022, 0, 1]]);

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A stand-in for libkezek and the nodes. It applies the real rules, but verifies no signature or
  * family code. Like libkezek, it either refuses a request at once or calls back later. */
+#include "client/common/replies/revision.h"
 #include "client/lib/client.h"
 #include "client/lib/client_lifecycle.h"
+#include "client/lib/relay.h"
 #include "tests/fuzz/router/harness.h"
 
 WRAP(kezek_client_ask);
@@ -11,8 +13,12 @@ WRAP(kezek_client_describe);
 WRAP(kezek_client_key_hash);
 WRAP(kezek_client_submit);
 WRAP(kezek_client_submit_record);
+WRAP(kezek_client_submit_record_if);
 WRAP(kz_authorship_set);
 WRAP(kz_client_cluster);
+WRAP(kz_relay_enable);
+WRAP(kz_relay_leader_checks_revisions);
+WRAP(kz_relay_tie_last);
 
 enum cluster_fault {
     FAULT_NONE,
@@ -44,6 +50,7 @@ struct cluster_request {
     struct kezek_question question;
     kezek_outcome_callback on_outcome;
     bool is_independent;
+    uint32_t revision;
     size_t size;
     uint8_t record[];
 };
@@ -79,6 +86,23 @@ const uint8_t *__wrap_kezek_client_key_hash(const struct kezek_client *client)
 void __wrap_kz_authorship_set(struct kezek_client *client, enum kz_authorship_mode authorship)
 {
     (void)client, (void)authorship;
+}
+
+void __wrap_kz_relay_enable(struct kezek_client *client)
+{
+    (void)client;
+}
+
+/* The commands of a pair get separate faults, as they can from a leader of 0.6.0. */
+void __wrap_kz_relay_tie_last(struct kezek_client *client)
+{
+    (void)client;
+}
+
+bool __wrap_kz_relay_leader_checks_revisions(const struct kezek_client *client)
+{
+    (void)client;
+    return settings[SETTING_COMMAND] % FAULT_END == FAULT_NONE;
 }
 
 const struct kz_trusted_cluster *__wrap_kz_client_cluster(const struct kezek_client *client)
@@ -127,6 +151,10 @@ static struct kezek_outcome execute(const struct cluster_request *request)
         outcome.repeated = earlier.result == KZ_RESULT_REPEATED;
         result = outcome.repeated ? earlier.first_result : earlier.result;
         if (outcome.repeated) outcome.index = earlier.first_index;
+    } else if (request->revision != 0 &&
+               request->revision != kz_subject_revision(machine, kz_subject_of_entry(&entry))) {
+        result = KZ_RESULT_WRONG_STATE;
+        outcome.reason = "changed";
     } else if (result == KZ_RESULT_OK || !request->is_independent) {
         result = ledger_append(entry).result;
         outcome.index = kz_machine_applied(machine);
@@ -156,7 +184,8 @@ static void complete_command(void *task)
 }
 
 static enum kezek_code submit(struct kezek_client *client, const uint8_t *record, size_t size,
-                              bool is_independent, kezek_outcome_callback callback, void *data,
+                              bool is_independent, uint32_t revision,
+                              kezek_outcome_callback callback, void *data,
                               struct kezek_error *error)
 {
     enum cluster_fault fault = settings[SETTING_COMMAND] % FAULT_END;
@@ -171,6 +200,7 @@ static enum kezek_code submit(struct kezek_client *client, const uint8_t *record
                                         .data = data,
                                         .on_outcome = callback,
                                         .is_independent = is_independent,
+                                        .revision = revision,
                                         .size = size};
     memcpy(request->record, record, size);
     if (kz_record_actor(record) == 0)
@@ -183,7 +213,16 @@ enum kezek_code __wrap_kezek_client_submit_record(struct kezek_client *client,
                                                   kezek_outcome_callback callback, void *data,
                                                   struct kezek_error *error)
 {
-    return submit(client, record, size, false, callback, data, error);
+    return submit(client, record, size, false, 0, callback, data, error);
+}
+
+enum kezek_code __wrap_kezek_client_submit_record_if(struct kezek_client *client,
+                                                     const uint8_t *record, size_t size,
+                                                     uint32_t revision,
+                                                     kezek_outcome_callback callback, void *data,
+                                                     struct kezek_error *error)
+{
+    return submit(client, record, size, false, revision, callback, data, error);
 }
 
 enum kezek_code __wrap_kezek_client_submit(struct kezek_client *client,
@@ -200,7 +239,8 @@ enum kezek_code __wrap_kezek_client_submit(struct kezek_client *client,
     if (code != KEZEK_OK) return code;
     size_t size = kz_record_encode(&entry, record, sizeof record);
     KZ_ASSERT(size > 0);
-    return submit(client, record, size, command->independent, callback, data, error);
+    return submit(client, record, size, command->independent, command->revision, callback, data,
+                  error);
 }
 
 /* ---- Queries ---- */

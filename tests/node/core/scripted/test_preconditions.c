@@ -60,12 +60,12 @@ static void of_two_changes_of_one_subject_the_second_is_refused(void **state)
         secret(number, 9),
         about(KZ_REST, number, 0),
     };
-    for (uint8_t i = 0; i < COUNT_OF(entries); i++) {
+    for (size_t i = 0; i < COUNT_OF(entries); i++) {
         uint32_t seen = revision_of(entries[i]);
         uint64_t last = metrics().last_index;
         struct kz_entry other = entries[i];
-        entries[i].request[0] = 10 + i;
-        other.request[0] = 20 + i;
+        entries[i].request[0] = (uint8_t)(10 + i);
+        other.request[0] = (uint8_t)(20 + i);
         hold_peers(true);
         uint64_t first = submit_if(entries[i], seen);
         uint64_t second = submit_if(other, seen);
@@ -189,6 +189,30 @@ static void the_limit_in_flight_does_not_part_a_pair(void **state)
     assert_int_equal(script.answers[1].index, script.answers[0].index + 1);
 }
 
+static void a_wrong_number_is_not_reported_as_a_change(void **state)
+{
+    (void)state;
+    lead("V");
+    submit(territory(1));
+    submit((struct kz_entry){.type = KZ_TERRITORY, .territory = {2, {"Qala", 4}, 300}});
+    submit(
+        (struct kz_entry){.type = KZ_KINDERGARTEN, .kindergarten = {7, 1, {"Balapan", 7}, true}});
+    const struct {
+        struct kz_entry entry;
+        enum kz_result result;
+    } cases[] = {
+        {about(KZ_REST, 999, 3), KZ_RESULT_UNKNOWN_APPLICATION},
+        {{.type = KZ_DETAILS, .details = {.territory = 2, .kindergarten = 7}},
+         KZ_RESULT_WRONG_TERRITORY},
+        {{.type = KZ_TERRITORY, .territory = {2, {"Qala", 4}, 300}}, KZ_RESULT_WRONG_STATE},
+    };
+    for (size_t i = 0; i < COUNT_OF(cases); i++) {
+        uint64_t tag = submit_if(cases[i].entry, 1000);
+        assert_reply(tag, KZ_ANSWER_REFUSED);
+        assert_int_equal(script.replies[tag].result, cases[i].result);
+    }
+}
+
 static void a_revision_needs_a_subject(void **state)
 {
     (void)state;
@@ -209,6 +233,7 @@ int main(void)
         SCRIPTED(only_the_commands_of_a_replaced_code_wait_for_its_replacement),
         SCRIPTED(a_tied_command_waits_and_is_refused_with_its_predecessor),
         SCRIPTED(the_limit_in_flight_does_not_part_a_pair),
+        SCRIPTED(a_wrong_number_is_not_reported_as_a_change),
         SCRIPTED(a_revision_needs_a_subject),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
