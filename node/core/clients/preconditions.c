@@ -60,7 +60,7 @@ static bool is_in_flight(const struct kz_core *core, struct kz_entry_subject sub
 bool kz_preconditions_are_pending(const struct kz_core *core, const struct kz_command *command,
                                   const struct kz_entry *entry)
 {
-    struct kz_application_view view;
+    struct kz_application_view view = {};
 
     /* This test is exact, because a claim that waited needlessly would lose its turn. */
     if (command->revision == 0)

@@ -432,6 +432,32 @@ static void before_the_first_actor_only_signatures_and_the_machine_count(void **
 
 #define ALONE(name) cmocka_unit_test_teardown(name, end)
 
+/* Otherwise a revision would reveal whether an object in another territory has changed. */
+static void an_author_outside_its_scope_learns_nothing_from_a_revision(void **state)
+{
+    (void)state;
+    const struct kz_entry other = {
+        .type = KZ_TERRITORY, .request = {0xff}, .territory = {CITY + 1, {"Qala", 4}, 300}};
+    const struct message message = command_of(other, LOCAL, LOCAL);
+    uint8_t bytes[2 * KZ_RECORD_SIZE_MAX];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    struct kz_message_writer frame;
+    struct kz_answer answer;
+
+    struct kz_entry local = kz_sim_actor(++requests, LOCAL, KZ_ADMINISTRATOR);
+    local.actor_entry.territory = CITY;
+    administer(local);
+    connect_as(LOCAL, false);
+    kz_submit_begin(&frame, &writer);
+    kz_submit_add(&frame,
+                  &(struct kz_command){message.record, (uint16_t)message.size, .revision = 7});
+    kz_message_finish(&frame, client.next_tag);
+    kz_sim_send(&client, &writer);
+    assert_true(kz_sim_await(&client, client.next_tag++, 1000, &answer));
+    assert_int_equal(answer.result, KZ_RESULT_NOT_ALLOWED);
+    assert_int_equal(answer.reason, KZ_REASON_NONE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -446,6 +472,7 @@ int main(void)
         ALONE(a_leader_without_a_quorum_refuses_only_bad_signatures),
         IN_CITY(a_retry_without_the_right_learns_only_results_that_concern_nobody),
         IN_CITY(a_retry_that_names_an_actor_must_prove_it),
+        IN_CITY(an_author_outside_its_scope_learns_nothing_from_a_revision),
         ALONE(a_local_stranger_may_retry_only_the_creation_of_the_first_actor),
         ALONE(before_the_first_actor_only_signatures_and_the_machine_count),
     };

@@ -35,6 +35,7 @@ static void a_message_out_of_sequence_is_rejected_without_harm_to_earlier_ones(v
     uint64_t early = submit_ordered(TAG_MAX, entries + 2, 1);
     assert_reply(early, KZ_ANSWER_BUSY);
     assert_reply(submit_ordered(early, entries + 2, 1), KZ_ANSWER_BUSY);
+    assert_reply(submit_ordered(early, entries, 1), KZ_ANSWER_REPEATED);
     assert_reply(submit_ordered(first, entries + 1, 1), KZ_ANSWER_APPLIED);
 }
 

@@ -117,6 +117,39 @@ static void a_command_waits_for_a_morning_in_flight(void **state)
     assert_false(kz_preconditions_are_pending(script.core, &command, &rest));
     kz_preconditions_note(script.core, &morning, metrics().last_index + 1);
     assert_true(kz_preconditions_are_pending(script.core, &command, &rest));
+    const struct kz_entry policy = {
+        .type = KZ_POLICY, .policy = {.territory = (uint32_t)kz_record_application(&rest)}};
+    assert_false(kz_preconditions_are_pending(script.core, &command, &policy));
+}
+
+static void a_command_waits_for_an_entry_about_its_twin(void **state)
+{
+    (void)state;
+    uint64_t number = begin_town(0);
+    uint64_t twin = script.replies[submit(application(3))].index;
+    uint64_t linking = submit((struct kz_entry){.type = KZ_TWIN, .twin = {number, twin, {1}}});
+    assert_int_equal(script.replies[linking].result, KZ_RESULT_OK);
+    const struct kz_entry rest = about(KZ_REST, number, 4);
+    hold_peers(true);
+    submit(about(KZ_REST, twin, 5));
+    assert_true(
+        kz_preconditions_are_pending(script.core, &(struct kz_command){.revision = 2}, &rest));
+}
+
+static void a_shared_slot_delays_no_command_without_a_revision(void **state)
+{
+    (void)state;
+    static const uint8_t code[KZ_CODE_SIZE] = {1};
+    const struct kz_command coded = {.code = code};
+    const struct kz_entry entries[] = {about(KZ_REST, begin_town(0), 3), application(4)};
+    hold_peers(true);
+    submit(application(5));
+    /* An entry that a failed batch has left behind the last waiter does not count either. */
+    struct kz_inflight *inflight = &script.core->inflight;
+    inflight->ring[inflight->front + 1].recoded = (uint32_t)kz_record_application(entries);
+    memset(&script.core->subjects, 0xff, sizeof script.core->subjects);
+    for (size_t i = 0; i < COUNT_OF(entries); i++)
+        assert_false(kz_preconditions_are_pending(script.core, &coded, &entries[i]));
 }
 
 static void an_entry_that_was_lost_with_the_leadership_delays_nothing(void **state)
@@ -187,6 +220,12 @@ static void the_limit_in_flight_does_not_part_a_pair(void **state)
     acknowledge(2, metrics().last_index);
     assert_reply(submit_pair(number, 0), KZ_ANSWER_APPLIED);
     assert_int_equal(script.answers[1].index, script.answers[0].index + 1);
+
+    const struct kz_entry pair[] = {about(KZ_READY, number, 9), about(KZ_REST, number, 10)};
+    const struct kz_command options[] = {{.independent = true}, {.is_tied = true}};
+    uint64_t deferred = submit_as(0, pair, options, 2);
+    confirm(2);
+    assert_reply(deferred, KZ_ANSWER_REFUSED);
 }
 
 static void a_wrong_number_is_not_reported_as_a_change(void **state)
@@ -228,6 +267,8 @@ int main(void)
         SCRIPTED(of_two_changes_of_one_subject_the_second_is_refused),
         SCRIPTED(changes_of_other_subjects_neither_delay_nor_refuse_a_command),
         SCRIPTED(a_refused_claim_does_not_wait_behind_a_command_with_a_revision),
+        SCRIPTED(a_command_waits_for_an_entry_about_its_twin),
+        SCRIPTED(a_shared_slot_delays_no_command_without_a_revision),
         SCRIPTED(a_command_waits_for_a_morning_in_flight),
         SCRIPTED(an_entry_that_was_lost_with_the_leadership_delays_nothing),
         SCRIPTED(only_the_commands_of_a_replaced_code_wait_for_its_replacement),
