@@ -192,6 +192,7 @@ void kz_execute_ready(struct kz_machine *machine, const struct kz_rule_context *
 enum kz_result kz_validate_secret(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
+    if (kz_entry_voids_code(machine, context->entry)) return KZ_RESULT_OK;
     return kz_is_live_or_attends(application) ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 

@@ -36,12 +36,21 @@ static bool is_bootstrap_administrator(const struct kz_machine *machine,
            entry->type == KZ_ACTOR && fields->role == KZ_ADMINISTRATOR && fields->territory == 0;
 }
 
+/* Returns true if ENTRY is one with which a restore takes a right away (R64). */
+static bool is_withdrawal_by_restore(const struct kz_machine *machine, const struct kz_entry *entry)
+{
+    if (entry->type != KZ_ACTOR) return kz_entry_voids_code(machine, entry);
+    return kz_entry_is_by_restore(machine, entry) && entry->actor_entry.role == KZ_ROLE_NONE;
+}
+
 /* Returns true if the actor's role allows it to write ENTRY. ACTOR is NULL for an unknown actor. */
 static bool role_allows(const struct kz_machine *machine, const struct kz_rule *rule,
                         const struct kz_entry *entry, const struct kz_actor_fields *actor)
 {
     if (kz_type_is_clock(entry->type)) return entry->actor == 0;
-    if (actor == NULL) return is_bootstrap_administrator(machine, entry);
+    if (actor == NULL)
+        return is_bootstrap_administrator(machine, entry) ||
+               is_withdrawal_by_restore(machine, entry);
     if ((rule->roles >> actor->role & 1) == 0) return false;
     if (entry->type == KZ_ACTOR && machine->rules >= 2) return true;
     if (rule->needs_global_administrator) return actor->territory == 0;

@@ -59,11 +59,29 @@ static void delay_all(struct kz_machine *machine, const struct kz_territory *ter
     }
 }
 
+/* Returns the first date that the territory's next `morning` can count as lost (R55, R62). */
+static int32_t first_lost_date(const struct kz_territory *territory)
+{
+    int32_t previous = territory->last_morning;
+    bool has_no_evening = territory->last_publish < previous ||
+                          (territory->last_publish == previous && territory->is_publish_late);
+    return has_no_evening && !territory->is_morning_lost ? previous : previous + 1;
+}
+
+static bool counts_outages(const struct kz_territory *territory)
+{
+    return territory->policy.protect_deadlines == KZ_SETTING_ON &&
+           territory->last_morning != KZ_DATE_NEVER;
+}
+
 void kz_last_days_skip_day_off(struct kz_machine *machine, const struct kz_territory *territory,
                                int32_t date)
 {
-    if (machine->rules < 4 || kz_local_date(machine->time, territory->utc_offset_minutes) > date)
-        return;
+    bool is_over = kz_local_date(machine->time, territory->utc_offset_minutes) > date;
+    /* The next `morning` will no longer count this date as a working day (R63). */
+    bool is_lost = machine->rules >= KZ_RULES_WITH_PROTECTION && counts_outages(territory) &&
+                   date >= first_lost_date(territory);
+    if (machine->rules < 4 || (is_over && !is_lost)) return;
     delay_all(machine, territory, (struct kz_delay){date, 1, KZ_WORKING});
 }
 
@@ -71,15 +89,13 @@ bool kz_last_days_skip_outage(struct kz_machine *machine, const struct kz_territ
                               int64_t time)
 {
     const struct kz_policy_fields *policy = &territory->policy;
-    int32_t previous = territory->last_morning;
-    if (policy->protect_deadlines != KZ_SETTING_ON || previous == KZ_DATE_NEVER) return false;
+    if (!counts_outages(territory)) return false;
 
     /* The lost dates are consecutive, from FIRST until just before END. */
     int32_t minutes;
     int32_t today = kz_date_at(time, territory->utc_offset_minutes, &minutes);
-    bool is_previous_lost = territory->last_publish < previous && !territory->is_morning_lost;
     bool is_late = minutes >= (policy->morning + policy->evening) / 2;
-    int32_t first = is_previous_lost ? previous : previous + 1;
+    int32_t first = first_lost_date(territory);
     int32_t end = is_late ? today + 1 : today;
     KZ_ASSERT(first <= end);
     if (end - first > LOST_DATES_MAX) end = first + LOST_DATES_MAX;

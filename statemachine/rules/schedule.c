@@ -7,6 +7,8 @@
  * `transfer` entries that are due, which transfers.c validates and executes. */
 #include "statemachine/rules/internal.h"
 
+#define PUBLISH_GRACE_MINUTES 30 /* A `publish` is late after so many whole minutes (R62). */
+
 /* The time to apply a clock entry grows with the number of place records in its territory. For each
  * so many of them, the entry counts once more against the capacity of kz_machine_due(). */
 #define DAILY_WEIGHT_PLACES 4
@@ -45,7 +47,13 @@ void kz_execute_publish(struct kz_machine *machine, const struct kz_rule_context
     struct kz_territory *territory = kz_territory_at(machine, context->territory);
 
     kz_digest_touch(machine, KZ_OBJECT_TERRITORY, context->territory, &territory->marks);
-    territory->last_publish = context->entry->clock.date;
+    int32_t minutes;
+    territory->last_publish =
+        kz_date_at(context->entry->time, territory->utc_offset_minutes, &minutes);
+    territory->is_publish_late = machine->rules >= KZ_RULES_WITH_PROTECTION &&
+                                 !territory->is_evening_moved &&
+                                 minutes > territory->policy.evening + PUBLISH_GRACE_MINUTES;
+    territory->is_evening_moved = false;
     if (territory->policy.halted == KZ_SETTING_ON) return;
     for (uint32_t rank = 0; rank < territory->places.count; rank++)
         kz_bulletin_publish(machine, kz_slot_at(machine, &territory->places, rank), context);

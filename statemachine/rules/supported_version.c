@@ -6,7 +6,7 @@
 
 uint32_t kz_rules_known(void)
 {
-    return 8;
+    return 9;
 }
 
 uint32_t kz_rules_peer_min(void)

@@ -134,6 +134,11 @@ int set_up(void **state)
     address->address = strdup("a@example.kz");
     version.version.rules = kz_rules_known();
     apply(version);
+    struct kz_territory_fields territory;
+    struct kz_entry policy = town_entry(KZ_POLICY);
+    assert_true(kz_machine_territory(town.machine, 1, &territory, &policy.policy));
+    policy.policy.protect_deadlines = KZ_SETTING_OFF; /* The tests skip days. */
+    apply(policy);
     secret.secret = (struct kz_secret_fields){family, {1}};
     apply(secret);
     (void)kz_machine_secret(town.machine, family, address->code_hash);

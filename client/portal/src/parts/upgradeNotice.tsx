@@ -8,7 +8,7 @@ import { useAsk, usePolling } from "../data/ask";
 import type { Config } from "../data/config";
 
 /** The version of the rules that the pages are written for. A test compares it with kz_rules_known(). */
-const RULES = 8;
+const RULES = 9;
 const POLL_MS = 60_000;
 
 export function UpgradeNotice(): VNode | null {
