@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The state machine agrees with the example ledgers of versions 5 to 8: test_examples.py KZ_REPLAY."""
+"""The state machine agrees with the example ledgers of versions 5 to 9: test_examples.py KZ_REPLAY."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ EXAMPLES = pathlib.Path(__file__).resolve().parent / "examples"
 
 class Examples(unittest.TestCase):
     def test_results_positions_and_attendance_are_as_given(self) -> None:
-        ledgers = sorted(EXAMPLES.glob("version-[5-8]/ledger-*.jsonl"))
-        self.assertEqual(len(ledgers), 12)
+        ledgers = sorted(EXAMPLES.glob("version-[5-9]/ledger-*.jsonl"))
+        self.assertEqual(len(ledgers), 13)
         for ledger in ledgers:
             with self.subTest(ledger=ledger.name):
                 self.compare(ledger)

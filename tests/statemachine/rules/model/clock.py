@@ -4,11 +4,11 @@
 from __future__ import annotations
 
 from . import transfers
-from .entries import Entry
+from .entries import FIRST_DATE, LAST_DATE, Entry
 from .family import refer
 from .localtime import Date, instant, last_day_of_pause, local_date, local_minute_of_day, parse_date
 from .order import is_contested, next_to_call
-from .outage import protect_deadlines
+from .outage import is_past_grace, protect_deadlines
 from .places import count_unused, end_over, give_back, wait_or_rest
 from .postponement import end_postponements
 from .state import Application, Bulletin, Grant, Lapse, Queue, State, Territory
@@ -16,12 +16,15 @@ from .wishes import choice, first_callable, has_callable, open_places, twins, wh
 
 
 def publish(state: State, entry: Entry) -> str:
-    """R22."""
+    """R22, R62."""
     territory = state.territories[entry["territory"]]
     date = parse_date(entry["date"])
     if not is_due(territory, entry["time"], date, territory.evening, territory.last_publish):
         return "not_due"
     territory.last_publish = date
+    is_excused = state.rules < 9 or territory.publication_brought_on
+    territory.last_publish_was_late = not is_excused and is_past_grace(territory, entry["time"])
+    territory.publication_brought_on = False
     if territory.halted:
         return "ok"
     bulletins: dict[Queue, Bulletin] = {}
@@ -47,6 +50,12 @@ def is_due(territory: Territory, time: int, date: Date, minute_of_day: int, last
     if local_minute_of_day(time, territory.utc_offset_minutes) < minute_of_day:
         return False
     return last is None or last < date
+
+
+def is_publish_due(territory: Territory, time: int) -> bool:
+    """Returns true if a `publish` of the territory is due at that time (R4, R22)."""
+    today = local_date(time, territory.utc_offset_minutes)
+    return FIRST_DATE <= today <= LAST_DATE and is_due(territory, time, today, territory.evening, territory.last_publish)
 
 
 def morning(state: State, entry: Entry) -> str:

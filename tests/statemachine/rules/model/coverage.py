@@ -17,7 +17,7 @@ from .model import Model
 from .transfer_events import EVENTS, events_of, snapshot
 
 MEASURED = ("clock", "entries", "family", "localtime", "model", "office", "order", "permission", "places", "state", "wishes",
-            "attendance", "matching", "postponement", "transfers", "outage", "renewal")
+            "attendance", "matching", "postponement", "transfers", "outage", "renewal", "opening")
 Arc = tuple[CodeType, int, int]
 """A step inside one function: from a line to a line, 0 for its beginning and its return."""
 

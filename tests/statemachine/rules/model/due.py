@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from .clock import is_due
+from .clock import is_due, is_publish_due
 from .localtime import local_date
 from .matching import due_transfer
 from .model import Model
@@ -20,7 +20,7 @@ def daily_entries(model: Model) -> set[str]:
         today = local_date(model.time, territory.utc_offset_minutes)
         if is_due(territory, model.time, today, territory.morning, territory.last_morning):
             due.add(f"morning:{number}")
-        if is_due(territory, model.time, today, territory.evening, territory.last_publish):
+        if is_publish_due(territory, model.time):
             due.add(f"publish:{number}")
     return due
 

@@ -63,6 +63,7 @@ CATEGORIES = ("out_of_turn", "first_priority", "general")
 """From the highest to the lowest."""
 NO_REQUEST = "0" * 32
 NO_EVIDENCE = "0" * 32
+NO_SECRET = "0" * 64
 
 NUMBER_MAX = 4_294_967_295
 RANGES: dict[str, tuple[int, int]] = {

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 
 from .entries import CATEGORIES, CLUSTER, FIELDS, Entry
 
-NEWEST_RULES = 8
+NEWEST_RULES = 9
 CLUSTER_FIELDS = {"version": ("rules",), "checkpoint": ("at", "queues", "positions")}
 POLICY_SWITCHES = ("by_wishes", "halted", "transfers", "protect_deadlines")
 OPTIONAL = {"application": ("applied_at",), "policy": POLICY_SWITCHES,

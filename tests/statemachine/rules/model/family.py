@@ -10,6 +10,7 @@ from . import transfers
 from .attendance import start_attending, stop_attending
 from .entries import CATEGORIES, Entry
 from .localtime import local_date, parse_date
+from .opening import is_of_restore
 from .places import count_unused, give_back, wait_or_rest
 from .state import LIVE, Application, Place, Referral, State
 from .wishes import who_choose
@@ -205,9 +206,9 @@ def rest(state: State, entry: Entry) -> str:
 
 
 def secret(state: State, entry: Entry) -> str:
-    """R15b. No result depends on the secret, so the model does not keep it."""
+    """R15b, R64. No result depends on the secret, so the model does not keep it."""
     applicant = state.applications[entry["application"]]
-    return "ok" if applicant.state in LIVE or applicant.attends else "wrong_state"
+    return "ok" if applicant.state in LIVE or applicant.attends or is_of_restore(state, entry) else "wrong_state"
 
 
 def enrol(state: State, entry: Entry) -> str:

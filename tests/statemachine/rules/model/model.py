@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from . import attendance, clock, family, office, postponement, renewal, transfers, wishes
+from . import attendance, clock, family, office, opening, postponement, renewal, transfers, wishes
 from .entries import CLUSTER, MEMBERS, SINCE, WISHES, Entry, content_of, is_out_of_range, request_of
 from .localtime import DAY_MS, parse_hour
 from .order import positions_by_walk
@@ -71,17 +71,9 @@ class Model:
         self.index = entry["index"]
         self.time = entry["time"]
         if entry["type"] == "version":
-            self.state.rules = max(self.state.rules, entry["rules"])
-        founded_anew, self.state.founded_anew = self.state.founded_anew, False
-        if entry["type"] == "membership":
-            cluster = entry.get("cluster", "")
-            self.state.founded_anew = cluster != "" and self.state.cluster not in (None, cluster)
-            self.state.cluster = cluster
-        if entry["type"] in CLUSTER:
-            return "ok"
-        self.state.founded_anew = founded_anew
-        result = self.judge(entry)
-        self.state.founded_anew = False
+            raise_version(self.state, entry["rules"])
+        result = "ok" if entry["type"] in CLUSTER else self.judge(entry)
+        opening.advance(self.state, entry)
         return result
 
     def judge(self, entry: Entry) -> str:
@@ -136,6 +128,14 @@ class Model:
     def attendance(self) -> list[str]:
         """Returns the lines of `kezek-audit attendance`, the header first, without line ends."""
         return attendance.csv_lines(self.state)
+
+
+def raise_version(state: State, rules: int) -> None:
+    """Applies a `version` entry. The one that reaches version 9 protects the deadlines of every territory (R61)."""
+    if state.rules < 9 <= rules:
+        for territory in state.territories.values():
+            territory.protect_deadlines = True
+    state.rules = max(state.rules, rules)
 
 
 def refusal(state: State, entry: Entry) -> str | None:

@@ -7,27 +7,40 @@ The refusals up to `invalid` are done: what the entry names is known and in rang
 from __future__ import annotations
 
 from . import transfers
+from .clock import is_publish_due
 from .entries import Entry
 from .localtime import Date, local_date, parse_date, parse_hour
+from .outage import awaits_compensation
 from .places import close, free_places, take_back
 from .state import Actor, Kindergarten, State, Territory
 
 
 def territory(state: State, entry: Entry) -> str:
-    """R10."""
+    """R10, R61."""
     known = state.territories.get(entry["territory"])
+    was_due = known is not None and is_publish_due(known, entry["time"])
     if known is None:
-        state.territories[entry["territory"]] = Territory(entry["name"], entry["utc_offset_minutes"])
+        known = Territory(entry["name"], entry["utc_offset_minutes"], protect_deadlines=state.rules >= 9)
+        state.territories[entry["territory"]] = known
     else:
         known.name = entry["name"]
         known.utc_offset_minutes = entry["utc_offset_minutes"]
+    note_publication(state, entry, was_due)
     return "ok"
+
+
+def note_publication(state: State, entry: Entry, was_due: bool) -> None:
+    """Records whether a `territory` or `policy` entry, which has just taken effect, brought on a publication (R62)."""
+    known = state.territories[entry["territory"]]
+    if state.rules >= 9 and not was_due and is_publish_due(known, entry["time"]):
+        known.publication_brought_on = True
 
 
 def policy(state: State, entry: Entry) -> str:
     """R11, and R7's remainder when the ratio changes."""
     known = state.territories[entry["territory"]]
     ratio_before = (known.first_priority, known.general)
+    was_due = is_publish_due(known, entry["time"])
     known.evening = parse_hour(entry["evening"])
     known.morning = parse_hour(entry["morning"])
     known.first_priority = entry["first_priority"]
@@ -46,6 +59,7 @@ def policy(state: State, entry: Entry) -> str:
         for queue in state.cycle:
             if queue[0] == entry["territory"]:
                 state.cycle[queue] %= known.first_priority + known.general
+    note_publication(state, entry, was_due)
     return "ok"
 
 
@@ -71,11 +85,14 @@ def local_calendar(state: State, entry: Entry) -> str:
 
 
 def loses_a_day(state: State, number: int, entry: Entry) -> bool:
-    """Returns true if the entry turns a working day of the territory, which is not over yet, into a free one (R26)."""
+    """Returns true if the entry turns a working day into a day off, and that day is not over (R26) or is lost (R63)."""
     date = parse_date(entry["date"])
     if state.rules < 4 or entry["working"] or not state.calendar_of(number).is_working_day(date):
         return False
-    return local_date(entry["time"], state.territories[number].utc_offset_minutes) <= date
+    known = state.territories[number]
+    if local_date(entry["time"], known.utc_offset_minutes) <= date:
+        return True
+    return state.rules >= 9 and awaits_compensation(known, date)
 
 
 def move_last_days(state: State, number: int, date: Date) -> None:

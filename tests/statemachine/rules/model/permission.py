@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from .entries import CLOCK_DRIVEN, Entry
+from .opening import is_of_restore
 from .state import Actor, State
 
 CLERK_TYPES = ("application", "reclassify", "correct", "withdraw", "reinstate", "claim", "decline", "ready", "secret",
@@ -21,7 +22,7 @@ def allowed_by_role(state: State, entry: Entry) -> bool:
     if type_ in CLOCK_DRIVEN:
         return number == 0
     actor = state.actors.get(number)
-    if is_founder(state, entry):
+    if is_of_restore(state, entry):
         return True
     if actor is None:
         return False
@@ -42,16 +43,9 @@ def allowed_by_role(state: State, entry: Entry) -> bool:
     return False
 
 
-def is_founder(state: State, entry: Entry) -> bool:
-    """R41: whoever founds a cluster anew makes its first administrator."""
-    if state.rules < 4 or not state.founded_anew or entry["type"] != "actor" or entry.get("actor", 0) != 0:
-        return False
-    return entry["role"] == "administrator" and entry["territory"] == 0
-
-
 def allowed_by_scope(state: State, entry: Entry) -> bool:
     """R30: whether the entry is about its actor's own territory or kindergarten. What the entry names is known."""
-    if entry["type"] in CLOCK_DRIVEN or is_founder(state, entry):
+    if entry["type"] in CLOCK_DRIVEN or is_of_restore(state, entry):
         return True
     actor = state.actors[entry["actor"]]
     if actor.role == "kindergarten":

@@ -40,6 +40,9 @@ class Territory:
     last_morning: Date | None = None
     last_morning_was_lost: bool = False
     """Whether the latest morning counted its own date as lost (R55)."""
+    last_publish_was_late: bool = False
+    publication_brought_on: bool = False
+    """Whether an entry has brought on a publication since the latest one (R62)."""
 
 
 @dataclass
@@ -177,8 +180,8 @@ class State:
     """The version of the rules that judges the next entry."""
     cluster: str | None = None
     """The cluster of the last `membership` entry; None before the first."""
-    founded_anew: bool = False
-    """R41: whether the last entry was a `membership` of another cluster than the one before it."""
+    in_opening: bool = False
+    """Whether the next entry is in the opening of a cluster (R41, R64)."""
     calendar: Calendar = field(default_factory=Calendar)
     local_days: dict[tuple[int, Date], bool] = field(default_factory=dict)
     """R53: by territory and date, the `local_calendar` entries that no later entry has replaced."""
