@@ -37,7 +37,7 @@ class Examples(audit.Case):
                 found = self.expect(0, command, "--data", data, *arguments).out
                 self.assertEqual(found.encode(), expected.read_bytes(), expected.name)
                 compared += 1
-        self.assertEqual(compared, 64)
+        self.assertEqual(compared, 66)
 
     def test_an_export_imported_exports_the_same_bytes(self):
         for _, data in self.each():
@@ -57,7 +57,7 @@ class Examples(audit.Case):
                 self.assertEqual({key: exported.get(key, 0) for key in line}, line)
 
     def test_every_view_accepts_the_examples_from_version_6_on(self) -> None:
-        for ledger in sorted(EXAMPLES.glob("version-[6-8]/ledger-*.jsonl")):
+        for ledger in sorted(EXAMPLES.glob("version-[6-9]/ledger-*.jsonl")):
             data = self.place / f"{ledger.parent.name}-{ledger.stem}"
             self.expect(0, "import", "--from", ledger, "--data", data)
             for words in ["journal"], ["table"], ["overview", "--area", "country"]:

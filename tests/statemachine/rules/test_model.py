@@ -535,7 +535,7 @@ class Examples(unittest.TestCase):
 
     def test_every_result_and_position_is_the_same(self) -> None:
         ledgers = sorted(EXAMPLES.rglob("ledger-*.jsonl"))
-        self.assertEqual(len(ledgers), 24)
+        self.assertEqual(len(ledgers), 25)
         for ledger in ledgers:
             name = ledger.stem.removeprefix("ledger-")
             wanted = {}
