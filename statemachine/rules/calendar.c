@@ -83,10 +83,12 @@ int32_t kz_calendar_referral_last_day(const struct kz_machine *machine,
     return kz_calendar_working_day(machine, territory, today + 1, territory->policy.referral_days);
 }
 
-bool kz_publish_is_due(const struct kz_territory *territory, int64_t time)
+bool kz_daily_is_due(const struct kz_territory *territory, enum kz_entry_type type, int64_t time,
+                     int32_t date)
 {
-    int32_t minutes;
-    int32_t date = kz_date_at(time, territory->utc_offset_minutes, &minutes);
-    return date >= KZ_DATE_MIN && date <= KZ_DATE_MAX && minutes >= territory->policy.evening &&
-           territory->last_publish < date;
+    int32_t now;
+    if (kz_date_at(time, territory->utc_offset_minutes, &now) != date) return false;
+    if (type == KZ_PUBLISH)
+        return now >= territory->policy.evening && territory->last_publish < date;
+    return now >= territory->policy.morning && territory->last_morning < date;
 }

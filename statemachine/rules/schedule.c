@@ -14,27 +14,13 @@
 #define DAILY_WEIGHT_PLACES 4
 #define GRANT_WEIGHT_PLACES 1024
 
-/* Returns true if the daily entry of TYPE (`publish` or `morning`) for DATE is due at TIME. This
- * requires three conditions:
- * - TIME falls on DATE in the territory's time zone.
- * - The time of day that the policy sets for TYPE has been reached.
- * - No entry of TYPE has been accepted for DATE or for a later date. */
-static bool is_due(const struct kz_territory *territory, enum kz_entry_type type, int64_t time,
-                   int32_t date)
-{
-    int32_t now;
-    if (kz_date_at(time, territory->utc_offset_minutes, &now) != date) return false;
-    if (type == KZ_PUBLISH)
-        return now >= territory->policy.evening && territory->last_publish < date;
-    return now >= territory->policy.morning && territory->last_morning < date;
-}
-
 /* The daily entries `publish` and `morning` are accepted only if their time has come (R22, R23). */
 enum kz_result kz_validate_clock(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_territory *territory = kz_territory_at(machine, context->territory);
     const struct kz_entry *entry = context->entry;
-    if (!is_due(territory, entry->type, entry->time, entry->clock.date)) return KZ_RESULT_NOT_DUE;
+    if (!kz_daily_is_due(territory, entry->type, entry->time, entry->clock.date))
+        return KZ_RESULT_NOT_DUE;
     return KZ_RESULT_OK;
 }
 
@@ -235,9 +221,9 @@ static uint32_t due_in_territory(const struct kz_territory *territory, int64_t t
     uint32_t count = 0;
     if (date < KZ_DATE_MIN || date > KZ_DATE_MAX) return 0;
 
-    if (count < capacity && is_due(territory, KZ_MORNING, time, date))
+    if (count < capacity && kz_daily_is_due(territory, KZ_MORNING, time, date))
         out_entries[count++] = (struct kz_entry){KZ_MORNING, .time = time, .clock = fields};
-    if (count < capacity && is_due(territory, KZ_PUBLISH, time, date))
+    if (count < capacity && kz_daily_is_due(territory, KZ_PUBLISH, time, date))
         out_entries[count++] = (struct kz_entry){KZ_PUBLISH, .time = time, .clock = fields};
     return count;
 }
