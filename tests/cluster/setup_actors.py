@@ -114,9 +114,6 @@ class Administrator:
         for machine in self.town:
             demand(self.check(machine) == {}, f"check finds faults on {machine.name}")
 
-    def enter_holidays(self, machine: machines.Machine) -> None:
-        machine.run("sudo kezek-setup holidays --yes", LONG_S)
-
 
 def printed_command(output: str) -> str:
     return re.search(r"^  (sudo kezek-setup (join|restore) .+)$", output, re.MULTILINE)[1]

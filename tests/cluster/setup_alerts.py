@@ -21,7 +21,7 @@ class Inbox:
 
     def unread(self) -> list:
         """Omits the chores that a test town leaves undone."""
-        chores = ("test of the alert", "not synchronized", "holidays", "recovery file is still")
+        chores = ("test of the alert", "not synchronized", "recovery file is still")
         return [mail for mail in self.mails[self.read_count:]
                 if mail["To"] == EMAIL and not any(words in mail["Subject"] for words in chores)]
 
@@ -69,7 +69,6 @@ def set_up(admin: Administrator, visitors: Visitors) -> None:
         admin.type(admin.new_machine(), admin.invite(first, kind))
     demand(len({mail["Subject"] for mail in outside.mails}) == 4, "not every machine has tested its alerts")
     admin.take_recovery_file(first)
-    admin.enter_holidays(first)
     visitors.subscribe(visitors.apply())
 
 

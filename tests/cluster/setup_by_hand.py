@@ -125,7 +125,7 @@ def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
     admin.type(second, admin.invite(first, "node"))
     admin.answer(first, "sudo kezek-setup upgrade", ("Continue?", "yes"))
     upkeep(first, backup)
-    demand(admin.check(first).keys() - {"holidays"} == {"quorum"}, "check misjudges the town with its new machines")
+    demand(admin.check(first).keys() == {"quorum"}, "check misjudges the town with its new machines")
     demand(first.run(configuration) == before, "kezek-setup changed the operator's configuration")
 
     with (stock_witness.Witness(visitors.outside.directory, setup_witnesses.NAME) as witness,

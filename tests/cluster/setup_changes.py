@@ -128,7 +128,6 @@ def change_the_machines(admin: Administrator, visitors: Visitors) -> None:
     visitors.outside.point(DOMAIN, first.address)
     admin.type(first, TOWN)
     admin.take_recovery_file(first)
-    admin.enter_holidays(first)
     admin.type(backup, admin.invite(first, "backup"))
     move_the_only_node(admin, visitors, first, backup)
 

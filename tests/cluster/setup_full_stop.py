@@ -78,7 +78,6 @@ def upgrade_with_a_full_stop(admin: Administrator, visitors: Visitors) -> None:
     follow(admin, STEPS)
     visitors.demand_duplicate(child)
     visitors.subscribe(visitors.apply())
-    admin.enter_holidays(first)
     admin.demand_clean()
 
 
@@ -124,7 +123,7 @@ def upgrade_frozen_town(admin: Administrator, old: Administrator, visitors: Visi
     demand_family(visitors, json.loads(frozen["expected.json"]))
     upkeep(first, backup, first)
     for machine in admin.town:
-        demand(admin.check(machine).keys() <= {"holidays"}, f"check finds faults on {machine.name}")
+        demand(admin.check(machine) == {}, f"check finds faults on {machine.name}")
     for machine in admin.town:
         machine.destroy()
 

@@ -44,7 +44,6 @@ class Town:
         self.point(self.first)
         admin.type(self.first, TOWN)
         self.recovery_file = admin.take_recovery_file(self.first)
-        admin.enter_holidays(self.first)
         self.children = [visitors.apply()]
         visitors.subscribe(self.children[0])
 

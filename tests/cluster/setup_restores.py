@@ -191,5 +191,4 @@ def rehearse_and_rewind(admin: Administrator, visitors: Visitors) -> None:
         setup_witnesses.demand_cosigning(visitors, first, log[0])
         for machine in (first, backup):
             machine.run(f"rm {RECOVERY_FILE}; sudo systemctl start kezek-upkeep.timer")
-        admin.enter_holidays(first)
         admin.demand_clean()

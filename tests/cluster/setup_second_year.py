@@ -67,7 +67,6 @@ def change_everything(admin: Administrator, visitors: Visitors, year: Year, reco
         admin.type(machine, "sudo kezek-setup upgrade ./kezek_*.deb --yes")
         upkeep(first, second)
         demand("upkeep" not in admin.check(second), "the further portal does not follow the first machine")
-    admin.enter_holidays(first)
     year.demand_service("the upgrade")
 
     outside.point(NEW_DOMAIN, second.address, first.address)  # The authority asks the further portal.

@@ -48,7 +48,7 @@ def create_town(admin: Administrator, visitors: Visitors) -> tuple[machines.Mach
         ("Mail server", ""), ("User name", ""), ("Password", "құпия secret"), ("Sender", ""),
         ("Your own e-mail", EMAIL), ("Continue?", "yes"))
     demand("құпия" not in output and "the queue is lost" in output, "the output of town is wrong")
-    demand("sudo kezek-setup holidays" in output, "town does not offer to enter the holidays")
+    demand("holidays" not in admin.check(first), "town has not entered the holidays")
     demand([mail["To"] for mail in outside.mails] == [EMAIL], "no test of the alert was sent")
     child = visitors.apply()
     visitors.subscribe(child)
@@ -83,7 +83,7 @@ def grow(admin: Administrator, visitors: Visitors, first: machines.Machine) -> t
 
 def lose_everything(admin: Administrator, visitors: Visitors) -> None:
     first, waiting = create_town(admin, visitors)
-    demand(admin.check(first).keys() - {"holidays"} == {"keys", "backup"}, "check misjudges a new town")
+    demand(admin.check(first).keys() == {"keys", "backup"}, "check misjudges a new town")
     recovery_file = admin.take_recovery_file(first)
     add_village(first, 2)
     add_village(first, 3)
@@ -102,7 +102,6 @@ def lose_everything(admin: Administrator, visitors: Visitors) -> None:
     cluster.wait_for(lambda: visitors.state_of(referred) == "called", what="the morning")
     claim = visitors.request(f"applications/{referred.application}/claim", {"kindergartens": [2]}, referred.code)
     demand(claim[0] == 200, f"the claim got {claim}")
-    admin.enter_holidays(first)
     upkeep(first, backup)
     for machine in admin.town:
         demand(admin.check(machine) == {}, f"check finds faults on {machine.name}")
@@ -188,7 +187,7 @@ def lose_the_first_machine(admin: Administrator, visitors: Visitors) -> None:
     demand({"keys", "backup"} <= admin.check(first).keys(), "check misses the lost pseudonym keys")
     admin.type(first, f"{admin.invite(backup, 'restore')} --recovery-file recovery.txt")
     upkeep(first, second, backup)
-    demand(admin.check(first).keys() <= {"keys", "holidays"}, "the pseudonym keys were not put back")
+    demand(admin.check(first).keys() <= {"keys"}, "the pseudonym keys were not put back")
 
     new = admin.new_machine()
     new.put(old_recovery_file, "old.txt")
@@ -211,7 +210,6 @@ def lose_the_first_machine(admin: Administrator, visitors: Visitors) -> None:
     admin.type(backup, printed_command(output))
     outside.point(DOMAIN, new.address, second.address)
     new.run("rm recovery.txt old.txt")
-    admin.enter_holidays(new)
     upkeep(new, second, admin.town[3], backup)
     for machine in admin.town:
         demand(admin.check(machine) == {}, f"check finds faults on {machine.name}")
@@ -228,7 +226,7 @@ def use_debian_13(admin: Administrator, visitors: Visitors) -> None:
     visitors.outside.point(DOMAIN, backup.address)
     admin.type(backup, "sudo kezek-setup restore --recovery-file recovery.txt")
     visitors.demand_duplicate(child)
-    demand(admin.check(backup).keys() - {"holidays"} == {"keys", "backup"}, "check misjudges the restored town")
+    demand(admin.check(backup).keys() == {"keys", "backup"}, "check misjudges the restored town")
 
 
 SCENARIOS = {function.__name__: function for function in (

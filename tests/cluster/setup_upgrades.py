@@ -103,7 +103,6 @@ def upgrade_and_downgrade(admin: Administrator, visitors: Visitors) -> None:
         admin.type(machine, admin.invite(first, kind))
     visitors.outside.point(DOMAIN, first.address, second.address)
     admin.take_recovery_file(first)
-    admin.enter_holidays(first)
     upkeep(first, backup)
     visitors.subscribe(child := visitors.apply())
     for machine in admin.town:

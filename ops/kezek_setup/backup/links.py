@@ -164,10 +164,22 @@ def send_report(state: State, problem: str) -> None:
         pass
 
 
+def has_forgotten_reports(state: State, parcel: ticket.Parcel) -> bool:
+    """Returns true if the first machine's disk was rolled back, because it once knew a later report of this machine.
+
+    The ledger's index would not show that: the other nodes may keep it, and a restore may lower it on purpose.
+    """
+    now, before = (facts.number(facts.valid(known.get(state.machine_id)), facts.REPORTED)
+                   for known in (parcel["facts"], facts.received()))
+    return 0 < now < before
+
+
 def exchange(state: State) -> str:
     """On a linked machine, fetches the mailbox and reports the outcome. Returns the problem that it reported."""
     parcel = fetch_parcel(state)
     kind, problem = state.link["kind"], ""
+    if kind == "backup" and has_forgotten_reports(state, parcel):  # The next report erases the evidence.
+        store.keep_before_rollback()
     try:
         statements.receive(parcel["statements"], parcel["written"])
         roster.store(parcel["roster"], is_backup=kind == "backup")

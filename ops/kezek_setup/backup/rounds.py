@@ -5,7 +5,7 @@ from collections.abc import Callable
 from kezek_setup.backup import links, rehearsal_record, store
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import addresses, cluster, guests, succession, web
+from kezek_setup.parts import addresses, cluster, guests, holidays, succession, web
 
 STEPS: dict[str, Callable[[State], None]] = {
     "move": addresses.finish,
@@ -17,6 +17,7 @@ STEPS: dict[str, Callable[[State], None]] = {
     "rehearsal": rehearsal_record.begin,
     "link": links.follow,
     "portal": web.maintain,
+    "holidays": holidays.maintain,
 }
 
 

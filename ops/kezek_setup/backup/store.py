@@ -17,6 +17,7 @@ DAYS_KEPT = 7
 PRUNE_STEADY_S = 3600
 CATCH_UP_TIMEOUT_S = 10
 STATUS_AGE_MAX_S = 30
+BEFORE_ROLLBACK = "-before-rollback"
 
 
 def is_backup(state: State) -> bool:
@@ -26,14 +27,19 @@ def is_backup(state: State) -> bool:
 
 def archives(directory: Path) -> list[Path]:
     """Returns the archives from the oldest to the newest. Each is named after the last day on which it was current."""
-    return sorted(directory.glob("[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].age"))
+    day = "[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]"
+    return sorted([*directory.glob(f"{day}.age"), *directory.glob(f"{day}{BEFORE_ROLLBACK}.age")])
+
+
+def day_of(archive: Path) -> str:
+    return archive.stem.removesuffix(BEFORE_ROLLBACK)
 
 
 def current_until(archive: Path) -> str:
     """Returns the last time at which an archive was known to be current. A copy of the file may have lost that."""
     modified = archive.stat().st_mtime
-    day = datetime.datetime.fromisoformat(f"{archive.stem}T00:00Z").timestamp()
-    return system.format_time(modified) if abs(modified - day - 43200) < 43200 + 600 else archive.stem
+    day = datetime.datetime.fromisoformat(f"{day_of(archive)}T00:00Z").timestamp()
+    return system.format_time(modified) if abs(modified - day - 43200) < 43200 + 600 else day_of(archive)
 
 
 def describe_content() -> str:
@@ -63,8 +69,21 @@ def fetch(first_machine: client.Client, parcel: ticket.Parcel) -> None:
     fetch_archive(first_machine, parcel, path)
     # An archive from a time when the clock was ahead would count as the newest.
     for misdated in archives(paths.BACKUP_ARCHIVES):
-        if misdated.stem > path.stem and clock.is_steady():
+        if day_of(misdated) > path.stem and clock.is_steady():
             misdated.unlink()
+
+
+def keep_before_rollback() -> None:
+    """Gives the newest archive a second name, so that it outlasts the older secrets of a rolled-back first machine."""
+    for newest in archives(paths.BACKUP_ARCHIVES)[-1:]:
+        if not (kept := newest.with_stem(day_of(newest) + BEFORE_ROLLBACK)).exists():
+            kept.hardlink_to(newest)
+            files.sync_directory(kept.parent)
+
+
+def advise_on_rollback(stored: list[Path]) -> list[str]:
+    return [f"The first machine was rolled back. `restore --date {path.stem}` uses its secrets as of "
+            f"{current_until(path)}." for path in stored if path.stem.endswith(BEFORE_ROLLBACK)]
 
 
 def prune(keep_newest: bool) -> None:
@@ -73,7 +92,7 @@ def prune(keep_newest: bool) -> None:
         return
     stored = archives(paths.BACKUP_ARCHIVES)
     for path in stored[:-1] if keep_newest else stored:
-        if path.stem <= str(today() - datetime.timedelta(days=DAYS_KEPT)):
+        if day_of(path) <= str(today() - datetime.timedelta(days=DAYS_KEPT)):
             path.unlink()
 
 

@@ -58,7 +58,8 @@ def check_own_backup(machine: Machine) -> Finding:
                                 ["sudo journalctl -e -u kezek-upkeep", machine.on_first("sudo kezek-setup check"),
                                  "If the town was restored, run `sudo kezek-setup invite backup` there."],
                                 *machine.first_failed)])
-    return Finding("ok", f"it has {store.describe_content()}")
+    return Finding("ok", f"it has {store.describe_content()}",
+                   store.advise_on_rollback(store.archives(paths.BACKUP_ARCHIVES)))
 
 
 def check_backup(machine: Machine) -> Finding:

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Checks the cluster's quorum, each of its nodes, and their clocks."""
-import contextlib
+import re
 import time
 
 from kezek_setup.base import files, network, paths, system
@@ -91,11 +91,15 @@ def check_quorum(machine: Machine) -> Finding:
 
 
 def time_service_advice() -> list[str]:
-    """Advises an installation only if this machine has no time service, because apt would remove another one."""
-    with contextlib.suppress(Failure):
-        if system.run("timedatectl", "show", "--property", "CanNTP", "--value").strip() == "no":
-            return ["This machine has no time service. Here: sudo apt install systemd-timesyncd"]
-    return []
+    """Advises an installation only if this machine has no time service, because apt would remove another one.
+
+    `timedatectl` does not know all of Debian's time services. Each has a unit with the name of its package.
+    """
+    listed = system.run("dpkg-query", "--show", "--showformat=${Package} ${db:Status-Status} ${Provides}\n")
+    service = re.search(r"^(\S+) installed .*\btime-daemon\b", listed, re.MULTILINE)
+    return [f"Here, the time service must reach its servers, and be running: sudo systemctl enable --now {service[1]}"
+            if service else "This machine has no time service. Here: sudo apt install systemd-timesyncd",
+            "`sudo kezek-setup check` on each other machine names the command for that one."]
 
 
 def check_clocks(machine: Machine) -> Finding:
@@ -107,26 +111,23 @@ def check_clocks(machine: Machine) -> Finding:
     members = [row for shown in clocks for row in shown["members"] if row["clock"] is not None]
     if not members:
         raise Failure("no node reports its clock")
-    subject, advice = "the clocks disagree", "sudo timedatectl set-ntp true"
+    subject = "the clocks disagree"
     times = [row["clock"] for row in members]
     if clocks[0]["trouble"] and any("unconfirmed_ms" in row for row in members) \
             and max(times) - min(times) <= CLOCK_DIFFERENCE_MAX_MS:
         return blocked(Problem("the nodes' time is not confirmed", clocks[0]["trouble"],
                                [f"The nodes' clocks show {system.format_time(times[0] / 1000)}. If that is wrong, "
-                                "correct them and their time server at once: timedatectl timesync-status"],
+                                "correct them and their time server at once."],
                                is_shared=True))
     if clocks[0]["trouble"]:
         return blocked(Problem(subject, clocks[0]["trouble"],
-                               [*time_service_advice(), f"On each running node: {advice}",
-                                f"Then: {cluster.typed_command()} clock show"],
+                               [*time_service_advice(), f"Then: {cluster.typed_command()} clock show"],
                                is_shared=True, causes=[NO_WRITES]))
     for row in members:
         if (difference_ms := max(earliest_ms - row["clock"], row["clock"] - latest_ms)) > CLOCK_DIFFERENCE_MAX_MS:
             return blocked(Problem(subject, f"the clocks of node {row['id']} and this machine differ by "
-                                   f"{difference_ms / 1000:.0f} s", [*time_service_advice(), f"On both: {advice}"],
-                                   is_shared=True))
+                                   f"{difference_ms / 1000:.0f} s", time_service_advice(), is_shared=True))
     if drifting := [str(row["id"]) for row in members if not row["synchronized"]]:
         return verdict([Problem("a clock is not synchronized", "not synchronized with a time server: node "
-                                f"{', '.join(drifting)}", [*time_service_advice(), f"There: {advice}"],
-                                CHORE_GRACE_S, is_shared=True)])
+                                f"{', '.join(drifting)}", time_service_advice(), CHORE_GRACE_S, is_shared=True)])
     return Finding("ok", "the nodes' clocks are synchronized")

@@ -8,9 +8,9 @@ from kezek_setup.base import paths
 from kezek_setup.checks.finding import (CHORE_GRACE_S, ELSEWHERE, UNREACHABLE, Finding, Problem, blocked, here,
                                         service_failed, unknown, verdict)
 from kezek_setup.checks.survey import Machine
-from kezek_setup.parts import cluster, history, holidays, log_identity, mirror_keys, portal, recovery, rights, witnesses
+from kezek_setup.parts import cluster, holidays, log_identity, mirror_keys, portal, recovery, rights, witnesses
 
-TERRITORIES_SHOWN = ACTORS_SHOWN = 5
+ACTORS_SHOWN = 5
 
 
 def problems_of_administrators(machine: Machine) -> Iterator[Problem]:
@@ -93,7 +93,8 @@ def check_holidays(machine: Machine) -> Finding:
         return Finding("-", "the town's first machine checks them")
     if not machine.has_quorum:
         return UNREACHABLE
-    missing = holidays.missing(history.scan(machine.cluster).calendar, datetime.date.today())
+    horizon = datetime.date.today() + datetime.timedelta(days=holidays.HORIZON_DAYS)
+    missing = {day.date for day in holidays.missing(machine.cluster) if day.date <= horizon}
     if missing:
         return verdict([Problem(
             "public holidays are missing from the calendar",
@@ -111,12 +112,7 @@ def check_deadlines(machine: Machine) -> Finding:
     exposed = [row["territory"] for row in territories if not row["protect_deadlines"]]
     if not exposed:
         return Finding("ok", "every territory extends families' deadlines after an outage of the cluster")
-    advice = [f"{cluster.typed_command()} policy set {number} --protect-deadlines true"
-              for number in exposed[:TERRITORIES_SHOWN]]
-    if len(exposed) > TERRITORIES_SHOWN:
-        advice.append("`kezek territory list -o json` shows the others.")
-    return Finding("-", f"families can lose places in an outage in {len(exposed)} of {len(territories)} territories",
-                   ["Recommended once all nodes are upgraded, with an administrator's key:", *advice])
+    return Finding("-", f"families can lose places in an outage in {len(exposed)} of {len(territories)} territories")
 
 
 def check_reads(machine: Machine) -> Finding:

@@ -223,7 +223,7 @@ def assuming_duties(state: State, former: Secrets, answers: questions.Answers, s
         portal.configure(state, answers["domain"], server)
     with cluster.connect(cluster.Key.read(paths.MACHINE_KEY)) as administrator:
         take_over_guests(state, former, administrator)
-        portal.grant_rights(administrator)
+        portal.replace_unauthorized_keys(state, administrator)
         if former.recovery and not cluster.is_administrator(administrator.rows("actor", "list"),
                                                             state.recovery["key_hash"]):
             state.recovery = {}  # This recovery file has been replaced, so it must not open future archives.

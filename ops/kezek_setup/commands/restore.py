@@ -37,7 +37,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     first_machine.add_options(parser)
     add("--to", metavar="WHEN", help="Stop at this entry index, or at this time in the town, such as 2026-09-01T10:00. "
                                      "The later commands are listed, and left out.")
-    add("--date", metavar="YYYY-MM-DD", help="Restore the secrets of this day instead of the newest ones.")
+    add("--date", metavar="YYYY-MM-DD", help="Restore the secrets of this day instead of the newest ones. After a "
+                                             "rollback, give YYYY-MM-DD-before-rollback.")
     add("--ledger", metavar="DIR", type=Path, help="Restore this copy of the ledger instead of the backup's.")
     add("--pseudonym-keys", metavar="FILE", type=Path, help="Without a recovery file: your copy of the pseudonym keys.")
     add("--addresses", metavar="DIR", type=Path, help="Without a recovery file: your copy of families' addresses.")
@@ -56,6 +57,8 @@ def open_backup(arguments: argparse.Namespace) -> tuple[source.Source, Secrets]:
         found.ledger = source.in_directory(arguments.ledger).ledger
     loose = town_files.from_loose_files(arguments.pseudonym_keys, arguments.addresses)
     path = found.archive_of(arguments.date)
+    if arguments.date is None:
+        consent.announce(store.advise_on_rollback(found.archives))
     if path is not None and (arguments.recovery_file is not None or not loose):
         backup = Secrets.open(path, store.current_until(path), arguments.recovery_file)
         backup.stored |= loose

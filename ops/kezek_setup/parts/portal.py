@@ -100,13 +100,12 @@ def unauthorized(administrator: cluster.Cluster) -> dict[str, tuple[Path, str]]:
             if not path.exists() or (cluster.Key.read(path).hash, role) not in granted}
 
 
-def replace_unauthorized_keys(administrator: cluster.Cluster) -> None:
-    """A revoked key may have leaked. The role is granted last, so that an interrupted replacement is repeated."""
+def replace_unauthorized_keys(state: State, administrator: cluster.Cluster) -> None:
+    """A key without its role may have leaked, so it is never granted again. Its service keeps it until start()."""
     for unit, (path, role) in unauthorized(administrator).items():
+        state.expect_change(paths.GATEWAY_CONFIG if unit == GATEWAY else paths.NOTIFIER_CONFIG)
         path.unlink(missing_ok=True)
-        key = cluster.ensure_key(path, unit)
-        system.run("systemctl", "try-restart", "--no-block", unit)
-        administrator.grant(key.hash, role)
+        administrator.grant(cluster.ensure_key(path, unit).hash, role)
 
 
 def key_hashes() -> set[str]:

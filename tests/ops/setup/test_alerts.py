@@ -180,7 +180,8 @@ class Upkeep(Operator):
         check.CHECKS.update(hung=lambda machine: signal.pause(), bug=lambda machine: {}[0],
                             killed=lambda machine: os.kill(os.getpid(), signal.SIGKILL))
         self.assertEqual(self.mailed(), ["a", *(f'the check "{name}" fails' for name in ("bug", "hung", "killed"))])
-        self.assertIn('kezek_upkeep_check_failing{check="hung"} 1\n', paths.UPKEEP_METRICS.read_text())
+        for name in check.CHECKS:
+            self.assertIn(f'kezek_upkeep_check_failing{{check="{name}"}} 1\n', paths.UPKEEP_METRICS.read_text())
 
     def test_a_held_lock_does_not_prevent_alerts(self):
         self.shorten_timeout("round")

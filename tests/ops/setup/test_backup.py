@@ -2,6 +2,7 @@
 """The encrypted archive, the recovery file, the retention of archives, rehearsals, and the mail settings."""
 import datetime
 import os
+import re
 import shlex
 import time
 import types
@@ -10,7 +11,7 @@ from unittest import mock
 
 import sandbox
 from kezek_setup import main
-from kezek_setup.backup import archive, isolation, links, rehearsal, rehearsal_record, store
+from kezek_setup.backup import archive, isolation, links, rehearsal, rehearsal_record, source, store
 from kezek_setup.base import files, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure
@@ -160,6 +161,27 @@ class Retention(sandbox.Sandbox):
     def test_the_newest_archive_is_kept_while_the_machine_is_a_backup(self):
         self.assertEqual(self.kept([30, 31]), [30])
         self.assertEqual(self.kept([], keep_newest=False), [])
+
+    def test_the_newer_secrets_outlast_those_of_a_first_machine_that_was_rolled_back(self):
+        def exchange(content, reported, problem=""):
+            parcel = {"written": time.time(), "statements": {}, "roster": {}, "problem": problem, "attachment": {},
+                      "facts": {state.machine_id: {"reported": str(reported)} if reported else {}}}
+            self.patch(links, "first_machine", lambda _: mock.Mock(
+                fetch_parcel=lambda: parcel, fetch_attachment=lambda _, path: files.write(path, content.encode())))
+            links.exchange(state)
+            return [path.read_text() for path in store.archives(paths.BACKUP_ARCHIVES)]
+
+        state = State(link={"kind": "backup"})
+        self.patch(links, "send_report", mock.Mock())
+        self.patch(store, "mirror_problem", lambda: "")
+        self.assertEqual([exchange("old", 100), exchange("old", 100), exchange("invited again", 0),
+                          exchange("new", 200)], [["old"], ["old"], ["invited again"], ["new"]])
+        exchange("", 100, "the gateway is starting")
+        self.assertEqual([exchange("old", 300), exchange("older", 50)], [["new", "old"], ["new", "older"]])
+        found = source.Source(self.root, store.archives(paths.BACKUP_ARCHIVES))
+        [advice] = store.advise_on_rollback(found.archives)
+        self.assertEqual(found.archive_of(re.search(r"--date (\S+)`", advice)[1]).read_text(), "new")
+        self.assertEqual([self.fetch(seconds=6 * 86400), self.fetch(seconds=86400)], [3, 2])
 
     def test_a_backup_with_a_wrong_clock_stores_and_deletes_nothing(self):
         for offset in (-86400, 86400):

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each check is ok in a model of a healthy town, and says FIX when the work that it stands for fails."""
 import contextlib
+import datetime
 import http.server
 import json
 import os
@@ -20,7 +21,7 @@ from kezek_setup.base import network, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.checks import certificate, incidents, machines, peers, survey
 from kezek_setup.checks.peers import Peer
-from kezek_setup.commands import check, town
+from kezek_setup.commands import check
 from kezek_setup.parts import alerts, cluster, history, holidays, mail, roster, statements, web
 from kezek_setup.transfer import mailbox
 
@@ -96,25 +97,25 @@ class Town(sandbox.Sandbox):
         self.turns("clocks", self.nodes[1], {"clock": (self.now + 9) * 1000}, "differ by 9 s")
         self.turns("keys", self.rows, {"actor": self.rows["actor"][:1]}, "only one key")
         self.turns("keys", self.metrics, {"kezek_gateway_pseudonyms_ready": 0}, "not in use")
-        self.patch(history, "scan", mock.Mock())
         self.patch(holidays, "missing", lambda *_: [])
-        self.turns("holidays", holidays, {"missing": lambda *_: ["2027-01-01"]}, "kezek-setup holidays")
+        self.turns("holidays", holidays, {"missing": lambda *_: [holidays.DayOff(datetime.date.today())]},
+                   "kezek-setup holidays")
 
     def test_an_unconfirmed_step_is_not_a_disagreement(self):
         self.rows["clock"][0]["trouble"] = "a forward step is not confirmed yet"
         self.nodes[0]["unconfirmed_ms"] = 55 * DAY_S * 1000
         self.assertEqual(self.found("clocks").problems[0].subject, "the nodes' time is not confirmed")
-        self.assertIn("timesync-status", self.found("clocks").advice[0])
+        self.assertIn("correct them and their time server", self.found("clocks").advice[0])
         self.nodes[0]["clock"] += self.nodes[0]["unconfirmed_ms"]
         self.assertEqual(self.found("clocks").problems[0].subject, "the clocks disagree")
 
     def test_a_time_service_is_installed_only_where_there_is_none(self):
         self.nodes[0]["synchronized"] = False
-        for has_service in "yes\n", "no\n":
-            self.patch(system, "run", mock.Mock(return_value=has_service))
-            advice = " ".join(self.found("clocks").advice)
-            self.assertIn("timedatectl set-ntp true", advice)
-            self.assertEqual("apt install" in advice, has_service == "no\n", advice)
+        for service, expected in (("ntpsec installed time-daemon", "enable --now ntpsec"),
+                                  ("openntpd installed ntp-server, time-daemon", "enable --now openntpd"),
+                                  ("chrony config-files time-daemon", "apt install systemd-timesyncd")):
+            self.patch(system, "run", mock.Mock(return_value=f"bash installed \n{service}\nzsh installed \n"))
+            self.assertTrue(self.found("clocks").advice[0].endswith(expected), self.found("clocks"))
 
     def test_a_time_from_a_clock_that_was_ahead_hides_no_failure(self):
         machines.record_round({})
@@ -123,22 +124,10 @@ class Town(sandbox.Sandbox):
         self.patch(links, "latest_report", lambda guest: mailbox.Report(self.now + 55 * DAY_S, "4", "m4", ""))
         self.assertIn("last reported at", links.problem_of(self.machine.state.guests[0]))
 
-    def test_protected_deadlines_are_recommended_without_an_alert(self):
+    def test_unprotected_deadlines_are_shown_without_an_alert(self):
         self.rows["territory"] = [{"territory": n, "protect_deadlines": True} for n in range(1, 100)]
         self.turns("deadlines", self.machine, {"has_quorum": False}, "cannot be checked", "-")
-        self.turns("deadlines", self.rows["territory"][6], {"protect_deadlines": False},
-                   "policy set 7 --protect-deadlines true", "-")
-        for row in self.rows["territory"]:
-            row["protect_deadlines"] = False
-        found = self.found("deadlines")
-        self.assertEqual((found.problems, len(found.advice)), ([], 7))
-
-    def test_the_setup_protects_the_deadlines_of_a_new_town_only(self):
-        for recovery, is_set in ({"recipient": "age1"}, False), ({}, True), ({}, False):
-            self.machine.cluster.run.assert_not_called()
-            self.rows["territory"] = [{"territory": 1, "protect_deadlines": is_set}]
-            town.protect_deadlines(State(recovery=recovery), self.machine.cluster)
-        self.machine.cluster.run.assert_called_once_with("policy", "set", "1", "--protect-deadlines=true")
+        self.turns("deadlines", self.rows["territory"][6], {"protect_deadlines": False}, "in 1 of 99 territories", "-")
 
     def test_machines_and_portals(self):
         _, third, backup = self.machine.others

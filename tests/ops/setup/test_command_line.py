@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """The values that an operator types, and the holidays that `check` asks for."""
-import datetime
 import subprocess
 import unittest
 
@@ -53,7 +52,8 @@ class Holidays(unittest.TestCase):
         for date, working, result in (("01-01", "false", "ok"), ("01-07", "true", "ok"), ("03-08", "false", "invalid")):
             scanned.add(f'{{"type":"calendar","date":"2027-{date}","working":{working},"result":"{result}"}}'.encode())
         scanned.add(b'{"type":"kindergarten","name":"calendar","result":"ok"}')
-        self.assertEqual(list(map(str, holidays.missing(scanned.calendar, datetime.date(2026, 12, 26)))),
+        self.assertEqual([str(date) for date in holidays.days_off(2027)
+                          if date.month <= 3 and holidays.lacking(scanned, date, [])],
                          ["2027-01-04", "2027-03-08", "2027-03-15", "2027-03-22", "2027-03-23", "2027-03-24"])
 
 
