@@ -5,13 +5,14 @@
 
 #include "log/files/identity_and_vote_file.h"
 #include "log/merkle/hash.h"
-#include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
+#include "statemachine/base/infallible_allocation.h"
 
+#include <errno.h>
 #include <inttypes.h>
-#include <string.h>
+#include <sys/random.h>
 
-#define ENTRY_SIZE_MAX (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX)
+#define DRAWN_SIZE (KZ_ID_SIZE / 2)
 
 /* Refuses a directory that belongs to a node or has already been bootstrapped. */
 static enum kz_status check_identity(const char *data, struct kz_error *error)
@@ -35,204 +36,250 @@ static enum kz_status check_identity(const char *data, struct kz_error *error)
     return KZ_OK;
 }
 
-/* Encodes the `membership` record of BOOTSTRAP to OUT. Returns its size, or 0 if it does not
- * fit. */
-static size_t encode(const struct kz_cluster_bootstrap *bootstrap, int64_t time,
-                     uint8_t out[static KZ_RECORD_SIZE_MAX])
+/* Encodes the `membership` record of BOOTSTRAP, with the id CLUSTER, to OUT. Returns its size, or 0
+ * if it does not fit. */
+static uint32_t encode(const struct kz_cluster_bootstrap *bootstrap,
+                       const uint8_t cluster[static KZ_ID_SIZE],
+                       uint8_t out[static KZ_RECORD_SIZE_MAX])
 {
-    struct kz_entry entry = {.type = KZ_MEMBERSHIP, .time = time};
-    entry.membership = bootstrap->members;
-    memcpy(entry.membership.cluster, bootstrap->cluster, KZ_ID_SIZE);
-    return kz_record_encode(&entry, out, KZ_RECORD_SIZE_MAX);
+    struct kz_entry entry = {
+        .type = KZ_MEMBERSHIP, .time = bootstrap->time, .membership = bootstrap->members};
+    memcpy(entry.membership.cluster, cluster, KZ_ID_SIZE);
+    return (uint32_t)kz_record_encode(&entry, out, KZ_RECORD_SIZE_MAX);
 }
 
-/* Reads entry INDEX of LOG. Errors: KZ_NOT_FOUND (it is missing or corrupted), KZ_IO,
- * KZ_NO_MEMORY. */
-static enum kz_status read_entry(struct kz_log *log, uint64_t index, struct kz_batch **out_batch,
-                                 struct kz_error *error)
+static uint32_t entry_count(const struct kz_cluster_bootstrap *bootstrap)
 {
-    enum kz_status status = kz_log_read(log, index, 1, SIZE_MAX, out_batch, error);
-    return status == KZ_CORRUPT ? KZ_NOT_FOUND : status;
+    return 1 + (bootstrap->opening.entries != NULL ? bootstrap->opening.entries->count : 0);
 }
 
-/* Checks that entry INDEX of LOG is the `membership` entry that BOOTSTRAP would append. It must be
- * the first entry of a Raft term and have the same bytes.
- * Errors: the same as for kz_cluster_bootstrap_find(). */
-static enum kz_status find_membership(const struct kz_cluster_bootstrap *bootstrap,
-                                      struct kz_log *log, uint64_t index, struct kz_error *error)
+/* Copies the record of entry INDEX of LOG to OUT.
+ * Errors: KZ_NOT_FOUND (it is missing or corrupted), KZ_IO, KZ_NO_MEMORY. */
+static enum kz_status read_record(struct kz_log *log, uint64_t index,
+                                  uint8_t out[static KZ_RECORD_SIZE_MAX], uint32_t *out_size,
+                                  struct kz_error *error)
 {
-    uint32_t run_count = 0;
-    uint32_t size = 0;
     struct kz_batch *batch = NULL;
-    uint8_t expected[KZ_RECORD_SIZE_MAX];
-    const struct kz_term_run *runs = kz_log_term_runs(log, &run_count);
-    uint64_t term = kz_terms_find(runs, run_count, index);
-    if (index < 2 || index > kz_log_last_index(log)) return KZ_NOT_FOUND;
-    if (kz_terms_find(runs, run_count, index - 1) == term) return KZ_NOT_FOUND;
-    enum kz_status status = read_entry(log, index, &batch, error);
-    if (status != KZ_OK) return status;
-
-    const uint8_t *record = kz_batch_record(batch, 0, &size);
-    bool is_same = size == encode(bootstrap, kz_record_time(record), expected) &&
-                   memcmp(record, expected, size) == 0;
+    if (index > kz_log_last_index(log)) return KZ_NOT_FOUND;
+    enum kz_status status = kz_log_read(log, index, 1, SIZE_MAX, &batch, error);
+    if (status != KZ_OK) return status == KZ_CORRUPT ? KZ_NOT_FOUND : status;
+    const uint8_t *record = kz_batch_record(batch, 0, out_size);
+    bool is_record = *out_size >= KZ_RECORD_HEADER_SIZE && *out_size <= KZ_RECORD_SIZE_MAX;
+    if (is_record) memcpy(out, record, *out_size);
     kz_batch_release(batch);
-    return is_same ? KZ_OK : KZ_NOT_FOUND;
+    return is_record ? KZ_OK : KZ_NOT_FOUND;
 }
 
-static struct kz_entry administrator_of(const struct kz_cluster_bootstrap *bootstrap, int64_t time)
+/* Reads the cluster id in entry INDEX of LOG. Errors: those of read_record(), and KZ_NOT_FOUND if
+ * the entry is no `membership`. */
+static enum kz_status read_cluster_id(struct kz_log *log, uint64_t index,
+                                      uint8_t out[static KZ_ID_SIZE], struct kz_error *error)
 {
-    struct kz_entry entry = {.type = KZ_ACTOR, .time = time};
-    entry.actor_entry.number = bootstrap->actor;
-    entry.actor_entry.role = KZ_ADMINISTRATOR;
-    memcpy(entry.actor_entry.key_hash, bootstrap->administrator, KZ_HASH_SIZE);
-    return entry;
-}
-
-/* Returns the number of entries that BOOTSTRAP appends after its `membership` entry. */
-static uint64_t extra_entry_count(const struct kz_cluster_bootstrap *bootstrap)
-{
-    return bootstrap->administrator != NULL ? 1 : 0;
-}
-
-enum kz_status kz_cluster_bootstrap_find(const struct kz_cluster_bootstrap *bootstrap,
-                                         struct kz_log *log, struct kz_error *error)
-{
+    uint8_t record[KZ_RECORD_SIZE_MAX];
     uint32_t size = 0;
-    struct kz_batch *batch = NULL;
     struct kz_entry entry;
-    enum kz_status status = find_membership(bootstrap, log, bootstrap->index, error);
-    if (status != KZ_OK || bootstrap->administrator == NULL) return status;
-    status = read_entry(log, bootstrap->index + 1, &batch, error);
+    enum kz_status status = read_record(log, index, record, &size, error);
     if (status != KZ_OK) return status;
-
-    const uint8_t *record = kz_batch_record(batch, 0, &size);
-    bool is_same = kz_record_decode(record, size, &entry) == KZ_OK && entry.type == KZ_ACTOR &&
-                   entry.actor == 0 &&
-                   memcmp(entry.actor_entry.key_hash, bootstrap->administrator, KZ_HASH_SIZE) == 0;
-    kz_batch_release(batch);
-    return is_same ? KZ_OK : KZ_NOT_FOUND;
-}
-
-/* Derives the id of a cluster that is bootstrapped after entry INDEX of LOG. The id is a hash of
- * that entry, its index and term, the new cluster's nodes and the new administrator's key. */
-static enum kz_status derive_cluster_id(struct kz_cluster_bootstrap *bootstrap, struct kz_log *log,
-                                        uint64_t index, struct kz_error *error)
-{
-    uint32_t size = 0;
-    uint8_t index_and_term[16];
-    uint8_t membership[KZ_RECORD_SIZE_MAX];
-    uint8_t hashes[3][KZ_LEAF_HASH_SIZE];
-    struct kz_batch *last = NULL;
-    enum kz_status status = kz_log_read(log, index, 1, SIZE_MAX, &last, error);
-    if (status != KZ_OK) return status;
-
-    memset(bootstrap->cluster, 0, KZ_ID_SIZE);
-    kz_put_u64(index_and_term, index);
-    kz_put_u64(index_and_term + 8, kz_batch_term(last, 0));
-    const uint8_t *record = kz_batch_record(last, 0, &size);
-    kz_hash_leaf(record, size, hashes[0]);
-    kz_batch_release(last);
-    kz_hash_leaf(index_and_term, sizeof index_and_term, hashes[1]);
-    kz_hash_leaf(membership, encode(bootstrap, 0, membership), hashes[2]);
-    kz_hash_node(hashes[0], hashes[1], hashes[0]);
-    kz_hash_node(hashes[0], hashes[2], hashes[0]);
-    if (bootstrap->administrator != NULL)
-        kz_hash_node(hashes[0], bootstrap->administrator, hashes[0]);
-    memcpy(bootstrap->cluster, hashes[0], KZ_ID_SIZE);
+    if (kz_record_decode(record, size, &entry) != KZ_OK || entry.type != KZ_MEMBERSHIP)
+        return KZ_NOT_FOUND;
+    memcpy(out, entry.membership.cluster, KZ_ID_SIZE);
     return KZ_OK;
 }
 
-static enum kz_status append(struct kz_log *log, const struct kz_cluster_bootstrap *bootstrap,
-                             int64_t time, struct kz_error *error)
+static uint64_t term_at(const struct kz_log *log, uint64_t index)
 {
-    uint8_t record[KZ_RECORD_SIZE_MAX];
-    size_t size = encode(bootstrap, time, record);
-    if (size == 0)
-        return kz_error_set(error, KZ_USAGE, "--cluster is too long for one ledger entry");
+    uint32_t count = 0;
+    const struct kz_term_run *runs = kz_log_term_runs(log, &count);
+    return kz_terms_find(runs, count, index);
+}
 
-    struct kz_batch *batch = kz_batch_create(bootstrap->index, 2, 2 * ENTRY_SIZE_MAX);
-    memcpy(kz_batch_add(batch, bootstrap->term, (uint32_t)size), record, size);
-    if (bootstrap->administrator != NULL) {
-        const struct kz_entry entry = administrator_of(bootstrap, time);
-        size = kz_record_encode(&entry, record, sizeof record);
-        memcpy(kz_batch_add(batch, bootstrap->term, (uint32_t)size), record, size);
-    }
-    const struct kz_batch *batches[] = {batch};
-    struct kz_log_write write = {.batches = batches, .batch_count = 1};
-    enum kz_status status = kz_log_append(log, &write, error);
+/* ---- Planning ---- */
+
+static void mix(uint8_t hash[static KZ_LEAF_HASH_SIZE], const void *bytes, size_t size)
+{
+    uint8_t leaf[KZ_LEAF_HASH_SIZE];
+    kz_hash_leaf(bytes, size, leaf);
+    kz_hash_node(hash, leaf, hash);
+}
+
+/* Derives the id of a cluster that is bootstrapped after the only entry of LAST. */
+static enum kz_status derive_cluster_id(struct kz_cluster_bootstrap *bootstrap,
+                                        const struct kz_batch *last, struct kz_error *error)
+{
+    const struct kz_batch *opening = bootstrap->opening.entries;
+    uint8_t hash[KZ_LEAF_HASH_SIZE] = {};
+    uint8_t membership[KZ_RECORD_SIZE_MAX];
+    kz_put_u64(hash, bootstrap->index);
+    mix(hash, last->bytes, last->size);
+    mix(hash, membership, encode(bootstrap, bootstrap->given_id, membership));
+    if (opening != NULL) mix(hash, opening->bytes, opening->size);
+    if (bootstrap->label != NULL) mix(hash, bootstrap->label, strlen(bootstrap->label));
+    memcpy(bootstrap->cluster, hash, KZ_ID_SIZE);
+    if (bootstrap->label != NULL || getrandom(bootstrap->cluster, DRAWN_SIZE, 0) == DRAWN_SIZE)
+        return KZ_OK;
+    return kz_error_set(error, KZ_IO, "cannot draw a cluster id: %s", strerror(errno));
+}
+
+static enum kz_status plan(struct kz_cluster_bootstrap *bootstrap, struct kz_log *log,
+                           uint64_t last, struct kz_error *error)
+{
+    uint32_t size = 0;
+    uint8_t membership[KZ_RECORD_SIZE_MAX];
+    struct kz_batch *batch = NULL;
+    enum kz_status status = kz_log_read(log, last, 1, SIZE_MAX, &batch, error);
+    if (status != KZ_OK) return status;
+
+    bootstrap->index = last + 1;
+    bootstrap->term = kz_batch_term(batch, 0) + 1;
+    bootstrap->time = kz_record_time(kz_batch_record(batch, 0, &size));
+    memcpy(bootstrap->cluster, bootstrap->given_id, KZ_ID_SIZE);
+    status = kz_cluster_opening_plan(&bootstrap->opening, log, last, bootstrap->term,
+                                     bootstrap->time, error);
+    if (status == KZ_OK && !kz_has_request(bootstrap->given_id))
+        status = derive_cluster_id(bootstrap, batch, error);
     kz_batch_release(batch);
+    if (status == KZ_OK && encode(bootstrap, bootstrap->cluster, membership) == 0)
+        return kz_error_set(error, KZ_USAGE, "--cluster is too long for one ledger entry");
     return status;
 }
 
-static enum kz_status check_cluster_id(const struct kz_cluster_bootstrap *bootstrap,
-                                       struct kz_log *log, struct kz_error *error)
+enum kz_status kz_cluster_bootstrap_plan(struct kz_cluster_bootstrap *bootstrap, struct kz_log *log,
+                                         uint64_t last, struct kz_error *error)
 {
-    struct kz_membership_fields members;
-    uint64_t index = 0;
-    struct kz_batch *batch = NULL;
-    enum kz_status status = kz_log_read_members(log, &members, &index, &batch, error);
-    if (status != KZ_OK) return status;
-    bool is_same = batch != NULL && memcmp(members.cluster, bootstrap->cluster, KZ_ID_SIZE) == 0;
-
-    kz_batch_release(batch);
-    if (!is_same) return KZ_OK;
-    return kz_error_set(error, KZ_USAGE,
-                        "--cluster-id: the ledger already belongs to the cluster with this id. The "
-                        "new cluster needs its own id; to generate one, run: openssl rand -hex 16");
+    uint32_t count = 0;
+    const uint64_t *memberships = kz_log_memberships(log, &count);
+    enum kz_status status = plan(bootstrap, log, last, error);
+    for (uint32_t i = 0; i < count && status == KZ_OK; i++) {
+        uint8_t cluster[KZ_ID_SIZE] = {};
+        status = read_cluster_id(log, memberships[i], cluster, error);
+        if (status == KZ_NOT_FOUND) status = KZ_OK;
+        if (memcmp(cluster, bootstrap->cluster, KZ_ID_SIZE) != 0) continue;
+        return kz_error_set(error, KZ_USAGE, "%s",
+                            bootstrap->label != NULL
+                                ? "--label: an earlier restore of this ledger used this label. "
+                                  "Give all nodes a new one"
+                                : "--cluster-id: the ledger already belongs to the cluster with "
+                                  "this id. The new cluster needs its own id; to generate one, "
+                                  "run: openssl rand -hex 16");
+    }
+    return status;
 }
 
-enum kz_status kz_cluster_bootstrap_prepare(struct kz_cluster_bootstrap *bootstrap,
-                                            struct kz_log *log, struct kz_error *error)
+/* ---- Recognising an earlier run ---- */
+
+uint64_t kz_cluster_bootstrap_last_index(const struct kz_log *log)
+{
+    uint32_t count = 0;
+    const uint64_t *memberships = kz_log_memberships(log, &count);
+    /* A leader begins its term with a barrier, so only a bootstrap begins one with a membership. */
+    while (count-- > 0) {
+        uint64_t index = memberships[count];
+        if (index > 1 && term_at(log, index - 1) != term_at(log, index)) return index;
+    }
+    return 0;
+}
+
+static enum kz_status find_record(struct kz_log *log, uint64_t index, const uint8_t *expected,
+                                  uint32_t expected_size, struct kz_error *error)
+{
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    uint32_t size = 0;
+    enum kz_status status = read_record(log, index, record, &size, error);
+    if (status != KZ_OK) return status;
+    return size == expected_size && memcmp(record, expected, size) == 0 ? KZ_OK : KZ_NOT_FOUND;
+}
+
+static bool has_identity(const char *directory, const uint8_t cluster[static KZ_ID_SIZE])
+{
+    struct kz_identity identity;
+    struct kz_vote vote;
+    return kz_identity_read(directory, &identity, &vote, NULL) == KZ_OK &&
+           memcmp(identity.cluster, cluster, KZ_ID_SIZE) == 0;
+}
+
+/* Returns KZ_NOT_FOUND if LOG has a command or a clock entry from entry FIRST on. */
+static enum kz_status check_idle(struct kz_log *log, uint64_t first, struct kz_error *error)
+{
+    for (uint64_t index = first; index <= kz_log_last_index(log); index++) {
+        uint8_t record[KZ_RECORD_SIZE_MAX];
+        uint32_t size = 0;
+        enum kz_status status = read_record(log, index, record, &size, error);
+        if (status != KZ_OK) return status;
+        if (kz_has_request(kz_record_request(record)) ||
+            !kz_type_is_cluster(kz_record_type(record)))
+            return KZ_NOT_FOUND;
+    }
+    return KZ_OK;
+}
+
+enum kz_status kz_cluster_bootstrap_find(struct kz_cluster_bootstrap *bootstrap, struct kz_log *log,
+                                         const char *directory, struct kz_error *error)
+{
+    uint8_t cluster[KZ_ID_SIZE];
+    uint8_t membership[KZ_RECORD_SIZE_MAX];
+    uint64_t index = bootstrap->index;
+    uint64_t end = index + entry_count(bootstrap);
+    size_t drawn = kz_cluster_bootstrap_draws_id(bootstrap) ? DRAWN_SIZE : 0;
+    if (kz_cluster_bootstrap_last_index(log) != index) return KZ_NOT_FOUND;
+    enum kz_status status = read_cluster_id(log, index, cluster, error);
+    if (status != KZ_OK) return status;
+    if (memcmp(cluster + drawn, bootstrap->cluster + drawn, KZ_ID_SIZE - drawn) != 0)
+        return KZ_NOT_FOUND;
+    if (end <= kz_log_last_index(log) && (directory == NULL || !has_identity(directory, cluster)))
+        return KZ_NOT_FOUND;
+
+    status = find_record(log, index, membership, encode(bootstrap, cluster, membership), error);
+    for (uint32_t i = 1; i < entry_count(bootstrap) && status == KZ_OK; i++) {
+        uint32_t size = 0;
+        const uint8_t *record = kz_batch_record(bootstrap->opening.entries, i - 1, &size);
+        status = find_record(log, index + i, record, size, error);
+    }
+    if (status == KZ_OK) status = check_idle(log, end, error);
+    if (status == KZ_OK) memcpy(bootstrap->cluster, cluster, KZ_ID_SIZE);
+    return status;
+}
+
+enum kz_status kz_cluster_bootstrap_resume(struct kz_cluster_bootstrap *bootstrap,
+                                           struct kz_log *log, const char *directory,
+                                           struct kz_error *error)
 {
     uint64_t last = kz_log_last_index(log);
-    bool has_id = kz_has_request(bootstrap->cluster);
-    enum kz_status status = KZ_OK;
+    uint64_t earlier = kz_cluster_bootstrap_last_index(log);
     if (last == 0) return kz_error_set(error, KZ_NOT_FOUND, "the ledger is empty");
-
-    uint64_t extra_count = extra_entry_count(bootstrap);
-    bootstrap->index = last > extra_count ? last - extra_count : last;
-    bootstrap->term = kz_log_last_term(log);
-    if (!has_id && bootstrap->index > 1)
-        status = derive_cluster_id(bootstrap, log, bootstrap->index - 1, error);
-    if (status != KZ_OK) return status;
-    status = kz_cluster_bootstrap_find(bootstrap, log, error);
-    if (status != KZ_NOT_FOUND) return status;
-
-    bootstrap->index = last + 1;
-    bootstrap->term++;
-    return has_id ? check_cluster_id(bootstrap, log, error)
-                  : derive_cluster_id(bootstrap, log, last, error);
+    /* A drawn id belongs to one directory, so a copy of its ledger must not take it over. */
+    if (earlier != 0 && (directory != NULL || !kz_cluster_bootstrap_draws_id(bootstrap))) {
+        enum kz_status status = plan(bootstrap, log, earlier - 1, error);
+        if (status == KZ_OK) status = kz_cluster_bootstrap_find(bootstrap, log, directory, error);
+        if (status != KZ_NOT_FOUND && status != KZ_USAGE) return status;
+    }
+    return kz_cluster_bootstrap_plan(bootstrap, log, last, error);
 }
 
-enum kz_status kz_cluster_bootstrap_prepare_after(struct kz_cluster_bootstrap *bootstrap,
-                                                  struct kz_log *log, uint64_t last,
-                                                  struct kz_error *error)
-{
-    uint32_t run_count = 0;
-    enum kz_status status = KZ_OK;
-    const struct kz_term_run *runs = kz_log_term_runs(log, &run_count);
-    KZ_ASSERT(last >= 1 && last <= kz_log_last_index(log));
+/* ---- Writing ---- */
 
-    bootstrap->index = last + 1;
-    bootstrap->term = kz_terms_find(runs, run_count, last) + 1;
-    if (!kz_has_request(bootstrap->cluster))
-        status = derive_cluster_id(bootstrap, log, last, error);
-    /* A derived id is in use too if LOG comes from an earlier restore to the same entry. */
-    return status == KZ_OK ? check_cluster_id(bootstrap, log, error) : status;
-}
-
-enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *bootstrap,
+enum kz_status kz_cluster_bootstrap_append(const struct kz_cluster_bootstrap *bootstrap,
                                            struct kz_log *log, struct kz_error *error)
 {
-    struct kz_batch *last = NULL;
-    uint32_t size = 0;
-    enum kz_status status = kz_cluster_bootstrap_prepare(bootstrap, log, error);
-    if (status != KZ_OK || bootstrap->index <= kz_log_last_index(log)) return status;
+    if (bootstrap->index <= kz_log_last_index(log)) return KZ_OK;
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    uint32_t size = encode(bootstrap, bootstrap->cluster, record);
+    uint32_t count = entry_count(bootstrap);
+    struct kz_batch *first = kz_batch_create(bootstrap->index, 1, KZ_ENTRY_PREFIX_SIZE + size);
+    kz_batch_put(first, bootstrap->term, record, size);
 
-    status = kz_log_read(log, bootstrap->index - 1, 1, SIZE_MAX, &last, error);
-    if (status != KZ_OK) return status;
-    status = append(log, bootstrap, kz_record_time(kz_batch_record(last, 0, &size)), error);
-    kz_batch_release(last);
+    const struct kz_batch *batches[] = {first, bootstrap->opening.entries};
+    uint8_t *results = memset(kz_alloc_resize(NULL, count), KZ_RESULT_OK, count);
+    struct kz_log_write write = {.batches = batches, .batch_count = count > 1 ? 2 : 1};
+    /* A node answers queries from its applied entries before it has a leader. */
+    if (kz_withdrawn_rights_exist(&bootstrap->opening.withdrawn) &&
+        kz_log_applied_index(log) + 1 == bootstrap->index) {
+        write.result_first = bootstrap->index;
+        write.results = results;
+        write.result_count = count;
+    }
+    enum kz_status status = kz_log_append(log, &write, error);
+    free(results);
+    kz_batch_release(first);
     return status;
 }
 
@@ -241,6 +288,7 @@ enum kz_status kz_cluster_bootstrap_write_identity(const struct kz_cluster_boots
 {
     struct kz_vote vote = {.term = bootstrap->term, .voted_for = 0};
     struct kz_identity identity = {.id = 0};
+    if (has_identity(directory, bootstrap->cluster)) return KZ_OK;
     memcpy(identity.cluster, bootstrap->cluster, KZ_ID_SIZE);
     return kz_identity_write(directory, &identity, &vote, error);
 }
@@ -250,6 +298,7 @@ enum kz_status kz_cluster_bootstrap_run(struct kz_cluster_bootstrap *bootstrap,
                                         struct kz_error *error)
 {
     enum kz_status status = check_identity(directory, error);
+    if (status == KZ_OK) status = kz_cluster_bootstrap_resume(bootstrap, log, directory, error);
     if (status == KZ_OK) status = kz_cluster_bootstrap_append(bootstrap, log, error);
     if (status != KZ_OK) return status;
     return kz_cluster_bootstrap_write_identity(bootstrap, directory, error);

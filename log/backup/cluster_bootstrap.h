@@ -2,65 +2,75 @@
 /* Bootstraps a new cluster from an existing ledger: an import, a copy, or the ledger of a surviving
  * node.
  *
- * The bootstrap appends one `membership` entry, which lists the new cluster's nodes. The entry gets
- * the next Raft term and the timestamp of the last entry, so the same bootstrap produces the same
- * ledger on every copy. kezekd is then started on each copy, and writes its own node id to the
- * directory.
- *
- * If all administrator keys were lost, the bootstrap can also create a new administrator. The rules
- * allow one such `actor` entry directly after the new membership (R41).
+ * The bootstrap appends a `membership` entry, which lists the new cluster's nodes, and the entries
+ * of its opening (cluster_opening.h). They get the next Raft term and the timestamp of the last
+ * entry, so the same bootstrap produces the same ledger on every copy. kezekd is then started on
+ * each copy, and writes its own node id to the directory.
  *
  * A bootstrap can be repeated after a crash, because the identity file is written last, and the
- * entries are appended only once.
+ * entries are appended in one write.
  */
 #ifndef KZ_BACKUP_CLUSTER_BOOTSTRAP_H
 #define KZ_BACKUP_CLUSTER_BOOTSTRAP_H
 
-#include "log/log.h"
+#include "log/backup/cluster_opening.h"
 
 struct kz_cluster_bootstrap {
-    /* The new cluster's id. If it is all zero, it is derived from the ledger's last entry and the
-     * new cluster's nodes, so that the same bootstrap gets the same id on every machine. */
-    uint8_t cluster[KZ_ID_SIZE];
+    /* The id that the operator chose. If it is zero, the id is a hash of the last entry, of all
+     * appended entries and of `label`, so that nodes with different histories refuse each other. */
+    uint8_t given_id[KZ_ID_SIZE];
+    /* Tells this bootstrap from others of the same copy. If it is NULL, half of the id is random
+     * instead. The other half lets a repeated bootstrap recognise its own entries. */
+    const char *label;
     struct kz_membership_fields members;
-    /* The hash of the new administrator's public key (KZ_HASH_SIZE bytes), or NULL if no
-     * administrator is to be created. */
-    const uint8_t *administrator;
-    uint32_t actor; /* The numeric ID that the new administrator gets in the ledger. */
-    uint64_t index; /* The index of the new `membership` entry. */
+    struct kz_cluster_opening opening;
+
+    /* Outputs: the new cluster's id, and the index, term and time of its `membership` entry. */
+    uint8_t cluster[KZ_ID_SIZE];
+    uint64_t index;
     uint64_t term;
+    int64_t time;
 };
 
-/* Fills in BOOTSTRAP with the new cluster's id, and with the index and term of its `membership`
- * entry. This also works if an earlier run of the same bootstrap has already appended its entries
- * to LOG.
- * Errors: KZ_NOT_FOUND (the ledger is empty), KZ_USAGE (the requested cluster id is the one that
- * LOG already has, so two clusters would share it), and those of kz_log_read(). */
-enum kz_status kz_cluster_bootstrap_prepare(struct kz_cluster_bootstrap *bootstrap,
-                                            struct kz_log *log, struct kz_error *error);
+static inline bool kz_cluster_bootstrap_draws_id(const struct kz_cluster_bootstrap *bootstrap)
+{
+    return bootstrap->label == NULL && !kz_has_request(bootstrap->given_id);
+}
 
-/* Does the same for a copy of LOG that ends with entry LAST, which LOG must have. */
-enum kz_status kz_cluster_bootstrap_prepare_after(struct kz_cluster_bootstrap *bootstrap,
-                                                  struct kz_log *log, uint64_t last,
-                                                  struct kz_error *error);
+/* Fills in the outputs for a cluster that continues LOG after entry LAST, which LOG must have.
+ * Errors: KZ_USAGE (a `membership` entry of LOG has this id, so two clusters would share it), and
+ * those of kz_cluster_opening_plan() and kz_log_read(). */
+enum kz_status kz_cluster_bootstrap_plan(struct kz_cluster_bootstrap *bootstrap, struct kz_log *log,
+                                         uint64_t last, struct kz_error *error);
 
-/* Returns KZ_OK if LOG already contains the entries that BOOTSTRAP would append, and KZ_NOT_FOUND
- * if it does not. In the latter case ERROR may be unset. Call kz_cluster_bootstrap_prepare() first.
- * Errors: KZ_IO, KZ_NO_MEMORY. */
-enum kz_status kz_cluster_bootstrap_find(const struct kz_cluster_bootstrap *bootstrap,
-                                         struct kz_log *log, struct kz_error *error);
+/* Does the same for all of LOG, unless an earlier run has already bootstrapped LOG. `index` is then
+ * that of the existing entry. DIRECTORY is as for kz_cluster_bootstrap_find().
+ * Errors: KZ_NOT_FOUND (the ledger is empty), and those of kz_cluster_bootstrap_plan(). */
+enum kz_status kz_cluster_bootstrap_resume(struct kz_cluster_bootstrap *bootstrap,
+                                           struct kz_log *log, const char *directory,
+                                           struct kz_error *error);
+
+/* Returns KZ_OK if LOG is the result of the planned BOOTSTRAP, which then takes over its id. LOG
+ * must end with the bootstrap's entries. If DIRECTORY is not NULL and its identity file has that
+ * id, nodes may have added entries, but no command and no clock entry.
+ * Errors: KZ_NOT_FOUND (ERROR may be unset), KZ_IO, KZ_NO_MEMORY. */
+enum kz_status kz_cluster_bootstrap_find(struct kz_cluster_bootstrap *bootstrap, struct kz_log *log,
+                                         const char *directory, struct kz_error *error);
+
+/* Returns the index of the last `membership` entry of LOG that a bootstrap appended, or 0. */
+uint64_t kz_cluster_bootstrap_last_index(const struct kz_log *log);
 
 /* Bootstraps a cluster from LOG, which is the ledger in DIRECTORY.
  * Errors: KZ_EXISTS (DIRECTORY belongs to a node, or was bootstrapped before), and those of
- * kz_cluster_bootstrap_prepare(), kz_log_append() and kz_identity_write(). */
+ * kz_cluster_bootstrap_resume(), kz_log_append() and kz_identity_write(). */
 enum kz_status kz_cluster_bootstrap_run(struct kz_cluster_bootstrap *bootstrap,
                                         const char *directory, struct kz_log *log,
                                         struct kz_error *error);
 
-/* These two functions are the steps of a bootstrap. The first appends the new cluster's entries to
- * LOG, unless they are already there. The second writes the identity file, with the new cluster id
- * and term. */
-enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *bootstrap,
+/* These two functions are the steps of a planned bootstrap. The first appends its entries to LOG,
+ * unless they are already there. The second writes the identity file with the new cluster id and
+ * term, unless it already has that id. */
+enum kz_status kz_cluster_bootstrap_append(const struct kz_cluster_bootstrap *bootstrap,
                                            struct kz_log *log, struct kz_error *error);
 enum kz_status kz_cluster_bootstrap_write_identity(const struct kz_cluster_bootstrap *bootstrap,
                                                    const char *directory, struct kz_error *error);

@@ -20,11 +20,6 @@ struct scan {
     uint8_t results[CHUNK_COUNT];
 };
 
-static uint32_t larger(uint32_t a, uint32_t b)
-{
-    return a > b ? a : b;
-}
-
 /* Checks that the record of ENTRY can be decoded, and updates END, the summary of the entries read
  * so far. */
 static enum kz_status check(struct kz_ledger_end *end, const struct kz_copied_entry *entry,
@@ -36,9 +31,6 @@ static enum kz_status check(struct kz_ledger_end *end, const struct kz_copied_en
         end->index = entry->index;
         end->term = entry->term;
         end->time = decoded.time;
-        if (decoded.type == KZ_VERSION_ENTRY)
-            end->rules = larger(end->rules, decoded.version.rules);
-        if (decoded.type == KZ_ACTOR) end->actor = larger(end->actor, decoded.actor_entry.number);
         return KZ_OK;
     }
     return kz_error_set(error, status == KZ_NEWER ? KZ_NEWER : KZ_CORRUPT,

@@ -11,11 +11,6 @@ struct kz_ledger_end {
     uint64_t index;
     uint64_t term;
     int64_t time;
-    /* The highest version of the rules in any `version` entry, or 0 if there is none. */
-    uint32_t rules;
-    /* The highest ID that any `actor` entry gives to an actor (an authenticated user or program),
-     * or 0 if there is no such entry. */
-    uint32_t actor;
 };
 
 /* Reads and checks all of LOG. If COPY is not NULL, each entry is also added to that new ledger.

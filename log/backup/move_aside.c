@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 
 #define FOLDERS_MAX 1000
+#define PREFIX      "before-restore-"
 
 /* The files and folders that are moved in addition to `identity`: the LMDB ledger, the write-ahead
  * log, the high-water mark, the state images and the queue change index. */
@@ -28,7 +29,7 @@ static enum kz_status make_folder(const char *directory, char out_path[static KZ
 {
     char name[32];
     for (int number = 1; number <= FOLDERS_MAX; number++) {
-        (void)snprintf(name, sizeof name, "before-restore-%d", number);
+        (void)snprintf(name, sizeof name, PREFIX "%d", number);
         enum kz_status status = kz_path_join(directory, name, out_path, error);
         if (status != KZ_OK) return status;
         if (mkdir(out_path, 0700) == 0) return KZ_OK;
@@ -81,5 +82,35 @@ enum kz_status kz_move_aside(const char *directory, char out_path[static KZ_PATH
     }
     for (size_t i = 0; i < PART_COUNT && status == KZ_OK; i++)
         status = move(directory, parts[i], out_path, error);
+    return status;
+}
+
+static bool has_run(const char *directory, const uint8_t cluster[static KZ_ID_SIZE])
+{
+    struct kz_identity identity;
+    struct kz_vote vote;
+    return kz_identity_read(directory, &identity, &vote, NULL) == KZ_OK && identity.id != 0 &&
+           memcmp(identity.cluster, cluster, KZ_ID_SIZE) == 0;
+}
+
+enum kz_status kz_move_aside_find_cluster(const char *directory,
+                                          const uint8_t cluster[static KZ_ID_SIZE],
+                                          bool *out_has_run, struct kz_error *error)
+{
+    const char *name = NULL;
+    char path[KZ_PATH_SIZE];
+    enum kz_status status = KZ_OK;
+    DIR *listing = opendir(directory);
+    if (listing == NULL) return kz_file_fail("open", directory, error);
+
+    *out_has_run = has_run(directory, cluster);
+    while (status == KZ_OK && !*out_has_run) {
+        status = kz_directory_next(listing, directory, &name, error);
+        if (status != KZ_OK || name == NULL) break;
+        if (strncmp(name, PREFIX, strlen(PREFIX)) != 0) continue;
+        status = kz_path_join(directory, name, path, error);
+        *out_has_run = status == KZ_OK && has_run(path, cluster);
+    }
+    (void)closedir(listing);
     return status;
 }

@@ -6,6 +6,7 @@
 #define KZ_BACKUP_MOVE_ASIDE_H
 
 #include "log/files/directory.h"
+#include "statemachine/record/record.h"
 
 /* Returns true if a file called NAME shows that its directory is the data directory of a node or of
  * a mirror (a verified copy of the ledger outside the cluster). */
@@ -18,5 +19,11 @@ bool kz_move_aside_is_data_file(const char *name);
  * Errors: KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_move_aside(const char *directory, char out_path[static KZ_PATH_SIZE],
                              struct kz_error *error);
+
+/* Finds out whether a node has run in DIRECTORY as a member of CLUSTER, according to its identity
+ * file and those that were moved aside. Errors: KZ_IO. */
+enum kz_status kz_move_aside_find_cluster(const char *directory,
+                                          const uint8_t cluster[static KZ_ID_SIZE],
+                                          bool *out_has_run, struct kz_error *error);
 
 #endif

@@ -14,8 +14,9 @@
  * 1. Every restored entry is read and checked before anything in DATA changes.
  * 2. Nothing is deleted. After an interruption, running the same restore again completes it, and
  *    kezekd does not start on DATA until then.
- * 3. The same restore on other machines produces the same ledger. Repeating a completed restore
- *    changes nothing.
+ * 3. The same restore with the same label on other machines produces the same ledger. Repeating a
+ *    completed restore changes nothing, until a command or a clock entry follows it.
+ * 4. A restore to an earlier entry gives nobody a right back (cluster_opening.h).
  */
 #ifndef KZ_BACKUP_RESTORE_H
 #define KZ_BACKUP_RESTORE_H
@@ -46,21 +47,21 @@ struct kz_restore {
     /* The nodes of the old cluster, from the last `membership` entry in SOURCE. The count is 0 if
      * there is no such entry. */
     struct kz_membership_fields former;
-    uint64_t former_index;
     /* The batch that owns the address strings that `former` points to. */
     struct kz_batch *former_batch;
 };
 
 /* Reads the old cluster's nodes from LOG, the ledger of SOURCE, and prepares the bootstrap of the
  * new cluster.
- * Errors: KZ_USAGE (neither the caller nor the ledger lists any nodes, or `to` is set for a restore
- * in place), and those of kz_cluster_bootstrap_prepare(). */
+ * Errors: KZ_USAGE (neither the caller nor the ledger lists any nodes, `to` is set for a restore in
+ * place, or several nodes lack a label), and those of kz_cluster_bootstrap_resume(). */
 enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_log *log,
                                 struct kz_error *error);
 
 /* Performs the restore, and closes SOURCE.
  * Errors: KZ_EXISTS (the destination directory holds unrelated files, or entries that the restore
- * would lose), KZ_LOCKED, KZ_CORRUPT, KZ_NO_SPACE, KZ_IO. */
+ * would lose, or a node has run in it with the new id), KZ_LOCKED, KZ_CORRUPT, KZ_NO_SPACE, KZ_IO.
+ */
 enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_ledger_access *source,
                               struct kz_error *error);
 void kz_restore_finish(struct kz_restore *restore);

@@ -30,7 +30,7 @@ int kz_audit_bootstrap(const struct kz_audit_command *self, int count, char **ar
     struct kz_cluster_bootstrap bootstrap = {.index = 0};
     if (!kz_audit_read_options(self, options, 3, count, arguments, &exit_code)) return exit_code;
     struct kz_error error = {.text = ""};
-    if (kz_cluster_id_parse("--cluster-id", cluster, bootstrap.cluster, &error) != KZ_OK ||
+    if (kz_cluster_id_parse("--cluster-id", cluster, bootstrap.given_id, &error) != KZ_OK ||
         kz_addresses_parse_membership(members, &bootstrap.members, &error) != KZ_OK) {
         return kz_report_error(&error);
     }

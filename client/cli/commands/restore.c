@@ -11,8 +11,11 @@
 #include "client/cli/commands/restore_point.h"
 #include "client/cli/restore_config_update.h"
 #include "client/common/process/addresses.h"
+#include "client/common/process/option_parser.h"
 #include "log/backup/restore.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/base/infallible_allocation.h"
+#include "statemachine/record/enums.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -33,6 +36,24 @@ static void list_nodes(const struct kz_membership_fields *members, char out[stat
     }
 }
 
+static void print_withdrawn(const struct kz_cluster_opening *opening)
+{
+    const struct kz_withdrawn_rights *withdrawn = &opening->withdrawn;
+    for (uint32_t i = 0; i < withdrawn->actor_count; i++) {
+        (void)kz_cli_fail(EXIT_OK, "actor %" PRIu32 " (%s) is revoked", withdrawn->actors[i].number,
+                          kz_enum_name(&kz_role_names, withdrawn->actors[i].role));
+    }
+    for (uint32_t i = 0; i < withdrawn->code_count; i++) {
+        (void)kz_cli_fail(EXIT_OK,
+                          "application %" PRIu64 " has no valid code until a clerk gives it one",
+                          withdrawn->codes[i].application);
+    }
+    if (opening->stolen.count > 0 || !kz_withdrawn_rights_exist(withdrawn)) return;
+    (void)kz_cli_fail(EXIT_OK, "the discarded entries revoked, changed or replaced these keys or "
+                               "codes. If a thief wrote those entries, repeat this command with "
+                               "--stolen ACTOR before you start the node");
+}
+
 /* Prints notes on standard error that the operator should read before starting the node. */
 static void print_notes(const struct kz_restore *operation)
 {
@@ -42,6 +63,7 @@ static void print_notes(const struct kz_restore *operation)
                           operation->data);
         return;
     }
+    print_withdrawn(&operation->bootstrap.opening);
     if (operation->moved_to[0] != '\0') {
         (void)kz_cli_fail(
             EXIT_OK,
@@ -74,7 +96,15 @@ static void print_notes(const struct kz_restore *operation)
 static int print(const struct cli *cli, const struct kz_restore *operation)
 {
     const struct kz_cluster_bootstrap *bootstrap = &operation->bootstrap;
+    const struct kz_withdrawn_rights *withdrawn = &bootstrap->opening.withdrawn;
     json_t *row = json_object();
+    json_t *revoked = json_array();
+    json_t *voided = json_array();
+    for (uint32_t i = 0; i < withdrawn->actor_count; i++)
+        (void)json_array_append_new(revoked, json_integer(withdrawn->actors[i].number));
+    for (uint32_t i = 0; i < withdrawn->code_count; i++)
+        (void)json_array_append_new(voided,
+                                    json_integer((json_int_t)withdrawn->codes[i].application));
     kz_cli_add(row, "directory", kz_value_message(operation->data));
     kz_cli_add(row, "founded_at", json_integer((json_int_t)bootstrap->index));
     kz_cli_add(row, "term", json_integer((json_int_t)bootstrap->term));
@@ -82,6 +112,8 @@ static int print(const struct cli *cli, const struct kz_restore *operation)
     kz_cli_add(row, "cluster_id", kz_cli_hex(bootstrap->cluster, KZ_ID_SIZE));
     kz_cli_add(row, "last_index", json_integer((json_int_t)operation->end.index));
     kz_cli_add(row, "time", kz_cli_time(cli, operation->end.time, 0));
+    kz_cli_add(row, "revoked", revoked);
+    kz_cli_add(row, "voided", voided);
     return kz_cli_print_one(cli, row);
 }
 
@@ -95,11 +127,11 @@ static enum kz_status restore(struct kz_restore *operation, const char *to,
         kz_ledger_access_open(operation->source, KZ_LOG_READ_ONLY, &source, error);
     if (status != KZ_OK) return status;
     if (to != NULL) status = kz_restore_point_find(source.log, to, &operation->to, error);
+    if (status == KZ_OK && to != NULL)
+        status = kz_restore_point_list_omitted(source.log, operation->to, error);
     if (status == KZ_OK) status = kz_restore_begin(operation, source.log, error);
     if (status == KZ_OK && configuration != NULL)
         status = kz_node_config_check(configuration, &operation->bootstrap.members, error);
-    if (status == KZ_OK && to != NULL)
-        status = kz_restore_point_list_omitted(source.log, operation->to, error);
     if (status != KZ_OK) {
         kz_ledger_access_close(&source);
         return status;
@@ -107,6 +139,25 @@ static enum kz_status restore(struct kz_restore *operation, const char *to,
     status = kz_restore_run(operation, &source, error);
     if (status != KZ_OK || configuration == NULL) return status;
     return kz_node_config_set_cluster(configuration, operation->bootstrap.cluster, error);
+}
+
+static enum kz_status parse_stolen(const char *text, struct kz_stolen_actors *stolen,
+                                   struct kz_error *error)
+{
+    stolen->numbers = kz_alloc_resize(NULL, (strlen(text) + 1) * sizeof *stolen->numbers);
+    for (const char *next = text;; next++) {
+        uint64_t number = 0;
+        size_t size = strcspn(next, ",");
+        if (!kz_number_parse(next, size, 1, UINT32_MAX, &number)) {
+            return kz_error_set(error, KZ_USAGE,
+                                "--stolen must be actors' numbers with commas between them, such "
+                                "as 3,12, not \"%s\". `kezek-audit actor list` prints them",
+                                text);
+        }
+        stolen->numbers[stolen->count++] = (uint32_t)number;
+        next += size;
+        if (*next == '\0') return KZ_OK;
+    }
 }
 
 /* Parses the options that describe the new cluster. OUT_KEY_HASH is the buffer for the key hash of
@@ -118,14 +169,24 @@ static enum kz_status parse_bootstrap(const struct cli *cli, struct kz_cluster_b
     const char *cluster = kz_cli_value(cli, "cluster_id");
     const char *members = kz_cli_value(cli, "cluster");
     const char *administrator = kz_cli_value(cli, "administrator");
+    const char *stolen = kz_cli_value(cli, "stolen");
     enum kz_status status = KZ_OK;
     if (administrator != NULL && !kz_hex_read(administrator, out_key_hash, KZ_HASH_SIZE))
         return kz_error_set(error, KZ_USAGE,
                             "--administrator must be a key hash of 64 hex digits; the key's owner "
                             "can print it with `kezek key show`");
-    bootstrap->administrator = administrator != NULL ? out_key_hash : NULL;
-    if (cluster != NULL)
-        status = kz_cluster_id_parse("--cluster-id", cluster, bootstrap->cluster, error);
+    bootstrap->opening.administrator = administrator != NULL ? out_key_hash : NULL;
+    bootstrap->label = kz_cli_value(cli, "label");
+    if (bootstrap->label != NULL && bootstrap->label[0] == '\0')
+        return kz_error_set(error, KZ_USAGE, "--label is empty. Give today's date and time");
+    if (bootstrap->label != NULL && cluster != NULL)
+        return kz_error_set(error, KZ_USAGE, "give either --label or --cluster-id, not both");
+    if (stolen != NULL && kz_cli_value(cli, "to") == NULL)
+        return kz_error_set(error, KZ_USAGE,
+                            "--stolen needs --to, with the last entry before the thief's first");
+    if (stolen != NULL) status = parse_stolen(stolen, &bootstrap->opening.stolen, error);
+    if (status == KZ_OK && cluster != NULL)
+        status = kz_cluster_id_parse("--cluster-id", cluster, bootstrap->given_id, error);
     if (status == KZ_OK && members != NULL)
         status = kz_addresses_parse_membership(members, &bootstrap->members, error);
     return status;
@@ -146,6 +207,7 @@ int kz_cli_snapshot_restore(const struct cli *cli, const struct subcommand *self
     if (status == KZ_OK && has_file)
         status = kz_node_config_read(file != NULL ? file : CONFIGURATION, &configuration, &error);
     if (status == KZ_NOT_FOUND && file == NULL) {
+        free(operation.bootstrap.opening.stolen.numbers);
         return kz_cli_fail(EXIT_USAGE,
                            "%s. Run this command on a node's machine, or specify the node's data "
                            "directory: --data DIR",
@@ -160,5 +222,6 @@ int kz_cli_snapshot_restore(const struct cli *cli, const struct subcommand *self
         (void)print(cli, &operation);
     }
     kz_restore_finish(&operation);
+    free(operation.bootstrap.opening.stolen.numbers);
     return status == KZ_OK ? EXIT_OK : kz_cli_fail_ledger(&error);
 }

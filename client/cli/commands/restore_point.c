@@ -51,7 +51,6 @@ enum kz_status kz_restore_point_find(struct kz_log *log, const char *text, uint6
 
 struct omitted_counts {
     uint64_t commands;
-    uint64_t actor_changes;
     uint64_t unreadable;
 };
 
@@ -75,7 +74,6 @@ static void list_entry(struct kz_log *log, const struct kz_batch *batch,
     (void)kz_line_format(batch->first_index, kz_batch_term(batch, 0), &entry, result, line);
     (void)fprintf(stderr, "%s\n", line);
     counts->commands++;
-    if (entry.type == KZ_ACTOR) counts->actor_changes++;
 }
 
 enum kz_status kz_restore_point_list_omitted(struct kz_log *log, uint64_t last,
@@ -97,9 +95,8 @@ enum kz_status kz_restore_point_list_omitted(struct kz_log *log, uint64_t last,
                       "entries after entry %" PRIu64 " that --to leaves out: %" PRIu64
                       " (commands, listed above: %" PRIu64 "; unreadable: %" PRIu64 ")",
                       last, kz_log_last_index(log) - last, counts.commands, counts.unreadable);
-    if (counts.actor_changes > 0)
-        (void)kz_cli_fail(EXIT_OK, "keys that the `actor` commands above revoked or replaced get "
-                                   "their roles back. Run `kezek actor revoke` for each of them "
-                                   "before you start a gateway");
+    if (counts.unreadable > 0)
+        (void)kz_cli_fail(EXIT_OK, "an unreadable entry may have revoked a key or replaced a code, "
+                                   "which the restore cannot repeat. Prefer an undamaged copy");
     return KZ_OK;
 }

@@ -22,6 +22,13 @@ if(TARGET kezek-audit AND TARGET kezek-gateway)
     kz_long_only(client_io_errors)
 endif()
 
+if(TARGET kezekd AND TARGET kezek-audit)
+    add_test(NAME restore_rights COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_restore_rights.py)
+    add_test(NAME restore_ids_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_restore_ids.py)
+    set_tests_properties(restore_rights restore_ids_live PROPERTIES ENVIRONMENT
+        "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
+endif()
+
 if(TARGET kezekd AND TARGET kezek-audit AND TARGET kezek-gateway)
     add_test(NAME messages_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_messages.py)
     set_tests_properties(messages_live PROPERTIES ENVIRONMENT
