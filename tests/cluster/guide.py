@@ -199,7 +199,7 @@ def burn_down(operator: Operator) -> None:
     for machine in operator.nodes:
         machine.run(f"{KILL}; sudo systemctl stop kezekd; sudo rm -r {DATA}")
     demand(save(operator, "a snapshot", operator.home)["whole"], "the snapshot is not whole")
-    operator.follow("Restore a cluster from a backup")
+    operator.follow("Restore a cluster from a backup", values={"LABEL": "fire"})
 
 
 def put_back(operator: Operator, town: int) -> None:
@@ -224,8 +224,55 @@ def put_back(operator: Operator, town: int) -> None:
     [(_, script)] = BLOCK.findall(operator.sections["Restore a cluster from a backup"])
     output = operator.nodes[0].run(f'{script.replace("best", "bets")} ! systemctl is-active kezekd')
     demand("bets holds no ledger" in output, f"a name with a typo was taken: {output}")
-    operator.follow("Restore a cluster from a backup")
+    operator.follow("Restore a cluster from a backup", values={"LABEL": "rollback"})
     operator.follow("When all nodes were rolled back")
+
+
+def add_key(operator: Operator, key: str, role: str, by: str = "") -> dict:
+    return operator.kezek(f"actor add --role {role} --key-hash {guide_keys.hash_of(operator, key)} {by}")
+
+
+def prepare_best(operator: Operator, index: int) -> None:
+    """Saves the backup's ledger, once it has entry INDEX."""
+    wait_for_backup(operator, index)
+    for machine in operator.nodes:
+        machine.run("sudo systemctl stop kezekd")
+    save(operator, "the continuous backup", operator.backup)
+
+
+def undo_a_clerks_mistake(operator: Operator, family: guide_gateway.Family) -> None:
+    """After the mistake, the clerk is dismissed, and a neighbour's code is replaced because a stranger has it."""
+    neighbour = guide_keys.apply_anew(family)
+    clerk = add_key(operator, "careless.key", "clerk")
+    operator.kezek(f"withdraw {family.application} --key careless.key")
+    operator.kezek(f"actor revoke {clerk['number']}")
+    prepare_best(operator, operator.kezek(f"secret {neighbour.application}")["index"])
+    said = operator.follow("Restore to an earlier entry by hand", values={"LABEL": "mistake", "INDEX": str(clerk["index"])})
+    demand(f"application {neighbour.application} has no valid code" in said, f"the restore said: {said}")
+    operator.follow("When all nodes were rolled back")
+    go_on(operator, 3)
+    guide_keys.demand_access(operator, "careless.key", False)
+    demand(neighbour.subscribe() == 401, "the replaced code works again")
+    family.apply(409)
+
+
+def undo_a_theft(operator: Operator, family: guide_gateway.Family) -> None:
+    """The thief appoints a key of its own, which replaces a family's code and revokes a clerk and the stolen key."""
+    clerk = add_key(operator, "honest.key", "clerk")
+    own = guide_keys.hash_of(operator, "~/.config/kezek/key")
+    stolen = next(row["number"] for row in operator.kezek("actor list")
+                  if (row["key_hash"], row["role"]) == (own, "administrator"))
+    add_key(operator, "thief.key", "administrator")
+    operator.kezek(f"secret {family.application} --key thief.key")
+    last = [operator.kezek(f"actor revoke {number} --key thief.key") for number in (clerk["number"], stolen)][-1]
+    prepare_best(operator, last["index"])
+    operator.follow("Undo what a stolen administrator's key did",
+                    values={"LABEL": "theft", "INDEX": str(clerk["index"]), "ACTOR": str(stolen)})
+    operator.follow("When all nodes were rolled back")
+    go_on(operator, 3)
+    for key, has_access in ("stolen.key", False), ("thief.key", False), ("honest.key", True):
+        guide_keys.demand_access(operator, key, has_access)
+    family.get_a_mail()
 
 
 def leave_one(operator: Operator) -> None:
@@ -255,6 +302,8 @@ def main(package: pathlib.Path, release: str) -> None:
         go_on(operator, 1)
         put_back(operator, 3)
         go_on(operator, 3)
+        undo_a_clerks_mistake(operator, family)
+        undo_a_theft(operator, family)
         leave_one(operator)
         go_on(operator, 4)
         family.apply(409)
