@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Random histories: the state machine and the naive model give the same results, positions and attendance.
 
-    property.py KZ_REPLAY [--seeds N] [--from S] [--entries E] [--transfers | --renewals | --twins] [--reach-all]
+    property.py KZ_REPLAY [--seeds N] [--from S] [--entries E] [--reach-all]
+                [--transfers | --renewals | --twins | --protection]
 
 Every second seed has actors. After each entry kz_replay looks at its invariants, works its digest out from nothing,
 and prints the result, the clock entries that are due, all positions, the attendance, the deadlines and the
@@ -26,7 +27,10 @@ from model.due import due_entries, first_of_each_queue  # noqa: E402
 from model.histories import generate  # noqa: E402
 from model.holding_events import HoldingCoverage  # noqa: E402
 from model.model import Model  # noqa: E402
+from model.protection_events import ProtectionCoverage  # noqa: E402
 from model.twin_events import TwinCoverage  # noqa: E402
+
+Coverage = TransferCoverage | HoldingCoverage | TwinCoverage | ProtectionCoverage
 
 
 def replay(program: str, entries: list[dict]) -> tuple[list[str], str]:
@@ -55,9 +59,10 @@ def comparable(model: Model, block: str) -> str:
     return "\n".join([result, " ".join(["due", *first_of_each_queue(model, due.split()[1:])]), *rest])
 
 
-def run(options: argparse.Namespace, seed: int, coverage: TransferCoverage | HoldingCoverage | TwinCoverage) -> str | None:
+def run(options: argparse.Namespace, seed: int, coverage: Coverage) -> str | None:
     """Replays one history. Returns the first difference, or None."""
-    entries = list(generate(seed, options.entries, seed % 2 == 1, options.transfers, options.renewals, options.twins))
+    entries = list(generate(seed, options.entries, seed % 2 == 1, options.transfers, options.renewals, options.twins,
+                            options.protection))
     blocks, complaint = replay(options.program, entries)
     model = Model()
     for number, entry in enumerate(entries):
@@ -81,10 +86,12 @@ def main() -> int:
     parser.add_argument("--transfers", action="store_true", help="histories that reach version 5 of the rules")
     parser.add_argument("--renewals", action="store_true", help="histories that reach versions 6 and 7 of the rules")
     parser.add_argument("--twins", action="store_true", help="histories that reach version 8 of the rules")
+    parser.add_argument("--protection", action="store_true", help="histories that reach version 9 of the rules")
     parser.add_argument("--reach-all", action="store_true", help="fail if a result or event of that version is not reached")
     options = parser.parse_args()
 
-    coverage = TwinCoverage() if options.twins else HoldingCoverage() if options.renewals else TransferCoverage()
+    coverage = (ProtectionCoverage() if options.protection else TwinCoverage() if options.twins
+                else HoldingCoverage() if options.renewals else TransferCoverage())
     for seed in range(options.first, options.first + options.seeds):
         difference = run(options, seed, coverage)
         if difference is not None:

@@ -201,6 +201,8 @@ class Story:
             entry["request"] = digest(word, 32)
         elif name == "evidence":
             entry[name] = word
+        elif name == "secret_hash":  # Zeros follow the given digits.
+            entry[name] = word.ljust(64, "0")
         elif name == "content":  # TEXT*COUNT repeats the text.
             text, _, count = word.partition("*")
             entry[name] = text * int(count or 1)

@@ -90,6 +90,8 @@ static void a_flipped_bit_in_a_record_is_found(void **state)
     ASSERT_COVERED(*kz_request_at(machine, 1));
     ASSERT_COVERED(kz_actor_at(machine, 0)->fields.role);
     ASSERT_COVERED(kz_territory_at(machine, 0)->policy.referral_days);
+    ASSERT_COVERED(kz_territory_at(machine, 0)->is_publish_late);
+    ASSERT_COVERED(kz_territory_at(machine, 0)->is_evening_moved);
     ASSERT_COVERED(kz_kindergarten_at(machine, 0)->territory);
     ASSERT_COVERED(kz_queue_at(machine, 0)->cycle);
     ASSERT_COVERED(kz_place_at(machine, 0)->queue);

@@ -2,6 +2,7 @@
 /* Rules that change: which version holds from which entry on, and who goes on. This program's
  * kz_rules_known() stands in the place of the product's. */
 #include "statemachine/base/hex.h"
+#include "statemachine/rules/state_check.h"
 #include "tests/statemachine/rules/clone.h"
 #include "tests/statemachine/rules/town.h"
 
@@ -206,6 +207,40 @@ static void the_digest_of_version_6_never_changes_and_survives_an_image(void **s
     town_destroy(&town);
 }
 
+static void assert_digest_and_image(const struct town *town, const char *expected)
+{
+    struct kz_clone clone = {0};
+    struct town opened = *town;
+
+    assert_digest(town, expected);
+    kz_clone_save(&clone, town->machine, TOWN_SEED);
+    assert_int_equal(kz_clone_open(&clone, &opened.machine), KZ_OK);
+    assert_true(kz_machine_is_intact(opened.machine));
+    assert_digest(&opened, expected);
+    town_destroy(&opened);
+    kz_clone_finish(&clone);
+}
+
+/* Covers the setting that the upgrade sets, a late `publish`, and one that is brought on. */
+static void the_digest_of_version_9_never_changes_and_survives_an_image(void **state)
+{
+    (void)state;
+    known = KZ_RULES_WITH_PROTECTION;
+    struct town town = town_create();
+    assert_int_equal(begin_rules(&town, known), KZ_OK);
+    run_clock(&town, 0, 23);
+    assert_digest_and_image(&town, "AAAA");
+
+    struct kz_territory_fields territory;
+    struct kz_entry policy = town_entry(KZ_POLICY);
+    assert_true(kz_machine_territory(town.machine, 1, &territory, &policy.policy));
+    policy.policy.evening = 16 * 60;
+    run_clock(&town, 1, 17);
+    assert_int_equal(town_apply(&town, policy), KZ_RESULT_OK);
+    assert_digest_and_image(&town, "BBBB");
+    town_destroy(&town);
+}
+
 static void a_new_secret_takes_the_old_ones_place(void **state)
 {
     (void)state;
@@ -258,6 +293,7 @@ int main(void)
         cmocka_unit_test(secrets_are_told_and_count_in_the_digest_from_version_2_on),
         cmocka_unit_test(the_digests_of_a_version_never_change),
         cmocka_unit_test(the_digest_of_version_6_never_changes_and_survives_an_image),
+        cmocka_unit_test(the_digest_of_version_9_never_changes_and_survives_an_image),
         cmocka_unit_test(a_new_secret_takes_the_old_ones_place),
         cmocka_unit_test(an_image_keeps_the_version),
     };
