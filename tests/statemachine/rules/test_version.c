@@ -229,7 +229,7 @@ static void the_digest_of_version_9_never_changes_and_survives_an_image(void **s
     struct town town = town_create();
     assert_int_equal(begin_rules(&town, known), KZ_OK);
     run_clock(&town, 0, 23);
-    assert_digest_and_image(&town, "AAAA");
+    assert_digest_and_image(&town, "3f75e867e72d067d7ca950e0867e69a3");
 
     struct kz_territory_fields territory;
     struct kz_entry policy = town_entry(KZ_POLICY);
@@ -237,7 +237,7 @@ static void the_digest_of_version_9_never_changes_and_survives_an_image(void **s
     policy.policy.evening = 16 * 60;
     run_clock(&town, 1, 17);
     assert_int_equal(town_apply(&town, policy), KZ_RESULT_OK);
-    assert_digest_and_image(&town, "BBBB");
+    assert_digest_and_image(&town, "8705318dfe6f63a083d8ecbf73d81f31");
     town_destroy(&town);
 }
 
