@@ -114,7 +114,8 @@ class ProtectionCoverage:
         elif is_previous_lost(was):
             yield f"a day off on P: {'published late' if was.last_publish == previous else 'lost'}, last days {effect}"
         else:
-            yield f"a day off on P: {'already counted' if was.last_morning_was_lost else 'not lost'}, last days {effect}"
+            reason = "already counted" if was.last_morning_was_lost else "not lost"
+            yield f"a day off on P: {reason}, last days {effect}"
 
     def opening_events(self, before: State, entry: Entry, result: str) -> Iterator[str]:
         """Yields the events of an `actor` or `secret` entry of actor 0."""

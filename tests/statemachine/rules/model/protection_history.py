@@ -3,12 +3,14 @@
 
 from __future__ import annotations
 
+from .amends import wish_fields
 from .entries import NO_SECRET, Entry
 from .holding_history import HoldingHistory
 from .localtime import DAY_MS, MINUTE_MS, ONE_DAY, instant, local_date
-from .outage import EVENING_GRACE_MINUTES
-from .setting import OFFSETS, Proposal, actor_fields, random_hex
+from .outage import EVENING_GRACE_MINUTES, periods_of
+from .setting import FIRST_POLICY, OFFSETS, Proposal, actor_fields, random_hex
 from .state import Territory
+from .transfers import member_fields
 
 TERRITORIES_MAX = 3
 
@@ -25,21 +27,24 @@ class ProtectionHistory(HoldingHistory):
     def plan(self) -> None:
         rules = self.model.state.rules
         if rules == 7:
-            self.to_do.append(("version", {"rules": 8}))
+            self.to_do += [self.policy(self.any_territory()[0], protect_deadlines=self.random.random() < 0.7),
+                           ("version", {"rules": 8})]
         elif rules == 8 and self.model.index >= self.protection_index:
             self.plan_upgrade()
-        elif rules >= 8 and self.random.random() < 0.3:
-            steps = {self.plan_late_evening: 6, self.plan_new_evening: 3, self.plan_new_offset: 1.5,
-                     self.plan_new_territory: 0.3, self.plan_short_outage: 2, self.plan_day_off: 2,
-                     self.plan_choice: 0.7, self.plan_restore: 2}
-            self.random.choices(list(steps), list(steps.values()))[0]()
+        elif rules >= 8 and self.random.random() < 0.4:
+            self.plan_clock()
+            steps = {self.plan_late_evening: 6, self.plan_new_evening: 3, self.plan_new_offset: 3,
+                     self.plan_new_territory: 0.5, self.plan_short_outage: 2, self.plan_day_off: 2,
+                     self.plan_choice: 0.5, self.plan_restore: 2, self.plan_last_day: 2}
+            if not self.to_do:
+                self.random.choices(list(steps), list(steps.values()))[0]()
         else:
             super().plan()
 
     def any_territory(self) -> tuple[int, Territory]:
-        """Returns a territory. Those with referrals are more likely, because their last days show what was lost."""
+        """Returns a territory. Those with last days are more likely, because these show which dates were lost."""
         state = self.model.state
-        number = self.random.choice([*state.territories, *(a.territory for a in self.proposer.applications("referred"))])
+        number = self.random.choice([n for n in state.territories for _ in range(1 + 2 * len(periods_of(state, n)))])
         return number, state.territories[number]
 
     def advance_to(self, territory: Territory, minute: int, milliseconds: int = 0) -> None:
@@ -53,13 +58,13 @@ class ProtectionHistory(HoldingHistory):
             self.to_do.append(("publish", {"territory": number, "date": local_date(self.time, offset).isoformat()}))
 
     def plan_upgrade(self) -> None:
-        """Activates version 9, at times after a chosen `false`, and at times in a restore."""
+        """Activates version 9, at times after a chosen `false`, in a restore, or just before a `publish`."""
         if self.random.random() < 0.5:
             self.to_do.append(self.policy(self.any_territory()[0], protect_deadlines=False))
         if self.random.random() < 0.5:
             self.plan_restore(("version", {"rules": 9}))
         else:
-            self.to_do.append(("version", {"rules": 9}))
+            self.plan_new_evening(("version", {"rules": 9}))
 
     def plan_choice(self) -> None:
         """Plans a chosen `false`, which neither a repeated `version` nor a `policy` without the setting changes."""
@@ -71,26 +76,21 @@ class ProtectionHistory(HoldingHistory):
     def plan_late_evening(self) -> None:
         """Plans an evening that is often just late, or just not late. At times, a `policy` precedes it."""
         number, territory = self.any_territory()
-        self.plan_clock()
-        if self.to_do:
-            return
         delay = self.random.choice((-1, -1, 0, 0, 200 * MINUTE_MS))
         self.advance_to(territory, territory.evening + EVENING_GRACE_MINUTES + 1, delay)
         if self.random.random() < 0.25:
             self.to_do.append(self.policy(number, halted=self.random.random() < 0.3))
         self.plan_clock()
 
-    def plan_new_evening(self) -> None:
+    def plan_new_evening(self, *before_publish: Proposal) -> None:
         """Plans an earlier evening hour shortly before the current one. At times, it is changed back at once."""
         number, territory = self.any_territory()
-        self.plan_clock()
-        if self.to_do:
-            return
         self.advance_to(territory, territory.evening - 1)
         type_, fields = self.policy(number)
         self.to_do.append((type_, fields | {"evening": self.random.choice(("10:00", "16:00"))}))
         if self.random.random() < 0.2:
             self.to_do.append(self.policy(number))
+        self.to_do += before_publish
         self.plan_publish(number, territory.utc_offset_minutes)
 
     def plan_new_offset(self) -> None:
@@ -102,7 +102,7 @@ class ProtectionHistory(HoldingHistory):
         self.plan_publish(number, offset)
 
     def plan_new_territory(self) -> None:
-        """Plans a territory, often at its local night, with a kindergarten and its first clock entries."""
+        """Plans a territory, often at its local night, with its first clock entries and a last day."""
         state = self.model.state
         if len(state.territories) >= TERRITORIES_MAX:
             return
@@ -110,10 +110,33 @@ class ProtectionHistory(HoldingHistory):
         offset = self.random.choice(OFFSETS)
         self.advance_to(Territory("Town", offset), self.random.choice((9, 22, 22)) * 60)
         clock: Entry = {"territory": number, "date": local_date(self.time, offset).isoformat()}
-        self.to_do += [("territory", {"territory": number, "name": "Town", "utc_offset_minutes": offset}),
-                       ("kindergarten", {"kindergarten": kindergarten, "territory": number, "name": "Garden",
-                                         "open": True}),
-                       ("morning", clock), ("publish", clock)]
+        kindergartens = [kindergarten, kindergarten + 1]
+        self.to_do.append(("territory", {"territory": number, "name": "Town", "utc_offset_minutes": offset}))
+        self.to_do += [("kindergarten", {"kindergarten": one, "territory": number, "name": "Garden", "open": True})
+                       for one in kindergartens]
+        self.to_do += [("morning", clock), ("publish", clock)]
+        self.plan_pair(number, kindergartens)
+
+    def plan_last_day(self) -> None:
+        number, _ = self.any_territory()
+        self.plan_pair(number, self.transfer_proposer.kindergartens(number)[:2])
+
+    def plan_pair(self, number: int, kindergartens: list[int]) -> None:
+        """Plans an exchange (R48), which has a last day at once, because it needs no free place."""
+        is_closed = number in self.model.state.territories and self.model.state.territories[number].register_closed
+        settings: Entry = {"territory": number, "transfers": True, "register_closed": is_closed}
+        self.to_do.append(("policy", FIRST_POLICY | settings))
+        queue: Entry = {"territory": number, "birth_year": self.setting.years[0], "kind": "ordinary"}
+        members = []
+        for attended, wished in zip(kindergartens, reversed(kindergartens), strict=True):
+            members.append(self.model.index + 1 + len(self.to_do))
+            named: Entry = {"application": members[-1]}
+            fields = (self.proposer.application() or {}) | queue
+            fields.pop("applied_at", None)
+            self.to_do += [("application", fields),
+                           ("attend", named | {"kindergarten": attended, "evidence": random_hex(self.random, 16)}),
+                           ("wish", named | wish_fields([wished]))]
+        self.to_do.append(("transfer", member_fields(members)))
 
     def plan_short_outage(self) -> None:
         """Skips to 02:00 of one of the next days, and declares days off before the morning."""
@@ -126,10 +149,11 @@ class ProtectionHistory(HoldingHistory):
         number, territory = self.any_territory()
         today = local_date(self.time, territory.utc_offset_minutes)
         previous = territory.last_morning or today - ONE_DAY
+        dates = previous - ONE_DAY, previous, previous, previous + ONE_DAY, today - ONE_DAY, today
         for _ in range(self.random.choice((1, 1, 2, 3))):
-            date = self.random.choice((previous - ONE_DAY, previous, previous, previous + ONE_DAY, today - ONE_DAY, today))
-            fields: Entry = {"date": date.isoformat(), "working": self.random.random() < 0.15}
-            self.to_do.append(self.random.choice([("calendar", fields), ("local_calendar", {"territory": number} | fields)]))
+            fields: Entry = {"date": self.random.choice(dates).isoformat(), "working": self.random.random() < 0.15}
+            local: Entry = {"territory": number} | fields
+            self.to_do.append(self.random.choice([("calendar", fields), ("local_calendar", local)]))
 
     def plan_restore(self, *first: Proposal) -> None:
         """Plans a `membership` that usually founds a cluster, and entries that continue its opening or end it."""
@@ -148,7 +172,7 @@ class ProtectionHistory(HoldingHistory):
         almost_zero = self.random.choice(("01" + NO_SECRET[2:], NO_SECRET[2:] + "01"))
         variants: list[list[Entry]] = [[{}], [{"secret_hash": almost_zero}], [{"application": 1}], [request, request],
                                        [request, request | {"application": 1}]]
-        return [("secret", fields | change) for change in self.random.choices(variants, (12, 3, 1, 1, 1))[0]]
+        return [("secret", fields | change) for change in self.random.choices(variants, (12, 6, 1, 1, 1))[0]]
 
     def definitions(self) -> list[Proposal]:
         """Returns `actor` entries of actor 0. Without actors, they are only such as cannot create the first one."""
