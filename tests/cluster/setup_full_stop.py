@@ -6,7 +6,6 @@ import json
 import re
 import subprocess
 import sys
-from concurrent import futures
 
 import cluster
 from attack import ROOT, demand
@@ -23,8 +22,6 @@ DESCRIBE_MACHINE = """dpkg-query --show --showformat '${db:Status-Abbrev} ${Vers
     systemctl show --property Id,ActiveState kezek{d,-gateway,-messages,-pseudonyms,-backup}.service \\
         kezek-{upkeep,verify}.timer kezek-transfer.socket
     systemctl show --property MainPID kezekd"""
-EXTRACT_KEY = """import pathlib; from kezek_setup.parts import recovery
-print(recovery.read_administrator_key(pathlib.Path("recovery.txt")).pem.decode(), end="")"""
 
 
 def disguise(admin: Administrator, release: str) -> Administrator:
@@ -90,9 +87,9 @@ def thaw(admin: Administrator, address: str, packed: bytes, preparation: str = "
     return machine
 
 
-def accept_the_clock(machine: Machine, options: str = "") -> bool:
+def accept_the_clock(machine: Machine) -> bool:
     """The frozen ledger's last entry is over 24 hours old, and the test's clock need not be synchronized."""
-    return machine.attempt(f"sudo kezek clock accept {options}")[0] == 0
+    return machine.attempt("sudo kezek clock accept")[0] == 0
 
 
 def demand_family(visitors: Visitors, expected: dict) -> None:
@@ -133,13 +130,8 @@ def restore_frozen_backup(admin: Administrator, visitors: Visitors, frozen: dict
     visitors.outside.point(DOMAIN, new.address)
     new.copy("tar --extract var/lib/kezek-backup", frozen["backup.tar"])
     new.put(frozen["recovery.txt"], "recovery.txt")
-    new.run(f"PYTHONPATH=/usr/share/kezek python3 -c '{EXTRACT_KEY}' | sudo install -m 600 /dev/stdin key")
-    with futures.ThreadPoolExecutor(1) as pool:
-        restore = pool.submit(admin.type, new, "sudo kezek-setup restore var/lib/kezek-backup "
-                                               "--recovery-file recovery.txt")
-        cluster.wait_for(lambda: restore.done() or accept_the_clock(new, f"--key key --endpoints {new.address}:7001"),
-                         what="the restored node")
-    restore.result()
+    restore = "sudo kezek-setup restore var/lib/kezek-backup --recovery-file recovery.txt"
+    demand("cannot be taken back" in admin.type(new, f"{restore} --yes"), "the restore does not show the time")
     demand_family(visitors, json.loads(frozen["expected.json"]))
     new.destroy()
 

@@ -125,6 +125,8 @@ def cut_the_power(town: Town, nodes: list[Machine], backup: Machine) -> None:
 def roll_back(town: Town, nodes: list[Machine], backup: Machine) -> None:
     """The gateways' mirrors are on the nodes' disks, so only the backup is newer."""
     admin = town.admin
+    town.visitors.subscribe(subscribed := town.children[-1])
+    upkeep(town.first, backup, town.first, backup)
     for machine in nodes:
         machine.power_off()
     for machine in nodes:
@@ -145,6 +147,11 @@ def roll_back(town: Town, nodes: list[Machine], backup: Machine) -> None:
         admin.type(machine, block(ROLLED_BACK, "mirrors"))
     town.reconnect(nodes[-1])
     town.demand_recovery("all disks were rolled back")
+    date = re.search(r"--date \S+-before-rollback", admin.type(backup, "sudo kezek-setup check"))[0]
+    town.first.run(f"sudo systemctl stop kezek-messages; sudo mv {ADDRESSES} {ADDRESSES}.rolled-back")
+    town.with_recovery_file(f"{admin.invite(backup, 'restore')} --recovery-file recovery.txt {date}")
+    demand(town.addresses_of(subscribed)["addresses"], "the address from after the disks' copy is lost")
+    town.demand_recovery("the newer addresses were put back")
 
 
 def leave_one(town: Town, survivor: Machine, *lost: Machine) -> None:

@@ -11,7 +11,7 @@ import setup_witnesses
 import stock_witness
 from attack import demand
 from machines import Machine
-from setup_actors import (DOMAIN, LONG_S, TOWN, Administrator, Child, Visitors, kezek, printed_command,
+from setup_actors import (DOMAIN, LONG_S, TOWN, Administrator, Child, Visitors, kezek, portal, printed_command,
                           set_village_hour, upkeep)
 
 RECOVERY_FILE = "/dev/shm/recovery.txt"
@@ -125,6 +125,7 @@ def restore_to_an_entry(admin: Administrator, visitors: Visitors, first: Machine
     kept = visitors.apply()
     kezek(first, f"withdraw {kept.application}")
     kezek(first, f"actor revoke {STOLEN_KEY}")
+    kezek(first, f"secret {kept.application} --secret-hash {(replaced := portal.Code()).hash}")
     visitors.subscribe(lost := visitors.apply())
     setup_witnesses.demand_cosigning(visitors, first, DOMAIN)
     admin.type(first, "sudo kezek-setup renew")
@@ -144,6 +145,11 @@ def restore_to_an_entry(admin: Administrator, visitors: Visitors, first: Machine
     admin.answer(first, f"! {restore}", ("Continue?", "no"))
     demand(first.run(files) == before, "a declined restore changed the town")
     output = admin.answer(first, restore, ("Continue?", "yes"))
+    demand(" ".join(output.split()).count(f"a new one: {kept.application}.") == 2, "the void code is not listed twice")
+    for code in (kept.code, replaced):
+        demand(visitors.request(f"applications/{kept.application}/addresses", code=code)[0] == 401, "a code still works")
+    kezek(first, f"secret {kept.application} --secret-hash {kept.code.hash}")
+    cluster.wait_for(lambda: visitors.request(f"applications/{kept.application}/addresses", code=kept.code)[0] == 200)
     demand(visitors.state_of(kept) == "waiting", "the withdrawal was restored")
     demand([row["role"] for row in kezek(first, "actor list") if row["key_hash"] == STOLEN_KEY] == ["none"],
            "a revoked key has its role again")

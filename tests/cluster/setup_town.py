@@ -25,6 +25,7 @@ import setup_recovery
 import setup_restores
 import setup_second_year
 import setup_survival
+import setup_thefts
 import setup_upgrades
 import setup_witnesses
 import stock_witness
@@ -236,14 +237,15 @@ SCENARIOS = {function.__name__: function for function in (
     setup_alerts.tell_the_operator, setup_changes.change_the_settings, setup_changes.change_the_machines,
     setup_restores.rehearse_and_rewind, setup_upgrades.upgrade_and_downgrade, setup_second_year.live_a_second_year,
     setup_recovery.lose_nodes_and_disks, setup_keys.lose_files_and_keys, setup_survival.end_late_invitations,
-    setup_full_stop.upgrade_with_a_full_stop, setup_full_stop.thaw_each_release, use_debian_13)}
+    setup_full_stop.upgrade_with_a_full_stop, setup_full_stop.thaw_each_release, setup_thefts.undo_thefts,
+    use_debian_13)}
 # The scenarios that follow each row of the table in backup-and-recovery.md, and of "All keys" in keys.md.
 RECOVERY_ROWS = {
     "All nodes lost power.": ["lose_nodes_and_disks"],
     "The portal was down for hours.": ["lose_files_and_keys"],
     "The first machine is lost.": ["lose_nodes_and_disks", "lose_each_machine"],
     "Only the backup is left.": ["lose_everything", "use_debian_13"],
-    "The latest entries are wrong.": ["rehearse_and_rewind"],
+    "The latest entries are wrong.": ["rehearse_and_rewind", "undo_thefts"],
     "Pseudonym keys, the log key or notification addresses are lost.": ["lose_files_and_keys", "keep_a_witness"],
     "Another node is lost.": ["lose_nodes_and_disks", "lose_each_machine"],
     "A further gateway or the backup is lost.": ["lose_files_and_keys"],

@@ -6,7 +6,6 @@ ledger, which has no secrets, are on the disk.
 """
 import csv
 import json
-import secrets
 import shutil
 import subprocess
 from collections.abc import Callable
@@ -82,17 +81,23 @@ def keep_on_disk(directory: Path, user: str) -> None:
     directory.symlink_to(isolation.DISK / user)
 
 
-def start_node(state: State, stored: archive.Archive) -> str:
+def start_node(state: State, stored: archive.Archive, key: cluster.Key) -> str:
     """Returns the client address of a node with the backup's ledger."""
     system.run("kezek", "snapshot", "save", SNAPSHOT, "--data", paths.BACKUP_LEDGER)
     keep_on_disk(paths.NODE_DATA, node.USER)
     configuration = stored.get(paths.NODE_CONFIG, archive.File(b"")).content.decode(errors="replace")
-    restored = source.restore_ledger(state, SNAPSHOT, secrets.token_hex(16), ADDRESS,
-                                     files.parse_options(configuration))
+    restored = source.restore_ledger(SNAPSHOT, paths.NODE_DATA, ADDRESS, [])
+    node.configure(state, 1, restored.cluster_id, ADDRESS, False, files.parse_options(configuration))
     shutil.rmtree(SNAPSHOT)
     options = files.read_options(paths.NODE_CONFIG)
-    Service(node.USER, "kezekd", "--config", paths.NODE_CONFIG).wait_for(lambda: unreadiness(options["admin"]))
-    say(f"A node runs on the restored ledger: {restored}")
+
+    def problem() -> str:
+        if node.doubts_clock():  # The town may have been down for days. A wrong time harms no copy.
+            node.accept_clock(key)
+        return unreadiness(options["admin"])
+
+    Service(node.USER, "kezekd", "--config", paths.NODE_CONFIG).wait_for(problem)
+    say(f"A node runs on the restored ledger: {restored.summary}")
     return options["client"]
 
 
@@ -163,7 +168,7 @@ def rehearse(arguments: dict[str, str]) -> None:
     stored = archive.decrypt(newest, key)
     say(f"The recovery file opens the secrets as of {store.current_until(newest)}")
     town_files.put_back(state, for_copy(stored), {})
-    grant_rights(state, key.administrator, start_node(state, stored))
+    grant_rights(state, key.administrator, start_node(state, stored, key.administrator))
     gateway = start_gateway()
     start_notifier()
     with cluster.connect(key.administrator) as nodes:

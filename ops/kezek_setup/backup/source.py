@@ -11,7 +11,7 @@ from kezek_setup.backup import store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import node
+from kezek_setup.parts import cluster, node
 from kezek_setup.transfer import client, ticket
 
 
@@ -28,6 +28,27 @@ class Source:
             raise Failure(f"the backup has no secrets of {date}, only of: "
                           f"{', '.join(path.stem for path in self.archives) or 'no day'}")
         return chosen[-1] if chosen else None
+
+
+@dataclass(frozen=True)
+class Withdrawals:
+    """The actors that a restore revokes, and the applications whose codes it voids (R64)."""
+
+    revoked: list[int] = field(default_factory=list)
+    voided: list[int] = field(default_factory=list)
+
+    def describe(self, actors: list[cluster.Row]) -> list[str]:
+        revoked = ", ".join(f"{row['number']} ({row['role']})" for row in actors if row["number"] in self.revoked)
+        return [*([f"These actors are revoked: {revoked}."] if revoked else []),
+                *(["These applications have no valid code until a clerk gives the family a new one: "
+                   f"{', '.join(map(str, self.voided))}."] if self.voided else [])]
+
+
+@dataclass(frozen=True)
+class Restored:
+    cluster_id: str
+    summary: str
+    withdrawals: Withdrawals
 
 
 def in_directory(directory: Path) -> Source:
@@ -79,14 +100,31 @@ def locate(state: State, typed: str) -> Source:
     return download(state, ticket.Ticket.parse(typed))
 
 
-def restore_ledger(state: State, ledger: Path, cluster_id: str, address: str, tuning: dict[str, str],
-                   *options: str) -> str:
-    """Makes this machine's node the only member of a new cluster with LEDGER. Returns a description of its entries."""
-    node.configure(state, 1, cluster_id, address, False, tuning)
-    restored = json.loads(system.run(
-        "kezek", "snapshot", "restore", ledger, "--cluster", f"1={network.endpoint(address, node.PEER_PORT)}",
-        "--cluster-id", cluster_id, *options, "-o", "json"))
-    return f"{restored['last_index']} entries, the last from {system.format_time(restored['time'] / 1000)}"
+def restore_ledger(ledger: Path, data: Path, address: str, options: list[str]) -> Restored:
+    """Makes DATA the directory of node 1, the only member of a new cluster with LEDGER."""
+    result = system.attempt("kezek", "snapshot", "restore", ledger, "--data", data, "--cluster",
+                            f"1={network.endpoint(address, node.PEER_PORT)}", *options, "-o", "json")
+    if result.returncode != 0:  # The reason follows the list of the omitted commands.
+        reason = system.complaint(result).rpartition("\n")[2].strip().removeprefix("kezek: ")
+        raise Failure(f"cannot restore {ledger}: {reason or 'kezek was killed'}")
+    row = json.loads(result.stdout)
+    return Restored(row["cluster_id"], f"{row['last_index']} entries, the last from "
+                    f"{system.format_time(row['time'] / 1000)}", Withdrawals(row["revoked"], row["voided"]))
+
+
+def try_restore(ledger: Path, options: list[str]) -> Withdrawals:
+    """Restores LEDGER to a temporary directory, to learn what OPTIONS withdraw. That depends on no new key."""
+    shutil.rmtree(paths.TRIAL_RESTORE, ignore_errors=True)
+    files.make_directory(paths.SETUP)
+    files.make_directory(paths.TRIAL_RESTORE)
+    try:
+        if ledger == paths.BACKUP_LEDGER:  # The running mirror is locked.
+            system.run("kezek", "snapshot", "save", ledger := paths.TRIAL_RESTORE / "copy", "--data",
+                       paths.BACKUP_LEDGER)
+        return restore_ledger(ledger, paths.TRIAL_RESTORE / "node", "127.0.0.1",
+                              [*options, "--administrator", cluster.Key.generate().hash]).withdrawals
+    finally:
+        shutil.rmtree(paths.TRIAL_RESTORE)
 
 
 def stop_own_mirror(source: Source) -> None:

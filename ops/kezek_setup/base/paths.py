@@ -41,6 +41,7 @@ SAVED_ALERTS = SETUP / "alerts.json"
 LOG_OPTIONS = SETUP / "log-options"
 ACCEPTED_INVITATION = SETUP / "invitation.json"
 DOWNLOADED_BACKUP = SETUP / "restore"
+TRIAL_RESTORE = SETUP / "trial-restore"
 ROOT_KEY = Path("/root/.config/kezek/key")
 
 # These are in memory, so that a full or read-only disk does not prevent the alert.

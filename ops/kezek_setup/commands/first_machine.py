@@ -165,13 +165,14 @@ def take_over_guests(state: State, former: Secrets, administrator: cluster.Clust
 
 
 def review_rights(state: State, former: Secrets, administrator: cluster.Cluster) -> None:
+    spared = state.unfinished.get("spared", "").split()
     if former.is_of(state):
         if "cluster_id" in state.unfinished:
-            inheritance.review_own(state, administrator)
+            inheritance.review_own(state, administrator, spared)
         return
     say("Reading the ledger for rights that the secrets do not list")
     inheritance.review(state, administrator, former.description, former.archived_s,
-                       [former.administrator.hash] if former.administrator else [])
+                       [*spared, *([former.administrator.hash] if former.administrator else [])])
     last_known = max([former.node_id, *(guest.node_id for guest in state.guests)])
     for row in administrator.rows("member", "list"):
         if former.description and row["id"] > last_known and network.host_of(row["client"]) != node.own_host():

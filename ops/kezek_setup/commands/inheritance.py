@@ -37,7 +37,7 @@ def revoke_unconfirmed(found: rights.Rights, administrator: cluster.Cluster) -> 
 
 def review(state: State, administrator: cluster.Cluster, description: dict[str, Any], archived_s: float,
            given: Collection[str]) -> None:
-    """Adopts the record in a lost machine's DESCRIPTION. GIVEN has the hash of the operator's own key, if any."""
+    """Adopts the record in a lost machine's DESCRIPTION. GIVEN has the hashes of keys that need no record."""
     record = description.get("rights")
     found = rights.Rights(state, administrator, record)
     working = {grant.key_hash for grant in found.in_force() if grant.role == "administrator"}
@@ -53,11 +53,12 @@ def review(state: State, administrator: cluster.Cluster, description: dict[str, 
     found.save()
 
 
-def review_own(state: State, administrator: cluster.Cluster) -> None:
+def review_own(state: State, administrator: cluster.Cluster, given: Collection[str]) -> None:
     """An older copy of the ledger can contain rights that this machine granted, and that have since ended."""
     if (record := rights.stored()) is not None:
         found = rights.Rights(state, administrator, record)
         found.confirm_keys({key for guest in state.guests for key in (guest.key_hash, guest.temporary_key_hash)})
+        found.confirm_keys(given)
         found.lost |= found.own
         revoke_unconfirmed(found, administrator)
 

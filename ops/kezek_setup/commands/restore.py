@@ -7,16 +7,17 @@ one town would give the same places to different children.
 """
 import argparse
 import json
-import secrets
+import re
+import sys
 from pathlib import Path
 
 from kezek_setup.backup import links, rewind, source, store, town_files
 from kezek_setup.base import network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.commands import consent, first_machine, invite, questions
+from kezek_setup.commands import consent, first_machine, invite, new_cluster, questions
 from kezek_setup.commands.first_machine import Secrets
-from kezek_setup.parts import cluster, history, mail, node, portal, succession, web
+from kezek_setup.parts import cluster, history, mail, node, succession, web
 
 SUMMARY = "Rebuild the town on this machine from its backup."
 USAGE = "[INVITATION | DIRECTORY] [--recovery-file FILE] [--to WHEN] [OPTIONS]"
@@ -29,6 +30,12 @@ STOP_NODES = ("--to starts a new cluster, but the old one is still running. Run 
               "on every node, and then restore with a new invitation")
 
 
+def parse_actors(text: str) -> list[int]:
+    if not re.fullmatch(r"[1-9][0-9]{0,9}(,[1-9][0-9]{0,9})*", text):
+        raise argparse.ArgumentTypeError(f'give actors\' numbers, separated by commas, not "{text}"')
+    return list(map(int, text.split(",")))
+
+
 def add_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
     add("source", nargs="*", metavar="INVITATION | DIRECTORY",
@@ -37,6 +44,9 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     first_machine.add_options(parser)
     add("--to", metavar="WHEN", help="Stop at this entry index, or at this time in the town, such as 2026-09-01T10:00. "
                                      "The later commands are listed, and left out.")
+    add("--stolen", metavar="ACTOR,…", type=parse_actors, action="extend", default=[],
+        help="With --to: actors whose keys a thief used. They are revoked, and the keys and codes that the thief "
+             "revoked or replaced stay valid.")
     add("--date", metavar="YYYY-MM-DD", help="Restore the secrets of this day instead of the newest ones. After a "
                                              "rollback, give YYYY-MM-DD-before-rollback.")
     add("--ledger", metavar="DIR", type=Path, help="Restore this copy of the ledger instead of the backup's.")
@@ -130,39 +140,6 @@ def require_room(state: State, found: source.Source, end: int | None) -> None:
         raise Failure(f"this machine's node has commands after entry {last}, which the list above lacks. {save}")
 
 
-def start_new_cluster(state: State, found: source.Source, backup: Secrets, address: str, end: int | None) -> None:
-    key, ledger = cluster.ensure_key(paths.MACHINE_KEY), found.ledger
-    if "cluster_id" not in state.unfinished:
-        state.unfinished["cluster_id"] = secrets.token_hex(16)
-    state.unfinished["to"] = str(end or "")
-    state.save()
-    source.stop_own_mirror(found)
-    # Without a valid administrator's key, the restore itself makes this machine's key one (R41).
-    spare = backup.administrator or key
-    is_valid = {at: cluster.is_administrator(rewind.actors(ledger, at), spare.hash) for at in {end, None}}
-    granting = spare if all(is_valid.values()) else key
-    if "ledger" not in state.unfinished:
-        say("Restoring the ledger")
-        system.run("systemctl", "disable", "--quiet", node.UNIT)  # A reboot must not bootstrap an empty cluster.
-        state.unfinished["ledger"] = source.restore_ledger(
-            state, ledger, state.unfinished["cluster_id"], address, backup.node_options,
-            *(["--administrator", key.hash] if granting == key else []), *(["--to", str(end)] if end else []))
-        state.save()
-    say(f"The ledger has {state.unfinished['ledger']}")
-    endpoint = node.start()
-    with cluster.connect(granting, endpoint=endpoint) as new:
-        new.grant(key.hash, "administrator", "operator")
-    with cluster.connect(key, endpoint=endpoint) as new:
-        if end is not None:
-            rewind.revoke_again(new, key, ledger, end)
-            if is_valid[None]:  # The recovery file may be newer than that entry.
-                new.grant(spare.hash, "administrator")
-        cluster.install_cluster_file(state, new.describe())
-    if end is not None:
-        rewind.set_mirror_aside(portal.GATEWAY, paths.GATEWAY_KEY, paths.MACHINE_KEY)
-        rewind.set_mirror_aside(portal.NOTIFIER, paths.NOTIFIER_KEY, paths.MACHINE_KEY)
-
-
 def rejoin_cluster(state: State, backup: Secrets, cluster_file: str, address: str, abandoned: str | None) -> None:
     """Takes the lost machine's place in a cluster that is still running."""
     assert backup.administrator is not None
@@ -187,7 +164,9 @@ def rejoin_cluster(state: State, backup: Secrets, cluster_file: str, address: st
 
 def conclude(state: State, administrator: cluster.Cluster, backup: Secrets, site: web.Site, address: str) -> None:
     say(f"\nThe town is restored. The DNS record of {' and '.join(site.names)} must lead to this machine.\n"
-        "Staff's browsers and families' receipts keep working.")
+        "Staff's browsers and families' receipts keep working"
+        f"{', except for these:' if (withdrawals := state.unfinished.get('withdrawals', '')) else '.'}")
+    consent.announce(withdrawals.splitlines())
     first_machine.advise_on_nodes(administrator)
     has_linked_backup = any(guest.kind == "backup" and (guest.link_secret or links.latest_report(guest))
                             for guest in state.guests)
@@ -202,13 +181,13 @@ def conclude(state: State, administrator: cluster.Cluster, backup: Secrets, site
     first_machine.advise_on_recovery_file(state, backup)
 
 
-def check(state: State, found: source.Source, backup: Secrets, former: history.History, answers: questions.Answers,
-          end: int | None) -> str | None:
+def check(state: State, plan: new_cluster.Plan, former: history.History, answers: questions.Answers) -> str | None:
     """Fails, without a change, unless the restore can begin. Returns the cluster file of a cluster to rejoin."""
     succession.refuse_if_replaced(state)
-    if "ledger" in state.unfinished and (begun := state.unfinished.get("to", "")) != str(end or ""):
-        raise Failure(f"an interrupted restore has written its ledger. Finish it {'with' if begun else 'without'} "
-                      f"--to {begun}".strip())
+    found, backup, end = plan.found, plan.backup, plan.end
+    if "ledger" in state.unfinished and (begun := state.unfinished.get("options", "")) != " ".join(plan.options):
+        raise Failure("an interrupted restore has written its ledger. Finish it "
+                      + (f"with {begun}" if begun else "without --to"))
     former_address = backup.description.get("address")
     if former_address not in (None, "", answers["address"]) and not backup.is_of(state) \
             and "claim" not in state.unfinished:
@@ -236,9 +215,9 @@ def consequences(found: source.Source, arguments: argparse.Namespace, is_new_clu
               "If the real town still runs, its families get false notifications. To test the backup, run `sudo "
               "kezek-setup rehearse` on the backup machine instead."]
     if arguments.to is not None:
-        listed.append("The commands listed above are undone, but revoked keys stay revoked. Families that lose an "
-                      "application, a turn or a referral are notified. Witnesses that saw those entries refuse the "
-                      "ledger until `sudo kezek-setup witness restart`.")
+        listed.append("The commands listed above are undone. Families that lose an application, a turn or a referral "
+                      "are notified. Witnesses that saw those entries refuse the ledger until `sudo kezek-setup "
+                      "witness restart`.")
     if found.ledger == paths.BACKUP_LEDGER:
         listed.append("This machine stops being the backup.")
     return listed
@@ -246,20 +225,25 @@ def consequences(found: source.Source, arguments: argparse.Namespace, is_new_clu
 
 def run(arguments: argparse.Namespace) -> int:
     questions.given(arguments, {})
+    if arguments.stolen and arguments.to is None:
+        raise questions.Invalid("--stolen needs --to, with an entry or a time from before the theft")
     found, backup = open_backup(arguments)
     answers, server = settle_answers(backup, arguments)
     address = answers["address"] = network.own_address(arguments.address or State.load().answers.get("address"))
     former = history.of_copy(found.ledger)
     end = None if arguments.to is None else rewind.choose_end(found.ledger, arguments.to)
-    is_new_cluster = check(earlier := State.load(), found, backup, former, answers, end) is None
+    plan = new_cluster.Plan(found, backup, end, sorted(set(arguments.stolen)))
+    is_new_cluster = check(earlier := State.load(), plan, former, answers) is None
     consent.require(first_machine.consequences(earlier, backup, answers["domain"])
-                    + consequences(found, arguments, is_new_cluster), arguments.yes, is_released=end is None)
+                    + consequences(found, arguments, is_new_cluster)
+                    + (new_cluster.examine(earlier, plan) if is_new_cluster else []),
+                    arguments.yes, is_released=end is None)
     with locked() as state:
-        cluster_file = check(state, found, backup, former, answers, end)
+        cluster_file = check(state, plan, former, answers)
         if is_new_cluster != (cluster_file is None):
             raise Failure("the old nodes have just stopped or returned, so nothing was changed. Run this command again")
         if cluster_file is None:
-            start_new_cluster(state, found, backup, address, end)
+            new_cluster.start(state, plan, address, has_consent=arguments.yes or sys.stdin.isatty())
         else:
             rejoin_cluster(state, backup, cluster_file, address, arguments.abandon)
         is_newest = bool(backup.description) and arguments.date is None and not arguments.abandon

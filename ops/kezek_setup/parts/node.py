@@ -65,6 +65,17 @@ def waits_after_boot() -> bool:
     return admin is not None and "kezek_clock_boot_wait 1" in network.get_status_page(admin, "/metrics")[1].split("\n")
 
 
+def doubts_clock() -> bool:
+    """Returns true if the node's readiness asks an operator to confirm the time."""
+    return "clock accept" in network.get_status_page(files.read_options(paths.NODE_CONFIG)["admin"], "/readyz")[1]
+
+
+def accept_clock(administrator: cluster.Key) -> bool:
+    """Confirms the node's time, if it needs that. Returns false while the node is starting."""
+    with cluster.connect(administrator, endpoint=files.read_options(paths.NODE_CONFIG)["client"]) as client:
+        return system.attempt(*client.command, "clock", "accept").returncode == 0
+
+
 def start() -> str:
     """Starts the node and waits until its cluster accepts writes. Returns the node's client address."""
     if network.is_foreign_address(own_host()):

@@ -8,13 +8,13 @@ from unittest import mock
 
 from test_succession import Town
 from kezek_setup import main
-from kezek_setup.backup import archive
-from kezek_setup.base import network, paths
+from kezek_setup.backup import archive, rewind, source
+from kezek_setup.base import network, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure
 from kezek_setup.checks import settings, survey
-from kezek_setup.commands import first_machine, inheritance, invite, keys
-from kezek_setup.parts import cluster, guests, history, rights, roster, web
+from kezek_setup.commands import first_machine, inheritance, invite, keys, new_cluster
+from kezek_setup.parts import cluster, guests, history, portal, rights, roster, web
 from kezek_setup.transfer import mailbox, ticket
 
 
@@ -164,7 +164,7 @@ class Successor(FirstMachine):
         forgotten, issued = self.grant("administrator"), self.grant("administrator")
         self.state.guests.append(Guest("administrator", issued.hash, expires=time.time() + 3600))
         browser = self.use_link(self.grant("administrator"))
-        inheritance.review_own(self.state, self.machine)
+        inheritance.review_own(self.state, self.machine, [])
         self.expect([partner, issued, self.backup], revoked=[forgotten, browser])
 
     def test_no_successor_is_abandoned_while_any_machine_answers_as_the_first_one(self):
@@ -205,6 +205,52 @@ class Invitations(FirstMachine):
             self.patch(network, "accepts_connections", mock.Mock(return_value=answers))
             self.assertRaisesRegex(Failure, advice, invite.authorize_machine,
                                    State(link={"address": "first:7005"}), None)
+
+
+class RevokedKeys(FirstMachine):
+    def setUp(self):
+        super().setUp()
+        run = system.run
+        self.patch(system, "run", lambda *words, **options: "" if words[0] == "systemctl" else run(*words, **options))
+        self.patch(system, "is_enabled", lambda unit: False)
+
+    def plan(self, end, *stolen):
+        self.administrator.run("snapshot", "save", str(self.root / "copy"))
+        return new_cluster.Plan(source.in_directory(self.root / "copy"),
+                                first_machine.Secrets({}, {}, self.spare, {}), end, list(map(int, stolen)))
+
+    def test_a_revoked_key_of_the_machine_or_a_service_is_replaced_before_its_restart(self):
+        gateway = cluster.ensure_key(paths.GATEWAY_KEY)
+        self.machine.grant(gateway.hash, "portal")
+        for key in (gateway, self.first):
+            self.administrator.revoke(key.hash)
+        new = invite.authorize_machine(self.state, self.administrator.command[2])
+        portal.replace_unauthorized_keys(self.state, self.administrator)
+        self.machine = self.enterContext(cluster.connect(new))
+        self.expect([new, cluster.Key.read(paths.GATEWAY_KEY)], revoked=[gateway, self.first])
+        self.assertEqual(State.load().unapplied, [str(paths.GATEWAY_CONFIG)])
+
+    def test_a_restore_grants_no_stolen_or_revoked_key_and_one_that_fails_changes_nothing(self):
+        deputy, spare, own = self.grant("administrator"), self.number_of(self.spare), self.number_of(self.first)
+        end = self.machine.latest_index()
+        self.administrator.revoke(deputy.hash)
+        self.machine.revoke(self.first.hash)
+        self.state.save()
+        plan, before = self.plan(end, own), paths.STATE.read_text()
+        self.assertRaisesRegex(Failure, "restore on a new one", new_cluster.examine, self.state, plan)
+        plan.stolen = [99]
+        self.assertRaisesRegex(Failure, "no actor 99", new_cluster.examine, self.state, plan)
+        self.assertRaisesRegex(Failure, "no actor 99", new_cluster.restore, self.state, plan, "127.0.0.1")
+        self.assertEqual((paths.STATE.read_text(), cluster.Key.read(paths.MACHINE_KEY)), (before, self.first))
+
+        plan.stolen = [int(spare)]
+        [announced] = new_cluster.examine(self.state, plan)
+        new_cluster.restore(self.state, plan, "127.0.0.1")
+        self.assertEqual([self.state.unfinished[name] for name in ("withdrawals", "spare", "spared")],
+                         [announced, "", deputy.hash])
+        self.assertEqual({row["key_hash"] for row in rewind.actors(paths.NODE_DATA) if row["role"] != "none"},
+                         {deputy.hash, self.backup.hash, cluster.Key.read(paths.MACHINE_KEY).hash} - {self.first.hash})
+        self.assertTrue(cluster.is_administrator(rewind.actors(paths.NODE_DATA), self.state.unfinished["granter"]))
 
 
 class WrongClock(FirstMachine):
