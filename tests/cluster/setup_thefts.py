@@ -33,7 +33,8 @@ def misuse(town: Town, backup: Machine, child: Child, *victims: str) -> None:
         kezek --key accomplice.key withdraw {child.application}""")
     for key_hash in victims:
         first.run(f"kezek --key accomplice.key actor revoke {key_hash}")
-    upkeep(first, backup)  # The record of the rights, and the archive, now follow the thief.
+        upkeep(first, backup)  # The record of the rights, and the archive, now follow the thief.
+    town.admin.check(backup)  # It waits until the mirror has these entries.
 
 
 def stop(town: Town, backup: Machine) -> str:
@@ -109,6 +110,11 @@ def steal_the_machines_key(town: Town, backup: Machine) -> None:
     keys = lost.copy("tar --create stolen.key accomplice.key", b"")
     command = f"{stop(town, backup)} --to {child.application} --stolen {thief}"
     lost.destroy()
+    backup.put(town.recovery_file, "recovery.txt")
+    in_place = f"! sudo kezek-setup restore --recovery-file recovery.txt --to {child.application} --stolen {thief}"
+    demand(f"revoked: {thief} (administrator)" in town.admin.answer(backup, in_place, ("Continue?", "no")),
+           "the backup machine does not list the revoked actors")
+    backup.run("rm recovery.txt; systemctl is-active kezek-backup")
     town.first = town.admin.new_machine()
     town.first.copy("tar --extract", keys)
     town.point(town.first)
