@@ -103,7 +103,7 @@ def lose_all_administrators(town: Town) -> None:
     restore = re.search(r"`(sudo kezek snapshot restore .*) HASH`", SECTIONS["When all administrator keys are lost"])[1]
     key_hash = hash_of(first, "/var/lib/kezek-setup/key", "sudo")
     admin.type(first, block("Restore a cluster from a backup", "together",
-                            {"sudo kezek snapshot restore best": f"{restore} {key_hash}"}))
+                            {"sudo kezek snapshot restore best": f"{restore} {key_hash}", "LABEL": "keys"}))
     town.reconnect(first)
     kezek(first, f"actor add --role operator --key-hash {key_hash}")
     admin.type(first, "sudo kezek-setup renew")

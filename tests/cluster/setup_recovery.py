@@ -141,8 +141,9 @@ def roll_back(town: Town, nodes: list[Machine], backup: Machine) -> None:
     best = backup.copy("tar --create best", b"")
     for machine in nodes:
         machine.copy("tar --extract", best)
+    restore = block("Restore a cluster from a backup", "together", {"LABEL": "rollback"})
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        list(pool.map(lambda node: admin.type(node, block("Restore a cluster from a backup", "together")), nodes))
+        list(pool.map(lambda node: admin.type(node, restore), nodes))
     for machine in admin.town:
         admin.type(machine, block(ROLLED_BACK, "mirrors"))
     town.reconnect(nodes[-1])
