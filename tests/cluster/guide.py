@@ -247,7 +247,8 @@ def undo_a_clerks_mistake(operator: Operator, family: guide_gateway.Family) -> N
     operator.kezek(f"withdraw {family.application} --key careless.key")
     operator.kezek(f"actor revoke {clerk['number']}")
     prepare_best(operator, operator.kezek(f"secret {neighbour.application}")["index"])
-    said = operator.follow("Restore to an earlier entry by hand", values={"LABEL": "mistake", "INDEX": str(clerk["index"])})
+    said = operator.follow("Restore to an earlier entry by hand",
+                           values={"LABEL": "mistake", "INDEX": str(clerk["index"])})
     demand(f"application {neighbour.application} has no valid code" in said, f"the restore said: {said}")
     operator.follow("When all nodes were rolled back")
     go_on(operator, 3)

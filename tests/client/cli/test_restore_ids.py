@@ -26,8 +26,8 @@ class Restores(Case):
         return json.loads(done.stdout)["index"]
 
     def restore(self, *words, source=None, data=None, code=0):
-        done = self.kezek("snapshot", "restore", source or self.copy, "--data", data or self.node.directory, "-o", "json",
-                          *words, code=code)
+        done = self.kezek("snapshot", "restore", source or self.copy, "--data", data or self.node.directory,
+                          "-o", "json", *words, code=code)
         self.said = done.stderr
         return json.loads(done.stdout)["cluster_id"] if code == 0 else None
 
@@ -91,8 +91,8 @@ class Restores(Case):
         for wrong, said in ((), "needs --label"), (("--cluster-id", "ab" * 16), "must derive the id"):
             self.restore(*words, *wrong, data=three[1].directory, code=2)
             self.assertIn(said, self.said)
-        others = {self.restore(*words, *other, data=three[1].directory)
-                  for other in (("--label", "earlier"), ("--label", "today", "--stolen", 1, "--administrator", "ab" * 32))}
+        others = {self.restore(*words, "--label", *other, data=three[1].directory)
+                  for other in (["earlier"], ["today", "--stolen", 1, "--administrator", "ab" * 32])}
         [shared] = {self.restore(*words, "--label", "today", data=node.directory) for node in three}
         self.assertEqual(len(others - {shared}), 2)
 

@@ -75,8 +75,8 @@ class Case(unittest.TestCase):
 
     def restore(self, *words, source=None, code=0):
         self.data = pathlib.Path(tempfile.mkdtemp(dir=self.place))
-        return self.run_program(KEZEK, "snapshot", "restore", source or self.save(), "--data", self.data, "--cluster", ONE,
-                                "--to", self.point, "-o", "json", *words, code=code)
+        return self.run_program(KEZEK, "snapshot", "restore", source or self.save(), "--data", self.data,
+                                "--cluster", ONE, "--to", self.point, "-o", "json", *words, code=code)
 
     def is_applied(self):
         return json.loads(self.run_program(KEZEK, "snapshot", "status", self.data, "-o", "json").stdout)["whole"]
@@ -88,7 +88,8 @@ class Case(unittest.TestCase):
         self.run_program(AUDIT, "verify", "--data", self.data)
         self.assertEqual(membership["cluster"], told["cluster_id"])
         self.assertEqual([line["number"] for line in opening if line.get("role") == "none"], told["revoked"])
-        self.assertEqual([line["application"] for line in opening if line.get("secret_hash") == NO_CODE], told["voided"])
+        self.assertEqual([line["application"] for line in opening if line.get("secret_hash") == NO_CODE],
+                         told["voided"])
         if told["revoked"] or told["voided"]:
             self.assertTrue(self.is_applied())
             self.assertEqual({(line.get("actor", 0), line["time"], line.get("result", "ok")) for line in opening},
@@ -110,8 +111,8 @@ class Default(Case):
         self.assertEqual([line["key_hash"] for line in opening[:3]], [made_up(n) for n in (CLERK, FORMER, HEAD)])
         requests = {line["request"] for line in opening[3:]}
         self.assertEqual(len(requests - {line.get("request") for line in self.lines}), 2)
-        self.assertRegex(self.restore().stderr, rf"(?s)actor 3 \(clerk\) is revoked.*application {self.families[0]} has no "
-                                                "valid code.*--stolen ACTOR")
+        self.assertRegex(self.restore().stderr, rf"(?s)actor 3 \(clerk\) is revoked.*application {self.families[0]} "
+                                                "has no valid code.*--stolen ACTOR")
 
     def test_a_right_that_returned_or_moved_to_another_number_stays(self):
         self.actor(CHIEF, CLERK, "none", territory=1)
@@ -203,7 +204,7 @@ class Thieves(Case):
         for words, said in ((("--stolen", 20), f"no actor 20 at entry {self.point}"),
                             (("--stolen", "1,2"), "no administrator"),
                             (("--stolen", 2, "--administrator", made_up(DEPUTY)), "is the stolen key of actor 2"),
-                            *((("--stolen", text), "such as 3,12") for text in ("", "0", "2,", "2 3", "x", "4294967296")),
+                            *((("--stolen", text), "such as 3,12") for text in ("", "0", "2,", "2 3", "x", 2 ** 32)),
                             (("--label", ""), "--label is empty"),
                             (("--label", "a", "--cluster-id", "ab" * 16), "not both")):
             self.assertIn(said, self.restore(*words, source=copy, code=2).stderr)
