@@ -13,7 +13,7 @@ kz_library(kz_core
     clients/read_access.c clients/read_requests.c clients/session_handshake.c clients/watchers.c clients/write_readiness.c
     ledger/apply.c ledger/bootstrap_and_join.c ledger/checkpoints.c ledger/digest_and_version_agreement.c
     ledger/extent.c ledger/leader_preference.c ledger/scheduled_entries.c ledger/startup_replay.c ledger/state_image.c
-    ledger/confirmed_clock.c ledger/storage_requests.c ledger/timestamps.c
+    ledger/confirmed_clock.c ledger/membership_events.c ledger/storage_requests.c ledger/timestamps.c
     peers/clock_skew.c peers/connection_table.c peers/disk_stall.c peers/identity_pins.c peers/membership_view.c
     peers/peer_messages.c peers/peers.c peers/progress.c peers/round_trip.c
     repair/repair.c repair/scrub.c

@@ -81,6 +81,19 @@ class Membership(unittest.TestCase):
         self.nodes.nodes = [node for node in self.nodes if node.number in final]
         agreement.check(self.nodes, load.path)
 
+    def check_memberships_in_logs(self, nodes: list[cluster.Node]) -> None:
+        """Each node has logged each membership once. The last one has joined, and was ready only with the entries."""
+        entries = map(json.loads, run("kezek-audit", "export", "--data", nodes[0].directory).stdout.splitlines())
+        expected = []
+        for entry in (entry for entry in entries if entry["type"] == "membership"):
+            voters, standbys = (",".join(str(member["id"]) for member in entry["members"] if member["role"] == role)
+                                for role in ("voter", "standby"))
+            expected.append(f"index={entry['index']} actor={entry.get('actor', 0)} voters={voters} "
+                            f"standbys={standbys or 'none'} cluster={entry['cluster']}")
+        for node in nodes:
+            self.assertEqual(re.findall(r" info (?:membership|restored) (.*)", node.log()), expected)
+        self.assertRegex(nodes[-1].log(), r" info membership (.*\n)+.* info ready applied=[1-9]")
+
     def refused(self, lost: cluster.Node) -> re.Match:
         """The node ends, and says what to type. Returns: the new number and the command."""
         self.assertEqual(lost.wait_exit(), 3)
@@ -107,6 +120,8 @@ class Membership(unittest.TestCase):
         joiner.start()
         cluster.wait_for(lambda: "waiting_to_be_added" in joiner.log(), what="the new node to wait")
         self.assertIn("joining: node 4 waits", joiner.get("/readyz")[1])
+        expected = f"peer_not_greeted peer={lost.number} hint=\"if a new node replaces it"
+        cluster.wait_for(lambda: expected in leader.log(), what="the leader to dial the new node")
         done = self.kezek(*said[2].split()[1:], "-o", "json")
         self.assertEqual(json.loads(done.stdout)["role"], "voter")
         self.assertRegex(done.stderr, rf"node {lost.number} is removed .*\n(.*\n)*node 4 is now a voter")
@@ -125,6 +140,7 @@ class Membership(unittest.TestCase):
         cluster.wait_for(lambda: self.members_of(joiner) == (3, 0), what="the new node to know the others")
         other.wait_ready()
         self.check(load, {1, 2, 3, 4} - {lost.number})
+        self.check_memberships_in_logs([leader, other, joiner])
 
     def test_a_node_whose_whole_directory_is_an_older_copy_is_replaced_by_one_command(self) -> None:
         load = Load(self.nodes, self.endpoints)

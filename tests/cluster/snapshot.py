@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 import pathlib
+import re
 import signal
 import subprocess
 import unittest
@@ -89,7 +90,13 @@ class Snapshot(unittest.TestCase):
         for node in self.new:
             self.assertNotIn("listens_elsewhere", node.log())
         self.serves_and_goes_on(last)
+        first.restart().wait_ready()
         self.new.stop()
+        for node in self.new:
+            self.assertEqual(re.findall(r" info ((?:membership|restored) .*)", node.log())[:2], [
+                f"restored last_kept={last} cluster={NEW_CLUSTER} former={source.cluster_id}",
+                f"membership index={last + 1} actor=0 voters=1,2,3 standbys=none cluster={NEW_CLUSTER}"])
+            self.assertEqual(node.log().count(" info restored "), 1)
         original = run("kezek-audit", "export", "--data", source.directory, "--to", last)
         for node in self.new:
             self.assertEqual(run("kezek-audit", "export", "--data", node.directory, "--to", last), original)

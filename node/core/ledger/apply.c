@@ -8,6 +8,7 @@
 
 #include "node/core/diagnostics.h"
 #include "node/core/ledger/digest_and_version_agreement.h"
+#include "node/core/ledger/membership_events.h"
 #include "node/core/peers/membership_view.h"
 #include "node/core/state.h"
 
@@ -55,6 +56,9 @@ bool kz_apply_entry(struct kz_core *core, uint64_t index, uint64_t term,
     core->applied_term = term;
     core->applied_record = kz_hash128(entry->record, entry->record_size);
     if (entry->type == KZ_ACTOR) core->actors_index = index;
-    if (entry->type == KZ_MEMBERSHIP) kz_members_on_applied(core, index, &entry->membership);
+    if (entry->type == KZ_MEMBERSHIP) {
+        kz_membership_events_log(core, index, entry);
+        kz_members_on_applied(core, index, &entry->membership);
+    }
     return kz_agreement_applied(core, index, entry, out_outcome->result);
 }

@@ -39,8 +39,11 @@ void kz_peers_on_dialed(struct kz_core *core, struct kz_link_state *link, uint64
     char why[KZ_PINS_REASON_SIZE];
     bool has_expected_key = kz_pins_match(core, id, link->key, why);
     if (!has_expected_key) {
-        kz_core_log(core, KZ_LEVEL_ERROR, "peer_not_greeted peer=%llu why=\"%s\"",
-                    (unsigned long long)id, why);
+        kz_core_log(core, KZ_LEVEL_ERROR,
+                    "peer_not_greeted peer=%llu hint=\"if a new node replaces it at the same "
+                    "address, this is expected until kezek member add --replaces %llu has "
+                    "finished; otherwise see the reason\" why=\"%s\"",
+                    (unsigned long long)id, (unsigned long long)id, why);
     }
     struct kz_peer *peer = kz_peers_find_or_add(core, id);
     if (peer != NULL) peer->has_other_key = !has_expected_key;
