@@ -369,6 +369,7 @@ static struct kz_place_totals totals_of(const struct kz_machine *machine, uint32
         .queue = kz_queue_at(machine, place->queue)->id,
         .free = clamp(kz_place_count_free(machine, place)),
         .open = clamp(place->open),
+        .reported = clamp(place->reported),
         .attending = place->children[KZ_CHILDREN_ATTENDING].count,
         .arriving = place->children[KZ_CHILDREN_ARRIVING].count,
     };

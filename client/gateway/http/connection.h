@@ -52,6 +52,7 @@ struct kz_exchange {
     char network[INET6_ADDRSTRLEN]; /* The result of kz_exchange_network(). */
     struct kz_resource_share shares[RESOURCE_END];
     struct kz_resource_share turn; /* The item in the server's queue. */
+    uint64_t received_ns;          /* When the request was complete and well-formed, or 0. */
     uint64_t queued_ms;
     struct kz_request_priority priority;
     bool was_requeued;

@@ -37,7 +37,10 @@ static void feed(struct kz_exchange *exchange, const char *bytes, size_t size)
     bool is_first = exchange->request == NULL;
     size_t used;
 
-    if (is_first) exchange->request = kz_allocator_system.allocate(NULL, sizeof *exchange->request);
+    if (is_first) {
+        exchange->request = kz_allocator_system.allocate(NULL, sizeof *exchange->request);
+        exchange->received_ns = 0;
+    }
     struct kz_http_request *request = exchange->request;
     bool had_head = request->has_head;
     unsigned status = kz_http_request_feed(request, bytes, size, &used);
@@ -58,6 +61,7 @@ static void feed(struct kz_exchange *exchange, const char *bytes, size_t size)
     if (status == 200) {
         kz_connection_identify_client(exchange);
         buffer_pipelined(exchange, bytes + used, size - used);
+        exchange->received_ns = uv_hrtime();
         exchange->was_requeued = false;
         exchange->priority = options->classify(options->context, exchange);
         kz_http_schedule(exchange);
@@ -191,6 +195,10 @@ void kz_exchange_respond(struct kz_exchange *exchange, const struct kz_http_resp
     size_t size;
 
     server->metrics.responses[response->status / 100 % 6]++;
+    if (exchange->received_ns != 0 && exchange->priority.request_class != KZ_CLASS_STREAM) {
+        kz_histogram_add(&server->metrics.response_times[exchange->priority.request_class],
+                         uv_hrtime() - exchange->received_ns);
+    }
     kz_cors_write(server->options.origins, exchange->request, cors_headers);
     char *bytes = kz_http_response_write(response, cors_headers, exchange->closes, is_head, &size);
     kz_exchange_write(exchange, bytes, size);

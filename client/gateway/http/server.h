@@ -18,6 +18,7 @@
 #ifndef KZ_HTTP_SERVER_H
 #define KZ_HTTP_SERVER_H
 
+#include "client/common/process/histogram.h"
 #include "client/gateway/http/ip_address.h"
 #include "client/gateway/http/request.h"
 #include "client/gateway/http/response.h"
@@ -60,6 +61,8 @@ struct kz_http_metrics {
     uint64_t requests;
     uint64_t
         responses[6]; /* The number of responses, indexed by the first digit of their status. */
+    /* The times from a complete request to its response, by class. Streams are not timed. */
+    struct kz_histogram response_times[KZ_CLASS_STREAM];
 };
 
 struct kz_http_server *kz_http_server_create(const struct kz_http_options *options);

@@ -11,6 +11,8 @@
  *    withdrawn since. That row is in the application's present queue.
  * 2. Whenever a kindergarten's number of free places for a queue becomes zero or stops being zero,
  *    there is a place row with the new number.
+ * 3. Whenever its number of unpublished places changes, there is a place row too. The exception is
+ *    a `publish` that takes them all, which has one row in a list of the whole territory.
  */
 #ifndef KZ_HISTORY_WISH_AND_PLACE_ROWS_H
 #define KZ_HISTORY_WISH_AND_PLACE_ROWS_H
@@ -35,7 +37,7 @@ struct kz_wish_row {
 
 /* A kindergarten's free places for one queue after an entry. */
 struct kz_place_row {
-    uint64_t zero_1;
+    int64_t time;
     int32_t date; /* The local date of the entry. */
     uint32_t kindergarten;
     uint32_t index;
@@ -47,7 +49,8 @@ struct kz_place_row {
     uint32_t free;
     /* The number of places of a `vacancy`, or its negative for a `retract`. Otherwise 0. */
     int32_t reported;
-    uint64_t zero_3;
+    uint32_t unpublished; /* The number of free places that wait for an evening. */
+    uint32_t zero_3;
 };
 
 /* Replaces the contents of ROWS with all rows of ENTRY, which is the last entry that MACHINE
@@ -61,6 +64,11 @@ bool kz_index_rows_wish_at(const struct kz_change_index *changes, struct kz_queu
                            uint32_t position, uint64_t to, struct kz_wish_row *out_row);
 bool kz_index_rows_place_at(const struct kz_change_index *changes, struct kz_queue_id queue,
                             uint32_t position, uint64_t to, struct kz_place_row *out_row);
+
+/* Returns the position of the first place row of QUEUE after its territory last published places.
+ * The cost is linear in the number of later rows. */
+uint32_t kz_index_rows_place_after_publication(const struct kz_change_index *changes,
+                                               struct kz_queue_id queue);
 
 /* Returns the index of the entry that has the latest wish row of APPLICATION, or 0 if there is none
  * after the entry FROM. The cost is linear in the number of later wish rows of its queue. */

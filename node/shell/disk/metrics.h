@@ -3,9 +3,9 @@
 #ifndef KZ_DISK_METRICS_H
 #define KZ_DISK_METRICS_H
 
+#include "client/common/process/histogram.h"
 #include "log/log.h"
 #include "log/store/data_file_preallocation.h"
-#include "node/shell/base/histogram.h"
 
 struct kz_disk_metrics {
     struct kz_histogram append; /* The durations of ledger transactions. */

@@ -48,8 +48,8 @@ static void a_duration_falls_into_the_first_column_that_holds_it(void **state)
         uint64_t ns;
         unsigned column;
     } table[] = {
-        {0, 0},       {50000, 0},   {50001, 1},       {100000, 1},
-        {1000000, 4}, {1000001, 5}, {1000000000, 13}, {1000000001, 14},
+        {0, 0},       {50000, 0},   {50001, 1},        {100000, 1},
+        {1000000, 4}, {1000001, 5}, {10000000000, 16}, {10000000001, 17},
     };
     (void)state;
 
@@ -71,16 +71,16 @@ static void a_histograms_columns_add_up(void **state)
 
     kz_histogram_add(&figures.disk.append, 40000);
     kz_histogram_add(&figures.disk.append, 120000);
-    kz_histogram_add(&figures.disk.append, 2000000000);
+    kz_histogram_add(&figures.disk.append, 20000000000);
     FILE *out = open_memstream(&text, &size);
     assert_int_equal(kz_metrics_write_page(&figures, "/metrics", out), 200);
     fclose(out);
     assert_non_null(strstr(text, "kezek_append_seconds_bucket{le=\"5e-05\"} 1\n"
                                  "kezek_append_seconds_bucket{le=\"0.0001\"} 1\n"
                                  "kezek_append_seconds_bucket{le=\"0.0002\"} 2\n"));
-    assert_non_null(strstr(text, "kezek_append_seconds_bucket{le=\"1\"} 2\n"
+    assert_non_null(strstr(text, "kezek_append_seconds_bucket{le=\"10\"} 2\n"
                                  "kezek_append_seconds_bucket{le=\"+Inf\"} 3\n"
-                                 "kezek_append_seconds_sum 2.000160000\n"
+                                 "kezek_append_seconds_sum 20.000160000\n"
                                  "kezek_append_seconds_count 3\n"));
     free(text);
 }

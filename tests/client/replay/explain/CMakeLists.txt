@@ -9,3 +9,6 @@ add_test(NAME test_explain_trail
 kz_test(test_change_index test_change_index.c ../../../log/fixture.c LINKS kz_history)
 kz_test(test_passed_over test_passed_over.c LINKS kz_explain)
 kz_test(test_cause_names test_cause_names.c LINKS kz_explain)
+kz_test(test_unpublished_places test_unpublished_places.c LINKS kz_history kz_json)
+target_compile_definitions(test_unpublished_places PRIVATE
+    EXAMPLES_PATH="${PROJECT_SOURCE_DIR}/tests/statemachine/rules/examples")

@@ -10,6 +10,7 @@
 #include "client/gateway/base/cluster_clock.h"
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/witness/submitter.h"
+#include "client/replay/history/unpublished_places.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -203,6 +204,43 @@ static void write_witnesses(FILE *out, const struct kz_submitter *submitter)
                         cosigned_size_of);
 }
 
+static void write_response_times(FILE *out, const struct kz_http_metrics *http)
+{
+    static const char *const labels[KZ_CLASS_STREAM] = {
+        [KZ_CLASS_READ] = "class=\"read\"",
+        [KZ_CLASS_WRITE] = "class=\"write\"",
+        [KZ_CLASS_CLAIM] = "class=\"claim\"",
+    };
+    const char *name = "kezek_gateway_response_seconds";
+
+    (void)fprintf(out,
+                  "# HELP %s Time from a complete request until its response is ready, by class: "
+                  "read, write or claim. Event streams are excluded.\n# TYPE %s histogram\n",
+                  name, name);
+    for (unsigned i = 0; i < KZ_CLASS_STREAM; i++)
+        kz_histogram_write(&http->response_times[i], name, labels[i], out);
+}
+
+/* A mirror that is behind may lack the publication, so it reports nothing. */
+static void write_unpublished_place(FILE *out, const struct kz_gateway *gateway)
+{
+    if (!kz_mirror_is_current(gateway->mirror)) return;
+
+    const struct kz_machine *machine = kz_mirror_machine(gateway->mirror);
+    const struct kz_unpublished_place oldest =
+        kz_unpublished_places_oldest(kz_mirror_changes(gateway->mirror), machine);
+    int64_t now = kz_cluster_clock_reached(gateway->clock, kz_machine_time(machine));
+
+    write_metric(out, "kezek_gateway_unpublished_place_age_seconds", "gauge",
+                 "Age of the oldest place that is reported but not published, or 0 if there is "
+                 "none. Present only while the mirror is up to date.",
+                 oldest.territory == 0 ? 0 : (uint64_t)(now - oldest.time) / 1000);
+    write_metric(out, "kezek_gateway_unpublished_place_territory", "gauge",
+                 "Number of the territory with the oldest unpublished place, or 0 if there is "
+                 "none. Present only while the mirror is up to date.",
+                 oldest.territory);
+}
+
 void kz_get_metrics(struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
@@ -235,6 +273,7 @@ void kz_get_metrics(struct kz_call *call)
                   name);
     for (unsigned i = 2; i < 6; i++)
         (void)fprintf(out, "%s{status=\"%uxx\"} %" PRIu64 "\n", name, i, http->responses[i]);
+    write_response_times(out, http);
     write_metric(out, "kezek_gateway_applied_index", "gauge",
                  "Index of the last entry that the gateway's mirror has applied.",
                  kz_mirror_applied(gateway->mirror));
@@ -248,6 +287,7 @@ void kz_get_metrics(struct kz_call *call)
     write_metric(out, "kezek_gateway_image_age_seconds", "gauge",
                  "Age of the newest state image, or the time since the start if there is none.",
                  kz_mirror_image_age_seconds(gateway->mirror));
+    write_unpublished_place(out, gateway);
     write_readiness(out, gateway);
     write_local_services(out, gateway);
     if (gateway->population != NULL)
