@@ -9,12 +9,13 @@ from typing import Callable
 import cluster
 from attack import demand
 from guide_gateway import DOMAIN, Family, is_ready, wait_for_portal
-from guide_operator import Operator
+from guide_operator import BLOCK, Operator
 from outside import Outside
 
 HASH = re.compile(r"^[0-9a-f]{64}$", re.MULTILINE)
 UNIT_AND_ROLE = re.compile(r"`(kezek-\w+)` \| `(\w+)`")
 NOT_ALLOWED = 6  # the exit code of kezek
+GENERATE, GRANT, RESTART, REVOKE = range(4)  # the blocks of "A service's key"
 PSEUDONYM_KEYS = "/var/lib/kezek-pseudonyms/keys"
 
 
@@ -42,7 +43,9 @@ def replace_peoples_keys(operator: Operator) -> None:
 
     old, new = hash_of(operator, "partner.key"), hash_of(operator, "next-partner.key")
     operator.kezek(f"actor add --role portal --key-hash {old}")
-    operator.follow("A partner's key", values={"OLD": old, "NEW": new})
+    operator.follow("A partner's key", slice(1), {"NEW": new})
+    demand_access(operator, "partner.key", True)
+    operator.follow("A partner's key", slice(1, None), {"OLD": old})
     demand_access(operator, "partner.key", False)
     demand_access(operator, "next-partner.key", True)
 
@@ -51,21 +54,36 @@ def replace_peoples_keys(operator: Operator) -> None:
     demand_access(operator, "stolen.key", False)
 
 
-def replace_services_keys(operator: Operator, family: Family, check_backup: Callable[[], None]) -> None:
+def replace_services_key(operator: Operator, unit: str, check: Callable[[], object], has_leaked: bool) -> None:
+    """CHECK uses the service. In a planned replacement, the service must work after every step."""
     title = "A service's key"
-    roles = dict(UNIT_AND_ROLE.findall(operator.sections[title]))
-    services = ((operator.gateway, "kezek-gateway", lambda: wait_for_portal(operator)),
+    operator.home.put(operator.service.copy(f"sudo cat /var/lib/{unit}/key", b""), "stolen.key")
+    operator.home.run("chmod 600 stolen.key")
+    demand_access(operator, "stolen.key", True)
+    values = {"UNIT": unit, "ROLE": dict(UNIT_AND_ROLE.findall(operator.sections[title]))[unit],
+              "OLD": hash_of(operator, "stolen.key")}
+    for step in (REVOKE, GENERATE, GRANT, RESTART) if has_leaked else (GENERATE, GRANT, RESTART, REVOKE):
+        output = operator.follow(title, slice(step, step + 1), values)
+        if step == GENERATE:
+            old, values["NEW"] = HASH.findall(output)
+            demand(old == values["OLD"], f"the first hash is not the old key's: {output}")
+            _, restart = BLOCK.findall(operator.sections[title])[RESTART]
+            code, output = operator.service.attempt(operator.fill_in(operator.service, restart, values))
+            demand(code == NOT_ALLOWED, f"the restart with a key that has no role exits with {code}: {output}")
+        if step == RESTART and unit == "kezek-gateway":
+            wait_for_portal(operator)
+        if step == RESTART or not has_leaked:
+            check()
+    demand_access(operator, "stolen.key", False)
+
+
+def replace_services_keys(operator: Operator, family: Family, check_backup: Callable[[], None]) -> None:
+    services = ((operator.gateway, "kezek-gateway", lambda: apply_anew(family)),
                 (operator.gateway, "kezek-messages", lambda: apply_anew(family).get_a_mail()),
                 (operator.backup, "kezek-backup", check_backup))
-    for machine, unit, check in services:
-        operator.service = machine
-        operator.home.put(machine.copy(f"sudo cat /var/lib/{unit}/key", b""), "stolen.key")
-        operator.home.run("chmod 600 stolen.key")
-        demand_access(operator, "stolen.key", True)
-        old, new = HASH.findall(operator.follow(title, slice(1), {"UNIT": unit}))
-        operator.follow(title, slice(1, None), {"OLD": old, "NEW": new, "ROLE": roles[unit]})
-        demand_access(operator, "stolen.key", False)
-        check()
+    for operator.service, unit, check in services:
+        for has_leaked in False, True:
+            replace_services_key(operator, unit, check, has_leaked)
 
 
 def apply_anew(neighbour: Family) -> Family:

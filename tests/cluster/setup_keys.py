@@ -31,7 +31,8 @@ def replace_peoples_keys(town: Town) -> None:
     clerk = kezek(first, f"actor add --role clerk --territory 1 --key-hash {hash_of(first, 'clerk.key')}")
     follow(town, "A staff browser", NUMBER=str(clerk["number"]))
     kezek(first, f"actor add --role portal --key-hash {hash_of(first, 'partner.key')}")
-    follow(town, "A partner's key", OLD=hash_of(first, "partner.key"), NEW=hash_of(first, "next.key"))
+    follow(town, "A partner's key", NEW=hash_of(first, "next.key"))
+    kezek(first, f"actor revoke {hash_of(first, 'partner.key')}")
     for key in ("stolen.key", "safe.key"):
         kezek(first, f"actor add --role administrator --key-hash {hash_of(first, key)}")
     town.admin.type(first, block("An administrator's or operator's key file", "operator",

@@ -4,6 +4,8 @@
 
 The blocks run without sudo, with the services' directories replaced. The test itself restarts the services.
 """
+import http.client
+import itertools
 import json
 import os
 import pathlib
@@ -11,7 +13,9 @@ import re
 import secrets
 import struct
 import subprocess
+import threading
 import unittest
+from collections.abc import Callable
 from unittest import mock
 
 import device
@@ -25,6 +29,9 @@ ROLES = dict(re.findall(r"`(kezek-\w+)` \| `(\w+)`", PAGE))
 QUEUE = {"territory": 1, "birth_year": 2022, "kind": "ordinary"}
 DIRECTORIES = {"/var/lib/kezek-gateway": "gateway/kezek", "/var/lib/kezek-messages/addresses": "addresses",
                "/var/lib/kezek-messages": "messages/kezek", "/var/lib/kezek-backup": "backup", "~/.config": "chief"}
+SERVICE = "A service's key"
+GENERATE, GRANT, RESTART, REVOKE = range(4)  # The blocks of that section.
+NOT_ALLOWED = 6
 
 
 class Case(unittest.TestCase):
@@ -33,9 +40,9 @@ class Case(unittest.TestCase):
         self.town.options += ["--messages", str(self.town.directory / "messages.socket")]
         self.enterContext(self.town)
 
-    def type(self, title: str, block: int = 0, **values: object) -> str:
+    def type(self, title: str, block: int = 0, code: int = 0, **values: object) -> str:
         """Runs a block of the section TITLE, and returns its output. VALUES replace the words in capitals."""
-        script = re.sub(r"sudo systemctl .*", "true", BLOCKS[title][block]).replace("sudo ", "")
+        script = re.sub(r"sudo (-u \S+ )?", "", re.sub(r"sudo systemctl .*", "true", BLOCKS[title][block]))
         script = script.replace("$unit", str(values.get("UNIT")))
         for path, own in DIRECTORIES.items():
             script = script.replace(path, str(self.town.directory / own))
@@ -47,7 +54,7 @@ class Case(unittest.TestCase):
                                     "XDG_CONFIG_HOME": str(self.town.directory / "chief")}
         done = subprocess.run(["sh", "-c", script], cwd=self.town.directory, env=environment, capture_output=True,
                               text=True, timeout=60)
-        self.assertEqual(done.returncode, 0, f"{script}\n{done.stdout}{done.stderr}")
+        self.assertEqual(done.returncode, code, f"{script}\n{done.stdout}{done.stderr}")
         return done.stdout
 
     def add(self, key_hash: str, role: str, *options: object) -> int:
@@ -98,7 +105,8 @@ class People(Case):
     def test_a_partner_gets_a_new_key(self):
         old, new = (self.town.kezek("key", "show", who=name).strip() for name in ("old", "new"))
         self.add(old, "portal")
-        self.type("A partner's key", OLD=old, NEW=new)
+        self.type("A partner's key", NEW=new)
+        self.type("A partner's key", 1, OLD=old)
         self.town.catch_up()
         answers = {}
         for name in "old", "new":
@@ -116,14 +124,70 @@ class People(Case):
         self.assertEqual(self.town.post(f"/api/v1/applications/{number}/withdraw", {}, code)[0], 401)
 
 
+class Visitors(threading.Thread):
+    """Families that apply and read their applications. They repeat only requests that meet a restart."""
+
+    def __init__(self, case: Case) -> None:
+        super().__init__(daemon=True)
+        self.case, self.served, self.restarts, self.is_done = case, 0, 0, False
+        self.failures: list[object] = []
+
+    def request(self, send: Callable[[], tuple[int, object]]) -> object:
+        def attempt() -> object:
+            restarts = self.restarts  # It is odd during a restart.
+            try:
+                status, answer = send()
+            except (OSError, http.client.HTTPException) as error:
+                status, answer = 503, error
+            if status >= 300 and (status != 503 or (restarts % 2 == 0 and restarts == self.restarts)):
+                self.failures.append((status, answer))
+            return status < 300 and answer
+
+        return self.case.town.wait_for(attempt)
+
+    def run(self) -> None:
+        for child in itertools.takewhile(lambda _: not self.is_done, itertools.count(100)):
+            code, key = portal.Code(), secrets.token_hex(16)
+            number = self.request(lambda: self.case.apply(child, code, key))["application"]
+            self.request(lambda: self.case.town.get(f"/api/v1/applications/{number}"))
+            self.served += 1
+
+    def serve_some(self) -> None:
+        wanted = self.served + 3
+        self.case.town.wait_for(lambda: self.failures or self.served >= wanted)
+        self.case.assertEqual(self.failures, [])
+
+
 class Services(Case):
-    def test_the_gateway_gets_a_new_key(self):
-        title, town = "A service's key", self.town
-        old, new = self.type(title, UNIT="kezek-gateway").split()
-        town.stop("gateway")
-        self.type(title, 1, OLD=old, NEW=new, ROLE=ROLES["kezek-gateway"])
-        town.start_gateway()
-        self.assertEqual(self.apply(1, portal.Code())[0], 201)
+    def replace(self, unit: str, restart: Callable[[], None], use: Callable[[], object]) -> str:
+        """Follows the planned procedure, and calls USE after each step. Returns the hash of the new key."""
+        old, new = self.type(SERVICE, GENERATE, UNIT=unit).split()
+        self.type(SERVICE, RESTART, NOT_ALLOWED, UNIT=unit)
+        use()
+        self.type(SERVICE, GRANT, NEW=new, ROLE=ROLES[unit])
+        use()
+        self.type(SERVICE, RESTART, UNIT=unit)
+        restart()
+        use()
+        self.type(SERVICE, REVOKE, OLD=old)
+        use()
+        self.assertEqual((self.roles(old), self.roles(new)), (["none"], [ROLES[unit]]))
+        return new
+
+    def test_the_gateway_gets_a_new_key_and_fails_no_request_outside_its_restart(self):
+        town, visitors = self.town, Visitors(self)
+
+        def restart() -> None:
+            visitors.restarts += 1
+            town.stop("gateway")
+            town.start_gateway()
+            visitors.restarts += 1
+
+        visitors.start()
+        new = self.replace("kezek-gateway", restart, visitors.serve_some)
+        visitors.is_done = True
+        visitors.join()
+        self.assertEqual(visitors.failures, [])
 
         town.stop("gateway")
         town.kezek("actor", "revoke", new)
@@ -147,15 +211,17 @@ class Services(Case):
         town.wait_for(addresses)
         self.assertEqual(town.post(path, {"way": "mail", "address": "ana@example.kz", "language": "kk"}, code)[0], 200)
         before = addresses()
-        old, new = self.type("A service's key", UNIT="kezek-messages").split()
-        self.type("The push key")
-        town.stop("messages")
-        self.type("A service's key", 1, OLD=old, NEW=new, ROLE=ROLES["kezek-messages"])
-        messenger.start()
-        after = town.wait_for(addresses)
+
+        def restart() -> None:
+            self.type("The push key")
+            town.stop("messages")
+            messenger.start()
+            town.wait_for(addresses)
+
+        self.replace("kezek-messages", restart, lambda: self.assertTrue(addresses()))
+        after = addresses()
         self.assertEqual(len(after["addresses"]), 1)
         self.assertNotEqual(after["push_key"], before["push_key"])
-        self.assertEqual((self.roles(old), self.roles(new)), (["none"], ["auditor"]))
 
     def test_the_backup_gets_a_new_key(self):
         directory = self.town.directory / "backup"
@@ -171,11 +237,7 @@ class Services(Case):
             advice = next(line for line in refused.stderr if "not authorized" in line)
             refused.terminate()
         self.town.kezek(*advice.split("with: kezek ")[1].split())
-        catch_up()
-        old, new = self.type("A service's key", UNIT="kezek-backup").split()
-        self.type("A service's key", 1, OLD=old, NEW=new, ROLE=ROLES["kezek-backup"])
-        catch_up()
-        self.assertEqual(self.roles(old), ["none"])
+        self.replace("kezek-backup", lambda: None, catch_up)
 
 
 class Numbers(Case):
