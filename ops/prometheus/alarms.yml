@@ -106,7 +106,7 @@ groups:
         expr: up{job=~"kezek.*"} == 0
         for: 1m
         labels: {severity: warning}
-        annotations: {summary: "A node or a gateway does not respond"}
+        annotations: {summary: "A node or a gateway does not respond, or a file with metrics is missing"}
       - alert: KezekDiskStalled
         expr: kezek_disk_stalled == 1
         for: 1m
@@ -127,11 +127,26 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations: {summary: "The portal's certificate is invalid, or its renewal is overdue"}
+      - alert: KezekCheckFailing
+        expr: kezek_upkeep_check_failing{check!="certificate"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "A check of the upkeep fails, and `sudo kezek-setup check` says what to do"}
+      # These two metrics come from files. A reboot removes those, so the last value counts for a day.
+      - alert: KezekBackupBehind
+        expr: time() - last_over_time(kezek_follow_confirmed_time_seconds[1d]) > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "A backup or another mirror has exited, hangs, or does not store the newest entries"}
       - alert: KezekUpkeepStopped
-        expr: time() - kezek_upkeep_time_seconds > 300
+        expr: time() - last_over_time(kezek_upkeep_time_seconds[1d]) > 300
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "A machine's upkeep has stopped, so it copies no secrets and sends no alerts"}
+      - alert: KezekPlacesUnpublished
+        expr: max by (job, cluster) (kezek_gateway_unpublished_place_age_seconds) > 7 * 86400
+        labels: {severity: warning}
+        annotations: {summary: "A free place has waited for its publication for over a week"}
       - alert: KezekPseudonymsNotReady
         expr: kezek_gateway_pseudonyms_ready == 0
         for: 1m

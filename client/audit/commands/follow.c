@@ -24,6 +24,14 @@
 /* The interval between progress messages while catching up, if there is no terminal. */
 #define LOG_INTERVAL_MS 30000
 
+/* A file through which other programs watch the mirror. */
+struct output {
+    const char *option;
+    const char *path; /* It is NULL if the option was not given. */
+    bool is_public;   /* True if other users, such as a web server, may read the file. */
+    bool has_failed;
+};
+
 struct session {
     struct kz_mirror *mirror;
     uv_signal_t signals[2];
@@ -38,9 +46,10 @@ struct session {
     int64_t current_time_ms;
     bool is_announced;        /* True once that entry has been reported as stored. */
     const char *cluster_file; /* It may be NULL. */
-    const char *status_file;
+    struct output status;
+    struct output metrics;
     uint64_t status_due_ms;
-    bool has_status_failed;
+    time_t confirmed_time; /* When the mirror was last ready and confirmed as current, or 0. */
     int exit_code;
 };
 
@@ -49,10 +58,11 @@ static void clear_line(const struct session *session)
     if (session->on_terminal) (void)fputs("\r\033[K", stderr);
 }
 
-/* Replaces the file at PATH with the line TEXT. It is not synced, because it describes a process.
- */
-static enum kz_status replace_line(const char *path, const char *text, struct kz_error *error)
+/* Replaces OUTPUT with TEXT and a line break. It is not synced, because it describes a process. */
+static enum kz_status replace_file(const struct output *output, const char *text,
+                                   struct kz_error *error)
 {
+    const char *path = output->path;
     char draft[KZ_PATH_SIZE + sizeof ".new"];
     struct stat old;
     if (lstat(path, &old) == 0 && !S_ISREG(old.st_mode))
@@ -65,24 +75,54 @@ static enum kz_status replace_line(const char *path, const char *text, struct kz
     (void)unlink(draft);
     FILE *file = fopen(draft, "wxe");
     if (file == NULL) return kz_file_fail("create", draft, error);
-    for (; *text != '\0'; text++)
-        (void)fputc(iscntrl((unsigned char)*text) ? ' ' : *text, file);
-    (void)fputc('\n', file);
+    if (output->is_public) (void)fchmod(fileno(file), 0644);
+    (void)fprintf(file, "%s\n", text);
     if (fclose(file) != 0) return kz_file_fail("write", draft, error);
     return rename(draft, path) == 0 ? KZ_OK : kz_file_fail("replace", path, error);
 }
 
 /* A failure is logged once and does not stop the mirror. Readers notice that the file is old. */
-static void write_status(struct session *session, const char *text)
+static void write_output(const struct session *session, struct output *output, const char *text)
 {
     struct kz_error error;
-    if (session->status_file == NULL) return;
-    bool has_failed = replace_line(session->status_file, text, &error) != KZ_OK;
-    if (has_failed && !session->has_status_failed) {
+    if (output->path == NULL) return;
+    bool has_failed = replace_file(output, text, &error) != KZ_OK;
+    if (has_failed && !output->has_failed) {
         clear_line(session);
-        kz_report("%s; check --status-file", error.text);
+        kz_report("%s; check %s", error.text, output->option);
     }
-    session->has_status_failed = has_failed;
+    output->has_failed = has_failed;
+}
+
+static void write_status(struct session *session, const char *text)
+{
+    char line[4096];
+    (void)snprintf(line, sizeof line, "%s", text);
+    for (char *next = line; *next != '\0'; next++)
+        if (iscntrl((unsigned char)*next)) *next = ' ';
+    write_output(session, &session->status, line);
+}
+
+/* Each metric is a fact that stays true after the process has died, and none says "ready". */
+static void write_metrics(struct session *session)
+{
+    char text[1024];
+    (void)snprintf(
+        text, sizeof text,
+        "# HELP kezek_follow_confirmed_time_seconds Unix time at which the mirror was "
+        "last ready and confirmed as current, or 0 if it has not been since its start.\n"
+        "# TYPE kezek_follow_confirmed_time_seconds gauge\n"
+        "kezek_follow_confirmed_time_seconds %" PRId64 "\n"
+        "# HELP kezek_follow_stored_index Index of the last entry on the mirror's disk.\n"
+        "# TYPE kezek_follow_stored_index gauge\n"
+        "kezek_follow_stored_index %" PRIu64 "\n"
+        "# HELP kezek_follow_time_seconds Unix time at which the process last wrote "
+        "these metrics.\n"
+        "# TYPE kezek_follow_time_seconds gauge\n"
+        "kezek_follow_time_seconds %" PRId64,
+        (int64_t)session->confirmed_time,
+        session->mirror == NULL ? 0 : kz_mirror_stored(session->mirror), (int64_t)time(NULL));
+    write_output(session, &session->metrics, text);
 }
 
 static void on_event(void *context, enum kz_logger_level level, const char *text)
@@ -104,6 +144,9 @@ static void refresh_status(struct session *session)
     if (problem == NULL && !session->is_announced)
         problem = "the mirror of the ledger is not current yet; it is storing the last entries";
     write_status(session, problem == NULL ? "ready" : problem);
+    if (problem == NULL && kz_mirror_is_confirmed(session->mirror))
+        session->confirmed_time = time(NULL);
+    write_metrics(session);
 }
 
 static void stop(struct session *session)
@@ -208,14 +251,16 @@ static void on_timer(uv_timer_t *timer)
     stop(session);
 }
 
-static int follow(const struct kz_mirror_options *given, uint64_t to, const char *status_file)
+static int follow(const struct kz_mirror_options *given, uint64_t to, const char *status_file,
+                  const char *metrics_file)
 {
     uv_loop_t loop;
     struct kz_error error;
     struct session session = {.on_terminal = isatty(STDERR_FILENO) == 1,
                               .to = to,
                               .cluster_file = given->cluster_file,
-                              .status_file = status_file};
+                              .status = {"--status-file", status_file},
+                              .metrics = {"--metrics-file", metrics_file, .is_public = true}};
     struct kz_mirror_options options = *given;
     options.on_event = on_event;
     options.context = &session;
@@ -224,8 +269,11 @@ static int follow(const struct kz_mirror_options *given, uint64_t to, const char
     if (kz_event_loop_init(&loop, &error) != KZ_OK) return kz_report_error(&error);
     if (kz_mirror_open(&loop, &options, &session.mirror, &error) != KZ_OK) {
         (void)uv_loop_close(&loop);
-        /* After KZ_LOCKED, the file describes the process that has the directory. */
-        if (error.status != KZ_LOCKED) write_status(&session, error.text);
+        /* After KZ_LOCKED, the files describe the process that has the directory. */
+        if (error.status != KZ_LOCKED) {
+            write_status(&session, error.text);
+            write_metrics(&session);
+        }
         return kz_report_error(&error);
     }
     uint64_t last = kz_mirror_end_at(session.mirror, to);
@@ -255,6 +303,7 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
     int exit_code = KZ_EXIT_OK;
     uint64_t to = 0;
     const char *status_file = NULL;
+    const char *metrics_file = NULL;
     struct kz_mirror_options request = {.data = NULL};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED,
@@ -273,7 +322,11 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
          .help = "Number of entries between two state images, which speed up queries and the next "
                  "start (default: 500000)"},
         {"--status-file", kz_audit_parse_output, .out = &status_file, .value_name = "FILE",
-         .help = "File that is replaced every second with `ready` or the current problem"},
+         .help = "File that is replaced every second with `ready` or the current problem. If it is "
+                 "older, the process has exited or hangs"},
+        {"--metrics-file", kz_audit_parse_output, .out = &metrics_file, .value_name = "FILE",
+         .help = "File that is replaced every second with metrics for Prometheus. All users may "
+                 "read it"},
         {"--to", kz_option_number, .out = &to, .min = 1, .max = UINT32_MAX, .value_name = "INDEX",
          .help = "Store the entries up to this index, and then exit (default: continue "
                  "until interrupted)"},
@@ -286,6 +339,9 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
         request.endpoints = getenv("KEZEK_ENDPOINTS");
         if (request.endpoints != NULL && request.endpoints[0] == '\0') request.endpoints = NULL;
     }
-    if (!kz_audit_check_output(status_file, request.cluster_file)) return KZ_EXIT_USAGE;
-    return follow(&request, to, status_file);
+    if (!kz_audit_check_output(status_file, request.cluster_file) ||
+        !kz_audit_check_output(metrics_file, request.cluster_file) ||
+        !kz_audit_check_output(metrics_file, status_file))
+        return KZ_EXIT_USAGE;
+    return follow(&request, to, status_file, metrics_file);
 }

@@ -11,6 +11,7 @@ from kezek_setup.checks.survey import Machine
 from kezek_setup.parts import cluster, holidays, log_identity, mirror_keys, portal, recovery, rights, witnesses
 
 ACTORS_SHOWN = 5
+UNPUBLISHED_MAX_S = 7 * 86400
 
 
 def problems_of_administrators(machine: Machine) -> Iterator[Problem]:
@@ -113,6 +114,20 @@ def check_deadlines(machine: Machine) -> Finding:
     if not exposed:
         return Finding("ok", "every territory extends families' deadlines after an outage of the cluster")
     return Finding("-", f"families can lose places in an outage in {len(exposed)} of {len(territories)} territories")
+
+
+def check_lists(machine: Machine) -> Finding:
+    if not paths.GATEWAY_CONFIG.exists():
+        return ELSEWHERE
+    metrics = portal.metrics()
+    if (age_s := metrics.get("kezek_gateway_unpublished_place_age_seconds")) is None:
+        return unknown("cannot be checked until the gateway has the current ledger")
+    if age_s <= UNPUBLISHED_MAX_S:
+        return Finding("ok", "no free place has waited for its publication for over a week")
+    territory = metrics["kezek_gateway_unpublished_place_territory"]
+    return verdict([Problem(
+        "free places are not published", f"a place in territory {territory} is unpublished after {age_s // 86400} days",
+        [f"To resume the lists: {cluster.typed_command()} policy set {territory} --halted false"], is_shared=True)])
 
 
 def check_reads(machine: Machine) -> Finding:

@@ -20,7 +20,8 @@ from kezek_setup.checks.machines import check_machines, check_portals, check_upk
 from kezek_setup.checks.nodes import check_clocks, check_quorum
 from kezek_setup.checks.outbound import check_outbound
 from kezek_setup.checks.services import check_disks, check_services
-from kezek_setup.checks.settings import check_deadlines, check_holidays, check_keys, check_reads, check_witnesses
+from kezek_setup.checks.settings import (check_deadlines, check_holidays, check_keys, check_lists, check_reads,
+                                         check_witnesses)
 from kezek_setup.checks.survey import Machine
 from kezek_setup.checks.versions import check_versions
 from kezek_setup.parts import cluster, portal, recovery
@@ -38,7 +39,7 @@ CHECKS: dict[str, Callable[[Machine], Finding]] = {
     "clocks": check_clocks, "disks": check_disks, "certificate": check_certificate, "keys": check_keys,
     "mail": check_mail, "channels": check_channels, "backup": check_backup, "witnesses": check_witnesses,
     "holidays": check_holidays, "deadlines": check_deadlines, "reads": check_reads, "alerts": check_alerts,
-    "upkeep": check_upkeep, "outbound": check_outbound, "versions": check_versions,
+    "upkeep": check_upkeep, "outbound": check_outbound, "versions": check_versions, "lists": check_lists,
 }
 
 

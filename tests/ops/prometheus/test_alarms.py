@@ -24,6 +24,9 @@ ALARMS = {
     "KezekVoterUnreachable": ("kezek_gateway_voter_reachable", "0 1x29", "0x30"),
     "KezekDiskStalled": ("kezek_disk_stalled", "1 0x29", "1x30"),
     "KezekUpkeepStopped": ("kezek_upkeep_time_seconds", "0+60x30", "0+60x5 300x24"),
+    "KezekCheckFailing": ("kezek_upkeep_check_failing", "0x10 1x19", "1x30"),
+    "KezekBackupBehind": ("kezek_follow_confirmed_time_seconds", "0+60x30", "0+60x3 180x26"),
+    "KezekPlacesUnpublished": ("kezek_gateway_unpublished_place_age_seconds", "603600+60x30", "603700+60x30"),
     "KezekLate": ("kezek_due", "1 0x29", "1x30"),
     "KezekClock": ("kezek_clock_trusted", "1x30", "0x30"),
     "KezekClockOff": ("kezek_clock_off_seconds", "0x30", "-3600x30"),
@@ -55,7 +58,8 @@ ALARMS = {
     "KezekAskersRefused": ("kezek_askers_refused_total", "900+1x30", "0+50x30"),
     "KezekLedgerLarge": ("kezek_ledger_large", "0x30", "1x30"),
 }
-ONE_FOR_ALL = {"KezekNoLeader", "KezekQuorumLost", "KezekNoApplications", "KezekNoWrites", "KezekNoGatewayWrites"}
+ONE_FOR_ALL = {"KezekNoLeader", "KezekQuorumLost", "KezekNoApplications", "KezekNoWrites", "KezekNoGatewayWrites",
+               "KezekPlacesUnpublished"}
 # These need several series, and test_outages.py covers them.
 OF_SEVERAL_SERIES = {"KezekRecipientsUnknown", "KezekAllGatewaysDown", "KezekNodesAbsent", "KezekGatewaysAbsent",
                      "KezekGatewayErrors", "KezekCertificate"}
@@ -78,6 +82,12 @@ class Alarms(unittest.TestCase):
                  for values, comes in ((well, False), (ill, True))]
         cases += [self.case("KezekNotReady", "kezek_ready", "0 1 " * 15, True),
                   self.case("KezekNotReady", "kezek_ready", "1x12 0 1 1 0 1x13", False)]
+        # A file vanishes. A mirror restarts and catches up, or it never reaches a node.
+        confirmed = ALARMS["KezekBackupBehind"][0]
+        cases += [self.case("KezekUpkeepStopped", "kezek_upkeep_time_seconds", "0+60x3 stale", True),
+                  self.case("KezekBackupBehind", confirmed, "0+60x3 stale", True),
+                  self.case("KezekBackupBehind", confirmed, "0+60x14 0x15", False),
+                  self.case("KezekBackupBehind", confirmed, "0x30", True)]
         with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
             json.dump({"rule_files": [str(RULES)], "evaluation_interval": "1m", "tests": cases}, file)
             file.flush()

@@ -52,8 +52,8 @@ class Dashboard(unittest.TestCase):
     def test_each_query_has_data(self) -> None:
         queries = [target["expr"] for panel in DASHBOARD["panels"] for target in panel.get("targets", [])]
         # An alert's query has no data while all is well, but each of its metrics has.
-        # This town has no upkeep and no second voter.
-        queries += sorted(set(re.findall(r"\bkezek_(?!upkeep_|gateway_voter_)\w+(?:{.*?})?", RULES.read_text())))
+        # This town has no upkeep, no backup and no second voter.
+        queries += sorted(set(re.findall(r"\bkezek_(?!upkeep_|follow_|gateway_voter_)\w+(?:{.*?})?", RULES.read_text())))
         self.assertGreater(len(queries), 20)
         town = NotifyingTown()
         log_key = town.directory / "log-key"

@@ -102,12 +102,14 @@ class Outages(unittest.TestCase):
         for state, alerts in ("+", []), ("-", [("KezekNoGatewayWrites", GATEWAYS)]):
             self.expect(stuck + target(f'{GATEWAYS},instance="other"', state, {"kezek_gateway_writable": 1}), *alerts)
 
-    def test_the_upkeep_reports_the_certificate_and_is_not_a_node(self):
+    def test_the_upkeep_reports_each_failing_check_once_and_is_not_a_node(self):
         job = 'job="kezek-upkeep"'
-        self.expect(nodes("+") + gateways("+") + target(job, "-", {}))
-        for check, alerts in ("certificate", [("KezekCertificate", job)]), ("holidays", []):
-            self.expect(target(job, "+", {f'kezek_upkeep_check_failing check="{check}"': 1}), *alerts,
-                        among='alertname="KezekCertificate"')
+        self.expect(nodes("+") + gateways("+") + target(job, "-", {}) + target('job="kezek-backup"', "-", {}))
+        for check in "certificate", "backup", "disks", "holidays", "added_later":
+            alert = "KezekCertificate" if check == "certificate" else "KezekCheckFailing"
+            for fails in 0, 1:
+                self.expect(target(job, "+", {f'kezek_upkeep_check_failing check="{check}"': fails}),
+                            *[(alert, job)] * fails, among='severity="warning"')
 
     def test_the_loss_of_all_gateways_is_critical(self):
         self.expect(nodes("+") + gateways("+-"))

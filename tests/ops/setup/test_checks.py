@@ -101,6 +101,12 @@ class Town(sandbox.Sandbox):
         self.turns("holidays", holidays, {"missing": lambda *_: [holidays.DayOff(datetime.date.today())]},
                    "kezek-setup holidays")
 
+    def test_a_place_that_is_unpublished_for_over_a_week_is_a_problem(self):
+        age = "kezek_gateway_unpublished_place_age_seconds"
+        self.assertEqual(self.found("lists").status, "-")
+        self.metrics |= {age: 7 * DAY_S, "kezek_gateway_unpublished_place_territory": 4}
+        self.turns("lists", self.metrics, {age: 7 * DAY_S + 1}, "policy set 4 --halted false")
+
     def test_an_unconfirmed_step_is_not_a_disagreement(self):
         self.rows["clock"][0]["trouble"] = "a forward step is not confirmed yet"
         self.nodes[0]["unconfirmed_ms"] = 55 * DAY_S * 1000

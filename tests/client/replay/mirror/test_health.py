@@ -3,6 +3,7 @@
 """`kezek-audit follow` reports in its status file and its log why it cannot work."""
 import fcntl
 import json
+import os
 import re
 import shutil
 import signal
@@ -18,15 +19,31 @@ import small_disk  # It is in the folder of `cluster`.
 class Case(City):
     def start(self, *extra):
         self.status = self.nodes.directory / "status"
-        self.follower.start("--status-file", str(self.status), *extra)
+        self.metrics = self.nodes.directory / "metrics.prom"
+        self.follower.start("--status-file", str(self.status), "--metrics-file", str(self.metrics), *extra)
         self.wait_for_status(r"\Aready\n\Z")
 
     def wait_for_status(self, pattern):
         cluster.wait_for(lambda: self.status.exists() and re.search(pattern, self.status.read_text()), 90,
                          f"the status {pattern}")
 
+    def metric(self, name: str) -> int:
+        return int(re.search(rf"^kezek_follow_{name} (\d+)$", cluster.wait_for(
+            lambda: self.metrics.exists() and self.metrics.read_text(), what="the metrics"), re.MULTILINE)[1])
+
+    def wait_for_a_confirmation(self) -> None:
+        written = self.metric("time_seconds")
+        cluster.wait_for(lambda: self.metric("confirmed_time_seconds") > written, what="a new confirmation")
+
+    def assert_is_not_confirmed(self) -> None:
+        """The mirror reports a problem, and keeps writing its metrics."""
+        confirmed, written = self.metric("confirmed_time_seconds"), self.metric("time_seconds")
+        cluster.wait_for(lambda: self.metric("time_seconds") > written + 1, what="newer metrics")
+        self.assertEqual(self.metric("confirmed_time_seconds"), confirmed)
+
     def assert_recovers(self, cause, recovery):
         self.wait_for_status(r"\Aready")
+        self.wait_for_a_confirmation()
         self.assertEqual([self.follower.log().count(text) for text in (cause, recovery)], [1, 1], self.follower.log())
 
     def use_small_disk(self):
@@ -55,6 +72,16 @@ class Files(Case):
         self.apply(10)
         self.assertEqual(self.follower.end(), 0)
         self.assertEqual(self.status.read_text(), "the mirror was stopped\n")
+
+    def test_the_metrics_show_the_progress_and_advance_on_a_quiet_ledger(self) -> None:
+        self.addCleanup(os.umask, os.umask(0o077))
+        self.start()
+        self.apply(10)
+        last = self.last_index()
+        cluster.wait_for(lambda: self.metric("stored_index") >= last, what="the stored index")
+        self.wait_for_a_confirmation()
+        self.assertEqual(cluster.check_exposition(self.metrics.read_text()), [])
+        self.assertEqual([path.stat().st_mode & 0o777 for path in (self.metrics, self.status)], [0o644, 0o600])
 
     def test_an_entry_that_was_not_stored_does_not_end_the_command_with_success(self):
         self.start("--to", str(self.last_index() + 100))
@@ -88,6 +115,7 @@ class Lasting(Case):
         with disk.frozen():
             self.apply(100)
             self.wait_for_status("the disk of .*/copy has not answered")
+            self.assert_is_not_confirmed()
         self.assert_recovers("has not answered", "the disk answers again")
 
     def test_a_full_disk_is_reported_before_a_write_fails_and_nothing_is_lost(self):
@@ -110,6 +138,7 @@ class Lasting(Case):
         for number in 2, 3:
             self.nodes[number].kill()
         self.wait_for_status("no node has confirmed")
+        self.assert_is_not_confirmed()
         self.nodes[2].start()
         self.assert_recovers("no node has confirmed", "current again")
 
