@@ -16,7 +16,8 @@ class Metrics(unittest.TestCase):
 
     def test_each_class_of_requests_is_timed_except_streams(self) -> None:
         def counts() -> list[int]:
-            return [self.town.figure(f'response_seconds_count{{class="{name}"}}') for name in ("read", "write", "claim")]
+            return [self.town.figure(f'response_seconds_count{{class="{name}"}}')
+                    for name in ("read", "write", "claim")]
 
         reads, writes, claims = counts()
         code = portal.Code()
