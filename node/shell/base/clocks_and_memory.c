@@ -13,6 +13,8 @@
 
 #define GROUP_SIZE_MAX    4096
 #define UNSYNCHRONIZED_US 16000000 /* The maximum error of a clock that no time server has set. */
+#define ERROR_US_PER_S    500      /* The kernel adds this to the maximum error every second. */
+#define NTPSEC_START_US   16
 
 int64_t kz_system_real_us(void)
 {
@@ -28,11 +30,30 @@ double kz_system_cpu_seconds(clockid_t clock)
     return (double)used.tv_sec + (double)used.tv_nsec / 1e9;
 }
 
+/* At its start, ntpsec 1.2.2 (Debian 12) sets both errors to 16, meaning seconds: see
+ * start_kern_loop() in ntpd/ntp_loopfilter.c. Its first update from a server sets STA_NANO, which
+ * also outlasts a restart of the service. */
+static bool is_ntpsec_starting(const struct timex *clock)
+{
+    return clock->esterror == NTPSEC_START_US && clock->offset == 0 &&
+           ((clock->status & STA_NANO) == 0 || clock->maxerror % ERROR_US_PER_S == NTPSEC_START_US);
+}
+
+/* At its start, chrony clears the maximum error for a moment: see test_step_offset() in
+ * sys_linux.c. */
+static bool is_chrony_starting(const struct timex *clock)
+{
+    return clock->maxerror == 0 && clock->esterror >= UNSYNCHRONIZED_US &&
+           (clock->status & STA_UNSYNC) != 0;
+}
+
 bool kz_system_is_synchronized(void)
 {
     struct timex clock = {.modes = 0}; /* Read the status without changing the clock. */
-    /* Like timedatectl, ignore STA_UNSYNC, which stays set if the hardware clock has local time. */
-    return adjtimex(&clock) >= 0 && clock.maxerror < UNSYNCHRONIZED_US;
+    /* Only the maximum error is common to all time services. STA_UNSYNC stays set if the hardware
+     * clock has local time, and OpenNTPD never sets the estimated error. */
+    return adjtimex(&clock) >= 0 && clock.maxerror < UNSYNCHRONIZED_US &&
+           !is_ntpsec_starting(&clock) && !is_chrony_starting(&clock);
 }
 
 /* Logs that PATH could not be read. A missing file is not logged, because it means that there is no

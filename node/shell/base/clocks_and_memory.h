@@ -11,7 +11,7 @@ int64_t kz_system_real_us(void);
 /* Returns the value of CLOCK, which is the CPU-time clock of a thread or process, in seconds. */
 double kz_system_cpu_seconds(clockid_t clock);
 
-/* Returns true if the kernel reports that the wall clock is synchronized. */
+/* Returns true if the kernel's clock status shows that a time server has answered. */
 bool kz_system_is_synchronized(void);
 
 /* Returns the number of bytes of memory that this process may use. This is the machine's memory, or

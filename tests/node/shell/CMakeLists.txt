@@ -2,6 +2,7 @@
 foreach(noun bounds checker clocks machine_memory metrics options systemd)
     kz_test(test_shell_${noun} test_${noun}.c LINKS kz_shell)
 endforeach()
+target_link_options(test_shell_clocks PRIVATE -Wl,--wrap=adjtimex)
 target_link_options(test_shell_checker PRIVATE -Wl,--wrap=kz_signature_verify)
 kz_test(test_shell_listener test_listener.c LINKS kz_shell)
 kz_test(test_shell_writer test_writer.c ../../log/failing.c LINKS kz_shell)

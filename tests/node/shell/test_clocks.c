@@ -7,6 +7,7 @@
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/timex.h>
 
 #include <cmocka.h>
 
@@ -94,6 +95,51 @@ static void without_a_demo_the_wall_clock_is_the_machines(void **state)
     assert_int_equal(kz_demo_clock_at(&clock, 1234567), 1234);
 }
 
+static struct timex kernel_clock;
+
+int __wrap_adjtimex(struct timex *clock);
+int __wrap_adjtimex(struct timex *clock)
+{
+    *clock = kernel_clock;
+    return (clock->status & STA_UNSYNC) != 0 ? TIME_ERROR : TIME_OK;
+}
+
+/* The states come from the sources of the time services in Debian 12 and 13. */
+static void a_clock_is_synchronized_only_after_a_server_has_answered(void **state)
+{
+    enum { UNSET = 16000000, LOCKED = STA_PLL | STA_NANO };
+    static const struct {
+        const char *name;
+        long status, maxerror, esterror, offset;
+        bool is_synchronized;
+    } table[] = {
+        {"no answer since the boot", STA_UNSYNC, UNSET, UNSET, 0, false},
+        {"timesyncd slews", LOCKED, 500, 0, 120000, true},
+        {"timesyncd steps", STA_NANO, 0, 0, 0, true},
+        {"timesyncd, hardware clock in local time", STA_NANO | STA_UNSYNC, 0, 0, 0, true},
+        {"chrony probes the kernel", STA_UNSYNC, 0, UNSET, 0, false},
+        {"chrony", STA_NANO, 20000, 16, 0, true},
+        {"chrony without rtcsync", STA_NANO | STA_UNSYNC, 20000, 900, 0, true},
+        {"ntpsec starts in Debian 12", STA_PLL, 16, 16, 0, false},
+        {"the same, an hour later", STA_PLL, 16 + 500 * 3600, 16, 0, false},
+        {"ntpsec restarts in Debian 12", LOCKED, 16 + 500 * 5, 16, 0, false},
+        {"ntpsec starts in Debian 13", STA_PLL | STA_UNSYNC, UNSET, UNSET, 0, false},
+        {"ntpsec", LOCKED, 20000, 900, 120000, true},
+        {"ntpsec with a jitter of 16", LOCKED, 20016, 16, -9000, true},
+        {"OpenNTPD", 0, 0, UNSET, 0, true},
+        {"OpenNTPD slews again", STA_UNSYNC, 15000, UNSET, 0, true},
+    };
+    (void)state;
+
+    for (size_t i = 0; i < COUNT(table); i++) {
+        kernel_clock = (struct timex){.status = (int)table[i].status,
+                                      .maxerror = table[i].maxerror,
+                                      .esterror = table[i].esterror,
+                                      .offset = table[i].offset};
+        if (kz_system_is_synchronized() != table[i].is_synchronized) fail_msg("%s", table[i].name);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -101,6 +147,7 @@ int main(void)
         cmocka_unit_test(demo_clocks_have_an_instant_a_rate_and_an_anchor),
         cmocka_unit_test(a_demo_clock_runs_from_its_anchor_at_its_rate),
         cmocka_unit_test(without_a_demo_the_wall_clock_is_the_machines),
+        cmocka_unit_test(a_clock_is_synchronized_only_after_a_server_has_answered),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
