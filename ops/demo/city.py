@@ -25,7 +25,6 @@ CORRECTIONAL_SHARE = 0.04
 CATEGORY_SHARES = [("out_of_turn", 0.04), ("first_priority", 0.24), ("general", 0.72)]
 REGISTER_ENDS = datetime.datetime(2021, 6, 1, tzinfo=datetime.timezone.utc)
 ZERO_ID = "0" * 32
-# The demonstration skips days by restarting its nodes, which `protect_deadlines` would treat as outages.
 POLICY = {"territory": TERRITORY, "evening": "18:00", "morning": "07:00", "first_priority": 1, "general": 3,
           "access_days": 3, "access_unit": "working", "referral_days": 5, "stop_list_days": 0, "unused_limit": 3,
           "register_closed": False, "by_wishes": True}

@@ -101,11 +101,16 @@ class Demonstration:
         """Starts all nodes, or starts them again, with their clock at this hour of a day in June 2021."""
         self.start_at(datetime.datetime(2021, 6, day, hour, tzinfo=ZONE))
 
-    def start_at(self, instant: datetime.datetime) -> None:
+    def pass_days_until(self, day: int) -> None:
+        """Moves to the morning of this day. A fast clock writes the days in between, which are therefore no outage."""
+        self.start_at(datetime.datetime(2021, 6, day, 7, tzinfo=ZONE), rate=2)
+        cluster.wait_for(lambda: not float(self.nodes.leader().metrics()["kezek_due"]), what="the days to pass")
+
+    def start_at(self, instant: datetime.datetime, rate: int = 1) -> None:
         self.nodes.stop()
         anchor = datetime.datetime.now(datetime.timezone.utc)
         for node in self.nodes:
-            node.extra = ["--demo-clock", f"{instant.isoformat()},1,{anchor.isoformat(timespec='milliseconds')}"]
+            node.extra = ["--demo-clock", f"{instant.isoformat()},{rate},{anchor.isoformat(timespec='milliseconds')}"]
         self.nodes.start().wait_ready()
         self.report.event(f"Started the nodes with the clock at {instant:%H:%M} on {instant.day} {instant:%B}. "
                           f"Node {self.nodes.leader().number} is the leader.")
@@ -226,11 +231,11 @@ class Demonstration:
         self.begin_transfers()
         self.answer_transfers()
         self.submit("moves", [self.movers.policy(halted=False, days=city.POLICY["referral_days"])])
-        self.set_clock(14, 7)
+        self.pass_days_until(14)
         self.finish_families(self.start_families(2))
 
         self.answer_transfers()  # Those that the leader began only after the last answers of 10 June.
-        self.set_clock(15, 7)
+        self.pass_days_until(15)
         self.wait_for_bulletins(lambda all_: not all_, "the places that are left to open")
         self.report.event("The remaining places opened to the whole queue, first come, first served.")
         self.finish_families(self.start_families(3))

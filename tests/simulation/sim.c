@@ -271,6 +271,7 @@ void kz_sim_start(struct kz_sim *sim, uint64_t id)
         .sign_key = node,
         .demo_clock = sim->options.demo_rate > 0,
         .demo_rate = sim->options.demo_rate,
+        .waits_for_schedule = sim->options.waits_for_schedule,
         .clock = node->clock_record,
         .clock_confirm_ms = sim->options.clock_confirm_ms,
     };

@@ -29,6 +29,7 @@ struct kz_sim_options {
     uint32_t election_ms; /* --election-timeout; 0: 150 */
     unsigned disk_ms;     /* of a write or a load: 1 … this */
     uint32_t demo_rate;   /* 0: no demonstration clock */
+    bool waits_for_schedule;   /* Without it, the faults in a fast run are outages (R55). */
     uint32_t clock_confirm_ms; /* 0: the core's default */
     uint32_t pending_max;      /* 0: the core's default */
     uint32_t refusals;         /* 0: the core's default */

@@ -36,6 +36,7 @@
 #include "node/core/clients/ordering.h"
 #include "node/core/clients/preconditions.h"
 #include "node/core/clients/read_requests.h"
+#include "node/core/ledger/scheduled_entries.h"
 #include "node/core/limits.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
@@ -100,6 +101,7 @@ static struct kz_answer append_command(struct kz_core *core, struct kz_proposal 
     memcpy(waiter.request, entry->request, KZ_ID_SIZE);
     kz_inflight_add(&core->inflight, &waiter);
     kz_preconditions_note(core, entry, waiter.index);
+    kz_scheduled_entries_appended(core, waiter.index, entry->type);
     core->metrics.proposals++;
     return answer_pending;
 }

@@ -3,10 +3,12 @@
  * are due. It asks only if all of these conditions hold:
  * - An entry of this leader's own term has been applied.
  * - No earlier scheduled entry is in flight, and the pause after the last batch is over.
- * - The next due time has come, or an applied entry may have made a scheduled entry due. */
+ * - The next due time has come, or an applied entry may have made a scheduled entry due.
+ * - No `morning` or `publish` is due, or no step of the clock is held. */
 #include "node/core/ledger/scheduled_entries.h"
 
 #include "log/merkle/sha256.h"
+#include "node/core/ledger/timestamps.h"
 #include "node/core/limits.h"
 #include "node/core/peers/round_trip.h"
 #include "node/core/state.h"
@@ -51,6 +53,11 @@ uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
     struct kz_scheduled_entries *schedule = &core->scheduled;
     if (in_flight(core) || core->now_ms < schedule->not_before_ms) return 0;
     if (!schedule->may_be_due && time < schedule->next_due) return 0;
+    /* A held step may be true, as after a pause of the machine. A `morning` or `publish` with the
+     * held time would hide that outage (R55, R62). No timer is set, so that these entries precede
+     * the first command after the hold. Grants follow them, and therefore wait too. */
+    if (kz_machine_next_due(core->machine, time) == time && kz_timestamps_is_step_held(core))
+        return 0;
 
     if (schedule->entries == NULL)
         schedule->entries = kz_alloc_resize(NULL, KZ_SCHEDULED_BATCH_MAX * sizeof(struct kz_entry));
@@ -65,6 +72,16 @@ uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
     schedule->may_continue = kz_driver_last_index(core->driver) > core->applied;
     schedule->next_due = kz_machine_next_due(core->machine, time);
     return due;
+}
+
+static bool sets_hours(enum kz_entry_type type)
+{
+    return type == KZ_TERRITORY || type == KZ_POLICY;
+}
+
+void kz_scheduled_entries_appended(struct kz_core *core, uint64_t index, enum kz_entry_type type)
+{
+    if (sets_hours(type)) core->scheduled.hours_index = index;
 }
 
 bool kz_scheduled_entries_is_idle(const struct kz_core *core)
@@ -93,8 +110,8 @@ void kz_scheduled_entries_applied(struct kz_core *core, uint64_t index, enum kz_
     struct kz_scheduled_entries *schedule = &core->scheduled;
     /* Changed settings or a scheduled entry can make another entry due. So can any entry that
      * makes a `grant` or a `transfer` possible, because these have no fixed hour. */
-    schedule->may_be_due |= type == KZ_TERRITORY || type == KZ_POLICY || kz_type_is_clock(type) ||
-                            kz_machine_is_calling(core->machine);
+    schedule->may_be_due |=
+        sets_hours(type) || kz_type_is_clock(type) || kz_machine_is_calling(core->machine);
     if (!kz_type_is_clock(type)) return;
 
     schedule->may_continue |= result == KZ_RESULT_OK;

@@ -9,6 +9,7 @@
 struct kz_scheduled_entries {
     struct kz_entry *entries; /* A buffer for the entries that are due at the same time. */
     uint64_t last_index;      /* The index of the last scheduled entry that this node appended. */
+    uint64_t hours_index;     /* The same for a command that may move an evening or a morning. */
     /* True if the state machine must be asked for due entries without waiting for the time
      * `next_due`. It is set when an applied entry may have made another one due, and when this node
      * becomes the leader. */
@@ -28,8 +29,11 @@ struct kz_scheduled_entries {
 /* Writes the scheduled entries that are due at TIME to `core->scheduled.entries`, and returns their
  * number. It returns 0 without checking while the previous batch of scheduled entries is not yet
  * applied, during the pause that may follow it, and for one second after the rules refused that
- * whole batch in the very state for which it was computed. */
+ * whole batch in the very state for which it was computed. A `morning` or `publish` also waits
+ * while a step of the clock is held. */
 uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time);
+/* Notes that the leader appends a command of TYPE at INDEX. */
+void kz_scheduled_entries_appended(struct kz_core *core, uint64_t index, enum kz_entry_type type);
 /* Returns true if the scheduler has no work left: every entry that it appended has been applied,
  * and nothing since its last check may have made another entry due. */
 bool kz_scheduled_entries_is_idle(const struct kz_core *core);

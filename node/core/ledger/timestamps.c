@@ -17,6 +17,9 @@
  * wrong, so the leader writes nothing until the wait ends. That is no failure, and needs no
  * operator.
  *
+ * With a fast demonstration clock, the timestamp stops at each `morning` and `publish` until that
+ * entry and its grants are applied. It then catches up with the clock.
+ *
  * If the clocks ran ahead and were then corrected, the last entry has a timestamp in the future.
  * Until the clocks reach that time, new entries repeat the timestamp, and no scheduled entry
  * becomes due. To warn of this, each node compares both the last entry's timestamp and its own
@@ -65,10 +68,30 @@ int64_t kz_timestamps_held(const struct kz_core *core)
     return held_of(core, &core->clock.own);
 }
 
+bool kz_timestamps_is_step_held(const struct kz_core *core)
+{
+    /* The others may hold a step that this node's clock has yet to make. */
+    return kz_timestamps_held(core) > 0 ||
+           !kz_clock_agrees(&core->clock, core->now_ms, kz_core_members(core), core->options.id,
+                            KZ_AGREE_WALL);
+}
+
+/* Returns the latest time that passes no scheduled entry. */
+static int64_t schedule_limit(const struct kz_core *core)
+{
+    struct kz_entry due;
+    int64_t applied = kz_machine_time(core->machine);
+    if (core->scheduled.hours_index > core->applied) return applied;
+    if (kz_machine_due(core->machine, applied, &due, 1) > 0) return applied;
+    return kz_machine_next_due(core->machine, applied);
+}
+
 int64_t kz_timestamps_time(const struct kz_core *core)
 {
     int64_t last = kz_timestamps_last(core);
     int64_t time = core->wall_ms - kz_timestamps_held(core);
+    int64_t limit = core->options.waits_for_schedule ? schedule_limit(core) : INT64_MAX;
+    if (time > limit) time = limit;
     return time > last ? time : last;
 }
 

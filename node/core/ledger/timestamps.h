@@ -16,6 +16,8 @@ int64_t kz_timestamps_last(const struct kz_core *core);
 /* Returns how far this node's wall clock is ahead of the time for new entries because a majority of
  * the voters has not confirmed it, or 0. */
 int64_t kz_timestamps_held(const struct kz_core *core);
+/* Returns true if this leader, or a voter that it needs for a majority, holds back a step. */
+bool kz_timestamps_is_step_held(const struct kz_core *core);
 /* Returns the timestamp for a client's entry that is appended now. */
 int64_t kz_timestamps_time(const struct kz_core *core);
 /* Returns the latest timestamp that this node accepts in an entry from a leader, which is one day

@@ -151,6 +151,7 @@ static void begin_to_lead(struct kz_core *core)
     core->metrics.elections++;
     core->scheduled.may_be_due = true;
     core->scheduled.last_index = 0; /* Forget timed entries proposed in an earlier term. */
+    core->scheduled.hours_index = 0;
     core->comparison.appended_index = 0;
     core->stamped = kz_driver_last_time(core->driver);
 }

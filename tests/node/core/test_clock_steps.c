@@ -420,6 +420,86 @@ static void a_power_cut_during_a_held_step_backdates_nothing(void **state)
     assert_dated(5 * HOUR_MS);
 }
 
+/* Returns the index of the leader's first entry of TYPE after the index FROM, or 0. */
+static uint64_t find_entry(enum kz_entry_type type, uint64_t from)
+{
+    const struct kz_sim_disk *disk = &sim.nodes[leader].disk;
+    for (uint64_t i = from; i < disk->last; i++)
+        if (kz_record_type(disk->entries[i].record) == type) return i + 1;
+    return 0;
+}
+
+/* Sets the clocks to 5 seconds before the next entry of TYPE, and returns their offset. */
+static int64_t approach(enum kz_entry_type type)
+{
+    const struct kz_machine *machine = sim.nodes[leader].core->machine;
+    struct kz_hours hours = kz_machine_next_hours(machine, 1, kz_machine_time(machine));
+    int64_t off_ms =
+        (type == KZ_MORNING ? hours.morning : hours.evening) - 7000 - kz_sim_wall(&sim, 0);
+    set_clocks(off_ms);
+    kz_sim_run(&sim, 2000);
+    assert_true(change(KZ_CHANGE_CLOCK, 0).index > 0);
+    kz_sim_run(&sim, 200);
+    return off_ms;
+}
+
+/* The step is true, or it is undone. In both cases, the entry precedes the next command. */
+static void no_morning_or_evening_is_written_while_a_step_is_held(void **state)
+{
+    for (unsigned i = 0; i < 8; i++) {
+        enum kz_entry_type type = i % 2 == 0 ? KZ_MORNING : KZ_PUBLISH;
+        int64_t step_ms = i % 4 < 2 ? 3 * HOUR_MS : 0;
+        begin_with(i < 4 ? 1 : 3);
+        int64_t off_ms = approach(type);
+        uint64_t before = sim.nodes[leader].disk.last;
+        set_clocks(off_ms + 3 * HOUR_MS);
+        kz_sim_run(&sim, 10000);
+        assert_dated(off_ms);
+        assert_int_equal(find_entry(type, before), 0);
+        assert_true(sim.nodes[leader].wake_ms > sim.now_ms);
+
+        if (step_ms > 0)
+            assert_true(change(KZ_CHANGE_CLOCK, 0).index > 0);
+        else
+            set_clocks(off_ms);
+        struct kz_answer next = apply();
+        assert_in_range(find_entry(type, before), 1, next.index - 1);
+        assert_true(next.time > kz_sim_wall(&sim, 0) + off_ms + step_ms - 10000);
+        end(state);
+    }
+}
+
+static void a_morning_waits_for_a_step_that_the_leader_has_yet_to_make(void **state)
+{
+    (void)state;
+    int64_t off_ms = approach(KZ_MORNING);
+    uint64_t before = sim.nodes[leader].disk.last;
+    sim.nodes[1 + leader % 3].clock_off_ms += 3 * HOUR_MS;
+    sim.nodes[1 + (leader + 1) % 3].clock_off_ms += 3 * HOUR_MS;
+    kz_sim_run(&sim, 10000);
+    assert_dated(off_ms);
+    assert_int_equal(find_entry(KZ_MORNING, before), 0);
+
+    sim.nodes[1 + leader % 3].clock_off_ms = off_ms; /* One wrong clock delays nothing. */
+    kz_sim_run(&sim, 3000);
+    assert_int_not_equal(find_entry(KZ_MORNING, before), 0);
+}
+
+/* The clock is synchronized before the node starts, and the recorded origin is still plausible. */
+static void a_boot_during_a_held_step_backdates_no_morning(void **state)
+{
+    (void)state;
+    int64_t off_ms = approach(KZ_MORNING);
+    uint64_t before = sim.nodes[1].disk.last;
+    set_clocks(off_ms + 3 * HOUR_MS);
+    kz_sim_crash(&sim, 1);
+    sim.nodes[1].clock_record.held_origin_ms += MINUTE_MS;
+    restart(1);
+    assert_int_equal(find_entry(KZ_MORNING, before), 0);
+    kz_sim_run(&sim, 5 * MINUTE_MS);
+    assert_int_not_equal(find_entry(KZ_MORNING, before), 0);
+}
+
 #define ONE(test)   cmocka_unit_test_setup_teardown(test, begin_one, end)
 #define THREE(test) cmocka_unit_test_setup_teardown(test, begin_three, end)
 
@@ -451,6 +531,9 @@ int main(void)
         THREE(a_rolling_reboot_of_a_quiet_cluster_stops_no_writes),
         THREE(a_booting_leader_hands_over_to_nodes_that_know_the_time),
         ONE(a_power_cut_during_a_held_step_backdates_nothing),
+        cmocka_unit_test(no_morning_or_evening_is_written_while_a_step_is_held),
+        THREE(a_morning_waits_for_a_step_that_the_leader_has_yet_to_make),
+        ONE(a_boot_during_a_held_step_backdates_no_morning),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

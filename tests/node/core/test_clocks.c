@@ -320,6 +320,55 @@ static void a_demonstration_runs_through_its_days(void **state)
     assert_true(mornings >= 3 && mornings <= 4);
 }
 
+/* The disks need hours of the clock's time for a write, and an election needs days. */
+static void a_fast_clock_makes_no_morning_or_evening_late(void **state)
+{
+    (void)state;
+    serve(&(struct kz_sim_options){
+        .seed = 11, .nodes = 3, .disk_ms = 60, .demo_rate = 100000, .waits_for_schedule = true});
+    for (uint32_t number = 1; number <= 20; number++) { /* Commands follow each new territory. */
+        struct kz_entry entry = kz_sim_territory(number);
+        entry.territory.territory = number;
+        kz_sim_submit(&client, &entry);
+        for (uint64_t i = 100 * number; i < 100 * number + 20; i++) {
+            entry = kz_sim_application(i, i);
+            kz_sim_submit(&client, &entry);
+            kz_sim_run(&sim, 10);
+        }
+    }
+    const struct kz_entry places[] = {
+        {KZ_KINDERGARTEN, .kindergarten = {1, 1, {"Sun", 3}, true}},
+        {KZ_VACANCY, .places = {.kindergarten = 1, .birth_year = 2021, .places = 1}},
+    };
+    kz_sim_submit(&client, &places[0]);
+    assert_int_equal(kz_sim_ask(&client, &places[1]).result, KZ_RESULT_OK);
+    kz_sim_crash(&sim, leader);
+    kz_sim_run(&sim, 6000);
+
+    const struct kz_sim_disk *disk = &sim.nodes[kz_sim_leader(&sim)].disk;
+    int64_t created[21] = {};
+    int32_t mornings[21] = {};
+    unsigned grants = 0;
+    struct kz_entry entry = {};
+    for (uint64_t i = 0; i < disk->applied; i++) {
+        assert_int_equal(kz_record_decode(disk->entries[i].record, disk->entries[i].size, &entry),
+                         KZ_OK);
+        if (entry.type == KZ_TERRITORY) created[entry.territory.territory] = entry.time;
+        grants +=
+            entry.type == KZ_GRANT && (entry.time + 5 * HOUR_MS) % (24 * HOUR_MS) == 7 * HOUR_MS;
+        if (entry.type != KZ_MORNING && entry.type != KZ_PUBLISH) continue;
+        int64_t hour = entry.type == KZ_MORNING ? 7 : 18;
+        int64_t due = (entry.clock.date * INT64_C(24) + hour - 5) * HOUR_MS;
+        uint32_t number = entry.clock.territory;
+        assert_int_equal(entry.time, due > created[number] ? due : created[number]);
+        if (entry.type != KZ_MORNING) continue;
+        if (mornings[number] != 0) assert_int_equal(entry.clock.date, mornings[number] + 1);
+        mornings[number] = entry.clock.date;
+    }
+    assert_int_equal(grants, 1);
+    assert_true(entry.time > kz_sim_wall(&sim, 0) - 24 * HOUR_MS);
+}
+
 static bool ends_with_the_clocks(const struct kz_sim_disk *disk)
 {
     return kz_type_is_clock(kz_record_type(disk->entries[disk->last - 1].record));
@@ -399,6 +448,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(synchronized_clocks_of_a_majority_need_no_person, begin,
                                         end),
         cmocka_unit_test_teardown(a_demonstration_runs_through_its_days, end),
+        cmocka_unit_test_teardown(a_fast_clock_makes_no_morning_or_evening_late, end),
         cmocka_unit_test_teardown(the_clocks_entries_lost_with_a_leadership_delay_no_later_ones,
                                   end),
         cmocka_unit_test_setup_teardown(what_the_clock_makes_due_is_appended_once, begin, end),

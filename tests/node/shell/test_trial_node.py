@@ -102,7 +102,7 @@ class TrialNode(unittest.TestCase):
         self.user.run(CREATE)
         self.assertEqual(self.user.territories(), [1, 7])
 
-    def test_a_fast_clock_gets_days_ahead(self):
+    def test_a_fast_clock_gets_days_ahead_with_punctual_mornings_and_evenings(self):
         self.user.start("--speed", "100000")
 
         def lead_in_days():
@@ -110,7 +110,14 @@ class TrialNode(unittest.TestCase):
             entry = json.loads(self.user.run(f"kezek watch --from {index} --to {index}").stdout)
             return (entry["time"] / 1000 - time.time()) / 86400
 
-        cluster.wait_for(lambda: lead_in_days() > 1)
+        created = self.user.run(CREATE).stdout.split()[1]
+        days = lead_in_days()
+        cluster.wait_for(lambda: lead_in_days() > days + 1)
+        last = self.user.run(CREATE).stdout.split()[1]
+        entries = list(map(json.loads, self.user.run(f"kezek watch --from {created} --to {last}").stdout.splitlines()))
+        hours = {(entry["type"], (entry["time"] / 3600000 + 5) % 24) for entry in entries
+                 if entry["type"] in ("morning", "publish") and entry["time"] > entries[0]["time"]}
+        self.assertEqual(hours, {("morning", 7), ("publish", 18)})
 
     def test_the_options_of_a_real_node_are_refused(self):
         for options in "--data real", "--config real.conf", "--client 10.0.0.1:7001", "--join", "--check-config":
