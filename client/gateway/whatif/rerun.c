@@ -114,6 +114,23 @@ static void renumber(const struct kz_rerun *rerun, struct kz_entry *entry)
     }
 }
 
+/* Version 9 switches the protection on (R61), which must not replace a simulated `false`. */
+static void append_version(struct kz_rerun *rerun, const struct kz_entry *version)
+{
+    struct kz_territory_fields territory;
+    struct kz_entry policy = {KZ_POLICY, .time = version->time, .actor = rerun->families.actor};
+    bool may_protect = kz_machine_rules(rerun->machine) < KZ_RULES_WITH_PROTECTION;
+
+    (void)append(rerun, version);
+    if (may_protect && rerun->is_unprotected &&
+        kz_machine_territory(rerun->machine, rerun->timelines->territory, &territory,
+                             &policy.policy)) {
+        policy.policy.protect_deadlines = KZ_SETTING_OFF;
+        (void)append(rerun, &policy);
+    }
+    append_due_entries(rerun, version->time);
+}
+
 void kz_rerun_take(struct kz_rerun *rerun, uint64_t index, const struct kz_entry *real)
 {
     struct kz_entry entry = *real;
@@ -126,7 +143,10 @@ void kz_rerun_take(struct kz_rerun *rerun, uint64_t index, const struct kz_entry
     advance_to(rerun, real->time, index);
     if (is_skipped(rerun, index, real)) return;
     renumber(rerun, &entry);
-    append_and_call(rerun, &entry);
+    if (entry.type == KZ_VERSION_ENTRY)
+        append_version(rerun, &entry);
+    else
+        append_and_call(rerun, &entry);
     if (entry.type == KZ_APPLICATION) {
         kz_renumbering_add(&rerun->numbers, index, kz_machine_applied(rerun->machine));
         kz_family_model_join(&rerun->families, index, entry.time);
@@ -148,6 +168,7 @@ enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine
     struct kz_entry version = {.type = KZ_VERSION_ENTRY, .time = now, .version.rules = rules};
 
     *rerun = (struct kz_rerun){.machine = machine, .timelines = timelines, .last_real_time = now};
+    rerun->is_unprotected = policy->protect_deadlines == KZ_SETTING_OFF;
     kz_family_model_begin(&rerun->families, timelines, &rerun->numbers, machine,
                           policy->by_wishes == KZ_SETTING_ON);
     kz_place_statistics_begin(&rerun->tally, machine, timelines->territory);

@@ -12,6 +12,7 @@
 struct kz_rerun {
     struct kz_machine *machine;
     struct kz_timelines *timelines;
+    bool is_unprotected; /* True if the simulated settings unset `protect_deadlines`. */
     struct kz_renumbering numbers;
     struct kz_family_model families;
     struct kz_place_statistics tally;

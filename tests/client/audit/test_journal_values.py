@@ -102,6 +102,9 @@ class Journal(DeskTown):
                 pair("date 2026-10-28 — working day: {}", "no", "yes"),
             self.add(CHIEF, "territory", territory=1, name="Town", utc_offset_minutes=360):
                 pair("town 1 — UTC offset in minutes: {}", 300, 360),
+            self.add(0, "version", rules=9):
+                ("version of the rules: 5 | town 1 — deadlines protected in outages: no",
+                 "version of the rules: 9 | town 1 — deadlines protected in outages: yes"),
         })
 
     def test_an_application_has_its_old_and_new_values(self):

@@ -91,6 +91,15 @@ static void compare_territory(struct kz_phrase sides[static 2], uint32_t number)
     }
 }
 
+/* A `version` entry can change a setting of every territory (R61). */
+static void compare_territories(struct kz_phrase sides[static 2])
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    for (uint32_t i = 1; kz_machine_territory_at(sides[1].machine, i, &territory, &policy); i++)
+        compare_territory(sides, territory.territory);
+}
+
 static void compare_kindergarten(struct kz_phrase sides[static 2], uint32_t number)
 {
     struct difference object = {sides, "kindergarten", .number = number};
@@ -177,6 +186,7 @@ static void compare_named_object(struct kz_phrase sides[static 2], const struct 
     case KZ_VERSION_ENTRY:
         compare(&(struct difference){.sides = sides}, "rules", KZ_VALUE_NUMBER,
                 kz_machine_rules(sides[0].machine), kz_machine_rules(sides[1].machine));
+        compare_territories(sides);
         break;
     default: break; /* The state machine lists the applications and places that changed. */
     }

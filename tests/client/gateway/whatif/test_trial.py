@@ -206,6 +206,29 @@ class Trials(audit.Case):
         tried = self.tried(1, protect_deadlines=True)
         self.assertEqual((tried["with"], tried["was"]["by_turn"]), (tried["was"], 2))
 
+    def test_version_9_does_not_replace_a_simulated_setting(self):
+        history = stories.Told()
+        history.write("version", rules=8)
+        history.morning("2026-11-16")
+        number = history.apply_for()
+        history.vacancy(1)
+        bulletin = history.evening("2026-11-16")
+        for day in (0, *range(12, 31)):
+            date = str(datetime.date(2026, 11, 17) + datetime.timedelta(day))
+            history.morning(date)
+            history.at(date, "12:00")
+            if day == 0:
+                history.write("version", rules=9)
+                history.grant(bulletin, number)
+                history.claim("ok", number)
+            if day == 12:
+                history.expect("ok", "enrol", application=number)
+            history.evening(date)
+        self.import_text(0, audit.lines_of(*history.entries), self.data)
+        protected, exposed = (self.tried(1, protect_deadlines=value) for value in (True, False))
+        self.assertEqual(protected["with"], protected["was"])
+        self.assertNotEqual(exposed["with"], exposed["was"])
+
     def test_a_place_is_held_only_from_the_entry_that_really_began_version_7(self):
         history = stories.Told()
         history.write("version", rules=6)
