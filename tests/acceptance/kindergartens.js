@@ -248,7 +248,7 @@ test("the department edits its grounds and objections, up to the size of an entr
   assert.deepEqual(stored.grounds.slice(-2), [{ id: "teacher", category: "first_priority" }, { category: "out_of_turn", name: { ru: "Пожарный", en: "Firefighter" } }]);
 });
 
-test("an import knows these grounds and names a child without a number, and closing it protects the deadlines", async () => {
+test("an import knows these grounds and names a child without a number, and closing it changes no other setting", async () => {
   const { register } = wordsOf("register");
   const rows = [[makeIin(2022, 901), "пожарный"], ["229999100016", "педагог"], ["000000000000", ""], ["909999100012", ""]];
   const lines = rows.map(([iin, ground], i) => `${i + 1};Үлгі Бала;${iin};01.01.2022;0${i + 1}.03.2023;${ground}`);
@@ -264,11 +264,10 @@ test("an import knows these grounds and names a child without a number, and clos
   const index = await town.index();
   await first.getByRole("button", { name: fill(register.bring, { n: 3 }) }).click();
   await press(first, register.close);
-  await first.getByText(register.close_protects).waitFor();
   await press(first, register.close_yes);
   await first.getByText("the register is closed").waitFor();
   assert.deepEqual((await entriesAfter(index, "application")).map(({ category }) => category).sort(), ["first_priority", "general", "out_of_turn"]);
-  assert.equal((await entriesAfter(index, "policy"))[0].protect_deadlines, true);
+  assert.equal((await entriesAfter(index, "policy"))[0].protect_deadlines, undefined);
 });
 
 test("every part is accessible in each language", async () => {

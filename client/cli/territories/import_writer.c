@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes the differences between the classifier and the ledger, one batch at a time.
  *
- * 1. A new territory is open until it has its details, so its three entries are sent together, and
+ * 1. A new territory is open until it has its details, so its two entries are sent together, and
  *    a signal stops the import only between batches.
  * 2. The details come last. An unused territory without details is therefore incomplete, and the
  *    next import completes it unless it is linked. No other existing territory is ever marked as
  *    unopened. If an entry has no result, the territory's later ones are cancelled.
- * 3. An entry replaces all details or settings. Each batch is read again just before it is written,
+ * 3. An entry replaces all details. Each batch is read again just before it is written,
  *    and its entries state those revisions, so that they undo no concurrent change.
  */
 #include "client/cli/territories/import.h"
@@ -19,18 +19,9 @@
 #include <string.h>
 #include <unistd.h>
 
-/* A new territory, with the settings that the rules give it (R11). A `policy` entry has to repeat
- * them, and querying them would keep the territory open for another round trip. */
+/* What the import assumes of a territory that does not exist yet. */
 static const struct kezek_territory initial_state = {
     .utc_offset_minutes = 5 * 60,
-    .evening = 18 * 60,
-    .morning = 7 * 60,
-    .first_priority = 1,
-    .general = 3,
-    .access_days = 3,
-    .access_unit = "working",
-    .referral_days = 5,
-    .unused_limit = 3,
     .revision = KEZEK_REVISION_ABSENT,
 };
 
@@ -125,14 +116,8 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     write->may_be_written |= outcome->code == KEZEK_OK || outcome->code == KEZEK_UNKNOWN;
     if (outcome->result == NULL)
         kezek_client_cancel(kezek_connection_client(write->import->connection), write);
-    if (outcome->code != KEZEK_OK) {
+    if (outcome->code != KEZEK_OK)
         fail(write, kz_cli_exit_code(outcome->code, outcome->result), outcome->text);
-    } else if (write->has_failed && write->item->action == KZ_IMPORT_CREATE) {
-        /* If the details were accepted without the policy, the next import does not add it. */
-        (void)kz_cli_fail(EXIT_OK,
-                          "afterwards, also run: kezek policy set %u --protect-deadlines true",
-                          write->item->stored.number);
-    }
 }
 
 static void submit(struct territory_write *write, struct kezek_command command)
@@ -146,25 +131,6 @@ static void submit(struct territory_write *write, struct kezek_command command)
     command.territory = write->item->stored.number;
     enum kezek_code code = kezek_client_submit(client, &command, on_outcome, write, &error);
     if (code != KEZEK_OK) fail(write, kz_cli_exit_code(code, NULL), error.text);
-}
-
-/* Returns a `policy` command that protects deadlines and keeps the other settings of STATE. */
-static struct kezek_command protecting_policy(const struct kezek_territory *state)
-{
-    const struct kz_schema *schema = kz_schema_of(KZ_POLICY);
-    struct kezek_command command = {sizeof command, .type = "policy",
-                                    .revision = state->policy_revision};
-    struct kezek_error error;
-    char value[KZ_TEXT_SIZE_MAX];
-
-    /* A field that cannot be set is reported as missing when the command is submitted. Added
-     * settings are omitted, because the rules in force may lack them. */
-    for (unsigned i = 0; i < schema->count && schema->fields[i].since == 0; i++) {
-        if (kz_cli_field_value(KZ_ITEM_TERRITORY, state, schema->fields[i].name, value))
-            (void)kezek_command_set(&command, schema->fields[i].name, value, &error);
-    }
-    command.protect_deadlines = true;
-    return command;
 }
 
 static void submit_entries(struct territory_write *write)
@@ -186,15 +152,12 @@ static void submit_entries(struct territory_write *write)
         (void)snprintf(command.name, sizeof command.name, "%s", name);
         submit(write, command);
     }
-    if (write->item->action == KZ_IMPORT_CREATE && !state->protect_deadlines) {
-        submit(write, protecting_policy(state));
-        /* A new territory's policy has no revision yet, so it depends on the creating entry. */
-        if (!stored->exists && *write->code == EXIT_OK)
-            kz_relay_tie_last(kezek_connection_client(write->import->connection));
-    }
     submit(write, (struct kezek_command){.type = "details",
                                          .content = write->content,
                                          .revision = stored->details_revision});
+    /* The details must not close a territory that somebody else has created meanwhile. */
+    if (!stored->exists && *write->code == EXIT_OK)
+        kz_relay_tie_last(kezek_connection_client(write->import->connection));
 }
 
 /* ---- Batches ---- */

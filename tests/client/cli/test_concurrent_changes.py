@@ -80,18 +80,14 @@ class ConcurrentChanges(LiveCase):
             self.expect_second_told(self.details("+77010000003", *more), ["details", "remove", "3", *more])
             self.assertIn("+77010000003", self.kezek("details", "show", "3", *more).stdout)
 
-    def test_an_import_overwrites_no_territory_settings_or_details(self):
-        first, second, third = "901000200", "901010000", "903220100"  # Each run begins with the next one alone.
+    def test_an_import_overwrites_no_territory_or_details(self):
+        first = "901000200"  # Each run begins with it alone.
         importing = ["territory", "import", os.path.join(os.path.dirname(__file__), "classifier.csv"), "--link=3=none"]
-        self.expect_second_told(["territory", "set", first, "--name", "Шу", "--utc-offset-minutes", "360"], importing)
+        self.expect_second_told(["territory", "set", first, "--name", "Мысты", "--utc-offset-minutes=360"], importing)
         self.assertEqual(self.shown("territory", "show", first)["utc_offset_minutes"], 360)
-        self.assertFalse(self.shown("policy", "show", first)["protect_deadlines"])
-        self.kezek("territory", "set", second, "--name", "Тараз", "--utc-offset-minutes", "300")
-        self.expect_second_told(["policy", "set", second, "--access-days", "11"], importing)
-        self.assertEqual(self.shown("policy", "show", second)["access_days"], 11)
-        self.kezek("territory", "set", third, "--name", "Желді", "--utc-offset-minutes", "300")
-        self.expect_second_told(["details", "set", third, self.details("+77010000001")[-1]], importing)
-        self.assertIn("+77010000001", self.kezek("details", "show", third).stdout)
+        self.kezek("details", "show", first, code=4)
+        self.expect_second_told(["details", "set", first, self.details("+77010000001")[-1]], importing)
+        self.assertIn("+77010000001", self.kezek("details", "show", first).stdout)
 
     def test_only_one_new_code_is_printed(self):
         secret = ["secret", self.apply()]

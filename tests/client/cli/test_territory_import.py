@@ -90,16 +90,7 @@ class TerritoryImport(unittest.TestCase):
         self.assertEqual({number: row["city_districts"] for number, row in found.items() if "city_districts" in row}, {
             CITY: {"kk": "Жаңа ауданы", "ru": "Новый район"}, CAPITAL: {"kk": "Оңтүстік ауданы", "ru": "Южный район"}})
         self.create(1, "Айлы")
-        self.assertEqual(self.territories()[VILLAGE], self.territories()[1] | {"protect_deadlines": True})
-
-    def test_an_import_gives_no_setting_that_older_nodes_may_lack_except_the_protection(self) -> None:
-        self.load()
-        self.create(1, "Айлы")
-        last = json.loads(self.kezek("policy", "set", 1, "--general", 4, "-o", "json").stdout)["index"]
-        lines = self.kezek("watch", "--from", 1, "--to", last, "-o", "json").stdout.splitlines()
-        *imported, typed = [entry for entry in map(json.loads, lines) if entry["type"] == "policy"]
-        self.assertNotIn("by_wishes", typed)
-        self.assertEqual({tuple(entry.keys() - typed.keys()) for entry in imported}, {("protect_deadlines",)})
+        self.assertEqual(self.territories()[VILLAGE], self.territories()[1])
 
     def test_a_second_import_writes_nothing_however_the_file_is_saved(self) -> None:
         self.load()
@@ -111,7 +102,7 @@ class TerritoryImport(unittest.TestCase):
         lines = self.kezek("watch", "--from", 1, "--to", last).stdout.splitlines()
         types = [json.loads(line)["type"] for line in lines]
         self.assertEqual([name for name in types if name in ("territory", "policy", "details")],
-                         ["territory", "policy", "details"] * 10)
+                         ["territory", "details"] * 10)
 
     def fill(self, number: int, omitted: str) -> dict[str, Any]:
         """Gives a territory details of the largest size, without the key OMITTED."""
@@ -216,7 +207,7 @@ class TerritoryImport(unittest.TestCase):
             self.create(number, name)
         self.assertIn(f"taken by territory {VILLAGE}", self.refused(5))
         self.create(VILLAGE, "Айлы")
-        self.kezek("policy", "set", VILLAGE, "--referral-days", 9)
+        self.kezek("policy", "set", VILLAGE, "--referral-days", 9, "--protect-deadlines", "false")
         self.apply(CITY)
         self.kezek("kindergarten", "set", 1, "--territory", TOWN, "--name", "№1", "--open", "true")
         self.set_details(CAPITAL, padding="x" * 3050)
@@ -228,7 +219,7 @@ class TerritoryImport(unittest.TestCase):
         self.assertNotIn("closed", self.details(CAPITAL))
         self.assertEqual(self.details(VILLAGE)["closed"], UNOPENED)
         self.assertEqual([self.territories()[VILLAGE][key] for key in ("referral_days", "protect_deadlines")],
-                         [9, True])
+                         [9, False])
 
     def test_only_the_command_open_opens_a_territory(self) -> None:
         self.load()
@@ -293,9 +284,14 @@ class FailingNode(Case):
     def test_details_are_not_resent_after_an_earlier_entry_has_failed(self) -> None:
         """They would mark the territory as complete, so the next import would not add that entry."""
         self.node.contents[fake.TERRITORIES] = fake.page(0)
-        self.node.answers = [fake.applied(1), fake.result(fake.BUSY, retry_ms=600_000), fake.result(fake.BUSY)]
+        self.node.answers = [fake.result(fake.BUSY, retry_ms=600_000), fake.result(fake.BUSY)]
+        self.kezek("territory", "import", str(FILE), code=3)
+        self.assertEqual(len(self.node.records), 2)
+
+    def test_a_territory_without_its_details_is_reported(self) -> None:
+        self.node.contents[fake.TERRITORIES] = fake.page(0)
+        self.node.answers = [fake.applied(1), fake.result(fake.BUSY, retry_ms=600_000)]
         done = self.kezek("territory", "import", str(FILE), code=3)
-        self.assertEqual(len(self.node.records), 3)
         self.assertIn("may be open to applications", done.stderr)
 
 

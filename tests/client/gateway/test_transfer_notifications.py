@@ -133,7 +133,6 @@ class TransferNotifications(unittest.TestCase):
     @unittest.skipIf("KZ_SHORT" in os.environ, "the long suite runs it")
     def test_after_an_outage_and_a_renewal_families_learn_their_last_day(self) -> None:
         town = self.town
-        town.write("policy", "set", 1, "--protect-deadlines", "true")
         referred = town.join(3)
         town.offer(1, 3)
         town.go_to("2026-11-24", 18)

@@ -118,7 +118,7 @@ function makeTown(settings) {
   const sent = [];
   const accept = (body) => sent.push(Buffer.from(JSON.parse(body).record, "base64")) && { index: 211960 };
   const answers = {
-    territories: towns({ ...now, transfers: false, protect_deadlines: false, ...settings }),
+    territories: towns({ ...now, transfers: false, protect_deadlines: true, ...settings }),
     policies: ({ body }) => accept(body),
   };
   return { sent, answers };
@@ -127,7 +127,7 @@ function makeTown(settings) {
 const TRANSFERS = "Балабақшалар арасында ауысу";
 
 test("transfers need places by wishes, and a policy carries the setting only when it changes", async () => {
-  const { sent, answers } = makeTown({ protect_deadlines: true });
+  const { sent, answers } = makeTown();
   await open(async (page) => {
     await change(page, TRANSFERS);
     await page.check("#transfers [value=true]");
@@ -178,12 +178,10 @@ test("transfers are accessible and fit (matrix)", () => {
   return work(BLANK, answers, (page) => inspectScreens(page, answers, screens));
 });
 
-test("deadlines are protected with a territory's first settings, and otherwise only on request", async () => {
+test("a protection that was switched off returns only on request", async () => {
   const cases = [
-    ["a new territory", makeTown({ register_closed: false }), undefined, true],
-    ["one that declines", makeTown({ register_closed: false }), "false", false],
-    ["an existing one", makeTown({ referral_days: 7 }), undefined, false],
-    ["one that follows the advice", makeTown({ referral_days: 7 }), "true", true],
+    ["another change", makeTown({ protect_deadlines: false, register_closed: false }), undefined, false],
+    ["the request", makeTown({ protect_deadlines: false }), "true", true],
   ];
   for (const [name, { sent, answers }, choice, isSet] of cases) {
     await open(async (page) => {
@@ -202,12 +200,13 @@ test("deadlines are protected with a territory's first settings, and otherwise o
 });
 
 test("the protection of deadlines is accessible and fits (matrix)", () => {
+  const exposed = () => makeTown({ protect_deadlines: false }).answers;
   const switchOn = async (page) => {
     await page.locator(".entry .plain").first().click();
     await page.check("#protect_deadlines [value=true]");
   };
   const answers = office([actor("administrator")]);
-  return work(BLANK, answers, (page) => inspectScreens(page, answers, [["settings-protection", "/staff/settings", () => makeTown().answers, switchOn, ".notice"]]));
+  return work(BLANK, answers, (page) => inspectScreens(page, answers, [["settings-protection", "/staff/settings", exposed, switchOn, ".notice"]]));
 });
 
 test("a closed register and a new town are told as what they are", async () => {

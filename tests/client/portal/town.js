@@ -35,7 +35,7 @@ const territory = {
     register_closed: false,
     by_wishes: false,
     halted: false,
-    protect_deadlines: false,
+    protect_deadlines: true,
   },
   contacts: {
     department: "Көктал білім бөлімі",

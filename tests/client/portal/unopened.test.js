@@ -120,7 +120,7 @@ test("a city that is its own district is called a city once", () =>
     assert.equal((await page.locator(".matches small").first().innerText()).trim(), "Lake city, Hill region");
   }));
 
-test("neither the protection that the import turns on nor the choice of wishes completes the task of checking the settings", () => {
+test("the choice of wishes does not complete the task of checking the settings", () => {
   const settings = { ...CITY.settings, register_closed: false, by_wishes: true, halted: false, transfers: false, protect_deadlines: true };
   return work("/en/staff", office(CHIEF, having({ ...unopened(1), settings })), async (page) => {
     assert.match(await page.locator("#tasks li", { hasText: "Check the settings" }).innerText(), /Default values/);

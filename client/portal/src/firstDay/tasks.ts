@@ -8,7 +8,7 @@ import type { Territory } from "../data/answers";
 import type { Row } from "../invitations/answers";
 import type { Interruptions } from "../kindergartens/interruptions";
 import type { Village } from "../reorganising/unfinished";
-import { hasDefaults } from "../settings/protection";
+import { hasDefaults } from "../settings/defaults";
 import { t } from "../words/say";
 
 /** The heads come last, because they report places as soon as they are approved. */

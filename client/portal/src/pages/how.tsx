@@ -7,7 +7,7 @@ import { type Ground, groundsOf } from "../data/grounds";
 import { ClosedTown } from "../parts/closedTown";
 import { Frame } from "../parts/frame";
 import { useTownQuestion } from "../parts/homeTown";
-import { DEFAULTS } from "../settings/protection";
+import { DEFAULTS } from "../settings/defaults";
 import { t } from "../words/say";
 
 export const title = how.title;

@@ -11,7 +11,6 @@ import type { Schemas } from "../data/schemas";
 import { titleOf } from "../data/sections";
 import { Button } from "../parts/button";
 import { Select } from "../parts/select";
-import { getsProtection } from "../settings/protection";
 import { policyOf } from "../staff/policy";
 import { PublicAddress, useSite } from "../staff/publicAddress";
 import { Refused } from "../staff/refused";
@@ -131,12 +130,10 @@ function Close({ counts, ledger, job }: Omit<DoneProps, "children" | "reachable"
   const [isClosed, setClosed] = useState(ledger.settings.register_closed);
   const work = useWork("register");
   const writing = useWriting(session, actor);
-  const isProtecting = getsProtection(ledger.settings);
 
   async function close() {
     const { settings } = await readAgain(job);
-    const protection = isProtecting && getsProtection(settings) && { protect_deadlines: true };
-    const policy = policyOf(town.territory, settings, { register_closed: true, ...protection });
+    const policy = policyOf(town.territory, settings, { register_closed: true });
     if (await writing.send("policies", policy, { seen: settings })) setClosed(true);
   }
   return (
@@ -153,7 +150,6 @@ function Close({ counts, ledger, job }: Omit<DoneProps, "children" | "reachable"
             <p>{t(register.close_present, { n: counts.present })}</p>
             {counts.left > 0 && <p class="bold">{t(register.close_left, { n: counts.left })}</p>}
             <p>{register.close_for_ever}</p>
-            {isProtecting && <p>{register.close_protects}</p>}
           </Confirming>
         </>
       )}

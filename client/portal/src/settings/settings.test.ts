@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { types } from "../record/fields";
 import { encode } from "../record/record";
 import { policyOf } from "../staff/policy";
-import { DEFAULTS as usual } from "./protection";
+import { DEFAULTS as usual } from "./defaults";
 import { changesOf, fromTo, read, SETTINGS, wrongIn } from "./settings";
 
 test("every setting of the schema is shown, and each once", () => {

@@ -10,7 +10,6 @@ import { useFragment } from "../../data/fragment";
 import { Button } from "../../parts/button";
 import { Edit, type EditProps } from "../../settings/edit";
 import { KeepClaims } from "../../settings/keepClaims";
-import { getsProtection } from "../../settings/protection";
 import { changesOf, fromTo, type Name, PROTECTION, read, SETTINGS, type Setting, type Typed, WAY, wrongIn } from "../../settings/settings";
 import { Trial } from "../../settings/trial";
 import { WithoutWishes } from "../../settings/withoutWishes";
@@ -31,14 +30,12 @@ export function Page() {
 
 function Rules({ session, actor, territory: town, refresh }: Scope) {
   const { territory, settings: now } = town;
-  const [chosen, setChosen] = useState<Typed>({});
+  const [typed, setTyped] = useState<Typed>({});
   const [last, setLast] = useState<Setting>();
   const [before, setBefore] = useState<Settings>();
   const [isWritten, setWritten] = useState(false);
   const shown = useRef(now);
   const writing = useWriting(session, actor);
-  const isFirstChange = getsProtection(now) && changesOf(now, read(now, chosen)).length > 0;
-  const typed = isFirstChange ? { protect_deadlines: "true", ...chosen } : chosen;
   const wanted = read(now, typed);
   const wrong = wrongIn(wanted);
   const changes = Object.keys(wrong).length === 0 ? changesOf(now, wanted) : [];
@@ -57,14 +54,14 @@ function Rules({ session, actor, territory: town, refresh }: Scope) {
     if (!(await writing.send("policies", policy, { seen: now }))) return refresh(); // Somebody else may have been faster.
     shown.current = wanted;
     setBefore(undefined);
-    setChosen({});
+    setTyped({});
     setWritten(true);
     refresh({ ...town, settings: wanted });
   }
   /** Takes what was typed for ONE; nothing: it stays as it is. */
   function type(one: Setting, more: Typed) {
-    const others = Object.entries(chosen).filter(([name]) => !one.names.includes(name as Name) || name in more);
-    setChosen({ ...Object.fromEntries(others), ...more });
+    const others = Object.entries(typed).filter(([name]) => !one.names.includes(name as Name) || name in more);
+    setTyped({ ...Object.fromEntries(others), ...more });
     setLast(one);
     setWritten(false);
     writing.forget();
@@ -92,7 +89,6 @@ function Rules({ session, actor, territory: town, refresh }: Scope) {
                 <div class="notice">
                   <h2>{words.changes}</h2>
                   <Changes old={now} now={wanted} />
-                  {isFirstChange && !chosen.protect_deadlines && <p class="note">{words.protection_added}</p>}
                   {wanted.by_wishes && !now.by_wishes && <WithoutWishes session={session} territory={territory} />}
                   {changesQueue && <p class="quiet">{words.kept}</p>}
                   {changesQueue && <Trial key={JSON.stringify(wanted)} session={session} territory={territory} now={now} wanted={wanted} />}
