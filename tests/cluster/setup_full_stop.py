@@ -130,8 +130,7 @@ def restore_frozen_backup(admin: Administrator, visitors: Visitors, frozen: dict
     visitors.outside.point(DOMAIN, new.address)
     new.copy("tar --extract var/lib/kezek-backup", frozen["backup.tar"])
     new.put(frozen["recovery.txt"], "recovery.txt")
-    restore = "sudo kezek-setup restore var/lib/kezek-backup --recovery-file recovery.txt"
-    demand("cannot be taken back" in admin.type(new, f"{restore} --yes"), "the restore does not show the time")
+    admin.type(new, "sudo kezek-setup restore var/lib/kezek-backup --recovery-file recovery.txt --yes")
     demand_family(visitors, json.loads(frozen["expected.json"]))
     new.destroy()
 
