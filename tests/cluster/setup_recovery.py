@@ -15,8 +15,8 @@ import guide_operator
 import machines
 from attack import demand
 from machines import Machine
-from setup_actors import (DOMAIN, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, kezek, let_time_pass,
-                          printed_command, roles, upkeep)
+from setup_actors import (DOMAIN, LONG_S, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, kezek,
+                          let_time_pass, printed_command, roles, upkeep)
 from setup_survival import TAKE_OVER, add
 
 SECTIONS = guide_operator.read_sections()
@@ -148,7 +148,7 @@ def roll_back(town: Town, nodes: list[Machine], backup: Machine) -> None:
         admin.type(machine, block(ROLLED_BACK, "mirrors"))
     town.reconnect(nodes[-1])
     town.demand_recovery("all disks were rolled back")
-    date = re.search(r"--date \S+-before-rollback", admin.type(backup, "sudo kezek-setup check"))[0]
+    date = re.search(r"--date \S+-before-rollback", backup.attempt("sudo kezek-setup check", LONG_S)[1])[0]
     town.first.run(f"sudo systemctl stop kezek-messages; sudo mv {ADDRESSES} {ADDRESSES}.rolled-back")
     town.with_recovery_file(f"{admin.invite(backup, 'restore')} --recovery-file recovery.txt {date}")
     demand(town.addresses_of(subscribed)["addresses"], "the address from after the disks' copy is lost")
