@@ -55,7 +55,7 @@ static void add_step(struct kz_change_feed *feed, const struct kz_step *step)
 
     for (unsigned i = 0; i < count; i++) {
         if (list[i]->last_step_index < step->index) list[i]->last_step_index = step->index;
-        list[i]->recurred |= kz_notified_add_step(&list[i]->notified, step);
+        list[i]->overtaken |= kz_notified_add_step(&list[i]->notified, step);
         kz_dispatcher_check(feed->dispatcher, list[i]);
     }
 }
@@ -85,7 +85,7 @@ static void add_own_list(struct kz_change_feed *feed, const struct kz_mirror_ent
     unsigned count = kz_subscription_store_list(feed->store, application.number, list);
     for (unsigned i = 0; i < count; i++) {
         if (kz_notified_covers(&list[i]->notified, entry->index, entry->entry->time)) continue;
-        kz_notified_add_own_list(&list[i]->notified, &application);
+        list[i]->overtaken |= kz_notified_add_own_list(&list[i]->notified, &application);
         /* The store repeats a failed write, and the dispatcher reports the failure. */
         (void)kz_subscription_store_put_unsynced(feed->store, list[i], &error);
     }
@@ -140,7 +140,7 @@ static void search_passed_over(struct kz_change_feed *feed, struct kz_subscripti
     if (!kz_passed_over_index_has(index, history_of(feed, application.queue), &application, since))
         return;
     uint64_t added = kz_notified_add_passed_over(&subscription->notified);
-    subscription->recurred |= added;
+    subscription->overtaken |= added;
     if (added != 0) (void)kz_subscription_store_put_unsynced(feed->store, subscription, &error);
 }
 

@@ -97,6 +97,7 @@ static const char *const authors[KZ_AUTHOR_END] = {
     [KZ_AUTHOR_DEPARTMENT] = "department",
     [KZ_AUTHOR_KINDERGARTEN] = "kindergarten",
     [KZ_AUTHOR_RULES] = "rules",
+    [KZ_AUTHOR_RESTORE] = "restore",
 };
 
 static const char *const renewals[KZ_RENEWAL_END] = {

@@ -115,6 +115,7 @@ enum kz_author kz_machine_author(const struct kz_machine *machine, const struct 
         [KZ_PORTAL] = KZ_AUTHOR_FAMILY, /* The leader demands the family's code from a portal. */
     };
     if (kz_type_is_clock(entry->type)) return KZ_AUTHOR_RULES;
+    if (kz_entry_voids_code(machine, entry)) return KZ_AUTHOR_RESTORE;
 
     uint32_t slot = kz_actor_find(machine, entry->actor);
     return slot == KZ_NO_SLOT ? KZ_AUTHOR_UNKNOWN

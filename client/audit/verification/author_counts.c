@@ -20,6 +20,7 @@ static const char *message_of(uint8_t role)
     case KZ_AUTHOR_CLOCK: return "author_clock";
     case KZ_AUTHOR_CLUSTER: return "author_cluster";
     case KZ_AUTHOR_IMPORT: return "author_import";
+    case KZ_AUTHOR_RESTORING: return "author_restore";
     case KZ_AUTHOR_UNREGISTERED: return "author_unknown";
     default: return NULL;
     }
@@ -32,6 +33,8 @@ static const char *message_of(uint8_t role)
 static struct kz_author_count author_of(const struct kz_replay_step *step, bool has_actors)
 {
     uint8_t role = kz_author_of(step->entry, step->writer, has_actors);
+    if (kz_is_by_restore(step->machine, step->entry, step->result, role))
+        role = KZ_AUTHOR_RESTORING;
     return (struct kz_author_count){.actor = role == KZ_AUTHOR_IMPORT ? 0 : step->entry->actor,
                                     .role = role};
 }

@@ -10,8 +10,9 @@
 
 enum { APPLICATION, CODE_HASH, NAME, PHONE, AT, IS_BY_STAFF, COLUMNS };
 
-static bool is_obsolete(const struct kz_machine *machine, const struct kz_sql_value *columns)
+static bool is_obsolete(const struct kz_view *view, const struct kz_sql_value *columns)
 {
+    const struct kz_machine *machine = view->machine;
     uint64_t number = (uint64_t)columns[APPLICATION].integer;
     struct kz_application_view application;
     uint8_t code_hash[KZ_ID_SIZE];
@@ -21,12 +22,17 @@ static bool is_obsolete(const struct kz_machine *machine, const struct kz_sql_va
         columns[CODE_HASH].size != sizeof code_hash)
         return true;
     /* The record of an erasure outlives the code, so that an import does not undo the erasure. */
-    return columns[PHONE].size > 0 &&
-           memcmp(columns[CODE_HASH].bytes, code_hash, sizeof code_hash) != 0;
+    if (columns[PHONE].size == 0 ||
+        memcmp(columns[CODE_HASH].bytes, code_hash, sizeof code_hash) == 0)
+        return false;
+    /* Staff have to call a family whose code a restore voided. The voiding has the time of the
+     * restored entry, so an older contact belongs to the replaced code, and comes from a backup. */
+    const struct kz_step *voiding = kz_change_index_voiding(view->changes, machine, number);
+    return voiding == NULL || columns[AT].integer < voiding->time;
 }
 
 struct contact_query {
-    const struct kz_machine *machine;
+    const struct kz_view *view;
     struct kz_family_contact contact;
 };
 
@@ -41,7 +47,7 @@ static void on_contact(void *context, const struct kz_sql_value *columns)
     struct contact_query *query = context;
     struct kz_family_contact *contact = &query->contact;
 
-    if (is_obsolete(query->machine, columns)) return;
+    if (is_obsolete(query->view, columns)) return;
     contact->application = (uint64_t)columns[APPLICATION].integer;
     memcpy(contact->code_hash, columns[CODE_HASH].bytes, KZ_ID_SIZE);
     copy_text(&columns[NAME], contact->name, sizeof contact->name);
@@ -50,11 +56,11 @@ static void on_contact(void *context, const struct kz_sql_value *columns)
     contact->is_by_staff = columns[IS_BY_STAFF].integer != 0;
 }
 
-enum kz_status kz_contact_read(struct kz_database *database, const struct kz_machine *machine,
+enum kz_status kz_contact_read(struct kz_database *database, const struct kz_view *view,
                                uint64_t application, struct kz_family_contact *out,
                                struct kz_error *error)
 {
-    struct contact_query query = {.machine = machine};
+    struct contact_query query = {.view = view};
     enum kz_status status =
         kz_database_select(database, "SELECT * FROM contacts WHERE application = ?",
                            &KZ_SQL_INTEGER_OF(application), 1, on_contact, &query, error);
@@ -99,7 +105,7 @@ static void on_candidate(void *context, const struct kz_sql_value *columns)
     struct kz_application_view application;
 
     found->last_read = (uint64_t)columns[APPLICATION].integer;
-    if (!is_obsolete(found->view->machine, columns)) return;
+    if (!is_obsolete(found->view, columns)) return;
     if (kz_machine_application(found->view->machine, found->last_read, &application) &&
         kz_application_may_resume(found->view, &application)) {
         found->has_kept = true;

@@ -22,8 +22,9 @@ struct kz_family_contact {
 };
 
 /* Reads the contact of APPLICATION into OUT. OUT is all zeros if there is none, or if it is
- * obsolete in MACHINE because the application has ended or has another code. */
-enum kz_status kz_contact_read(struct kz_database *database, const struct kz_machine *machine,
+ * obsolete in VIEW because the application has ended or has another code. A contact that was
+ * written after the entry to which the ledger was restored outlives a code that this voided. */
+enum kz_status kz_contact_read(struct kz_database *database, const struct kz_view *view,
                                uint64_t application, struct kz_family_contact *out,
                                struct kz_error *error);
 

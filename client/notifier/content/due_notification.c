@@ -227,16 +227,18 @@ static bool ends_transfer(const struct kz_step *step)
 uint64_t kz_notified_add_step(struct kz_notified_state *notified, const struct kz_step *step)
 {
     const struct kz_transition_row *row = kz_transition_of_step(step);
+    uint64_t overtaken = 0;
 
     if (row == NULL || kz_notified_covers(notified, step->index, step->time)) return 0;
     if (step->state_before != step->state_after || ends_transfer(step)) {
         /* A new turn is news even if it is for the same bulletin or at the same kindergarten. */
         notified->turn = 0;
         notified->conditions &= ~CLOSED_PLACE;
+        overtaken = KZ_NOTIFICATIONS_OF_TURN | BIT(KZ_NOTIFICATION_PLACE_CLOSED);
     }
     if ((BIT(row->notification) & ENDINGS) != 0) {
         notified->pending = (notified->pending & ~ENDINGS) | BIT(row->notification);
-        return 0;
+        return overtaken;
     }
     for (size_t i = 0; i < sizeof events / sizeof events[0]; i++) {
         if (events[i] != row->notification) continue;
@@ -244,9 +246,9 @@ uint64_t kz_notified_add_step(struct kz_notified_state *notified, const struct k
         uint64_t added = BIT(row->notification) |
                          (step->type == KZ_RECLASSIFY ? BIT(KZ_NOTIFICATION_CATEGORY) : 0);
         notified->pending |= added;
-        return added;
+        return overtaken | added;
     }
-    return 0;
+    return overtaken;
 }
 
 uint64_t kz_notified_add_passed_over(struct kz_notified_state *notified)
@@ -264,10 +266,12 @@ static void replace_list(struct kz_notified_state *notified, uint64_t list)
     notified->pending &= ~BIT(KZ_NOTIFICATION_PASSED_OVER);
 }
 
-void kz_notified_add_own_list(struct kz_notified_state *notified,
-                              const struct kz_application_view *application)
+uint64_t kz_notified_add_own_list(struct kz_notified_state *notified,
+                                  const struct kz_application_view *application)
 {
-    if (notified->list != list_of(application)) replace_list(notified, list_of(application));
+    if (notified->list == list_of(application)) return 0;
+    replace_list(notified, list_of(application));
+    return BIT(KZ_NOTIFICATION_WISH_CLOSED) | BIT(KZ_NOTIFICATION_LIST_NEEDED);
 }
 
 static bool is_lapse_or_renewal(const struct kz_step *step, const void *context)
@@ -394,15 +398,18 @@ static enum kz_notification find_final(const struct kz_situation *situation,
 {
     static const uint8_t zeros[KZ_ID_SIZE];
     const struct kz_application_view *application = &situation->application;
+    const struct kz_view *view = &situation->view;
     bool is_switched_off = memcmp(code_hash, zeros, sizeof zeros) == 0;
     uint8_t code[KZ_ID_SIZE];
 
-    if (!kz_machine_secret(situation->view.machine, application->number, code))
-        return KZ_NOTIFICATION_LOST;
-    /* After a restore, the number can belong to a later application of another family. */
-    if (!is_switched_off && memcmp(code_hash, code, sizeof code) != 0)
-        return application->applied_at > notified->time ? KZ_NOTIFICATION_LOST
-                                                        : KZ_NOTIFICATION_NEW_CODE;
+    if (!kz_machine_secret(view->machine, application->number, code)) return KZ_NOTIFICATION_LOST;
+    if (!is_switched_off && memcmp(code_hash, code, sizeof code) != 0) {
+        /* After a restore, the number can belong to a later application of another family. */
+        if (application->applied_at > notified->time) return KZ_NOTIFICATION_LOST;
+        return kz_change_index_voiding(view->changes, view->machine, application->number) != NULL
+                   ? KZ_NOTIFICATION_CODE_VOIDED
+                   : KZ_NOTIFICATION_NEW_CODE;
+    }
     if (application->state == KZ_WITHDRAWN) return KZ_NOTIFICATION_WITHDRAWN;
     if (kz_application_has_ended(application)) return find_ending(application, notified);
     return is_switched_off ? KZ_NOTIFICATION_SWITCHED_OFF : KZ_NOTIFICATION_NONE;
@@ -480,7 +487,8 @@ bool kz_notification_is_final(enum kz_notification notification)
 {
     return (BIT(notification) & ENDINGS) != 0 || notification == KZ_NOTIFICATION_WITHDRAWN ||
            notification == KZ_NOTIFICATION_NEW_CODE || notification == KZ_NOTIFICATION_LOST ||
-           notification == KZ_NOTIFICATION_SWITCHED_OFF;
+           notification == KZ_NOTIFICATION_SWITCHED_OFF ||
+           notification == KZ_NOTIFICATION_CODE_VOIDED;
 }
 
 /* ---- What a message tells ---- */

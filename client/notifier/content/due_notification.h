@@ -79,16 +79,19 @@ void kz_notified_upgrade(struct kz_notified_state *notified, const struct kz_sit
  * because indexes are used again after the ledger is restored from a backup. */
 bool kz_notified_covers(const struct kz_notified_state *notified, uint64_t index, int64_t time);
 
-/* Notes STEP, unless NOTIFIED covers it. Returns the bits of the events that it added, or 0. */
+/* The next three functions return the bits of the notifications that the change overtakes. If such
+ * a message is in flight, it describes an earlier state, so its report must not be recorded. */
+
+/* Notes STEP, unless NOTIFIED covers it. */
 uint64_t kz_notified_add_step(struct kz_notified_state *notified, const struct kz_step *step);
 
 /* Notes that later children got places while the family waited. A family is told this once for each
- * list. Returns the bit that it set in `pending`, or 0. */
+ * list. */
 uint64_t kz_notified_add_passed_over(struct kz_notified_state *notified);
 
 /* Notes that the family itself has sent the list of wishes that APPLICATION has. */
-void kz_notified_add_own_list(struct kz_notified_state *notified,
-                              const struct kz_application_view *application);
+uint64_t kz_notified_add_own_list(struct kz_notified_state *notified,
+                                  const struct kz_application_view *application);
 
 /* Brings NOTIFIED up to the last entry of SITUATION, and drops what is no longer true. All steps up
  * to that entry must have been noted. Returns the notification that is due first. CODE_HASH is that
@@ -113,7 +116,7 @@ struct kz_report {
 struct kz_report kz_report_of(enum kz_notification notification,
                               const struct kz_situation *situation);
 
-/* Records that REPORT was delivered. The application may have changed in the meantime. */
+/* Records that REPORT was delivered, and that no change has overtaken it. */
 void kz_notified_add_report(struct kz_notified_state *notified, const struct kz_report *report);
 
 #endif

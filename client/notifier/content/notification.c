@@ -51,6 +51,7 @@ const char *kz_notification_name(enum kz_notification notification)
         [KZ_NOTIFICATION_WISH_LANGUAGE] = "wish_language",
         [KZ_NOTIFICATION_PLACE_LANGUAGE] = "place_language",
         [KZ_NOTIFICATION_REASSIGNED] = "reassigned",
+        [KZ_NOTIFICATION_CODE_VOIDED] = "code_voided",
     };
 
     KZ_ASSERT(notification < KZ_NOTIFICATION_END);

@@ -51,11 +51,19 @@ enum kz_notification {
     KZ_NOTIFICATION_WISH_LANGUAGE,
     KZ_NOTIFICATION_PLACE_LANGUAGE,
     KZ_NOTIFICATION_REASSIGNED,
+    KZ_NOTIFICATION_CODE_VOIDED,
     KZ_NOTIFICATION_END,
 };
 
 /* The bit of NOTIFICATION in a set of notifications. */
 #define KZ_NOTIFICATION_BIT(notification) (UINT64_C(1) << (notification))
+
+/* The notifications that describe the present turn, referral or transfer. */
+#define KZ_NOTIFICATIONS_OF_TURN                                                              \
+    (KZ_NOTIFICATION_BIT(KZ_NOTIFICATION_TURN) | KZ_NOTIFICATION_BIT(KZ_NOTIFICATION_PLACE) | \
+     KZ_NOTIFICATION_BIT(KZ_NOTIFICATION_TRANSFER) |                                          \
+     KZ_NOTIFICATION_BIT(KZ_NOTIFICATION_DEADLINE) |                                          \
+     KZ_NOTIFICATION_BIT(KZ_NOTIFICATION_LAST_DAY))
 
 /* Returns the name of NOTIFICATION in the HTTP API and in the message catalogue, or NULL for
  * KZ_NOTIFICATION_NONE. */

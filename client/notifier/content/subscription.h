@@ -55,8 +55,10 @@ struct kz_subscription {
     char *address; /* The address, allocated with malloc(). */
 
     /* ---- The remaining fields exist only in memory, and are not saved to the file ---- */
-    /* The bits of `notified.pending` that were set since the message in flight was written. */
-    uint64_t recurred;
+    /* The notifications that a change has overtaken since the message in flight was written, as
+     * KZ_NOTIFICATION_BIT(). The delivery of such a message changes neither `notified` nor whether
+     * the subscription exists. */
+    uint64_t overtaken;
     /* The entry of the application's newest step, or 0 if it is not known. */
     uint32_t last_step_index;
     bool is_queued; /* True while the dispatcher has a job for this subscription. */

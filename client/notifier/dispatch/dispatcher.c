@@ -35,6 +35,7 @@ void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
 void kz_dispatcher_repeat(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
 {
     subscription->notified.turn = 0;
+    subscription->overtaken |= KZ_NOTIFICATIONS_OF_TURN;
     kz_dispatcher_check(dispatcher, subscription);
 }
 

@@ -54,6 +54,12 @@ static void log_failure(const struct kz_dispatch_job *job, uint64_t application,
     }
 }
 
+static bool is_overtaken(const struct kz_dispatch_job *job,
+                         const struct kz_subscription *subscription)
+{
+    return (subscription->overtaken & KZ_NOTIFICATION_BIT(job->report.notification)) != 0;
+}
+
 static void on_sent(void *data, const struct kz_delivery *delivery)
 {
     struct kz_dispatch_job *job = data;
@@ -81,15 +87,16 @@ static void on_sent(void *data, const struct kz_delivery *delivery)
         kz_dispatch_job_mark_trying(job, subscription);
         job->retry_ms = now_ms + kz_backoff_ms(job->item.failures - 1);
         kz_dispatch_job_move(&dispatcher->waiting, job);
-    } else if (kz_notification_is_final(job->report.notification)) {
+    } else if (kz_notification_is_final(job->report.notification) &&
+               !is_overtaken(job, subscription)) {
         kz_dispatch_job_erase_subscription(job, subscription);
     } else {
         subscription->notification = (uint8_t)job->report.notification;
         subscription->outcome =
             delivery->result == KZ_DELIVERY_ACCEPTED ? KZ_OUTCOME_SENT : KZ_OUTCOME_FAILED;
         subscription->sent_at = now;
-        kz_notified_add_report(&subscription->notified, &job->report);
-        subscription->notified.pending |= subscription->recurred;
+        if (!is_overtaken(job, subscription))
+            kz_notified_add_report(&subscription->notified, &job->report);
         kz_dispatch_store(dispatcher, subscription);
         kz_dispatch_job_finish(job, subscription);
         kz_dispatch_job_add(dispatcher, subscription); /* More may be due. */
@@ -108,7 +115,7 @@ static void send_message(struct kz_dispatch_job *job, struct kz_subscription *su
 
     kz_dispatch_note_store_status(dispatcher, status, &error);
     kz_dispatch_job_move(NULL, job);
-    subscription->recurred = 0;
+    subscription->overtaken = 0;
     if (sender->send == NULL) {
         on_sent(job, &(struct kz_delivery){.result = KZ_DELIVERY_RETRY,
                                            .reason = "this channel is no longer configured"});

@@ -65,7 +65,7 @@ static json_t *write_contact(const struct kz_notifier_request *request,
 
     if (seen != NULL && !json_is_integer(revision))
         return kz_request_problem("invalid", "seen: must have the integer contact_revision");
-    if (kz_contact_read(database, request->view.machine, request->number, &stored, &error) != KZ_OK)
+    if (kz_contact_read(database, &request->view, request->number, &stored, &error) != KZ_OK)
         return kz_request_failure(&error);
     contact->application = request->number;
     memcpy(contact->code_hash, request->code_hash, KZ_ID_SIZE);
@@ -146,7 +146,7 @@ static enum kz_status import_row(const struct kz_notifier_request *request, cons
                                     json_pack("{sI ss}", "application", number, "detail", refusal));
         return KZ_OK;
     }
-    enum kz_status status = kz_contact_read(request->handler->database, request->view.machine,
+    enum kz_status status = kz_contact_read(request->handler->database, &request->view,
                                             contact->application, &existing, error);
     if (status != KZ_OK) return status;
     /* A repeated import must not bring back a contact that was erased. */
@@ -216,11 +216,10 @@ json_t *kz_request_look(const struct kz_notifier_request *request)
     struct kz_error error;
     unsigned today = 0;
 
-    if (kz_contact_read(database, request->view.machine, request->number, &contact, &error) !=
-            KZ_OK ||
+    if (kz_contact_read(database, &request->view, request->number, &contact, &error) != KZ_OK ||
         count_looks(request, &today, &error) != KZ_OK)
         return kz_request_failure(&error);
-    if (contact.phone[0] == '\0')
+    if (!kz_request_may_call(request, &contact))
         return kz_request_problem("not_found", "this family has left no telephone number");
     if (today >= LOOKS_A_DAY_MAX)
         return kz_request_too_many("a device may look at 300 contacts a day",

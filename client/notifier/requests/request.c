@@ -4,6 +4,7 @@
 
 #include "client/common/process/logger.h"
 #include "client/gateway/base/jws.h"
+#include "client/notifier/contacts/contact_store.h"
 #include "client/notifier/content/due_notification.h"
 #include "client/notifier/requests/signing_order.h"
 
@@ -75,6 +76,23 @@ bool kz_request_is_today(const struct kz_notifier_request *request, int64_t time
     return time >= kz_request_midnight(request, 0) && time < kz_request_midnight(request, 1);
 }
 
+bool kz_request_may_call(const struct kz_notifier_request *request,
+                         const struct kz_family_contact *contact)
+{
+    return contact->phone[0] != '\0' &&
+           (request->actor.role != KZ_ROLE_KINDERGARTEN ||
+            memcmp(contact->code_hash, request->code_hash, KZ_ID_SIZE) == 0);
+}
+
+bool kz_request_has_code_of(const struct kz_notifier_request *request,
+                            const struct kz_subscription *subscription)
+{
+    static const uint8_t none[KZ_ID_SIZE];
+
+    return memcmp(subscription->code_hash, request->code_hash, KZ_ID_SIZE) == 0 &&
+           memcmp(request->code_hash, none, KZ_ID_SIZE) != 0;
+}
+
 unsigned
 kz_request_subscriptions(const struct kz_notifier_request *request,
                          struct kz_subscription *out[static KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX])
@@ -83,6 +101,6 @@ kz_request_subscriptions(const struct kz_notifier_request *request,
     unsigned count = 0;
 
     for (unsigned i = 0; i < stored; i++)
-        if (memcmp(out[i]->code_hash, request->code_hash, KZ_ID_SIZE) == 0) out[count++] = out[i];
+        if (kz_request_has_code_of(request, out[i])) out[count++] = out[i];
     return count;
 }

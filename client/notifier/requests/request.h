@@ -8,6 +8,7 @@
 #include "client/notifier/dispatch/dispatcher.h"
 
 struct kz_database;
+struct kz_family_contact;
 struct kz_push;
 struct kz_rate_limit;
 struct kz_signing_order;
@@ -74,6 +75,16 @@ bool kz_request_keep_order(const struct kz_notifier_request *request, const uint
 /* Returns the time at which the local day DAYS after today begins. */
 int64_t kz_request_midnight(const struct kz_notifier_request *request, int32_t days);
 bool kz_request_is_today(const struct kz_notifier_request *request, int64_t time);
+
+/* Returns true if CONTACT has a number that the request's actor may see. One that has outlived a
+ * voided code may be a stranger's, so it is only for the department, whose work list says so. */
+bool kz_request_may_call(const struct kz_notifier_request *request,
+                         const struct kz_family_contact *contact);
+
+/* Returns true if SUBSCRIPTION was made with the application's present code. An address that was
+ * switched off and an application without a code both have zeros, which do not match. */
+bool kz_request_has_code_of(const struct kz_notifier_request *request,
+                            const struct kz_subscription *subscription);
 
 /* Writes the subscriptions that were made with the application's present code to OUT, and returns
  * their count. The store may have others, which only wait for their final notification. */

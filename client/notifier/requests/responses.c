@@ -125,8 +125,7 @@ json_t *kz_response_for_family(const struct kz_notifier_request *request)
     struct kz_looks looks;
     struct kz_error error;
 
-    if (kz_contact_read(database, request->view.machine, request->number, &contact, &error) !=
-            KZ_OK ||
+    if (kz_contact_read(database, &request->view, request->number, &contact, &error) != KZ_OK ||
         kz_looks_at_application(database, &request->application, request->code_hash, &looks,
                                 &error) != KZ_OK)
         return kz_request_failure(&error);
@@ -180,8 +179,7 @@ json_t *kz_response_for_staff(const struct kz_notifier_request *request)
     struct kz_reminder reminder;
     struct kz_error error;
 
-    if (kz_contact_read(database, request->view.machine, request->number, &contact, &error) !=
-            KZ_OK ||
+    if (kz_contact_read(database, &request->view, request->number, &contact, &error) != KZ_OK ||
         kz_reminder_read(database, request->number, &reminder, &error) != KZ_OK)
         return kz_request_failure(&error);
 
@@ -193,7 +191,7 @@ json_t *kz_response_for_staff(const struct kz_notifier_request *request)
     json_t *addresses = json_array();
     for (unsigned i = 0; i < count; i++)
         (void)json_array_append_new(addresses, describe_delivery(request, listed[i]));
-    return json_pack("{sb sI so sb so}", "has_contact", contact.phone[0] != '\0',
+    return json_pack("{sb sI so sb so}", "has_contact", kz_request_may_call(request, &contact),
                      "contact_revision", (json_int_t)contact.at, "reminded_at",
                      instant_or_null(request, is_relevant ? reminder.at : 0), "can_remind",
                      can_remind, "addresses", addresses);

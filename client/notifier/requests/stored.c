@@ -30,7 +30,7 @@ static json_t *describe(void *context, const struct kz_application_view *applica
     struct kz_family_contact contact;
 
     if (listing->status != KZ_OK || kz_application_has_ended(application)) return NULL;
-    listing->status = kz_contact_read(request->handler->database, request->view.machine,
+    listing->status = kz_contact_read(request->handler->database, &request->view,
                                       application->number, &contact, &listing->error);
     if (listing->status != KZ_OK) return NULL;
 

@@ -133,7 +133,7 @@ static bool is_listed(const struct kz_notifier_request *request,
                       const struct kz_subscription *subscription)
 {
     return subscription != NULL && request->application.number != 0 &&
-           memcmp(subscription->code_hash, request->code_hash, KZ_ID_SIZE) == 0;
+           kz_request_has_code_of(request, subscription);
 }
 
 /* Returns the listed subscription with this ADDRESS, or NULL if there is none. */
@@ -278,6 +278,9 @@ static void prepare(const struct kz_notifier_request *request, struct kz_subscri
 {
     subscription->language = (uint8_t)language;
     subscription->requested_at = request->view.now;
+    /* A final notification in flight must not erase an address that the family has added again. */
+    for (enum kz_notification kind = 0; kind < KZ_NOTIFICATION_END; kind++)
+        if (kz_notification_is_final(kind)) subscription->overtaken |= KZ_NOTIFICATION_BIT(kind);
     if (!has_token(subscription)) {
         ssize_t size = getrandom(subscription->token, sizeof subscription->token, 0);
         /* getrandom(2) never returns a partial result for such a small request. */

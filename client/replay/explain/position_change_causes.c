@@ -306,7 +306,9 @@ static enum kz_cause cause_of_note(const struct kz_step *step)
     case KZ_IDENTIFY: return KZ_CAUSE_OWN_IDENTIFIED;
     case KZ_TWIN: return step->detail != 0 ? KZ_CAUSE_OWN_JOINED_TWIN : KZ_CAUSE_OWN_PARTED_TWIN;
     case KZ_WISH: return step->detail != 0 ? KZ_CAUSE_OWN_WISHED : KZ_CAUSE_OWN_WISHES_REMOVED;
-    default: KZ_ASSERT(step->type == KZ_SECRET); return KZ_CAUSE_OWN_NEW_CODE;
+    default:
+        KZ_ASSERT(step->type == KZ_SECRET);
+        return step->author == KZ_AUTHOR_RESTORE ? KZ_CAUSE_OWN_CODE_VOIDED : KZ_CAUSE_OWN_NEW_CODE;
     }
 }
 

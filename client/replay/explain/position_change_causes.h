@@ -85,6 +85,7 @@ enum kz_cause {
     KZ_CAUSE_OWN_WISHED,
     KZ_CAUSE_OWN_WISHES_REMOVED,
     KZ_CAUSE_OWN_NEW_CODE,
+    KZ_CAUSE_OWN_CODE_VOIDED,
     KZ_CAUSE_OWN_START_DATE_SET,
     KZ_CAUSE_OWN_IDENTIFIED,
     KZ_CAUSE_OWN_PLACE_RECORDED,
@@ -122,7 +123,7 @@ bool kz_cause_is_shared(enum kz_cause cause);
 /* Returns the number of the rule that CAUSE follows from, such as "R25". */
 const char *kz_cause_rule(enum kz_cause cause);
 
-#define KZ_CAUSES_VERSION 3 /* The newest version of the list of causes. */
+#define KZ_CAUSES_VERSION 4 /* The newest version of the list of causes. */
 
 /* Returns CAUSE for a program that knows only VERSION of the list of causes: the cause itself, its
  * replacement, or KZ_CAUSE_END if the move must be omitted. */

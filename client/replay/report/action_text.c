@@ -25,7 +25,7 @@ static void translate(const struct kz_catalogue *catalogue, const char *group, c
 static void translate_author(const struct kz_catalogue *catalogue, uint8_t author,
                              char out[static PHRASE_SIZE])
 {
-    static const char *const others[] = {"clock", "cluster", "before", "unknown"};
+    static const char *const others[] = {"clock", "cluster", "before", "restore", "unknown"};
     if (author < KZ_ROLE_END)
         translate(catalogue, "role", kz_enum_name(&kz_role_names, author), out);
     else if (author == KZ_AUTHOR_UNSIGNED)
@@ -114,6 +114,11 @@ static const char *name_of(const struct kz_action *action)
     static const char *const transfers[KZ_SHAPE_END] = {"transfer_single", "transfer_pair",
                                                         "transfer_ring"};
     if (action->is_fingerprint) return "key_fingerprint";
+    if (action->author == KZ_AUTHOR_RESTORING) {
+        if (action->type == KZ_SECRET) return "restore_code";
+        return action->change.actor.role == KZ_ROLE_NONE ? "restore_revocation"
+                                                         : "restore_administrator";
+    }
     if (action->type == KZ_ATTEND && action->change.move.leave != 0) return "reassign";
     if (action->type == KZ_TRANSFER) return transfers[kz_transfer_shape_of(&action->transfer)];
     if (action->was_in_transfer && action->type == KZ_ENROL) return "transfer_enrol";
@@ -193,6 +198,7 @@ void kz_action_text_author_json(const struct kz_action *action, uint64_t new_cod
     (void)fprintf(out, ",\"author\":{\"actor\":%" PRIu32 ",\"role\":\"%s\"", action->actor,
                   kz_enum_name(&kz_role_names, role));
     if (new_code_index != 0) (void)fprintf(out, ",\"new_code_index\":%" PRIu64, new_code_index);
+    if (action->author == KZ_AUTHOR_RESTORING) (void)fputs(",\"restore\":true", out);
     (void)fputs(action->author == KZ_AUTHOR_UNSIGNED ? ",\"unsigned\":true}" : "}", out);
 }
 

@@ -21,6 +21,15 @@ uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields 
     return has_actors ? KZ_AUTHOR_UNREGISTERED : KZ_AUTHOR_IMPORT;
 }
 
+/* Only in a restore do the rules accept an entry of an unregistered actor. A voided code is also
+ * recognized in a ledger that has no actors. */
+bool kz_is_by_restore(const struct kz_machine *machine, const struct kz_entry *entry,
+                      enum kz_result result, uint8_t author)
+{
+    return result == KZ_RESULT_OK && (author == KZ_AUTHOR_UNREGISTERED ||
+                                      kz_machine_author(machine, entry) == KZ_AUTHOR_RESTORE);
+}
+
 void kz_action_attribute(struct kz_action *action, const struct kz_entry *entry,
                          const struct kz_actor_fields *writer, bool has_actors, bool has_signatures)
 {
@@ -211,6 +220,8 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
     };
     actions->has_signatures |= entry->signature.key_size > 0;
     kz_action_attribute(&action, entry, writer, actions->has_actors, actions->has_signatures);
+    if (kz_is_by_restore(machine, entry, result, action.author))
+        action.author = KZ_AUTHOR_RESTORING;
     if (entry->type == KZ_APPLICATION && result == KZ_RESULT_OK) action.application = action.index;
     action.is_fingerprint = kz_fingerprint_follow(&actions->has_fingerprint, entry, result);
     if (action.is_fingerprint) action.result = KZ_RESULT_OK;

@@ -19,6 +19,7 @@ enum kz_author_kind {
     /* The initial import of data. Until the first `actor` entry registers a user, anybody may
      * write. */
     KZ_AUTHOR_IMPORT,
+    KZ_AUTHOR_RESTORING,    /* A restore, which changes actors and voids codes (R41, R64). */
     KZ_AUTHOR_UNREGISTERED, /* An unregistered actor. The rules refuse such entries (R30). */
     KZ_AUTHOR_UNSIGNED,     /* See kz_entry_lacks_signature(). */
 };
@@ -28,6 +29,11 @@ enum kz_author_kind {
  * actor. HAS_ACTORS is true if the ledger had any actor at that time. */
 uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields *writer,
                      bool has_actors);
+
+/* Returns true if a restore wrote ENTRY, which is the last entry that MACHINE applied. AUTHOR is
+ * what kz_author_of() returns for it. */
+bool kz_is_by_restore(const struct kz_machine *machine, const struct kz_entry *entry,
+                      enum kz_result result, uint8_t author);
 
 enum kz_evidence_status { KZ_EVIDENCE_NOT_NEEDED, KZ_EVIDENCE_SHOWN, KZ_EVIDENCE_MISSING };
 

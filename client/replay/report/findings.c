@@ -55,6 +55,7 @@ static const struct {
     [KZ_FINDING_CLOCK_REFUSED] = {"clock_refused", 28},
     [KZ_FINDING_CLOCK_CHANGED] = {"clock_changed", 29},
     [KZ_FINDING_OPENED_EARLY] = {"opened_early", 30},
+    [KZ_FINDING_BY_RESTORE] = {"by_restore", 31},
 };
 
 const char *kz_finding_name(enum kz_finding_kind kind)
@@ -202,7 +203,7 @@ static void check_day_off(struct kz_finding_check *check)
     int32_t date = action.day.date;
     int32_t minutes = 0;
 
-    if (action.day.working) return;
+    if (action.day.working || kz_machine_rules(check->machine) >= KZ_RULES_WITH_PROTECTION) return;
     for (uint32_t i = 1; kz_machine_territory_at(check->machine, i, &territory, &policy); i++) {
         uint32_t id = territory.territory;
         if ((check->action->territory != 0 && check->action->territory != id) ||
@@ -220,6 +221,7 @@ static void check_day_off(struct kz_finding_check *check)
 
 static void check_accepted(struct kz_finding_check *check)
 {
+    if (check->action->author == KZ_AUTHOR_RESTORING) kz_check_mark(check, KZ_FINDING_BY_RESTORE);
     kz_attendance_findings_check(check);
     kz_early_openings_check(check);
     if (kz_is_decline(check->action->type, check->action->states[0])) check_decline(check);

@@ -32,7 +32,8 @@ enum kz_finding_kind {
     KZ_FINDING_RENEWED,
     KZ_FINDING_CANCELLED,      /* A correction ended a call or a referral (R57). */
     KZ_FINDING_PROTECTION_OFF, /* `protect_deadlines` was switched off (R55). */
-    /* A past date of an outage was declared a day off, before a `morning` could count it. */
+    /* A past date of an outage was declared a day off, before a `morning` could count it. From
+     * version 9 of the rules, such an entry moves the last days itself (R63). */
     KZ_FINDING_OUTAGE_DAY_OFF,
     /* Free places that a kindergarten withdrew within 24 hours of reporting them. */
     KZ_FINDING_TAKEN_BACK,
@@ -58,6 +59,7 @@ enum kz_finding_kind {
     KZ_FINDING_ATTENDS_TWICE, /* A child attends kindergartens in two territories. */
     /* An entry within a day after its actor, idle for half a year, began to write again. */
     KZ_FINDING_IDLE_KEY,
+    KZ_FINDING_BY_RESTORE, /* A restore changed an actor or voided a code (R41, R64). */
     KZ_FINDING_NOT_ALLOWED,
     KZ_FINDING_REFUSED,
     /* An entry that the leader writes on a schedule (kz_type_is_clock()) was refused

@@ -124,6 +124,19 @@ class TownCase(unittest.TestCase):
 
 
 class Contacts(TownCase):
+    def test_an_address_that_is_added_again_during_its_final_notification_is_kept(self) -> None:
+        family = self.join()
+        phone, _ = self.subscribe(family)
+        hold = self.messenger.program.with_suffix(".hold")
+        hold.touch()
+        self.addCleanup(hold.unlink, missing_ok=True)
+        self.town.write("withdraw", family.number)
+        self.town.wait_for(lambda: len(self.texts(phone)) == 2)
+        self.town.write("reinstate", family.number)
+        self.add(family, phone)
+        hold.unlink()
+        self.town.wait_for(lambda: len(self.texts(phone)) == 3)
+
     def test_the_gateway_says_that_it_has_a_notifier(self):
         self.assertIs(self.town.get("/api/v1/config")[1]["notifications"], True)
         self.assertEqual(self.town.get("/api/v1/applications/1/addresses/offered"),

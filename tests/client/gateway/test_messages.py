@@ -20,8 +20,9 @@ import servers  # noqa: E402
 QUEUE = {"territory": 1, "birth_year": 2022, "kind": "ordinary"}
 UNITS = pathlib.Path(__file__).resolve().parents[3] / "ops/systemd"
 PROGRAM = """#!/bin/sh
-# A department's program: it appends its message to a file.
+# A department's program: it appends its message to a file, and does not exit while another file exists.
 cat >> "$0.told"
+while [ -e "$0.hold" ]; do sleep 0.05; done
 exit {}
 """
 

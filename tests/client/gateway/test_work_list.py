@@ -3,11 +3,12 @@
 """The clerks' work list, with a real node, gateway and notifier."""
 import json
 import os
+import shutil
 import subprocess
 import unittest
 
 import portal
-from test_contacts import CONTACT, TownCase
+from test_contacts import CONTACT, SHOWN, Family, TownCase
 
 BULLETINS = "/api/v1/bulletins?territory=1"
 WORK = "/api/v1/territories/1/work"
@@ -281,6 +282,93 @@ class BothQueues(TownCase):
         family = self.join()
         page = self.town.get(f"/api/v1/applications/{family.number}", Authorization=f"Receipt {family.code.digits}")
         self.assertFalse([member for member in page[1]["family"] if member.startswith("duplicate")])
+
+
+class VoidedCodes(TownCase):
+    def recode(self, family: Family) -> Family:
+        code = portal.Code()
+        self.town.write("secret", family.number, "--secret-hash", code.hash)
+        return Family(family.number, code)
+
+    def restore(self, index: int) -> None:
+        town, node = self.town, self.town.nodes[1]
+        town.stop("gateway")
+        node.stop()
+        lost = node.directory.rename(town.directory / f"lost-{node.cluster_id}")
+        restored = subprocess.run([portal.KEZEK, "snapshot", "restore", lost, "--data", node.directory, "--to",
+                                   str(index), "--cluster", node.roster, "-o", "json"], check=True, capture_output=True)
+        node.cluster_id = json.loads(restored.stdout.splitlines()[-1])["cluster_id"]
+        for directory in *town.directory.glob("*/kezek/known"), *town.directory.glob("*copy"):
+            shutil.rmtree(directory)
+        node.start().wait_ready()
+        town.start_gateway()
+
+    def voided(self, territory: int = 1, limit: int = 100) -> list[int]:
+        numbers: list[int] = []
+        cursor = 0
+        while cursor is not None:
+            page = self.staff(self.everywhere, f"/api/v1/territories/{territory}/work?cursor={cursor}&limit={limit}")[1]
+            numbers += [row["application"] for row in page["voided"]]
+            cursor = page["next"]
+        return numbers
+
+    def test_a_family_is_sent_to_the_department_and_listed_until_it_has_a_new_code(self) -> None:
+        town = self.town
+        self.everywhere = self.appoint("clerk", 0)
+        stolen, backed_up, attending, withdrawn, untouched = (self.join() for _ in range(5))
+        queue = "--birth-year", 2022, "--kind", "ordinary", "--category", "general"
+        town.write("apply", "--territory", 1, *queue, "--child", "ee" * 16, "--secret-hash", "00" * 32)  # never a code
+        moving = Family(town.write("apply", "--territory", 1, *queue, "--child", "dd" * 16)["index"], portal.Code())
+        self.refer(stolen)
+        town.write("attend", attending.number, 1, "--evidence", "ab" * 16)
+        town.write("wish", moving.number, 2)
+        for family in backed_up, untouched:
+            self.post(family, "/contact", CONTACT)
+        older_phone, _ = self.subscribe(backed_up)
+        town.write("withdraw", withdrawn.number)
+        point = town.write("kindergarten", "set", 2, "--open", "false")["index"]
+
+        # The store has the family's newer address and contact, and, as from a backup, those of a replaced code.
+        family = self.recode(stolen)
+        self.post(family, "/contact", CONTACT)
+        newer_phone, _ = self.subscribe(family)
+        town.stop("messages")
+        town.write("reinstate", withdrawn.number)
+        for other in backed_up, attending, withdrawn, moving:
+            self.recode(other)
+        self.restore(point)
+        self.messenger.start()
+
+        for phone in older_phone, newer_phone:
+            town.wait_for(lambda phone=phone: "get a new one from the department" in self.texts(phone)[-1])
+        self.assertEqual(self.look(self.clerk, family), (200, SHOWN))
+        self.assertEqual([self.look(self.head, family)[0], self.look(self.clerk, backed_up)[0]], [404, 404])
+        self.assertFalse(self.staff(self.head, f"{family.path}/status")[1]["has_contact"])
+        self.assertEqual(self.look(self.clerk, untouched)[0], 200)
+
+        path = f"/api/v1/applications/{family.number}"
+        for code in stolen.code, family.code, portal.Code(bytes(16)):
+            receipt = f"Receipt {code.digits}"
+            self.assertEqual(town.get(path, Authorization=receipt),
+                             town.get(f"/api/v1/applications/{untouched.number}", Authorization=receipt))
+            self.assertEqual(town.post(f"{path}/withdraw", {}, code)[0], 401)
+        for code_hash in stolen.code.hash, family.code.hash, "00" * 32:
+            self.assertEqual(town.post("/api/v1/applications/find", {"secret_hash": code_hash})[0], 404)
+        history = f"{path}/changes?from=all&causes="
+        self.assertNotIn("voided", json.dumps([town.get(f"{history}4"), self.staff(self.clerk, f"{history}3")]))
+        move = self.staff(self.clerk, f"{history}4")[1]["days"][0]["moves"][-1]
+        self.assertEqual((move["cause"], move["author"]), ("own_code_voided", "restore"))
+
+        listed = [one.number for one in (stolen, backed_up, attending, moving)]
+        self.assertEqual([self.voided(), self.voided(limit=1), self.voided(2)], [listed, listed, []])
+        self.page(self.recode(family))
+        self.assertEqual(self.look(self.clerk, family)[0], 404)
+        town.write("reinstate", withdrawn.number)
+        copy = town.write("apply", "--territory", 2, *queue, "--child", "dd" * 16, "--secret-hash", "00" * 32,
+                          "--applied-at", "2026-01-01T10:00:00+05:00")["index"]
+        town.write("withdraw", moving.number)
+        self.assertEqual([self.voided(), self.voided(2)],
+                         [[backed_up.number, attending.number, withdrawn.number], [copy]])
 
 
 if __name__ == "__main__":

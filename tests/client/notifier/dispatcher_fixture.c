@@ -54,7 +54,7 @@ void apply(struct kz_entry entry)
     assert_int_equal(kz_change_index_add(&changes, steps.items, steps.count, NULL), KZ_OK);
     for (uint32_t i = 0; i < step_count; i++)
         if (steps.items[i].application == family)
-            address->recurred |= kz_notified_add_step(&address->notified, &steps.items[i]);
+            address->overtaken |= kz_notified_add_step(&address->notified, &steps.items[i]);
     kz_steps_finish(&steps);
 }
 

@@ -137,6 +137,43 @@ static void after_an_outage_a_called_family_is_told_its_new_last_day(void **stat
     assert_int_equal(attempts, 2);
 }
 
+/* Lets the cluster run until the morning of the referral's last day, Tuesday, 1 December. */
+static void reach_the_last_day(void)
+{
+    refer();
+    pass_time(7, 7);
+    pass_time(7, 18);
+    pass_time(8, 7);
+    protect_deadlines();
+    (void)check();
+    attempts = 0;
+}
+
+static void a_late_evening_is_reported_as_an_outage(void **state)
+{
+    (void)state;
+    reach_the_last_day();
+    pass_time(8, 21);
+    assert_string_equal(check(), "");
+    pass_time(9, 7);
+    assert_non_null(strstr(check(), "was out of service"));
+    assert_non_null(strstr(accepted, "The last day is 2\u00a0December"));
+    assert_int_equal(attempts, 1);
+}
+
+static void a_lost_date_that_is_declared_a_day_off_is_reported_once(void **state)
+{
+    (void)state;
+    reach_the_last_day();
+    town_set_hour(&town, 9, 2);
+    apply((struct kz_entry){KZ_CALENDAR, .calendar = {MONDAY + 8, false}});
+    pass_time(9, 7);
+    assert_non_null(strstr(check(), "Your last day has moved."));
+    assert_non_null(strstr(accepted, "The last day is 2\u00a0December"));
+    assert_null(strstr(accepted, "was out of service"));
+    assert_int_equal(attempts, 1);
+}
+
 static void an_unsent_lapse_is_dropped_when_the_place_is_returned(void **state)
 {
     (void)state;
@@ -235,6 +272,8 @@ int main(void)
         TEST(a_lost_turn_is_sent_before_the_next_one),
         TEST(after_an_outage_a_referred_family_is_told_only_its_new_last_day),
         TEST(after_an_outage_a_called_family_is_told_its_new_last_day),
+        TEST(a_late_evening_is_reported_as_an_outage),
+        TEST(a_lost_date_that_is_declared_a_day_off_is_reported_once),
         TEST(an_unsent_lapse_is_dropped_when_the_place_is_returned),
         TEST(a_renewal_without_the_place_says_what_the_family_gets),
         TEST(a_retracted_or_revoked_place_is_reported_as_taken_back),

@@ -21,6 +21,62 @@ static void an_event_that_recurs_during_its_delivery_is_sent_again(void **state)
     assert_int_equal(attempts, 2);
 }
 
+/* Lets the channel accept the message in flight, and returns what it accepts after that one. */
+static const char *release(void)
+{
+    accepted[0] = '\0';
+    is_holding = false;
+    held.sent(held.data, &answer);
+    return run();
+}
+
+static void hold_news_of_a_place(void)
+{
+    struct kz_entry claim = town_entry(KZ_CLAIM);
+
+    call(0);
+    claim.claim = (struct kz_claim_fields){family, 1};
+    apply(claim);
+    is_holding = true;
+    assert_non_null(strstr(check(), "Your child has a place"));
+}
+
+static void an_enrolment_during_a_delivery_is_not_taken_for_a_restore(void **state)
+{
+    struct kz_entry policy = town_entry(KZ_POLICY);
+    struct kz_territory_fields territory;
+    (void)state;
+    hold_news_of_a_place();
+    apply_to_family(KZ_ENROL);
+    assert_true(kz_machine_territory(town.machine, 1, &territory, &policy.policy));
+    policy.policy.by_wishes = policy.policy.transfers = KZ_SETTING_ON;
+    apply(policy);
+    apply((struct kz_entry){KZ_WISH, .wish = {family, {2}}});
+    assert_null(strstr(release(), "technical failure"));
+    assert_int_equal(address->notified.turn, 0);
+}
+
+static void a_reminder_that_is_requested_during_a_delivery_is_sent(void **state)
+{
+    (void)state;
+    hold_news_of_a_place();
+    kz_dispatcher_repeat(dispatcher, address);
+    assert_non_null(strstr(release(), "Your child has a place"));
+}
+
+static void a_delivery_does_not_bring_back_news_that_a_new_list_has_dropped(void **state)
+{
+    const struct kz_application_view application = {.wishes = {2}};
+    (void)state;
+    apply((struct kz_entry){KZ_IDENTIFY, .identify = {family, {7}, {1}}});
+    is_holding = true;
+    (void)check();
+    address->overtaken |= kz_notified_add_passed_over(&address->notified);
+    apply((struct kz_entry){KZ_WISH, .wish = {family, {2}}});
+    address->overtaken |= kz_notified_add_own_list(&address->notified, &application);
+    assert_string_equal(release(), "");
+}
+
 static void nothing_is_sent_while_the_mirror_is_behind(void **state)
 {
     (void)state;
@@ -209,6 +265,35 @@ static void a_referral_that_a_restore_removed_is_reported(void **state)
     assert_int_equal(attempts, 1);
 }
 
+static void void_code(void)
+{
+    apply((struct kz_entry){KZ_MEMBERSHIP, .membership = {.cluster = {1}}});
+    apply((struct kz_entry){KZ_MEMBERSHIP, .membership = {.cluster = {2}}});
+    apply((struct kz_entry){KZ_SECRET, .secret = {family}});
+}
+
+/* The address may be a stranger's, so it learns nothing about the referral. */
+static void a_voided_code_sends_the_family_to_the_department_and_reveals_nothing(void **state)
+{
+    (void)state;
+    call(0);
+    apply((struct kz_entry){KZ_CLAIM, .claim = {family, 1}});
+    void_code();
+    assert_non_null(strstr(check(), "birth certificate to the education department"));
+    assert_null(strstr(accepted, "Garden"));
+    assert_null(strstr(accepted, "2026"));
+    assert_int_equal(attempts, 1);
+    assert_int_equal(kz_subscription_store_count(store), 0);
+}
+
+static void a_family_that_already_has_its_new_code_is_not_sent_to_the_department(void **state)
+{
+    (void)state;
+    void_code();
+    apply((struct kz_entry){KZ_SECRET, .secret = {family, {2}}});
+    assert_non_null(strstr(check(), "Enter the new code"));
+}
+
 static void a_channel_that_fails_through_the_night_is_failing_again_in_the_morning(void **state)
 {
     (void)state;
@@ -229,6 +314,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(an_event_that_recurs_during_its_delivery_is_sent_again),
+        TEST(an_enrolment_during_a_delivery_is_not_taken_for_a_restore),
+        TEST(a_reminder_that_is_requested_during_a_delivery_is_sent),
+        TEST(a_delivery_does_not_bring_back_news_that_a_new_list_has_dropped),
         TEST(nothing_is_sent_while_the_mirror_is_behind),
         TEST(a_mirror_that_lacks_what_the_family_knows_ends_no_subscription),
         TEST(at_night_only_a_fresh_confirmation_is_sent),
@@ -244,6 +332,8 @@ int main(void)
         TEST(a_family_whose_number_another_has_after_a_restore_is_not_told_its_news),
         TEST(a_restore_to_before_a_jump_of_the_clock_silences_no_family),
         TEST(a_referral_that_a_restore_removed_is_reported),
+        TEST(a_voided_code_sends_the_family_to_the_department_and_reveals_nothing),
+        TEST(a_family_that_already_has_its_new_code_is_not_sent_to_the_department),
         TEST(a_channel_that_fails_through_the_night_is_failing_again_in_the_morning),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -324,6 +324,12 @@ test("the work list leaves out its empty sections, but not one that could not be
     await refresh("#two-places");
     assert.deepEqual(await sections(), ["two-places"]);
     assert.match(await page.innerText("#two-places a"), new RegExp(`${NUMBER}[^]*${TWIN}`));
+
+    const row = { birth_year: 2022, kind: "ordinary", state: "waiting", kindergarten: null, last_day: null };
+    answers["territories/1/work"].voided = [{ ...row, application: THIRD, reason: "code_voided" }];
+    await refresh("#voided");
+    await sees(page.locator("#voided"), `choose “${desk.secret}”`);
+    assert.equal(await page.getAttribute("#voided a", "href"), `${PATH}?application=${THIRD}`);
   });
 });
 

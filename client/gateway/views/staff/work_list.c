@@ -164,6 +164,25 @@ static json_t *describe(void *context, const struct kz_application_view *applica
     return reason == NULL ? NULL : kz_work_row(application, reason);
 }
 
+/* Lists the applications after AFTER and up to LAST that need a new code. A child that attends is
+ * included, although a page skips it otherwise, because its family needs a code for a transfer. */
+static json_t *list_voided(const struct kz_view *view, uint32_t territory, uint64_t after,
+                           uint64_t last)
+{
+    struct kz_application_view application;
+    json_t *rows = json_array();
+
+    while ((after = kz_change_index_next_voided(view->changes, view->machine, after, last)) != 0) {
+        bool exists = kz_machine_application(view->machine, after, &application);
+        KZ_ASSERT(exists);
+        bool has_left = application.state == KZ_WITHDRAWN ||
+                        (application.state == KZ_ENROLLED && application.attends == 0);
+        if (application.queue.territory == territory && !has_left)
+            (void)json_array_append_new(rows, kz_work_row(&application, "code_voided"));
+    }
+    return rows;
+}
+
 json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
                           const struct kz_page_request *bounds)
 {
@@ -182,6 +201,8 @@ json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
 
     const struct kz_work_page page = {territory, *bounds, describe, &selection};
     json_t *list = kz_work_page_read(view->machine, &page);
+    uint64_t next = (uint64_t)json_integer_value(json_object_get(list, "next"));
+    uint64_t last = next != 0 ? next : kz_machine_applied(view->machine);
     json_t *years = json_array();
     for (int i = 0; i < YEARS; i++) {
         if (selection.live[i] == 0) continue;
@@ -192,6 +213,7 @@ json_t *kz_view_work_list(const struct kz_view *view, uint32_t territory,
     (void)json_object_set_new(list, "live", years);
     (void)json_object_set_new(list, "declining", selection.declining);
     (void)json_object_set_new(list, "two_places", selection.two_places);
+    (void)json_object_set_new(list, "voided", list_voided(view, territory, bounds->cursor, last));
     return list;
 }
 

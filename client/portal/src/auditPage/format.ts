@@ -11,7 +11,8 @@ const NAMES_MAX = 2;
 export const escapeControls = (text: string): string =>
   text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
-export function authorName({ role, actor, unsigned }: Author): string {
+export function authorName({ role, actor, unsigned, restore }: Author): string {
+  if (restore) return words.audit_page.restore;
   if (unsigned) return words.favour.unsigned;
   return actor > 0 ? t(words.favour.author, { role: words.role[role], actor: String(actor) }) : words.audit_page.no_author;
 }

@@ -196,12 +196,17 @@ static void compare_named_object(struct kz_phrase sides[static 2], const struct 
 
 static void compare_code(struct difference *object, uint64_t number)
 {
+    static const char *const names[] = {"old_code", "new_code"};
+    static const uint8_t none[KZ_ID_SIZE];
     uint8_t secrets[2][KZ_ID_SIZE] = {{0}};
     for (int side = 0; side < 2; side++)
         (void)kz_machine_secret(object->sides[side].machine, number, secrets[side]);
     if (memcmp(secrets[0], secrets[1], KZ_ID_SIZE) == 0) return;
-    kz_phrase_add_message(begin_value(object, 0, "code"), "value", "old_code");
-    kz_phrase_add_message(begin_value(object, 1, "code"), "value", "new_code");
+    for (int side = 0; side < 2; side++) {
+        bool has_code = memcmp(secrets[side], none, KZ_ID_SIZE) != 0;
+        kz_phrase_add_message(begin_value(object, side, "code"), "value",
+                              has_code ? names[side] : "no_code");
+    }
 }
 
 static void compare_application(struct kz_phrase sides[static 2], uint64_t number)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What an auditor sees of outages (R55), undone lapses (R56) and corrections that cancel (R57).
+"""What an auditor sees of outages (R55, R62, R63), undone lapses (R56), corrections (R57) and restores (R64).
 
 Usage: test_mistakes.py KEZEK-AUDIT
 """
@@ -164,6 +164,73 @@ class Outages(Town):
         self.assertEqual(self.reviewed("outage_day_off", "--territory", 1),
                          {entries[1]: "Day off in one town: 2026-09-02", common: "Day off in all towns: 2026-09-03"})
         self.assertEqual(self.reviewed("outage_day_off", "--territory", 2), {})
+
+    def refer_under_version_9(self) -> None:
+        self.town.write(0, "version", rules=9)
+        self.offer()
+
+    def causes(self) -> list[str]:
+        """Returns the causes that followed the first child's referral."""
+        lines = self.output("explain", self.first, "-o", "json").splitlines()
+        causes = [json.loads(line)["cause"] for line in lines]
+        return causes[causes.index("own_placed") + 1:]
+
+    def test_from_version_9_a_lost_day_off_moves_the_last_day_and_is_no_finding(self) -> None:
+        self.refer_under_version_9()
+        self.town.advance_to("12:00")
+        self.town.time += 14 * 3_600_000
+        self.town.write(CHIEF, "local_calendar", date=self.town.date(-1), working=False)
+        self.town.advance_to("07:00")
+        self.assertEqual(self.reviewed("outage_day_off"), {})
+        self.assertEqual(self.causes(), ["own_last_day_moved"])
+
+    def test_a_late_evening_is_explained_as_an_outage(self) -> None:
+        self.refer_under_version_9()
+        self.town.advance_to("18:31")
+        self.town.advance_to("07:00")
+        self.assertEqual(self.causes(), ["own_outage"])
+
+
+class Restores(Town):
+    def appoint(self) -> int:
+        return self.town.write(0, "actor", number=9, role="administrator", territory=0, kindergarten=0,
+                               key_hash="99" * 32)
+
+    def test_the_restore_is_the_author_of_its_entries_and_nobody_is_accused(self) -> None:
+        town = self.town
+        town.write(PORTAL, "withdraw", self.third)
+        town.write(0, "membership", cluster="77" * 16)
+        town.write(0, "version", rules=9)
+        written = [self.appoint(),
+                   town.write(0, "actor", number=CLERK, role="none", territory=0, kindergarten=0, key_hash="00" * 32),
+                   *(town.write(0, "secret", child, secret_hash="00" * 32) for child in (self.first, self.third))]
+        forged = town.attempt(0, "secret", self.second, secret_hash="22" * 32)["index"]
+        town.write(OTHER_CLERK, "secret", self.first, secret_hash="33" * 32)
+        self.admit(self.first)
+
+        found = self.findings(town.entries)
+        self.assertEqual(found["favours"], [])
+        later = [entry for entry in found["entries"] if entry["index"] >= written[0]]
+        self.assertEqual([(entry["index"], entry["kind"], entry["author"].get("restore")) for entry in later],
+                         [*((index, "by_restore", True) for index in written), (forged, "not_allowed", None)])
+        self.assertEqual([entry["text"].split(",")[0] for entry in later[:3]],
+                         ["Administrator appointed in a restore", "Access revoked in a restore",
+                          "A family's code voided"])
+
+        words = ("en", "the restore", "none"), ("ru", "восстановление", "нет"), ("kk", "қалпына келтіру", "жоқ")
+        for language, author, none in words:
+            rows = [row for row in self.output("journal", "--lang", language).splitlines() if author in row]
+            self.assertEqual(len(rows), len(written))
+            self.assertIn(f": {none}", rows[-1])
+            self.assertIn(f"[{author}]", self.output("explain", self.third, "--lang", language))
+        last = json.loads(self.output("explain", self.third, "-o", "json").splitlines()[-1])
+        self.assertEqual((last["cause"], last["acted"]), ("own_code_voided", "restore"))
+        self.assertRegex(self.output("verify"), r"a restore +4 +0 +0\n")
+
+    def test_the_administrator_of_a_restore_under_earlier_rules_is_listed(self) -> None:
+        self.town.write(0, "membership", cluster="77" * 16)
+        entry = self.appoint()
+        self.assertEqual(list(self.reviewed("by_restore")), [entry])
 
 
 if __name__ == "__main__":

@@ -48,7 +48,7 @@ export function EntryList({ entries, size, favour, opensSlips }: EntryListProps)
   const { review } = useLedger();
   function origin({ time, index, author, territory }: Entry): string {
     const parts = [formatTime(localTime(review, territory, time)), entryName(index)];
-    if (author.actor > 0 || author.unsigned) parts.push(authorName(author));
+    if (author.actor > 0 || author.unsigned || author.restore) parts.push(authorName(author));
     if (!favour && territory > 0) parts.push(territoryName(review, territory));
     return parts.join(", ");
   }

@@ -69,6 +69,14 @@ function WorkList(scope: Scope): JSX.Element {
     <>
       <div class="columns work">
         <Items id="deadline" title={words.deadline} how={t(words.deadline_how, { date: dueBy })} read={work} about={["deadline"]} {...common} />
+        <Items
+          id="voided"
+          title={words.voided}
+          how={t(words.voided_how, { secret: desk.secret })}
+          read={{ ...work, value: work.value.map(({ voided = [], next }) => ({ applications: voided, next })) }}
+          about={["code_voided"]}
+          {...common}
+        />
         <Lapses read={lapses} again={again} nameOf={nameOf} onUndo={setUndoing} />
         {!lacksNotifier && <Items id="unreached" title={words.unreached} how={words.unreached_how} read={unreached} about={["failed", "trying", "no_address"]} {...common} />}
         <Items id="closed" title={words.closed} how={words.closed_how} read={work} about={["closed_referral", "closed_list"]} {...common} />
