@@ -59,7 +59,7 @@ def demand_service(admin: Administrator, visitors: Visitors, child: Child) -> No
     first, second, *others = admin.town
     upkeep(first, second, *others)
     for machine in admin.town:
-        demand(admin.check(machine).keys() <= {"versions"}, f"check finds faults on {machine.name}")
+        demand(admin.check(machine).keys() <= {"versions", "holidays"}, f"check finds faults on {machine.name}")
     for machine in (second, first):
         visitors.outside.addresses[DOMAIN] = machine.address
         visitors.demand_duplicate(child)
@@ -120,7 +120,7 @@ def upgrade_and_downgrade(admin: Administrator, visitors: Visitors) -> None:
         for machine, command in steps:
             admin.type(machine, command)
         demand_service(admin, visitors, child)
-    admin.demand_clean()
+    admin.demand_clean()  # The upgraded upkeep has also entered the holidays.
 
     repack(first, "older", "/^Kezek-Rules:/d")
     admin.mistype(first, f"{UPGRADE} older.deb", "the oldest supported version is 0.6.0")
