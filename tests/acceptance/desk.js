@@ -219,6 +219,7 @@ test("in every state, the rules accept each action that the desk offers, and ref
   await prepare("paused", 2021, ["wish", 3]);
   await town.write("vacancy", 3, 2021, "correctional", COPIES);
   await town.pass_night("2026-11-24T18:00:01+05:00", "2026-11-25T07:00:01+05:00");
+  await town.ignore_outages();
   await town.set_clock("2026-12-03T09:00:00+05:00");
   while ((await familyOf(states.paused.copies[0])).state !== "paused") await pause();
   await prepare("called", 2022);

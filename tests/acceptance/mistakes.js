@@ -239,7 +239,7 @@ test("recording a place that the child gave back needs the head's word that it i
 });
 
 test("a late enrolment is put right in one step, and its place is given once", async () => {
-  await town.set_clock("2026-12-02T09:00:00+05:00");
+  await town.pass_days("2026-12-02T09:00:00+05:00");
   while (!(await show("late")).family?.lapse) await pause();
   await inspect(head, "head", "/staff/kindergarten");
   await sees(head, kindergarten.ask_renewal);

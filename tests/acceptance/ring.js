@@ -229,7 +229,7 @@ step("a ring that nobody confirms lapses, and the families keep their places but
   await town.write("kindergarten", "set", 4, "--territory", QUEUE.territory, "--name", NAMES[4], "--open", "true");
   for (const family of [kazakh, russian]) await sendList(family, [nextOf(family.attends)]);
   for (const family of families) await expectState(family, "papers");
-  await town.set_clock("2026-12-01T07:00:01+05:00");
+  await town.pass_days("2026-12-01T07:00:01+05:00");
   for (const family of families) {
     await expectState(family, "lapsed_how", "lapsed");
     await family.page.getByText(WORDS[family.language].moving.ask_again).waitFor();

@@ -29,7 +29,7 @@ test("each list names its families, leads to the desk, and survives the loss of 
   }
   await town.write("wish", stranded, 2);
   await town.write("kindergarten", "set", 2, "--open", "false");
-  await town.set_clock("2026-11-30T10:00:00+05:00");
+  await town.pass_days("2026-11-30T10:00:00+05:00");
 
   await onPhone(async (page) => {
     await appoint(page, 40, "--role", "administrator");

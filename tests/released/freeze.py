@@ -129,6 +129,7 @@ class Story:
         self.use_browser(waiting)
         self.add_territory_by_wishes()
         self.pass_night(10, 2)
+        self.town.ignore_outages()
         self.town.set_clock(FROZEN_AT)
         self.wait_for_state(lapsed, "waiting", "called", "resting")
         self.write("renew", lapsed, *EVIDENCE)

@@ -81,7 +81,7 @@ class Faults(unittest.TestCase):
                 concurrent.futures.ThreadPoolExecutor(FAMILIES) as pool:
             families = list(pool.map(lambda number: self.join(town, number), range(1, FAMILIES + 1)))
             town.write("vacancy", "--kindergarten", 1, "--birth-year", 2022, "--kind", "ordinary", "--places", PLACES)
-            town.write("policy", "set", 1, "--protect-deadlines", "false")
+            town.ignore_outages()
             for instant in "2026-11-24T18:00:00", "2026-11-25T07:00:00", "2026-12-01T07:00:00":
                 town.set_clock(f"{instant}+05:00")
                 town.wait_for(lambda: town.get("/api/v1/bulletins?territory=1")[1]["lists"])

@@ -43,6 +43,7 @@ class Notifications(unittest.TestCase):
         self.assertIn("can restore the application", town.read(withdrawn, "withdrawn"))
         self.assertIn("4\u00a0December", town.read(lapsed, "deadline"))
 
+        town.ignore_outages()
         town.go_to("2026-12-05", 7)
         self.assertIn("until you press “We are ready”", town.read(lapsed, "lapsed"))
         self.assertIn("It can undo this once", town.read(lapsed, "lapsed"))
@@ -81,6 +82,7 @@ class Notifications(unittest.TestCase):
         town.wait_for(lambda: town.metric("gateway_notifier_up") == 0)
         town.offer(1)
         self.pass_night()
+        town.ignore_outages()
         town.go_to("2026-11-28", 7)
         town.act(missed, "rest")
         town.offer(1)

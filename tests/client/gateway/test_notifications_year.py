@@ -30,6 +30,7 @@ LOSSES = {"own_unused": {"turn_missed"}, "own_lapsed": {"lapsed"}, "own_declined
 class Year(unittest.TestCase):
     def setUp(self):
         self.town = self.enterContext(MailingTown(f"{FIRST_MONDAY}T09:00:00+05:00"))
+        self.town.ignore_outages()
         self.random = random.Random(1)
         self.families = []
         self.seen = collections.defaultdict(int)  # For each application, the last entry whose moves were checked.

@@ -76,6 +76,7 @@ class Paging(TownCase):
             town.write("wish", number, 5)
         town.write("kindergarten", "set", 5, "--open", "false")
         cls.application = waiting[-1]
+        town.ignore_outages()
         for day, category in (25, "first_priority"), (26, "out_of_turn"):
             town.set_clock(f"2026-11-{day}T18:00:05+05:00")
             town.write("reclassify", cls.application, category, "--evidence", "ab" * 16)

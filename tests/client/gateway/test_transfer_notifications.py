@@ -121,6 +121,7 @@ class TransferNotifications(unittest.TestCase):
         town.write("extend", second[0], "--last-day", "2026-12-03")
         self.assertIn("you need not do anything else", self.read(third, "deadline"))
         self.read(first, "deadline")
+        town.ignore_outages()
         town.go_to("2026-12-02", 18)
         self.read(first, "last_day")
         for family in first, second:
@@ -149,7 +150,7 @@ class TransferNotifications(unittest.TestCase):
             self.assertEqual(town.names(family), [name, "deadline"])
 
         town.stop("messages")
-        town.write("policy", "set", 1, "--protect-deadlines", "false")
+        town.ignore_outages()
         town.go_to("2026-12-11", 7)
         town.write("renew", referred[0], "--evidence", EVIDENCE)
         town.start_mailing()
@@ -171,6 +172,7 @@ class TransferNotifications(unittest.TestCase):
         town.write("enrol", confirmed[0])
         town.write("leave", leaving[0])
         self.attend(attending, 3)
+        town.ignore_outages()
         town.go_to("2026-12-02", 7)
         town.start_mailing()
         for family, name in ((late, "transfer_lapsed"), (confirmed, "transfer_cancelled"), (leaving, "left"),

@@ -364,7 +364,7 @@ class Singles(unittest.TestCase):
         family.await_transfer()  # The second place is open too.
         town.kezek("calendar", "set", "2026-11-26", "--working", "false")
         self.assertEqual(family.private()["transfer"]["last_day"], "2026-12-03")
-        town.set_clock("2026-12-04T07:00:10+05:00")
+        town.pass_days("2026-12-04T07:00:10+05:00")
         town.wait_for(lambda: family.private()["transfer"] is None)
         self.assertEqual((family.private()["attends"], family.private()["wishes"]), (1, []))
         self.assertEqual(refusal(family.send("decline")), (409, "transfer_ended"))

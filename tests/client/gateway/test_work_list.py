@@ -38,12 +38,12 @@ class WorkList(TownCase):
         self.assertEqual(self.reasons(WORK, referred, stranded, choosy), [None, None, None])
 
         # The last day is Tuesday, 1 December. A day off on Monday moves both it and the next working day.
-        town.set_clock("2026-11-27T10:00:00+05:00")
+        town.pass_days("2026-11-27T10:00:00+05:00")
         town.wait_for(lambda: self.pages(WORK)[0]["due_by"] == "2026-11-30")
         self.assertEqual(self.reasons(WORK, referred), [None])
         town.write("calendar", "set", "2026-11-30", "--working", "false")
         self.assertEqual((self.pages(WORK)[0]["due_by"], self.reasons(WORK, referred)), ("2026-12-01", [None]))
-        town.set_clock("2026-12-01T10:00:00+05:00")
+        town.pass_days("2026-12-01T10:00:00+05:00")
         town.wait_for(lambda: self.reasons(WORK, referred) == ["deadline"])
 
         town.write("kindergarten", "set", 2, "--open", "false")
@@ -254,7 +254,7 @@ class BothQueues(TownCase):
         town.write("vacancy", 1, 2022, "correctional", 2)
         town.set_clock("2026-11-24T18:00:30+05:00")
         town.wait_for(lambda: any(one["kind"] == "correctional" for one in town.get(BULLETINS)[1]["lists"]))
-        town.set_clock("2026-12-02T10:00:00+05:00")
+        town.pass_days("2026-12-02T10:00:00+05:00")
         town.wait_for(lambda: all(one["state"] == "open" for one in town.get(BULLETINS)[1]["lists"]))
 
         withdrawn = self.apply("ordinary")

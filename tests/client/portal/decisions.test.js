@@ -170,6 +170,7 @@ test("a waiting family reads until when a lapse can be undone, and why its refer
 
 test("the help and the rules use the town's grounds, and promise more time after an outage only where it is given", () => {
   const answers = removed();
+  answers.first.territory.settings.protect_deadlines = false;
   return visit("/en/help", answers, async (page) => {
     assert.match(await textOf(page), /no identity number.*15 calendar days.*automated processing.*12-кабинет.*teacher.*medical worker/s);
     assert.doesNotMatch(await textOf(page), /was not working/);

@@ -60,6 +60,8 @@ class Processes(MailingTown):
         super().make()
         for number, name in (VILLAGE, "Көктал"), (PROBES, "Сынақ"):
             self.kezek("territory", "set", number, "--name", name, "--utc-offset-minutes", 300)
+        for number in TOWN, VILLAGE, PROBES:
+            self.ignore_outages(number)
 
     def now(self) -> datetime.datetime:
         """Returns the time that was last set."""
