@@ -282,7 +282,7 @@ public class Portal {
 
     /** Prints the events that the family has not heard of, including those while this program was not running. */
     static void tellHistory(Properties family, Json sentences) throws Exception {
-        List<Json> days = call(family, "/changes?from=all&causes=4", null).get("days").items;
+        List<Json> days = call(family, "/changes?from=all&causes=3", null).get("days").items;
         for (int i = days.size() - 1; i >= 0; i--) {
             for (Json move : days.get(i).get("moves").items) {
                 String date = days.get(i).get("date").text, cause = move.get("cause").text;

@@ -238,7 +238,7 @@ function describe({ state, position, last_day, family }) {
  * @type {(family: Family, sentences: Record<string, string>) => Promise<void>}
  */
 async function tellHistory({ application, code, told }, sentences) {
-  const { days } = await call(`applications/${application}/changes?from=all&causes=4`, { code });
+  const { days } = await call(`applications/${application}/changes?from=all&causes=3`, { code });
   for (const { date, moves } of days.reverse()) {
     for (const move of moves) {
       const event = `${date} ${move.cause} ${move.last_index}`, values = { ...move, n: move.count };

@@ -215,7 +215,7 @@ function describe(array $child): string
 /** Prints the events that the family has not heard of, including those while this program was not running. */
 function tell_history(array &$family, array $sentences): void
 {
-    $history = call("applications/{$family['application']}/changes?from=all&causes=4", code: $family['code']);
+    $history = call("applications/{$family['application']}/changes?from=all&causes=3", code: $family['code']);
     foreach (array_reverse($history['days']) as ['date' => $date, 'moves' => $moves]) {
         foreach ($moves as $move) {
             $event = "$date {$move['cause']} {$move['last_index']}";

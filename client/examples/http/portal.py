@@ -223,7 +223,7 @@ def describe(child: dict[str, Any]) -> str:
 
 def tell_history(family: dict[str, Any], sentences: dict[str, str]) -> None:
     """Prints the events that the family has not heard of, including those while this program was not running."""
-    history = call(f"applications/{family['application']}/changes?from=all&causes=4", code=family["code"])
+    history = call(f"applications/{family['application']}/changes?from=all&causes=3", code=family["code"])
     for day in reversed(history["days"]):
         for move in day["moves"]:
             event = f"{day['date']} {move['cause']} {move['last_index']}"

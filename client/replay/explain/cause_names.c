@@ -76,7 +76,7 @@ static const struct {
     [KZ_CAUSE_OWN_WISHED] = {"own_wished", "R31", .since = 2},
     [KZ_CAUSE_OWN_WISHES_REMOVED] = {"own_wishes_removed", "R31", .since = 2},
     [KZ_CAUSE_OWN_NEW_CODE] = {"own_new_code", "R15b", .since = 2},
-    [KZ_CAUSE_OWN_CODE_VOIDED] = {"own_code_voided", "R64", .since = 4},
+    [KZ_CAUSE_OWN_CODE_VOIDED] = {"own_code_voided", "R64", .since = 3},
     [KZ_CAUSE_OWN_START_DATE_SET] = {"own_start_date_set", "R51", .since = 2},
     [KZ_CAUSE_OWN_IDENTIFIED] = {"own_identified", "R52", .since = 2},
     [KZ_CAUSE_OWN_PLACE_RECORDED] = {"own_place_recorded", "R43", .since = 2},

@@ -123,7 +123,7 @@ bool kz_cause_is_shared(enum kz_cause cause);
 /* Returns the number of the rule that CAUSE follows from, such as "R25". */
 const char *kz_cause_rule(enum kz_cause cause);
 
-#define KZ_CAUSES_VERSION 4 /* The newest version of the list of causes. */
+#define KZ_CAUSES_VERSION 3 /* The newest version of the list of causes. */
 
 /* Returns CAUSE for a program that knows only VERSION of the list of causes: the cause itself, its
  * replacement, or KZ_CAUSE_END if the move must be omitted. */

@@ -355,8 +355,8 @@ class VoidedCodes(TownCase):
         for code_hash in stolen.code.hash, family.code.hash, "00" * 32:
             self.assertEqual(town.post("/api/v1/applications/find", {"secret_hash": code_hash})[0], 404)
         history = f"{path}/changes?from=all&causes="
-        self.assertNotIn("voided", json.dumps([town.get(f"{history}4"), self.staff(self.clerk, f"{history}3")]))
-        move = self.staff(self.clerk, f"{history}4")[1]["days"][0]["moves"][-1]
+        self.assertNotIn("voided", json.dumps([town.get(f"{history}3"), self.staff(self.clerk, f"{history}2")]))
+        move = self.staff(self.clerk, f"{history}3")[1]["days"][0]["moves"][-1]
         self.assertEqual((move["cause"], move["author"]), ("own_code_voided", "restore"))
 
         listed = [one.number for one in (stolen, backed_up, attending, moving)]

@@ -179,7 +179,7 @@ test("a family reads that its referral lapsed, however long ago that was", async
   const { answers, own } = makeTown();
   const changes = (answers[`applications/${NUMBER}/changes`] = { ...answers.first.changes, days: [] });
   const days = [day("2026-06-01", 0, ["own_lapsed", 0, 0])];
-  answers[`applications/${NUMBER}/changes?causes=4&from=all`] = { ...changes, from: null, more: false, days };
+  answers[`applications/${NUMBER}/changes?causes=3&from=all`] = { ...changes, from: null, more: false, days };
   await visit(PAGE, answers, async (page) => {
     await page.locator(".reason", { hasText: "The referral lapsed" }).waitFor();
     Object.assign(own, { state: "resting", sentence: "resting", position: 0 });

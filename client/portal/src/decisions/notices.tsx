@@ -91,7 +91,7 @@ export function Decisions(own: OwnSituation): VNode {
  * and to the way to object. */
 export function FinalDecision({ application, territory, child, children }: NoticeProps & { child: Child; children?: ComponentChildren }): VNode {
   const credentials = { code: child.code };
-  const history = useAsk<Changes>(`applications/${application.application}/changes?causes=4&from=all`, credentials);
+  const history = useAsk<Changes>(`applications/${application.application}/changes?causes=3&from=all`, credentials);
   const reasons = useReasons(application.application, credentials, !!history.value && !!findEnding(history.value));
   if (!history.value) return history.problem ? <Failed {...history} /> : <p>{network.loading}</p>;
   const decision = findEnding(history.value, reasons.all);

@@ -23,7 +23,7 @@ interface HistoryProps {
 }
 
 export function History({ application: { application, as_of }, session: { authorize }, isOurs }: HistoryProps): JSX.Element {
-  const { value } = useAsk<Changes>(`applications/${application}/changes?from=all&causes=4`, { authorize });
+  const { value } = useAsk<Changes>(`applications/${application}/changes?from=all&causes=3`, { authorize });
   const { all: reasons = [], problem, again } = useReasons(application, { authorize }, isOurs);
   const decisionAt = (index: number): string => `/${language}/decision/${application}/${index}?staff`;
   const days = (value?.days ?? []).map((day) => ({ ...day, moves: day.moves.filter(({ cause }) => cause.startsWith("own_")) })).filter(({ moves }) => moves.length > 0);

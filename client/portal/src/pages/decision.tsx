@@ -66,7 +66,7 @@ const NeedsCode = ({ number }: { number: number }): VNode => (
 
 function Printable({ number, index, credentials }: Address & { credentials: Question }): VNode {
   const application = useAsk<Application>(`applications/${number}`, credentials);
-  const history = useAsk<Changes>(`applications/${number}/changes?causes=4&from=all`, credentials);
+  const history = useAsk<Changes>(`applications/${number}/changes?causes=3&from=all`, credentials);
   const territory = useTerritory(application.value?.territory);
   const reasons = useReasons(number, credentials);
   const reads = [application, history, territory, reasons];

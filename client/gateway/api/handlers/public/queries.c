@@ -264,7 +264,7 @@ void kz_get_changes(struct kz_call *call)
         return;
     }
     if (causes[0] < '1' || causes[0] > '0' + KZ_CAUSES_VERSION || causes[1] != '\0') {
-        kz_reply_error(call, "invalid", "causes: must be 1, 2, 3 or 4");
+        kz_reply_error(call, "invalid", "causes: must be 1, 2 or 3");
         return;
     }
     if (strcmp(from, "all") == 0) {
