@@ -113,10 +113,12 @@ def upgrade_and_downgrade(admin: Administrator, visitors: Visitors) -> None:
     refuse_an_unknown_option(admin, second)
     admin.type(second, DOWNGRADE)
     second.run("curl -sf 127.0.0.1:7003/metrics | grep -x 'kezek_reads_confined 1'")
+    admin.type(backup, UPGRADE_TO_NEW)  # New rules would stop it, so the first machine waits for it.
+    upkeep(backup)
     upgrade_with_confined_services(admin, first, second)
     demand_service(admin, visitors, child)
-    for steps in (((backup, UPGRADE_TO_NEW), (first, DOWNGRADE)),
-                  ((backup, DOWNGRADE), (backup, UPGRADE_TO_NEW), (first, UPGRADE_TO_NEW), (second, UPGRADE_TO_NEW))):
+    for steps in (((backup, DOWNGRADE),), ((backup, UPGRADE_TO_NEW), (first, DOWNGRADE)),
+                  ((first, UPGRADE_TO_NEW), (second, UPGRADE_TO_NEW))):
         for machine, command in steps:
             admin.type(machine, command)
         demand_service(admin, visitors, child)
