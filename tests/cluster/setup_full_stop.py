@@ -130,7 +130,11 @@ def restore_frozen_backup(admin: Administrator, visitors: Visitors, frozen: dict
     visitors.outside.point(DOMAIN, new.address)
     new.copy("tar --extract var/lib/kezek-backup", frozen["backup.tar"])
     new.put(frozen["recovery.txt"], "recovery.txt")
-    admin.type(new, "sudo kezek-setup restore var/lib/kezek-backup --recovery-file recovery.txt --yes")
+    restore = "sudo kezek-setup restore var/lib/kezek-backup --recovery-file recovery.txt --yes"
+    code, said = new.attempt(restore, LONG_S)
+    if code != 0:  # The backup is old, and the test's clock need not be synchronized.
+        demand("again with --yes" in said, f"the restore failed: {said}")
+        admin.type(new, restore)
     demand_family(visitors, json.loads(frozen["expected.json"]))
     new.destroy()
 

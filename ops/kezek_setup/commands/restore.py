@@ -185,6 +185,8 @@ def check(state: State, plan: new_cluster.Plan, former: history.History, answers
     """Fails, without a change, unless the restore can begin. Returns the cluster file of a cluster to rejoin."""
     succession.refuse_if_replaced(state)
     found, backup, end = plan.found, plan.backup, plan.end
+    if state.unfinished.pop("to", None) is not None:  # The ledger that 0.6.0 wrote takes no rights away.
+        state.unfinished.pop("ledger", None)
     if "ledger" in state.unfinished and (begun := state.unfinished.get("options", "")) != " ".join(plan.options):
         raise Failure("an interrupted restore has written its ledger. Finish it "
                       + (f"with {begun}" if begun else "without --to"))
@@ -243,7 +245,9 @@ def run(arguments: argparse.Namespace) -> int:
         if is_new_cluster != (cluster_file is None):
             raise Failure("the old nodes have just stopped or returned, so nothing was changed. Run this command again")
         if cluster_file is None:
-            new_cluster.start(state, plan, address, has_consent=arguments.yes or sys.stdin.isatty())
+            # Somebody who gives --yes at first has not seen the machine's time, which cannot be taken back.
+            has_seen_time = "ledger" in state.unfinished if arguments.yes else sys.stdin.isatty()
+            new_cluster.start(state, plan, address, has_consent=has_seen_time)
         else:
             rejoin_cluster(state, backup, cluster_file, address, arguments.abandon)
         is_newest = bool(backup.description) and arguments.date is None and not arguments.abandon

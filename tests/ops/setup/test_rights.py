@@ -13,7 +13,7 @@ from kezek_setup.base import network, paths, system
 from kezek_setup.base.state import Guest, State
 from kezek_setup.base.system import Failure
 from kezek_setup.checks import settings, survey
-from kezek_setup.commands import first_machine, inheritance, invite, keys, new_cluster
+from kezek_setup.commands import first_machine, inheritance, invite, keys, new_cluster, restore
 from kezek_setup.parts import cluster, guests, history, portal, rights, roster, web
 from kezek_setup.transfer import mailbox, ticket
 
@@ -251,6 +251,14 @@ class RevokedKeys(FirstMachine):
         self.assertEqual({row["key_hash"] for row in rewind.actors(paths.NODE_DATA) if row["role"] != "none"},
                          {deputy.hash, self.backup.hash, cluster.Key.read(paths.MACHINE_KEY).hash} - {self.first.hash})
         self.assertTrue(cluster.is_administrator(rewind.actors(paths.NODE_DATA), self.state.unfinished["granter"]))
+
+    def test_a_restore_that_the_last_release_left_unfinished_writes_its_ledger_again(self):
+        plan = self.plan(self.machine.latest_index())
+        self.state.unfinished = {"cluster_id": "ab" * 16, "to": str(plan.end), "ledger": "9 entries"}
+        self.patch(restore, "surviving_cluster", lambda *_: None)
+        self.patch(web, "require_room", lambda *_: None)
+        restore.check(self.state, plan, history.of_copy(plan.found.ledger), {"address": "127.0.0.1"})
+        self.assertEqual(self.state.unfinished, {"cluster_id": "ab" * 16})
 
 
 class WrongClock(FirstMachine):
