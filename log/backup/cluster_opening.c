@@ -18,10 +18,11 @@ static enum kz_status check_administrator(const struct kz_cluster_opening *openi
         if (!withdrawn->lacks_administrator) return KZ_OK;
         return kz_error_set(error, KZ_USAGE,
                             "no administrator of all territories would remain after entry %" PRIu64
-                            ", so nothing was changed. If a thief revoked them, name each stolen "
-                            "key with --stolen ACTOR. Otherwise, add a new one with "
-                            "--administrator HASH",
-                            last);
+                            ", so nothing was changed. %s a new one with --administrator HASH",
+                            last,
+                            opening->stolen.count > 0 ? "Add"
+                                                      : "If a thief revoked them, name each stolen "
+                                                        "key with --stolen ACTOR. Otherwise, add");
     }
     for (uint32_t i = 0; i < withdrawn->actor_count; i++) {
         const struct kz_actor_fields *actor = &withdrawn->actors[i];

@@ -62,6 +62,16 @@ enum kz_status kz_divergence_point_find(struct kz_log *one, struct kz_log *other
     return KZ_OK;
 }
 
+/* A restore's `secret` entries have request ids too, but nobody sent them (R64). */
+static bool is_command(const uint8_t *record, uint32_t size)
+{
+    static const uint8_t no_code[KZ_HASH_SIZE] = {};
+    struct kz_entry entry;
+    if (!kz_has_request(kz_record_request(record))) return false;
+    return kz_record_type(record) != KZ_SECRET || kz_record_decode(record, size, &entry) != KZ_OK ||
+           entry.actor != 0 || memcmp(entry.secret.secret_hash, no_code, KZ_HASH_SIZE) != 0;
+}
+
 enum kz_status kz_divergence_point_count_commands(struct kz_log *log, uint64_t shared,
                                                   uint64_t last, uint64_t *out_count,
                                                   struct kz_error *error)
@@ -72,8 +82,9 @@ enum kz_status kz_divergence_point_count_commands(struct kz_log *log, uint64_t s
         struct kz_batch *entry = NULL;
         enum kz_status status = read_one(log, index, &entry, error);
         if (status != KZ_OK) return status;
-        if (entry != NULL)
-            count += kz_has_request(kz_record_request(kz_batch_record(entry, 0, &size)));
+        if (entry == NULL) continue;
+        const uint8_t *record = kz_batch_record(entry, 0, &size);
+        count += is_command(record, size);
         kz_batch_release(entry);
     }
     *out_count = count;

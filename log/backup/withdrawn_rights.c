@@ -129,6 +129,10 @@ static enum kz_status take(struct rights_scan *scan, uint64_t index, const uint8
     bool is_accepted = false;
     if (size < KZ_RECORD_HEADER_SIZE) return KZ_OK;
     enum kz_entry_type type = kz_record_type(record);
+    const struct compared_actor *author =
+        is_kept ? NULL : find_actor(scan, kz_record_actor(record));
+    bool is_by_thief = author != NULL && author->is_thiefs;
+    scan->rights->has_thief_written |= is_by_thief;
     if (type != KZ_ACTOR && type != (is_kept ? KZ_VERSION_ENTRY : KZ_SECRET)) return KZ_OK;
     if (kz_record_decode(record, size, &entry) != KZ_OK) return KZ_OK;
     if (type == KZ_ACTOR && is_kept && entry.actor_entry.number > scan->highest_actor)
@@ -136,8 +140,6 @@ static enum kz_status take(struct rights_scan *scan, uint64_t index, const uint8
     enum kz_status status = read_acceptance(scan, index, &is_accepted, error);
     if (status != KZ_OK || !is_accepted) return status;
 
-    const struct compared_actor *author = find_actor(scan, entry.actor);
-    bool is_by_thief = author != NULL && author->is_thiefs;
     if (type == KZ_ACTOR) take_actor(scan, &entry.actor_entry, is_kept, is_by_thief);
     if (type == KZ_VERSION_ENTRY && entry.version.rules > scan->rights->rules)
         scan->rights->rules = entry.version.rules;

@@ -30,6 +30,7 @@ struct kz_withdrawn_rights {
     uint32_t code_count;
     /* True if the ledger has actors, and no administrator of all territories would remain. */
     bool lacks_administrator;
+    bool has_thief_written; /* True if a stolen key wrote any of the later entries. */
 
     /* As of the last restored entry: */
     uint32_t rules;        /* The version of the rules, or 0 without a `version` entry. */

@@ -228,8 +228,8 @@ def put_back(operator: Operator, town: int) -> None:
     operator.follow("When all nodes were rolled back")
 
 
-def add_key(operator: Operator, key: str, role: str, by: str = "") -> dict:
-    return operator.kezek(f"actor add --role {role} --key-hash {guide_keys.hash_of(operator, key)} {by}")
+def add_key(operator: Operator, key: str, role: str) -> dict:
+    return operator.kezek(f"actor add --role {role} --key-hash {guide_keys.hash_of(operator, key)}")
 
 
 def prepare_best(operator: Operator, index: int) -> None:
@@ -243,7 +243,7 @@ def prepare_best(operator: Operator, index: int) -> None:
 def undo_a_clerks_mistake(operator: Operator, family: guide_gateway.Family) -> None:
     """After the mistake, the clerk is dismissed, and a neighbour's code is replaced because a stranger has it."""
     neighbour = guide_keys.apply_anew(family)
-    clerk = add_key(operator, "careless.key", "clerk")
+    clerk = add_key(operator, "careless.key", "clerk --territory 1")
     operator.kezek(f"withdraw {family.application} --key careless.key")
     operator.kezek(f"actor revoke {clerk['number']}")
     prepare_best(operator, operator.kezek(f"secret {neighbour.application}")["index"])
@@ -259,7 +259,7 @@ def undo_a_clerks_mistake(operator: Operator, family: guide_gateway.Family) -> N
 
 def undo_a_theft(operator: Operator, family: guide_gateway.Family) -> None:
     """The thief appoints a key of its own, which replaces a family's code and revokes a clerk and the stolen key."""
-    clerk = add_key(operator, "honest.key", "clerk")
+    clerk = add_key(operator, "honest.key", "clerk --territory 1")
     own = guide_keys.hash_of(operator, "~/.config/kezek/key")
     stolen = next(row["number"] for row in operator.kezek("actor list")
                   if (row["key_hash"], row["role"]) == (own, "administrator"))

@@ -154,6 +154,7 @@ static void stop(struct session *session)
     const char *problem =
         session->exit_code == KZ_EXIT_OK ? NULL : kz_mirror_problem(session->mirror);
     write_status(session, problem == NULL ? "the mirror was stopped" : problem);
+    write_metrics(session);
     kz_event_loop_close_signals(session->signals, 2);
     uv_close((uv_handle_t *)&session->timer, NULL);
     kz_mirror_close(session->mirror, NULL, NULL);

@@ -36,9 +36,13 @@ static void list_nodes(const struct kz_membership_fields *members, char out[stat
     }
 }
 
-static void print_withdrawn(const struct kz_cluster_opening *opening)
+static void print_opening(const struct kz_cluster_opening *opening)
 {
     const struct kz_withdrawn_rights *withdrawn = &opening->withdrawn;
+    if (opening->administrator != NULL) {
+        (void)kz_cli_fail(EXIT_OK, "the new administrator is actor %" PRIu32,
+                          withdrawn->unused_actor);
+    }
     for (uint32_t i = 0; i < withdrawn->actor_count; i++) {
         (void)kz_cli_fail(EXIT_OK, "actor %" PRIu32 " (%s) is revoked", withdrawn->actors[i].number,
                           kz_enum_name(&kz_role_names, withdrawn->actors[i].role));
@@ -47,6 +51,12 @@ static void print_withdrawn(const struct kz_cluster_opening *opening)
         (void)kz_cli_fail(EXIT_OK,
                           "application %" PRIu64 " has no valid code until a clerk gives it one",
                           withdrawn->codes[i].application);
+    }
+    if (opening->stolen.count > 0 && !withdrawn->has_thief_written) {
+        (void)kz_cli_fail(
+            EXIT_OK,
+            "no key of --stolen wrote any of the discarded entries. Compare it with `actor` in the "
+            "commands above, and repeat this command before you start the node if it is wrong");
     }
     if (opening->stolen.count > 0 || !kz_withdrawn_rights_exist(withdrawn)) return;
     (void)kz_cli_fail(EXIT_OK, "the discarded entries revoked, changed or replaced these keys or "
@@ -63,7 +73,7 @@ static void print_notes(const struct kz_restore *operation)
                           operation->data);
         return;
     }
-    print_withdrawn(&operation->bootstrap.opening);
+    print_opening(&operation->bootstrap.opening);
     if (operation->moved_to[0] != '\0') {
         (void)kz_cli_fail(
             EXIT_OK,

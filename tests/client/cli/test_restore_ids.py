@@ -15,7 +15,10 @@ class Restores(Case):
         self.node = self.nodes[1]
         self.add(self.key("chief"), "operator")
         self.auditor = self.add(self.key("auditor"), "auditor")
-        self.point = self.add_town(3)
+        self.add_town(3)
+        self.point = json.loads(self.kezek("apply", "--territory", 3, "--birth-year", 2024, "--kind", "ordinary",
+                                           "--category", "general", "--child", "ab" * 16, "-o", "json").stdout)["index"]
+        self.kezek("secret", self.point)
         self.kezek("actor", "revoke", self.auditor)
         self.copy = self.nodes.directory / "copy"
         self.kezek("snapshot", "save", self.copy)

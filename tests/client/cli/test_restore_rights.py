@@ -174,6 +174,7 @@ class Administrators(Case):
         self.point = self.actor(CHIEF, 2 ** 32 - 1, "auditor")
         self.assertEqual(self.withdrawn("--administrator", made_up("heir"), "--stolen", "1,2"), ([CHIEF, DEPUTY], []))
         self.assertEqual(self.export(self.data, self.point + 2)[0]["number"], 6)
+        self.assertIn("the new administrator is actor 6", self.restore("--administrator", made_up("heir")).stderr)
 
 
 class Thieves(Case):
@@ -198,11 +199,16 @@ class Thieves(Case):
         self.secret(6, self.families[1])
         self.assertEqual(self.withdrawn("--stolen", DEPUTY), ([DEPUTY], self.families[:1]))
 
+    def test_an_actor_that_wrote_nothing_is_an_unlikely_thief(self):
+        self.write("withdraw", DEPUTY, application=self.families[0])
+        for actor in DEPUTY, CLERK:
+            self.assertEqual("no key of --stolen wrote" in self.restore("--stolen", actor).stderr, actor == CLERK)
+
     def test_wrong_options_change_nothing(self):
         self.actor(DEPUTY, 20, "administrator")
         copy = self.save()
         for words, said in ((("--stolen", 20), f"no actor 20 at entry {self.point}"),
-                            (("--stolen", "1,2"), "no administrator"),
+                            (("--stolen", "1,2"), "nothing was changed. Add a new one"),
                             (("--stolen", 2, "--administrator", made_up(DEPUTY)), "is the stolen key of actor 2"),
                             *((("--stolen", text), "such as 3,12") for text in ("", "0", "2,", "2 3", "x", 2 ** 32)),
                             (("--label", ""), "--label is empty"),

@@ -83,6 +83,11 @@ class Files(Case):
         self.assertEqual(cluster.check_exposition(self.metrics.read_text()), [])
         self.assertEqual([path.stat().st_mode & 0o777 for path in (self.metrics, self.status)], [0o644, 0o600])
 
+    def test_the_metrics_end_with_the_last_stored_entry(self) -> None:
+        self.start("--to", str(last := self.last_index() + 5))
+        self.apply(5)
+        self.assertEqual((self.follower.wait(), self.metric("stored_index")), (0, last))
+
     def test_an_entry_that_was_not_stored_does_not_end_the_command_with_success(self):
         self.start("--to", str(self.last_index() + 100))
         self.follower.data.rename(self.nodes.directory / "moved")
