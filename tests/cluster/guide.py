@@ -244,11 +244,12 @@ def undo_a_clerks_mistake(operator: Operator, family: guide_gateway.Family) -> N
     """After the mistake, the clerk is dismissed, and a neighbour's code is replaced because a stranger has it."""
     neighbour = guide_keys.apply_anew(family)
     clerk = add_key(operator, "careless.key", "clerk --territory 1")
+    point = add_town(operator, 1)
     operator.kezek(f"withdraw {family.application} --key careless.key")
     operator.kezek(f"actor revoke {clerk['number']}")
     prepare_best(operator, operator.kezek(f"secret {neighbour.application}")["index"])
     said = operator.follow("Restore to an earlier entry by hand",
-                           values={"LABEL": "mistake", "INDEX": str(clerk["index"])})
+                           values={"LABEL": "mistake", "INDEX": str(point)})
     demand(f"application {neighbour.application} has no valid code" in said, f"the restore said: {said}")
     operator.follow("When all nodes were rolled back")
     go_on(operator, 3)
@@ -258,17 +259,18 @@ def undo_a_clerks_mistake(operator: Operator, family: guide_gateway.Family) -> N
 
 
 def undo_a_theft(operator: Operator, family: guide_gateway.Family) -> None:
-    """The thief appoints a key of its own, which replaces a family's code and revokes a clerk and the stolen key."""
+    """The thief appoints a key of its own, which revokes a clerk and the stolen key, and replaces a family's code."""
     clerk = add_key(operator, "honest.key", "clerk --territory 1")
+    point = add_town(operator, 1)
     own = guide_keys.hash_of(operator, "~/.config/kezek/key")
     stolen = next(row["number"] for row in operator.kezek("actor list")
                   if (row["key_hash"], row["role"]) == (own, "administrator"))
     add_key(operator, "thief.key", "administrator")
-    operator.kezek(f"secret {family.application} --key thief.key")
-    last = [operator.kezek(f"actor revoke {number} --key thief.key") for number in (clerk["number"], stolen)][-1]
-    prepare_best(operator, last["index"])
+    for number in clerk["number"], stolen:
+        operator.kezek(f"actor revoke {number} --key thief.key")
+    prepare_best(operator, operator.kezek(f"secret {family.application} --key thief.key")["index"])
     operator.follow("Undo what a stolen administrator's key did",
-                    values={"LABEL": "theft", "INDEX": str(clerk["index"]), "ACTOR": str(stolen)})
+                    values={"LABEL": "theft", "INDEX": str(point), "ACTOR": str(stolen)})
     operator.follow("When all nodes were rolled back")
     go_on(operator, 3)
     for key, has_access in ("stolen.key", False), ("thief.key", False), ("honest.key", True):
