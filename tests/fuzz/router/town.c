@@ -94,7 +94,7 @@ static void add_policy(int referral_days, const char *has_wishes)
     add("{'type':'policy','territory':1,'evening':'18:00','morning':'07:00','first_priority':1,"
         "'general':3,'access_days':3,'access_unit':'working','referral_days':%d,"
         "'stop_list_days':30,'unused_limit':3,'register_closed':false,'by_wishes':%s,"
-        "'halted':false,'transfers':%s}",
+        "'halted':false,'transfers':%s,'protect_deadlines':false}",
         referral_days, has_wishes, has_wishes);
 }
 

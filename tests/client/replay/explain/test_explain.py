@@ -118,6 +118,14 @@ class Explanations(audit.Case):
                 self.assertIn(8, [entry.get("rules") for entry in entries])
                 self.compare(entries)
 
+    def test_random_ledgers_of_version_9_are_explained_as_by_the_model(self) -> None:
+        causes = set()
+        for seed in SEEDS[::2]:
+            with self.subTest(seed=seed):
+                self.data = self.place / str(seed)
+                causes |= self.compare(list(generate(seed, 400, actors=seed % 4 == 1, protection=True)))
+        self.assertIn("own_code_voided", causes)
+
     def test_the_worked_example_of_the_rules(self):
         story = worked_example()
         number = dict(zip("ABCDEFGH", (entry["index"] for entry in story.entries if entry["type"] == "application")))
@@ -156,6 +164,7 @@ class Explanations(audit.Case):
         self.data = self.place / "version-5"
         # Only the gateway merges several entries into one move.
         causes |= {"imported", "own_imported", "moved_in", "own_moved_in", "own_reassigned"}
+        causes.add("own_code_voided")  # The ledgers of version 9 have it.
         self.assertEqual(causes | self.compare(every_cause_of_version_5().entries), set(WORDS["en"]["cause"]))
 
     def test_the_differences_add_up(self):

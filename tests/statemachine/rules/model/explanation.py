@@ -79,6 +79,7 @@ class Moment:
     calling: dict[Queue, tuple[int, int, int]]
     last_days: dict[int, object] = dataclasses.field(default_factory=dict)
     memberships: dict[int, Membership] = dataclasses.field(default_factory=dict)
+    is_restoring: bool = False
 
     def standing(self, number: int) -> tuple | None:
         """What counts as a change of the application itself."""
@@ -96,6 +97,7 @@ class Moment:
 def moment_of(model: Model) -> Moment:
     """How it is now."""
     moment = Moment({n: dataclasses.replace(a) for n, a in model.state.applications.items()}, {}, {})
+    moment.is_restoring = model.state.in_opening
     moment.last_days = {n: a.referral.last_day for n, a in model.state.applications.items() if a.referral}
     for transfer in model.state.transfers():
         for number, destination in transfer.destinations.items():
@@ -241,6 +243,8 @@ def notes_of(entry: Entry, before: Moment, after: Moment, number: int) -> list[M
         cause = "wished" if now.wishes else "wishes_removed"
     elif kind == "twin" and was.twin != now.twin:
         cause = "joined_twin" if now.twin else "parted_twin"
+    elif kind == "secret" and is_named and after.is_restoring and not int(entry["secret_hash"], 16):
+        cause = "code_voided"
     elif kind in NOTES and (is_named or before.last_days.get(number) != after.last_days.get(number)):
         cause = NOTES[kind]
     else:
