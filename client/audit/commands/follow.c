@@ -260,7 +260,7 @@ static int follow(const struct kz_mirror_options *given, uint64_t to, const char
     struct session session = {.on_terminal = isatty(STDERR_FILENO) == 1,
                               .to = to,
                               .cluster_file = given->cluster_file,
-                              .status = {"--status-file", status_file},
+                              .status = {"--status-file", status_file, .is_public = false},
                               .metrics = {"--metrics-file", metrics_file, .is_public = true}};
     struct kz_mirror_options options = *given;
     options.on_event = on_event;

@@ -269,7 +269,7 @@ static void void_code(void)
 {
     apply((struct kz_entry){KZ_MEMBERSHIP, .membership = {.cluster = {1}}});
     apply((struct kz_entry){KZ_MEMBERSHIP, .membership = {.cluster = {2}}});
-    apply((struct kz_entry){KZ_SECRET, .secret = {family}});
+    apply((struct kz_entry){KZ_SECRET, .secret.application = family});
 }
 
 /* The address may be a stranger's, so it learns nothing about the referral. */
