@@ -87,6 +87,7 @@ class LostUpdates(unittest.TestCase):
             self.town.wait_for(lambda: self.node.metrics()["kezek_pending_commands"] >= 1)
             sent.append(pool.submit(second, gateway))
             self.town.wait_for(lambda: sent[1].done() or self.node.metrics()["kezek_pending_commands"] >= 2)
+        self.town.catch_up()  # The tests read from this gateway, whose mirror may lack the other's write.
         return [one.result() for one in sent]
 
     def decided_count(self) -> float:
@@ -146,7 +147,6 @@ class LostUpdates(unittest.TestCase):
         _, declined = self.overlap(
             lambda _: family.send("wish", kindergartens=[4]),
             lambda gateway: gateway.post(f"{family.path}/decline", body, family.code), self.second)
-        self.town.catch_up()
         return declined[0], shown(family)["wishes"]
 
     def test_a_decline_with_stop_is_refused_or_repeated_as_a_whole(self) -> None:
