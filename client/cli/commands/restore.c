@@ -68,12 +68,12 @@ static void print_opening(const struct kz_cluster_opening *opening)
 static void print_notes(const struct kz_restore *operation)
 {
     char nodes[NODES_SIZE];
+    print_opening(&operation->bootstrap.opening);
     if (operation->was_done) {
         (void)kz_cli_fail(EXIT_OK, "%s has already been restored, so nothing was changed",
                           operation->data);
         return;
     }
-    print_opening(&operation->bootstrap.opening);
     if (operation->moved_to[0] != '\0') {
         (void)kz_cli_fail(
             EXIT_OK,

@@ -60,6 +60,11 @@ class Restores(Case):
         self.lose_the_disk()
         self.assertEqual(len({first, in_place, self.restore()}), 3)
 
+    def test_a_repetition_lists_what_an_interrupted_restore_could_not(self):
+        for _ in range(2):
+            self.restore("--to", self.point)
+        self.assertRegex(self.said, rf"application {self.point} has no valid code(?s:.*)has already been restored")
+
     def test_a_clock_entry_ends_a_restore_too(self):
         first = self.restore("--to", self.point)
         now = datetime.datetime.now(datetime.timezone.utc)
