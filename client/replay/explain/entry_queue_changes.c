@@ -151,7 +151,7 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
         .author = kz_machine_author(machine, entry),
         .operation = operation,
         .application = (uint32_t)change->application,
-        .applied_at = change->applied_at,
+        .applied_at = after->applied_at,
         .state_before = before->state,
         .state_after = after->state,
         .set_before = set_of(before),
@@ -161,7 +161,7 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
         .detail = detail_of(machine, entry, operation, change),
     };
     bool is_new = before->queue.territory == 0;
-    bool is_redated = !is_new && change->applied_at_before != change->applied_at;
+    bool is_redated = !is_new && before->applied_at != after->applied_at;
     if (kz_is_same_queue(before->queue, after->queue) && !is_redated) {
         /* A renewal always changes something, even if it is only the remembered lapse. */
         bool is_same = entry->type != KZ_RENEW && step.state_before == step.state_after &&
@@ -172,7 +172,7 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
     }
     if (!is_new) {
         struct kz_step leaving = step;
-        leaving.applied_at = change->applied_at_before;
+        leaving.applied_at = before->applied_at;
         leaving.state_after = KZ_NOT_HERE;
         leaving.set_after = KZ_NOT_WAITING;
         if (!add_to(steps, machine, before->queue, leaving)) return false;
@@ -235,7 +235,9 @@ bool kz_steps_read(struct kz_steps *steps, const struct kz_machine *machine,
     uint32_t cursor = 0;
     struct kz_machine_change change;
     while (kz_machine_next_change(machine, &cursor, &change)) {
-        if (!add_change(steps, machine, entry, &change)) return false;
+        bool is_moved_call = change.before.state == KZ_CALLED && change.after.state == KZ_CALLED &&
+                             change.before.last_day != change.after.last_day;
+        if (!is_moved_call && !add_change(steps, machine, entry, &change)) return false;
     }
     if (entry->type == KZ_POLICY) return add_ratio(steps, machine, entry->policy.territory);
     if (entry->type != KZ_CORRECT && entry->type != KZ_REDATE && steps->count > 1)

@@ -105,7 +105,7 @@ static bool take_applications(struct kz_replaced_values *replaced, const struct 
     struct kz_machine_change change;
     for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
         if (type == KZ_CORRECT) out_change->old_queue = change.before.queue;
-        if (type == KZ_REDATE) out_change->old_applied_at = change.applied_at_before;
+        if (type == KZ_REDATE) out_change->old_applied_at = change.before.applied_at;
         if (replaced->wishes.count == 0 || !may_lose_wishes(type, &change)) continue;
 
         struct kz_application_view view;

@@ -77,7 +77,8 @@ static void count_change(struct kz_statistics *statistics, const struct kz_machi
     if (before->state == KZ_CALLED || is_placed) end_call(period, entry->type, date);
     /* An `attend` entry also enrols a child, but with a place that the queue did not give. */
     if (after->state == KZ_ENROLLED && entry->type == KZ_ENROL) {
-        uint32_t months = months_between(kz_date_at(change->applied_at, offset, &minutes), date);
+        uint32_t months =
+            months_between(kz_date_at(change->after.applied_at, offset, &minutes), date);
         period->enrolled[after->category]++;
         period->waits[after->category][months]++;
     }
