@@ -85,13 +85,6 @@ static void close_kindergarten(struct kz_place_statistics *tally, uint32_t kinde
 
 /* ---- Referrals ---- */
 
-static uint32_t *referral_of(struct kz_place_statistics *tally, uint64_t application)
-{
-    uint32_t *kindergarten = kz_count_map_at(&tally->referrals, (uint32_t)application);
-    KZ_ASSERT(kindergarten != NULL);
-    return kindergarten;
-}
-
 static void begin_referral(struct kz_place_statistics *tally, const struct kz_machine *machine,
                            const struct kz_entry *entry, const struct kz_machine_change *change)
 {
@@ -99,7 +92,6 @@ static void begin_referral(struct kz_place_statistics *tally, const struct kz_ma
     const struct kz_queue_id *queue = &change->after.queue;
 
     (void)kz_machine_application(machine, change->application, &view);
-    *referral_of(tally, change->application) = view.kindergarten;
     if (entry->type == KZ_GRANT || view.by_grant)
         tally->by_turn++;
     else
@@ -115,11 +107,9 @@ static void end_referral(struct kz_place_statistics *tally, const struct kz_mach
                          const struct kz_entry *entry, const struct kz_machine_change *change)
 {
     const struct kz_queue_id *queue = &change->before.queue;
-    uint32_t *referral = referral_of(tally, change->application);
     struct kz_kindergarten_fields kindergarten = {.open = false};
 
-    (void)kz_machine_kindergarten(machine, *referral, &kindergarten);
-    *referral = 0;
+    (void)kz_machine_kindergarten(machine, change->before.kindergarten, &kindergarten);
     if (change->after.state == KZ_ENROLLED) return;
     tally->returned++;
     if (entry->type == KZ_REVOKE) return;
@@ -213,7 +203,6 @@ void kz_place_statistics_begin(struct kz_place_statistics *tally, const struct k
                    places.free_places);
     while ((number = kz_machine_next_application_in(machine, territory, number)) != 0) {
         (void)kz_machine_application(machine, number, &view);
-        if (view.state == KZ_REFERRED) *referral_of(tally, number) = view.kindergarten;
         if (view.destination != 0) (void)note_transfer(tally, machine, number, view.destination);
     }
 }
@@ -269,7 +258,6 @@ int32_t kz_place_statistics_vacant_days(const struct kz_place_statistics *tally,
 
 void kz_place_statistics_finish(struct kz_place_statistics *tally)
 {
-    kz_count_map_finish(&tally->referrals);
     kz_count_map_finish(&tally->singles);
     free(tally->free);
 }

@@ -31,15 +31,12 @@ struct kz_place_statistics {
     struct kz_free_place *free; /* The places that are free now, the oldest first. */
     uint32_t count;
     uint32_t capacity;
-    /* Maps each application that has a place, but is not enrolled yet, to its kindergarten. */
-    struct kz_count_map referrals;
     /* Maps each application whose latest transfer is a single to its destination. */
     struct kz_count_map singles;
 };
 
-/* Starts to collect statistics for TERRITORY. The initial free places and referrals (places
- * reserved for a child) are read from MACHINE. The cost is linear in the territory's applications.
- */
+/* Starts to collect statistics for TERRITORY. The initial free places and single transfers
+ * are read from MACHINE. The cost is linear in the territory's applications. */
 void kz_place_statistics_begin(struct kz_place_statistics *tally, const struct kz_machine *machine,
                                uint32_t territory);
 

@@ -18,18 +18,16 @@ void kz_timelines_record(struct kz_timelines *timelines, const struct kz_machine
 {
     uint32_t cursor = 0;
     struct kz_machine_change change;
-    struct kz_application_view view;
 
     timelines->end = entry->time;
     while (kz_machine_next_change(machine, &cursor, &change)) {
         bool is_new = change.before.queue.territory == 0;
         if (change.after.queue.territory != timelines->territory) continue;
         if (is_new || change.before.state == change.after.state) continue;
-        (void)kz_machine_application(machine, change.application, &view);
         add(timelines, (struct kz_timeline_event){.application = (uint32_t)change.application,
                                                   .index = (uint32_t)kz_machine_applied(machine),
                                                   .time = entry->time,
-                                                  .kindergarten = view.kindergarten,
+                                                  .kindergarten = change.after.kindergarten,
                                                   .type = (uint8_t)entry->type,
                                                   .state = change.after.state});
     }

@@ -8,15 +8,13 @@ static struct kz_act *added_day(const struct kz_change_log *log, const struct kz
                                 const struct kz_territory_changes *calendar,
                                 const struct kz_machine_change *change)
 {
-    struct kz_application_view view;
     uint32_t territory = change->after.queue.territory;
     for (uint32_t i = calendar->added_days.count; i-- > 0;) {
         const struct kz_added_day *day = &calendar->added_days.items[i];
         if (!kz_change_log_is_recent(log, day->act)) break;
         if (day->date >= kz_facts_date(machine, territory, log->now) &&
             kz_machine_is_working_day(machine, territory, day->date) &&
-            kz_machine_application(machine, change->application, &view) &&
-            day->date <= view.last_day)
+            day->date <= change->after.last_day)
             return day->act;
     }
     return NULL;

@@ -83,11 +83,9 @@ static bool gets_offer(const struct kz_machine_change *change)
 static void follow_gain(struct kz_effect *effect, const struct kz_machine *machine,
                         enum kz_entry_type type, const struct kz_machine_change *change)
 {
-    struct kz_application_view view;
     if (holds_offer(&change->after)) {
-        if (change->after.state == KZ_REFERRED &&
-            kz_machine_application(machine, change->application, &view))
-            effect->child.kindergarten = view.kindergarten;
+        if (change->after.state == KZ_REFERRED)
+            effect->child.kindergarten = change->after.kindergarten;
         return;
     }
     bool is_used = change->before.transfer != 0
@@ -124,6 +122,7 @@ void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *mac
     if (outcomes->effects.used == 0) return;
 
     for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
+        if (kz_facts_only_moves_call(&change)) continue;
         for (struct kz_effect *effect = newest_of(outcomes, (uint32_t)change.application);
              effect != NULL; effect = effect->older) {
             if (effect->stage == KZ_GAIN_EXPECTED && effect->difference->index == compared_at &&

@@ -307,6 +307,7 @@ void kz_attribution_record(struct kz_change_log *log, const struct kz_machine *m
         return;
     }
     for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
+        if (kz_facts_only_moves_call(&change)) continue;
         record_application(&recording, &change);
         record_exchange(&recording, &change);
     }

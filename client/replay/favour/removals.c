@@ -53,13 +53,9 @@ static void remove_lapsed(struct kz_removals *removals, const struct kz_machine 
 }
 
 /* If APPLICATION was referred by undoing a lapse (R56), the turn that had lapsed continues. */
-static void resume(struct kz_removals *removals, const struct kz_machine *machine,
-                   uint32_t application)
+static void resume(struct kz_removals *removals, uint32_t application, uint32_t kindergarten)
 {
-    struct kz_application_view view;
-
-    if (!kz_machine_application(machine, application, &view)) return;
-    uint32_t ordinal = kz_application_map_get(&removals->newest, view.kindergarten);
+    uint32_t ordinal = kz_application_map_get(&removals->newest, kindergarten);
     while (ordinal != 0 && turn_at(removals, ordinal)->application != application)
         ordinal = turn_at(removals, ordinal)->older;
     if (ordinal == 0 || !turn_at(removals, ordinal)->has_lapsed) return;
@@ -72,19 +68,19 @@ static void follow(struct kz_removals *removals, const struct kz_machine *machin
                    const struct kz_entry *entry, const struct kz_act *act,
                    const struct kz_machine_change *change)
 {
-    struct kz_application_view view = {0};
+    uint32_t kindergarten = change->after.kindergarten;
     uint32_t application = (uint32_t)change->application;
     uint32_t ordinal = kz_application_map_get(&removals->held, application);
-    if (ordinal == 0 && change->after.state == KZ_REFERRED) resume(removals, machine, application);
+    if (ordinal == 0 && change->after.state == KZ_REFERRED)
+        resume(removals, application, kindergarten);
     if (ordinal == 0 || change->after.state == KZ_CALLED) return;
 
     struct kz_given_turn *turn = turn_at(removals, ordinal);
     if (change->after.transfer != 0) return;
     if (change->after.state == KZ_REFERRED) {
-        (void)kz_machine_application(machine, application, &view);
-        turn->kindergarten = view.kindergarten;
-        turn->older = kz_application_map_get(&removals->newest, view.kindergarten);
-        kz_application_map_set(&removals->newest, view.kindergarten, ordinal);
+        turn->kindergarten = kindergarten;
+        turn->older = kz_application_map_get(&removals->newest, kindergarten);
+        kz_application_map_set(&removals->newest, kindergarten, ordinal);
         return;
     }
     kz_application_map_set(&removals->held, application, 0);

@@ -110,49 +110,57 @@ static void read_fields(struct kz_action *action, const struct kz_entry *entry)
 
 /* ---- Data from the state machine ---- */
 
-/* Returns the state, category and kindergartens that the application in VIEW had before the last
- * entry. */
-static struct kz_machine_standing standing_before(const struct kz_machine *machine,
-                                                  const struct kz_application_view *view)
+uint32_t kz_action_kindergarten_of(const struct kz_machine_change *change)
 {
-    uint32_t cursor = 0;
-    struct kz_machine_change change;
-    while (kz_machine_next_change(machine, &cursor, &change))
-        if (change.application == view->number) return change.before;
-    return (struct kz_machine_standing){.state = view->state,
-                                        .category = view->category,
-                                        .attends = view->attends,
-                                        .destination = view->destination};
+    if (change->before.destination != 0) return change->before.destination;
+    if (change->after.destination != 0) return change->after.destination;
+    if (change->before.kindergarten != 0) return change->before.kindergarten;
+    return change->after.kindergarten;
 }
 
-/* Adds the queue, the previous category and the kindergarten of the action's application. For a
- * member of a transfer, that kindergarten is its destination. Returns false if memory runs out. */
-static bool add_application(struct kz_actions *actions, const struct kz_machine *machine,
-                            struct kz_action *action)
+/* Finds the standings of APPLICATION before and after the last entry, which may be equal. Returns
+ * false if there is no such application. */
+static bool find_change(const struct kz_machine *machine, uint64_t application,
+                        struct kz_machine_change *out_change)
 {
-    struct kz_application_view view;
-    if (action->application == 0) return true;
-    if (!kz_machine_application(machine, action->application, &view)) return true;
-    struct kz_machine_standing before = standing_before(machine, &view);
-    uint32_t *referral = kz_count_map_at(&actions->referrals, (uint32_t)action->application);
-    if (referral == NULL) return false;
+    struct kz_machine_standing standing;
+    if (application == 0 || !kz_machine_standing(machine, application, &standing)) return false;
 
-    action->territory = view.queue.territory;
-    action->birth_year = view.queue.birth_year;
-    action->kind = view.queue.kind;
-    if (action->type == KZ_RECLASSIFY) action->old_category = before.category;
-    action->states[0] = before.state;
-    action->states[1] = view.state;
-    action->is_owed = view.owed;
-    action->was_owed = before.owed;
-    action->was_in_transfer = before.destination != 0;
-    if (action->type == KZ_LEAVE) action->kindergarten = before.attends;
-    if (action->kindergarten == 0) action->kindergarten = before.destination;
-    if (action->kindergarten == 0) action->kindergarten = view.destination;
-    if (action->kindergarten == 0 && before.state == KZ_REFERRED) action->kindergarten = *referral;
-    if (action->kindergarten == 0) action->kindergarten = view.kindergarten;
-    *referral = view.kindergarten;
+    for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, out_change);)
+        if (out_change->application == application) return true;
+    *out_change = (struct kz_machine_change){application, standing, standing};
     return true;
+}
+
+/* Adds the queue and the kindergarten of the action's application, and the values that the entry
+ * replaced in it. */
+static void add_application(const struct kz_machine *machine, struct kz_action *action)
+{
+    struct kz_machine_change change;
+    if (!find_change(machine, action->application, &change)) return;
+    const struct kz_machine_standing *before = &change.before;
+    const struct kz_machine_standing *after = &change.after;
+
+    action->territory = after->queue.territory;
+    action->birth_year = after->queue.birth_year;
+    action->kind = after->queue.kind;
+    action->states[0] = before->state;
+    action->states[1] = after->state;
+    action->is_owed = after->owed;
+    action->was_owed = before->owed;
+    action->was_in_transfer = before->destination != 0;
+    switch (action->type) {
+    case KZ_RECLASSIFY: action->old_category = before->category; break;
+    case KZ_LEAVE: action->kindergarten = before->attends; break;
+    case KZ_CORRECT: action->change.old_queue = before->queue; break;
+    case KZ_REDATE: action->change.old_applied_at = before->applied_at; break;
+    case KZ_WISH:
+        memcpy(action->change.wishes[0], before->wishes, sizeof before->wishes);
+        memcpy(action->change.wishes[1], after->wishes, sizeof after->wishes);
+        break;
+    default: break;
+    }
+    if (action->kindergarten == 0) action->kindergarten = kz_action_kindergarten_of(&change);
 }
 
 static void add_territory(const struct kz_machine *machine, struct kz_action *action)
@@ -230,7 +238,7 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
     action.evidence = evidence_status(entry, action.new_category);
     const uint8_t *evidence = kz_entry_evidence(entry);
     if (evidence != NULL) memcpy(action.evidence_bytes, evidence, KZ_ID_SIZE);
-    if (!add_application(actions, machine, &action)) return false;
+    add_application(machine, &action);
     action.has_cancelled = kz_entry_cancels(entry) && action.states[0] != action.states[1];
     if (result == KZ_RESULT_OK &&
         !kz_replaced_values_take(&actions->replaced, machine, entry, &action.change))
@@ -243,6 +251,5 @@ bool kz_actions_read(struct kz_actions *actions, const struct kz_machine *machin
 
 void kz_actions_finish(struct kz_actions *actions)
 {
-    kz_count_map_finish(&actions->referrals);
     kz_replaced_values_finish(&actions->replaced);
 }

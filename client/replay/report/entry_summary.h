@@ -4,7 +4,6 @@
 #ifndef KZ_REPORT_ENTRY_SUMMARY_H
 #define KZ_REPORT_ENTRY_SUMMARY_H
 
-#include "client/replay/report/count_map.h"
 #include "client/replay/report/replaced_values.h"
 #include "statemachine/rules/machine.h"
 
@@ -83,7 +82,7 @@ struct kz_action {
     int32_t until;                      /* In a `postpone` entry, the end date of the rest. */
     struct kz_transfer_fields transfer; /* In a `transfer` entry, its members. */
     struct kz_calendar_fields day;      /* In an entry of a calendar, its date and value. */
-    union kz_value_change change;       /* It is set only if the entry was accepted. */
+    union kz_value_change change;       /* It is valid only if the entry was accepted. */
     /* In a finding about two applications of one child, the other application and its territory,
      * and whether the finding no longer applies. kz_actions_read() does not set these. */
     uint64_t same_child;
@@ -98,6 +97,10 @@ void kz_action_attribute(struct kz_action *action, const struct kz_entry *entry,
                          const struct kz_actor_fields *writer, bool has_actors,
                          bool has_signatures);
 
+/* Returns the kindergarten that CHANGE concerns: the destination of a transfer, or else that of a
+ * referral, or else 0. */
+uint32_t kz_action_kindergarten_of(const struct kz_machine_change *change);
+
 /* Returns true if ACTION came through a portal at most 30 days after the accepted entry EARLIER had
  * replaced the code of its application. Staff knew that code, so the family may not be the
  * author. */
@@ -109,8 +112,6 @@ struct kz_actions {
     bool has_actors;
     bool has_signatures;
     bool has_fingerprint;
-    /* Maps each application that has been assigned a place to the id of that kindergarten. */
-    struct kz_count_map referrals;
     struct kz_replaced_values replaced;
 };
 

@@ -93,17 +93,15 @@ static bool count_report(struct kz_place_flow *places, const struct kz_places_fi
     return true;
 }
 
-/* Counts the place that APPLICATION has just received, by a referral or by a single (R49). */
-static bool reserve(struct kz_place_flow *places, const struct kz_machine *machine,
-                    uint64_t application)
+/* Counts the place that CHANGE has just reserved, by a referral or by a single (R49). */
+static bool reserve(struct kz_place_flow *places, const struct kz_machine_change *change)
 {
-    struct kz_application_view view;
-    if (!kz_machine_application(machine, application, &view)) return true;
-    bool is_single = view.destination != 0;
-    KZ_ASSERT(is_single || view.state == KZ_REFERRED);
-    const uint32_t *ordinal =
-        kz_count_map_at(&places->kindergarten_of, is_single ? view.destination : view.kindergarten);
-    uint32_t *reserved = kz_count_map_at(&places->reserved, (uint32_t)application);
+    const struct kz_machine_standing *after = &change->after;
+    bool is_single = after->destination != 0;
+    KZ_ASSERT(is_single || after->state == KZ_REFERRED);
+    const uint32_t *ordinal = kz_count_map_at(&places->kindergarten_of,
+                                              is_single ? after->destination : after->kindergarten);
+    uint32_t *reserved = kz_count_map_at(&places->reserved, (uint32_t)change->application);
     if (ordinal == NULL || reserved == NULL) return false;
     KZ_ASSERT(*ordinal != 0 && *reserved == 0);
 
@@ -166,16 +164,17 @@ static bool release(struct kz_place_flow *places, const struct kz_machine_change
     return true;
 }
 
-/* Counts the referrals that the last entry began, and the referrals and transfers that it ended. */
+/* Counts the referrals and transfers that the last entry began or ended. */
 static bool count_changes(struct kz_place_flow *places, const struct kz_machine *machine,
                           enum kz_entry_type type)
 {
     uint32_t cursor = 0;
     struct kz_machine_change change;
     while (kz_machine_next_change(machine, &cursor, &change)) {
-        if (change.before.state != KZ_REFERRED && change.after.state == KZ_REFERRED &&
-            !reserve(places, machine, change.application))
-            return false;
+        bool begins_referral =
+            change.before.state != KZ_REFERRED && change.after.state == KZ_REFERRED;
+        bool begins_transfer = change.before.transfer == 0 && change.after.transfer != 0;
+        if ((begins_referral || begins_transfer) && !reserve(places, &change)) return false;
         bool ends_referral = change.before.queue.territory != 0 &&
                              change.before.state == KZ_REFERRED &&
                              change.after.state != KZ_REFERRED;
@@ -198,7 +197,7 @@ bool kz_place_flow_add_entry(struct kz_place_flow *places, const struct kz_machi
     case KZ_RETRACT: return count_report(places, &entry->places, true);
     case KZ_TRANSFER:
         return kz_transfer_shape_of(&entry->transfer) != KZ_SHAPE_SINGLE ||
-               reserve(places, machine, entry->transfer.application);
+               count_changes(places, machine, entry->type);
     default: return count_changes(places, machine, entry->type);
     }
 }

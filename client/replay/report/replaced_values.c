@@ -34,8 +34,8 @@ bool kz_policy_values_change_ratio(const struct kz_policy_values pair[static 2])
     return before[0] != after[0] || before[1] != after[1];
 }
 
-/* Stores the SIZE bytes at VALUE for the object NUMBER, and copies its previous value to OUT_OLD.
- * An object takes no space while its value is zero. Returns false if memory runs out. */
+/* Stores the SIZE bytes at VALUE for the object NUMBER, and copies its previous value, or zeros, to
+ * OUT_OLD. Returns false if memory runs out. */
 static bool exchange(struct kz_value_table *table, uint32_t number, const void *value, size_t size,
                      void *out_old)
 {
@@ -45,7 +45,6 @@ static bool exchange(struct kz_value_table *table, uint32_t number, const void *
         memcpy(out_old, table->values + (*ordinal - 1) * size, size);
     } else {
         memset(out_old, 0, size);
-        if (memcmp(value, out_old, size) == 0) return true;
         if (table->count == table->capacity) {
             uint32_t capacity = table->capacity + table->capacity / 2 + 64;
             uint8_t *values = realloc(table->values, capacity * size);
@@ -91,59 +90,21 @@ static bool take_kindergarten(struct kz_replaced_values *replaced,
     return true;
 }
 
-/* Without a `wish` entry, wishes change only by a `decline` (R18), when an application ends (R31),
- * and while it attends a kindergarten (R42, R50). */
-static bool may_lose_wishes(enum kz_entry_type type, const struct kz_machine_change *change)
-{
-    return type == KZ_DECLINE || change->before.attends != 0 ||
-           change->after.state == KZ_ENROLLED || change->after.state == KZ_WITHDRAWN;
-}
-
-static bool take_applications(struct kz_replaced_values *replaced, const struct kz_machine *machine,
-                              enum kz_entry_type type, union kz_value_change *out_change)
-{
-    struct kz_machine_change change;
-    for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
-        if (type == KZ_CORRECT) out_change->old_queue = change.before.queue;
-        if (type == KZ_REDATE) out_change->old_applied_at = change.before.applied_at;
-        if (replaced->wishes.count == 0 || !may_lose_wishes(type, &change)) continue;
-
-        struct kz_application_view view;
-        uint32_t old[KZ_WISHES_MAX];
-        bool exists = kz_machine_application(machine, change.application, &view);
-        KZ_ASSERT(exists);
-        if (!exchange(&replaced->wishes, (uint32_t)view.number, view.wishes, sizeof old, old))
-            return false;
-    }
-    return true;
-}
-
 bool kz_replaced_values_take(struct kz_replaced_values *replaced, const struct kz_machine *machine,
                              const struct kz_entry *entry, union kz_value_change *out_change)
 {
     switch (entry->type) {
-    case KZ_APPLICATION:
-    case KZ_GRANT: return true; /* The most frequent entries replace none of these values. */
     case KZ_TERRITORY:
         return take_policy(replaced, machine, entry->territory.territory, out_change->policy);
     case KZ_POLICY:
-        if (!take_policy(replaced, machine, entry->policy.territory, out_change->policy))
-            return false;
-        break;
-    case KZ_KINDERGARTEN:
-        if (!take_kindergarten(replaced, &entry->kindergarten, out_change)) return false;
-        break;
+        return take_policy(replaced, machine, entry->policy.territory, out_change->policy);
+    case KZ_KINDERGARTEN: return take_kindergarten(replaced, &entry->kindergarten, out_change);
     case KZ_ACTOR:
         out_change->actor.number = entry->actor_entry.number;
         out_change->actor.role = entry->actor_entry.role;
-        break;
-    case KZ_WISH:
-        memcpy(out_change->wishes[1], entry->wish.kindergartens, sizeof out_change->wishes[1]);
-        return exchange(&replaced->wishes, (uint32_t)entry->wish.application, out_change->wishes[1],
-                        sizeof out_change->wishes[1], out_change->wishes[0]);
-    default: break;
+        return true;
+    default: return true;
     }
-    return take_applications(replaced, machine, entry->type, out_change);
 }
 
 static void finish_table(struct kz_value_table *table)
@@ -156,6 +117,5 @@ static void finish_table(struct kz_value_table *table)
 void kz_replaced_values_finish(struct kz_replaced_values *replaced)
 {
     finish_table(&replaced->policies);
-    finish_table(&replaced->wishes);
     finish_table(&replaced->kindergartens);
 }

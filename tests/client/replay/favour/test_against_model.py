@@ -16,7 +16,8 @@ from naive_favours import Audit
 from random_ledger import LedgerOfVersion7, LedgerWithClaims, LedgerWithMistakes, LedgerWithTwins, RandomLedger
 
 SEEDS = range(int(os.environ.get("KZ_SEEDS", 20 if "KZ_SHORT" in os.environ else 200)))
-RARE_SEEDS = [21, 40]  # Ledgers with the cases that the first twenty lack.
+# Ledgers with the cases that the first twenty lack. In 22, a day off moves the last day of a call.
+RARE_SEEDS = [21, 22, 40]
 ENTRIES = 300
 
 # The ways of giving a place, and the changes of facts, that must lead to findings in these ledgers.
