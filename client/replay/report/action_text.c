@@ -146,7 +146,8 @@ static void translate_name(const struct kz_catalogue *catalogue, const struct kz
 }
 
 void kz_action_text_cells(struct kz_csv *csv, const struct kz_machine *machine,
-                          const struct kz_action *action, uint32_t kinds)
+                          const struct kz_action *action, const struct kz_action *subject,
+                          uint32_t kinds)
 {
     char author[PHRASE_SIZE];
     char name[PHRASE_SIZE];
@@ -157,20 +158,20 @@ void kz_action_text_cells(struct kz_csv *csv, const struct kz_machine *machine,
     if (action->time == 0) /* The first entries of a cluster have no time (R1). */
         kz_csv_empty_cell(csv);
     else
-        kz_csv_time(csv, action->time, action->utc_offset_minutes);
+        kz_csv_time(csv, action->time, subject->utc_offset_minutes);
     kz_csv_text(csv, author, strlen(author));
     kz_csv_optional(csv, action->actor);
     kz_csv_text(csv, name, strlen(name));
-    kz_csv_optional(csv, action->application);
-    write_location(csv, machine, action);
-    kz_csv_optional(csv, action->places > 0 ? (uint64_t)action->places : 0);
-    write_category(csv, action->old_category);
-    write_category(csv, action->new_category);
-    if (action->applied_at != 0)
-        kz_csv_date(csv, kz_date_at(action->applied_at, action->utc_offset_minutes, &minutes));
+    kz_csv_optional(csv, subject->application);
+    write_location(csv, machine, subject);
+    kz_csv_optional(csv, subject->places > 0 ? (uint64_t)subject->places : 0);
+    write_category(csv, subject->old_category);
+    write_category(csv, subject->new_category);
+    if (subject->applied_at != 0)
+        kz_csv_date(csv, kz_date_at(subject->applied_at, subject->utc_offset_minutes, &minutes));
     else
         kz_csv_empty_cell(csv);
-    kz_action_text_evidence(csv, action);
+    kz_action_text_evidence(csv, subject);
     kz_csv_message(csv, "result", action->result_key);
     write_findings(csv, kinds);
 }

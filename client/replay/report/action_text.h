@@ -7,12 +7,14 @@
 #include "client/replay/report/csv.h"
 #include "client/replay/report/entry_summary.h"
 
-/* These two functions write the headings and the cells for ACTION, and do not end the row. KINDS is
- * a bit mask of the reasons why an auditor should review the action (enum kz_finding_kind). MACHINE
- * has just applied the action's entry. */
+/* These two functions write the headings and the cells of a row, and do not end it. ACTION gives
+ * the entry's index, time, author, name and result. SUBJECT, which may be ACTION, gives the other
+ * cells and the UTC offset. KINDS is a bit mask of the reasons why an auditor should review the
+ * action (enum kz_finding_kind). MACHINE has just applied the action's entry. */
 void kz_action_text_columns(struct kz_csv *csv);
 void kz_action_text_cells(struct kz_csv *csv, const struct kz_machine *machine,
-                          const struct kz_action *action, uint32_t kinds);
+                          const struct kz_action *action, const struct kz_action *subject,
+                          uint32_t kinds);
 
 /* Writes a CSV cell with a NAME from the ledger, in which control characters are escaped. */
 void kz_action_text_name(struct kz_csv *csv, struct kz_text name);

@@ -86,6 +86,6 @@ class DeskTown(audit.Case):
         return self.expect(0, command, "--data", self.data, *arguments).out
 
     def rows(self, command: str, *arguments: object, separator: str = ",") -> dict[int, list[str]]:
-        """Returns the rows of a CSV output by their first cell."""
+        """Returns the first row of a CSV output for each value of the first column."""
         _, *rows = csv.reader(io.StringIO(self.output(command, *arguments)), delimiter=separator)
-        return {int(row[0]): row for row in rows}
+        return {int(row[0]): row for row in reversed(rows)}

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tests the values in `kezek-audit journal` and `table`. Usage: test_journal_values.py KEZEK-AUDIT"""
 
+import csv
+import io
 import json
 import pathlib
 import re
@@ -10,8 +12,16 @@ import unittest
 import audit
 from desk_town import CHIEF, CLERK, DAY, MONDAY, PAPER, PORTAL, DeskTown
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "statemachine/rules"))
+
+from model import deadlines  # noqa: E402
+from model.histories import generate  # noqa: E402
+from model.model import Model  # noqa: E402
+from model.state import Application  # noqa: E402
+
 GOLDEN = pathlib.Path(__file__).parents[2] / "statemachine/record/golden/records.txt"
-YEAR, KIND, BEFORE, AFTER, FIELDS = range(15, 20)
+APPLICATION = 5
+YEAR, KIND, BEFORE, AFTER, FIELDS, TERRITORY, KINDERGARTEN, ROW = range(15, 23)
 ENUMS = [("ordinary", "correctional"), ("general", "out_of_turn", "first_priority"), ("working", "calendar"),
          ("voter", "standby", "spare"),
          ("clerk", "none", "administrator", "kindergarten", "portal", "auditor", "operator")]
@@ -36,12 +46,18 @@ def variants(value):
         yield value[:-1] + ("2" if value.endswith("1") else "1")
 
 
+def table_of(text: str) -> list[list[str]]:
+    return list(csv.reader(io.StringIO(text)))[1:]
+
+
 class Journal(DeskTown):
     def assert_changes(self, expected):
-        rows = self.rows("journal")
+        """Compares the values before and after each entry, with a line for each of its rows."""
+        rows = table_of(self.output("journal"))
         for index, pair in expected.items():
             with self.subTest(self.lines[index - 1]["type"]):
-                self.assertEqual((rows[index][BEFORE], rows[index][AFTER]), pair)
+                own = [row for row in rows if row[0] == str(index)]
+                self.assertEqual(tuple("\n".join(row[side] for row in own) for side in (BEFORE, AFTER)), pair)
 
     def test_a_finding_draws_no_arrow_between_equal_values(self):
         self.policy(transfers=True)
@@ -76,7 +92,7 @@ class Journal(DeskTown):
         self.import_text(7, audit.lines_of(*self.lines))  # The golden checkpoints do not match this ledger.
         for language, separator in ("en", ","), ("ru", ";"), ("kk", ";"):
             rows = self.rows("journal", "--lang", language, separator=separator)
-            self.assertEqual({key for one, other, key in pairs if rows[one][FIELDS:] == rows[other][FIELDS:]},
+            self.assertEqual({key for one, other, key in pairs if rows[one][FIELDS] == rows[other][FIELDS]},
                              {"secret_hash"})
 
     def test_settings_access_kindergartens_and_days_have_their_old_and_new_values(self):
@@ -93,8 +109,8 @@ class Journal(DeskTown):
             self.role(20, "clerk", by=CLERK, result="not_allowed"): ("", ""),
             self.vacancy(8, 2, 2022): pair("kindergarten 8, 2022 ordinary — free places: {}", 0, 2),
             self.kindergarten(8, "Moon", False):
-                ("kindergarten 8 — open: yes | kindergarten 8, 2022 ordinary — free places: 2",
-                 "kindergarten 8 — open: no | kindergarten 8, 2022 ordinary — free places: 0"),
+                ("kindergarten 8 — open: yes\nkindergarten 8, 2022 ordinary — free places: 2",
+                 "kindergarten 8 — open: no\nkindergarten 8, 2022 ordinary — free places: 0"),
             self.kindergarten(7, "Star"): pair('kindergarten 7 — name: "{}"', "Sun", "Star"),
             self.add(CHIEF, "calendar", date="2026-10-28", working=False):
                 pair("date 2026-10-28 — working day: {}", "yes", "no"),
@@ -103,8 +119,8 @@ class Journal(DeskTown):
             self.add(CHIEF, "territory", territory=1, name="Town", utc_offset_minutes=360):
                 pair("town 1 — UTC offset in minutes: {}", 300, 360),
             self.add(0, "version", rules=9):
-                ("version of the rules: 5 | town 1 — deadlines protected in outages: no",
-                 "version of the rules: 9 | town 1 — deadlines protected in outages: yes"),
+                ("version of the rules: 5\ntown 1 — deadlines protected in outages: no",
+                 "version of the rules: 9\ntown 1 — deadlines protected in outages: yes"),
         })
 
     def test_an_application_has_its_old_and_new_values(self):
@@ -132,7 +148,7 @@ class Journal(DeskTown):
                              for index, pair in expected.items()})
         rows = self.rows("journal")
         self.assertEqual(rows[granted - 2][AFTER], "town 1 — reported places: 0; published places: 1")
-        self.assertIn(f"called children: 1 | application {child} — state: waiting", rows[granted - 1][AFTER])
+        self.assertRegex(rows[granted - 1][AFTER], "called children: 1$")
         self.assertIn('state: has a referral; position: –; referral: 8 "Moon"; last day: 2026-11-03',
                       rows[granted][AFTER])
         self.assertEqual([rows[index][YEAR:BEFORE] for index in (child, child + 1, granted - 3, granted - 1, granted)],
@@ -142,15 +158,36 @@ class Journal(DeskTown):
         self.assertNotRegex(self.output("journal"), "cdcd|1111")
 
     def test_entries_without_a_time_are_not_dated_1970(self):
-        self.assertEqual([row[1] for row in self.rows("journal", "--to", 3).values()], ["", "", "2026-10-26 09:00"])
+        self.assertEqual([row[1] for row in table_of(self.output("journal", "--to", 3))], ["", "", "2026-10-26 09:00"])
 
-    def test_a_long_list_of_changes_fits_into_a_cell_and_counts_the_rest(self):
-        for _ in range(600):
-            self.add(PORTAL, "postpone", self.apply(), until="2026-10-27")
-        morning = self.clock("morning", DAY)
-        for cell in self.rows("journal", "--from", morning)[morning][BEFORE:FIELDS]:
-            self.assertLess(len(cell), 32767)
-            self.assertEqual(cell.count("state: ") + int(cell.split("this cell: ")[1]), 600)
+    def test_every_application_that_a_morning_changed_has_its_own_row(self):
+        children = [self.apply() for _ in range(600)]
+        for child in children:
+            self.add(PORTAL, "postpone", child, until="2026-10-27")
+        _, *rows = table_of(self.output("journal", "--from", self.clock("morning", DAY)))
+        self.assertEqual([(row[APPLICATION], row[AFTER], row[ROW]) for row in rows], [
+            (str(child), f"application {child} — state: waiting; position: {i + 1}; end date: –", str(i + 2))
+            for i, child in enumerate(children)])
+
+    def test_a_lapse_has_rows_that_name_its_kindergarten_and_queue(self):
+        child = self.apply(8)
+        self.call(child, kindergarten=8)
+        _, *rows = table_of(self.output("journal", "--from", self.clock("morning", 8 * DAY)))
+        self.assertEqual([row[APPLICATION:8] + row[YEAR:BEFORE] + row[FIELDS:] for row in rows], [
+            [str(child), "Town", "Moon", "2021", "ordinary", "", "1", "8", "2"],
+            ["", "Town", "Moon", "2021", "ordinary", "", "1", "8", "3"]])
+        self.assertEqual(rows[1][AFTER], "kindergarten 8, 2021 ordinary — free places: 1")
+
+    def test_a_territory_has_the_common_day_off_and_the_call_that_it_moved(self):
+        self.add(CHIEF, "territory", territory=2, name="Town", utc_offset_minutes=360)
+        self.policy(by_wishes=False)
+        child = self.apply()
+        self.call(child)
+        day_off = self.add(CHIEF, "calendar", date="2026-10-28", working=False)
+        first, moved = table_of(self.output("journal", "--from", day_off, "--territory", 1))
+        self.assertEqual(moved[:6], [*first[:5], str(child)])
+        self.assertEqual(moved[BEFORE:FIELDS], [f"application {child} — last day: 2026-10-{day}" for day in (29, 30)])
+        self.assertEqual(table_of(self.output("journal", "--from", day_off, "--territory", 2)), [first])
 
     def test_a_name_can_neither_begin_a_line_nor_control_a_terminal(self):
         name = 'Ә"\n  99  forged\r\x1b[2J\x9b\u2028\u202e😀'
@@ -166,6 +203,47 @@ class Journal(DeskTown):
                 self.assertNotRegex(text, "[\r\x1b\x9b\u2028\u202e]|\n  99")
 
 
+def standing_of(model: Model, application: Application) -> tuple[object, ...]:
+    """Returns the model's values of the columns of a change, except the family code."""
+    transfer = application.transfer
+    return (application.state, application.queue(), application.category, application.applied_at, application.attends,
+            application.until, tuple(application.wishes), application.twin, transfer and transfer.last_day,
+            deadlines.line_of(model.state, application).split(",")[1:6])
+
+
+class RandomHistories(audit.Case):
+    def journal(self, data: pathlib.Path, *options: object) -> list[list[str]]:
+        return table_of(self.expect(0, "journal", "--data", data, *options).out)
+
+    def test_every_change_has_one_row_also_in_the_journal_of_its_territory(self) -> None:
+        causes = set()
+        for seed, form in enumerate(({}, {"transfers": True}, {"renewals": True}, {"protection": True})):
+            entries = list(generate(seed, 500, actors=seed % 2 == 1, **form))
+            data = self.place / str(seed)
+            self.import_text(0, audit.lines_of(*entries), data)
+            model, before, changes = Model(), {}, set()
+            for entry in entries:
+                model.apply(entry)
+                after = {number: standing_of(model, one) for number, one in model.state.applications.items()}
+                changes |= {(entry["index"], number) for number in after if before.get(number) != after[number]}
+                before = after
+
+            rows = self.journal(data)
+            named = [(int(row[0]), int(row[APPLICATION])) for row in rows if row[APPLICATION] and row[AFTER]]
+            self.assertEqual(changes - set(named), set())
+            self.assertEqual(len(named), len(set(named)))
+            self.assertEqual([int(row[0]) for row in rows if row[ROW] == "1"], [entry["index"] for entry in entries])
+            for row in rows:
+                self.assertIn(re.findall(r"application (\d+) —", row[AFTER]), ([], [row[APPLICATION]]))
+                self.assertLessEqual(row[AFTER].count("free places: "), 1)
+                self.assertTrue(row[AFTER] or row[ROW] == "1", row)
+            for territory in map(str, model.state.territories):
+                self.assertEqual([row[:ROW] for row in self.journal(data, "--territory", territory) if row[TERRITORY]],
+                                 [row[:ROW] for row in rows if row[TERRITORY] == territory])
+            causes |= {entries[int(row[0]) - 1]["type"] for row in rows if row[APPLICATION] and row[ROW] != "1"}
+        self.assertLessEqual({"morning", "calendar", "kindergarten", "transfer", "enrol"}, causes)
+
+
 class Table(DeskTown):
     def test_a_privilege_that_was_removed_after_the_call_stays_visible(self):
         waiting, favourite = self.apply(), self.apply()
@@ -178,7 +256,16 @@ class Table(DeskTown):
         rows = self.rows("table")
         self.assertEqual(rows[favourite][4], "no priority")
         self.assertEqual(rows[favourite][14:18], [str(called), "out of turn", "not shown", "2026-10-25"])
-        self.assertEqual(rows[waiting][14:], [""] * 8)
+        self.assertEqual(rows[waiting][14:22], [""] * 8)
+
+    def test_numbers_tell_namesakes_apart(self):
+        self.kindergarten(8, "Sun")
+        children = self.apply(7), self.apply(8), self.apply()
+        self.call(children[0])
+        self.call(children[1], kindergarten=8)
+        self.add(PORTAL, "decline", children[1])
+        rows = self.rows("table")
+        self.assertEqual([rows[child][22:] for child in children], [["1", "7", "7"], ["1", "", "8"], ["1", "", ""]])
 
 
 if __name__ == "__main__":

@@ -78,7 +78,7 @@ class NaiveReferrals:
 class Case(audit.Case):
     def table(self, data: pathlib.Path, *options: object) -> dict[int, list[str]]:
         _, *rows = csv.reader(io.StringIO(self.expect(0, "table", "--data", data, *options).out))
-        return {int(row[0]): row for row in rows}
+        return {int(row[0]): row[:FIRST_COLUMN + 4] for row in rows}
 
 
 class Examples(Case):

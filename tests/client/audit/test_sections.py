@@ -77,7 +77,7 @@ class Sections(DeskTown):
         self.section(KAZAKH, SUN, actor=KAZAKH_HEAD)
         self.section(SUN, actor=HEAD)
         self.assertEqual(self.found(), [])
-        before, after = self.rows("journal")[self.start + 2][-3:-1]
+        before, after = self.rows("journal")[self.start + 2][17:19]
         self.assertTrue(before.endswith("; section of: –"), before)
         self.assertTrue(after.endswith('; section of: 7 "Sun" (Kazakh)'), after)
 

@@ -308,7 +308,7 @@ class Report(Witnessed):
         if not page.exists():
             return "", []
         rows = csv.reader(table.read_text().splitlines())
-        return page.read_text().replace("\u00a0", " "), [row[1:] for row in rows if row[0] == "Outside observers"]
+        return page.read_text().replace("\u00a0", " "), [row[1:4] for row in rows if row[0] == "Outside observers"]
 
     def test_a_witnessed_report_is_green_and_names_the_witnesses(self) -> None:
         tree = self.tree(PAPER, TOWN, size=self.first)

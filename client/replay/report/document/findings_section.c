@@ -78,6 +78,7 @@ void kz_findings_section_write_csv(struct kz_csv *csv, const struct kz_report_da
         kz_csv_text(csv, "", 0);
         kz_csv_message(csv, rows[i].group, rows[i].name);
         kz_csv_number(csv, rows[i].count);
+        kz_csv_empty_cell(csv); /* The territory. */
         kz_csv_end_row(csv);
     }
 }

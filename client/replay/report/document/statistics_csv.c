@@ -13,13 +13,21 @@
 
 #define SINGLE_ROWS 3 /* The number of counts of places that only singles change. */
 
-/* Writes the last two cells of a row, and ends the row. The first cell is a translated label, which
- * LABEL_KEY selects from the message catalogue's group "report". The second is NUMBER. */
-static void write_number(struct kz_csv *csv, const char *label_key, uint64_t number)
+/* Writes the last three cells of a row, and ends the row. The first cell is a translated label,
+ * which LABEL_KEY selects from the message catalogue's group "report". The others are NUMBER and
+ * TERRITORY, which is 0 in a row that names no territory. */
+static void write_count(struct kz_csv *csv, const char *label_key, uint64_t number,
+                        uint32_t territory)
 {
     kz_csv_message(csv, "report", label_key);
     kz_csv_number(csv, number);
+    kz_csv_optional(csv, territory);
     kz_csv_end_row(csv);
+}
+
+static void write_number(struct kz_csv *csv, const char *label_key, uint64_t number)
+{
+    write_count(csv, label_key, number, 0);
 }
 
 static struct kz_text name_of(const struct kz_machine *machine, uint32_t territory)
@@ -103,7 +111,7 @@ static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
         for (size_t j = 0; j < count; j++) {
             kz_csv_message(csv, "report", "places");
             write_territory(csv, data, names, places->territories[i].number);
-            write_number(csv, rows[j].what, rows[j].number);
+            write_count(csv, rows[j].what, rows[j].number, places->territories[i].number);
         }
     }
     free(names);
@@ -185,7 +193,8 @@ static void write_transfers(struct kz_csv *csv, const struct kz_transfer_counts 
 
 void kz_statistics_csv_write(struct kz_csv *csv, const struct kz_report_data *data)
 {
-    static const char *const columns[] = {"question", "whose", "what", "number"};
+    static const char *const columns[] = {"question", "whose", "what", "number",
+                                          "territory_number"};
     const struct kz_period *period = &data->statistics->period;
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
         kz_csv_message(csv, "table", columns[i]);

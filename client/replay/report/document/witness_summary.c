@@ -118,6 +118,7 @@ static void write_row(struct kz_csv *csv, const char *whose, const char *what, u
     begin_row(csv, whose);
     kz_csv_message(csv, "report", what);
     kz_csv_number(csv, number);
+    kz_csv_empty_cell(csv); /* The territory. */
     kz_csv_end_row(csv);
 }
 
@@ -133,6 +134,7 @@ static void write_witness_row(struct kz_csv *csv, const struct kz_report_data *d
     begin_row(csv, name);
     kz_csv_time(csv, finding->time_ms, kz_section_utc_offset_minutes(data));
     kz_csv_number(csv, data->witnesses->size);
+    kz_csv_empty_cell(csv); /* The territory. */
     kz_csv_end_row(csv);
 }
 

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Compares each object that an entry can have changed. In every pair of values, the first is from
+/* Compares one object in two states of the ledger. In every pair of values, the first is from
  * before the entry and the second from after it. */
 #include "client/replay/report/journal/state_difference.h"
 
 #include "client/replay/report/journal/entry_fields.h"
 #include "client/replay/report/replaced_values.h"
-#include "statemachine/base/infallible_allocation.h"
+#include "statemachine/base/assert.h"
 
-/* No further object is added to a longer text. A cell of Excel holds 32,767 characters. */
-#define TEXT_SIZE_MAX 24000
+#include <string.h>
 
 /* The difference in one object. Its heading is written with the first value that differs. */
 struct difference {
@@ -70,7 +69,7 @@ static void compare_texts(struct difference *object, const char *label,
 
 /* ---- The object that an entry names ---- */
 
-static void compare_territory(struct kz_phrase sides[static 2], uint32_t number)
+void kz_state_difference_territory(struct kz_phrase sides[static 2], uint32_t number)
 {
     struct difference object = {sides, "territory", .number = number};
     struct kz_territory_fields before = {0};
@@ -89,15 +88,6 @@ static void compare_territory(struct kz_phrase sides[static 2], uint32_t number)
         compare(&object, field->name, kz_entry_fields_format(field), settings[0].values[i],
                 settings[1].values[i]);
     }
-}
-
-/* A `version` entry can change a setting of every territory (R61). */
-static void compare_territories(struct kz_phrase sides[static 2])
-{
-    struct kz_territory_fields territory;
-    struct kz_policy_fields policy;
-    for (uint32_t i = 1; kz_machine_territory_at(sides[1].machine, i, &territory, &policy); i++)
-        compare_territory(sides, territory.territory);
 }
 
 static void compare_kindergarten(struct kz_phrase sides[static 2], uint32_t number)
@@ -169,11 +159,13 @@ static void compare_stages(struct kz_phrase sides[static 2], uint32_t territory)
         compare(&object, labels[stage], KZ_VALUE_NUMBER, counts[0][stage], counts[1][stage]);
 }
 
-static void compare_named_object(struct kz_phrase sides[static 2], const struct kz_entry *entry)
+void kz_state_difference_named_object(struct kz_phrase sides[static 2],
+                                      const struct kz_entry *entry)
 {
+    KZ_ASSERT(kz_machine_applied(sides[0].machine) + 1 == kz_machine_applied(sides[1].machine));
     switch (entry->type) {
-    case KZ_TERRITORY: compare_territory(sides, entry->territory.territory); break;
-    case KZ_POLICY: compare_territory(sides, entry->policy.territory); break;
+    case KZ_TERRITORY: kz_state_difference_territory(sides, entry->territory.territory); break;
+    case KZ_POLICY: kz_state_difference_territory(sides, entry->policy.territory); break;
     case KZ_KINDERGARTEN: compare_kindergarten(sides, entry->kindergarten.kindergarten); break;
     case KZ_ACTOR: compare_actor(sides, entry->actor_entry.number); break;
     case KZ_CALENDAR: compare_day(sides, 0, entry->calendar.date); break;
@@ -186,7 +178,6 @@ static void compare_named_object(struct kz_phrase sides[static 2], const struct 
     case KZ_VERSION_ENTRY:
         compare(&(struct difference){.sides = sides}, "rules", KZ_VALUE_NUMBER,
                 kz_machine_rules(sides[0].machine), kz_machine_rules(sides[1].machine));
-        compare_territories(sides);
         break;
     default: break; /* The state machine lists the applications and places that changed. */
     }
@@ -209,7 +200,7 @@ static void compare_code(struct difference *object, uint64_t number)
     }
 }
 
-static void compare_application(struct kz_phrase sides[static 2], uint64_t number)
+void kz_state_difference_application(struct kz_phrase sides[static 2], uint64_t number)
 {
     struct difference object = {sides, "application", .number = (int64_t)number};
     struct kz_application_view before = {0};
@@ -241,82 +232,23 @@ static void compare_application(struct kz_phrase sides[static 2], uint64_t numbe
     kz_phrase_add_wishes(begin_value(&object, 1, "wishes"), after.wishes);
 }
 
-/* An application if the birth year is 0, and otherwise a kindergarten's places for a queue. */
-struct changed_object {
-    uint64_t number;
-    struct kz_queue_id queue;
-};
-
-static int64_t count_places(const struct kz_machine *machine, struct changed_object changed)
+static int64_t count_places(const struct kz_machine *machine, uint32_t kindergarten,
+                            struct kz_queue_id queue)
 {
     struct kz_places_view places;
     uint64_t cursor = 0;
     int64_t count = 0;
-    while (kz_machine_next_places_at(machine, (uint32_t)changed.number, &cursor, &places))
-        if (places.birth_year == changed.queue.birth_year && places.kind == changed.queue.kind)
+    while (kz_machine_next_places_at(machine, kindergarten, &cursor, &places))
+        if (places.birth_year == queue.birth_year && places.kind == queue.kind)
             count += places.free_places;
     return count;
 }
 
-static void compare_places(struct kz_phrase sides[static 2], struct changed_object changed)
+void kz_state_difference_places(struct kz_phrase sides[static 2], uint32_t kindergarten,
+                                struct kz_queue_id queue)
 {
-    struct difference object = {sides, "kindergarten", .number = (int64_t)changed.number,
-                                .queue = changed.queue};
-    compare(&object, "free_places", KZ_VALUE_NUMBER, count_places(sides[0].machine, changed),
-            count_places(sides[1].machine, changed));
-}
-
-static int order_objects(const void *a, const void *b)
-{
-    const struct changed_object *one = a;
-    const struct changed_object *other = b;
-    if (one->queue.birth_year != other->queue.birth_year)
-        return one->queue.birth_year - other->queue.birth_year;
-    if (one->queue.kind != other->queue.kind) return one->queue.kind - other->queue.kind;
-    return (one->number > other->number) - (one->number < other->number);
-}
-
-/* Returns the sorted objects that MACHINE's last entry may have changed, with repetitions. */
-static struct changed_object *list_changed(const struct kz_machine *machine, uint32_t *out_count)
-{
-    struct changed_object *list = NULL;
-    uint32_t count = 0;
-    uint32_t capacity = 0;
-    struct kz_machine_change change;
-    struct kz_place_totals totals;
-    for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
-        list = kz_alloc_reserve(list, count, &capacity, sizeof *list);
-        list[count++] = (struct changed_object){.number = change.application};
-    }
-    for (uint32_t cursor = 0; kz_machine_next_changed_totals(machine, &cursor, &totals);) {
-        list = kz_alloc_reserve(list, count, &capacity, sizeof *list);
-        list[count++] = (struct changed_object){totals.kindergarten, totals.queue};
-    }
-    if (count > 1) qsort(list, count, sizeof *list, order_objects);
-    *out_count = count;
-    return list;
-}
-
-void kz_state_difference_describe(struct kz_phrase sides[static 2], const struct kz_entry *entry)
-{
-    KZ_ASSERT(kz_machine_applied(sides[0].machine) + 1 == kz_machine_applied(sides[1].machine));
-    compare_named_object(sides, entry);
-
-    uint32_t count = 0;
-    uint32_t omitted_count = 0;
-    struct changed_object *list = list_changed(sides[1].machine, &count);
-    for (uint32_t i = 0; i < count; i++) {
-        if (i > 0 && order_objects(&list[i - 1], &list[i]) == 0) continue;
-        if (sides[0].size > TEXT_SIZE_MAX || sides[1].size > TEXT_SIZE_MAX)
-            omitted_count++;
-        else if (list[i].queue.birth_year == 0)
-            compare_application(sides, list[i].number);
-        else
-            compare_places(sides, list[i]);
-    }
-    free(list);
-
-    struct difference rest = {.sides = sides};
-    for (int side = 0; side < 2 && omitted_count > 0; side++)
-        kz_phrase_add_value(begin_value(&rest, side, "omitted"), KZ_VALUE_NUMBER, omitted_count);
+    struct difference object = {sides, "kindergarten", .number = kindergarten, .queue = queue};
+    compare(&object, "free_places", KZ_VALUE_NUMBER,
+            count_places(sides[0].machine, kindergarten, queue),
+            count_places(sides[1].machine, kindergarten, queue));
 }

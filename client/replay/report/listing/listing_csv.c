@@ -40,13 +40,15 @@ static void begin_row(struct finding_rows *rows, const char *part)
 }
 
 /* ACTION is NULL if the row is not about an entry with a known author. */
-static void end_row(struct finding_rows *rows, const struct kz_action *action)
+static void end_row(struct finding_rows *rows, const struct kz_action *action,
+                    uint32_t kindergarten)
 {
     char author[KZ_LISTING_TEXT_SIZE] = "";
     if (action != NULL) kz_listing_format_author(rows->listing, action, author);
     kz_csv_empty_cell(&rows->csv); /* The column "warning" only keeps its position. */
     kz_csv_text(&rows->csv, rows->name, strlen(rows->name));
     kz_csv_text(&rows->csv, author, strlen(author));
+    kz_csv_optional(&rows->csv, kindergarten);
     kz_csv_end_row(&rows->csv);
 }
 
@@ -68,7 +70,7 @@ static void write_action(struct finding_rows *rows, const char *part,
     write_kindergarten(rows, action->kindergarten);
     kz_csv_empty_cell(csv);
     kz_csv_text(csv, text, strlen(text));
-    end_row(rows, action);
+    end_row(rows, action, action->kindergarten);
 }
 
 /* Returns true if ACTION came through a portal after a `secret` that the favour also names. */
@@ -116,7 +118,7 @@ static void write_child(struct finding_rows *rows, const struct kz_favour_child 
         kz_csv_empty_cell(csv);
     }
     kz_csv_text(csv, text, strlen(text));
-    end_row(rows, NULL);
+    end_row(rows, NULL, child->kindergarten);
 }
 
 static void write_reversal(struct finding_rows *rows)
@@ -126,7 +128,7 @@ static void write_reversal(struct finding_rows *rows)
     kz_csv_time(&rows->csv, rows->favour->reversal_time, rows->first->utc_offset_minutes);
     for (int i = 0; i < 4; i++) /* From "application" to "description". */
         kz_csv_empty_cell(&rows->csv);
-    end_row(rows, NULL);
+    end_row(rows, NULL, 0);
 }
 
 static void write_favour(struct finding_rows *rows, const struct kz_favour *favour)
@@ -159,6 +161,7 @@ void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)
     kz_csv_begin(&rows.csv, out, listing->catalogue);
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
         kz_csv_message(&rows.csv, "finding_column", columns[i]);
+    kz_csv_message(&rows.csv, "table", "kindergarten_number");
     kz_csv_end_row(&rows.csv);
 
     for (uint32_t i = 0; i < listing->list->favours.count; i++)

@@ -139,6 +139,7 @@ class Formats(Scenario):
                 ("1", self.favourite, ""), ("1", self.favourite, ""), ("1", self.first, "3"),
                 ("2", self.favourite, "")])
             self.assertTrue(rows[1][11].startswith("'=1+1"))
+            self.assertEqual([row[17] for row in rows], ["", "11", "11", ""])
 
     def test_json_has_the_entries_to_review_and_the_level_of_verification(self):
         found = self.findings(self.town.entries, "--from", self.entry)

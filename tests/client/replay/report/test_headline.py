@@ -75,7 +75,7 @@ class Headline(test_checkpoints.Ledger):
     def test_a_questioned_place_is_counted_and_is_not_green(self):
         call = self.give_places(11)
         self.assertEqual(self.report(0), ("question", INTACT, QUESTIONED + "1"))
-        self.assertIn('"Places that need an explanation",1\n', self.table)
+        self.assertIn('"Places that need an explanation",1,\n', self.table)
         self.assertEqual(self.report(0, "--from", call, "--territory", 1), ("question", INTACT, QUESTIONED + "1"))
         self.assertEqual(self.report(0, "--from", call + 1), ("good", INTACT, QUESTIONED + "0"))
         self.assertEqual(self.report(0, "--days", 2), ("good", INTACT, QUESTIONED + "0"))

@@ -179,7 +179,7 @@ class Reports(audit.Case):
         """Compares the spreadsheet, whose rows add up to the page's figures."""
         sums: dict[str, int] = collections.Counter()
         text = (self.place / "numbers.csv").read_text(encoding="utf-8-sig")
-        for _, whose, what, number in list(csv.reader(text.splitlines()))[1:]:
+        for _, whose, what, number, _ in list(csv.reader(text.splitlines()))[1:]:
             sums[what] += int(number)
             sums[whose, what] += int(number)
         counts = count.counts
@@ -299,15 +299,15 @@ class Reports(audit.Case):
         self.assertIn("Екібастұз", (self.place / "numbers.csv").read_text(encoding="utf-8-sig"))
         self.assertIn("Екібастұз (№ 7)", words_of(self.report(lang="kk")))
 
-    def test_the_spreadsheet_numbers_only_territories_that_share_a_name(self):
+    def test_the_spreadsheet_tells_territories_that_share_a_name_apart(self):
         story = Told()
         for number, name in (7, "Ақсу"), (8, "Ақсуат"), (1234, "Ақсу"):
             story.write("territory", territory=number, name=name, utc_offset_minutes=300)
         self.import_text(0, audit.lines_of(*story.entries))
         self.report()
         rows = csv.reader((self.place / "numbers.csv").read_text(encoding="utf-8-sig").splitlines())
-        self.assertEqual({whose for _, whose, _, _ in rows if "Ақсу" in whose},
-                         {"Ақсу (№ 7)", "Ақсуат", "Ақсу (№ 1234)"})
+        self.assertEqual({(whose, number) for _, whose, _, _, number in rows if "Ақсу" in whose},
+                         {("Ақсу (№ 7)", "7"), ("Ақсуат", "8"), ("Ақсу (№ 1234)", "1234")})
 
     def test_findings_have_no_entry_index_and_no_author(self):
         self.import_text(0, (TESTS / "client/audit" / "town-with-misdeeds.jsonl").read_text())

@@ -116,7 +116,7 @@ class Figures(audit.Case):
         self.assertIn("Not one place has disappeared", page.read_text(encoding="utf-8"))
         found: collections.Counter[Any] = collections.Counter()
         enrolled_by_category = 0
-        for question, whose, what, number in csv.reader(numbers.read_text(encoding="utf-8-sig").splitlines()[1:]):
+        for question, whose, what, number, _ in csv.reader(numbers.read_text(encoding="utf-8-sig").splitlines()[1:]):
             if question == "What became of the places?":
                 found[what] += int(number)
             elif whose in SHAPES.values():
@@ -130,6 +130,7 @@ class Figures(audit.Case):
 
     def compare_findings(self, count: Count, entries: list[Entry]) -> None:
         rows = list(csv.DictReader(self.expect(0, "journal", "--data", self.data).out.splitlines()))
+        rows = [row for row in rows if row["Row of the entry"] == "1"]
         self.assertEqual(len(rows), len(entries))
         for entry, row in zip(entries, rows):
             marked = set(row["What to look at"].split("; ")) & {WAITS, ELSEWHERE, TWICE}
