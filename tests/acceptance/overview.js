@@ -51,14 +51,14 @@ function tablesOf({ date, waiting, categories, queues, districts, kindergartens,
     year: months.map((row) => [`${row.month}-01`, row.waiting, row.applied, row.imported, row.reinstated, row.enrolled, row.placed_outside, row.withdrawn, row.moved_out]),
     missing: queues.map((row) => [row.birth_year, Math.max(row.waiting.count + row.supply.called - row.supply.free, 0), row.waiting.count, ...placesOf(row.supply)]),
     "missing-districts": districts.map((row) => demandOf(districtOf(row), row.supply, row.queues)),
-    "missing-kindergartens": kindergartens.map((row) => demandOf(row.name, row.supply, row.queues)),
+    "missing-kindergartens": kindergartens.map((row) => [...demandOf(row.name, row.supply, row.queues), row.kindergarten]),
     empty: kindergartens.flatMap((row) =>
       row.queues
         .filter(({ supply }) => emptyOf(supply) > 0)
-        .map(({ birth_year: year, supply, free_since: since }) => [row.name, row.district, year, supply.open, supply.unreported, waitingIn(year), supply.open > 0 ? since : null])),
-    silent: kindergartens.map((row) => [row.name, row.district, row.last_report ?? "Never", weeksSince(row.last_report)]),
+        .map(({ birth_year: year, supply, free_since: since }) => [row.name, row.district, year, supply.open, supply.unreported, waitingIn(year), supply.open > 0 ? since : null, row.kindergarten])),
+    silent: kindergartens.map((row) => [row.name, row.district, row.last_report ?? "Never", weeksSince(row.last_report), row.kindergarten]),
     lapsed: months.map((row) => [`${row.month}-01`, ...referralsOf(row.referrals)]),
-    "lapsed-kindergartens": kindergartens.filter((row) => row.referrals.made > 0).map((row) => [row.name, ...referralsOf(row.referrals)]),
+    "lapsed-kindergartens": kindergartens.filter((row) => row.referrals.made > 0).map((row) => [row.name, ...referralsOf(row.referrals), row.kindergarten]),
   };
 }
 
@@ -82,7 +82,8 @@ async function compare(section, expected) {
   assert.ok(expected.length > 0, heading[0]);
   assert.deepEqual([...rows].sort(), [...expected].sort(), heading[0]);
   const shown = await section.locator("tbody tr").evaluateAll((all) => all.map((row) => [...row.cells].map((cell) => cell.textContent.replace(/\s/g, " "))));
-  assert.deepEqual(shown, rows.slice(0, shown.length).map((row) => row.map(textOf)), heading[0]);
+  const width = await section.locator("thead th").count(); // Only the file has a kindergarten's number.
+  assert.deepEqual(shown, rows.slice(0, shown.length).map((row) => row.slice(0, width).map(textOf)), heading[0]);
   return { heading, rows, shown };
 }
 
@@ -107,14 +108,14 @@ test("every table is shown and saved with the figures of kezek-audit", () =>
         await settle(page);
         await reloadUntil(section);
         const { heading } = await compare(section, expected);
-        assert.deepEqual(heading, [[await section.locator("h2").innerText()], ["Town or village", "Ақтау"], [words.date, audited.date]]);
+        assert.deepEqual(heading, [[await section.locator("h2").innerText()], ["Town or village", "Ақтау", 1], [words.date, audited.date]]);
       }
 
       const section = page.locator("#missing-kindergartens");
       assert.equal(await section.locator("tbody tr").count(), 10);
       await section.getByRole("button", { name: words.show_all }).click();
       await section.getByLabel("Year of birth").selectOption(String(YEAR));
-      const ofYear = audited.kindergartens.flatMap((row) => row.queues.filter((queue) => queue.birth_year === YEAR).map((queue) => demandOf(row.name, queue.supply, [queue])));
+      const ofYear = audited.kindergartens.flatMap((row) => row.queues.filter((queue) => queue.birth_year === YEAR).map((queue) => [...demandOf(row.name, queue.supply, [queue]), row.kindergarten]));
       const { heading, rows, shown } = await compare(section, ofYear);
       assert.deepEqual(heading[3], ["Year of birth", YEAR]);
       assert.equal(shown.length, 14);

@@ -10,8 +10,14 @@ import { begin, t } from "../words/say";
 import type { District, Figures, Kindergarten, KindergartenSection, Month, QueueName, Totals } from "./figures";
 
 /** null is a figure that is not known. An object is shown in words, and saved as a value that Excel can sort. With
- * `href`, it is shown as a link. */
-export type Cell = string | number | null | { shown: string; saved: string | number; href?: string };
+ * `href`, it is shown as a link. A row's first cell can have a `number`, which is saved in a last column. */
+export type Cell = string | number | null | { shown: string; saved: string | number; href?: string; number?: Numbered };
+
+/** The number of a kindergarten or a territory, with the heading of its column. */
+interface Numbered {
+  column: string;
+  value: number;
+}
 
 export interface Table {
   columns: string[];
@@ -79,6 +85,10 @@ export const districtName = ({ district }: District): string => district ?? word
 
 export const kindergartenName = ({ name, open }: Pick<Kindergarten, "name" | "open">): string => (open ? name : t(words.closed, { name }));
 
+export function kindergartenCell(one: Pick<Kindergarten, "kindergarten" | "name" | "open">, name = kindergartenName(one)): Cell {
+  return { shown: name, saved: name, number: { column: tableWords.kindergarten_number, value: one.kindergarten } };
+}
+
 export const languageName = ({ language, language_name: own }: KindergartenSection): string => (speech as Record<string, string>)[language] ?? own ?? language;
 
 export const sectionName = (section: KindergartenSection): string =>
@@ -115,6 +125,8 @@ export interface Subject {
   /** The word for its kind, in a saved file. */
   label: string;
   name: string;
+  /** Only a territory has a number. */
+  number?: number;
   /** Its part of a saved file's name. */
   fileName: string;
 }
@@ -129,15 +141,18 @@ interface Heading {
 /** Returns the rows of the saved file: what it is about, the whole table, and the note. */
 export function rowsToSave({ title, subject, date, queue }: Heading, { columns, rows, total }: Table, note?: string): (string | number)[][] {
   const saved = (cell: Cell) => (cell === null ? "" : typeof cell === "object" ? cell.saved : cell);
+  const numbers = rows.map(([name]) => (typeof name === "object" ? name?.number : undefined));
+  const numberColumn = numbers.find(Boolean)?.column;
+  const append = (row: Cell[], cell: Cell = null): Cell[] => (numberColumn ? [...row, cell] : row);
   const all: Cell[][] = [
     [title],
-    [subject.label, subject.name],
+    [subject.label, subject.name, ...(subject.number ? [subject.number] : [])],
     [words.date, date],
     ...(queue ? [[tableWords.birth_year, queueCell(queue)]] : []),
     [],
-    columns,
-    ...rows,
-    ...(total ? [total] : []),
+    append(columns, numberColumn),
+    ...rows.map((row, i) => append(row, numbers[i]?.value)),
+    ...(total ? [append(total)] : []),
     ...(note ? [[], [note]] : []),
   ];
   return all.map((row) => row.map(saved));

@@ -20,7 +20,8 @@ interface Row extends Omit<Part, "name"> {
 function rowsOf(figures: AreaFigures): Row[] {
   return figures.parts.map((part) => {
     const name = partName(figures, part);
-    return { ...part, name, cell: { shown: name, saved: name, href: pageOfPart(figures, part) } };
+    const number = figures.part_level === "territory" ? { column: tableWords.territory_number, value: part.territory } : undefined;
+    return { ...part, name, cell: { shown: name, saved: name, href: pageOfPart(figures, part), number } };
   });
 }
 

@@ -56,7 +56,8 @@ function townOf(waiting: Waiting, more: Partial<Figures> = {}): Figures {
 }
 
 const ask = (id: string, figures: Figures, queue?: QueueName): Answer => QUESTIONS.find((question) => question.id === id)!.answer(figures, queue);
-const columnOf = ({ table }: Answer, index: number): Cell[] => table!.rows.map((row) => row[index]);
+const withoutNumber = (cell: Cell): Cell => (typeof cell === "object" && cell?.number ? cell.shown : cell);
+const columnOf = ({ table }: Answer, index: number): Cell[] => table!.rows.map((row) => withoutNumber(row[index]));
 
 test("a town without children or places answers each question with a sentence and no table", () => {
   for (const { id } of QUESTIONS) {
@@ -168,6 +169,8 @@ test("kindergartens that share a name are told apart by their numbers", () => {
   const kindergartens = ["Балапан", "Айгөлек", "Балапан"].map((name, i) => kindergartenOf(name, { kindergarten: i + 1 }));
   const answer = ask("silent", withDistinctNames(townOf(waitingOf(0), { kindergartens })));
   assert.deepEqual(columnOf(answer, 0), ["Балапан (#1)", "Айгөлек", "Балапан (#3)"]);
+  const saved = rowsToSave({ title: "?", subject: { label: "", name: "Ақтау", number: 9, fileName: "9" }, date: "2026-12-29" }, answer.table!);
+  assert.deepEqual([saved[1], ...saved.slice(5)].map((row) => row.at(-1)), [9, 1, 2, 3]);
 });
 
 test("the months before a town began are not shown as a rise from zero", () => {

@@ -5,7 +5,7 @@ import { table as tableWords } from "words";
 import { column, overview as words, shortage as say } from "words/overview";
 
 import { begin, t } from "../words/say";
-import { type Answer, type Cell, districtName, inQueue, kindergartenName, languageName, offersOf, type Question, queueCell, queueName, ranked, sectionName, sum } from "./answer";
+import { type Answer, type Cell, districtName, inQueue, kindergartenCell, kindergartenName, languageName, offersOf, type Question, queueCell, queueName, ranked, sectionName, sum } from "./answer";
 import type { Figures, KindergartenSection, QueueName, QueueSupply, Supply, Totals } from "./figures";
 import { whyNoDistricts } from "./waiting";
 
@@ -74,7 +74,7 @@ function byWishes(figures: Figures, queue: QueueName | undefined, balances: Bala
     chart: chartOf(column.first, rows),
     table: {
       columns: [texts.column, column.missing, column.first, column.any, ...PLACE_COLUMNS],
-      rows: rows.map((row) => [row.name, row.missing, row.wanted, row.supply.any, ...placeCells(row.supply)]),
+      rows: rows.map((row) => [row.cell ?? row.name, row.missing, row.wanted, row.supply.any, ...placeCells(row.supply)]),
     },
     isRanked: true,
   };
@@ -88,7 +88,9 @@ function byDistrict(figures: Figures, queue?: QueueName): Answer {
 }
 
 function byKindergarten(figures: Figures, queue?: QueueName): Answer {
-  const balances = figures.kindergartens.flatMap((one) => balanceOf(kindergartenName(one), one, queue, offersOf(figures, one)));
+  const balances = figures.kindergartens.flatMap((one) =>
+    balanceOf(kindergartenName(one), one, queue, offersOf(figures, one)).map((row) => ({ ...row, cell: kindergartenCell(one) })),
+  );
   const note = figures.sections.length > 0 ? `${say.wishes_note} ${say.language_note}` : say.wishes_note;
   return byWishes(figures, queue, balances, { column: tableWords.kindergarten, note, enough: say.enough_for_wishes });
 }
@@ -113,7 +115,7 @@ function byLanguage({ sections, queues: townQueues }: Figures, queue?: QueueName
     note: `${say.sections_note} ${say.wishes_note}`,
     table: {
       columns: [tableWords.kindergarten, column.language, column.missing, column.first, column.any, column.called, column.free, column.reported],
-      rows: rows.map((row) => [kindergartenName(row), begin(languageName(row)), row.missing, ...row.counts]),
+      rows: rows.map((row) => [kindergartenCell(row), begin(languageName(row)), row.missing, ...row.counts]),
     },
     isRanked: true,
   };

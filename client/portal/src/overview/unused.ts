@@ -5,7 +5,7 @@ import { column, overview as words, unused as say } from "words/overview";
 
 import { daysBetween } from "../words/dates";
 import { t } from "../words/say";
-import { type Answer, type Cell, dateCell, idleMonths, inQueue, kindergartenName, monthCell, offersOf, type Question, queueCell, queueName, ranked, sum } from "./answer";
+import { type Answer, type Cell, dateCell, idleMonths, inQueue, kindergartenCell, kindergartenName, monthCell, offersOf, type Question, queueCell, queueName, ranked, sum } from "./answer";
 import type { Figures, Kindergarten, LastReports, QueueName, Referrals, Supply, Totals } from "./figures";
 
 /** A kindergarten counts as silent after this many weeks without a report. */
@@ -54,7 +54,7 @@ function emptyPlaces(figures: Figures, queue?: QueueName): Answer {
     chart: { type: "stacked", series: EMPTY_COLUMNS, bars: rows.map((row) => ({ label: `${row.title} · ${row.name}`, values: emptyCells(row) })) },
     table: {
       columns: [tableWords.kindergarten, column.district, tableWords.birth_year, ...EMPTY_COLUMNS, column.waiting, column.free_since],
-      rows: rows.map((row) => [row.title, row.kindergarten.district, row.cell, ...emptyCells(row), row.waiting, row.since && dateCell(row.since)]),
+      rows: rows.map((row) => [kindergartenCell(row.kindergarten, row.title), row.kindergarten.district, row.cell, ...emptyCells(row), row.waiting, row.since && dateCell(row.since)]),
       total: [words.total, "", "", sum(rows.map((row) => row.open)), sum(rows.map((row) => row.unreported)), "", ""],
     },
     isRanked: true,
@@ -99,7 +99,7 @@ function silentKindergartens(figures: Figures): Answer {
     ...silenceAnswer(WEEK_BOUNDS, lastReportsOf(figures)),
     table: {
       columns: [tableWords.kindergarten, column.district, column.last_report, column.weeks],
-      rows: rows.map(({ name, district, last_report: last, weeks }) => [name, district, ...(last === null ? [say.never, null] : [dateCell(last), weeks])]),
+      rows: rows.map((row) => [kindergartenCell(row), row.district, ...(row.last_report === null ? [say.never, null] : [dateCell(row.last_report), row.weeks])]),
     },
     isRanked: true,
   };
@@ -136,7 +136,7 @@ function lapsedByKindergarten({ kindergartens, referrals: all }: Figures): Answe
   return {
     lead: t(say.most_lapsed, { name: kindergartenName(rows[0]), n: rows[0].referrals.lapsed }),
     chart: { type: "stacked", series: [column.lapsed], bars: lapsing.map((row) => ({ label: kindergartenName(row), values: [row.referrals.lapsed] })) },
-    table: { columns: [tableWords.kindergarten, ...REFERRAL_COLUMNS], rows: rows.map((row) => [kindergartenName(row), ...referralCells(row.referrals)]) },
+    table: { columns: [tableWords.kindergarten, ...REFERRAL_COLUMNS], rows: rows.map((row) => [kindergartenCell(row), ...referralCells(row.referrals)]) },
     isRanked: true,
   };
 }

@@ -63,10 +63,10 @@ export function Done({ children, ledger, reachable, counts, job }: DoneProps) {
 
 function List({ children, ledger }: Pick<DoneProps, "children" | "ledger">) {
   const sheet = () => {
-    const headings = [register.number, register.name, register.phone, table.application, register.code, table.kindergarten];
+    const headings = [register.number, register.name, register.phone, table.application, register.code, table.kindergarten, table.kindergarten_number];
     const places = new Map(ledger.kindergartens.map((one) => [one.kindergarten, one]));
     const placeOf = ({ attends = 0, kind }: Present["known"]) => (places.has(attends) ? titleOf(places.get(attends)!, kind) : "");
-    const lines = children.map(({ number, name, phone, known, code }) => [number, name, phone, known.application, groupsOf(code).flat().join("-"), placeOf(known)]);
+    const lines = children.map(({ number, name, phone, known, code }) => [number, name, phone, known.application, groupsOf(code).flat().join("-"), placeOf(known), known.attends || ""]);
     return sheetOf([headings, ...lines]);
   };
   return (

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One section of the work list. Each row leads to its application at the desk. */
 import type { JSX } from "preact";
-import { listed } from "words";
+import { listed, table } from "words";
 import { work as words, work_column as columns, work_reason as reasons } from "words/work";
 
 import { save } from "../data/files";
@@ -41,8 +41,10 @@ export function Items({ read: { value: pages, problem }, about, now, nameOf, act
       reasons[reason],
       kindergarten ? nameOf(kindergarten, { birth_year, kind }) : "",
       last_day ?? "",
+      kindergarten || "",
     ]);
-    save(new Blob([sheetOf([Object.values(columns), ...rows])], { type: "text/csv" }), `kezek-${section.id}-${now.slice(0, 10)}.csv`);
+    const headings = [...Object.values(columns), table.kindergarten_number];
+    save(new Blob([sheetOf([headings, ...rows])], { type: "text/csv" }), `kezek-${section.id}-${now.slice(0, 10)}.csv`);
   }
   return (
     <Section {...section} count={pages && items.length} problem={problem}>

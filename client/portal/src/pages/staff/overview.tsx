@@ -42,7 +42,7 @@ function Overview({ session, territory }: Scope): JSX.Element {
   const asked = useAsk<Figures>(`territories/${territory.territory}/overview?lang=${language}`, { authorize: session.authorize });
   const figures = useMemo(() => asked.value && withDistinctNames(asked.value), [asked.value]);
   const isEmpty = figures && figures.queues.length + figures.kindergartens.length + sum(Object.values(figures.states)) === 0;
-  const subject = { label: tableWords.territory, name: territory.name, fileName: String(territory.territory) };
+  const subject = { label: tableWords.territory, name: territory.name, number: territory.territory, fileName: String(territory.territory) };
   return (
     <>
       <WitnessNotices territory={territory.territory} />
