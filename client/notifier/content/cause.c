@@ -17,20 +17,18 @@ static bool leads_to(const struct kz_step *step, const void *context)
     case KZ_NOTIFICATION_LIST_CHANGED: return step->type == KZ_WISH || step->type == KZ_REINSTATE;
     case KZ_NOTIFICATION_TRANSFER_STOPPED: return step->type == KZ_WISH || step->type == KZ_DECLINE;
     case KZ_NOTIFICATION_DEADLINE:
-        return step->state_before == KZ_REFERRED && step->state_after == KZ_REFERRED &&
+        return step->state_before == step->state_after &&
+               (step->state_after == KZ_CALLED || step->state_after == KZ_REFERRED) &&
                (step->type == KZ_EXTEND || step->type == KZ_MORNING || step->type == KZ_CALENDAR ||
                 step->type == KZ_LOCAL_CALENDAR);
     default: return false;
     }
 }
 
-static bool has_cause(const struct kz_application_view *application,
-                      enum kz_notification notification)
+static bool has_cause(enum kz_notification notification)
 {
     /* Only the rules call a family. Saying so would push the last day off a locked screen. */
     if (notification == KZ_NOTIFICATION_TURN) return false;
-    /* The last day of a turn belongs to its bulletin, and moves without a step. */
-    if (notification == KZ_NOTIFICATION_DEADLINE) return application->state != KZ_CALLED;
     for (size_t i = 0; i < kz_transition_count; i++)
         if (kz_transitions[i].notification == notification && kz_transitions[i].after != 0)
             return true;
@@ -43,7 +41,7 @@ const struct kz_step *kz_cause_find(const struct kz_change_index *changes,
                                     const struct kz_application_view *application, uint64_t to,
                                     enum kz_notification notification)
 {
-    if (!has_cause(application, notification)) return NULL;
+    if (!has_cause(notification)) return NULL;
     const struct kz_step *step =
         kz_last_step_find_up_to(changes, application, to, leads_to, &notification);
     return step == NULL || kz_step_attendance_event(step) == KZ_TRANSFER_CANCELLED ? NULL : step;

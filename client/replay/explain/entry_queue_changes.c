@@ -234,11 +234,8 @@ bool kz_steps_read(struct kz_steps *steps, const struct kz_machine *machine,
     steps->count = 0;
     uint32_t cursor = 0;
     struct kz_machine_change change;
-    while (kz_machine_next_change(machine, &cursor, &change)) {
-        bool is_moved_call = change.before.state == KZ_CALLED && change.after.state == KZ_CALLED &&
-                             change.before.last_day != change.after.last_day;
-        if (!is_moved_call && !add_change(steps, machine, entry, &change)) return false;
-    }
+    while (kz_machine_next_change(machine, &cursor, &change))
+        if (!add_change(steps, machine, entry, &change)) return false;
     if (entry->type == KZ_POLICY) return add_ratio(steps, machine, entry->policy.territory);
     if (entry->type != KZ_CORRECT && entry->type != KZ_REDATE && steps->count > 1)
         qsort(steps->items, steps->count, sizeof *steps->items, compare);

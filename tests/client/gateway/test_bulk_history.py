@@ -257,14 +257,17 @@ class Notifications(Department):
 class Holidays(test_history.Case):
     def test_holidays_that_are_entered_together_are_one_event(self):
         story = test_history.WishesStory()
-        number = story.family(1)
-        story.offer(17, [1], number)
+        number, called = story.family(1), story.family()
+        story.offer(17, [1, 2], number, called)
         for day in 18, 19:
             story.expect("ok", "calendar", date=f"2026-11-{day}", working=False)
         self.serve(story)
         for causes, count in (2, 2), (3, 1):
             moves = self.as_family(f"applications/{number}/changes?causes={causes}")["days"][0]["moves"]
             self.assertEqual([move["cause"] for move in moves], ["own_placed"] + count * ["own_last_day_moved"])
+            moves = self.as_family(f"applications/{called}/changes?causes={causes}")["days"][0]["moves"]
+            self.assertEqual([move["cause"] for move in moves[-1 - count:]],
+                             ["own_called"] + count * ["own_last_day_moved"])
 
 
 if __name__ == "__main__":

@@ -132,7 +132,7 @@ static void after_an_outage_a_called_family_is_told_its_new_last_day(void **stat
     (void)check();
     protect_deadlines();
     pass_time(4, 9);
-    assert_non_null(strstr(check(), "Your last day has moved"));
+    assert_non_null(strstr(check(), "was out of service"));
     assert_non_null(strstr(accepted, "The last day is 1\u00a0December"));
     assert_int_equal(attempts, 2);
 }

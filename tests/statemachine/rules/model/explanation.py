@@ -99,6 +99,7 @@ def moment_of(model: Model) -> Moment:
     moment = Moment({n: dataclasses.replace(a) for n, a in model.state.applications.items()}, {}, {})
     moment.is_restoring = model.state.in_opening
     moment.last_days = {n: a.referral.last_day for n, a in model.state.applications.items() if a.referral}
+    moment.last_days |= {n: a.grant.bulletin.last_day for n, a in model.state.applications.items() if a.grant}
     for transfer in model.state.transfers():
         for number, destination in transfer.destinations.items():
             moment.memberships[number] = Membership(destination, number in transfer.confirmed, transfer.last_day)
@@ -237,7 +238,7 @@ def notes_of(entry: Entry, before: Moment, after: Moment, number: int) -> list[M
         cause = "start_date_set"
     elif entry.get("cancel") and is_named and was.state in ("called", "referred"):
         cause = "call_cancelled" if was.state == "called" else "referral_cancelled"
-    elif kind == "morning" and now.referral and before.last_days[number] != after.last_days[number]:
+    elif kind == "morning" and (now.referral or now.grant) and before.last_days[number] != after.last_days[number]:
         cause = "outage"
     elif kind == "wish" and is_named:
         cause = "wished" if now.wishes else "wishes_removed"
