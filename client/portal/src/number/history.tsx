@@ -44,7 +44,7 @@ function Line({ date, move, now, decisionAt }: { date: string; move: Move } & Pi
         <Amount move={move} />
         <span>
           {causeOf(move)}
-          {move.by === 0 && move.before === 0 && move.after > 0 && (
+          {move.before === 0 && move.after > 0 && (
             <small>
               {position.title}: {count(move.after)}
             </small>

@@ -14,8 +14,7 @@ function shown(start: number, ...days: Step[][]) {
     const moves = steps.map(([cause, after]) => {
       const before = position;
       position = after;
-      const isMove = !cause.startsWith("own_") || (before && after && cause !== "own_corrected");
-      return { cause, before, after, by: isMove ? after - before : 0 } as Move;
+      return { cause, before, after, by: before && after && cause !== "own_corrected" ? after - before : 0 } as Move;
     });
     return { date: `2026-11-0${i + 1}`, before: moves[0].before, after: position, moves };
   });
@@ -27,10 +26,6 @@ test("a day's moves are summed, and the largest cause in that direction is named
   assert.deepEqual(shown(1, [["unused", 4], ["called", 3]]), [2, "unused"]);
   assert.deepEqual(shown(9, [["lapsed", 11], ["ready", 14], ["called", 10]]), [1, "ready"]);
   assert.deepEqual(shown(9, [["withdrew", 8], ["unused", 10], ["called", 5]]), [-4, "called"]);
-});
-
-test("merged moves that pass through position 0 are no arrival", () => {
-  assert.deepEqual(shown(2, [["withdrew", 0], ["unused", 3]]), [1, "unused"]);
 });
 
 test("moves that cancel out are news without a cause", () => {

@@ -16,10 +16,8 @@ export const isSetback = ({ cause }: Move): boolean =>
 
 const isOwnNews = (move: Move): boolean => isSetback(move) || move.cause.startsWith("own_lapse_undone");
 
-/** With such a move, the child got a position that cannot be compared with an earlier one. `before` alone does not
- * show that, because a day's moves are merged by cause, and the positions between them can then be 0 or less. */
-const isEntering = ({ before, after, by, cause }: Move): boolean =>
-  (by === 0 && before === 0 && after > 0) || cause === "own_corrected";
+/** With such a move, the child got a position that cannot be compared with an earlier one. */
+const isEntering = ({ before, after, cause }: Move): boolean => (before === 0 && after > 0) || cause === "own_corrected";
 
 function sumUp({ date, moves }: Day): Latest | undefined {
   const start = moves.map(isEntering).lastIndexOf(true);
