@@ -77,6 +77,9 @@ class CutOff(unittest.TestCase):
             self.assertLessEqual(instant(as_of(second, path)), latest, path)
         status, headers, _ = second.ask("GET", work, headers=clerk.device.authorize("GET", work))
         self.assertEqual((status, AS_OF in headers), (200, True))
+        for path in "/api/v1/openapi.json", "/tile/0/000.p/1":  # A cache would keep the header after the outage.
+            status, headers, _ = second.ask("GET", path)
+            self.assertEqual((status, headers[AS_OF]), (200, None), path)
         second.wait_for(lambda: instant(second.get(queue)[1]["as_of"]) <= latest)
         application = second.get(old)[1]
         self.assertLessEqual(instant(application["as_of"]), latest)

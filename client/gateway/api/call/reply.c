@@ -30,6 +30,15 @@ static enum kz_route_caching caching_of(const struct kz_call *call, unsigned sta
     return is_public ? call->route->caching : KZ_CACHING_NEVER;
 }
 
+/* Returns true if the response needs Kezek-As-Of. One that may be reused for long does not depend
+ * on the ledger's present state, and a cache would repeat the header after the outage. */
+static bool is_outdated(const struct kz_call *call, unsigned status)
+{
+    bool is_lasting = status == 200 && (call->route->caching == KZ_CACHING_HOUR ||
+                                        call->route->caching == KZ_CACHING_FOREVER);
+    return !is_lasting && kz_mirror_outdated_ms(call->gateway->mirror) > 0;
+}
+
 /* Writes the headers that say how current a response is, and returns their length. A client must
  * never see Kezek-Index decrease, so only a call that has waited for the mirror reports it. */
 static size_t write_headers(const struct kz_call *call, unsigned status,
@@ -40,7 +49,7 @@ static size_t write_headers(const struct kz_call *call, unsigned status,
     if (caching == KZ_CACHING_NEVER && call->is_caught_up && status < 500)
         size += snprintf(out + size, HEADERS_SIZE - (size_t)size, "Kezek-Index: %" PRIu64 "\r\n",
                          kz_mirror_applied(call->gateway->mirror));
-    if (kz_mirror_outdated_ms(call->gateway->mirror) > 0) {
+    if (is_outdated(call, status)) {
         const struct kz_view view = kz_call_view(call);
         struct kz_local first = {.date = 0};
         char time[KZ_INSTANT_SIZE];
@@ -228,8 +237,7 @@ void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached)
     const char *client_tags = kz_http_request_header(call->request, "If-None-Match");
 
     /* A 304 cannot remove Kezek-As-Of from a stored response, so the tag must change. */
-    (void)snprintf(tag, sizeof tag, "\"%016" PRIx64 "\"",
-                   cached->hash + (kz_mirror_outdated_ms(call->gateway->mirror) > 0));
+    (void)snprintf(tag, sizeof tag, "\"%016" PRIx64 "\"", cached->hash + is_outdated(call, 200));
     (void)snprintf(headers + used, sizeof headers - used,
                    "ETag: %s\r\nVary: Accept, Accept-Language, Authorization\r\n"
                    "Kezek-Index: %" PRIu64 "\r\n",
