@@ -116,3 +116,14 @@ uint64_t kz_voter_history_kept(const struct kz_voter_history *history,
 {
     return memcmp(earlier, current, KZ_ID_SIZE) == 0 ? 0 : end_of(history, earlier);
 }
+
+uint64_t kz_voter_history_next_kept(const struct kz_voter_history *history, uint64_t at)
+{
+    /* The periods are in the order of their beginnings. */
+    for (unsigned i = 0; i < history->count; i++) {
+        const struct kz_voter_period *period = &history->periods[i];
+        uint64_t kept = kz_voter_history_kept(history, period->cluster, history->cluster);
+        if (kept >= at) return kept;
+    }
+    return 0;
+}

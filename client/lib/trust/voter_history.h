@@ -57,4 +57,8 @@ uint64_t kz_voter_history_kept(const struct kz_voter_history *history,
                                const uint8_t earlier[static KZ_ID_SIZE],
                                const uint8_t current[static KZ_ID_SIZE]);
 
+/* Returns the last entry that the first restore after entry AT kept, or 0 if no restore followed
+ * that entry. HISTORY must come from kz_voter_history_take(). */
+uint64_t kz_voter_history_next_kept(const struct kz_voter_history *history, uint64_t at);
+
 #endif

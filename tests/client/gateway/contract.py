@@ -17,6 +17,7 @@ FORMATS = {"date": r"^\d{4}-\d\d-\d\d$", "date-time": r"^\d{4}-\d\d-\d\dT\d\d:\d
 TEXT_PARAMETERS = {"kind": "[^/]+", "key": "[^/]+", "lang": "(kk|ru|en)", "tile": ".+"}
 PATHS = {template: re.compile(re.sub(r"\{(\w+)\}", lambda name: TEXT_PARAMETERS.get(name[1], r"\d+"), template))
          for template in DESCRIBED["paths"]}
+EVENTS = {"entry": "EntryEvent", "list": "Bulletins", "position": "Application"}
 STATUSES_WITHOUT_ROUTE = {400, 404, 405, 413, 429, 503}
 
 
@@ -50,6 +51,21 @@ def validator(template: str, method: str, status: int, kind: str) -> jsonschema.
     content = resolve(responses[str(status)]).get("content", {"": {"schema": {}}})  # A redirect has no body.
     assert kind in content, f"the type {kind!r} is not described"
     return jsonschema.Draft202012Validator(strict(content[kind]["schema"]))
+
+
+@functools.cache
+def event_validator(name: str) -> jsonschema.Draft202012Validator:
+    stream = DESCRIBED["paths"]["/api/v1/events"]["get"]["responses"]["200"]["content"]["text/event-stream"]
+    schemas = stream["schema"]["contentSchema"]["anyOf"]
+    schema = schemas[-1] if name == "again" else {"$ref": f"#/components/schemas/{EVENTS[name]}"}
+    assert schema in schemas, f"the event {name} is not described"
+    return jsonschema.Draft202012Validator(strict(schema))
+
+
+def check_event(name: str, data: object) -> None:
+    """Raises an AssertionError if the data of a server-sent event is not as described."""
+    error = jsonschema.exceptions.best_match(event_validator(name).iter_errors(data))
+    assert error is None, f"the event {name} violates openapi.json: {error.json_path}: {error.message}"
 
 
 def find_template(method: str, path: str) -> str | None:

@@ -9,6 +9,7 @@ import re
 import sys
 import unittest
 
+import contract
 import portal
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "statemachine/rules"))
@@ -33,7 +34,7 @@ class Stream:
         self.connection.close()
 
     def next(self) -> tuple[str, int, dict]:
-        """The next event: its name, id and data. Raises: EOFError at the stream's end."""
+        """The next event: its name, index and data. Raises: EOFError at the stream's end."""
         fields: dict[str, str] = {}
         while True:
             line = self.answer.readline().decode()
@@ -41,7 +42,9 @@ class Stream:
                 raise EOFError
             if line == "\n":
                 if "id" in fields:
-                    return fields["event"], int(fields["id"]), json.loads(fields["data"])
+                    data = json.loads(fields["data"])
+                    contract.check_event(fields["event"], data)
+                    return fields["event"], int(fields["id"].partition("@")[0]), data
                 fields = {}  # only a sign of life
             name, _, value = line.strip().partition(": ")
             fields[name] = value
@@ -160,8 +163,10 @@ class Events(unittest.TestCase):
         with portal.Town("2026-11-24T10:00:00+05:00") as town:
             town.kezek("territory", "set", 2, "--name", "Ақсу", "--utc-offset-minutes", 300)
             begun = Stream(town, "?territory=2&from=1")
-            while begun.next()[2].get("type") != "morning":
-                pass
+            types = []
+            while "morning" not in types:
+                types.append(begun.next()[2].get("type"))
+            self.assertIn("version", types)
             begun.close()
             town.wait_for(lambda: town.figure("listeners") == 0)
             number = self.join(town, 1)
@@ -184,6 +189,14 @@ class Events(unittest.TestCase):
             entries = self.join(town, 2), town.write("policy", "set", 2, "--access-days", 2)["index"]
             for i, stream in enumerate(streams):
                 self.assertEqual(stream.until(entries[i % 2]), [entries[i % 2]])
+
+            # National entries reach each territory, and a kindergarten's places only its own.
+            places = "--kindergarten", 1, "--birth-year", 2022, "--kind", "ordinary", "--places", 1
+            own = [town.write(command, *places)["index"] for command in ("vacancy", "retract")]
+            day_off = town.write("calendar", "set", "2026-11-27", "--working", "false")["index"]
+            streams += [Stream(town, f"?territory={territory}&from={max(entries) + 1}") for territory in (1, 2)]
+            for i, stream in enumerate(streams):
+                self.assertEqual(stream.until(day_off), [day_off] if i % 2 else [*own, day_off])
             for stream in late, *streams:
                 stream.close()
 

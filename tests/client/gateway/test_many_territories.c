@@ -232,6 +232,7 @@ static void apply_watched(struct town *town, struct kz_territory_watches *watche
     struct kz_entry_summary summary = {.result = (uint8_t)town_apply(town, entry)};
 
     summary.index = kz_machine_applied(town->machine);
+    summary.type = (uint8_t)entry.type;
     summary.queue.territory = kz_machine_territory_of(town->machine, &entry);
     kz_watches_add_entry(watches, town->machine, &entry, &summary);
 }

@@ -3,9 +3,13 @@
 """A resumed event stream reports a restored ledger, and does not mistake a lagging mirror for one."""
 import contextlib
 import http.client
+import json
+import secrets
 import shutil
+import subprocess
 import unittest
 
+import contract
 import portal
 
 
@@ -30,6 +34,11 @@ class Resumed(unittest.TestCase):
                 while response.status == 200 and "data" not in fields and (line := response.readline()):
                     name, _, value = line.decode().strip().partition(": ")
                     fields[name] = value
+                if "data" in fields:
+                    contract.check_event(fields["event"], json.loads(fields["data"]))
+                else:
+                    contract.check("GET", "/api/v1/events", response.status, response.headers["Content-Type"],
+                                   response.read())
                 return fields
 
     def test_each_kind_of_stream_reports_a_restore(self) -> None:
@@ -67,6 +76,34 @@ class Resumed(unittest.TestCase):
         self.assertEqual(self.open("from=1", kept)["id"], str(first + 1))
         self.assertEqual(self.open("ids=other")["status"], "400")
         self.assertEqual(self.open("territory=1&ids=timed", f'"{kept}"')["status"], "400")
+
+    def test_each_kind_of_id_ends_the_stream_of_a_lost_application(self) -> None:
+        town, node = self.town, self.town.nodes[1]
+        kept = self.apply(1)
+        town.nodes.stop()
+        shutil.copytree(node.directory, town.directory / "backup")
+        town.nodes.start().wait_ready()
+        lost = max(self.apply(child) for child in range(2, 22))
+        plain = self.open(f"application={lost}")["id"]
+        self.assertTrue(plain.isdigit())
+
+        town.stop("gateway")
+        town.nodes.stop()
+        for directory in node.directory, town.directory / "copy", *town.directory.glob("*/kezek/known"):
+            shutil.rmtree(directory)
+        node.cluster_id = secrets.token_hex(16)
+        subprocess.run([portal.KEZEK, "snapshot", "restore", town.directory / "backup", "--data", node.directory,
+                        "--cluster-id", node.cluster_id, "--cluster", node.roster], check=True, capture_output=True)
+        town.set_clock("2026-11-24T12:00:00+05:00")
+        town.start_gateway()
+        child = 100
+        while self.apply(child) <= int(plain):
+            child += 1
+        timed = self.open(f"application={kept}")["id"]
+        for query, last, status in ((f"application={lost}", plain, "404"), (f"from={lost}", plain, "404"),
+                                    (f"application={kept},{lost}", str(kept), "404"),
+                                    (f"application={kept}", str(kept), "200"), (f"application={lost}", timed, "200")):
+            self.assertEqual(self.open(query, last)["status"], status, (query, last))
 
     def test_a_gateway_that_may_only_lag_reports_no_restore(self) -> None:
         number = self.apply(1)

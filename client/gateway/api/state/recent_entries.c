@@ -35,10 +35,12 @@ static uint64_t application_of(const struct kz_entry *entry, uint64_t index)
     return entry->type == KZ_SECRET ? 0 : kz_record_application(entry);
 }
 
-/* Returns the territory that ENTRY names, or 0 if it names none. */
-static uint32_t territory_of(const struct kz_entry *entry)
+/* Returns the territory that ENTRY or its kindergarten names, or 0 if there is none. */
+static uint32_t territory_of(const struct kz_machine *machine, const struct kz_entry *entry)
 {
     switch (entry->type) {
+    case KZ_VACANCY:
+    case KZ_RETRACT: return kz_machine_territory_of(machine, entry);
     case KZ_TERRITORY: return entry->territory.territory;
     case KZ_POLICY: return entry->policy.territory;
     case KZ_KINDERGARTEN: return entry->kindergarten.territory;
@@ -59,7 +61,7 @@ static struct kz_entry_summary summarize(const struct kz_machine *machine, uint6
         .index = index,
         .time = entry->time,
         .application = application_of(entry, index),
-        .queue = {.territory = territory_of(entry)},
+        .queue = {.territory = territory_of(machine, entry)},
         .type = (uint8_t)entry->type,
         .result = result,
         .is_signed = entry->signature.key_size > 0,

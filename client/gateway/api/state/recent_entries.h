@@ -26,6 +26,12 @@ struct kz_entry_summary {
     uint8_t evidence[KZ_ID_SIZE]; /* That of an `application` entry, and otherwise zero. */
 };
 
+/* Returns true for a national day off or working day, and for a new version of the rules. */
+static inline bool kz_entry_summary_is_national(const struct kz_entry_summary *summary)
+{
+    return summary->type == KZ_CALENDAR || summary->type == KZ_VERSION_ENTRY;
+}
+
 struct kz_recent;
 
 struct kz_recent *kz_recent_create(void);

@@ -90,16 +90,21 @@ void kz_watches_add_entry(struct kz_territory_watches *watches, const struct kz_
                           const struct kz_entry *entry, const struct kz_entry_summary *summary)
 {
     const struct kz_table *all = &watches->territories.records;
+    bool is_accepted = summary->result == KZ_RESULT_OK;
+    bool with_places = is_accepted && kz_machine_may_have_changed_places(machine);
 
-    add_index(find_used(watches, summary->queue.territory), summary->index);
-    if (summary->result != KZ_RESULT_OK) return;
-    bool with_places = kz_machine_may_have_changed_places(machine);
-    if (entry->type != KZ_CALENDAR) {
-        mark_changed(find_used(watches, kz_machine_territory_of(machine, entry)), with_places);
+    if (!kz_entry_summary_is_national(summary)) {
+        add_index(find_used(watches, summary->queue.territory), summary->index);
+        if (is_accepted)
+            mark_changed(find_used(watches, kz_machine_territory_of(machine, entry)), with_places);
         return;
     }
-    for (uint32_t slot = 0; slot < all->used; slot++)
-        mark_changed(kz_table_at(all, slot), with_places);
+    for (uint32_t slot = 0; slot < all->used; slot++) {
+        struct kz_territory_watch *watch = kz_table_at(all, slot);
+        if (watch->user_count == 0) continue;
+        add_index(watch, summary->index);
+        if (is_accepted) mark_changed(watch, with_places);
+    }
 }
 
 /* ---- Reading ---- */

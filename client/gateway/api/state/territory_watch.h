@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state that all event streams of one territory share. Each applied entry marks only its own
- * territory as changed, so a stream costs nothing while only other territories change.
+/* The state that all event streams of one territory share. An applied entry marks only the
+ * territories that it concerns, so a stream costs nothing while only other territories change.
  *
  * Invariants:
  * 1. Only a territory that exists has a watch, so requests cannot fill the memory.
@@ -28,7 +28,7 @@ struct kz_territory_watch {
     /* The allocated data of the event `list`, or NULL, and the round whose streams share it. */
     char *event;
     uint64_t event_round_ms;
-    /* The indexes of all entries since `entries_from` whose summary names the territory. */
+    /* The indexes of all entries since `entries_from` that name the territory or are national. */
     uint32_t *entries;
     uint32_t entry_count;
     uint32_t entry_capacity;
@@ -50,14 +50,14 @@ struct kz_territory_watch *kz_watch_join(struct kz_territory_watches *watches,
 void kz_watch_leave(struct kz_territory_watch *watch);
 
 /* Notes ENTRY, which MACHINE has just applied, and whose summary is SUMMARY. Call it for every
- * entry while any watch has a user. Takes O(1) time, except for a `calendar` entry. */
+ * entry while any watch has a user. Takes O(1) time, except for a national entry. */
 void kz_watches_add_entry(struct kz_territory_watches *watches, const struct kz_machine *machine,
                           const struct kz_entry *entry, const struct kz_entry_summary *summary);
 
 /* Makes `lists` and `lists_hash` current. Returns true if it had to build them. */
 bool kz_watch_update_lists(struct kz_territory_watch *watch, const struct kz_view *view);
 
-/* Returns the index of the first entry from FIRST on that names the territory, or END if there is
+/* Returns the index of the first entry from FIRST on that `entries` has, or END if there is
  * none. END is the index after the last applied entry. FIRST must be less than END, and at least
  * `entries_from`. */
 uint64_t kz_watch_next_entry(const struct kz_territory_watch *watch, uint64_t first, uint64_t end);

@@ -36,7 +36,7 @@ export function useLive<T>(query: string | null, event: "position" | "list", onT
       close();
       if (document.hidden) return;
       if (typeof EventSource === "undefined") return pollLater();
-      const opened = new EventSource(`/api/v1/events?${query}`);
+      const opened = new EventSource(`/api/v1/events?${query}&ids=timed`);
       source = opened;
       const hear = () => after(SILENT_MS, again);
       hear();

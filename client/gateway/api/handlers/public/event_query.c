@@ -19,17 +19,26 @@ uint64_t kz_event_query_last_seen(const struct kz_http_request *request)
                                                                              : 0;
 }
 
+/* Returns the last entry that the ledger's first restore kept, or 0 if it was never restored. */
+static uint64_t first_kept(const struct kz_gateway *gateway)
+{
+    return kz_voter_history_next_kept(&gateway->voters, 1);
+}
+
 /* Responds and returns false unless the ledger has the entry of the event id LAST. The router has
- * already waited for a mirror that only lags. */
+ * already waited for a mirror that only lags. A restored cluster sends only timed ids, so an id
+ * without a time is from before its first restore. */
 static bool check_last_id(struct kz_call *call, const char *last)
 {
     char *rest = NULL;
     uint64_t index = strtoull(last, &rest, 10);
+    uint64_t kept = first_kept(call->gateway);
 
+    if (index == 0) return true;
     if (index <= kz_mirror_applied(call->gateway->mirror)) {
-        if (*rest != '@' || index == 0) return true;
+        if (*rest != '@' && (kept == 0 || index <= kept)) return true;
         int64_t time = kz_entry_time(call->gateway, index);
-        if (time / 1000 == strtoll(rest + 1, NULL, 10)) return true;
+        if (*rest == '@' && time / 1000 == strtoll(rest + 1, NULL, 10)) return true;
         if (time == 0) {
             kz_reply_error(call, "busy", "the gateway cannot read its mirror; see its log");
             return false;
@@ -41,11 +50,32 @@ static bool check_last_id(struct kz_call *call, const char *last)
     return false;
 }
 
+/* Responds and returns false if the ledger was restored after the event id LAST, and QUERY follows
+ * an application that the restore did not keep. */
+static bool check_applications(struct kz_call *call, const char *last,
+                               const struct kz_event_query *query)
+{
+    uint64_t index = strtoull(last, NULL, 10);
+    uint64_t kept = index == 0 ? 0 : kz_voter_history_next_kept(&call->gateway->voters, index);
+    char detail[200];
+
+    for (size_t i = 0; kept != 0 && i < query->application_count; i++) {
+        if (query->applications[i] <= kept) continue;
+        (void)snprintf(detail, sizeof detail,
+                       "application: %" PRIu32 " may now be another child, because the ledger was "
+                       "restored from a backup after Last-Event-ID; discard your data and start "
+                       "again",
+                       query->applications[i]);
+        kz_reply_error(call, "not_found", detail);
+        return false;
+    }
+    return true;
+}
+
 /* Reads the index of the first entry to send, which is 0 if the client wants no entries. On
  * failure, sends an error response and returns false. */
 static bool read_from(struct kz_call *call, uint64_t *out_from)
 {
-    const char *last = kz_http_request_header(call->request, "Last-Event-ID");
     char empty[1];
     int64_t from = 0;
 
@@ -55,7 +85,7 @@ static bool read_from(struct kz_call *call, uint64_t *out_from)
         return false;
     }
     *out_from = from == 0 ? 0 : kz_event_query_last_seen(call->request) + 1;
-    return last == NULL || check_last_id(call, last);
+    return true;
 }
 
 /* Reads the list in the query parameter NAME, in which 0 stands for nothing. On failure, sends an
@@ -101,6 +131,9 @@ bool kz_event_query_read(struct kz_call *call, struct kz_event_query *out_query)
                       &query.application_count) ||
         !read_from(call, &query.from))
         return false;
+    if (last != NULL && (!check_last_id(call, last) || !check_applications(call, last, &query)))
+        return false;
+    query.has_timed_ids |= first_kept(call->gateway) != 0;
     *out_query = query;
     return true;
 }

@@ -128,7 +128,8 @@ static void join_watches(struct listener *listener, const struct kz_machine *mac
 }
 
 /* The time tells an entry from one that took its index after a restore. It is in seconds, because
- * only those are public, and optional, because released clients parse the id as a number. */
+ * only those are public. It is optional until the first restore, because released clients parse the
+ * id as a number. */
 static const char *write_id(const struct listener *listener, const struct kz_entry_summary *entry,
                             char out[static ID_SIZE])
 {
@@ -184,11 +185,11 @@ static bool skip_other_territories(struct listener *listener, uint64_t end)
     return true;
 }
 
-static bool wants_entries_of(const struct listener *listener, uint32_t territory)
+static bool wants_entry(const struct listener *listener, const struct kz_entry_summary *entry)
 {
     for (size_t i = 0; i < listener->territory_count; i++)
-        if (listener->territories[i].number == territory) return true;
-    return listener->territory_count == 0;
+        if (listener->territories[i].number == entry->queue.territory) return true;
+    return listener->territory_count == 0 || kz_entry_summary_is_national(entry);
 }
 
 /* Reads the next entries that the listener may want into OUT, moves its `next_index` past them, and
@@ -223,7 +224,7 @@ static bool send_batch(struct listener *listener)
     uint32_t count = read_entries(listener, summary);
 
     for (uint32_t i = 0; i < count; i++) {
-        if (wants_entries_of(listener, summary[i].queue.territory))
+        if (wants_entry(listener, &summary[i]))
             size += kz_entry_event_write(mirror, summary[i], write_id(listener, &summary[i], id),
                                          text + size);
     }
