@@ -100,6 +100,7 @@ struct kz_gateway {
     /* True if anyone may download complete ledger entries, and false if only auditors may. */
     bool has_public_entries;
     bool was_current; /* True if the mirror has been up to date at least once since the start. */
+    bool is_reading_feed; /* True while a worker thread reads a page of a feed. */
     bool is_stopping;
 };
 

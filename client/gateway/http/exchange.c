@@ -187,6 +187,11 @@ void kz_exchange_write(struct kz_exchange *exchange, char *bytes, size_t size)
     kz_connection_account(exchange);
 }
 
+void kz_exchange_stop_timing(struct kz_exchange *exchange)
+{
+    exchange->received_ns = 0;
+}
+
 void kz_exchange_respond(struct kz_exchange *exchange, const struct kz_http_response *response)
 {
     struct kz_http_server *server = exchange->server;

@@ -123,6 +123,9 @@ void kz_exchange_continue(struct kz_exchange *exchange, void (*on_turn)(void *da
  * the client may not have that much now. */
 bool kz_exchange_reserve_memory(struct kz_exchange *exchange, size_t size);
 
+/* Leaves a request that waits at its client's wish out of the response times. */
+void kz_exchange_stop_timing(struct kz_exchange *exchange);
+
 void kz_exchange_respond(struct kz_exchange *exchange, const struct kz_http_response *response);
 
 /* ---- Streams ---- */

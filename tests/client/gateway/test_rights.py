@@ -20,7 +20,7 @@ CALLERS = ["family", "clerk", "partner", "unregistered", "anonymous"] if "KZ_SHO
 # How each kind of private data appears in a response. setUpClass() adds `device`, which is the key of `head`.
 PRIVATE = {
     "family": r'"family":\{',
-    "wishes": r'"wishes":\[|"renewed":',
+    "wishes": r'"wishes":\[(?!\]\})|"renewed":',  # A feed's row ends with an empty list if it hides the wishes.
     "changed_wishes": r'"changed_wishes":',
     "application": r'"applications":\[\{"application":\d+,"territory"',
     "history": r'"own_wished"',
@@ -93,6 +93,8 @@ class RightsCase(unittest.TestCase):
         if request.staff and caller != "forged":
             is_for_staff = any(row.state_for(name) for name in scene.ACTORS)
             return {"403 not_allowed"} | (set() if is_for_staff else {"401 unauthorized"})
+        if caller == "foreign_partner" and row.state_for("partner"):
+            return {"403 not_allowed"}
         lacks_record = (not request.record and not row.state_for("family") and not row.state_for("anonymous")
                         and samples.record_of(self.scene, row, self.scene.applications["waiting"][0]))
         return {"401 unauthorized"} | ({"400 invalid"} if lacks_record else set())

@@ -39,6 +39,7 @@ static const struct {
     [KZ_LIMIT_RETRY_WAITS] = {"retries from one address that wait for the cluster", true, NULL},
     [KZ_LIMIT_MIRROR_WAITS] = {"requests from one address that wait for the entry in Kezek-Index",
                                true, NULL},
+    [KZ_LIMIT_FEED_WAITS] = {"simultaneous requests of one key for feeds", true, NULL},
     [KZ_LIMIT_NOTIFIER_WAITS] = {"requests from one address that wait for the notifier", true,
                                  NULL},
 };
