@@ -5,6 +5,7 @@
 #include "client/audit/change_index_builder.h"
 
 #include "client/audit/replay.h"
+#include "client/replay/history/feed_rows.h"
 #include "client/replay/history/state_at_entry.h"
 #include "client/replay/history/wish_and_place_rows.h"
 
@@ -19,7 +20,9 @@ static enum kz_status add(void *context, const struct kz_machine *machine,
 {
     struct builder *builder = context;
     uint32_t step_count = 0;
-    if (!kz_index_rows_read(&builder->steps, machine, entry, &step_count))
+    /* The audit reads no feed, but a mirror may continue an index that is saved. */
+    if (!kz_index_rows_read(&builder->steps, machine, entry, &step_count) ||
+        (builder->changes->is_writable && !kz_feed_add_rows(&builder->steps, machine, entry)))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for an entry's queue changes");
     return kz_change_index_add(builder->changes, builder->steps.items, builder->steps.count, error);
 }

@@ -7,6 +7,7 @@ The town has 8,000 waiting children, and the city has 100,000. Generating the le
 rows:
   audit      `verify` and `findings`; needs GNU time
   reads      the pages of families and staff at a gateway that has just restarted, and the auditor's download
+  feeds      a territory's feed of changes
   restarts   a restart of the gateway and of the notifier
   resources  a gateway's first start, memory and disk space
   recovery   a new node and a restore
@@ -19,6 +20,7 @@ import sys
 from collections.abc import Callable
 
 import aged_audit
+import aged_feeds
 import aged_reads
 import aged_servers
 import table
@@ -27,6 +29,7 @@ from country_store import AGES, Age, Store
 MEASUREMENTS = {
     "audit": aged_audit.commands,
     "reads": aged_reads.reads,
+    "feeds": aged_feeds.feeds,
     "restarts": aged_servers.restarts,
     "resources": aged_servers.resources,
     "recovery": aged_servers.recovery,

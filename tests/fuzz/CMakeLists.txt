@@ -32,6 +32,7 @@ kz_fuzz(fuzz_mail_reply fuzz_mail_reply.c DECODER client/notifier/channels/mail_
 kz_fuzz(fuzz_typed_text fuzz_typed_text.c DECODER client/notifier/contacts/typed_text.c LINKS kz_notifier)
 kz_fuzz(fuzz_search_phrase fuzz_search_phrase.c DECODER client/gateway/details/search_phrase.c LINKS kz_gateway)
 kz_fuzz(fuzz_search_text fuzz_search_text.c DECODER client/gateway/details/search_text.c LINKS kz_gateway)
+kz_fuzz(fuzz_feed_cursor fuzz_feed_cursor.c DECODER client/gateway/views/feeds/feed_cursor.c LINKS kz_gateway)
 kz_fuzz(fuzz_invitations fuzz_invitations.c DECODER client/gateway/invitations/file_format.c LINKS kz_gateway)
 kz_fuzz(fuzz_details fuzz_details.c DECODER client/common/json/details_content.c LINKS kz_gateway)
 kz_fuzz(fuzz_classifier fuzz_classifier.c DECODER client/cli/territories/classifier.c client/cli/territories/csv_reader.c client/cli/territories/toponym.c LINKS kz_cli)

@@ -3,6 +3,7 @@
  * index. */
 #include "client/replay/mirror/replica.h"
 
+#include "client/replay/history/feed_rows.h"
 #include "client/replay/history/wish_and_place_rows.h"
 #include "statemachine/base/assert.h"
 
@@ -142,7 +143,8 @@ static enum kz_status record_steps(struct kz_replica *replica,
     bool is_new = applied->index > replica->changes->end;
     if (!is_new && replica->on_entry == NULL) return KZ_OK;
     struct kz_steps *rows = &replica->steps;
-    if (!kz_index_rows_read(rows, replica->state.machine, applied->entry, &reported.step_count))
+    if (!kz_index_rows_read(rows, replica->state.machine, applied->entry, &reported.step_count) ||
+        (is_new && !kz_feed_add_rows(rows, replica->state.machine, applied->entry)))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for a morning's changes");
     reported.steps = rows->items;
     enum kz_status status = KZ_OK;

@@ -272,6 +272,9 @@ class Stored(Case):
         history = reader.read()
         self.assertEqual(len(history), 3500)
         town.stop("gateway")
+        (town.directory / "copy/trail").unlink()  # The audit builds the index that the gateway then uses.
+        subprocess.run([portal.AUDIT, "explain", "--data", town.directory / "copy", "--application", str(children[0])],
+                       check=True, capture_output=True)
         town.start_gateway()
         self.assertEqual(reader.ask()[1], {"changes": [], "next": reader.after, "more": False})
         with concurrent.futures.ThreadPoolExecutor() as pool:

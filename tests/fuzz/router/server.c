@@ -259,6 +259,11 @@ bool kz_exchange_reserve_memory(struct kz_exchange *exchange, size_t size)
     return exchange->condition != SERVER_FULL;
 }
 
+void kz_exchange_stop_timing(struct kz_exchange *exchange)
+{
+    KZ_ASSERT(exchange->state == EXCHANGE_HANDLED);
+}
+
 void kz_exchange_respond(struct kz_exchange *exchange, const struct kz_http_response *response)
 {
     take_response(exchange, response);

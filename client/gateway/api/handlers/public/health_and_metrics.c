@@ -213,10 +213,11 @@ static void write_response_times(FILE *out, const struct kz_http_metrics *http)
     };
     const char *name = "kezek_gateway_response_seconds";
 
-    (void)fprintf(out,
-                  "# HELP %s Time from a complete request until its response is ready, by class: "
-                  "read, write or claim. Event streams are excluded.\n# TYPE %s histogram\n",
-                  name, name);
+    (void)fprintf(
+        out,
+        "# HELP %s Time from a complete request until its response is ready, by class: "
+        "read, write or claim. Event streams and long polls are excluded.\n# TYPE %s histogram\n",
+        name, name);
     for (unsigned i = 0; i < KZ_CLASS_STREAM; i++)
         kz_histogram_write(&http->response_times[i], name, labels[i], out);
 }
