@@ -128,11 +128,11 @@ class Readers(Case):
     def test_a_hidden_change_has_no_row_and_leaves_the_cursor_the_same(self):
         family = Family(self.town, 2020)
         readers = self.begin()
-        cursors = [reader.after for reader in readers]
+        unchanged = [([], reader.after) for reader in readers]
         self.town.kezek("secret", family.number, "--secret-hash", family.code.hash[::-1])
-        self.assertEqual([(reader.read(), reader.after) for reader in readers], [([], each) for each in cursors])
+        self.assertEqual([(reader.read(), reader.after) for reader in readers], unchanged)
         self.town.kezek("wish", family.number, "--first", 1)
-        self.assertEqual([(reader.read(), reader.after) for reader in readers[1:]], [([], each) for each in cursors[1:]])
+        self.assertEqual([(reader.read(), reader.after) for reader in readers[1:]], unchanged[1:])
 
     def test_an_exchange_names_no_entry_and_a_partner_does_not_see_it(self):
         leaving, arriving = self.attending(2022, 1), self.attending(2022, 2)
@@ -278,7 +278,8 @@ class Stored(Case):
         town.start_gateway()
         self.assertEqual(reader.ask()[1], {"changes": [], "next": reader.after, "more": False})
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            self.assertTrue(all(pool.map(lambda size: staff(auditor, after="0").read(limit=size) == history, (1000, 777))))
+            for rows in pool.map(lambda size: staff(auditor, after="0").read(limit=size), (1000, 777)):
+                self.assertTrue(rows == history)
         present = staff(auditor)
         self.assertEqual([present.ask(limit=100)[1][name] for name in ("changes", "more")], [[], True])
         self.assertEqual(latest(present.read()), latest(history))

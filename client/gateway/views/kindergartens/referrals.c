@@ -5,6 +5,7 @@
 
 #include "client/replay/explain/application_map.h"
 #include "client/replay/history/feed_reader.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 
@@ -40,6 +41,7 @@ static struct referral_list collect(const struct kz_change_index *changes, uint3
             ordinal = ++list.count;
             kz_application_map_set(&ordinals, item.application, ordinal);
         }
+        KZ_ASSERT(list.items != NULL);
         if (item.state_before != KZ_REFERRED) list.items[ordinal - 1].begin = item;
         list.items[ordinal - 1].last = item;
     }
