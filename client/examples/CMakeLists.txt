@@ -5,3 +5,5 @@ add_executable(kezek-example-portal portal/family.c portal/follow.c portal/main.
 target_link_libraries(kezek-example-portal PRIVATE kezek::kezek)
 add_executable(kezek-example-stop-transfer uv/stop_transfer.c)
 target_link_libraries(kezek-example-stop-transfer PRIVATE kezek::uv)
+add_executable(kezek-example-feed feed/feed.c)
+target_link_libraries(kezek-example-feed PRIVATE kezek::kezek PkgConfig::libcurl)

@@ -3,7 +3,7 @@
 #include "client/audit/fetch/portal_client.h"
 
 #include "client/audit/audit.h"
-#include "client/audit/fetch/staff_token.h"
+#include "client/lib/request_token.h"
 #include "log/tlog_tiles.h"
 #include "statemachine/base/utf8.h"
 
@@ -183,10 +183,12 @@ static const char *header_of(const struct kz_portal_client *client, const char *
 static CURLcode perform(struct kz_portal_client *client, const char *url, const char *path,
                         long *out_status)
 {
-    char token[KZ_STAFF_TOKEN_SIZE];
-    char line[KZ_STAFF_TOKEN_SIZE + 32];
+    const struct kz_token_request request = {.method = "GET", .path = path};
+    char token[KEZEK_TOKEN_SIZE];
+    char line[KEZEK_TOKEN_SIZE + 32];
 
-    if (!kz_staff_token_sign(client->options.key, path, time(NULL) + client->clock_offset_s, token))
+    if (!kz_request_token_sign(client->options.key, &request, time(NULL) + client->clock_offset_s,
+                               token))
         return CURLE_OUT_OF_MEMORY;
     (void)snprintf(line, sizeof line, "Authorization: Staff %s", token);
     /* A cache on the way may have bundles from before a restore. */
@@ -250,7 +252,7 @@ static enum kz_status fail_response(const struct kz_portal_client *client, const
 static enum kz_status attempt(struct kz_portal_client *client, const char *path,
                               struct kz_portal_response *out_response, struct kz_error *error)
 {
-    char url[ORIGIN_SIZE + KZ_STAFF_TOKEN_PATH_SIZE];
+    char url[ORIGIN_SIZE + KZ_REQUEST_TOKEN_PATH_SIZE];
     long status = 0;
 
     (void)snprintf(url, sizeof url, "%s%s", client->origin, path);

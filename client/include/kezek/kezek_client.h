@@ -98,6 +98,27 @@ KEZEK_API enum kezek_code kezek_client_misuse(struct kezek_client *client,
  * is destroyed. */
 KEZEK_API const uint8_t *kezek_client_key_hash(const struct kezek_client *client);
 
+/* The size of a buffer for a token, including its NUL. */
+#define KEZEK_TOKEN_SIZE 2048
+
+/* Writes a token that authenticates one request to the HTTP API with the client's key, for example
+ * a request for the feed of changes. The role `portal` sends it as "Kezek-Partner: TOKEN", and all
+ * other roles as "Authorization: Staff TOKEN". It is a compact JWS with the system clock's time,
+ * and expires after five minutes, so sign each attempt again.
+ *
+ * METHOD is "GET" or "POST". PATH is exactly what is sent, with its query string and its
+ * percent-encoding, and has at most 1,023 bytes. BODY has BODY_SIZE bytes, or is NULL if the
+ * request has no body.
+ *
+ * The function needs no node and does not change the client, so a callback or another thread may
+ * call it at any time before the client is destroyed. Returns KEZEK_OK, KEZEK_USAGE if METHOD or
+ * PATH is invalid, or KEZEK_NO_MEMORY. */
+KEZEK_API enum kezek_code kezek_client_sign_request(const struct kezek_client *client,
+                                                    const char *method, const char *path,
+                                                    const void *body, size_t body_size,
+                                                    char out_token[KEZEK_TOKEN_SIZE],
+                                                    struct kezek_error *error);
+
 /* Writes a cluster file for the client's cluster to OUT, as a NUL-terminated string. Returns the
  * length of the string. Returns 0 if the client does not know a cluster yet, or if the string needs
  * more than CAPACITY bytes. A capacity of 65,536 bytes is always sufficient. */

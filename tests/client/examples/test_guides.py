@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """Runs the commands of the guides in docs/integrating, outside the checkout: test_guides.py Installed|FromGit."""
+import json
 import os
 import pathlib
 import re
@@ -10,7 +11,7 @@ import unittest
 
 from sandbox import BUILD, ROOT, SKIPPED, Sandbox, output_of, run
 
-EXAMPLE = ROOT / "client/examples/portal"
+EXAMPLES = [*ROOT.glob("client/examples/portal/*"), *ROOT.glob("client/examples/feed/*")]
 
 
 def blocks(page, language):
@@ -42,7 +43,7 @@ class Guide(unittest.TestCase):
 
 class Installed(Guide):
     def test_the_code_in_the_guide_is_that_of_the_example(self):
-        source = " ".join(" ".join(file.read_text() for file in EXAMPLE.iterdir()).split())
+        source = " ".join(" ".join(file.read_text() for file in EXAMPLES).split())
         excerpts = blocks("libkezek", "c") + blocks("libkezek", "cmake")
         self.assertGreater(len(excerpts), 4)
         self.assertEqual([excerpt for excerpt in excerpts if " ".join(excerpt.split()) not in source], [])
@@ -50,9 +51,20 @@ class Installed(Guide):
     def test_the_example_follows_a_child_to_its_place(self):
         install, start = block("libkezek", "--install").splitlines()
         self.shell(install.replace("build/release", '"$BUILD"'), BUILD=str(BUILD))
-        self.shell(block("libkezek", "CMAKE_PREFIX_PATH"))
+        self.shell(block("libkezek", "cp -r"))
         program, *options = start.replace("~", str(self.home)).split()
-        self.follow_a_child(self.enterContext(Sandbox(*options, program=program)))
+        town = self.enterContext(Sandbox(*options, program=program))
+        self.follow_a_child(town)
+
+        start = f"cd kezek-examples; . {town.environment_file}\n"
+        *first, second = block("libkezek", "feed-build").splitlines()
+        present = json.loads(self.shell(start + "\n".join(first)).splitlines()[-1])
+        self.assertEqual({row["cause"] for row in present["changes"]}, {"present"})
+        self.shell(f"{start}build/portal apply sibling 1 2022 {'ab' * 16}")
+        later = json.loads(self.shell(start + second.replace("CURSOR", present["next"])))
+        self.assertIn(("application", "waiting"), [(row["cause"], row["state"]) for row in later["changes"]])
+        confined = f'{start}export KEZEK_KEY="$KEZEK_TOWN/confined.key"\n'
+        self.assertIn("status 403", self.shell(f"{confined}feed-build/feed 1\n! feed-build/feed 2"))
 
     def test_the_commands_of_the_http_guide_work(self):
         town = self.enterContext(Sandbox())

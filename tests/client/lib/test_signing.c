@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* In whose name commands are sent, and which of them are signed. */
 #include "client/common/crypto/signature.h"
+#include "statemachine/base/base64.h"
 #include "tests/client/lib/scripted.h"
 
 #include <time.h>
@@ -145,12 +146,88 @@ static void a_portal_sends_the_familys_code_beside_the_record(void **state)
     scripted_finish(&script);
 }
 
+/* Returns the decoded payload of the token for a request. */
+static const char *payload_of(const char *method, const char *path, const char *body)
+{
+    static char payload[KEZEK_TOKEN_SIZE];
+    char token[KEZEK_TOKEN_SIZE];
+    size_t size = 0;
+
+    assert_int_equal(kezek_client_sign_request(script.client, method, path, body,
+                                               body == NULL ? 0 : strlen(body), token, NULL),
+                     KEZEK_OK);
+    char *text = strchr(token, '.') + 1;
+    for (; text[size] != '.'; size++) {
+        if (text[size] == '-') text[size] = '+';
+        if (text[size] == '_') text[size] = '/';
+    }
+    while (size % 4 != 0)
+        text[size++] = '=';
+    assert_true(kz_base64_read(text, size, (uint8_t *)payload, sizeof payload - 1, &size));
+    payload[size] = '\0';
+    return payload;
+}
+
+static void a_token_names_its_request_and_needs_no_node(void **state)
+{
+    (void)state;
+    char longest[1024] = "";
+
+    scripted_init(&script, A);
+    const char *payload = payload_of("GET", "/a?b=%D0%90&c", NULL);
+    assert_non_null(strstr(payload, "{\"method\":\"GET\",\"path\":\"/a?b=%D0%90&c\",\"iat\":"));
+    assert_null(strstr(payload, "body_sha256"));
+    memset(longest, '/', sizeof longest - 1);
+    /* This is the test vector of openapi.json. */
+    assert_non_null(strstr(payload_of("OPTIONS", longest, "{}"),
+                           ",\"body_sha256\":\"RBNvo1WzZ4oRRq0W9-hknpT7T8If536DEMBg9hyq_4o\"}"));
+    scripted_finish(&script);
+}
+
+static void a_request_that_cannot_be_sent_gets_no_token(void **state)
+{
+    (void)state;
+    char token[KEZEK_TOKEN_SIZE] = "";
+    char too_long[1025] = "";
+    struct kezek_error error;
+    const char *const cases[][3] = {
+        {"get", "/", "not \"get\""},
+        {"", "/", "the method"},
+        {"GETGETGET", "/", "the method"},
+        {"GET", "https://a/", "begin with /"},
+        {"GET", "/a\",\"iat\":1", "byte 3"},
+        {"GET", "/a\\", "byte 3"},
+        {"GET", "/a\r\n", "byte 3"},
+        {"GET", "/\xd0\x90", "byte 2"},
+        {"GET", too_long, "not 1024"},
+        {NULL, "/", "NULL"},
+        {"GET", NULL, "NULL"},
+    };
+
+    memset(too_long, '/', sizeof too_long - 1);
+    scripted_init(&script, A);
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        assert_int_equal(kezek_client_sign_request(script.client, cases[i][0], cases[i][1], NULL, 0,
+                                                   token, &error),
+                         KEZEK_USAGE);
+        assert_non_null(strstr(error.text, cases[i][2]));
+    }
+    assert_int_equal(kezek_client_sign_request(script.client, "POST", "/", NULL, 1, token, NULL),
+                     KEZEK_USAGE);
+    assert_int_equal(kezek_client_sign_request(NULL, "GET", "/", NULL, 0, token, NULL),
+                     KEZEK_USAGE);
+    assert_string_equal(token, "");
+    scripted_finish(&script);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(staff_sign_and_portals_do_not),
         cmocka_unit_test(a_command_that_should_have_been_signed_is_sent_again),
         cmocka_unit_test(a_portal_sends_the_familys_code_beside_the_record),
+        cmocka_unit_test(a_token_names_its_request_and_needs_no_node),
+        cmocka_unit_test(a_request_that_cannot_be_sent_gets_no_token),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
