@@ -5,7 +5,7 @@
 The town has 8,000 waiting children, and the city has 100,000. Generating the ledgers takes several minutes.
 
 rows:
-  audit      `verify` and `findings`; needs GNU time
+  audit      `verify`, `findings` and `tables`; needs GNU time
   reads      the pages of families and staff at a gateway that has just restarted, and the auditor's download
   feeds      a territory's feed of changes
   restarts   a restart of the gateway and of the notifier

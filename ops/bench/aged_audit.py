@@ -12,11 +12,12 @@ from table import Rows
 
 def commands(store: Store, ledger: pathlib.Path) -> Rows:
     """Uses GNU time, because the peak memory of a direct child would include that of this script."""
-    for command in ("verify", "findings"):
+    for command in ("verify", "findings", "tables"):
         with tempfile.TemporaryDirectory() as place:
             files, usage = store.pack(ledger, pathlib.Path(place)), pathlib.Path(place) / "usage"
             run("time", "--format=%e %U %S %M", "--output", usage, store.build / "bin/kezek-audit", command,
-                "--data", files["ledger"], "--cluster-file", files["cluster"])
+                "--data", files["ledger"], "--cluster-file", files["cluster"],
+                *(["--out", pathlib.Path(place) / "tables"] if command == "tables" else []))
             elapsed_s, user_s, system_s, size_kib = map(float, usage.read_text().split())
         yield f"`{command}`", f"{elapsed_s:.2f} s"
         yield f"`{command}`: CPU time", f"{user_s + system_s:.2f} s"

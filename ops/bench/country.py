@@ -9,7 +9,7 @@ rows:
   morning-gateway  the longest wait of an application in the evening and the morning, 10 s after a restart
   steps            the longest time for which one request keeps a restarted gateway from serving the others
   resources        a gateway's first start, memory and disk space, after a week of work
-  audit            `verify` and `findings`, after a week of work; needs GNU time
+  audit            `verify`, `findings` and `tables`, after a week of work; needs GNU time
 """
 from __future__ import annotations
 

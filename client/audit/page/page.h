@@ -16,6 +16,9 @@ int kz_page_review(const struct kz_audit_command *self, int count, char **argume
 int kz_page_statement(const struct kz_audit_command *self, int count, char **arguments);
 int kz_page_findings(const struct kz_audit_command *self, int count, char **arguments);
 
+/* `tables` follows a `review` that did not fail, and creates the files of `kezek-audit tables`. */
+int kz_page_tables(const struct kz_audit_command *self, int count, char **arguments);
+
 /* `queue` prints the live applications of one queue at one or two moments. */
 int kz_page_queue(const struct kz_audit_command *self, int count, char **arguments);
 

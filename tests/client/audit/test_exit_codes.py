@@ -39,7 +39,8 @@ class Commands(SignedTown):
         return [("export",), ("pack", "--out", next(self.names)), ("root",), ("digest",), ("compare",)]
 
     def verdicts(self) -> list[Words]:
-        return [("verify",), ("findings",), ("report", "--out", next(self.names))]
+        return [("verify",), ("findings",), ("report", "--out", next(self.names)),
+                ("tables", "--out", next(self.names))]
 
     def run_each(self, code: int, commands: list[Words], copy: pathlib.Path, *options: object) -> list[audit.Outcome]:
         return [self.expect(code, *words, *((copy, copy) if words == ("compare",) else ("--data", copy)), *options)

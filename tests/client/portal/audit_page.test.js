@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync, utimesSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, beforeEach, describe, it } from "node:test";
@@ -437,6 +437,21 @@ describe("the audit page", () => {
         assert.equal(saved, runProgram(...command, "--data", "town.ledger", ...keys, "--lang", "en").stdout);
       }
       assert.equal(Number.parseInt(saved.trimEnd().split("\n").at(-1)), last);
+    }
+  });
+
+  it("saves the files of `kezek-audit tables` as one archive", async () => {
+    for (const keys of [[], ["--cluster-file", "town.cluster"], ["--cluster-file", "two-new.cluster"]]) {
+      const [written, saved] = ["written", "saved"].map((name) => join(directory, `${name}-${keys[1]}`));
+      runProgram("tables", "--data", "town.ledger", ...keys, "--out", written);
+      await page.goto(ADDRESS);
+      await verify("town.ledger", ...keys.slice(1));
+      await press(sections.tables);
+      const [download] = await Promise.all([page.waitForEvent("download"), page.locator(".way").last().click()]);
+      assert.equal(download.suggestedFilename(), "kezek-tables.zip");
+      execFileSync("python3", ["-m", "zipfile", "--extract", await download.path(), saved]);
+      const contents = (folder) => readdirSync(folder).sort().map((name) => [name, readFileSync(join(folder, name), "latin1")]);
+      assert.deepEqual(contents(saved), contents(written));
     }
   });
 

@@ -119,10 +119,17 @@ class Comparison(unittest.TestCase):
             self.assertIn(summary["root"], self.native("root", "--data", "ledger", "--at", summary["last"])[1])
             for command in "journal", "table":
                 self.assert_same([command, "--data", "ledger", *language])
+            self.compare_tables(options)
             if summary["root"] not in self.seen:
                 self.seen.add(summary["root"])
                 self.compare_views(json.loads(findings)["favours"], language)
         return review.code
+
+    def compare_tables(self, options):
+        outcome = self.page.run("tables")
+        self.assertEqual(outcome.code, self.native("tables", *options, "--out", "tables")[0], outcome.error)
+        self.assertEqual(outcome.files, {file.name: hashlib.sha256(file.read_bytes()).hexdigest()
+                                         for file in (self.place / "tables").iterdir()})
 
     def compare_views(self, favours, language):
         for favour in favours[:2]:

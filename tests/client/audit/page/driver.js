@@ -2,7 +2,7 @@
 /* Replaces the audit page's user interface with functions that driver.py calls. */
 import { Engine, EngineError } from "../../../../client/portal/src/auditPage/engine/engine";
 import { SignatureVerifier } from "../../../../client/portal/src/auditPage/engine/signatures";
-import { fromHex } from "../../../../client/portal/src/bytes";
+import { fromHex, sha256, toHex } from "../../../../client/portal/src/bytes";
 
 const inputs = ["ledger", "earlier", "cluster", "note", "proof"].map((id) => Object.assign(document.createElement("input"), { id, type: "file" }));
 document.body.append(...inputs);
@@ -17,8 +17,11 @@ window.driver = {
 
   async run(args) {
     try {
-      const { exitCode, stdout, stderr } = await this.engine.run(args);
-      return { code: exitCode, out: new TextDecoder("utf-8", { ignoreBOM: true }).decode(await stdout.arrayBuffer()), error: stderr };
+      const { exitCode, stdout, stderr, files } = await this.engine.run(args);
+      const out = new TextDecoder("utf-8", { ignoreBOM: true }).decode(await stdout.arrayBuffer());
+      const hashes = {};
+      for (const [name, file] of files) hashes[name] = toHex(await sha256(new Uint8Array(await file.arrayBuffer())));
+      return { code: exitCode, out, error: stderr, files: hashes };
     } catch (error) {
       if (!(error instanceof EngineError)) throw error;
       return { reason: error.reason, error: error.message };

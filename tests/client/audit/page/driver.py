@@ -38,6 +38,8 @@ class Outcome:
     code: int | None = None
     out: str = ""
     reason: str | None = None
+    files: dict[str, str] | None = None
+    """The SHA-256 of each file that the command created."""
 
 
 @dataclasses.dataclass

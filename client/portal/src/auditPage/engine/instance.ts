@@ -60,7 +60,7 @@ export class Instance {
     try {
       const addresses = Uint32Array.of(...args.map((text) => this.copyIn(fromText(`${text}\0`))), 0);
       const exitCode = exports.kz_page_run(args.length, this.copyIn(new Uint8Array(addresses.buffer)));
-      return { exitCode, stdout: new Blob(wasi.stdout.take()), stderr: wasi.stderr.takeText() };
+      return { exitCode, stdout: new Blob(wasi.stdout.take()), stderr: wasi.stderr.takeText(), files: wasi.takeFiles() };
     } catch (error) {
       if (!(error instanceof WebAssembly.RuntimeError)) throw error;
       throw new EngineError("crashed", `${wasi.stderr.takeText()}${error}`);

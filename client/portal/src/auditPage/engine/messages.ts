@@ -4,7 +4,8 @@ import type { Bytes } from "../../bytes";
 
 /** The files that a command can open, by the names that it opens them with. */
 export type Files = { ledger?: Blob; earlier?: Blob; cluster?: Blob; note?: Blob; proof?: Blob };
-export type Outcome = { exitCode: number; stdout: Blob; stderr: string };
+/** Its `files` are those that the command created. */
+export type Outcome = { exitCode: number; stdout: Blob; stderr: string; files: Map<string, Blob> };
 /** The units are bytes, entries and signatures. */
 export type Progress = { phase: "reading" | "replaying" | "signatures"; done: number; total: number };
 export type Reason = "too_large" | "out_of_memory" | "old_browser" | "unreadable" | "crashed" | "closed";

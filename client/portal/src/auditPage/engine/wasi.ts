@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The part of WASI preview 1 that the module uses: one directory of read-only files, two output streams and a clock. */
+/** The part of WASI preview 1 that the module uses: a directory of read-only files and of new ones that can only be
+ * written, two output streams and a clock. */
 import { type Bytes, join } from "../../bytes";
 import { type LoadedFile, readFile } from "./loadedFile";
 
@@ -7,6 +8,7 @@ const [STDOUT, STDERR, DIRECTORY] = [1, 2, 3];
 const [SUCCESS, EBADF, EINVAL, ENOENT, EROFS] = [0, 8, 28, 44, 69];
 const [TYPE_DIRECTORY, TYPE_FILE] = [3, 4];
 const SEEK_CUR = 1;
+const OFLAGS_CREAT = 1;
 const OUTPUT_CHUNK_SIZE = 1 << 20;
 
 /** Collects a stream in chunks, because the C library writes about a kilobyte at a time. */
@@ -48,7 +50,16 @@ export class Wasi {
   readonly stdout = new Output();
   readonly stderr = new Output();
   private readonly opened = new Map<number, { file: LoadedFile; offset: number }>();
+  private readonly outputs = new Map([[STDOUT, this.stdout], [STDERR, this.stderr]]);
+  private readonly created = new Map<string, Output>();
   private nextDescriptor = DIRECTORY + 1;
+
+  /** Returns and forgets the files that were created. */
+  takeFiles(): Map<string, Blob> {
+    const files = new Map([...this.created].map(([name, output]) => [name, new Blob(output.take())]));
+    this.created.clear();
+    return files;
+  }
 
   /** Returns a view that is valid until the memory grows. Addresses above 2 GiB arrive as negative numbers. */
   bytes(address: number, size: number): Bytes {
@@ -75,7 +86,7 @@ export class Wasi {
       this.view(out).setBigUint64(0, BigInt(Date.now()) * 1_000_000n, true);
       return SUCCESS;
     },
-    fd_close: (descriptor: number) => (this.opened.delete(descriptor) ? SUCCESS : EBADF),
+    fd_close: (descriptor: number) => (this.opened.delete(descriptor) || this.outputs.delete(descriptor) ? SUCCESS : EBADF),
     fd_fdstat_get: (descriptor: number, out: number) => {
       // No flags are set, and all rights are.
       this.bytes(out, 24).fill(0).fill(0xff, 8)[0] = descriptor === DIRECTORY ? TYPE_DIRECTORY : TYPE_FILE;
@@ -123,15 +134,23 @@ export class Wasi {
     },
     fd_tell: (descriptor: number, out: number): number => this.imports.fd_seek(descriptor, 0n, SEEK_CUR, out),
     fd_write: (descriptor: number, vectors: number, count: number, out: number) => {
-      if (descriptor !== STDOUT && descriptor !== STDERR) return EBADF;
-      this.transfer(vectors, count, out, (buffer) => (descriptor === STDOUT ? this.stdout : this.stderr).write(buffer));
+      const output = this.outputs.get(descriptor);
+      if (!output) return EBADF;
+      this.transfer(vectors, count, out, (buffer) => output.write(buffer));
       return SUCCESS;
     },
     path_open: (...[, , path, size, creationFlags, , , , out]: number[]) => {
-      const file = this.files.get(new TextDecoder().decode(this.bytes(path, size)));
-      if (creationFlags !== 0) return EROFS;
-      if (!file) return ENOENT;
-      this.opened.set(this.nextDescriptor, { file, offset: 0 });
+      const name = new TextDecoder().decode(this.bytes(path, size));
+      const file = this.files.get(name);
+      if (file) {
+        if (creationFlags !== 0) return EROFS;
+        this.opened.set(this.nextDescriptor, { file, offset: 0 });
+      } else {
+        if (!(creationFlags & OFLAGS_CREAT)) return ENOENT;
+        const output = new Output();
+        this.created.set(name, output);
+        this.outputs.set(this.nextDescriptor, output);
+      }
       this.view(out).setUint32(0, this.nextDescriptor++, true);
       return SUCCESS;
     },

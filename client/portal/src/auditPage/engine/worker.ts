@@ -7,7 +7,7 @@ import { BatchWriter, identify } from "./signatureBatch";
 
 /** The instance of `review` keeps its outcome for these commands. All others share a second instance, which keeps the
  * ledger open. */
-const OF_REVIEW = ["review", "statement", "findings"];
+const OF_REVIEW = ["review", "statement", "findings", "tables"];
 const PROGRESS_PERIOD_MS = 100;
 
 let module: WebAssembly.Module | undefined;

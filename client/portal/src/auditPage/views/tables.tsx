@@ -24,12 +24,15 @@ export function Tables() {
       <SaveButton table="findings" area={area} />
       <SaveButton table="table" area={area} />
       <SaveButton table="journal" area={area} />
+      <h2>{text.database}</h2>
+      <SaveButton table="tables" area={area} />
     </>
   );
 }
 
 interface Request {
-  table: Table;
+  /** `tables` is an archive, which always covers the whole ledger. */
+  table: Table | "tables";
   area: Area;
 }
 
@@ -48,8 +51,12 @@ function SaveButton({ table, area }: Request) {
 function Download({ request }: { request: Request }) {
   const { commands } = useLedger();
   const { table, area } = request;
-  const name = `kezek-${table}${area.id === WHOLE_LEDGER ? "" : `-${area.id}`}.csv`;
-  const task = useTask((onProgress) => commands.table(table, area, language, onProgress), [request]);
+  const suffix = area.id === WHOLE_LEDGER ? "" : `-${area.id}`;
+  const name = table === "tables" ? "kezek-tables.zip" : `kezek-${table}${suffix}.csv`;
+  const task = useTask(
+    (onProgress) => (table === "tables" ? commands.tables(onProgress) : commands.table(table, area, language, onProgress)),
+    [request],
+  );
   useLayoutEffect(() => task.value && save(task.value, name), [task.value]);
   if (!task.value) return <TaskStatus task={task} />;
   return (
