@@ -54,6 +54,11 @@ def validator(template: str, method: str, status: int, kind: str) -> jsonschema.
 
 
 @functools.cache
+def problem_validator() -> jsonschema.Draft202012Validator:
+    return jsonschema.Draft202012Validator(strict({"$ref": "#/components/schemas/Problem"}))
+
+
+@functools.cache
 def event_validator(name: str) -> jsonschema.Draft202012Validator:
     stream = DESCRIBED["paths"]["/api/v1/events"]["get"]["responses"]["200"]["content"]["text/event-stream"]
     schemas = stream["schema"]["contentSchema"]["anyOf"]
@@ -83,9 +88,10 @@ def check(method: str, path: str, status: int, kind: str | None, body: bytes) ->
         if template is None:
             is_page = method == "GET" and not path.startswith("/api/")
             assert is_page or status in STATUSES_WITHOUT_ROUTE, "the route is not described"
-            return
-        described = validator(template, method.lower(), status, kind)
-        if kind.endswith("json"):
+            described = problem_validator() if kind == "application/problem+json" else None
+        else:
+            described = validator(template, method.lower(), status, kind)
+        if described is not None and kind.endswith("json"):
             error = jsonschema.exceptions.best_match(described.iter_errors(json.loads(body)))
             assert error is None, f"{error.json_path}: {error.message}"
     except AssertionError as failure:
