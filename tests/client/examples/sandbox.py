@@ -10,7 +10,7 @@ import sys
 import urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests/cluster"))
+sys.path[:0] = str(ROOT / "tests/cluster"), str(ROOT / "client/python")
 
 import cluster  # noqa: E402
 
@@ -28,6 +28,13 @@ def output_of(*words, **options):
     done = run(*words, **options)
     assert done.returncode == 0, f"{words} exited with {done.returncode}:\n{done.stdout}{done.stderr}"
     return done.stdout
+
+
+def iin(serial):
+    """Returns a valid identity number that belongs to nobody, because there is no month 99."""
+    digits = f"229999{serial:05}"
+    check = sum(weight * int(digit) for weight, digit in enumerate(digits, 1)) % 11
+    return f"{digits}{check}" if check < 10 else iin(serial + 50_000)
 
 
 class Sandbox:
@@ -51,8 +58,8 @@ class Sandbox:
         _, errors = self.process.communicate()
         assert (self.process.returncode, errors) == (0, ""), errors
 
-    def command(self, name):
-        return output_of("kezek-town", name, env=self.environment)
+    def command(self, *words):
+        return output_of("kezek-town", *words, env=self.environment)
 
     def kezek(self, *words, key="administrator", **options):
         """Returns the objects that `kezek` prints."""

@@ -73,6 +73,21 @@ class Town(unittest.TestCase):
         town.kezek("wish", waiting, 3)
         cluster.wait_for(lambda: town.kezek("show", mover)[0]["destination"] == 1, what="the exchange")
 
+    def test_a_restore_loses_the_entries_since_the_last_morning_and_keeps_the_clock(self):
+        town = self.enterContext(Sandbox())
+        first, second, _ = re.findall(r"application (\d+),", town.summary)
+        town.kezek("withdraw", first)
+        today = re.search(r"\d{4}-\d\d-\d\d", town.command("next-day"))[0]
+        town.kezek("withdraw", second)
+        for index in 1, 10**6:
+            self.assertIn("INDEX must be between", run(TOWN, "restore", index, env=town.environment).stderr)
+
+        self.assertIn("was restored up to entry", town.command("restore"))
+        self.assertEqual([town.kezek("show", child)[0]["state"] == "withdrawn" for child in (first, second)],
+                         [True, False])
+        self.assertIn(f"{today}T07:", call(town, "territories")["territories"][0]["now"])
+        town.command("next-day")
+
     def test_a_second_sandbox_finds_ports_of_its_own(self):
         first, second = (self.enterContext(Sandbox(chooses_port=True)) for _ in range(2))
         self.assertNotEqual(first.port, second.port)
@@ -93,6 +108,8 @@ class Town(unittest.TestCase):
                 (["here"], 2, 'unknown command "here"'),
                 (["--wish"], 2, "unrecognized arguments: --wish"),
                 (["next-day", "--wishes"], 2, "next-day takes no options"),
+                (["next-day", "5"], 2, "next-day takes no options"),
+                (["restore", "last"], 2, 'INDEX must be the index of an entry, not "last"'),
                 (["next-day"], 1, "KEZEK_TOWN is not set")):
             done = run(TOWN, *words, env=os.environ | {"KEZEK_TOWN": ""})
             self.assertEqual(done.returncode, code)
