@@ -69,16 +69,18 @@ class Installed(Guide):
     def test_the_commands_of_the_http_guide_work(self):
         town = self.enterContext(Sandbox())
         (self.home / "http").symlink_to(ROOT / "client/examples/http")
-        commands = "".join(block("http-api", word) for word in ("portal.py apply", "secret_hash", "/search"))
+        (self.home / "guide.py").write_text("".join(blocks("http-api", "python")))
+        commands = block("http-api", "backend.py apply") + "python3 guide.py\n"
+        commands += "".join(blocks("../reference/http-clients", "sh"))
         output = self.shell(commands.replace("/tmp/kezek-town.XXXXXXXX/env", town.environment_file))
-        for expected in "The place is reserved for your child.", '"position":1', '"territories":[':
+        for expected in "'referred', 'general', 1, '20", " referred 20", '"position":', '"territories":[':
             self.assertIn(expected, output)
 
     def test_the_commands_leave_a_configured_town_alone_if_the_sandbox_is_not_selected(self) -> None:
         town = self.enterContext(Sandbox())
         (self.home / "http").symlink_to(ROOT / "client/examples/http")
-        commands = block("libkezek", "portal apply") + block("http-api", "portal.py apply")
-        state = ("kezek", "queue", "1", "2022", "ordinary"), ("kezek", "places", "1")
+        commands = block("libkezek", "portal apply") + block("http-api", "backend.py apply")
+        state = *(("kezek", "queue", "1", year, "ordinary") for year in ("2021", "2022")), ("kezek", "places", "1")
         before = [output_of(*words, env=town.environment) for words in state]
         self.shell(f". {town.environment_file}; set +e; kezek-town() {{ :; }}\n{commands}true")
         self.assertEqual([output_of(*words, env=town.environment) for words in state], before)
