@@ -32,7 +32,8 @@ class Response:
     @property
     def entry(self) -> int | None:
         """After a write to the ledger, the index to compare with `StartAgain.kept`. It is never below the write's."""
-        return next((self.json[name] for name in ("index", "referral", "application") if name in self.json), None)
+        members = self.json or {}
+        return next((members[name] for name in ("index", "referral", "application") if name in members), None)
 
 
 def make_target(segments: Sequence[str | int], query: Mapping[str, str | int | None] | None = None) -> str:
