@@ -20,7 +20,7 @@ from typing import Any
 import audit
 import signing
 from desk_town import CHIEF, CLERK, DAY, HOUR, MONDAY, PAPER, PORTAL, DeskTown
-from test_checkpoints import CLUSTER, OTHER, second
+from test_checkpoints import CLUSTER, OTHER, membership, second
 from test_signed_part import SIGNERS, STRANGERS, SignedTown
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
@@ -110,7 +110,8 @@ class ScriptedTown(DeskTown, Loading):
                               [(1, 8), (2, 7)])
 
     def test_an_entry_names_its_author_and_its_subject(self) -> None:
-        self.lines[0]["cluster"], self.lines[1]["rules"] = CLUSTER, 9
+        self.lines[0] |= membership(SIGNERS) | {"time": 0}
+        self.lines[1]["rules"] = 9
         head = self.add(CHIEF, "actor", number=20, role="kindergarten", territory=1, kindergarten=7, key_hash="20" * 32)
         child = self.apply(7)
         reclassify = self.add(CLERK, "reclassify", child, category="first_priority", evidence=PAPER)
@@ -120,7 +121,9 @@ class ScriptedTown(DeskTown, Loading):
         decline = self.add(PORTAL, "decline", child)
         vacancy = self.add(20, "vacancy", kindergarten=7, birth_year=2022, kind="correctional", places=4)
         self.role(CLERK, "auditor")
-        self.add(0, "membership", cluster=OTHER)
+        fingerprint = self.add(CHIEF, "territory", territory=0, name="pseudonym-keys-1:" + "ab" * 400,
+                               utc_offset_minutes=0, result="invalid")
+        self.lines.append(membership(STRANGERS, OTHER) | {"index": fingerprint + 1, "time": self.time})
         voided = self.add(0, "secret", child, secret_hash="00" * 32)
         self.load_town()
 
@@ -142,9 +145,14 @@ class ScriptedTown(DeskTown, Loading):
         self.assertEqual(self.select("SELECT entry FROM entries WHERE fields LIKE '%secret%'"), [])
         self.assertEqual(self.select(f"SELECT changed FROM changes WHERE entry IN ({child}, {voided})"),
                          [("new",), ("code",)])
+        self.assertEqual(self.select("SELECT entry, result FROM entries WHERE type = 'fingerprint'"),
+                         [(fingerprint, "ok")])
+        self.assertEqual(self.select("SELECT restores FROM ledger"), [(1,)])
         self.assertEqual(self.select("SELECT fields ->> 'by_wishes' FROM territories"), [(1,)])
         self.assertEqual(self.select("SELECT role, kindergarten FROM actors WHERE actor IN (12, 20)"),
                          [("auditor", None), ("kindergarten", 7)])
+        self.tables(self.data, "--to", fingerprint)
+        self.assertEqual(self.select("SELECT restores FROM ledger"), [(0,)])
 
     def test_an_unsigned_entry_of_staff_is_attributed_to_nobody(self) -> None:
         key = signing.Key("P-256")
