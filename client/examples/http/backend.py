@@ -42,12 +42,11 @@ def read_feed(reader: kezek.Staff, wait_s: int) -> None:
         try:
             page = reader.territory_changes(TERRITORY, *db.execute("SELECT cursor FROM feed").fetchone(), wait_s=wait_s)
         except kezek.StartAgain as restore:
-            with db:  # It is safe to repeat a request that was not lost, so if `kept` is unknown, all are repeated.
-                db.execute("UPDATE outbox SET entry = NULL WHERE entry > ?", (restore.kept or 0,))
-                db.execute("DELETE FROM application")
-                db.execute("UPDATE feed SET cursor = NULL")
-            continue
-        with db:
+            page = reader.territory_changes(TERRITORY, None)
+            # It is safe to repeat a request that was not lost, so if `kept` is unknown, all are repeated.
+            db.execute("UPDATE outbox SET entry = NULL WHERE entry > ?", (restore.kept or 0,))
+            db.execute("DELETE FROM application")
+        with db:  # This also commits those two statements, so there is always a cursor that reveals a further restore.
             db.executemany("REPLACE INTO application "
                            "VALUES (:application, :state, :category, :kindergarten, :last_day)", page.changes)
             db.execute("UPDATE feed SET cursor = ?", (page.next,))
