@@ -413,7 +413,7 @@ test("a kindergarten's sections are told apart by the language, and a reload kee
 
     await page.reload();
     const [list] = await Promise.all([page.waitForEvent("download"), press(page, words.register.save)]);
-    assert.match(readFileSync(await list.path(), "utf8").split("\r\n")[1], /Балапан \(Russian groups\)"?$/);
+    assert.match(readFileSync(await list.path(), "utf8").split("\r\n")[1], /Балапан \(Russian groups\)",42$/);
     await page.evaluate(() => void (window.print = () => {}));
     await page.fill("#site", "kezek.example.kz");
     await press(page, words.site.use);

@@ -43,7 +43,7 @@ test("each list names its families, leads to the desk, and survives the loss of 
     assert.match(await page.innerText("#school dl"), /^Born in 2020\s+1$/);
 
     const [download] = await Promise.all([page.waitForEvent("download"), press(page.locator("#deadline"), work.save)]);
-    assert.match(await readFile(await download.path(), "utf8"), new RegExp(`\r\n${referred},2022,.*"'=Балапан <b>","2026-12-01"\r\n$`));
+    assert.match(await readFile(await download.path(), "utf8"), new RegExp(`\r\n${referred},2022,.*"'=Балапан <b>","2026-12-01",1\r\n$`));
     await page.click("#closed a");
     await page.locator(".found", { hasText: String(stranded) }).waitFor();
 
