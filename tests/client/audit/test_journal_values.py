@@ -165,9 +165,10 @@ class Journal(DeskTown):
         for child in children:
             self.add(PORTAL, "postpone", child, until="2026-10-27")
         _, *rows = table_of(self.output("journal", "--from", self.clock("morning", DAY)))
-        self.assertEqual([(row[APPLICATION], row[AFTER], row[ROW]) for row in rows], [
-            (str(child), f"application {child} — state: waiting; position: {i + 1}; end date: –", str(i + 2))
-            for i, child in enumerate(children)])
+        self.assertEqual(len(rows), len(children))
+        for position, (child, row) in enumerate(zip(children, rows), 1):
+            self.assertEqual((row[APPLICATION], row[ROW]), (str(child), str(position + 1)))
+            self.assertEqual(row[AFTER], f"application {child} — state: waiting; position: {position}; end date: –")
 
     def test_a_lapse_has_rows_that_name_its_kindergarten_and_queue(self):
         child = self.apply(8)
@@ -232,14 +233,16 @@ class RandomHistories(audit.Case):
             named = [(int(row[0]), int(row[APPLICATION])) for row in rows if row[APPLICATION] and row[AFTER]]
             self.assertEqual(changes - set(named), set())
             self.assertEqual(len(named), len(set(named)))
+            self.assertEqual(len(rows), len({tuple(row[:ROW]) for row in rows}))
             self.assertEqual([int(row[0]) for row in rows if row[ROW] == "1"], [entry["index"] for entry in entries])
             for row in rows:
                 self.assertIn(re.findall(r"application (\d+) —", row[AFTER]), ([], [row[APPLICATION]]))
                 self.assertLessEqual(row[AFTER].count("free places: "), 1)
                 self.assertTrue(row[AFTER] or row[ROW] == "1", row)
             for territory in map(str, model.state.territories):
-                self.assertEqual([row[:ROW] for row in self.journal(data, "--territory", territory) if row[TERRITORY]],
-                                 [row[:ROW] for row in rows if row[TERRITORY] == territory])
+                selected = [row for row in self.journal(data, "--territory", territory) if row[TERRITORY]]
+                for row, expected in zip(selected, (row for row in rows if row[TERRITORY] == territory), strict=True):
+                    self.assertEqual(row[:ROW], expected[:ROW])
             causes |= {entries[int(row[0]) - 1]["type"] for row in rows if row[APPLICATION] and row[ROW] != "1"}
         self.assertLessEqual({"morning", "calendar", "kindergarten", "transfer", "enrol"}, causes)
 
