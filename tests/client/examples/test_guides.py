@@ -27,11 +27,14 @@ def block(page, word):
 class Guide(unittest.TestCase):
     def setUp(self):
         self.home = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.home / "bin").mkdir()
+        (self.home / "bin/python3").symlink_to("/usr/bin/python3")  # It has Debian's packages.
 
     def shell(self, commands, **variables):
         """Returns both outputs of the commands. Jobs that are left in the background are stopped."""
         script = f"exec 2>&1; trap 'kill $(jobs -p) 2>/dev/null || true' EXIT\n{commands}"
-        environment = os.environ | {"HOME": str(self.home), "PATH": f"/usr/bin:{os.environ['PATH']}", **variables}
+        environment = os.environ | {"HOME": str(self.home), "PATH": f"{self.home}/bin:{os.environ['PATH']}",
+                                    **variables}
         return output_of("bash", "-e", "-c", script, cwd=self.home, env=environment)
 
     def follow_a_child(self, town):
