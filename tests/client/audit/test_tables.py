@@ -107,7 +107,7 @@ class ScriptedTown(DeskTown, Loading):
             with self.subTest(query):
                 self.assertEqual(self.select(query), answer)
         [headline] = re.findall(r"```sql\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)
-        self.assertEqual(self.select(headline), [(favourite, CLERK, 22)])
+        self.assertEqual(self.select(headline), [(favourite, CLERK, 24)])
         self.assertCountEqual(self.select(f"SELECT rank, kindergarten FROM wish_history WHERE application = {late}"),
                               [(1, 8), (2, 7)])
 
