@@ -2,12 +2,21 @@
 /* Merges the position changes of one application by day and by cause. */
 #include "client/replay/explain/daily_position_changes.h"
 
-#include "statemachine/base/assert.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
-#include <string.h>
+
+/* Returns true if no line from FIRST on would end ahead of position 1 after MOVE is merged. */
+static bool has_room(const struct kz_daily_summary *summary, size_t first,
+                     const struct kz_move *move)
+{
+    int32_t by = (int32_t)move->after - (int32_t)move->before;
+
+    for (size_t i = first; by < 0 && i < summary->count; i++)
+        if (summary->causes[i].after + by < 1) return false;
+    return true;
+}
 
 /* Returns the index of the summary line into which the position change MOVE must be merged, or
  * `summary->count` if MOVE needs a new line. Only changes that other applications caused are
@@ -15,10 +24,11 @@
  * between the queue's categories. */
 static size_t find(const struct kz_daily_summary *summary, const struct kz_move *move)
 {
-    size_t i = move->cause < KZ_CAUSE_RATIO ? summary->first_open : summary->count;
-    while (i < summary->count && summary->causes[i].move.cause != move->cause)
-        i++;
-    return i;
+    for (size_t i = summary->count; move->cause < KZ_CAUSE_RATIO && i > summary->first_open; i--) {
+        if (summary->causes[i - 1].move.cause == move->cause)
+            return has_room(summary, i - 1, move) ? i - 1 : summary->count;
+    }
+    return summary->count;
 }
 
 static bool is_bulk_arrival(const struct kz_move *move)
@@ -44,8 +54,7 @@ static bool continues_arrival(const struct kz_daily_summary *summary, const stru
                (summary->count == 2 && lines[1].move.cause == KZ_CAUSE_OWN_RESTED &&
                 lines[1].move.author == KZ_AUTHOR_UNKNOWN);
     }
-    int32_t by = (int32_t)move->after - (int32_t)move->before;
-    return summary->first_open == 0 && (by >= 0 || lines[0].after + by >= 1) &&
+    return summary->first_open == 0 && has_room(summary, 0, move) &&
            (move->cause < KZ_CAUSE_RATIO || move->cause == KZ_CAUSE_OWN_REDATED ||
             move->cause == KZ_CAUSE_OWN_WISHED);
 }
@@ -55,29 +64,6 @@ static void shift_later_lines(struct kz_daily_summary *summary, size_t line, int
     for (size_t i = line + 1; i < summary->count; i++) {
         summary->causes[i].before += by;
         summary->causes[i].after += by;
-    }
-}
-
-/* Moves each line from FIRST on to the end if it would take the waiting application ahead of
- * position 1. Such a line moves the application forward, and the last line ends at its real
- * position, so no line has to move twice. */
-static void defer_lines(struct kz_daily_summary *summary, size_t first)
-{
-    struct kz_day_cause *lines = summary->causes;
-    size_t last = summary->count - 1;
-
-    KZ_ASSERT(lines[last].after >= 1);
-    for (size_t i = first; i < last; i++) {
-        while (lines[i].after < 1) {
-            struct kz_day_cause line = lines[i];
-            int32_t by = line.after - line.before;
-            KZ_ASSERT(by < 0);
-            line.after = lines[last].after;
-            line.before = line.after - by;
-            shift_later_lines(summary, i, -by);
-            memmove(&lines[i], &lines[i + 1], (last - i) * sizeof *lines);
-            lines[last] = line;
-        }
     }
 }
 
@@ -93,7 +79,6 @@ static void merge_into_arrival(struct kz_daily_summary *summary, const struct kz
     } else {
         summary->causes[0].after += by;
         shift_later_lines(summary, 0, by);
-        if (by < 0) defer_lines(summary, 1);
     }
 }
 
@@ -121,7 +106,6 @@ void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_ste
     size_t i = find(summary, move);
     if (i == summary->count) {
         *add(summary) = (struct kz_day_cause){
-            .number = i,
             .date = date,
             .utc_offset_minutes = step->utc_offset_minutes,
             .time = step->time,
@@ -139,7 +123,6 @@ void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_ste
     cause->by += is_end ? 0 : by;
     cause->exceeds_count |= kz_move_exceeds_count(move);
     shift_later_lines(summary, i, by);
-    if (!is_end && by < 0) defer_lines(summary, i);
     /* The application entered or left a queue here, so later position changes must not be merged
      * into the earlier lines. */
     if (is_end && !is_bulk_arrival(move)) summary->first_open = summary->count;

@@ -8,8 +8,7 @@
 
 /* One line of the summary: the combined effect of one cause on one day. */
 struct kz_day_cause {
-    size_t number; /* The number of lines that began before this one. */
-    int32_t date;  /* The local date in the territory. */
+    int32_t date; /* The local date in the territory. */
     int32_t utc_offset_minutes;
     int64_t time; /* The time of the first entry with this cause. */
     uint32_t first_index;
@@ -20,8 +19,8 @@ struct kz_day_cause {
     struct kz_move move;
     /* The application's positions before and after this line. In reality, changes with different
      * causes are interleaved during the day. These positions are calculated as if all changes of
-     * one line had happened before those of the next line. Both are at least 1 while the
-     * application is waiting, and otherwise 0. */
+     * one line had happened before those of the next line. A cause gets another line if a position
+     * would otherwise be below 1. */
     int32_t before;
     int32_t after;
     /* The change of position (after − before), or 0 if the application entered or left a queue. */
@@ -32,9 +31,7 @@ struct kz_day_cause {
     bool exceeds_count;
 };
 
-/* The lines of the summary, in the order in which they began. A line that would then end ahead of
- * position 1 follows the lines that move the application back. A zeroed struct is an empty summary.
- */
+/* The lines of the summary, in ledger order. A zeroed struct is an empty summary. */
 struct kz_daily_summary {
     struct kz_day_cause *causes;
     size_t count;

@@ -52,7 +52,7 @@ static void take_random_move(struct walk *walk)
 
 static void check_lines(const struct walk *walk, uint64_t seed)
 {
-    uint64_t numbers = 0;
+    uint32_t first_index = 0;
     int32_t position = 0;
 
     for (size_t i = 0; i < walk->summary.count; i++) {
@@ -63,10 +63,10 @@ static void check_lines(const struct walk *walk, uint64_t seed)
                      line->after);
         if (!is_leaving && position != 0) assert_int_equal(line->by, line->after - line->before);
         position = line->after;
-        numbers |= UINT64_C(1) << line->number;
+        assert_true(line->first_index > first_index); /* Decisions keep their order. */
+        first_index = line->first_index;
     }
     assert_int_equal(position, walk->position);
-    assert_int_equal(numbers, (UINT64_C(1) << walk->summary.count) - 1);
 }
 
 static void the_lines_are_a_chain_of_positions_that_a_queue_has(void **state)
@@ -83,7 +83,7 @@ static void the_lines_are_a_chain_of_positions_that_a_queue_has(void **state)
     }
 }
 
-static void a_cause_keeps_its_one_line_and_yields_only_if_it_must(void **state)
+static void a_cause_gets_a_second_line_only_if_it_must(void **state)
 {
     (void)state;
     struct kz_daily_summary summary = {0};
@@ -91,11 +91,10 @@ static void a_cause_keeps_its_one_line_and_yields_only_if_it_must(void **state)
     const struct kz_move forward = {.cause = KZ_CAUSE_WITHDREW, .before = 3, .after = 2};
     const struct kz_move back = {.cause = KZ_CAUSE_UNUSED, .before = 2, .after = 3};
 
-    for (int round = 1; round <= 3; round++) {
+    for (int round = 1; round <= 9; round++) {
         kz_daily_summary_take(&summary, &step, &forward);
         kz_daily_summary_take(&summary, &step, &back);
-        assert_int_equal(summary.count, 2);
-        assert_int_equal(summary.causes[0].move.cause, round < 3 ? forward.cause : back.cause);
+        assert_int_equal(summary.count, round < 3 ? 2 : 3);
     }
     kz_daily_summary_finish(&summary);
 }
@@ -104,7 +103,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_lines_are_a_chain_of_positions_that_a_queue_has),
-        cmocka_unit_test(a_cause_keeps_its_one_line_and_yields_only_if_it_must),
+        cmocka_unit_test(a_cause_gets_a_second_line_only_if_it_must),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
