@@ -278,7 +278,7 @@ test("all lapses of a morning are undone once, despite a lost response and a col
   await clerk.locator(".work").waitFor({ state: "attached" });
   await clerk.locator("#lapses").waitFor({ state: "detached" });
 
-  await town.pass_night("2026-12-02T18:00:01+05:00", "2026-12-03T07:00:01+05:00");
+  await town.pass_days("2026-12-03T07:00:01+05:00");
   for (const name of OUTAGE) assert.equal((await show(name)).state, "referred");
   assert.equal((await show("afterLate")).state, "waiting");
 });
