@@ -36,13 +36,14 @@ def enqueue(iin: str, action: str, code: str, /, **body: object) -> None:
                    (iin, action, code, json.dumps(body), kezek.new_request_id()))
 
 
-def read_feed(reader: kezek.Staff, wait_s: int) -> None:
-    """Returns when the table `application` is current."""
+def read_feed(reader: kezek.Staff, wait_s: int = 0) -> bool:
+    """Brings the table `application` up to date. Returns True if the ledger was restored."""
+    was_restored = False
     while True:
         try:
             page = reader.territory_changes(TERRITORY, *db.execute("SELECT cursor FROM feed").fetchone(), wait_s=wait_s)
         except kezek.StartAgain as restore:
-            page = reader.territory_changes(TERRITORY, None)
+            page, was_restored = reader.territory_changes(TERRITORY, None), True
             # It is safe to repeat a request that was not lost, so if `kept` is unknown, all are repeated.
             db.execute("UPDATE outbox SET entry = NULL WHERE entry > ?", (restore.kept or 0,))
             db.execute("DELETE FROM application")
@@ -51,10 +52,10 @@ def read_feed(reader: kezek.Staff, wait_s: int) -> None:
                            "VALUES (:application, :state, :category, :kindergarten, :last_day)", page.changes)
             db.execute("UPDATE feed SET cursor = ?", (page.next,))
         if not page.more:
-            return
+            return was_restored
 
 
-def send_outbox(writer: kezek.Partner) -> bool:
+def send_outbox(reader: kezek.Staff, writer: kezek.Partner) -> bool:
     """Returns False if nothing was due. A claim gets its number only here, because a restore can change that."""
     due = db.execute("""SELECT id, action, number, code, body, request_id FROM outbox LEFT JOIN child USING (code)
                         WHERE entry IS NULL AND refusal IS NULL AND not_before <= unixepoch()
@@ -66,6 +67,8 @@ def send_outbox(writer: kezek.Partner) -> bool:
                 reply = writer.post(*path, body=json.loads(body), request_id=request_id, code=code)
                 db.execute("UPDATE outbox SET entry = ? WHERE id = ?", (reply.entry, row))
             except kezek.Refused as refusal:
+                if read_feed(reader):  # The restore may be the cause, so the request is sent again.
+                    break
                 db.execute("UPDATE outbox SET refusal = ? WHERE id = ?", (refusal.title, row))
             except kezek.RateLimited as limit:  # One child's limit must not delay the other children.
                 db.execute("UPDATE outbox SET not_before = unixepoch() + ? WHERE id = ?", (limit.retry_after_s, row))
@@ -78,7 +81,7 @@ def synchronize(is_endless: bool) -> None:
     while True:
         # The feed comes first, because only a cursor that is older than a write reveals the loss of that write.
         read_feed(reader, wait_s=1 if is_endless else 0)
-        if not send_outbox(writer) and not is_endless:
+        if not send_outbox(reader, writer) and not is_endless:
             return
 
 

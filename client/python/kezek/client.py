@@ -31,6 +31,8 @@ class Client(abc.ABC):
 
     def __init__(self, url: str, key: Key, *, language: str = "kk", timeout_s: float = 30,
                  patience_s: float = 60) -> None:
+        if not isinstance(key, Key):
+            raise TypeError(f"key must be a kezek.Key, such as kezek.Key(PATH), not {type(key).__name__}")
         self._transport, self._key, self._language = Transport(url, timeout_s, patience_s), key, language
 
     @abc.abstractmethod
@@ -58,7 +60,12 @@ class Client(abc.ABC):
         return self._changes("territories", territory, after, wait_s)
 
     def _changes(self, feed: str, number: int, after: str | None, wait_s: int) -> Page:
-        response = self.get(feed, number, "changes", query={"after": after, "wait": wait_s})
+        try:
+            response = self.get(feed, number, "changes", query={"after": after, "wait": wait_s})
+        except Refused as refusal:
+            if refusal.status == 403:
+                raise SetupError(f"the key {self._key.hash} may not read this feed: {refusal}") from refusal
+            raise
         return Page(response.json["changes"], response.json["next"], response.json["more"], response.as_of)
 
     def _attempt(self, target: str, body: Body | None = None, request_id: str = "",

@@ -88,7 +88,9 @@ class Transport:
             reason = getattr(error, "reason", None) or error
             if isinstance(reason, ssl.SSLCertVerificationError):
                 raise SetupError(f"cannot verify the certificate of {self._url}: {reason.verify_message}") from error
-            raise Unavailable(f"no response from {self._url}: {reason}") from error
+            if isinstance(reason, ssl.SSLError) and reason.reason == "WRONG_VERSION_NUMBER":
+                raise SetupError(f"{self._url} does not use TLS; check the URL's scheme and port") from error
+            raise Unavailable(f"no response from {self._url}: {str(reason)!r}") from error
         if response.index is not None:  # An index below the one that was sent means that the ledger was restored.
             self._index = response.index if response.index < sent_index else max(self._index, response.index)
         return response

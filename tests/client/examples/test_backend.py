@@ -103,7 +103,8 @@ class Backend(unittest.TestCase):
             self.assertIn("family", partner.get("applications", number, code=code).json)
 
     def test_its_rows_equal_those_of_kezek_after_each_fault(self):
-        for step in self.crash, self.lose_the_leader, self.restore, self.restore_before_the_feed_has_the_write:
+        for step in self.crash, self.lose_the_leader, self.restore, self.restore_before_the_feed_has_the_write, \
+                self.restore_before_a_write:
             step()
             self.assert_equal_to_kezek()
         self.assertEqual(self.db.execute("SELECT * FROM outbox WHERE entry IS NULL").fetchall(), [])
@@ -161,6 +162,22 @@ class Backend(unittest.TestCase):
         self.apply(8)
         with self.fault_at(is_write, lose_the_entry):
             self.sync()
+
+    def restore_before_a_write(self):
+        """The claim gets 401, because its application was lost. Repeated, it gets the rules' answer."""
+        def lose_the_application(request):
+            self.town.command("restore", lost - 1)
+            return self.forward(request)
+
+        self.apply(11)
+        self.sync()
+        lost = self.number(11)
+        self.backend("claim", iin(11), 1)
+        with self.fault_at(is_write, lose_the_application):
+            writes = [request.path.rpartition("/")[2] for request in self.sync() if is_write(request)]
+        self.assertEqual(writes, ["claim", "applications", "claim"])
+        with self.db:
+            self.db.execute("DELETE FROM outbox WHERE iin = ? AND refusal IS NOT NULL", (iin(11),))
 
     def check_refusals(self):
         """The sixth application of one child exceeds a daily limit, and must not delay the next child."""

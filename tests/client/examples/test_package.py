@@ -77,7 +77,7 @@ class Faults(Case):
         released = threading.Event()
         server = self.enterContext(LocalServer(lambda _: released.wait() and None))
         self.addCleanup(released.set)
-        with self.assertRaisesRegex(kezek.Unavailable, "no response from http://127.0.0.1:.* timed out"):
+        with self.assertRaisesRegex(kezek.Unavailable, "no response from http://127.0.0.1:.*timed out"):
             self.write(kezek.Partner(server.url, self.key, timeout_s=0.05, patience_s=0))
 
     def test_a_redirect_is_not_followed(self):
@@ -117,6 +117,7 @@ class Faults(Case):
             self.assertRaisesRegex(kezek.SetupError, "unencrypted Ed25519 or P-256", kezek.Key, self.save(*arguments))
         for url in "", "127.0.0.1:1", "http://127.0.0.1:1/api/v1", "file:///":
             self.assertRaisesRegex(kezek.SetupError, "must be like https://HOST", kezek.Partner, url, self.key)
+        self.assertRaisesRegex(TypeError, "must be a kezek.Key", kezek.Partner, "http://127.0.0.1:1", "company.key")
 
 
 class Specification(Case):
@@ -185,6 +186,9 @@ class Gateway(Case):
             partner.post("applications", body=child, request_id=kezek.new_request_id())
         self.grant(self.key, "portal", "--territory", 1)
         cursor = partner.territory_changes(1, None).next
+        for client, words in ((kezek.Staff(self.url, self.key), "may not read this feed"),
+                              (kezek.Partner(self.url.replace("http:", "https:"), self.key), "does not use TLS")):
+            self.assertRaisesRegex(kezek.SetupError, words, client.territory_changes, 1, None)
         with self.assertWarnsRegex(UserWarning, "wishes"):
             entered = partner.post("applications", body=child | {"wishes": []}, request_id=kezek.new_request_id())
         number = entered.json["application"]
