@@ -137,19 +137,18 @@ class Running(Town):
         spoiled = self.save("spoiled")
         audit = subprocess.run([attack.PROGRAMS / "kezek-audit", "verify", "--data", spoiled],
                                capture_output=True, text=True)
-        advice = [re.search(r"faulty memory is a possible cause.*`--to (\d+)`", text)[1]
-                  for text in (audit.stderr, backup.log())]
-        self.assertEqual(advice[0], advice[1])
+        self.assertRegex(backup.log(), "faulty memory is a possible cause: if `kezek-audit verify`.*follow its advice")
+        intact = re.search(r"run `kezek snapshot restore` with `--to (\d+)`", audit.stderr)[1]
+        self.assertTrue(300 <= int(intact) < int(last), audit.stderr)
 
         self.node.stop()
-        restored = attack.run("kezek", "snapshot", "restore", spoiled, "--data", self.node.directory, "--to", advice[0],
+        restored = attack.run("kezek", "snapshot", "restore", spoiled, "--data", self.node.directory, "--to", intact,
                               "-o", "json")
         self.node.cluster_id = json.loads(restored)["cluster_id"]
         shutil.rmtree(self.directory / "config/kezek/known")
         self.node.start().wait_ready()
         self.wait_until_signed(self.apply("cd" * 16))
         attack.run("kezek-audit", "verify", "--data", self.save("restored"))
-        self.kezek("withdraw", last)
 
 
 if __name__ == "__main__":
