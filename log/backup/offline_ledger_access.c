@@ -27,6 +27,8 @@ enum kz_status kz_ledger_access_open(const char *path, enum kz_log_mode mode,
      * be left in a directory that the user named by mistake. */
     int missing = access(name, R_OK | X_OK) == 0 ? 0 : errno;
     if (missing == EACCES) return refuse_reading(path, error);
+    if (missing == ENOENT && access(path, F_OK) != 0)
+        return kz_error_set(error, KZ_NOT_FOUND, "%s does not exist: check the path", path);
     if (missing == ENOENT || missing == ENOTDIR) {
         return kz_error_set(error, KZ_NOT_FOUND,
                             "%s holds no ledger: specify the directory of a stopped node, a copy "

@@ -223,7 +223,7 @@ def put_back(operator: Operator, town: int) -> None:
 
     [(_, script)] = BLOCK.findall(operator.sections["Restore a cluster from a backup"])
     output = operator.nodes[0].run(f'{script.replace("best", "bets")} ! systemctl is-active kezekd')
-    demand("bets holds no ledger" in output, f"a name with a typo was taken: {output}")
+    demand("bets does not exist" in output, f"a name with a typo was taken: {output}")
     operator.follow("Restore a cluster from a backup", values={"LABEL": "rollback"})
     operator.follow("When all nodes were rolled back")
 
