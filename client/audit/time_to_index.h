@@ -9,6 +9,9 @@
 #include "client/cli/arguments/when_option.h"
 #include "log/backup/offline_ledger_access.h"
 
+/* Reports that the index in WHEN is after SIGNED_END, and returns the exit code. */
+int kz_when_report_unsigned(const struct kz_when *when, uint64_t signed_end);
+
 /* Converts WHEN to the index of the last entry of a range.
  * - If WHEN is an entry index, the result is that index.
  * - If WHEN is a period, such as a day or a minute, the result is the last entry before the period

@@ -41,23 +41,62 @@ static const void *member_of(const struct kz_entry *entry, const struct kz_field
     return (const uint8_t *)entry + field->offset;
 }
 
-char *kz_entry_row_put_fields(char *out, const struct kz_entry *entry)
+/* Appends ENTRY's fields that have no column to a JSON object. Each begins with a comma. */
+static char *put_members(char *out, const struct kz_entry *entry)
 {
     const struct kz_schema *schema = kz_schema_of(entry->type);
+
+    for (const struct kz_field *field = schema->fields; field < schema->fields + schema->count;
+         field++)
+        if (identify(field) == OTHER_FIELD && kz_field_is_given(field, entry))
+            out = kz_field_put(kz_put_key(out, field->name), field, member_of(entry, field));
+    return out;
+}
+
+static char *put_settings(char *out, const struct kz_policy_fields *policy)
+{
+    return put_members(out, &(struct kz_entry){.type = KZ_POLICY, .policy = *policy});
+}
+
+/* Writes the cell of an object whose members are the bytes from JSON to END. */
+static char *put_object(char *out, char *json, char *end)
+{
+    if (end == json) return kz_cell_word(out, "");
+    json[0] = '{';
+    *end++ = '}';
+    return kz_cell_json(out, json, (size_t)(end - json));
+}
+
+char *kz_entry_row_put_settings(char *out, const struct kz_policy_fields *policy)
+{
+    char json[KZ_LINE_SIZE_MAX];
+    return put_object(out, json, put_settings(json, policy));
+}
+
+/* Writes the cell `fields`. An entry that can change settings has their values after it. */
+static char *put_fields(char *out, struct kz_entry_rows *rows, const struct kz_replay_step *step,
+                        uint32_t territory)
+{
+    const struct kz_entry *entry = step->entry;
+    bool is_accepted = step->result == KZ_RESULT_OK;
+    struct kz_territory_fields fields;
+    struct kz_policy_fields policy;
     char json[KZ_LINE_SIZE_MAX];
     char *end = json;
 
     /* Checkpoints are most of a small town's ledger, and their hashes answer no question. */
     if (kz_type_is_cluster(entry->type) && entry->type != KZ_VERSION_ENTRY)
         return kz_cell_word(out, "");
-    for (const struct kz_field *field = schema->fields; field < schema->fields + schema->count;
-         field++)
-        if (identify(field) == OTHER_FIELD && kz_field_is_given(field, entry))
-            end = kz_field_put(kz_put_key(end, field->name), field, member_of(entry, field));
-    if (end == json) return kz_cell_word(out, "");
-    json[0] = '{';
-    *end++ = '}';
-    return kz_cell_json(out, json, (size_t)(end - json));
+    if (!is_accepted || entry->type != KZ_POLICY) end = put_members(end, entry);
+    if (is_accepted && (entry->type == KZ_POLICY || entry->type == KZ_TERRITORY) &&
+        kz_machine_territory(step->machine, territory, &fields, &policy))
+        end = put_settings(end, &policy);
+    if (is_accepted && entry->type == KZ_VERSION_ENTRY && !rows->has_protection &&
+        entry->version.rules >= KZ_RULES_WITH_PROTECTION) {
+        rows->has_protection = true;
+        end = stpcpy(kz_put_key(end, "protect_deadlines"), "true");
+    }
+    return put_object(out, json, end);
 }
 
 int32_t kz_entry_row_offset(const struct kz_machine *machine, uint32_t territory)
@@ -142,10 +181,13 @@ char *kz_entry_row_put(char *out, struct kz_entry_rows *rows, const struct kz_re
         action.author = KZ_AUTHOR_RESTORING;
     rows->has_actors = kz_machine_has_actors(step->machine);
     read_subject(step, changes, subject);
+    uint32_t territory = (uint32_t)subject[TERRITORY];
 
     out = kz_cell_number(out, (int64_t)step->index);
-    out = kz_cell_time(out, entry->time,
-                       kz_entry_row_offset(step->machine, (uint32_t)subject[TERRITORY]));
+    /* The entries that create a cluster have no time (R1). */
+    out = entry->time == 0
+              ? kz_cell_word(out, "")
+              : kz_cell_time(out, entry->time, kz_entry_row_offset(step->machine, territory));
     out = is_fingerprint ? kz_cell_word(out, "fingerprint")
                          : put_name(out, &kz_entry_type_names, entry->type);
     out = put_name(out, &kz_result_names, is_fingerprint ? KZ_RESULT_OK : step->result);
@@ -160,5 +202,5 @@ char *kz_entry_row_put(char *out, struct kz_entry_rows *rows, const struct kz_re
     out = kz_cell_word(out, author_name(action.author));
     out = evidence == NULL ? kz_cell_word(out, "")
                            : kz_cell_number(out, kz_evidence_is_document(evidence));
-    return kz_entry_row_put_fields(out, entry);
+    return put_fields(out, rows, step, territory);
 }

@@ -12,6 +12,7 @@ struct kz_entry_rows {
     bool has_actors;
     bool has_signatures;
     bool has_fingerprint;
+    bool has_protection; /* True if the rules protect deadlines by default (R61). */
 };
 
 /* Writes the cells of STEP's entry, which made CHANGES, as the functions of cells.h do. Call it for
@@ -19,8 +20,8 @@ struct kz_entry_rows {
 char *kz_entry_row_put(char *out, struct kz_entry_rows *rows, const struct kz_replay_step *step,
                        const struct kz_entry_changes *changes);
 
-/* Writes only the cell `fields`: a JSON object of ENTRY's fields that have no column. */
-char *kz_entry_row_put_fields(char *out, const struct kz_entry *entry);
+/* Writes one cell: a JSON object of the settings in POLICY. */
+char *kz_entry_row_put_settings(char *out, const struct kz_policy_fields *policy);
 
 /* Returns the present UTC offset of TERRITORY or, if it does not exist, of the first territory. */
 int32_t kz_entry_row_offset(const struct kz_machine *machine, uint32_t territory);

@@ -2,6 +2,7 @@
 /* Derives the headings of the CSV files and the script for SQLite from one list of columns. */
 #include "client/audit/tables/layout.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define STANDING                                                                                 \
@@ -25,8 +26,8 @@ static const struct {
     [KZ_TABLES_CHANGES] =
         {.file = "changes.csv",
          .key = "entry, application",
-         .columns =
-             "entry INTEGER, application INTEGER, changed TEXT, state_before TEXT, " STANDING},
+         .columns = "entry INTEGER, application INTEGER, changed TEXT, state_before TEXT, " STANDING
+                    ", position_before INTEGER"},
     [KZ_TABLES_PLACE_CHANGES] = {.file = "place_changes.csv",
                                  .key = "kindergarten, birth_year, kind, entry",
                                  .columns = "entry INTEGER, kindergarten INTEGER, birth_year "
@@ -69,6 +70,8 @@ static const char script_end[] =
     "CREATE TABLE history AS SELECT c.*, time, type, author, actor, role,\n"
     "    lag(c.category) OVER own AS category_before,\n"
     "    lag(c.kindergarten) OVER own AS kindergarten_before,\n"
+    "    lag(destination) OVER own AS destination_before,\n"
+    "    lag(transfer) OVER own AS transfer_before,\n"
     "    lead(entry) OVER own AS next_entry, lead(time) OVER own AS next_time,\n"
     "    julianday(applied_at) AS applied_day, julianday(time) - julianday(applied_at) AS days\n"
     "FROM changes c JOIN entries USING (entry)\n"
@@ -88,24 +91,59 @@ const char *kz_tables_file_name(enum kz_tables_file file)
     return file == KZ_TABLES_SCRIPT ? "load.sql" : tables[file].file;
 }
 
-static void write_table(enum kz_tables_file table, FILE *csv, FILE *script)
+/* Returns the definition that follows COLUMN in a table's list, or NULL. */
+static const char *next_column(const char *column)
+{
+    const char *comma = strchr(column, ',');
+    return comma == NULL ? NULL : comma + strlen(", ");
+}
+
+static int name_size(const char *column)
+{
+    return (int)strcspn(column, " ");
+}
+
+void kz_tables_write_headings(FILE *const files[static KZ_TABLES_FILE_COUNT])
+{
+    for (enum kz_tables_file table = 0; table < KZ_TABLES_SCRIPT; table++)
+        for (const char *column = tables[table].columns; column != NULL;
+             column = next_column(column))
+            (void)fprintf(files[table], "%.*s%c", name_size(column), column,
+                          next_column(column) == NULL ? '\n' : ',');
+}
+
+/* SQLite can only print advice as the name of a failed constraint. So that a missing file gets it
+ * too, the script goes on until `.bail on`, which stops it after any earlier error. The count is
+ * that of the last column, which is null only in a row that was cut short. */
+static void write_import(FILE *script, enum kz_tables_file table, const char *name,
+                         uint64_t row_count)
+{
+    const char *file = tables[table].file;
+    const char *last = strrchr(tables[table].columns, ',') + strlen(", ");
+
+    (void)fprintf(script,
+                  "CREATE TEMP TABLE loaded (count CONSTRAINT \"%s is missing or incomplete. Run "
+                  "load.sql in the folder of the tables, or copy or write them again\"\n"
+                  "    CHECK (count = %" PRIu64 "));\n"
+                  ".bail off\n.import --csv --skip 1 %s %s\n"
+                  "INSERT INTO temp.loaded SELECT count(%.*s) FROM %s;\n"
+                  ".bail on\nDROP TABLE temp.loaded;\n",
+                  file, row_count, file, name, name_size(last), last, name);
+}
+
+static void write_table(FILE *script, enum kz_tables_file table, uint64_t row_count)
 {
     const char *file = tables[table].file;
     char name[32];
 
     (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(file, "."), file);
-    (void)fprintf(script,
-                  "\nDROP TABLE IF EXISTS %s;\nCREATE TABLE %s (%s, PRIMARY KEY (%s));\n"
-                  ".import --csv --skip 1 %s %s\nUPDATE %s SET",
-                  name, name, tables[table].columns, tables[table].key, file, name, name);
-    for (const char *column = tables[table].columns; column != NULL;) {
-        int size = (int)strcspn(column, " ");
-        const char *comma = strchr(column, ',');
-        (void)fprintf(csv, "%.*s%c", size, column, comma == NULL ? '\n' : ',');
-        (void)fprintf(script, "\n    %.*s = nullif(%.*s, '')%s", size, column, size, column,
-                      comma == NULL ? ";\n" : ",");
-        column = comma == NULL ? NULL : comma + strlen(", ");
-    }
+    (void)fprintf(script, "\nDROP TABLE IF EXISTS %s;\nCREATE TABLE %s (%s, PRIMARY KEY (%s));\n",
+                  name, name, tables[table].columns, tables[table].key);
+    write_import(script, table, name, row_count);
+    (void)fprintf(script, "UPDATE %s SET", name);
+    for (const char *column = tables[table].columns; column != NULL; column = next_column(column))
+        (void)fprintf(script, "\n    %.*s = nullif(%.*s, '')%s", name_size(column), column,
+                      name_size(column), column, next_column(column) == NULL ? ";\n" : ",");
     /* These remove the guards of kz_cell_text(), and details that would fail a whole query. */
     if (tables[table].has_names)
         (void)fprintf(script,
@@ -114,10 +152,10 @@ static void write_table(enum kz_tables_file table, FILE *csv, FILE *script)
                       name, name);
 }
 
-void kz_tables_write_layout(FILE *const files[static KZ_TABLES_FILE_COUNT])
+void kz_tables_write_script(FILE *script, const uint64_t row_counts[static KZ_TABLES_SCRIPT])
 {
-    (void)fputs(script_start, files[KZ_TABLES_SCRIPT]);
+    (void)fputs(script_start, script);
     for (enum kz_tables_file table = 0; table < KZ_TABLES_SCRIPT; table++)
-        write_table(table, files[table], files[KZ_TABLES_SCRIPT]);
-    (void)fputs(script_end, files[KZ_TABLES_SCRIPT]);
+        write_table(script, table, row_counts[table]);
+    (void)fputs(script_end, script);
 }

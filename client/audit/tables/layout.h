@@ -4,6 +4,7 @@
 #ifndef KZ_AUDIT_TABLES_LAYOUT_H
 #define KZ_AUDIT_TABLES_LAYOUT_H
 
+#include <stdint.h>
 #include <stdio.h>
 
 enum kz_tables_file {
@@ -21,7 +22,9 @@ enum kz_tables_file {
 
 const char *kz_tables_file_name(enum kz_tables_file file);
 
-/* Writes the part of each file that does not depend on the ledger: the headings and the script. */
-void kz_tables_write_layout(FILE *const files[static KZ_TABLES_FILE_COUNT]);
+void kz_tables_write_headings(FILE *const files[static KZ_TABLES_FILE_COUNT]);
+
+/* Writes the SCRIPT, which fails unless each table gets its number of rows from ROW_COUNTS. */
+void kz_tables_write_script(FILE *script, const uint64_t row_counts[static KZ_TABLES_SCRIPT]);
 
 #endif

@@ -2,6 +2,7 @@
 /* Writes the rows of each entry during a replay, and then those of the last state. */
 #include "client/audit/tables/writer.h"
 
+#include "client/audit/morning_positions.h"
 #include "client/audit/tables/cells.h"
 #include "client/audit/tables/entry_row.h"
 #include "client/common/json/json_writer.h"
@@ -15,8 +16,10 @@ struct tables_writer {
     FILE *const *files;
     enum kz_status status; /* The first failure of a write, which ERROR describes. */
     struct kz_error *error;
+    uint64_t row_counts[KZ_TABLES_SCRIPT];
     struct kz_entry_rows entry_rows;
     struct kz_entry_changes changes;
+    struct kz_morning_positions positions;
     /* The UTC offset at which each application was entered. Its `applied_at` always has that one,
      * so that the text changes only with the time. */
     struct kz_application_map offsets;
@@ -31,6 +34,7 @@ static void write_row(struct tables_writer *writer, enum kz_tables_file table, c
 
     KZ_ASSERT(size > 0 && size <= sizeof writer->row);
     end[-1] = '\n';
+    writer->row_counts[table]++;
     if (writer->status == KZ_OK && fwrite(writer->row, 1, size, writer->files[table]) != size)
         writer->status = kz_file_fail("write", kz_tables_file_name(table), writer->error);
 }
@@ -79,8 +83,9 @@ static char *put_changed(char *out, const struct kz_machine_change *change)
 }
 
 static void write_change(struct tables_writer *writer, const struct kz_replay_step *step,
-                         const struct kz_machine_change *change)
+                         const struct kz_machine_change *change, uint32_t position)
 {
+    bool is_subject = change->application == kz_record_application(step->entry);
     char *out = kz_cell_number(writer->row, (int64_t)step->index);
 
     out = kz_cell_number(out, (int64_t)change->application);
@@ -92,8 +97,8 @@ static void write_change(struct tables_writer *writer, const struct kz_replay_st
         out = put_changed(out, change);
         out = kz_cell_word(out, kz_enum_name(&kz_application_state_names, change->before.state));
     }
-    write_row(writer, KZ_TABLES_CHANGES,
-              put_standing(out, writer, change->application, &change->after));
+    out = put_standing(out, writer, change->application, &change->after);
+    write_row(writer, KZ_TABLES_CHANGES, kz_cell_optional(out, is_subject ? position : 0));
 }
 
 static int compare_places(const void *a, const void *b)
@@ -130,18 +135,25 @@ static void write_places(struct tables_writer *writer, uint64_t index,
     write_row(writer, KZ_TABLES_PLACE_CHANGES, kz_cell_number(out, now->open));
 }
 
+static void preview(void *context, const struct kz_machine *machine, const struct kz_entry *entry)
+{
+    struct tables_writer *writer = context;
+    kz_morning_positions_preview(&writer->positions, machine, entry);
+}
+
 static enum kz_status write_step(void *context, const struct kz_replay_step *step,
                                  struct kz_error *error)
 {
     struct tables_writer *writer = context;
     struct kz_place_totals totals;
+    uint32_t position = kz_morning_positions_take(&writer->positions, step);
 
     KZ_ASSERT(error == writer->error);
     kz_entry_changes_read(&writer->changes, step->machine);
     write_row(writer, KZ_TABLES_ENTRIES,
               kz_entry_row_put(writer->row, &writer->entry_rows, step, &writer->changes));
     for (uint32_t i = 0; i < writer->changes.count; i++)
-        write_change(writer, step, &writer->changes.items[i]);
+        write_change(writer, step, &writer->changes.items[i], position);
     for (uint32_t cursor = 0; kz_machine_next_changed_totals(step->machine, &cursor, &totals);)
         write_places(writer, step->index, &totals);
     return writer->status;
@@ -191,14 +203,14 @@ static void write_kindergartens(struct tables_writer *writer, const struct kz_ma
 static void write_territories(struct tables_writer *writer, const struct kz_machine *machine)
 {
     struct kz_territory_fields fields;
-    struct kz_entry settings = {.type = KZ_POLICY};
+    struct kz_policy_fields policy;
 
-    for (uint32_t i = 1; kz_machine_territory_at(machine, i, &fields, &settings.policy); i++) {
+    for (uint32_t i = 1; kz_machine_territory_at(machine, i, &fields, &policy); i++) {
         char *out = kz_cell_number(writer->row, fields.territory);
         out = kz_cell_text(out, fields.name.bytes, fields.name.size);
         out = kz_cell_number(out, fields.utc_offset_minutes);
         out = put_details(out, machine, fields.territory, 0);
-        write_row(writer, KZ_TABLES_TERRITORIES, kz_entry_row_put_fields(out, &settings));
+        write_row(writer, KZ_TABLES_TERRITORIES, kz_entry_row_put_settings(out, &policy));
     }
 }
 
@@ -236,10 +248,14 @@ enum kz_status kz_tables_write(struct kz_log *log, const struct kz_verdict *verd
 {
     struct tables_writer writer = {.files = files, .error = error};
     struct kz_machine *machine = NULL;
-    const struct kz_replay replay = {
-        .log = log, .to = last, .verb = "written", .on_step = write_step, .context = &writer};
+    const struct kz_replay replay = {.log = log,
+                                     .to = last,
+                                     .verb = "written",
+                                     .before_step = preview,
+                                     .on_step = write_step,
+                                     .context = &writer};
 
-    kz_tables_write_layout(files);
+    kz_tables_write_headings(files);
     enum kz_status status = kz_replay_run(&replay, &machine, error);
     if (status == KZ_OK) {
         write_applications(&writer, machine);
@@ -247,10 +263,12 @@ enum kz_status kz_tables_write(struct kz_log *log, const struct kz_verdict *verd
         write_territories(&writer, machine);
         write_actors(&writer, machine);
         write_verdict(&writer, verdict, last);
+        kz_tables_write_script(files[KZ_TABLES_SCRIPT], writer.row_counts);
         status = writer.status;
     }
     kz_machine_destroy(machine);
     kz_entry_changes_finish(&writer.changes);
+    kz_morning_positions_finish(&writer.positions);
     kz_application_map_finish(&writer.offsets);
     tdestroy(writer.places, free);
     return status;

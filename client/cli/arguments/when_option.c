@@ -38,7 +38,8 @@ static bool parse_offset(const char *text, struct kz_when *when)
     return true;
 }
 
-/* Parses the time that follows a date: "T07:00" or "T07:00:30", with an optional UTC offset. */
+/* Parses the time that follows a date: "T07:00", "T07:00:30" or "T07:00:30.120", with an
+ * optional UTC offset. */
 static bool parse_time(const char *text, struct kz_when *when)
 {
     int32_t minutes = 0;
@@ -52,6 +53,11 @@ static bool parse_time(const char *text, struct kz_when *when)
         when->begin += ((text[1] - '0') * 10 + text[2] - '0') * INT64_C(1000);
         when->end = when->begin + 1000;
         text += 3;
+        if (*text == '.' && strspn(text + 1, "0123456789") == 3) {
+            when->begin += strtol(text + 1, NULL, 10);
+            when->end = when->begin + 1;
+            text += 4;
+        }
     }
     return parse_offset(text, when);
 }

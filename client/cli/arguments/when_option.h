@@ -25,9 +25,9 @@ struct kz_when {
     const char *text;
 };
 
-/* Parses "17", "2024-05-14", "14.05.2024", "2024-05-14T07:00" or "2024-05-14T07:00:30". A time of
- * day may be followed by "Z" or by an offset such as "+05:00". Returns true if TEXT has one of
- * these forms. */
+/* Parses "17", "2024-05-14", "14.05.2024", "2024-05-14T07:00", "2024-05-14T07:00:30" or
+ * "2024-05-14T07:00:30.120". A time of day may be followed by "Z" or by an offset such as "+05:00".
+ * Returns true if TEXT has one of these forms. */
 bool kz_when_parse(const char *text, struct kz_when *out_when);
 
 /* Returns true if WHEN is a date without a time of day. */

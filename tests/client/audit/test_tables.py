@@ -19,7 +19,7 @@ from typing import Any
 
 import audit
 import signing
-from desk_town import CHIEF, CLERK, DAY, HOUR, MONDAY, PAPER, PORTAL, DeskTown
+from desk_town import CHIEF, CLERK, DAY, HOUR, MONDAY, PAPER, POLICY, PORTAL, DeskTown
 from test_checkpoints import CLUSTER, OTHER, membership, second
 from test_signed_part import SIGNERS, STRANGERS, SignedTown
 
@@ -53,14 +53,27 @@ class Loading(audit.Case):
     def select(self, query: str) -> list[tuple[Any, ...]]:
         return self.database.execute(query).fetchall()
 
+    def compare_report(self) -> None:
+        self.expect(0, "report", "--data", self.data, "--out", os.devnull, "--csv", self.place / "report.csv")
+        counts: collections.Counter[str] = collections.Counter()
+        for _, _, what, number, *_ in csv.reader((self.place / "report.csv").read_text().splitlines()):
+            counts[what] += int(number) if number.isdigit() else 0
+        places = self.select(QUERIES[1].replace("'2026-10-01'", "'0'").replace("'2026-11-01'", "'9'"))
+        self.assertEqual(sum(row[2] for row in places), counts["Places that kindergartens reported"])
+        self.assertEqual(sum(row[3] for row in places), counts["Taken back by kindergartens"])
+        lost = collections.Counter(row[2] for row in self.select(QUERIES[8]))
+        self.assertEqual(lost["called"], counts["Nothing was chosen in time"])
+        self.assertEqual([(lost["transfer"],)], self.select("SELECT count(*) FROM history "
+                                                            "WHERE type = 'morning' AND changed LIKE '%transfer%'"))
+
 
 class ScriptedTown(DeskTown, Loading):
     def load_town(self) -> pathlib.Path:
         self.output("digest")
         return self.tables(self.data)
 
-    def test_the_ten_queries_give_the_answers_of_the_story(self) -> None:
-        for number, district in (7, "Есіл"), (8, {"ru": "Алматинский", "kk": "Алматы"}):
+    def test_the_queries_give_the_answers_of_the_story(self) -> None:
+        for number, district in (7, {"ru": "Есіл"}), (8, {"ru": "Алматинский", "kk": "Алматы"}):
             self.add(CHIEF, "details", territory=1, kindergarten=number, content=json.dumps({"district": district}))
         picky, idle, _, favourite = (self.apply(wish, actor=CHIEF, applied_at=MONDAY - days * DAY)
                                      for wish, days in ((8, 100), (7, 50), (7, 20), (7, 10)))
@@ -83,7 +96,7 @@ class ScriptedTown(DeskTown, Loading):
         claim = self.add(PORTAL, "claim", quick, kindergarten=8)
         self.time += 2 * DAY - 90_500
         self.add(CHIEF, "enrol", quick)
-        self.call(picky, kindergarten=8)
+        last = self.call(picky, kindergarten=8)
         self.add(CHIEF, "enrol", picky)
         self.load_town()
 
@@ -100,6 +113,9 @@ class ScriptedTown(DeskTown, Loading):
             [(claim, quick, 8, 13 * 86400 + 90.5)],  # The places opened on 27 October.
             [(idle, "2026-11-09", "referred", "resting", 7), (silent, "2026-11-09", "called", "waiting", None),
              (called, "2026-11-09", "referred", "resting", 7)],
+            [(grant, "grant", idle, 7, "general", 3), (choice, "claim", called, 7, "general", 2),
+             (claim, "claim", quick, 8, "general", 2), (grant - 1, "grant", favourite, 7, "out_of_turn", 1),
+             (last, "grant", picky, 8, "general", 1)],
             [(grant, "grant", idle, 7, picky, None), (choice, "claim", called, 7, late, late),
              (claim, "claim", quick, 8, slow, None)],
         ]
@@ -110,6 +126,36 @@ class ScriptedTown(DeskTown, Loading):
         self.assertEqual(self.select(headline), [(favourite, CLERK, 24)])
         self.assertCountEqual(self.select(f"SELECT rank, kindergarten FROM wish_history WHERE application = {late}"),
                               [(1, 8), (2, 7)])
+
+    def test_places_that_disappear_are_taken_back(self) -> None:
+        revoked, declined = self.apply(7), self.apply(7)
+        self.call(revoked, declined)
+        self.add(CHIEF, "revoke", revoked)
+        self.add(CHIEF, "withdraw", revoked)
+        self.vacancy(7, 4)
+        self.kindergarten(7, "Sun", is_open=False)
+        self.add(PORTAL, "decline", declined)
+        self.load_town()
+        self.assertEqual(self.select(QUERIES[1]), [(7, "Sun", 6, 6, 2)])
+        self.compare_report()
+
+    def test_every_change_of_a_setting_has_a_row(self) -> None:
+        self.policy(transfers=True)
+        partial = self.policy(general=4)
+        refused = self.add(PORTAL, "policy", territory=1, **POLICY, result="not_allowed")
+        renamed = self.add(CHIEF, "territory", territory=1, name="City", utc_offset_minutes=300)
+        upgrade = self.add(0, "version", rules=9)
+        off = self.policy(protect_deadlines=False)
+        self.add(0, "version", rules=9)
+        self.load_town()
+        rows = self.select("SELECT entry, fields FROM entries WHERE fields IS NOT NULL")
+        fields = {entry: json.loads(text) for entry, text in rows}
+        settings = POLICY | {"general": 4, "transfers": True, "halted": False, "protect_deadlines": False}
+        self.assertEqual(fields[partial], settings)
+        self.assertEqual(fields[renamed], settings | {"name": "City", "utc_offset_minutes": 300})
+        self.assertEqual(fields[refused], POLICY)
+        [query] = re.findall(r"```sql\n(.*?)```", (ROOT / "docs/reference/tables.md").read_text(), re.DOTALL)
+        self.assertEqual([(row[0], row[3]) for row in self.select(query)], [(3, 0), (upgrade, 1), (off, 0)])
 
     def test_an_entry_names_its_author_and_its_subject(self) -> None:
         self.lines[0] |= membership(SIGNERS) | {"time": 0}
@@ -192,6 +238,17 @@ class ScriptedTown(DeskTown, Loading):
             rows = list(csv.DictReader(file))
         self.assertEqual([rows[2]["name"], rows[3]["details"], rows[7]["name"]], ["'=1+1", "'=not JSON", "'007"])
 
+    def test_a_time_of_the_tables_selects_its_entry(self) -> None:
+        self.time += 120
+        first = self.apply()
+        self.time += 1
+        self.apply()
+        self.load_town()
+        self.assertEqual(self.select("SELECT entry FROM entries WHERE time IS NULL"), [(1,), (2,)])
+        [(time,)] = self.select(f"SELECT time FROM entries WHERE entry = {first}")
+        self.tables(self.data, "--to", time)
+        self.assertEqual(self.select("SELECT last_entry FROM ledger"), [(first,)])
+
     def test_a_new_offset_changes_no_application(self) -> None:
         self.time += 7
         child = self.apply()
@@ -211,11 +268,16 @@ class ScriptedTown(DeskTown, Loading):
         before = sorted(self.database.iterdump())
         self.assertEqual(load(folder).stderr, "")
         self.assertEqual(sorted(self.database.iterdump()), before)
-        (folder / "actors.csv").unlink()
-        done = load(folder)
-        self.assertEqual(done.returncode, 1)
-        self.assertIn("actors.csv", done.stderr)
-        self.assertEqual(sorted(self.database.iterdump()), before)
+        whole = (folder / "entries.csv").read_bytes()
+        last_row = whole.rindex(b"\n", 0, -1) + 1
+        for size in last_row, last_row + 40, None:
+            (folder / "entries.csv").unlink()
+            if size is not None:
+                (folder / "entries.csv").write_bytes(whole[:size])
+            done = load(folder)
+            self.assertEqual(done.returncode, 1)
+            self.assertIn("entries.csv is missing or incomplete. Run load.sql in the folder", done.stderr)
+            self.assertEqual(sorted(self.database.iterdump()), before)
 
     def test_the_reference_names_every_column_and_type(self) -> None:
         self.load_town()
@@ -241,13 +303,14 @@ class Examples(Loading):
                 folder = self.tables(self.data)
                 self.assertEqual(contents(self.tables(self.data)), contents(folder))
                 lines = [json.loads(line) for line in self.export().splitlines()]
-                self.assertEqual([(*row, round(1000 * datetime.datetime.fromisoformat(time).timestamp()))
+                self.assertEqual([(*row, time and round(1000 * datetime.datetime.fromisoformat(time).timestamp()))
                                   for *row, time in self.select("SELECT entry, type, result, time FROM entries")],
-                                 [(line["index"], line["type"], line.get("result", "ok"), line["time"])
+                                 [(line["index"], line["type"], line.get("result", "ok"), line["time"] or None)
                                   for line in lines])
                 self.compare_applications(len(lines))
                 self.compare_places()
                 self.compare_report()
+                self.compare_positions()
 
     def compare_applications(self, last: int) -> None:
         self.assertCountEqual(self.select(f"SELECT application, {STANDING} FROM history WHERE next_entry IS NULL"),
@@ -271,15 +334,13 @@ class Examples(Loading):
                     for row in self.rows("overview", "--territory", territory, "--by", "kindergarten")]
         self.assertCountEqual(totals, [row for row in overview if row[1] > 0])
 
-    def compare_report(self) -> None:
-        self.expect(0, "report", "--data", self.data, "--out", os.devnull, "--csv", self.place / "report.csv")
-        counts: collections.Counter[str] = collections.Counter()
-        for _, _, what, number, *_ in csv.reader((self.place / "report.csv").read_text().splitlines()):
-            counts[what] += int(number) if number.isdigit() else 0
-        all_years = QUERIES[1].replace("'2026-10-01'", "'0'").replace("'2026-11-01'", "'9'")
-        self.assertEqual(sum(row[2] for row in self.select(all_years)), counts["Places that kindergartens reported"])
-        self.assertEqual(sum(row[2] == "called" for row in self.select(QUERIES[8])),
-                         counts["Nothing was chosen in time"])
+    def compare_positions(self) -> None:
+        found = self.select("SELECT application, position_before, max(entry) FROM history "
+                            "WHERE state = 'referred' AND state_before <> state AND type <> 'renew' GROUP BY 1")
+        positions = {application: str(position or "") for application, position, _ in found}
+        for row in self.rows("table"):
+            if row["How obtained"] not in ("", "recorded"):
+                self.assertEqual(positions[int(row["Application"])], row["Position before that morning"])
 
 
 class Verdicts(SignedTown, Loading):
@@ -294,13 +355,17 @@ class Verdicts(SignedTown, Loading):
         end = self.signed_end(self.lines)
         self.apply(7)
         copy = self.write(self.lines)
-        for options in (), ("--to", len(self.lines)):
+        for options in (), ("--to", end), ("--to", "2199-01-01"):
             self.tables(copy, *self.trusted, *options)
             self.assert_ledger(end, "verified")
+        outcome = self.expect(2, "tables", "--data", copy, *self.trusted, "--to", end + 1, "--out", self.place / "out")
+        self.assertIn(f"the signed entries end at {end}", outcome.error)
+        self.assertEqual(list(self.place.glob("out*")), [])
         self.tables(copy)
         self.assert_ledger(end, "consistent")
         self.tables(copy, *self.trusted, "--to", self.children[1])
         self.assert_ledger(self.children[1], "verified")
+        self.assertIn(f"up to entry {self.children[1]} (2026-10-26 09:00)", self.outcome.out)
         self.assertEqual(self.select("SELECT application FROM applications"), [(n,) for n in self.children[:2]])
 
     def test_former_keys_are_recorded(self) -> None:
@@ -316,10 +381,18 @@ class Verdicts(SignedTown, Loading):
         verdict = json.loads(self.expect(7, "verify", "--data", forged, *self.trusted, "-o", "json").out)
         intact = self.signed_end(self.lines[:self.ends[0] + 1])
         failed = contents(self.tables(forged, *self.trusted, code=7))
-        self.assertIn(f"only the first {intact} entries", self.outcome.out)
+        self.assertIn(f"but only up to entry {intact} (", self.outcome.out)
         self.assert_ledger(intact, "failed", 0, 0, "bad_checkpoint", verdict["flaw_index"])
         genuine = contents(self.tables(self.genuine, *self.trusted, "--to", intact))
         self.assertEqual([name for name in genuine if genuine[name] != failed[name]], ["ledger.csv"])
+
+    def test_a_damaged_file_gives_no_tables(self) -> None:
+        whole = self.genuine.read_bytes()
+        for content in whole[:-1], whole[:-1] + bytes([whole[-1] ^ 1]):
+            self.genuine.write_bytes(content)
+            outcome = self.expect(7, "tables", "--data", self.genuine, *self.trusted, "--out", self.place / "out")
+            self.assertIn("Download or copy it again", outcome.error)
+            self.assertEqual(list(self.place.glob("out*")), [])
 
     def test_a_ledger_of_strangers_gives_no_tables(self) -> None:
         self.trusted[1].write_text(second.cluster_file(CLUSTER, STRANGERS))
@@ -333,7 +406,9 @@ class Verdicts(SignedTown, Loading):
         self.assertEqual(out.stat().st_mode & 0o777, 0o700)
         for name in out, self.genuine:
             self.assertIn("new folder", self.expect(2, "tables", "--data", self.genuine, "--out", name).error)
-        self.assertIn("cannot create", self.expect(1, "tables", "--data", self.genuine, "--out", out / "a/b").error)
+        for name, reason in (out / "a/b", f"{out}/a does not exist"), (self.genuine / "a", "Not a directory"):
+            [line] = self.expect(2, "tables", "--data", self.genuine, "--out", name).error.splitlines()
+            self.assertIn(reason, line)
 
     def test_a_full_disk_or_a_kill_leaves_no_folder(self) -> None:
         for _ in range(500):  # The largest file must overflow its buffer during the replay.
