@@ -215,7 +215,7 @@ class Authors(Pair):
             self.assertEqual(self.authors(application),
                              [["clerk 12"], ["clerk 12"], ["portal 12"], ["portal 14"], call])
         self.assertEqual(self.authors(self.second, "--by", "day"),
-                         [["clerk 12", "portal 12"], ["clerk 12", "portal 14"], []])
+                         [["clerk 12"], ["clerk 12", "portal 14"], ["portal 12"], []])  # One line would end at 0.
 
     def test_a_history_marks_the_use_of_a_code_that_staff_had_just_replaced(self):
         self.new_code(PORTAL, result="not_allowed")

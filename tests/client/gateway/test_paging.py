@@ -100,9 +100,10 @@ class Paging(TownCase):
         raise AssertionError("the list does not end")
 
     def test_every_paged_route_is_tested(self):
-        for name in "limit", "cursor":
+        feeds = "territories/{t}/changes", "kindergartens/{k}/changes"  # test_feeds.py tests their own cursors.
+        for name, routes in ("limit", [*LISTS, *feeds]), ("cursor", LISTS):
             paged = [route for route in contract.DESCRIBED["paths"] if name in parameters_of(route)]
-            self.assertCountEqual(paged, [f"/api/v1/{route}" for route in LISTS])
+            self.assertCountEqual(paged, [f"/api/v1/{route}" for route in routes])
 
     def test_small_pages_add_up_to_the_whole_list(self):
         for route, (member, _) in LISTS.items():
