@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Fuzzes the cursors of feeds. A cursor that decodes must encode to the same digits. */
+/* Fuzzes the cursors of feeds. A cursor that decodes must encode to the same digits, and must
+ * not be told that a restore kept more than it did. */
 #include "client/gateway/views/feeds/feed_cursor.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
@@ -11,6 +12,14 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+/* Cluster 2 was restored from the first 40 entries of the cluster whose id is all zeros. */
+static const struct kz_voter_history voters = {
+    .last = 50,
+    .cluster = {2},
+    .count = 2,
+    .periods = {{.from = 1, .until = 40}, {.cluster = {2}, .from = 41, .until = 50}},
+};
+
 static void check(const char *text)
 {
     char encoded[KZ_FEED_CURSOR_TEXT_SIZE];
@@ -19,6 +28,8 @@ static void check(const char *text)
     if (!kz_feed_cursor_decode(text, &cursor)) return;
     KZ_ASSERT(cursor.position <= cursor.end && cursor.start <= cursor.end);
     KZ_ASSERT(strcasecmp(kz_feed_cursor_encode(&cursor, encoded), text) == 0);
+    KZ_ASSERT(kz_feed_cursor_kept(&cursor, &voters) <= 40);
+    KZ_ASSERT(kz_feed_cursor_first(cursor.feed, &voters).fork == 40);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
