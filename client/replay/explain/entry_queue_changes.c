@@ -8,6 +8,7 @@
 #include "statemachine/record/schema.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 struct kz_step *kz_steps_push(struct kz_steps *steps)
 {
@@ -19,6 +20,14 @@ struct kz_step *kz_steps_push(struct kz_steps *steps)
         steps->capacity = capacity;
     }
     return &steps->items[steps->count++];
+}
+
+bool kz_steps_push_row(struct kz_steps *rows, const void *row)
+{
+    struct kz_step *added = kz_steps_push(rows);
+
+    if (added != NULL) memcpy(added, row, sizeof *added);
+    return added != NULL;
 }
 
 /* Completes STEP and appends it to STEPS. MACHINE supplies the missing fields: the entry's index

@@ -134,6 +134,10 @@ bool kz_steps_read(struct kz_steps *steps, const struct kz_machine *machine,
 
 /* Appends an uninitialized item to STEPS and returns it, or returns NULL if memory runs out. */
 struct kz_step *kz_steps_push(struct kz_steps *steps);
+
+/* Appends a copy of ROW, which is another row of the change index with the size of a step. Returns
+ * false if memory runs out. */
+bool kz_steps_push_row(struct kz_steps *rows, const void *row);
 void kz_steps_finish(struct kz_steps *steps);
 
 #endif

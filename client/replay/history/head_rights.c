@@ -49,7 +49,7 @@ bool kz_head_rights_add_row(struct kz_steps *rows, const struct kz_machine *mach
         .kindergarten = actor.kindergarten,
     };
     memcpy(row.key_prefix, actor.key_hash, sizeof row.key_prefix);
-    return kz_change_index_push_row(rows, &row);
+    return kz_steps_push_row(rows, &row);
 }
 
 static struct key_rows rows_of(const struct kz_change_index *changes,

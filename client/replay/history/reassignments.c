@@ -45,7 +45,7 @@ bool kz_reassignments_add_row(struct kz_steps *rows, const struct kz_machine *ma
         .kind = ATTENDANCE_ROWS,
         .type = (uint8_t)entry->type,
     };
-    return kz_change_index_push_row(rows, &row);
+    return kz_steps_push_row(rows, &row);
 }
 
 /* Describes ROW of an application of KIND. Its kindergarten counts as a section only if it has been

@@ -40,10 +40,10 @@ bool kz_sections_add_rows(struct kz_steps *rows, const struct kz_machine *machin
         .kind = SECTION_ROWS,
     };
     memcpy(row.language, section.language, sizeof row.language);
-    if (!kz_change_index_push_row(rows, &row)) return false;
+    if (!kz_steps_push_row(rows, &row)) return false;
     if (row.parent == 0 || row.list == (uint16_t)row.parent) return true;
     row.list = (uint16_t)row.parent;
-    return kz_change_index_push_row(rows, &row);
+    return kz_steps_push_row(rows, &row);
 }
 
 static struct kz_queue_history list_of(const struct kz_change_index *changes, uint32_t territory,

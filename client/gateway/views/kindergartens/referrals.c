@@ -27,8 +27,7 @@ struct referral_list {
 static struct referral_list collect(const struct kz_change_index *changes, uint32_t kindergarten)
 {
     const struct kz_feed_id feed = {KZ_FEED_KINDERGARTEN, kindergarten};
-    struct kz_application_map ordinals =
-        {}; /* The place of each application in the list, from 1. */
+    struct kz_application_map ordinals = {}; /* Each application's place in the list, from 1. */
     struct referral_list list = {};
 
     for (uint32_t i = 0; i < kz_feed_count(changes, feed); i++) {
