@@ -11,6 +11,7 @@ import pathlib
 import shutil
 import subprocess
 import sys
+import time
 import unittest
 import unittest.mock
 
@@ -81,10 +82,14 @@ def latest(rows):
 
 
 class Case(unittest.TestCase):
-    def poll(self, reader, **query):
-        """Begins a long poll, and returns its future once the gateway has its connection."""
+    def poll(self, reader):
+        """Returns the future of a long poll, once the gateway has its connection. One that times out is repeated."""
+        def ask():
+            status, body = reader.ask(wait=10)
+            return None if status == 503 or body.get("changes") == [] else (status, body)
+
         before = reader.town.figure("connections")
-        future = self.enterContext(concurrent.futures.ThreadPoolExecutor()).submit(reader.ask, wait=10, **query)
+        future = self.enterContext(concurrent.futures.ThreadPoolExecutor()).submit(reader.town.wait_for, ask)
         reader.town.wait_for(lambda: future.done() or reader.town.figure("connections") > before)
         return future
 
@@ -151,13 +156,14 @@ class Readers(Case):
 
     def test_a_long_poll_ends_with_the_next_row_and_is_not_timed(self):
         def timed_count():
-            name = b'kezek_gateway_response_seconds_sum{class="read"} '
-            return float(self.town.get("/metrics")[1].partition(name)[2].split()[0])
+            name = b'kezek_gateway_response_seconds_count{class="read"} '
+            return int(self.town.get("/metrics")[1].partition(name)[2].split()[0])
 
         reader = self.begin()[0]
-        before = timed_count()
-        self.assertEqual(reader.ask(wait=2)[1]["changes"], [])
-        self.assertLess(timed_count() - before, 2)
+        before, begun = timed_count(), time.monotonic()
+        self.assertEqual(reader.ask(wait=3)[1]["changes"], [])
+        self.assertGreater(time.monotonic() - begun, 2)
+        self.assertEqual(timed_count() - before, 1)  # That is the request for the metrics.
         poll = self.poll(reader)
         number = Family(self.town, 2019).number
         self.assertEqual(pick(poll.result()[1]["changes"], "application", "cause"), [(number, "application")])
@@ -318,8 +324,9 @@ class Portals(Case):
         town.wait_for(lambda: town.figure("connections") > before)
         town.kill_gateway()
         town.kezek("withdraw", numbers[0])
-        self.assertEqual(pick(json.load(connection.getresponse())["changes"], "application", "state"),
-                         [(numbers[0], "withdrawn")])
+        while not (rows := json.load(connection.getresponse())["changes"]):  # A poll may end before the write.
+            connection.request("GET", path, headers=reader.sign("GET", path))
+        self.assertEqual(pick(rows, "application", "state"), [(numbers[0], "withdrawn")])
 
 
 class Outage(Case):
