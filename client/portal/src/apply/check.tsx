@@ -59,7 +59,7 @@ export function Refused({ problem, contacts, answers, isSecond }: RefusedProps) 
   const box = useRef<HTMLElement>(null);
   useLayoutEffect(() => box.current?.focus(), [problem]);
   return (
-    <section class="card summary" role="alert" tabIndex={-1} ref={box}>
+    <section class="card summary" role="alert" tabIndex={-1} ref={box} data-write="refused">
       <h2>{hasPlace ? apply.attends : problem.title}</h2>
       {needsDesk && (contacts?.address || contacts?.phone) && (
         <div>
@@ -142,7 +142,7 @@ export function Send({ answers: { territory, consent }, contacts, onAnswer, onSe
 /** On its way, or not sent yet. */
 export function OnItsWay({ isUnsent }: { isUnsent: boolean }) {
   return (
-    <h1>
+    <h1 data-write={isUnsent ? "unknown" : "sending"}>
       <span role="status">{isUnsent ? network.unsent : network.sending}</span>
     </h1>
   );

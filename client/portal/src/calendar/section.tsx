@@ -5,6 +5,7 @@ import { useRef, useState } from "preact/hooks";
 import { days as words } from "words/calendar";
 
 import { newKey } from "../data/ask";
+import { useOutcome } from "../data/write";
 import { Confirm } from "../parts/confirm";
 import { Facts } from "../parts/facts";
 import { forAll, writeOnce } from "../staff/bulk";
@@ -28,7 +29,7 @@ interface SectionProps {
 export function Section({ id, title, Form, scope, calendar, reload }: SectionProps): JSX.Element {
   const work = useWork("calendar");
   const [plan, setPlan] = useState<Plan>();
-  const [said, say] = useState("");
+  const [said, say] = useOutcome();
   /** The number of plans that were written. A new value empties the form. */
   const [round, setRound] = useState(0);
   /** A day may be changed, changed back and changed again, so each plan has its own request ids. */

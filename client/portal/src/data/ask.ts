@@ -17,6 +17,8 @@ export interface Question {
   key?: string;
   /** What the browser got a moment ago will not do. */
   isAgain?: boolean;
+  /** It is called when the time limit has passed, and the request continues. Without it, the request then fails. */
+  onSilence?: () => void;
 }
 
 /** Why there is no answer. `type` is the rules' word, a word of the gateway, or `offline`. */
@@ -25,8 +27,8 @@ export class Problem extends Error {
     readonly type: string,
     readonly title: string,
     readonly status = 0,
-    /** The other fields of the problem+json. `again` asks once more about a write that nobody answered. */
-    readonly more: Partial<Schemas["Problem"]> & { again?: () => void } = {},
+    /** The other fields of the problem+json. */
+    readonly more: Partial<Schemas["Problem"]> = {},
     /** Seconds after which the gateway wants to be asked again. */
     readonly wait = 0,
   ) {
@@ -44,6 +46,15 @@ let newest = 0;
 
 /** The paths that the notifier serves. If its machine is lost, a proxy answers them, with any body and in any language. */
 const NOTIFIER_PATH = /\d\/(addresses|contacts|decisions|looks)/;
+/** The type of the Problem if the gateway or its proxy has answered for the notifier. */
+export const NO_NOTIFIER = "no_notifier";
+
+/** The paths whose response may take a minute. */
+const SLOW_PATH = /\/(trial|overview)/;
+
+/** Returns the time limit of a request, because a connection may be dead without an error. A working gateway answers
+ * within 20 seconds, even without a leader. Each KiB of the body adds a second, for slow connections. */
+const limitMs = (path: string, body = ""): number => 1000 * ((SLOW_PATH.test(path) ? 70 : 20) + (body.length >> 10));
 
 /** The time of the latest response's data, if its gateway was outdated. */
 export let asOf: string | null = null;
@@ -71,16 +82,24 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
 
   let response: Response;
   let value;
+  const { onSilence } = question;
+  const controller = new AbortController();
+  const timer = setTimeout(onSilence ?? (() => controller.abort()), limitMs(path, body));
   try {
     response = await fetch(`/api/v1/${path}`, {
       method,
       headers,
       cache: question.isAgain ? "no-cache" : "default",
       body,
+      signal: controller.signal,
     });
-    value = response.status >= 500 && NOTIFIER_PATH.test(path) ? { title: network.no_contacts } : await response.json();
+    if (!onSilence) clearTimeout(timer); // A long list may take its time.
+    const isNotifierDown = response.status >= 500 && NOTIFIER_PATH.test(path);
+    value = isNotifierDown ? { type: NO_NOTIFIER, title: network.no_contacts } : await response.json();
   } catch {
     throw new Problem("offline", network.offline);
+  } finally {
+    clearTimeout(timer);
   }
   if (response.status < 500 && !NOTIFIER_PATH.test(path)) {
     asOf = response.headers.get("Kezek-As-Of");
@@ -93,20 +112,6 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
     throw new Problem(value.type ?? "busy", value.title ?? network.busy, response.status, value, wait);
   }
   return value;
-}
-
-/** Seconds after which an unanswered write is repeated. A working gateway answers sooner, even without a leader. */
-const SILENCE_MAX_S = 20;
-
-/** Starts the timer of a request, because a connection may be dead without an error. */
-export const afterSilence = (act: () => void): number => Number(setTimeout(act, 1000 * SILENCE_MAX_S));
-
-/** Returns RESPONSE. Throws: its Problem, or one of the type `silent` if it does not arrive in time. */
-export function unlessSilent<T>(response: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = afterSilence(() => reject(new Problem("silent", network.offline, 504)));
-    response.then(resolve, reject).then(() => clearTimeout(timer));
-  });
 }
 
 /** A new request id. */
@@ -159,7 +164,8 @@ export function useAsk<T>(path: string | null, question: Question = {}, first?: 
     if (path === null) return;
     const turn = ++last.current;
     const isLatest = () => turn === last.current && path === latestPath.current;
-    ask<T>(path, { ...latest.current, isAgain: turn > 1 }).then(
+    const onSilence = () => isLatest() && setProblem(new Problem("offline", network.offline));
+    ask<T>(path, { ...latest.current, isAgain: turn > 1, onSilence }).then(
       (answer) => {
         if (!isLatest()) return;
         setValue(answer);

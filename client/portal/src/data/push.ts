@@ -2,9 +2,10 @@
 /** This browser's Web Push subscription, which all its children share. static/worker.js shows the notifications. */
 import { areEqual, fromBase64, fromText, sha256, toBase64, toHex } from "../bytes";
 import type { Addresses } from "./answers";
-import { ask, type Problem } from "./ask";
+import type { Problem } from "./ask";
 import type { Child } from "./children";
 import { forgetPushToken, keepPushToken, type PushToken, pushTokenOf, pushTokens } from "./pushTokens";
+import { post } from "./write";
 
 /** Whether this browser supports Web Push. An iPhone does once the portal is on its home screen. */
 export const canPush = () => "serviceWorker" in navigator && "PushManager" in window && "Notification" in window;
@@ -50,7 +51,7 @@ function describe(subscription: PushSubscription) {
 async function renew(saved: PushToken, subscription: PushSubscription, key: string): Promise<boolean> {
   const { application, token } = saved;
   try {
-    await ask(`applications/${application}/addresses/renew`, { body: { token, ...describe(subscription) } });
+    await post(`applications/${application}/addresses/renew`, { body: { token, ...describe(subscription) } });
   } catch (problem) {
     if ((problem as Problem).status !== 404) throw problem;
     await forgetPushToken(application);
@@ -73,7 +74,7 @@ export async function register(child: Child, subscription: PushSubscription, key
   const saved = await pushTokenOf(application);
   if (!saved || !(await renew(saved, subscription, key))) {
     const body = { way: "push", language, ...describe(subscription) };
-    const { token } = await ask<Addresses>(`applications/${application}/addresses`, { code, body });
+    const { token } = await post<Addresses>(`applications/${application}/addresses`, { code, body });
     if (token) await keepPushToken({ application, token, key, endpoint: subscription.endpoint });
   }
   await renewOthers(child, subscription, key);

@@ -3,15 +3,16 @@
  * with the same key: so the ledger has it once, whatever the network does, and in however many tabs.
  *
  * A change (change.ts) is sent only while it is fresh and stored. Otherwise the page only asks whether it has arrived. */
-import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useCallback, useLayoutEffect, useRef } from "preact/hooks";
 
 import type { Application } from "./answers";
-import { afterSilence, ask, newKey, Problem, WAIT_MAX_S } from "./ask";
+import { ask, newKey, Problem, WAIT_MAX_S } from "./ask";
 import { type Change, changeOf, type Command, describe, seenOf } from "./change";
 import { childOf, FIND, keepChild } from "./children";
 import { convertRefusals, keepNotice, notices, receiptNoticeName, receiptPath } from "./notices";
 import type { Schemas } from "./schemas";
 import { isOutdated, keep, namesOf, recall } from "./store";
+import { endOutcomes, isTemporary, repeat, showPending, useOutcome } from "./write";
 
 export interface Written {
   path: string;
@@ -35,7 +36,6 @@ interface Delivery {
   /** `unsent`: it has failed at least once and is repeated. `held`: the family must confirm it again. `ended`: it was
    * cancelled, or another tab has ended it. */
   state: "sending" | "unsent" | "held" | "ended";
-  timer: number;
 }
 
 /** For a new application, `receipt` is the path of its receipt. */
@@ -45,20 +45,12 @@ type Ended = { answer?: unknown; problem?: Problem; receipt?: string };
 export const APPLY = "applications";
 const KEPT = "sending.";
 
-/** Seconds between two tries when nothing says how long to wait. */
-const PAUSE = 5;
 /** Minutes after which a change that is still unsent needs to be confirmed again. */
 export const FRESH_MINUTES = 30;
 
 const deliveries = new Map<string, Delivery>();
 const listeners = new Set<(name: string, ended?: Ended) => void>();
 const tell = (name: string, ended?: Ended) => listeners.forEach((listener) => listener(name, ended));
-
-/** What may succeed when it is repeated: no network, a busy gateway, no answer in time. */
-const passes = ({ status, wait }: Problem) =>
-  status === 0 || status === 503 || status === 504 || (status === 429 && wait > 0 && wait <= WAIT_MAX_S);
-
-const later = (name: string, seconds: number) => window.setTimeout(attempt, 1000 * (seconds + Math.random()), name);
 
 /** Another tab may write the list of children at the same moment, and one of the two would be lost. So this looks again
  * after a while of random length. */
@@ -74,10 +66,7 @@ const lookupOf = (key: string): string => `requests/${key}`;
 /** Updates DELIVERY from the storage, where another tab may have replaced, cancelled or ended its write. */
 function refresh(name: string, delivery: Delivery): void {
   const stored = recall<Written>(KEPT + name);
-  if (stored && JSON.stringify(stored) !== JSON.stringify(delivery.written)) {
-    delivery.written = stored;
-    delivery.state = "unsent";
-  }
+  if (stored && JSON.stringify(stored) !== JSON.stringify(delivery.written)) return void deliver(name, "unsent");
   const { path, key, change, confirmedAt = 0 } = delivery.written;
   if (!change) return;
   if (!stored || path === lookupOf(key)) delivery.state = "ended";
@@ -85,12 +74,12 @@ function refresh(name: string, delivery: Delivery): void {
 }
 
 /** Sends WRITTEN. If IS_LOOKUP, it only asks whether it was carried out, and returns undefined if it was not. */
-async function request(written: Written, isLookup: boolean): Promise<unknown> {
+async function request(written: Written, isLookup: boolean, onSilence: () => void): Promise<unknown> {
   if (isLookup) {
-    const found = await ask<Schemas["Request"]>(lookupOf(written.key), { isAgain: true });
+    const found = await ask<Schemas["Request"]>(lookupOf(written.key), { isAgain: true, onSilence });
     return found.result === "ok" ? found : undefined;
   }
-  const answer = await ask(written.path, written);
+  const answer = await ask(written.path, { ...written, onSilence });
   if (written.drawn !== undefined) {
     await keepSurely((answer as Schemas["Entered" | "Coded"]).application, written.drawn);
   }
@@ -114,42 +103,30 @@ function announce(name: string, { written, state }: Delivery, ended: Ended): voi
   }
 }
 
-function onSilence(name: string, delivery: Delivery): void {
-  if (delivery.state === "sending") delivery.state = "unsent";
-  attempt(name);
+const isCurrent = (name: string, delivery: Delivery): boolean => deliveries.get(name) === delivery && !isOutdated();
+
+/** Makes one attempt for repeat(). It sends nothing if DELIVERY has been replaced. */
+async function attempt(name: string, delivery: Delivery, onSilence: () => void): Promise<Ended> {
+  if (isCurrent(name, delivery)) refresh(name, delivery);
+  if (!isCurrent(name, delivery)) return {};
+  tell(name);
+  const { written, state } = delivery;
+  const isLookup = state === "held" || state === "ended";
+  try {
+    return { answer: await request(written, isLookup, onSilence) };
+  } catch (error) {
+    if (!(error instanceof Problem) || isTemporary(error)) throw error;
+    if (Date.now() < (written.until ?? 0)) throw new Problem("busy", error.title, 503, {}, WAIT_MAX_S);
+    return isLookup ? {} : { problem: error };
+  }
 }
 
-async function attempt(name: string) {
-  const delivery = deliveries.get(name);
-  if (!delivery || isOutdated()) return;
-  refresh(name, delivery);
-  tell(name);
-  const { written } = delivery;
-  const isLookup = delivery.state === "held" || delivery.state === "ended";
-  const ended: Ended = {};
-  let wait = 0;
-  clearTimeout(delivery.timer);
-  delivery.timer = afterSilence(() => onSilence(name, delivery));
-  try {
-    ended.answer = await request(written, isLookup);
-  } catch (error) {
-    if (!(error instanceof Problem)) throw error;
-    if (!isLookup) ended.problem = error;
-    if (passes(error)) wait = error.wait || PAUSE;
-    else if (Date.now() < (written.until ?? 0)) wait = WAIT_MAX_S;
-  }
-  if (deliveries.get(name) !== delivery || delivery.written !== written || isOutdated()) return;
-  clearTimeout(delivery.timer);
-  if (wait > 0) {
-    if (delivery.state === "sending") delivery.state = "unsent";
-    delivery.timer = later(name, wait);
-    tell(name);
-  } else if (delivery.state !== "held" || ended.answer || ended.problem) {
-    deliveries.delete(name);
-    keep(KEPT + name);
-    announce(name, delivery, ended);
-    tell(name, ended);
-  }
+function finish(name: string, delivery: Delivery, ended: Ended): void {
+  if (!isCurrent(name, delivery) || (delivery.state === "held" && !ended.answer && !ended.problem)) return;
+  deliveries.delete(name);
+  keep(KEPT + name);
+  announce(name, delivery, ended);
+  tell(name, ended);
 }
 
 /** Keeps what is to be sent. Returns: whether it outlives the page. */
@@ -157,9 +134,20 @@ export const keepWritten = (name: string, written: Written): boolean => keep(KEP
 
 /** Sends what was kept. Returns: after the first try. */
 export function deliver(name: string, state: Delivery["state"] = "sending"): Promise<void> {
-  clearTimeout(deliveries.get(name)?.timer);
-  deliveries.set(name, { written: recall<Written>(KEPT + name)!, state, timer: 0 });
-  return attempt(name);
+  const delivery = { written: recall<Written>(KEPT + name) ?? deliveries.get(name)!.written, state };
+  deliveries.set(name, delivery);
+  // The form of a new application shows this state as its heading.
+  const hide = state === "sending" && delivery.written.change ? showPending(state) : undefined;
+  return new Promise<void>((resolve) => {
+    const onUnknown = (): void => {
+      if (delivery.state === "sending") delivery.state = "unsent";
+      tell(name);
+      resolve();
+    };
+    repeat((onSilence) => attempt(name, delivery, onSilence), onUnknown)
+      .then((ended) => finish(name, delivery, ended))
+      .finally(resolve);
+  }).then(hide);
 }
 
 /** Gives up an application that was not sent. It may be in the queue all the same, with its answer lost. So its code asks
@@ -176,7 +164,7 @@ export function cancel(name: string): void {
   const { key, change } = deliveries.get(name)!.written;
   keepWritten(name, { path: lookupOf(key), key, change, until: Date.now() + 1000 * WAIT_MAX_S });
   keepNotice(name, { type: "cancelled", change: change! });
-  deliver(name);
+  deliver(name, "ended");
 }
 
 /** Sends a held change again. It keeps its key, and still applies only to what the family saw at first. */
@@ -201,7 +189,7 @@ export function discard(name: string): void {
 export const unansweredApplications = (): (Written & { stored: string })[] =>
   namesOf(KEPT).map((stored) => ({ ...recall<Written>(stored)!, stored })).filter(({ drawn }) => drawn);
 
-/** Once a page: sends what waits, again as soon as there is a network, and heeds what other tabs did with it. */
+/** Once a page: sends what waits, and heeds what other tabs did with it. */
 export function sendKept() {
   for (const name of namesOf(KEPT).map((kept) => kept.slice(KEPT.length))) {
     const written = recall<Written>(KEPT + name);
@@ -213,8 +201,10 @@ export function sendKept() {
   }
   convertRefusals();
   keep("drawn");
-  addEventListener("online", () => deliveries.forEach((_, name) => attempt(name)));
-  addEventListener("storage", ({ key }) => attempt(key?.replace(`kezek.${KEPT}`, "") ?? ""));
+  addEventListener("storage", ({ key }) => {
+    const name = key?.replace(`kezek.${KEPT}`, "") ?? "";
+    if (deliveries.has(name)) deliver(name, "unsent");
+  });
 }
 
 /** Returns: the names of the applications that are on their way. */
@@ -254,7 +244,7 @@ const OLD = ["changed", "wrong_state"];
 
 /** Sends writes of that name, one at a time, and tells what becomes of them. ON_OLD shows what is so now. */
 export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?: () => void): Sending {
-  const [last, setLast] = useState<{ name: string; problem?: Problem }>();
+  const [last, setLast] = useOutcome<{ name: string; problem?: Problem }>();
   useNews((of, ended) => {
     if (of !== name) return;
     // The part that sent the write may disappear when the application changes, so that refusal stays a notice.
@@ -269,7 +259,11 @@ export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?:
     (shown, command, body, code) => {
       const path = `applications/${shown.application}/${command}`;
       const change = changeOf(path, body)!;
-      keepNotice(name);
+      endOutcomes();
+      for (const one of notices()) {
+        const isDone = one.notice.type === "done" && one.notice.change.application === shown.application;
+        if (isDone || one.name === name) keepNotice(one.name);
+      }
       keepWritten(name, {
         path,
         body: { ...body, seen: seenOf(change, shown) },

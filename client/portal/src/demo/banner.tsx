@@ -7,6 +7,7 @@ import { demo } from "words/demo";
 
 import type { Territory } from "../data/answers";
 import { ask, useAsk, usePolling } from "../data/ask";
+import { post } from "../data/write";
 import { t } from "../words/say";
 import { Guide, isHeadsPage, POLL_MS } from "./guide";
 import type { Tour } from "./samples";
@@ -67,7 +68,7 @@ function Clock({ town: shown }: { town: Territory }): VNode {
     const to = nextEvent(current);
     take(current);
     setUntil(current[`next_${to}`]);
-    await ask("demo/clock", { body: { to, territory: current.territory } });
+    await post("demo/clock", { body: { to, territory: current.territory } });
   }
   return until ? (
     <b role="status">{t(demo.moving, { hour: now.slice(11, 19) })}</b>

@@ -11,8 +11,8 @@ import { usePolling } from "../data/ask";
 import { type Child, childOf, children, useChild } from "../data/children";
 import { useKindergartens } from "../data/kindergartens";
 import { keep, recall } from "../data/store";
+import { useWrite } from "../data/write";
 import { placesOf } from "../places/address";
-import { useAction } from "../staff/action";
 import { t } from "../words/say";
 import { enterAs } from "./enter";
 import { drawSample, identityOf, noteApplied, noteTyped, type Tour } from "./samples";
@@ -110,7 +110,7 @@ function Progress({ tour, child }: { tour: Tour; child: Child }): VNode | null {
 }
 
 function Referral({ application: { application, territory, family } }: { application: Application }): VNode | null {
-  const { problem, run } = useAction();
+  const { problem, run } = useWrite();
   const garden = useKindergartens(territory).find(family?.kindergarten ?? null);
   if (!garden) return null;
   const { kindergarten, name } = garden;

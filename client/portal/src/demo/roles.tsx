@@ -7,9 +7,9 @@ import { children } from "../data/children";
 import { useConfig } from "../data/config";
 import { useKindergartens } from "../data/kindergartens";
 import { chosenTown, useTowns } from "../data/territories";
+import { useWrite } from "../data/write";
 import { Button } from "../parts/button";
-import { useAction } from "../staff/action";
-import { Alert } from "../staff/refused";
+import { Refusal } from "../parts/writes";
 import { enterAs } from "./enter";
 
 /** The roles are those of the family's town, and of the kindergarten to which its child is referred. */
@@ -18,7 +18,7 @@ export function Roles({ onKnown }: { onKnown: () => void }): VNode | null {
   const towns = useTowns({ isNeeded: isDemo }).value?.territories ?? [];
   const territory = (towns.find((town) => town.territory === chosenTown() && !town.closed) ?? towns[0])?.territory;
   const { all, find, isAnswered, problem: unread } = useKindergartens(territory);
-  const { problem, run } = useAction();
+  const { problem, run } = useWrite();
   if (!territory) return null;
 
   const enter = (...role: Parameters<typeof enterAs>) =>
@@ -35,7 +35,7 @@ export function Roles({ onKnown }: { onKnown: () => void }): VNode | null {
     <section class="notice">
       <h2>{staff.demo}</h2>
       <p>{staff.demo_note}</p>
-      <Alert text={problem?.title} />
+      <Refusal problem={problem} />
       <Button disabled={!isAnswered && !unread} onClick={enterAsHead}>{staff.as_kindergarten}</Button>
       <Button onClick={() => enter("clerk", { territory })}>{staff.as_clerk}</Button>
       <Button onClick={() => enter("administrator")}>{staff.as_administrator}</Button>

@@ -32,15 +32,15 @@ export function ActForm({ form, sharing, adverse, paper, wrong, then, label, onW
 
   async function write(typed: string): Promise<void> {
     const reasoned = await reason.decide();
-    if (reasoned) await onWrite({ ...reasoned, mark: paper ? await markOf(textOf(typed, paper[1], application.as_of)) : undefined });
+    await onWrite({ ...reasoned, mark: paper ? await markOf(textOf(typed, paper[1], application.as_of)) : undefined });
   }
   const changed = changedOf(sharing ?? [application], writing);
   if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
   return (
     <DeskForm
       {...frame}
-      writing={{ ...writing, problem: reason.failure ?? writing.problem }}
-      town={reason.failure ? undefined : town}
+      writing={writing}
+      town={town}
       wrong={{ ...wrong, reason: reason.wrong }}
       paper={paper && paper[0]}
       then={[then, paragraphs(reason.sentences)]}

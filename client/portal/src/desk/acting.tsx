@@ -56,7 +56,6 @@ export function Acting({ act, ...form }: FormProps & { act: Simple }) {
     const stated = seenOf(application, act === "secret" ? { code_tag: application.family?.code_tag } : {});
     const besides = act === "claim" || act === "ready" ? {} : stated; // Neither can cost the family anything.
     const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/${act}`, command, besides, request);
-    if (!answer) return;
     const became = act === "renew" && answer.state === "referred" ? renewal.done_referred : told.joining && becameOf(application, answer.position);
     onDone({ ...decided, application: number, code, isReplaced: act === "secret", became });
   }

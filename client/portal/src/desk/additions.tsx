@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Saves what follows an act: the list of wishes and the contact of a new application, and reasons that could not be stored
  * beforehand. The act and its slip exist already, so a failure here loses neither, and the clerk can try again. */
-import { useEffect, useLayoutEffect, useState } from "preact/hooks";
+import type { JSX } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { button, network } from "words";
 import { contact as words, deciding, list as listWords } from "words/desk";
 
-import type { Problem } from "../data/ask";
+import { useWrite } from "../data/write";
 import { Button } from "../parts/button";
+import { useLeaveWarning } from "../parts/leaving";
+import { stateOf } from "../parts/writes";
 import type { Actor } from "../staff/answers";
-import { Again, refusalOf } from "../staff/refused";
-import type { Session } from "../staff/session";
-import { useWriting } from "../staff/writing";
+import { refusalOf } from "../staff/refused";
+import { type Session, write } from "../staff/session";
 import { changeContact } from "./contact";
 import type { Printed } from "./form";
 import { saveReason } from "./reason";
@@ -28,16 +30,23 @@ interface AdditionsProps {
 }
 
 export function Additions({ printed: { application, unsentList, unsentContact, unsentReasons = [], givenReason }, ...props }: AdditionsProps) {
-  const { session, onAdded, onPending } = props;
+  const { session, actor, onAdded, onPending } = props;
   const saveReasons = () => Promise.all(unsentReasons.map((reason) => saveReason(application, reason, session)));
   return (
     <>
-      {unsentList && <AddList application={application} list={unsentList} {...props} />}
+      {unsentList && (
+        <Saving
+          save={() => write(session, actor, `applications/${application}/wish`, wishCommand(application, unsentList))}
+          failure={listWords.not_written}
+          onSaved={() => onAdded({ unsentList: undefined })}
+          onPending={onPending}
+        />
+      )}
       {unsentContact && (
         <Saving
           save={() => changeContact(application, unsentContact, 0, session)}
           failure={words.not_saved_with_application}
-          better={{ unanswered: words.unsure, changed: words.kept_other }}
+          better={{ unknown: network.no_notifier, changed: words.kept_other }}
           onSaved={() => onAdded({ unsentContact: undefined, hasContact: true })}
           onPending={onPending}
         />
@@ -50,50 +59,35 @@ export function Additions({ printed: { application, unsentList, unsentContact, u
   );
 }
 
-function AddList({ application, list, session, actor, onAdded, onPending }: Omit<AdditionsProps, "printed"> & { application: number; list: number[] }) {
-  const writing = useWriting(session, actor);
-  const write = () =>
-    writing.once(async () => {
-      if (await writing.send(`applications/${application}/wish`, wishCommand(application, list))) onAdded({ unsentList: undefined });
-    });
-  useEffect(() => void write(), []);
-  return <Outcome failure={listWords.not_written} problem={writing.problem} again={write} onPending={onPending} />;
-}
-
-interface StepProps extends Partial<Pick<AdditionsProps, "onPending">> {
+interface SavingProps extends Partial<Pick<AdditionsProps, "onPending">> {
+  save: () => Promise<unknown>;
+  onSaved: () => void;
   failure: string;
   /** Sentences that replace both `failure` and the gateway's, by the type of the problem. */
   better?: Record<string, string>;
 }
 
 /** Calls SAVE at once, and again on request. */
-function Saving({ save, onSaved, ...step }: StepProps & { save: () => Promise<unknown>; onSaved: () => void }) {
-  const [problem, setProblem] = useState<Problem>();
-  const [attempt, setAttempt] = useState(0);
-  useEffect(() => {
-    let isCurrent = true;
-    setProblem(undefined);
-    save().then(() => isCurrent && onSaved(), setProblem);
-    return () => void (isCurrent = false);
-  }, [attempt]);
-  return <Outcome {...step} problem={problem} again={() => setAttempt(attempt + 1)} />;
-}
-
-function Outcome({ failure, better, problem, again, onPending }: StepProps & { problem?: Problem; again: () => void }) {
-  const isUnknown = problem?.type === "unsure";
-  const isPending = !problem || isUnknown;
+function Saving({ save, onSaved, failure, better, onPending }: SavingProps): JSX.Element | null {
+  const { isBusy, problem, run } = useWrite();
+  const isShown = useRef(true);
+  const start = (): void => void run(() => save().then(() => isShown.current && onSaved()));
+  useLeaveWarning(isBusy);
   useLayoutEffect(() => {
-    if (!isPending) return;
+    start();
+    return () => void (isShown.current = false);
+  }, []);
+  useLayoutEffect(() => {
+    if (!isBusy) return;
     onPending?.(1);
     return () => onPending?.(-1);
-  }, [isPending]);
-  if (!problem) return <p class="screen">{network.sending}</p>;
+  }, [isBusy]);
+  if (!problem) return null;
   return (
-    <div class="summary screen" role="alert">
-      {!isUnknown && !better?.[problem.type] && <p class="bold">{failure}</p>}
+    <div class="summary screen" role="alert" data-write={stateOf(problem)}>
+      {!better?.[problem.type] && <p class="bold">{failure}</p>}
       <p>{refusalOf(problem, undefined, better)}</p>
-      {isUnknown && <Again problem={problem} />}
-      {!isUnknown && problem.type !== "changed" && <Button onClick={again}>{button.again}</Button>}
+      {problem.type !== "changed" && <Button onClick={start}>{button.again}</Button>}
     </div>
   );
 }

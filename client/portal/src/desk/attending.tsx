@@ -41,7 +41,8 @@ export function Attending(form: FormProps) {
   async function write({ request, ...decided }: Decided): Promise<void> {
     const number = application.application;
     const command = { type: "attend", application: number, kindergarten: kindergarten!, evidence: decided.mark!.evidence } as const;
-    if (await writing.send(`applications/${number}/attend`, command, seenOf(application), request)) onDone({ ...decided, application: number, hasList: true });
+    await writing.send(`applications/${number}/attend`, command, seenOf(application), request);
+    onDone({ ...decided, application: number, hasList: true });
   }
   return (
     <ActForm

@@ -31,6 +31,8 @@ interface CardProps extends Pick<FormProps, "application" | "born" | "session" |
   hasSlips: boolean;
   /** A list or a contact is being sent, so no action may begin. */
   isAdding: boolean;
+  /** It is called when the form of an act opens. */
+  onBegin: () => void;
   onPrinted: (printed: Printed) => void;
   onChanged: () => void;
   /** Shows another application. */
@@ -40,11 +42,12 @@ interface CardProps extends Pick<FormProps, "application" | "born" | "session" |
 const townName = (town?: Territory): string => (town ? fullName(town.name, town.contacts) : "");
 
 /** All that a clerk sees of an application, what can be done to it, and its history. */
-export function Card({ application, born, session, actor, writing, forms, revision, hasSlips, isAdding, onPrinted, onChanged, onOpen }: CardProps) {
+export function Card({ application, born, session, actor, writing, forms, revision, hasSlips, isAdding, onBegin, onPrinted, onChanged, onOpen }: CardProps) {
   const { exists } = useNotifier();
   const hasNotifier = exists === true;
   const [act, setAct] = useState<Act>();
   useLayoutEffect(() => void (isAdding && setAct(undefined)), [isAdding]);
+  useLayoutEffect(() => act && onBegin(), [act]);
   const town = useTerritory(application.territory).value;
   const isOurs = actor.territory === 0 || actor.territory === application.territory;
   const heading = useRef<HTMLHeadingElement>(null);

@@ -4,9 +4,8 @@ import { useEffect, useState } from "preact/hooks";
 import { desk, then } from "words/desk";
 
 import type { Application } from "../data/answers";
-import { ask, type Problem } from "../data/ask";
+import { ask, isUnanswered, type Problem } from "../data/ask";
 import type { Schemas } from "../data/schemas";
-import { mayHaveArrived } from "../staff/session";
 import { count, t } from "../words/say";
 import type { Queue } from "./fields";
 
@@ -40,7 +39,7 @@ export function useTold(question?: string): Told {
         (problem) => {
           if (isOver) return;
           tell({ question, problem });
-          if (mayHaveArrived(problem)) timer = window.setTimeout(look, 1000 * (problem.wait || PAUSE_S), true);
+          if (isUnanswered(problem)) timer = window.setTimeout(look, 1000 * (problem.wait || PAUSE_S), true);
         },
       );
     look();

@@ -4,7 +4,8 @@ import { useState } from "preact/hooks";
 import { contact as words, desk } from "words/desk";
 
 import type { Contact } from "../data/answers";
-import { ask, isUnanswered, Problem, unlessSilent } from "../data/ask";
+import { ask, Problem } from "../data/ask";
+import { post } from "../data/write";
 import { Way } from "../parts/button";
 import { Field } from "../parts/field";
 import type { ReachStatus } from "../staff/answers";
@@ -22,17 +23,12 @@ export const wrongInContact = ({ name, phone }: Contact) => ({
   "contact-phone": phonesIn(phone).length !== 1 && words.wrong_phone,
 });
 
-/** Stores CONTACT, or erases the stored one, unless its revision differs from SEEN.
- * Throws: a Problem, of the type `unanswered` if the outcome is unknown. */
+/** Stores CONTACT, or erases the stored one, unless its revision differs from SEEN. Throws: a Problem. */
 export async function changeContact(application: number, contact: Contact | null, seen: number, session: Session) {
   const { authorize } = session;
   const path = `applications/${application}/addresses/contact${contact ? "" : "/erase"}`;
   const texts = contact && { name: contact.name.trim(), phone: phonesIn(contact.phone)[0] };
-  try {
-    await unlessSilent(ask(path, { authorize, body: { ...texts, seen: { contact_revision: seen } } }));
-  } catch (error) {
-    throw isUnanswered(error) ? new Problem("unanswered", words.unsure) : error;
-  }
+  await post(path, { authorize, body: { ...texts, seen: { contact_revision: seen } } });
 }
 
 interface ContactFieldsProps {
@@ -51,14 +47,14 @@ export const ContactFields = ({ value, onChange, errorOf }: ContactFieldsProps) 
 /** Returns what the clerk reads about PROBLEM. FAILURE comes before the reason of an ordinary refusal. */
 function explain({ type, title, more }: Problem, failure: string): string {
   if (type === "changed") return (more.now as ReachStatus).has_contact ? words.changed : words.erased_meanwhile;
-  return type === "unanswered" ? title : `${failure} ${title}`;
+  return `${failure} ${title}`;
 }
 
 export function ContactForm({ application: { application }, session, writing, onDone, onClose, onChanged }: FormProps) {
   const { authorize } = session;
   // Unlike useAsk(), this does not read again by itself, which would accept a change that the clerk has not seen.
   const path = `applications/${application}/addresses/status`;
-  const read = useRead(() => unlessSilent(ask<ReachStatus>(path, { authorize })));
+  const read = useRead(() => ask<ReachStatus>(path, { authorize }));
   const [afterConflict, setAfterConflict] = useState<ReachStatus>();
   const status = afterConflict ?? read.value;
   const [contact, setContact] = useState(NO_CONTACT);
@@ -68,7 +64,7 @@ export function ContactForm({ application: { application }, session, writing, on
     try {
       await changeContact(application, wanted, status?.contact_revision ?? 0, session);
     } catch (error) {
-      if (!(error instanceof Problem)) throw error;
+      if (!(error instanceof Problem) || error.type === "unknown") throw error;
       if (error.type === "changed") {
         setAfterConflict(error.more.now as ReachStatus);
         onChanged();

@@ -31,7 +31,7 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
     const fields = act === "correct" ? { type: act, birth_year, kind } : { type: act, category, evidence: decided.mark?.evidence ?? NO_EVIDENCE };
     const command = { ...fields, application: number, cancel: cancels || undefined };
     const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/${act}`, command, seenOf(application), request);
-    if (answer) onDone({ ...decided, application: number, became: told.joining && becameOf(application, answer.position) });
+    onDone({ ...decided, application: number, became: told.joining && becameOf(application, answer.position) });
   }
 
   return (

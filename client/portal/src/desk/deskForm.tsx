@@ -8,7 +8,6 @@ import { desk } from "words/desk";
 import { Button } from "../parts/button";
 import { Checkbox } from "../parts/checkbox";
 import { Errors, useErrors } from "../parts/errors";
-import { useAction } from "../staff/action";
 import { Refused } from "../staff/refused";
 import type { Writing } from "../staff/writing";
 import { oneLine } from "../words/line";
@@ -17,7 +16,7 @@ import { Paper } from "./fields";
 
 export interface DeskFormProps {
   title: string;
-  writing: Pick<Writing, "isBusy" | "problem" | "once">;
+  writing: Pick<Writing, "isBusy" | "problem" | "run">;
   /** The town that a refusal names. */
   town?: string;
   /** What is wrong at present, by the id of the field. It is shown when the clerk tries to write. */
@@ -44,7 +43,6 @@ export interface DeskFormProps {
 export function DeskForm({ title, writing, town, wrong, paper, then, duplicate, seen, better, isWaiting, label = desk.write, onWrite, onClose, children }: DeskFormProps): JSX.Element {
   const [typed, setTyped] = useState("");
   const [isSeen, setSeen] = useState(false);
-  const { problem, run } = useAction();
   const heading = useRef<HTMLHeadingElement>(null);
   const mistakes = Object.entries({ ...wrong, ...(paper && { paper: !oneLine(typed) && desk.paper_missing }), seen: seen && !isSeen && desk.seen_missing });
   const { errors, errorOf, isRight } = useErrors(mistakes.flatMap(([id, text]) => (text ? { id, text } : [])));
@@ -59,7 +57,7 @@ export function DeskForm({ title, writing, town, wrong, paper, then, duplicate, 
 
   function submit(event: Event): void {
     event.preventDefault();
-    if (!isWaiting && isRight()) void run(() => writing.once(() => onWrite(typed)));
+    if (!isWaiting && isRight()) void writing.run(() => onWrite(typed));
   }
   return (
     <form class="card edged" onSubmit={submit} noValidate>
@@ -73,7 +71,7 @@ export function DeskForm({ title, writing, town, wrong, paper, then, duplicate, 
         <div class="notice">{duplicate ? <p>{t(desk.duplicate, { number: String(duplicate) })}</p> : then}</div>
       </div>
       {seen && <Checkbox id="seen" label={seen} isChecked={isSeen} onChange={setSeen} error={errorOf("seen")} />}
-      <Refused problem={problem ?? writing.problem} town={problem ? undefined : town} better={better} />
+      <Refused problem={writing.problem} town={town} better={better} />
       <Button filled disabled={writing.isBusy || isWaiting || Boolean(duplicate)}>
         {label}
       </Button>

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { desk, identity as words } from "words/desk";
 import { other_document as otherDocument } from "words/staff";
 
-import { ask, unlessSilent } from "../data/ask";
+import { ask } from "../data/ask";
 import { birthOf, isAdult, isPlaceholder } from "../data/iin";
 import { Checkbox } from "../parts/checkbox";
 import type { Found } from "../staff/answers";
@@ -31,10 +31,11 @@ export function Identifying(form: FormProps) {
   /** Only the gateway can turn an identity number into a pseudonym, so the form searches for the number first. */
   async function write({ mark }: Decided): Promise<void> {
     const number = application.application;
-    const found = await unlessSilent(ask<Found>("applications/search", { body: identity, authorize: session.authorize }));
+    const found = await ask<Found>("applications/search", { body: identity, authorize: session.authorize });
     if (found.applications.some((one) => one.application === number)) return setSame(true);
     const command = { type: "identify", application: number, child: found.child, evidence: mark!.evidence } as const;
-    if (await writing.send(`applications/${number}/identify`, command, seenOf(application))) onDone({ application: number, mark, isIdentified: true });
+    await writing.send(`applications/${number}/identify`, command, seenOf(application));
+    onDone({ application: number, mark, isIdentified: true });
   }
   function change(next: Typed): void {
     setTyped(next);

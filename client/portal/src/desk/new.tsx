@@ -137,7 +137,6 @@ function Form({ identity, child, existing, town, isLoading, choice, writing, onD
       applied_at: day ? timeOf(day, town.now) : undefined,
     } as const;
     const entered = await writing.send<Schemas["Entered"]>("applications", command, identity);
-    if (!entered) return;
     onDone({ application: entered.application, code, mark, needsConsent: true, unsentList: list.length > 0 ? list : undefined, unsentContact: hasContact ? contact : undefined });
   }
 

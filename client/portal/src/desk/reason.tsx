@@ -6,11 +6,11 @@
  * send its usual notification when it returns. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { network } from "words";
 import { deciding as words } from "words/desk";
 
-import { ask, newKey, Problem, useAsk } from "../data/ask";
+import { newKey, Problem, useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { post } from "../data/write";
 import { Checkbox } from "../parts/checkbox";
 import { Field } from "../parts/field";
 import type { ReachStatus } from "../staff/answers";
@@ -21,7 +21,6 @@ import type { FormProps, Printed } from "./form";
 import { isReachable } from "./related";
 
 const REASON_LENGTH_MAX = 500;
-const TIMEOUT_MS = 10_000;
 /** These statuses refuse the reason or its author. Any other failure means that the notifier is unavailable. */
 const REFUSALS = [400, 401, 403, 409, 413, 422];
 
@@ -39,31 +38,21 @@ interface Reason {
   fields?: (error?: string) => ComponentChildren;
   /** What the family will receive. */
   sentences: string[];
-  /** Why nothing was written. */
-  failure?: Problem;
   /** Replaces the label of the button that writes. */
   label?: string;
-  /** Stores the reason. Returns undefined if the command must not be written. */
-  decide: () => Promise<Reasoned | undefined>;
-}
-
-/** Returns the notifier's RESPONSE. Throws: a Problem, also if it does not arrive in time. */
-export function inTime<T>(response: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    setTimeout(reject, TIMEOUT_MS, new Problem("busy", network.no_contacts));
-    response.then(resolve, reject);
-  });
+  /** Stores the reason. Throws: a Problem, if the command must not be written. */
+  decide: () => Promise<Reasoned>;
 }
 
 export function saveReason(application: number, body: Schemas["NewDecision"], { authorize }: Session): Promise<unknown> {
-  return inTime(ask(`applications/${application}/decisions`, { authorize, body }));
+  return post(`applications/${application}/decisions`, { authorize, body });
 }
 
 /** ADVERSE is undefined while the action, as it is filled in, takes nothing from the family. */
 export function useReason({ application, session, writing, lacksNotifier }: FormProps, adverse?: Adverse): Reason {
   const [typed, setTyped] = useState("");
   const [wantsQuiet, setQuiet] = useState(false);
-  const [problem, setProblem] = useState<Problem>();
+  const [isDown, setDown] = useState(false);
   const mayHaveAddress = adverse && !lacksNotifier && isReachable(application);
   const status = useAsk<ReachStatus>(mayHaveAddress ? `applications/${application.application}/addresses/status` : null, { authorize: session.authorize }).value;
   if (!adverse) return { sentences: [], decide: async () => ({}) };
@@ -72,20 +61,22 @@ export function useReason({ application, session, writing, lacksNotifier }: Form
   const quiet = wantsQuiet && adverse === "ending";
   const reason = typed.replace(/[\s\p{Cc}]+/gu, " ").trim();
   const hasAddress = mayHaveAddress && status?.addresses.some(({ confirmed, outcome }) => confirmed && outcome !== "failed");
-  const isDown = problem !== undefined && !REFUSALS.includes(problem.status);
   const maySkip = isDown && !quiet;
   const delivery = hasAddress === undefined ? words.may_be_sent : hasAddress ? words.sent : words.no_address;
 
-  async function decide(): Promise<Reasoned | undefined> {
+  async function decide(): Promise<Reasoned> {
     const request = newKey();
     const givenReason = { after: application.index, quiet };
     if (maySkip) return { request, givenReason, unsentReasons: [{ request, reason }], mustInform: true };
-    setProblem(undefined);
+    setDown(false);
     try {
       await saveReason(application.application, { request, reason, quiet: quiet || undefined }, session);
     } catch (error) {
       if (!(error instanceof Problem)) throw error;
-      return void setProblem(error);
+      const isRefused = REFUSALS.includes(error.status);
+      const why = isRefused ? refusalOf(error) : quiet ? words.down_quiet : words.down;
+      setDown(!isRefused);
+      throw new Problem("not_done", `${words.not_saved} ${why}`);
     }
     return { request, givenReason, mustInform: quiet || hasAddress === false };
   }
@@ -98,7 +89,6 @@ export function useReason({ application, session, writing, lacksNotifier }: Form
       </fieldset>
     ),
     sentences: [quiet ? words.not_sent : delivery, words.on_page],
-    failure: problem && new Problem("not_done", `${words.not_saved} ${!isDown ? refusalOf(problem) : quiet ? words.down_quiet : words.down}`),
     label: maySkip ? words.write_anyway : undefined,
     decide,
   };

@@ -10,7 +10,6 @@ import { Button } from "../parts/button";
 import { useRead } from "../staff/read";
 import type { Session } from "../staff/session";
 import type { GivenReason } from "./form";
-import { inTime } from "./reason";
 
 interface ReasonCheckProps {
   application: number;
@@ -19,7 +18,7 @@ interface ReasonCheckProps {
 }
 
 export function ReasonCheck({ application, given, session: { authorize } }: ReasonCheckProps): JSX.Element | null {
-  const read = () => inTime(ask<Schemas["Decisions"]>(`applications/${application}/decisions`, { authorize }));
+  const read = () => ask<Schemas["Decisions"]>(`applications/${application}/decisions`, { authorize });
   const { value, problem, again } = useRead(read);
   if (!value && !problem) return null;
   const decision = value?.decisions.find(({ index }) => index > given.after);

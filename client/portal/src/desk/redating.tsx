@@ -41,7 +41,7 @@ export function Redating(form: FormProps) {
     const number = application.application;
     const command = { type: "redate", application: number, applied_at: applied_at!, evidence: decided.mark!.evidence } as const;
     const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/redate`, command, seenOf(application), request);
-    if (answer) onDone({ ...decided, application: number, became: becameOf(application, answer.position) });
+    onDone({ ...decided, application: number, became: becameOf(application, answer.position) });
   }
 
   return (

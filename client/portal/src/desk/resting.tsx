@@ -26,7 +26,8 @@ export function Resting(form: FormProps): JSX.Element {
   async function write({ request, ...decided }: Decided): Promise<void> {
     const number = application.application;
     const command = until ? ({ type: "postpone", application: number, until } as const) : ({ type: "rest", application: number } as const);
-    if (await writing.send(`applications/${number}/${command.type}`, command, seenOf(application), request)) onDone({ ...decided, application: number });
+    await writing.send(`applications/${number}/${command.type}`, command, seenOf(application), request);
+    onDone({ ...decided, application: number });
   }
   return (
     <ActForm

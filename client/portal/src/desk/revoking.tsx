@@ -5,7 +5,7 @@
 import { desk, phantom, act_step as step } from "words/desk";
 
 import type { Application } from "../data/answers";
-import { ask, Problem, unlessSilent, useAsk } from "../data/ask";
+import { ask, Problem, useAsk } from "../data/ask";
 import { Failed } from "../parts/failed";
 import type { Arriving, OwnKindergarten } from "../staff/answers";
 import type { Writing } from "../staff/writing";
@@ -70,7 +70,7 @@ export function Revoking(form: FormProps) {
   /** Reads the places and the referral again, so that nothing is written that the form did not announce. */
   async function revoke({ request, ...decided }: Decided) {
     const number = application.application;
-    const now = await unlessSilent(ask<OwnKindergarten>(path, { authorize }));
+    const now = await ask<OwnKindergarten>(path, { authorize });
     asked.take(now);
     const freeNow = freeIn(now, application);
     if (freeNow > 0 && freeNow !== free) throw new Problem("places_changed", phantom.changed);

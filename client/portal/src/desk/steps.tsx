@@ -35,9 +35,10 @@ export function useSteps(writing: Writing, onDone: (printed: Printed) => void) {
     const printedAfter = (count: number) => ({ ...printed, hasList: steps.slice(0, count).some(({ path }) => path === wishPath) });
     for (let next = written; next < steps.length; next++) {
       const { path, command, besides, request } = steps[next];
-      if (await writing.send(path, command, besides, request)) continue;
-      if (next > 0) setUnfinished({ steps, printed: printedAfter(next), written: next });
-      return;
+      await writing.send(path, command, besides, request).catch((problem) => {
+        if (next > 0) setUnfinished({ steps, printed: printedAfter(next), written: next });
+        throw problem;
+      });
     }
     onDone(printedAfter(steps.length));
   }

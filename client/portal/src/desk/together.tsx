@@ -4,7 +4,7 @@ import { kind, listed } from "words";
 import { desk, list as listWords, outcome, then } from "words/desk";
 
 import type { Application } from "../data/answers";
-import { Problem, unlessSilent } from "../data/ask";
+import { Problem } from "../data/ask";
 import { Facts } from "../parts/facts";
 import { Field } from "../parts/field";
 import type { Session } from "../staff/session";
@@ -23,7 +23,7 @@ const queueOf = ({ birth_year, kind: its }: Application) => `${birth_year} · ${
 /** Finds the child that somebody typed in FIRST's queue. Returns: why there is none, if so. */
 async function findBeside(first: Application, typed: string, session: Session): Promise<Application | string> {
   try {
-    const result = await unlessSilent(search({ text: typed }, session));
+    const result = await search({ text: typed }, session);
     if (!result) return desk.wrong_number;
     const { territory } = first;
     const found = result.applications.find((one) => one.territory === territory && queueOf(one) === queueOf(first) && isLive(one));

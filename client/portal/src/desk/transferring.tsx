@@ -25,7 +25,8 @@ export function TransferWishing(form: FormProps) {
   async function write(): Promise<void> {
     const number = application.application;
     const besides = seenOf(application, { wishes: known });
-    if (await writing.send(`applications/${number}/wish`, wishCommand(number, list), besides)) onDone({ application: number, isForFamily: true, hasList: true });
+    await writing.send(`applications/${number}/wish`, wishCommand(number, list), besides);
+    onDone({ application: number, isForFamily: true, hasList: true });
   }
   return (
     <ActForm
@@ -55,7 +56,8 @@ export function TransferDeclining(form: FormProps) {
   async function write({ request, ...decided }: Decided): Promise<void> {
     const number = application.application;
     const stop = after === "stop" ? await signWish(form, []) : undefined;
-    if (await writing.send(`applications/${number}/decline`, { type: "decline", application: number }, { ...seenOf(application), stop }, request)) onDone({ ...decided, application: number });
+    await writing.send(`applications/${number}/decline`, { type: "decline", application: number }, { ...seenOf(application), stop }, request);
+    onDone({ ...decided, application: number });
   }
   return (
     <ActForm

@@ -36,7 +36,7 @@ export function Unfinished({ progress, writing, onFinish, onDone }: UnfinishedPr
       {isFinal ? (
         <p>{step.begin_again}</p>
       ) : (
-        <Button filled disabled={writing.isBusy} onClick={() => writing.once(() => onFinish(progress))}>
+        <Button filled disabled={writing.isBusy} onClick={() => writing.run(() => onFinish(progress))}>
           {step.finish}
         </Button>
       )}

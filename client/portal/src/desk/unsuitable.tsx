@@ -23,9 +23,8 @@ export function Unsuitable(form: FormProps): JSX.Element {
     const [wishes, list] = [wishesOf(application), listAfter(ACTION, application)];
     const wish = list.length < wishes.length ? await signWish(form, list) : undefined;
     const besides = { ...seenOf(application, { wishes }), wish };
-    if (await writing.send(`applications/${number}/revoke`, { type: "revoke", application: number }, besides, request)) {
-      onDone({ ...decided, application: number, hasList: Boolean(wish), became: unsuitable.report_again });
-    }
+    await writing.send(`applications/${number}/revoke`, { type: "revoke", application: number }, besides, request);
+    onDone({ ...decided, application: number, hasList: Boolean(wish), became: unsuitable.report_again });
   }
   return (
     <ActForm

@@ -12,7 +12,6 @@ import { completeHead, removeHead } from "../invitations/sectionRights";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { actorRequest } from "../record/actorRequest";
-import { useAction } from "../staff/action";
 import type { Actor } from "../staff/answers";
 import { Digits } from "../staff/digits";
 import { isGlobalAdministrator } from "../staff/gate";
@@ -40,22 +39,24 @@ export function Request({ session, actor, wanted, onAllowed }: RequestProps): JS
   const town = useTerritory(wanted.territory || undefined).value;
   const gardens = useAsk<Schemas["Kindergartens"]>(wanted.territory && wanted.kindergarten ? `territories/${wanted.territory}/kindergartens` : null);
   const garden = gardens.value?.kindergartens.find(({ kindergarten }) => kindergarten === wanted.kindergarten);
-  const writing = useWriting(session, actor);
-  const { isBusy, problem, run } = useAction();
+  const { isBusy, problem, run, send } = useWriting(session, actor);
   const findIn = ({ actors }: DevicePage): Device | undefined => actors.find(({ territory }) => [0, wanted.territory].includes(territory));
 
   /** Asks for a free number only now: an entry with a number that was taken meanwhile would replace that actor. */
-  async function addFirstActor(): Promise<boolean> {
+  async function addFirstActor(): Promise<void> {
     const now = await ask<DevicePage>(path, question);
     const present = findIn(now);
     if (present?.is_being_removed) await removeHead({ session, actor }, present);
-    else if (present) return true;
+    else if (present) return;
     const number = now.next_number;
     const kindergarten = garden?.section?.parent ?? wanted.kindergarten;
-    return Boolean(await writing.send("actors", { type: "actor", number, ...wanted, kindergarten }, {}, actorRequest(number)));
+    await send("actors", { type: "actor", number, ...wanted, kindergarten }, {}, actorRequest(number));
   }
   async function add(): Promise<void> {
-    if (!(await addFirstActor())) return asked.again();
+    await addFirstActor().catch((refusal) => {
+      asked.again();
+      throw refusal;
+    });
     if (wanted.role === "kindergarten" && !(await completeHead({ session, actor }, wanted))) throw new Problem("removed", invitations.removed_meanwhile);
     onAllowed();
   }
@@ -70,7 +71,7 @@ export function Request({ session, actor, wanted, onAllowed }: RequestProps): JS
       <p class="quiet">{allow.compare}</p>
       {wanted.role === "auditor" && <p class="note">{auditor_access.reads}</p>}
       <Failed {...asked} />
-      <Refused problem={problem ?? writing.problem} better={{ invalid: allow.last_administrator, conflict: allow.taken }} />
+      <Refused problem={problem} better={{ invalid: allow.last_administrator, conflict: allow.taken }} />
       <Button filled disabled={isBusy || !asked.value} onClick={() => run(add)}>
         {allow.allow}
       </Button>

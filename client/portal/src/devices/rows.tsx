@@ -10,7 +10,6 @@ import { allow } from "words/staff";
 
 import { actorsOf, removeHead } from "../invitations/sectionRights";
 import { Button } from "../parts/button";
-import { useAction } from "../staff/action";
 import type { Actor, Role } from "../staff/answers";
 import { isGlobalAdministrator } from "../staff/gate";
 import { digitsOf } from "../staff/key";
@@ -52,8 +51,7 @@ interface RegisteredProps {
 
 export function Registered({ session, actor, device, hasLooks, onChanged }: RegisteredProps): JSX.Element {
   const [isOpen, setOpen] = useState(false);
-  const writing = useWriting(session, actor);
-  const { isBusy, problem, run } = useAction();
+  const { isBusy, problem, run, send } = useWriting(session, actor);
   const { number, territory, key_hash, other_roles } = device;
   const isOwn = key_hash === session.key.hash;
   const programWarning = PROGRAM_WARNINGS[device.role];
@@ -62,7 +60,7 @@ export function Registered({ session, actor, device, hasLooks, onChanged }: Regi
     let said = "";
     try {
       if (device.role === "kindergarten") await removeHead({ session, actor }, device);
-      else if (!(await writing.send("actors", { type: "actor", number, role: "none", territory, kindergarten: 0, key_hash }))) return;
+      else await send("actors", { type: "actor", number, role: "none", territory, kindergarten: 0, key_hash });
       said = other_roles ? t(allow.removed_one, { n: other_roles }) : allow.removed;
     } finally {
       onChanged(said);
@@ -93,7 +91,7 @@ export function Registered({ session, actor, device, hasLooks, onChanged }: Regi
           {programWarning ? <p>{programWarning}</p> : !other_roles && <p>{allow.sure}</p>}
           {!!other_roles && <p>{t(allow.keeps, { n: other_roles })}</p>}
           {isGlobalAdministrator(device) && !isOwn && <p class="note">{allow.sure_server}</p>}
-          <Refused problem={problem ?? writing.problem} better={{ invalid: allow.last_administrator }} />
+          <Refused problem={problem} better={{ invalid: allow.last_administrator }} />
           <Button disabled={isBusy} onClick={() => run(remove)}>
             {allow.remove}
           </Button>

@@ -3,10 +3,11 @@
  * The gateway skips an invitation that has changed since the page showed it. */
 import { ask, Problem } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { post } from "../data/write";
 import { actorRequest } from "../record/actorRequest";
 import type { Actor } from "../staff/answers";
 import { forAll, forParts, patiently, type Tell, WRITES } from "../staff/bulk";
-import { prepareWrite, type Session } from "../staff/session";
+import { type Session, write } from "../staff/session";
 import { type Invitations, listPath, type Row } from "./answers";
 import { makeSecret } from "./link";
 import { type Unfinished, unfinishedOf, type UsedRow } from "./rows";
@@ -31,10 +32,10 @@ export type NewLink = Omit<Changed, "actor"> & { secret: string };
 const itemOf = ({ kindergarten, invitation }: Row): object => ({ kindergarten, version: invitation?.version ?? null });
 
 /** Posts ITEMS in parts, and passes the items of each response to ON_PART. */
-function post<T>(action: string, items: object[], job: Job, onPart: (done: T[]) => void): Promise<void> {
+function postParts<T>(action: string, items: object[], job: Job, onPart: (done: T[]) => void): Promise<void> {
   return forParts(items, ITEMS_MAX, job, 1, async (kindergartens) => {
     const question = { body: { kindergartens }, authorize: job.session.authorize };
-    onPart((await ask<{ kindergartens: T[] }>(listPath(job.territory) + action, question)).kindergartens);
+    onPart((await post<{ kindergartens: T[] }>(listPath(job.territory) + action, question)).kindergartens);
   });
 }
 
@@ -46,7 +47,7 @@ export async function createLinks(rows: Row[], job: Job, onLinks: (links: NewLin
   const secrets = new Map(rows.map(({ kindergarten }, i) => [kindergarten, made[i].secret]));
   const items = rows.map((row, i) => ({ ...itemOf(row), secret_hash: made[i].hash }));
   let count = 0;
-  await post<Omit<NewLink, "secret">>("", items, job, (done) => {
+  await postParts<Omit<NewLink, "secret">>("", items, job, (done) => {
     count += done.length;
     onLinks(done.map((link) => ({ ...link, secret: secrets.get(link.kindergarten)! })));
   });
@@ -56,7 +57,7 @@ export async function createLinks(rows: Row[], job: Job, onLinks: (links: NewLin
 /** Ends the invitations of ROWS, which also rejects their waiting devices. Returns the number of those that ended. */
 export async function cancel(rows: Row[], job: Job): Promise<number> {
   let count = 0;
-  await post("/cancel", rows.map(itemOf), job, (done) => (count += done.length));
+  await postParts("/cancel", rows.map(itemOf), job, (done) => (count += done.length));
   return count;
 }
 
@@ -66,7 +67,7 @@ async function approveOnce(rows: UsedRow[], job: Job): Promise<UsedRow[]> {
   const taken: UsedRow[] = [];
   const tellProblem: Tell = ({ problem }) => job.tell({ done: 0, all: rows.length, problem });
 
-  await post<Pick<Changed, "kindergarten" | "actor">>("/reserve", rows.map(itemOf), { ...job, tell: tellProblem }, (done) => {
+  await postParts<Pick<Changed, "kindergarten" | "actor">>("/reserve", rows.map(itemOf), { ...job, tell: tellProblem }, (done) => {
     for (const { kindergarten, actor } of done) numbers.set(kindergarten, actor);
   });
   const reserved = rows.filter(({ kindergarten }) => numbers.has(kindergarten));
@@ -76,7 +77,7 @@ async function approveOnce(rows: UsedRow[], job: Job): Promise<UsedRow[]> {
     const { kindergarten, invitation } = row;
     const command = { type: "actor", number, role: "kindergarten", territory: job.territory, kindergarten, key_hash: invitation.device.key_hash } as const;
     try {
-      await prepareWrite(job.session, job.actor, "actors", command, actorRequest(number))();
+      await write(job.session, job.actor, "actors", command, {}, actorRequest(number));
     } catch (problem) {
       if (!(problem instanceof Problem) || problem.type !== "conflict") throw problem;
       taken.push(row);

@@ -2,12 +2,12 @@
 /** Creates links for the heads of kindergartens, and approves the devices that have used them. */
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { network } from "words";
 import { invitations as words } from "words/invitations";
 import { progress } from "words/staff";
 
 import { Problem, useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { useOutcome } from "../data/write";
 import { Button } from "../parts/button";
 import { Failed, Pending } from "../parts/failed";
 import { useLeaveWarning } from "../parts/leaving";
@@ -53,7 +53,7 @@ export function Heads({ scope: { session, actor, territory }, held, revision, on
   const rows = useMemo(() => [...(list.value?.kindergartens ?? [])].sort((a, b) => byName(a.name, b.name)), [list.value]);
   const work = useWork("invitations");
   const [stall, setStall] = useState<Problem>();
-  const [outcome, setOutcome] = useState<Outcome>();
+  const [outcome, setOutcome] = useOutcome<Outcome>();
   const status = useRef<HTMLDivElement>(null);
   const isBusy = work.sentence !== undefined;
   useLeaveWarning(isBusy); // The secrets of new links exist only on this page.
@@ -65,7 +65,6 @@ export function Heads({ scope: { session, actor, territory }, held, revision, on
 
   /** Runs ACT on SOME rows, and reads the list again. ACT returns a function that counts its successes in that list. */
   function run(some: unknown[], sentence: string, act: (begin: (sentence: string) => void) => Promise<(after: Row[]) => number>): void {
-    setOutcome(undefined);
     status.current?.focus();
     work.run(async (begin) => {
       try {
@@ -146,7 +145,6 @@ export function Heads({ scope: { session, actor, territory }, held, revision, on
         </button>
         <div id="outcome" class="note" tabIndex={-1} ref={status}>
           <div role="status">
-            {work.sentence === "" && !work.isWaiting && !stall && <p>{network.sending}</p>}
             {stall && <p class="error">{t(progress.waiting, { why: stall.title })}</p>}
             {outcome && <p class="forward bold">{outcome.sentence}</p>}
             {!!outcome?.skipped && <p class="error">{t(words.skipped, { n: outcome.skipped })}</p>}

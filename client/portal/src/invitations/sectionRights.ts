@@ -5,12 +5,12 @@
  * The sections are those that the gateway reports, and it counts only what an administrator wrote. */
 import { network } from "words";
 
-import { ask, newKey, Problem } from "../data/ask";
+import { ask, Problem } from "../data/ask";
 import { type Device, type DevicePage, devicesPath } from "../devices/answers";
 import type { Author } from "../kindergartens/create";
 import { actorRequest } from "../record/actorRequest";
 import type { Actor } from "../staff/answers";
-import { prepareWrite } from "../staff/session";
+import { write } from "../staff/session";
 
 /** The gateway's largest page. A kindergarten has fewer devices. */
 const DEVICES_MAX = 1000;
@@ -24,14 +24,14 @@ const readHeads = ({ session }: Author, heads: Partial<Head>): Promise<DevicePag
 export const actorsOf = (device: Device): Actor[] => device.section_actors ?? [device];
 
 function revoke({ session, actor }: Author, { number, territory, key_hash }: Actor): Promise<unknown> {
-  return prepareWrite(session, actor, "actors", { type: "actor", number, role: "none", territory, kindergarten: 0, key_hash }, newKey())();
+  return write(session, actor, "actors", { type: "actor", number, role: "none", territory, kindergarten: 0, key_hash });
 }
 
 /** Returns false if the number was taken, or if the gateway has seen a removal or the same grant meanwhile. */
 async function grant({ session, actor }: Author, { territory, key_hash }: Device, kindergarten: number, number: number): Promise<boolean> {
   const command = { type: "actor", number, role: "kindergarten", territory, kindergarten, key_hash } as const;
   try {
-    await prepareWrite(session, actor, "actors", command, actorRequest(number), { adds_section: true })();
+    await write(session, actor, "actors", command, { adds_section: true }, actorRequest(number));
     return true;
   } catch (problem) {
     if (problem instanceof Problem && ["conflict", "changed"].includes(problem.type)) return false;

@@ -60,7 +60,7 @@ async function advance(author: Author, list: StoredKindergartens, whole: Whole, 
 /** Gives a kindergarten the sections of ADDITION, and finishes its unfinished ones. They are open if the kindergarten is.
  * Returns the kindergarten as it then is.
  *
- * Throws: a Problem. If mayHaveArrived(), call it again. Its type is `other_choice` if the parent's number has another
+ * Throws: a Problem. If isTemporary(), call it again. Its type is `other_choice` if the parent's number has another
  * language, and `invalid` if the parent's details are invalid. */
 export async function addSections(author: Author, addition: Addition): Promise<Whole> {
   for (let conflicts = 0; conflicts < CONFLICTS_MAX; ) {

@@ -8,6 +8,7 @@ import { closing as words } from "words/kindergartens";
 import { ask, useAsk } from "../data/ask";
 import { save } from "../data/files";
 import type { Schemas } from "../data/schemas";
+import { useWrite } from "../data/write";
 import { Button, Way } from "../parts/button";
 import { Pending } from "../parts/failed";
 import { sheetOf } from "../register/sheet";
@@ -17,7 +18,7 @@ import { isSame, languageName } from "./content";
 import { type Author, readWhole } from "./create";
 import { Heading } from "./heading";
 import { recordClosure } from "./interruptions";
-import { saveKindergarten, useSaving } from "./saving";
+import { saveKindergarten } from "./saving";
 import type { StoredKindergarten } from "./stored";
 import { partsOf, sectionTitle, type Whole } from "./whole";
 
@@ -46,7 +47,7 @@ export function Closing({ author, whole: first, section, onDone }: ClosingProps)
   const path = `kindergartens/${kindergarten}/closure${section ? "" : "?scope=whole"}`;
   const asked = useAsk<Closure>(open ? path : null, { authorize: author.session.authorize });
   const [hasChanged, setChanged] = useState(false);
-  const saving = useSaving();
+  const saving = useWrite();
 
   async function toggle(): Promise<void> {
     const left = concernedOf(await readWhole(author.session, parent)).filter((part) => part.open === open);

@@ -5,7 +5,7 @@ import { network } from "words";
 import { ask, Problem } from "../data/ask";
 import { kindergartenRequest } from "../record/kindergartenRequest";
 import type { Actor } from "../staff/answers";
-import { prepareWrite, type Session } from "../staff/session";
+import { type Session, write } from "../staff/session";
 import { type StoredKindergarten, type StoredKindergartens, storedPath } from "./stored";
 import { findWhole, type Whole } from "./whole";
 
@@ -29,11 +29,12 @@ export async function readWhole(session: Session, { territory, kindergarten }: P
  * taken that number since SEEN was read. */
 export async function createNext({ session, actor }: Author, seen: Pick<StoredKindergartens, "territory" | "next_number">, name: string, open: boolean): Promise<void> {
   const { territory, next_number: kindergarten } = seen;
-  await prepareWrite(session, actor, "kindergartens", { type: "kindergarten", kindergarten, territory, open, name }, kindergartenRequest(kindergarten))();
+  const command = { type: "kindergarten", kindergarten, territory, open, name } as const;
+  await write(session, actor, "kindergartens", command, {}, kindergartenRequest(kindergarten));
 }
 
 /** Returns a function that creates an open kindergarten in the territory of SEEN, and returns its number. Call it for
- * one name at a time. It throws a Problem; if mayHaveArrived(), call it again with the same name.
+ * one name at a time. It throws a Problem; if isTemporary(), call it again with the same name.
  *
  * SEEN is the list from which the caller concluded that the kindergarten is missing. If one of that name has appeared
  * since, its number is returned instead. No number is skipped unseen, so two devices never both add the same name. */

@@ -7,6 +7,7 @@ import { dividing as words } from "words/kindergartens";
 
 import { useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { useWrite } from "../data/write";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
 import { Pending } from "../parts/failed";
@@ -17,7 +18,6 @@ import { groupsOf, languageName } from "./content";
 import type { Author } from "./create";
 import { isSpecial } from "./groups";
 import { Heading } from "./heading";
-import { useSaving } from "./saving";
 import { isUnfinished, languagesWithoutSection, type Whole } from "./whole";
 
 type Closure = Schemas["Closure"];
@@ -34,7 +34,7 @@ export function Dividing({ author, whole: first, onDone }: DividingProps): JSX.E
   const isFirst = whole.sections.length === 0;
   const asked = useAsk<Closure>(isFirst ? `kindergartens/${parent}/closure?scope=ordinary` : null, { authorize: author.session.authorize });
   const [keeper, setKeeper] = useState(whole.keeper);
-  const saving = useSaving();
+  const saving = useWrite();
   const languages = [...new Set([...whole.unfinished.map(({ language }) => language), ...languagesWithoutSection(whole)])];
   const namesOf = (codes: string[]): string => codes.map((code) => languageName(code, content)).join(", ");
   const unnamed = groupsOf(content).filter((group) => !isSpecial(group) && group.language === undefined).length;

@@ -4,13 +4,13 @@ import type { ComponentChildren, JSX } from "preact";
 import { speech } from "words";
 import { fact, fault, kindergartens as words } from "words/kindergartens";
 
+import { useWrite } from "../data/write";
 import { Button } from "../parts/button";
 import { Errors, type useErrors } from "../parts/errors";
 import { Field } from "../parts/field";
 import { Refused } from "../staff/refused";
 import { t } from "../words/say";
 import { type Faults, isObject, languageOf, LANGUAGES, stringOf, type TextKey } from "./content";
-import { useSaving } from "./saving";
 import type { Content } from "./stored";
 
 export function labelOf(key: string): string {
@@ -87,7 +87,7 @@ export function TextFields({ keys, hints = {}, content, errorOf, onChange }: Con
 
 /** Calls ON_SAVE if the form has no errors, and shows the Problem that it throws. */
 export function DetailsForm({ errors, isRight, onSave, children }: Omit<ReturnType<typeof useErrors>, "errorOf"> & { onSave: () => Promise<void>; children: ComponentChildren }): JSX.Element {
-  const saving = useSaving();
+  const saving = useWrite();
   function submit(event: Event): void {
     event.preventDefault();
     if (isRight()) saving.run(onSave);

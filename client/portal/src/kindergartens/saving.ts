@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes a change only if the ledger still has the version that the user saw. Otherwise the Problem has the type `changed`,
  * so repeating a write whose response was lost can never apply it twice. */
-import { useRef, useState } from "preact/hooks";
-
-import { newKey, Problem } from "../data/ask";
+import { newKey } from "../data/ask";
 import { writeOnce } from "../staff/bulk";
 import type { Author } from "./create";
 import type { Content, StoredDetails, StoredKindergarten } from "./stored";
@@ -29,33 +27,4 @@ export async function renameWhole(author: Author, { parent, sections }: Pick<Who
 export function saveDetails(author: Author, seen: Pick<StoredDetails, "territory" | "kindergarten" | "entry">, content: Content, occasion = newKey()): Promise<unknown> {
   const { territory, kindergarten, entry } = seen;
   return writeOnce("details", { type: "details", territory, kindergarten, content: JSON.stringify(content) }, author, occasion, { seen: { entry } });
-}
-
-interface Saving {
-  isBusy: boolean;
-  problem?: Problem;
-  /** Runs ACT unless one is running, and keeps the Problem that it throws. */
-  run: (act: () => Promise<void>) => void;
-}
-
-export function useSaving(): Saving {
-  const [state, setState] = useState<Omit<Saving, "run">>({ isBusy: false });
-  const isRunning = useRef(false);
-
-  async function run(act: () => Promise<void>): Promise<void> {
-    if (isRunning.current) return;
-    isRunning.current = true;
-    setState({ isBusy: true });
-    let problem: Problem | undefined;
-    try {
-      await act();
-    } catch (error) {
-      if (!(error instanceof Problem)) throw error;
-      problem = error;
-    } finally {
-      isRunning.current = false;
-      setState({ isBusy: false, problem });
-    }
-  }
-  return { ...state, run: (act) => void run(act) };
 }

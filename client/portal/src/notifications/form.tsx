@@ -7,6 +7,7 @@ import { contact as words, telling } from "words/addresses";
 import type { Addresses, TellingWay } from "../data/answers";
 import { isUnanswered, type Problem } from "../data/ask";
 import { canPush, isIphone } from "../data/push";
+import { useOutcome } from "../data/write";
 import { Button } from "../parts/button";
 import { Checkbox } from "../parts/checkbox";
 import { Field } from "../parts/field";
@@ -22,7 +23,7 @@ const SHORT_WAIT_S = 600;
 type Purpose = (typeof PURPOSES)[number];
 type Draft = typeof EMPTY;
 /** The member `form` is shown above the button. */
-type Errors = Partial<Record<keyof Draft | "form", string>>;
+type Errors = Partial<Record<keyof Draft | "form", string>> & { isUnknown?: boolean };
 
 function findMistake({ name, calls, program }: Draft, phone: string): Errors | undefined {
   if (!calls && !program) return phone ? { phone: words.no_purpose } : undefined;
@@ -51,7 +52,7 @@ function summarize(failed: Map<Purpose, unknown>): string {
 
 export function Form({ answer: { ways, addresses, contact }, requests, onSaved }: { answer: Addresses; requests: Requests; onSaved: () => void }) {
   const [draft, setDraft] = useState(EMPTY);
-  const [errors, setErrors] = useState<Errors>({});
+  const [errors = {}, setErrors] = useOutcome<Errors>();
   const change = (changed: Partial<Draft>) => setDraft((old) => ({ ...old, ...changed }));
   useEffect(() => requests.endTyping, []);
 
@@ -60,7 +61,7 @@ export function Form({ answer: { ways, addresses, contact }, requests, onSaved }
     const chosen = PURPOSES.filter((purpose) => draft[purpose]);
     const mistake = findMistake(draft, phone);
     if (mistake || chosen.length === 0) return setErrors({ ...mistake, form: mistake ? words.correct : words.nothing });
-    setErrors({});
+    let shown: Errors = {};
     const permission = draft.push ? Notification.requestPermission() : undefined;
     const writes = {
       calls: () => requests.changeContact({ name: draft.name.trim(), phone }),
@@ -75,7 +76,8 @@ export function Form({ answer: { ways, addresses, contact }, requests, onSaved }
         change({ [purpose]: EMPTY[purpose] });
       } catch (problem) {
         const form = summarize(failed.set(purpose, problem));
-        setErrors((old) => ({ ...old, ...errorsOf(purpose, problem as Problem), form }));
+        const isUnknown = [...failed.values()].some(isUnanswered);
+        setErrors((shown = { ...shown, ...errorsOf(purpose, problem as Problem), form, isUnknown }));
       }
     }
     if (!failed.has("calls") && !failed.has("program")) change({ phone: "" });
@@ -106,7 +108,11 @@ export function Form({ answer: { ways, addresses, contact }, requests, onSaved }
       {isOffered("push", canPush() && !requests.own) && consent("push")}
       {isFull && <p class="quiet">{telling.full}</p>}
       {ways.includes("push") && !canPush() && isIphone() && <p class="quiet note">{telling.iphone}</p>}
-      {errors.form && <p class="error note" role="alert">{errors.form}</p>}
+      {errors.form && (
+        <p class="error note" role="alert" data-write={errors.isUnknown ? "unknown" : "refused"}>
+          {errors.form}
+        </p>
+      )}
       <Button filled={ways.length > 0 && addresses.length === 0} disabled={requests.isBusy}>{words.save}</Button>
     </form>
   );

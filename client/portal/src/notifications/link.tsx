@@ -4,9 +4,11 @@ import { useEffect, useState } from "preact/hooks";
 import { button } from "words";
 import { telling } from "words/addresses";
 
-import { ask, isUnanswered, type Problem } from "../data/ask";
+import type { Problem } from "../data/ask";
+import { post, useOutcome, useWrite } from "../data/write";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
+import { stateOf } from "../parts/writes";
 
 interface LinkProps {
   number: number;
@@ -27,28 +29,29 @@ const forgetFragment = () => history.replaceState(null, "", location.pathname + 
 export function Link({ number, fragment, onDone }: LinkProps) {
   const [, action, token] = /^#(confirm|stop)=([0-9a-f]{32})$/.exec(fragment) ?? [];
   const [isAsking, setAsking] = useState(!!action);
-  const [result, setResult] = useState<{ text: string; isFinal: boolean; isFailure: boolean }>();
+  const [end, setEnd] = useOutcome<{ text: string; isFailure: boolean }>();
+  const { problem, run } = useWrite();
+  const result = problem ? { text: problem.title, isFailure: problem.type !== "unknown" } : end;
 
   function finish(text?: string, isFailure = false) {
     forgetFragment();
     setAsking(false);
-    if (text) setResult({ text, isFinal: true, isFailure });
+    if (text) setEnd({ text, isFailure });
   }
-  async function send() {
-    const path = `applications/${number}/addresses`;
-    try {
-      if (action === "stop") await ask(`${path}/unsubscribe?token=${token}`, { body: {} });
-      else await ask(`${path}/confirm`, { body: { token } });
+  const send = () =>
+    run(async () => {
+      const path = `applications/${number}/addresses`;
+      setAsking(false);
+      try {
+        if (action === "stop") await post(`${path}/unsubscribe?token=${token}`, { body: {} });
+        else await post(`${path}/confirm`, { body: { token } });
+      } catch (error) {
+        if ((error as Problem).status !== 404) throw error;
+        return action === "stop" ? finish(telling.stopped) : finish(telling.old_link, true);
+      }
       finish(action === "stop" ? telling.stopped : telling.confirmed);
       onDone(fragment);
-    } catch (error) {
-      const problem = error as Problem;
-      if (problem.status === 404) return action === "stop" ? finish(telling.stopped) : finish(telling.old_link, true);
-      setAsking(false);
-      const isFailure = !isUnanswered(problem);
-      setResult({ text: isFailure ? problem.title : telling.link_down, isFinal: false, isFailure });
-    }
-  }
+    });
   useEffect(() => {
     if (!action) finish(telling.broken_link, true);
   }, []);
@@ -71,11 +74,12 @@ export function Link({ number, fragment, onDone }: LinkProps) {
       key={result.text}
       class={`card screen link-answer${result.isFailure ? " summary" : ""}`}
       role={result.isFailure ? "alert" : "status"}
+      data-write={problem && stateOf(problem)}
       ref={bringIntoView}
     >
       {result.isFailure && <p class="error">{telling.link_failed}</p>}
       <p class={result.isFailure ? undefined : "bold"}>{result.text}</p>
-      {!result.isFinal && <Button onClick={send}>{button.again}</Button>}
+      {problem && <Button onClick={send}>{button.again}</Button>}
     </section>
   ) : null;
 }

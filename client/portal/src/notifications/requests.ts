@@ -5,27 +5,30 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { telling } from "words/addresses";
 
 import type { Address, Addresses, Contact } from "../data/answers";
-import { ask, Problem, unlessSilent } from "../data/ask";
+import { ask, NO_NOTIFIER, Problem } from "../data/ask";
 import type { Child } from "../data/children";
 import { findOwnDigest, register, repair, subscribe } from "../data/push";
 import { forgetPushToken, pushTokenOf } from "../data/pushTokens";
+import { post, useWrite } from "../data/write";
 
 export type Requests = ReturnType<typeof useRequests>;
 
 export function explain(error: unknown): string {
   if (!(error instanceof Problem)) return telling.wrong_push; // The browser's push service has failed.
-  return error.status >= 500 ? telling.down : error.title;
+  return error.type === NO_NOTIFIER ? telling.down : error.title;
 }
 
 export function useRequests(child: Child, answer: Addresses, onAnswer: (answer: Addresses) => void) {
-  const request = async (action: string, body?: object) =>
-    onAnswer(await ask<Addresses>(`applications/${child.application}/addresses${action}`, { code: child.code, body }));
+  const path = `applications/${child.application}/addresses`;
+  const { code } = child;
+  const request = async (action: string, body: object) => onAnswer(await post(path + action, { code, body }));
+  const read = async () => onAnswer(await ask(path, { code }));
   const [ownDigest, setOwnDigest] = useState<string>();
   useEffect(() => void findOwnDigest().then(setOwnDigest, () => {}), [answer]);
   const repairing = useRef<Promise<void>>(undefined);
   useLayoutEffect(() => {
     // If the repair fails, the list shows what is wrong, and the next visit tries again.
-    repairing.current = repair(child, answer).then((isChanged) => (isChanged ? request("") : undefined)).catch(() => {});
+    repairing.current = repair(child, answer).then((isChanged) => (isChanged ? read() : undefined)).catch(() => {});
   }, []);
 
   /** A quick press can come before `ownDigest` is known. */
@@ -35,11 +38,13 @@ export function useRequests(child: Child, answer: Addresses, onAnswer: (answer: 
     if ((await permission) !== "granted") throw new Problem("denied", telling.denied);
     await repairing.current;
     const isOwnDead = dead !== undefined && (await isOwn(dead));
-    const subscription = await subscribe(answer.push_key!, isOwnDead);
+    const subscription = await subscribe(answer.push_key!, isOwnDead).catch(() => {
+      throw new Problem("no_push", telling.wrong_push); // The browser's push service has failed.
+    });
     const isKept = isOwnDead && (await pushTokenOf(child.application)); // The token renews it in place.
     if (dead && !isKept) await request("/erase", { number: dead.number });
     await register(child, subscription, answer.push_key!, language);
-    await request("");
+    await read();
   }
   /** The token proves that the address is the sender's own, so it gets no last message. */
   async function erase(address: Address) {
@@ -56,7 +61,7 @@ export function useRequests(child: Child, answer: Addresses, onAnswer: (answer: 
   async function changeContact(contact?: Contact) {
     const contact_revision = (contact && revisionAtStart.current) ?? answer.contact_revision ?? 0;
     try {
-      await unlessSilent(request(contact ? "/contact" : "/contact/erase", { ...contact, seen: { contact_revision } }));
+      await request(contact ? "/contact" : "/contact/erase", { ...contact, seen: { contact_revision } });
       endTyping();
     } catch (problem) {
       if (problem instanceof Problem && problem.type === "changed") {
@@ -67,14 +72,7 @@ export function useRequests(child: Child, answer: Addresses, onAnswer: (answer: 
     }
   }
 
-  const isRunning = useRef(false);
-  const [isBusy, setBusy] = useState(false);
-  /** Runs one action at a time, so that a double tap does not use up two of the day's confirmation links. */
-  function run(action: () => Promise<void>) {
-    if (isRunning.current) return;
-    setBusy((isRunning.current = true));
-    action().finally(() => setBusy((isRunning.current = false)));
-  }
+  const write = useWrite();
   const own = answer.addresses.find(({ digest }) => digest === ownDigest);
-  return { request, addThisBrowser, erase, beginTyping, endTyping, changeContact, run, isBusy, own };
+  return { ...write, request, addThisBrowser, erase, beginTyping, endTyping, changeContact, own };
 }

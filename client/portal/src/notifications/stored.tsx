@@ -9,10 +9,11 @@ import { wholeNameOf } from "../data/sections";
 import { canPush } from "../data/push";
 import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
+import { Refusal } from "../parts/writes";
 import { nearTime, nowOf } from "../words/dates";
 import { deliveryOf } from "../words/delivery";
 import { t } from "../words/say";
-import { explain, type Requests } from "./requests";
+import type { Requests } from "./requests";
 
 interface StoredProps {
   application: Application;
@@ -23,9 +24,8 @@ interface StoredProps {
 }
 
 export function Stored({ application, answer: { ways, addresses, contact, contact_erased: erased, looks }, requests, revoked }: StoredProps) {
-  const [error, setError] = useState("");
   const [asked, setAsked] = useState<number>();
-  const act = (action: () => Promise<void>) => requests.run(() => action().then(() => setError(""), (problem) => setError(explain(problem))));
+  const act = requests.run;
   const when = (at: string) => ({ when: nearTime(at, nowOf(application)) });
 
   function row(address: Address) {
@@ -69,7 +69,7 @@ export function Stored({ application, answer: { ways, addresses, contact, contac
         )}
         {erased && <li class="quiet">{t(words[`erased_by_${erased.by}`], when(erased.at))}</li>}
       </ul>
-      {error && <p class="error" role="alert">{error}</p>}
+      <Refusal problem={requests.problem} />
       {(contact || looks.length > 0) && <Looks looks={looks} application={application} />}
     </>
   );

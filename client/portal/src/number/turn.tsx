@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { button, network, turn } from "words";
+import { button, turn } from "words";
 
 import type { Bulletins } from "../data/answers";
 import { usePolling } from "../data/ask";
@@ -11,6 +11,7 @@ import { lossesOf } from "../losses/losses";
 import { Button } from "../parts/button";
 import { NextHour } from "../parts/frame";
 import { Scheduled } from "../parts/scheduled";
+import { Refusal } from "../parts/writes";
 import { placesOf } from "../places/address";
 import { ListedChoice } from "../wishes/choice";
 import { WISHES_MAX, wishesOf } from "../wishes/wished";
@@ -59,11 +60,7 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
           </ListedChoice>
         </div>
       )}
-      {claim.problem && (
-        <p class="error" role="alert">
-          {claim.problem.title}
-        </p>
-      )}
+      <Refusal problem={claim.problem} />
       {(hasNoPlace || mustConfirm) && claim.state === "idle" ? (
         <Button filled href={others}>
           {button.places}
@@ -75,7 +72,7 @@ export function Choosing({ application, territory: town, child, again }: OwnSitu
             disabled={claim.state !== "idle"}
             onClick={() => claim.send(application, "claim", { kindergartens: list }, child.code)}
           >
-            {claim.state === "sending" ? network.sending : button.choose}
+            {button.choose}
           </Button>
           <p class="quiet">{turn.order}</p>
           <p>

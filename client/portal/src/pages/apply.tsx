@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Joining the queue: a question a screen, then all answers once more, then the receipt. */
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { button, kind as kinds } from "words";
 import { apply } from "words/families";
 
@@ -14,7 +14,7 @@ import { newKey } from "../data/ask";
 import { type Child, childOf } from "../data/children";
 import { type Config, useNotifier } from "../data/config";
 import { useKept } from "../data/kept";
-import { receiptPath } from "../data/notices";
+import { notices, receiptPath } from "../data/notices";
 import type { Schemas } from "../data/schemas";
 import { drawCode, hashCode } from "../data/secret";
 import { applicationsSent, APPLY, deliver, giveUp, keepWritten, useSending, type Written } from "../data/sending";
@@ -87,6 +87,12 @@ function Apply() {
     const code = isForgetful() ? `#c=${childOf(application)?.code}` : "";
     leaveFor(receiptPath({ application, steps: questions.length + 1 }) + code);
   });
+  // The answers that were kept for an application are used up if another page has completed it.
+  const [sentAs, setSentAs] = useTyped("sentAs", "");
+  useLayoutEffect(() => {
+    if (sentAs && sentAs !== name && !notices().some((notice) => notice.name === sentAs)) setAnswers(NOTHING);
+  }, []);
+  useLayoutEffect(() => setSentAs(sending.state === "idle" ? "" : name), [sending.state]);
   useEffect(() => {
     const timer = setTimeout(() => setAnswers(NOTHING), KEPT_MS); // apply.private says so.
     return () => clearTimeout(timer);

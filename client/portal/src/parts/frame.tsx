@@ -14,6 +14,7 @@ import { address, t } from "../words/say";
 import { Icon } from "./icons";
 import { Requests } from "./requests";
 import { UpgradeNotice } from "./upgradeNotice";
+import { PendingWrite } from "./writes";
 
 const LANGUAGES = { kk: ["ҚАЗ", "Қазақша"], ru: ["РУС", "Русский"], en: ["ENG", "English"] };
 
@@ -82,6 +83,7 @@ export function Frame({ sky, band, territory, fragment, isFolded, children }: Fr
         <div class="body">{children}</div>
       </main>
       <Foot town={town} />
+      <PendingWrite />
     </div>
   );
 }

@@ -39,12 +39,20 @@ export function Requests(): VNode {
   );
 }
 
+interface CardProps {
+  title: string;
+  isError?: boolean;
+  state?: "unknown" | "refused";
+  children: ComponentChildren;
+}
+
 /** It scrolls into view, because the button that sent the request may be far below it. */
-function Card({ title, isError, children }: { title: string; isError?: boolean; children: ComponentChildren }): VNode {
+function Card({ title, isError, state, children }: CardProps): VNode {
   const card = useRef<HTMLElement>(null);
   useEffect(() => card.current?.scrollIntoView({ block: "nearest" }), []);
+  const classes = `card refusal screen${isError ? " summary" : ""}`;
   return (
-    <section ref={card} class={`card refusal screen${isError ? " summary" : ""}`} role={isError ? "alert" : "status"}>
+    <section ref={card} class={classes} role={isError ? "alert" : "status"} data-write={state}>
       <p class="bold">{title}</p>
       {children}
     </section>
@@ -68,7 +76,7 @@ function Name({ change: { application, action, shown } }: { change: Change }): V
 function Pending({ name, change, isHeld }: { name: string; change: Change; isHeld: boolean }): VNode {
   const { application, action, shown } = change;
   return (
-    <Card title={isHeld ? pending.held : network.unsent}>
+    <Card title={isHeld ? pending.held : network.unsent} state="unknown">
       <Name change={change} />
       <p class="note">
         {isHeld ? pending.held_how : t(pending.keep_open, { n: FRESH_MINUTES })}{" "}
@@ -99,8 +107,9 @@ function Outcome({ name, notice }: { name: string; notice: Notice }): VNode {
   const { type, change } = notice;
   const how =
     type === "refused" ? (notice.why ?? pending.changed_how) : type !== "done" && pending[`${type}_how`];
+  const state = type === "refused" ? type : undefined;
   return (
-    <Card title={change ? pending[type] : refused.application} isError={type === "refused" || type === "arrived"}>
+    <Card title={change ? pending[type] : refused.application} isError={!!state || type === "arrived"} state={state}>
       {change && <Name change={change} />}
       {how && <p class="note">{how}</p>}
       {!change && (

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { button, network, places } from "words";
+import { button, places } from "words";
 
 import type { Application, Kindergarten } from "../data/answers";
 import type { Child } from "../data/children";
@@ -32,12 +32,11 @@ export function Claim({ child, application, town, queue, claim, chosen, onClosed
   };
   return (
     <>
-      {claim.problem && (
-        <section class="summary" role="alert">
+      {claim.problem && !chosen && (
+        <section class="summary" role="alert" data-write="refused">
           <h2>{claim.problem.title}</h2>
         </section>
       )}
-      {claim.state === "sending" && <p role="status">{network.sending}</p>}
       {chosen && (
         <Confirm
           key={chosen.kindergarten}

@@ -7,6 +7,7 @@ import { reassigning as words } from "words/kindergartens";
 
 import { ask, newKey, useAsk } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { useWrite } from "../data/write";
 import { DeskForm } from "../desk/deskForm";
 import { markOf } from "../desk/evidence";
 import { textOf } from "../desk/fields";
@@ -85,6 +86,7 @@ function consequencesOf(all: Child[], chosen: Child[], to: number, restoresWishe
 
 function Preview({ territory, whole, from, to, all, chosen, onWrite, onClose }: FormProps & { to: number; all: Child[]; chosen: Child[]; onClose: () => void }): JSX.Element {
   const restoresWishes = territory.settings.transfers === true;
+  const writing = useWrite();
   const title = t(words.question, { title: sectionTitle(whole, to) });
 
   async function write(paper: string): Promise<void> {
@@ -98,7 +100,7 @@ function Preview({ territory, whole, from, to, all, chosen, onWrite, onClose }: 
   ));
   return (
     <div class="note">
-      <DeskForm title={title} writing={{ isBusy: false, once: (act) => act() }} paper={words.paper} then={then} label={words.write} onWrite={write} onClose={onClose} />
+      <DeskForm title={title} writing={writing} paper={words.paper} then={then} label={words.write} onWrite={write} onClose={onClose} />
     </div>
   );
 }

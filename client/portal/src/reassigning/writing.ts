@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes a reassignment, one request for each child. The gateway writes all entries of a request that it has received,
  * even if the page is closed. If the gateway fails in between, the stored plan finishes that child. */
-import { fromText, sha256, toHex } from "../bytes";
 import { Problem } from "../data/ask";
 import { keep, namesOf, recall } from "../data/store";
 import type { Author } from "../kindergartens/create";
-import type { Command } from "../record/record";
-import { forAll, isRefusal, type Tell } from "../staff/bulk";
-import { signCommand, type SignedCommand } from "../staff/key";
-import { postSigned } from "../staff/session";
+import { forAll, isRefusal, requestOf, type Tell } from "../staff/bulk";
+import { type Sign, write } from "../staff/session";
 import { type Child, commandsOf, type Plan } from "./plan";
 
 const prefixOf = (territory: number): string => `reassigning.${territory}.`;
@@ -21,12 +18,13 @@ export const forgetPlan = (territory: number, { occasion }: Plan): void => void 
 async function reassign({ session, actor }: Author, plan: Plan, child: Child): Promise<void> {
   const { application, category, birth_year, kind, attends, wishes } = child;
   const { leave, attend, wish } = commandsOf(child, plan);
-  const signer = { actor: actor.number, cluster: session.cluster, now: Date.now() + session.ahead };
-  const requestOf = async (command: Command): Promise<string> => toHex(await sha256(fromText(plan.occasion + JSON.stringify(command)))).slice(0, 32);
-  const sign = async (command: Command): Promise<SignedCommand> => signCommand(session.key, command, { ...signer, request: await requestOf(command) });
   const seen = { state: "enrolled", category, birth_year, kind, attends, wishes, transfer: null };
-  const body = { ...(await sign(leave)), attend: await sign(attend), wish: wish && (await sign(wish)), seen };
-  await postSigned(`applications/${application}/reassign`, leave, await requestOf(leave), body);
+  const besides = async (sign: Sign): Promise<object> => ({
+    attend: await sign(attend, await requestOf(plan.occasion, attend)),
+    wish: wish && (await sign(wish, await requestOf(plan.occasion, wish))),
+    seen,
+  });
+  await write(session, actor, `applications/${application}/reassign`, leave, besides, await requestOf(plan.occasion, leave));
 }
 
 /** Writes what is left of PLAN, and skips a child whose application has changed since the preview. Throws: a Problem. */

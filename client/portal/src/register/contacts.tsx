@@ -4,8 +4,8 @@
 import { useMemo, useState } from "preact/hooks";
 import { contacts as words, register } from "words/register";
 
-import { ask } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { post } from "../data/write";
 import { isShortened, phonesIn } from "../desk/phones";
 import { Button } from "../parts/button";
 import { forParts } from "../staff/bulk";
@@ -82,7 +82,7 @@ function Sending({ imported, job: { session, actor, town }, onSaved }: ContactsP
     setTotal(undefined);
     await forParts(contacts, BATCH_MAX, work, REQUESTS_AT_ONCE, async (batch) => {
       if (job.signal.aborted) return;
-      const answer = await ask<Answer>(`territories/${town.territory}/contacts`, { body: { contacts: batch }, authorize: session.authorize });
+      const answer = await post<Answer>(`territories/${town.territory}/contacts`, { body: { contacts: batch }, authorize: session.authorize });
       sum.stored.push(...answer.stored);
       sum.kept.push(...answer.kept);
       sum.refused.push(...answer.refused);

@@ -14,8 +14,8 @@ import { Select } from "../parts/select";
 import { policyOf } from "../staff/policy";
 import { PublicAddress, useSite } from "../staff/publicAddress";
 import { Refused } from "../staff/refused";
+import { write } from "../staff/session";
 import { useWork, Working } from "../staff/working";
-import { useWriting } from "../staff/writing";
 import { count, t } from "../words/say";
 import { Confirming } from "./confirming";
 import { SaveList } from "./faults";
@@ -129,12 +129,12 @@ function Close({ counts, ledger, job }: Omit<DoneProps, "children" | "reachable"
   const { session, actor, town } = job;
   const [isClosed, setClosed] = useState(ledger.settings.register_closed);
   const work = useWork("register");
-  const writing = useWriting(session, actor);
 
   async function close() {
     const { settings } = await readAgain(job);
     const policy = policyOf(town.territory, settings, { register_closed: true });
-    if (await writing.send("policies", policy, { seen: settings })) setClosed(true);
+    await write(session, actor, "policies", policy, { seen: settings });
+    setClosed(true);
   }
   return (
     <section>
@@ -154,7 +154,7 @@ function Close({ counts, ledger, job }: Omit<DoneProps, "children" | "reachable"
         </>
       )}
       <Working {...work} />
-      <Refused problem={work.problem ?? writing.problem} town={town.name} />
+      <Refused problem={work.problem} town={town.name} />
     </section>
   );
 }

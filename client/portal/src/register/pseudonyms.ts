@@ -3,7 +3,7 @@
  * daily limit, so a large register waits as long as it is told, and reports how long the rest will take. */
 import { ask, Problem } from "../data/ask";
 import type { Schemas } from "../data/schemas";
-import { forParts, pauseAfter, type Progress, READS, type Tell } from "../staff/bulk";
+import { forParts, type Progress, READS, type Tell } from "../staff/bulk";
 import type { Session } from "../staff/session";
 
 const PSEUDONYMS_MAX = 100;
@@ -22,6 +22,19 @@ function secondsLeft(refusal: Problem, count: number): number {
   if (isDaily(refusal)) return refusal.wait + furtherDays * DAY_S;
   // The daily limit may be about to start afresh, which saves a day.
   return Math.max(refusal.wait, (count / per_hour) * HOUR_S, (furtherDays - 1) * DAY_S);
+}
+
+/** Waits as long as the gateway asked, or until SIGNAL is aborted. */
+function pauseAfter({ wait }: Problem, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(end, signal.aborted ? 0 : 1000 * wait);
+    function end(): void {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", end);
+      resolve();
+    }
+    signal.addEventListener("abort", end);
+  });
 }
 
 /** Calls KEEP for each part of NUMBERS. Throws: a Problem, also if the job is aborted while it waits for a limit. */

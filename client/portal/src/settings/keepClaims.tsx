@@ -5,14 +5,15 @@ import type { JSX } from "preact";
 import { settings as words } from "words/settings";
 
 import { ask } from "../data/ask";
-import { saveDetails, useSaving } from "../kindergartens/saving";
+import { useWrite } from "../data/write";
+import { saveDetails } from "../kindergartens/saving";
 import type { StoredDetails } from "../kindergartens/stored";
 import { Button } from "../parts/button";
 import { Refused } from "../staff/refused";
 import type { Scope } from "../staff/territoryGate";
 
 export function KeepClaims({ session, actor, territory: town, refresh }: Scope): JSX.Element {
-  const saving = useSaving();
+  const saving = useWrite();
   const isConfirmed = town.contacts.claims_confirmed;
 
   async function keep(): Promise<void> {

@@ -5,8 +5,8 @@ import { trial as words } from "words/settings";
 import type { Settings } from "../data/answers";
 import { ask } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { useWrite } from "../data/write";
 import { Button } from "../parts/button";
-import { useAction } from "../staff/action";
 import { Refused } from "../staff/refused";
 import type { Session } from "../staff/session";
 import { Table } from "../staff/table";
@@ -26,7 +26,7 @@ interface TrialProps {
 /** What other settings would have done in the town's last months. */
 export function Trial({ session, territory, now, wanted }: TrialProps) {
   const [tried, setTried] = useState<Tried>();
-  const { isBusy, problem, run } = useAction();
+  const { isBusy, problem, run } = useWrite();
   const request = async () => setTried(await ask<Tried>(`territories/${territory}/trial`, { authorize: session.authorize, body: wanted }));
   return (
     <div class="tried">

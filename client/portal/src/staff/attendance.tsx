@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
 import { attendance as words, kindergarten } from "words/staff";
 
+import { useOutcome } from "../data/write";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
 import { Facts } from "../parts/facts";
@@ -34,7 +35,7 @@ export function Wishing({ own: { wishing, hasSections } }: { own: Whole }) {
 export function Attendance({ session, own, town, writing, onChange, reload }: SectionProps) {
   /** The form keeps its child, because the list loses it as soon as the first of two entries is written. */
   const [chosen, choose] = useState<InPart<Attending>>();
-  const [departed, setDeparted] = useState<Departed>();
+  const [departed, setDeparted] = useOutcome<Departed>();
   const heading = useRef<HTMLHeadingElement>(null);
 
   useLayoutEffect(() => departed && heading.current?.focus(), [departed]);

@@ -7,7 +7,8 @@ import { type Refusal, type Steps, writeLanes } from "./batch";
 import { makeKey } from "./key";
 
 const ownTimeout = setTimeout;
-globalThis.setTimeout = ((act: () => void) => ownTimeout(act, 0)) as typeof setTimeout;
+/** The pauses end at once, and the time limits never. */
+globalThis.setTimeout = ((act: () => void, ms: number) => ownTimeout(ms < 20_000 ? act : () => {}, 0)) as never;
 
 const key = await makeKey();
 const actor = { number: 41, role: "administrator", territory: 1, kindergarten: 0, key_hash: "" } as const;

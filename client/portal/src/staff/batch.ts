@@ -4,13 +4,14 @@
  * The items are divided into lanes, and each lane has one batch in flight. A batch has the next entry of each of its
  * items, so an item's entries are written one after another, and a lane's items are submitted in their order.
  * Unless the writer is sequential, an entry that must be retried is written after the rest of its batch. */
-import { ask, newKey, Problem } from "../data/ask";
+import { ask, isUnanswered, newKey, Problem } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { persist } from "../data/write";
 import type { Command } from "../record/record";
 import type { Actor } from "./answers";
-import { forAll, isRefusal, partsOf, pauseAfter, type Tell } from "./bulk";
+import { forAll, isRefusal, partsOf, type Tell } from "./bulk";
 import { signCommand } from "./key";
-import { mayHaveArrived, type Session, wasRestored } from "./session";
+import { type Session, wasRestored } from "./session";
 
 /** A command with its `seen` has at most 750 bytes, and a batch may have 64 KiB. */
 const BATCH_SIZE = 80;
@@ -52,7 +53,7 @@ interface Task<T> {
 }
 
 /** Signs and posts the entries of TASKS. Returns the response or the Problem of each. Throws: a Problem of all. */
-async function post<T>(tasks: Task<T>[], writer: Writer): Promise<unknown[]> {
+async function post<T>(tasks: Task<T>[], writer: Writer, onSilence: () => void): Promise<unknown[]> {
   const { session, actor, isSequential } = writer;
   const author = { actor: actor.number, cluster: session.cluster, now: Date.now() + session.ahead };
   const requests = await Promise.all(
@@ -62,10 +63,10 @@ async function post<T>(tasks: Task<T>[], writer: Writer): Promise<unknown[]> {
       return { path: `/api/v1/${path}`, request, body: { ...signed, ...besides } };
     }),
   );
-  const question = { body: { requests, sequential: isSequential }, authorize: session.authorize };
+  const question = { body: { requests, sequential: isSequential }, authorize: session.authorize, onSilence };
   const { responses } = await ask<Schemas["BatchResponses"]>("batch", question);
   const isUnauthorized = responses.some(({ status }) => status === 401);
-  if (isUnauthorized && (await wasRestored(session, author.cluster))) return post(tasks, writer);
+  if (isUnauthorized && (await wasRestored(session, author.cluster))) return post(tasks, writer, onSilence);
   return responses.map(({ status, retry_after, body }) => {
     const problem = body as Schemas["Problem"];
     return status < 400 ? body : new Problem(problem.type, problem.title, status, problem, retry_after);
@@ -94,12 +95,16 @@ export async function writeLanes<T>(lanes: T[][], writer: Writer, stepsOf: (item
 
   /** Sends one batch, and returns the tasks that need another. */
   async function send(tasks: Task<T>[]): Promise<Task<T>[]> {
-    const outcomes = await post(tasks, writer).catch((error) => tasks.map(() => error));
-    await Promise.all(tasks.map((task, i) => mayHaveArrived(outcomes[i]) || advance(task, outcomes[i])));
-    const problem = outcomes.every(mayHaveArrived) ? (outcomes[0] as Problem) : undefined;
-    writer.tell({ ...progress, problem });
-    if (problem) await pauseAfter(problem);
-    return tasks.filter(({ entry }, i) => entry && !(isStopped() && mayHaveArrived(outcomes[i])));
+    const outcomes = await persist(async (onSilence, isRepeat) => {
+      if (isRepeat && isStopped()) return undefined;
+      const all = await post(tasks, writer, onSilence);
+      if (all.every(isUnanswered)) throw all[0];
+      return all;
+    }).catch((error) => tasks.map(() => error));
+    if (!outcomes) return [];
+    await Promise.all(tasks.map((task, i) => isUnanswered(outcomes[i]) || advance(task, outcomes[i])));
+    writer.tell({ ...progress });
+    return tasks.filter(({ entry }, i) => entry && !(isStopped() && isUnanswered(outcomes[i])));
   }
 
   async function writeLane(lane: T[]): Promise<void> {

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends many requests or ledger entries for one action of a staff member, and retries those that may still succeed. */
+import { network } from "words";
+
 import { fromText, sha256, toHex } from "../bytes";
 import { Problem } from "../data/ask";
+import { repeat } from "../data/write";
 import type { Command } from "../record/record";
 import type { Actor } from "./answers";
-import { mayHaveArrived, prepareWrite, type Session } from "./session";
+import { type Session, write } from "./session";
 
 /** The number of concurrent reads. */
 export const READS = 4;
 /** The number of concurrent entries. A node writes them to its disk together. */
 export const WRITES = 24;
-const PAUSE_S = 3;
 
 export interface Progress {
   done: number;
@@ -22,19 +24,6 @@ export interface Progress {
 }
 
 export type Tell = (progress: Progress) => void;
-
-/** Waits as long as the gateway asked, or until SIGNAL is aborted. */
-export function pauseAfter({ wait }: Problem, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(end, signal?.aborted ? 0 : 1000 * (wait || PAUSE_S));
-    function end(): void {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", end);
-      resolve();
-    }
-    signal?.addEventListener("abort", end);
-  });
-}
 
 /** Calls ACT for the items of all LANES, and repeats a call while the gateway is unreachable or busy. TOGETHER lanes
  * run at a time, and an item begins only after the previous one of its lane has ended.
@@ -50,18 +39,16 @@ export async function forLanes<T>(
   let done = 0;
   const errors: unknown[] = [];
 
-  async function complete(item: T): Promise<void> {
-    while (errors.length === 0) {
-      try {
-        await act(item);
-        return tell({ done: ++done, all });
-      } catch (problem) {
-        if (!mayHaveArrived(problem)) return void errors.push(problem);
-        tell({ done, all, problem: problem as Problem });
-        await pauseAfter(problem as Problem);
-      }
-    }
+  /** Each write repeats itself, so this repeats only reads, and writes whose signature expired during an outage. */
+  async function attempt(item: T): Promise<void> {
+    if (errors.length > 0) return;
+    await act(item).catch((problem: Problem) => {
+      throw problem.type === "not_written" ? new Problem("offline", network.offline) : problem;
+    });
+    tell({ done: ++done, all });
   }
+  const complete = (item: T): Promise<unknown> =>
+    repeat(() => attempt(item), (problem) => tell({ done, all, problem })).catch((error) => errors.push(error));
   async function work(): Promise<void> {
     while (next < lanes.length && errors.length === 0) {
       for (const item of lanes[next++]) await complete(item);
@@ -94,6 +81,9 @@ export function forParts<T>(items: T[], size: number, job: { tell: Tell }, toget
   return forAll(partsOf(items, size), { tell }, together, act);
 }
 
+export const requestOf = async (occasion: string, command: Command): Promise<string> =>
+  toHex(await sha256(fromText(occasion + JSON.stringify(command)))).slice(0, 32);
+
 /** Signs COMMAND and posts it to PATH. The request id is a hash of OCCASION and the command, so a retry is written once.
  *
  * The ledger also answers a later, deliberate repetition with the first result. A command that can be undone and then
@@ -105,8 +95,8 @@ export async function writeOnce<T>(
   occasion: string,
   besides: object = {},
 ): Promise<T> {
-  const request = toHex(await sha256(fromText(occasion + JSON.stringify(command)))).slice(0, 32);
-  return prepareWrite<T>(session, actor, path, command, request, besides)();
+  const request = await requestOf(occasion, command);
+  return write<T>(session, actor, path, command, besides, request);
 }
 
 /** Whether the problem concerns only one entry. Any other problem would recur for every entry. */

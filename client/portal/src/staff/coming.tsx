@@ -7,6 +7,7 @@ import { arrival, kindergarten } from "words/staff";
 
 import { useNotifications } from "../data/config";
 import type { Schemas } from "../data/schemas";
+import { useOutcome } from "../data/write";
 import { Button, Way } from "../parts/button";
 import { Icon } from "../parts/icons";
 import { daysBetween, dayWeekday, fullDate, hour } from "../words/dates";
@@ -16,7 +17,6 @@ import { EndedRows } from "./ended";
 import { Enrolment } from "./enrolment";
 import type { Identity } from "./identity";
 import type * as Later from "./later";
-import { Refused } from "./refused";
 import { queueName } from "./report";
 import { type Matches, Search } from "./search";
 import type { Session } from "./session";
@@ -48,9 +48,9 @@ export function Coming({ session, own, town, writing, onChange, reload, later }:
   const [open, setOpen] = useState<{ application: number; part: Part }>();
   const [matches, setMatches] = useState<Matches>();
   const [isWhole, setWhole] = useState(false);
-  const [done, setDone] = useState("");
+  const [done, setDone] = useOutcome();
   /** The head's latest confirmation of a transfer, with its ledger index. */
-  const [confirmed, setConfirmed] = useState<{ application: number; index: number }>();
+  const [confirmed, setConfirmed] = useOutcome<{ application: number; index: number }>();
   /** A new key empties the search field. */
   const [searchKey, setSearchKey] = useState(0);
   const canReach = useNotifications() && later;
@@ -70,7 +70,7 @@ export function Coming({ session, own, town, writing, onChange, reload, later }:
 
   function showMatches(found?: Matches) {
     writing.forget();
-    setDone("");
+    setDone();
     setOpen(undefined);
     setMatches(found);
     if (found) onChange(); // The referral may have ended since the list was read.
@@ -82,18 +82,18 @@ export function Coming({ session, own, town, writing, onChange, reload, later }:
   }
   function toggle(application: number, part: Part) {
     writing.forget();
-    setDone("");
+    setDone();
     setOpen(opened?.application === application && opened.part === part ? { application: 0, part } : { application, part });
   }
   async function enrol(child: Expected, identity: Identity) {
     const { application } = child;
-    const written = await writing.sendAs<Schemas["Changed"]>(child.part.actor, `applications/${application}/enrol`, { type: "enrol", application }, identity);
-    if (!written) return isArriving(child) ? onChange() : undefined; // The transfer may have ended.
+    const written = await writing
+      .sendAs<Schemas["Changed"]>(child.part.actor, `applications/${application}/enrol`, { type: "enrol", application }, identity)
+      .finally(onChange); // After a refusal, the referral or the transfer may have ended.
     showMatches(undefined);
     setSearchKey(searchKey + 1);
     if (isArriving(child)) setConfirmed({ application, index: written.index });
     else setDone(t(kindergarten.enrolled, { application: String(application) }));
-    onChange();
   }
 
   const row = (child: Expected) => {
@@ -118,7 +118,7 @@ export function Coming({ session, own, town, writing, onChange, reload, later }:
             isInternal={!!languageIn(own.attending, application)}
             town={town}
             writing={writing}
-            onEnrol={(identity) => writing.once(() => enrol(child, identity))}
+            onEnrol={(identity) => writing.run(() => enrol(child, identity))}
           />
         )}
       </li>
@@ -133,10 +133,6 @@ export function Coming({ session, own, town, writing, onChange, reload, later }:
       <p class={matches ? "screen" : "forward screen"} role="status">
         {matches ? outcome : done || (pending && t(arrival.confirmed, { application: String(pending.application) }))}
       </p>
-      {/* The list loses an enrolled child even if the answer to its write never comes. */}
-      {writing.isBusy && !shown.some(({ application }) => application === opened?.application) && (
-        <Refused problem={writing.problem} />
-      )}
       {later && <later.TransferNews own={own} />}
       {referred.length === 0 && !matches && <p class="quiet">{own.withheld.length > 0 ? kindergarten.none_visible : kindergarten.nobody}</p>}
       <div class="screen">

@@ -45,22 +45,23 @@ export function Departure({ child, own, town, writing, onClose }: DepartureProps
   useLeaveWarning(hasLeft);
   useLayoutEffect(() => heading.current?.focus(), []);
   useEffect(() => {
-    if (hasLeft && refusal === "was_written") onClose({ text: say(words.done_reported) });
     if (!hasLeft && (refusal === "wrong_state" || refusal === "not_allowed")) onClose({ text: say(words.stale), isRefused: true });
   }, [refusal]);
 
   async function write(): Promise<void> {
     expectDeparture(application);
-    if (!hasLeft && !(await writing.sendAs(part.actor, `applications/${application}/leave`, { type: "leave", application }, {}, requests.leave))) return;
+    const leave = { type: "leave", application } as const;
+    if (!hasLeft) await writing.sendAs(part.actor, `applications/${application}/leave`, leave, {}, requests.leave);
     if (answer === "keep" || !placePart) return onClose({ text: say(words.done) });
     setLeft(true);
     const vacancy = { type: "vacancy", kindergarten: placePart.own.kindergarten, birth_year, kind, places: 1 } as const;
-    if (await writing.sendAs(placePart.actor, "vacancies", vacancy, {}, requests.vacancy)) onClose({ text: say(words.done_reported) });
+    await writing.sendAs(placePart.actor, "vacancies", vacancy, {}, requests.vacancy);
+    onClose({ text: say(words.done_reported) });
   }
   function submit(event: Event): void {
     event.preventDefault();
     setTried(true);
-    if (answer) writing.once(write);
+    if (answer) writing.run(write);
   }
   return (
     <form class="card edged note" onSubmit={submit}>
@@ -83,7 +84,7 @@ export function Departure({ child, own, town, writing, onClose }: DepartureProps
           rows
         />
       )}
-      {hasLeft && writing.problem && <p class="bold note">{refusal === "unsure" ? words.half_unsure : words.half_done}</p>}
+      {hasLeft && writing.problem && <p class="bold note">{words.half_done}</p>}
       <Refused problem={writing.problem} town={town} />
       <Button disabled={writing.isBusy}>{hasLeft ? words.finish : words.write}</Button>
       <Button disabled={writing.isBusy} onClick={() => onClose({ text: hasLeft ? say(words.done) : "" })}>

@@ -8,7 +8,7 @@ import { Button } from "../parts/button";
 import { Confirm } from "../parts/confirm";
 import { t } from "../words/say";
 import { type Identity, IdentityField, readIdentity, type Typed } from "./identity";
-import { Again, refusalOf } from "./refused";
+import { refusalOf } from "./refused";
 import type { Writing } from "./writing";
 
 interface EnrolmentProps {
@@ -65,7 +65,6 @@ export function Enrolment({ year, iin: found = "", isTransfer, isInternal, town,
     <form class="opened screen" onSubmit={submit}>
       <IdentityField id="iin" label={kindergarten.iin} value={typed} onChange={change} error={isWrong ? unreadable : refusal} readOnly={writing.isBusy} focused />
       {isTransfer && <p class="notice">{isInternal ? arrival.how_internal : arrival.how}</p>}
-      <Again problem={problem} />
       {doubt ? (
         <Confirm question={doubt} act={t(isTransfer ? arrival.year_right : kindergarten.year_right, { year: String(year) })} onYes={insist} onNo={() => setDoubt(undefined)}>
           {kindergarten.year_how}

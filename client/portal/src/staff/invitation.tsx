@@ -91,15 +91,14 @@ function Offer({ session, actor, fragment, onSent, onUnkept }: Valid & { fragmen
   async function accept() {
     const key = await ensureKey().catch(onUnkept);
     if (!key) return;
-    await writing.send("actors", { type: "actor", ...actor, key_hash: key.hash });
-    await onSent();
+    await writing.send("actors", { type: "actor", ...actor, key_hash: key.hash }).finally(onSent);
   }
   return (
     <>
       <p>{words.offer}</p>
       <BeforeInvitation fragment={fragment} />
       <Refused problem={writing.problem} />
-      <Button filled disabled={writing.isBusy} onClick={() => void writing.once(accept)}>
+      <Button filled disabled={writing.isBusy} onClick={() => void writing.run(accept)}>
         {words.accept}
       </Button>
     </>

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { button } from "words";
 import { kindergarten } from "words/staff";
 
+import { useOutcome } from "../data/write";
 import { Button } from "../parts/button";
 import { Choice } from "../parts/choice";
 import { Field } from "../parts/field";
@@ -36,19 +37,18 @@ function groupsOf(all: InPart<OwnPlaces>[]): Group[] {
 
 export function Places({ own, town, writing, onChange }: PlacesProps) {
   const [open, setOpen] = useState<string>();
-  const [done, setDone] = useState("");
+  const [done, setDone] = useOutcome();
   const groups = groupsOf(own.places);
 
   const toggle = (key: string) => {
     writing.forget();
-    setDone("");
+    setDone();
     setOpen(open === key ? undefined : key);
   };
   async function takeBack({ name, places }: Group, count: number) {
     const { birth_year, kind, part } = places[0];
     const command = { type: "retract", kindergarten: part.own.kindergarten, birth_year, kind, places: count } as const;
     const changed = await writing.sendAs<OwnKindergarten>(part.actor, "retractions", command);
-    if (!changed) return;
     setOpen(undefined);
     setDone(t(kindergarten.taken, { queue: name, n: count }));
     onChange(changed);
@@ -74,7 +74,7 @@ export function Places({ own, town, writing, onChange }: PlacesProps) {
                 {open === group.key ? button.cancel : kindergarten.take_back}
               </button>
             </div>
-            {open === group.key && <TakeBack group={group} town={town} writing={writing} onTake={(count) => takeBack(group, count)} />}
+            {open === group.key && <TakeBack group={group} town={town} writing={writing} onTake={(count) => writing.run(() => takeBack(group, count))} />}
           </li>
         ))}
       </ul>
@@ -105,6 +105,7 @@ interface TakeBackProps extends Pick<SectionProps, "town" | "writing"> {
 function TakeBack({ group, town, writing, onTake }: TakeBackProps) {
   const [count, setCount] = useState(1);
   const isRight = Number.isInteger(count) && count >= 1 && count <= group.free;
+  useLayoutEffect(writing.forget, [count]);
   const submit = (event: Event) => {
     event.preventDefault();
     if (isRight) onTake(count);

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How staff reach a family: what was delivered to it, its name and telephone number, and a reminder. */
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { button, network } from "words";
 import { reach } from "words/addresses";
 
 import type { Contact } from "../data/answers";
-import { ask, type Problem, useAsk } from "../data/ask";
+import { useAsk } from "../data/ask";
 import { useNotifications } from "../data/config";
+import { post, useWrite } from "../data/write";
 import { Button } from "../parts/button";
+import { Refusal } from "../parts/writes";
 import { daysBetween, nearTime } from "../words/dates";
 import { deliveryOf } from "../words/delivery";
 import { t } from "../words/say";
@@ -16,6 +18,12 @@ import { Alert, refusalOf } from "./refused";
 import type { Session } from "./session";
 
 const REFRESH_MS = 30_000;
+const REFUSALS = {
+  not_found: reach.no_contact,
+  too_many: reach.tomorrow,
+  no_address: reach.nowhere,
+  wrong_state: reach.not_referred,
+};
 
 interface ReachProps {
   session: Session;
@@ -37,30 +45,24 @@ function Family({ session: { authorize }, application, now, isReferred }: ReachP
   const { value: status, problem, again, take } = useAsk<ReachStatus>(`${path}/status`, { authorize });
   /** It is kept nowhere but here. */
   const [contact, setContact] = useState<Contact>();
-  const [refusal, setRefusal] = useState("");
-  const isBusy = useRef(false);
+  const write = useWrite();
+  const refusal = write.problem ? refusalOf(write.problem, undefined, REFUSALS) : "";
   useEffect(() => {
     const timer = setInterval(() => document.hidden || again(), REFRESH_MS);
     return () => clearInterval(timer);
   }, [again]);
   useEffect(() => setContact(undefined), [status?.contact_revision]);
 
-  /** A double click sends one request, because each look is recorded. */
-  async function post<T>(action: string, onAnswer: (answer: T) => void, better: Record<string, string>) {
-    if (isBusy.current) return;
-    isBusy.current = true;
-    setRefusal("");
-    try {
-      onAnswer(await ask<T>(`${path}/${action}`, { authorize, body: {} }));
-    } catch (error) {
-      setRefusal(refusalOf(error as Problem, undefined, better));
-      again();
-    }
-    isBusy.current = false;
+  function send<T>(action: string, onAnswer: (answer: T) => void): void {
+    void write.run(() =>
+      post<T>(`${path}/${action}`, { authorize, body: {} }).then(onAnswer, (error) => {
+        again();
+        throw error;
+      }),
+    );
   }
-  const look = () => post("look", setContact, { not_found: reach.no_contact });
-  const remind = () =>
-    post("remind", take, { too_many: reach.tomorrow, no_address: reach.nowhere, wrong_state: reach.not_referred });
+  const look = () => send("look", setContact);
+  const remind = () => send("remind", take);
 
   if (problem?.status === 404) return null;
   const shown = problem ? undefined : status;
@@ -72,7 +74,7 @@ function Family({ session: { authorize }, application, now, isReferred }: ReachP
       {shown && !shown.has_contact && refusal !== reach.no_contact && <p class="small">{reach.no_contact}</p>}
       {shown?.has_contact && <Look contact={contact} onPress={contact ? () => setContact(undefined) : look} />}
       {shown && isReferred && <Reminder status={shown} now={now} refusal={refusal} onRemind={remind} />}
-      <Alert text={problem ? refusalOf(problem) : refusal} />
+      {problem ? <Alert text={refusalOf(problem)} /> : <Refusal problem={write.problem}>{refusal}</Refusal>}
       {problem && <Button onClick={again}>{button.again}</Button>}
     </div>
   );

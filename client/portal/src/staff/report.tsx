@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { position } from "words";
 import { kindergarten } from "words/staff";
 
 import type { Kind } from "../data/answers";
 import { whenOf } from "../data/schedule";
+import { useOutcome } from "../data/write";
 import { birthYears } from "../data/years";
 import { roomFor } from "../kindergartens/room";
 import { Button } from "../parts/button";
@@ -14,7 +15,6 @@ import { Field } from "../parts/field";
 import { NextHour } from "../parts/frame";
 import { nearTime } from "../words/dates";
 import { t } from "../words/say";
-import { useAction } from "./action";
 import type { OwnKindergarten } from "./answers";
 import { Refused } from "./refused";
 import { hasSameLanguage, type Part, partForPlace, type Whole } from "./whole";
@@ -50,8 +50,7 @@ export function Report({ own, town, writing, onChange, reload }: ReportProps) {
   const [isTried, setTried] = useState(false);
   /** The answers that the head is asked to confirm. The question disappears when one of them changes. */
   const [doubted, setDoubted] = useState("");
-  const [done, setDone] = useState("");
-  const action = useAction();
+  const [done, setDone] = useOutcome();
   const places = count === MANY ? Number(exactly) : count;
   const isNumber = places !== undefined && Number.isInteger(places) && places >= 1 && places <= PLACES_MAX;
   const countError = count === MANY ? t(kindergarten.wrong_count, { n: PLACES_MAX }) : kindergarten.choose_count;
@@ -63,15 +62,16 @@ export function Report({ own, town, writing, onChange, reload }: ReportProps) {
 
   const evening = whenOf(own, "evening");
 
-  useEffect(() => setDone(""), [own.next_evening]); // What was reported is in a list by now.
+  useEffect(() => setDone(), [own.next_evening]); // What was reported is in a list by now.
+  useLayoutEffect(writing.forget, [answers]);
 
   function submit(event: Event) {
     event.preventDefault();
     if (done && year === undefined && count === undefined) return; // Errors would invite a second report.
     setTried(true);
-    setDone("");
+    setDone();
     if (isNumber && places > Math.min(room, USUAL_MAX) && year !== undefined && part) setDoubted(answers);
-    else void action.run(report);
+    else void writing.run(report);
   }
   async function report() {
     if (year === undefined || !part || !isNumber) return;
@@ -81,7 +81,6 @@ export function Report({ own, town, writing, onChange, reload }: ReportProps) {
     }
     const queue = { kindergarten: part.own.kindergarten, birth_year: year, kind };
     const changed = await writing.sendAs<OwnKindergarten>(part.actor, "vacancies", { type: "vacancy", ...queue, places });
-    if (!changed) return;
     onChange(changed);
     setDone(t(kindergarten.reported, { queue: queueName({ ...queue, part }), n: places }));
     setYear(undefined);
@@ -139,19 +138,19 @@ export function Report({ own, town, writing, onChange, reload }: ReportProps) {
         <Confirm
           question={t(kindergarten.sure, { n: places })}
           act={t(kindergarten.report_count, { n: places })}
-          onYes={() => action.run(report)}
+          onYes={() => writing.run(report)}
           onNo={() => setDoubted("")}
         >
           {places > room ? `${t(room > 0 ? kindergarten.room_left : kindergarten.room_none, { n: room })} ${kindergarten.room_how}` : kindergarten.sure_how}
         </Confirm>
       ) : (
-        <Button filled disabled={action.isBusy}>
+        <Button filled disabled={writing.isBusy}>
           {isNumber ? t(kindergarten.report_count, { n: places }) : kindergarten.report}
         </Button>
       )}
-      <Refused problem={action.problem ?? writing.problem} town={town} />
+      <Refused problem={writing.problem} town={town} />
       <p class="forward" role="status">
-        {done}
+        {year === undefined && count === undefined && done}
       </p>
       <NextHour>{own.halted ? kindergarten.halted : evening === "late" ? position.late_evening : t(kindergarten.list_at, { time: nearTime(evening, own.now) })}</NextHour>
     </form>

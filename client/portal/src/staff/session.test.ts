@@ -7,62 +7,56 @@ import { makeKey } from "./key";
 import { type Session, write } from "./session";
 
 const own = { setTimeout, now: Date.now };
-globalThis.setTimeout = ((act: () => void) => own.setTimeout(act, 0)) as typeof setTimeout;
+/** The pauses end at once, and the time limits never. */
+globalThis.setTimeout = ((act: () => void, ms: number) => own.setTimeout(ms < 20_000 ? act : () => {}, 0)) as never;
 
-const session: Session = { key: await makeKey(), cluster: "ab".repeat(16), actors: [], ahead: 0, authorize: async () => "" };
+const key = await makeKey();
+const session: Session = { key, cluster: "ab".repeat(16), actors: [], ahead: 0, authorize: async () => "" };
 const actor = { number: 41, role: "clerk", territory: 1, kindergarten: 0, key_hash: "" } as const;
-const minutes = (count: number) => () => own.now() + count * 60_000;
+const WRITTEN = { kindergarten: 3 };
+const FOUND = { result: "ok", application: null };
 
-/** Writes where nobody answers until somebody tries again, so many minutes later. Returns: what was asked, and what came of it. */
-async function writeInSilence(later: number, answer: object, status = 200) {
-  const asked: string[] = [];
-  let isSilent = true;
-  Date.now = own.now;
+/** The seconds since the confirmation, the status, and the body. The status 0 is a lost connection. */
+type Reply = [seconds: number, status: number, body?: object];
+
+/** Writes to a gateway that gives REPLIES in turn. Returns the outcome, the methods, and the distinct keys and bodies. */
+async function writeTo(...replies: Reply[]) {
+  const start = own.now();
+  const methods: string[] = [];
+  const [keys, bodies] = [new Set<string>(), new Set<unknown>()];
+  Date.now = () => start + 1000 * (replies[0]?.[0] ?? 0);
   globalThis.fetch = async (path, init) => {
-    asked.push(`${init?.method} ${String(path).replace(/[0-9a-f]{32}/, "KEY")} ${init?.body ?? ""}`);
-    if (isSilent) throw new TypeError("no network");
-    return new Response(JSON.stringify(answer), { status });
-  };
-  const waitForAgain = async () => {
-    isSilent = false;
-    Date.now = minutes(later);
+    const [, status, body = {}] = replies.shift()!;
+    methods.push(init!.method!);
+    keys.add(new Headers(init!.headers).get("Idempotency-Key") ?? String(path).slice(-32));
+    if (init!.body) bodies.add(init!.body);
+    if (status === 0) throw new TypeError("no network");
+    return new Response(JSON.stringify(body), { status, headers: status === 429 ? { "Retry-After": "1" } : {} });
   };
   const command = { type: "withdraw", application: 5 } as const;
-  const outcome = await write<object>(session, actor, "applications/5/withdraw", command, {}, waitForAgain).catch((problem) => problem);
-  return { asked, outcome };
+  const outcome = await write<Problem>(session, actor, "applications/5/withdraw", command).catch((error: Problem) => error);
+  assert.deepEqual([replies, keys.size], [[], 1]);
+  return { outcome, methods: methods.join(" "), signatures: bodies.size };
 }
 
-test("while its signature holds, a write without an answer is sent again as it was", async () => {
-  const { asked, outcome } = await writeInSilence(1, { application: 5 });
-  assert.deepEqual(outcome, { application: 5 });
-  assert.equal(asked.length, 6);
-  assert.equal(new Set(asked).size, 1);
+test("while its signature holds, a write is sent again as it was, also after a 503 and a rate limit", async () => {
+  const result = await writeTo([0, 0], [5, 503], [10, 429], [260, 200, WRITTEN]);
+  assert.deepEqual(result, { outcome: WRITTEN, methods: "POST POST POST POST", signatures: 1 });
 });
 
-test("neither a 503 nor a rate limit after it counts as a refusal", async () => {
-  const statuses = [503, 429, 503, 503, 503, 200];
-  const bodies = new Set<unknown>();
-  let waits = 0;
-  Date.now = own.now;
-  globalThis.fetch = async (_, init) => bodies.add(init?.body) && new Response("{}", { status: statuses.shift() });
-  const command = { type: "withdraw", application: 5 } as const;
-  await write(session, actor, "applications/5/withdraw", command, {}, async () => void waits++);
-  assert.deepEqual([statuses, bodies.size, waits], [[], 1, 1]);
+test("a success that is found after the signature has expired returns the write's own response", async () => {
+  const result = await writeTo([0, 0], [3600, 200, FOUND], [3600, 200, WRITTEN]);
+  assert.deepEqual(result, { outcome: WRITTEN, methods: "POST GET POST", signatures: 2 });
 });
 
-test("later, the ledger is asked what became of it", async () => {
-  const { asked, outcome } = await writeInSilence(6, { result: "ok", application: 5 });
-  assert.equal(asked.at(-1), "GET /api/v1/requests/KEY ");
-  assert.equal(outcome.application, 5);
+test("a write is called unwritten only once no attempt can still be accepted", async () => {
+  const { outcome, methods } = await writeTo([0, 0], [280, 404], [310, 404], [340, 404]);
+  assert.ok(outcome instanceof Problem);
+  assert.deepEqual([outcome.type, methods], ["not_written", "POST GET GET GET"]);
+});
 
-  const fates: [object, number, string][] = [
-    [{ result: "wrong_state", application: 5 }, 200, "not_written"],
-    [{ result: "ok", application: null }, 200, "was_written"],
-    [{ type: "not_found", title: "…" }, 404, "not_written"],
-  ];
-  for (const [answer, status, type] of fates) {
-    const { outcome: problem } = await writeInSilence(6, answer, status);
-    assert.ok(problem instanceof Problem);
-    assert.equal(problem.type, type);
-  }
+test("a device that has lost its rights since the first attempt learns whether that was written", async () => {
+  assert.deepEqual((await writeTo([0, 0], [5, 403], [5, 200, FOUND])).outcome, FOUND);
+  assert.equal((await writeTo([0, 0], [5, 403], [5, 404])).outcome.status, 403);
+  assert.equal((await writeTo([0, 403])).outcome.status, 403);
 });

@@ -2,8 +2,9 @@
 /** What a staff member's page does in the name of this device: reads that it signs, and commands that it signs. */
 import { staff } from "words/staff";
 
-import { ask, newKey, Problem, unlessSilent, WAIT_MAX_S } from "../data/ask";
+import { ask, newKey, Problem } from "../data/ask";
 import type { Schemas } from "../data/schemas";
+import { isTemporary, persist } from "../data/write";
 import type { Command } from "../record/record";
 import type { Actor, Staff } from "./answers";
 import { authorization, type Key, loadKey, signCommand, type SignedCommand } from "./key";
@@ -19,10 +20,9 @@ export interface Session {
   authorize: (method: string, path: string, body?: string) => Promise<string>;
 }
 
-const REPEATS = 5;
-const PAUSE_MS = 2000;
-/** The nodes take a signed record for 5 minutes. */
-const SIGNED_MS = 270_000;
+/** The nodes accept a signed record for 5 minutes. It is sent until shortly before, and has expired shortly after. */
+const SENT_MS = 270_000;
+const EXPIRED_MS = 330_000;
 
 /** The gateway's clock less this device's, from the header that every answer has. */
 async function clockDifference(): Promise<number> {
@@ -54,96 +54,62 @@ export async function sessionOf(key: Key): Promise<Session> {
   }
 }
 
-/** Whether the same question may succeed later. A write may have succeeded already, even after a 503, because a proxy
- * may have given it to another gateway first. */
-export const mayHaveArrived = (problem: unknown) =>
-  problem instanceof Problem && (problem.type === "offline" || problem.status === 503 || problem.status === 504);
-
-/** Asks what became of a write that is too old to be sent again. Returns: the application that it was about. */
-async function askFate<T>(key: string): Promise<T> {
-  const told = await unlessSilent(ask<Schemas["Request"]>(`requests/${key}`, { isAgain: true })).catch((problem) => {
-    throw problem.status === 404 ? new Problem("not_written", staff.not_written) : problem;
-  });
-  if (told.result !== "ok") throw new Problem("not_written", staff.not_written);
-  if (told.application === null) throw new Problem("was_written", staff.was_written);
-  return told as T;
-}
-
 /** Reads the cluster's id into SESSION again, and returns whether it differs from CLUSTER. Throws: a Problem. */
 export async function wasRestored(session: Session, cluster: string): Promise<boolean> {
   session.cluster = (await ask<Staff>("staff", { authorize: session.authorize })).cluster;
   return session.cluster !== cluster;
 }
 
-/** The writes that were silent. An answered one stays, because a job may repeat its earlier steps. */
-const overdue = new Map<string, { body: object; until: number; response: Promise<unknown> }>();
-
-/** Posts BODY, which contains the signed COMMAND. A silent write is repeated with its first body while that is valid, and
- * a late answer counts, or a slow connection would never finish. Throws: a Problem. */
-export function postSigned<T>(path: string, command: Command, key: string, body: object): Promise<T> {
-  const name = key + JSON.stringify(command);
-  const earlier = overdue.get(name);
-  const sent = earlier && Date.now() < earlier.until ? earlier : { body, until: Date.now() + SIGNED_MS };
-  const asked = ask<T>(path, { body: sent.body, key });
-  const response = Promise.race([earlier?.response ?? asked, asked]) as Promise<T>;
-  return unlessSilent(response).catch((problem) => {
-    if (problem.type === "silent") overdue.set(name, { ...sent, response });
-    else overdue.delete(name);
-    throw problem;
+/** Returns the ledger's entry for REQUEST, if it has one. Throws: a Problem. */
+const findRequest = (request: string, onSilence: () => void): Promise<Schemas["Request"] | undefined> =>
+  ask<Schemas["Request"]>(`requests/${request}`, { isAgain: true, onSilence }).catch((problem: Problem) => {
+    if (problem.status !== 404) throw problem;
+    return undefined;
   });
-}
 
-/** Returns a function that posts COMMAND to PATH, signed as ACTOR, with the same bytes at each call. Only if the cluster
- * was restored under a new id, it signs again. The REQUEST id stays, so the ledger still takes the command once. */
-export function prepareWrite<T>(session: Session, actor: Actor, path: string, command: Command, request: string, besides = {}) {
-  const now = Date.now() + session.ahead;
-  let cluster = session.cluster;
-  let signed: SignedCommand | undefined;
+export type Sign = (command: Command, request: string) => Promise<SignedCommand>;
 
-  return async function send(): Promise<T> {
-    signed ??= await signCommand(session.key, command, { actor: actor.number, cluster, request, now });
-    try {
-      return await postSigned<T>(path, command, request, { ...signed, ...besides });
-    } catch (problem) {
-      if (!(problem instanceof Problem) || problem.type !== "unauthorized") throw problem;
-      if (!(await wasRestored(session, cluster))) throw problem;
-      cluster = session.cluster;
-      signed = undefined;
-      return send();
-    }
-  };
-}
-
-/**
- * Signs COMMAND as ACTOR and posts it to PATH, with what the call wants besides. Without an answer the same
- * bytes are sent again: the ledger takes them once. After some tries without one, nobody knows whether it is written:
- * WAIT_FOR_AGAIN ends when it is worth another try. Throws: a Problem, of a command that was not written.
- */
-export async function write<T>(
+/** Signs COMMAND as ACTOR, and posts it to PATH until it is written or refused. BESIDES has the other members of the body,
+ * or makes them if they need signatures too. Every attempt has the same REQUEST id, so the ledger takes it once.
+ *
+ * It is signed again only after a restore, or to get the response to a command that the ledger already has. So a command
+ * never takes effect more than 5 minutes after it was confirmed.
+ * Throws: a Problem, of the type `not_written` if no attempt arrived in that time. */
+export function write<T>(
   session: Session,
   actor: Actor,
   path: string,
   command: Command,
-  besides: object,
-  waitForAgain: () => Promise<void>,
-  key = newKey(),
-  onSilence?: () => void,
+  besides: object | ((sign: Sign) => Promise<object>) = {},
+  request = newKey(),
 ): Promise<T> {
-  const now = Date.now() + session.ahead;
-  const send = prepareWrite<T>(session, actor, path, command, key, besides);
+  const began = Date.now();
+  let signed: { cluster: string; body: Promise<object> } | undefined;
 
-  for (let sent = 1; ; sent++) {
+  async function signAll(cluster: string): Promise<object> {
+    const author = { actor: actor.number, cluster, now: Date.now() + session.ahead };
+    const sign: Sign = (one, id) => signCommand(session.key, one, { ...author, request: id });
+    return { ...(await sign(command, request)), ...(besides instanceof Function ? await besides(sign) : besides) };
+  }
+  async function attempt(onSilence: () => void, isRepeat: boolean): Promise<T> {
+    const age = Date.now() - began;
+    if (age > SENT_MS) {
+      const isKnown = await findRequest(request, onSilence);
+      if (!isKnown) throw new Problem("not_written", staff.not_written, age < EXPIRED_MS ? 503 : 0);
+      signed = undefined;
+    }
+    const { cluster, body } = (signed ??= { cluster: session.cluster, body: signAll(session.cluster) });
     try {
-      const isOld = Date.now() + session.ahead > now + SIGNED_MS;
-      return await (isOld ? askFate<T>(key) : send());
+      return await ask<T>(path, { body: await body, key: request, onSilence });
     } catch (problem) {
-      if (!(problem instanceof Problem)) throw problem;
-      // A rate limit refuses only this attempt, and says nothing about the earlier ones.
-      const isLimited = sent > 1 && problem.status === 429;
-      if (!isLimited && !mayHaveArrived(problem)) throw problem;
-      if (sent % REPEATS === 0 || (isLimited && problem.wait > WAIT_MAX_S)) await waitForAgain();
-      else if (problem.type === "silent") onSilence?.();
-      else await new Promise((resolve) => setTimeout(resolve, problem.wait * 1000 || PAUSE_MS));
+      if (!(problem instanceof Problem) || isTemporary(problem)) throw problem;
+      // An earlier attempt may have been written before the device lost its rights, perhaps by this very command.
+      const found = isRepeat && [401, 403, 429].includes(problem.status) && (await findRequest(request, onSilence));
+      if (found && found.result === "ok") return found as T;
+      if (problem.type !== "unauthorized" || !(await wasRestored(session, cluster))) throw problem;
+      signed = undefined;
+      return attempt(onSilence, isRepeat);
     }
   }
+  return persist(attempt);
 }

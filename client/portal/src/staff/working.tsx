@@ -5,6 +5,7 @@ import { register } from "words/register";
 import { progress as words } from "words/staff";
 
 import { Problem } from "../data/ask";
+import { useWrite } from "../data/write";
 import { count, t } from "../words/say";
 import { alone, type Progress, type Subject } from "./bulk";
 
@@ -26,24 +27,22 @@ export interface Work {
 
 /** Runs long actions on SUBJECT, one at a time. */
 export function useWork(subject: Subject): Work {
-  const [state, setState] = useState<Pick<Work, "sentence" | "isWaiting" | "problem">>({ isWaiting: false });
+  const [state, setState] = useState<Pick<Work, "sentence" | "isWaiting">>({ isWaiting: false });
+  const { problem, run } = useWrite();
   const heed = useRef((_: Progress) => {});
 
-  async function run(act: Parameters<Work["run"]>[0]) {
+  async function work(act: Parameters<Work["run"]>[0]): Promise<void> {
     const begin = (sentence: string) => setState({ sentence, isWaiting: false });
-    let problem: Problem | undefined;
     begin("");
     try {
       await alone(subject, () => act(begin), () => setState({ sentence: "", isWaiting: true }));
     } catch (error) {
-      if (error instanceof DOMException) problem = new Problem("no_storage", register.no_storage);
-      else if (error instanceof Problem) problem = error;
-      else throw error;
+      throw error instanceof DOMException ? new Problem("no_storage", register.no_storage) : error;
     } finally {
-      setState({ isWaiting: false, problem });
+      setState({ isWaiting: false });
     }
   }
-  return { ...state, heed, tell: (progress) => heed.current(progress), run };
+  return { ...state, problem, heed, tell: (progress) => heed.current(progress), run: (act) => run(() => work(act)) };
 }
 
 function Limit({ isDaily, secondsLeft }: NonNullable<Progress["limit"]>): JSX.Element {

@@ -10,6 +10,7 @@ import { Losses } from "../losses/list";
 import type { Situation } from "../number/situation";
 import { Way } from "../parts/button";
 import { Confirm } from "../parts/confirm";
+import { Refusal } from "../parts/writes";
 import { Order } from "../wishes/order";
 import { ListForm } from "../wishes/wishes";
 
@@ -31,7 +32,7 @@ export function TransferList({ application, territory, family }: Situation): VNo
         <>
           <p>{moving.frozen}</p>
           <Order list={sent} kindergartens={kindergartens} queue={application} />
-          <p role="status">{wished.isUnsent ? network.unsent : wished.problem}</p>
+          <Refusal problem={wished.problem} />
         </>
       )}
       {sent.length > 0 && <Removal application={application} family={family} />}

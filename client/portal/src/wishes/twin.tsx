@@ -2,7 +2,7 @@
 /** A twin below the family's list: whether it has the same list, and the way to give it that list. */
 import { language } from "calendar";
 import { useState } from "preact/hooks";
-import { button, network } from "words";
+import { button } from "words";
 import { parted, twins } from "words/families";
 
 import type { Application } from "../data/answers";
@@ -12,6 +12,7 @@ import { Losses } from "../losses/list";
 import { placedTwinsOf } from "../number/advice";
 import { adviseOnTwin } from "../number/parted";
 import { Button } from "../parts/button";
+import { Refusal } from "../parts/writes";
 import { t } from "../words/say";
 import { hasOtherList, lacksCode, takesList, type Twin } from "./twins";
 import type { Wished } from "./wished";
@@ -77,12 +78,7 @@ export function TwinList({ own, twin, wished, kindergartens, writes, again }: Tw
           <Button href={`/${language}/receipt/${number}#for=${own.application}`}>{twins.enter}</Button>
         </>
       )}
-      {differs && sending.problem && (
-        <p class="error" role="alert">
-          {twins.failed} {sending.problem.title}
-        </p>
-      )}
-      {isOnWay && <p role="status">{sending.state === "unsent" ? network.unsent : network.sending}</p>}
+      {differs && <Refusal problem={sending.problem}>{`${twins.failed} ${sending.problem?.title}`}</Refusal>}
       {differs && !isOnWay && !isSent && (
         <label>
           <input type="checkbox" checked={isIncluded} onChange={() => choose(!isIncluded)} />

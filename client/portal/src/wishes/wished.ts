@@ -4,6 +4,7 @@
 import { useEffect, useState } from "preact/hooks";
 
 import type { Application, Kind } from "../data/answers";
+import type { Problem } from "../data/ask";
 import { allChildren, type Child } from "../data/children";
 import type { Schemas } from "../data/schemas";
 import { useSending } from "../data/sending";
@@ -68,8 +69,7 @@ export interface Wished {
   isSent: boolean;
   /** On its way, and while there is an offer, it stays as it is. */
   isOnWay: boolean;
-  isUnsent: boolean;
-  problem?: string;
+  problem?: Problem;
   /** The list was refused because a transfer had begun. */
   isTooLate: boolean;
   forgetProblem: () => void;
@@ -99,6 +99,7 @@ export function useWished(queue: Queue | undefined, child?: Child, application?:
     change: (next) => {
       if (known) keep(draftName(application!), { list: next, from: known });
       else keep(starsName(application ?? queue!), next);
+      sending.forget();
       draw({});
     },
     send: isTaken
@@ -109,8 +110,7 @@ export function useWished(queue: Queue | undefined, child?: Child, application?:
       : undefined,
     isSent: !!known && isSame(known, list),
     isOnWay: isOnWay || !!offer,
-    isUnsent: sending.state === "unsent",
-    problem: sending.problem?.title,
+    problem: sending.problem,
     isTooLate: sending.problem?.more.reason === "in_transfer",
     forgetProblem: sending.forget,
   };

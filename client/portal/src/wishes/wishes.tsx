@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef, useState } from "preact/hooks";
-import { network } from "words";
 import { filtering, views, wishes } from "words/families";
 
 import type { Application } from "../data/answers";
@@ -11,6 +10,7 @@ import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { useLeaveWarning } from "../parts/leaving";
 import { labelOf } from "../parts/teaching";
+import { Refusal } from "../parts/writes";
 import { t } from "../words/say";
 import { Adding } from "./adding";
 import { useDemand } from "./demand";
@@ -53,7 +53,7 @@ export function Wishes({ byWishes, ...props }: WishesProps) {
 /** Shows either the picker, or the list with the ways to change and send it. The only button that sends is thus directly
  * below the list. It belongs inside the section #wishes. */
 export function ListForm({ application, wished, kindergartens, twins, hasNotifications, isBelowPlaces }: Omit<WishesProps, "byWishes">) {
-  const { list, offer, change, send, isSent, isOnWay, isUnsent, problem } = wished;
+  const { list, offer, change, send, isSent, isOnWay, problem } = wished;
   const { all, find } = kindergartens;
   const nameOf = (number: number) => labelOf(kindergartens, number, application);
   const known = application.family?.wishes ?? [];
@@ -110,15 +110,11 @@ export function ListForm({ application, wished, kindergartens, twins, hasNotific
       <Order list={list} kindergartens={kindergartens} demand={demand} onChange={isOnWay ? undefined : change} />
       {!isSent && list.length === 0 && <p class="bold">{wishes.empty}</p>}
       <div class={isSent ? undefined : "unsent"}>
-        <p role="status">{isUnsent ? network.unsent : !isSent ? !isOnWay && wishes.here : list.length > 0 && !offer && wishes.sent}</p>
-        {problem && (
-          <p class="error" role="alert">
-            {problem}
-          </p>
-        )}
+        <p role="status">{!isSent ? !isOnWay && wishes.here : list.length > 0 && !offer && wishes.sent}</p>
+        <Refusal problem={problem} />
         {send && !isSent && (
           <SendingList {...{ application, list }} hasNotifier={hasNotifications} disabled={isOnWay || list.length > WISHES_MAX} onSend={sendAll}>
-            {isOnWay && !isUnsent ? network.sending : wishes.send}
+            {wishes.send}
           </SendingList>
         )}
       </div>

@@ -12,6 +12,7 @@ import { lapses as words } from "words/work";
 import { newKey } from "../data/ask";
 import { callingOrder, type Ratio } from "../data/callingOrder";
 import type { Schemas } from "../data/schemas";
+import { useWrite } from "../data/write";
 import { DeskForm } from "../desk/deskForm";
 import { type Mark, markOf } from "../desk/evidence";
 import { textOf } from "../desk/fields";
@@ -51,6 +52,7 @@ export function Renewals({ rows, scope, onClose }: RenewalsProps): JSX.Element {
   const { date } = rows[0].lapse;
   const numbers = rows.map(({ application }) => application);
   const work = useWork("register");
+  const starting = useWrite();
   const [mark, setMark] = useState<Mark>();
   /** The state in which each renewal left its application. */
   const renewed = useRef(new Map<number, string>()).current;
@@ -87,9 +89,8 @@ export function Renewals({ rows, scope, onClose }: RenewalsProps): JSX.Element {
 
   const title = t(words.morning, { date: fullDate(date) });
   if (!mark) {
-    const writing = { isBusy, once: (act: () => Promise<void>) => act() };
     return (
-      <DeskForm title={title} writing={writing} paper={renewal.paper} then={`${words.all} ${renewal.once}`} seen={renewal.seen} label={t(words.undo, { n: rows.length })} onWrite={start} onClose={onClose}>
+      <DeskForm title={title} writing={{ ...starting, isBusy }} paper={renewal.paper} then={`${words.all} ${renewal.once}`} seen={renewal.seen} label={t(words.undo, { n: rows.length })} onWrite={start} onClose={onClose}>
         {() => [<Facts facts={OUTCOMES.map((outcome) => [outcomes[outcome], rows.filter(({ lapse }) => lapse.outcome === outcome).length])} />, <Working {...work} />]}
       </DeskForm>
     );

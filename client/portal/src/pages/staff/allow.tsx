@@ -8,6 +8,7 @@ import { allow } from "words/staff";
 
 import { useNotifications } from "../../data/config";
 import { useFragment } from "../../data/fragment";
+import { useOutcome } from "../../data/write";
 import { DeviceList } from "../../devices/list";
 import { Request } from "../../devices/request";
 import { Registered, Removed } from "../../devices/rows";
@@ -36,7 +37,7 @@ export function Page(): JSX.Element {
 /** FIRST is the actor that the link named. A device that administers several territories has another one for each. */
 function Devices({ session, first }: { session: Session; first: Actor }): JSX.Element {
   const [wanted, setWanted] = useState<Wanted>();
-  const [done, setDone] = useState("");
+  const [done, setDone] = useOutcome();
   const [revision, setRevision] = useState(0);
   // The invitations read the outcome of their own actions, so those refresh only the lists of devices.
   const [actions, setActions] = useState(0);

@@ -234,6 +234,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
           revision={revision}
           hasSlips={hasSlips}
           isAdding={isAdding}
+          onBegin={() => setStep(undefined)}
           onPrinted={finish}
           onChanged={() => find(typed, shown.application)}
           onOpen={open}

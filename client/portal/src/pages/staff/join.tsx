@@ -11,8 +11,9 @@ import { network } from "words";
 import { join as words } from "words/invitations";
 import { staff } from "words/staff";
 
-import { ask, Problem } from "../../data/ask";
+import { Problem } from "../../data/ask";
 import { useTerritory } from "../../data/territories";
+import { post, useWrite } from "../../data/write";
 import { PasteLink } from "../../devices/paste";
 import { BeforeInvitation } from "../../devices/persistence";
 import type { LinkStatus } from "../../invitations/answers";
@@ -21,10 +22,9 @@ import { readSecret } from "../../invitations/link";
 import { Button } from "../../parts/button";
 import { Pending } from "../../parts/failed";
 import { Department, Frame } from "../../parts/frame";
-import { useAction } from "../../staff/action";
+import { Refusal } from "../../parts/writes";
 import { useInvitationLink } from "../../staff/invitationLink";
 import { ensureKey, loadKey } from "../../staff/key";
-import { Alert } from "../../staff/refused";
 import { sessionOf } from "../../staff/session";
 import { fullDate } from "../../words/dates";
 import { t } from "../../words/say";
@@ -63,7 +63,7 @@ async function send(action: "open" | "use", secret: string): Promise<LinkStatus>
     throw new Problem("no_key", words.no_storage);
   });
   const session = key && (await sessionOf(key));
-  return ask<LinkStatus>(`invitations/${action}`, { body: { secret }, authorize: session?.authorize });
+  return post<LinkStatus>(`invitations/${action}`, { body: { secret }, authorize: session?.authorize });
 }
 
 interface LinkProps {
@@ -75,7 +75,7 @@ interface LinkProps {
 function Link({ fragment, department, onTerritory }: LinkProps): JSX.Element {
   const secret = readSecret(fragment);
   const [status, setStatus] = useState<LinkStatus>();
-  const { isBusy, problem, run } = useAction();
+  const { isBusy, problem, run } = useWrite();
 
   const act = (action: "open" | "use"): Promise<void> =>
     run(async () => {
@@ -109,7 +109,7 @@ function Link({ fragment, department, onTerritory }: LinkProps): JSX.Element {
         <>
           <p class="note">{words.offer}</p>
           <BeforeInvitation fragment={fragment} />
-          <Alert text={problem?.title} />
+          <Refusal problem={problem} />
           <Button filled disabled={isBusy} onClick={() => void act("use")}>
             {staff.introduce}
           </Button>

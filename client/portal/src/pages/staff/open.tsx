@@ -6,11 +6,12 @@ import { opening as words } from "words/staff";
 
 import { ask } from "../../data/ask";
 import { fullName } from "../../data/territories";
+import { useWrite } from "../../data/write";
 import { TaskList } from "../../firstDay/list";
 import { useProgress } from "../../firstDay/progress";
 import { statusOf, TASKS } from "../../firstDay/tasks";
 import { isObject } from "../../kindergartens/content";
-import { saveDetails, useSaving } from "../../kindergartens/saving";
+import { saveDetails } from "../../kindergartens/saving";
 import type { StoredDetails } from "../../kindergartens/stored";
 import { Button } from "../../parts/button";
 import { Pending } from "../../parts/failed";
@@ -29,7 +30,7 @@ export function Page(): JSX.Element {
 
 function Opening({ session, actor, territory: { territory, name, contacts } }: Scope): JSX.Element {
   const progress = useProgress(session, territory);
-  const saving = useSaving();
+  const saving = useWrite();
   const town = progress.facts.territory;
   if (!town || progress.isLoading) return <Pending {...progress} />;
   const { closed } = town.contacts;

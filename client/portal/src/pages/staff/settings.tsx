@@ -7,6 +7,7 @@ import { settings as words } from "words/settings";
 
 import type { Settings } from "../../data/answers";
 import { useFragment } from "../../data/fragment";
+import { useOutcome } from "../../data/write";
 import { Button } from "../../parts/button";
 import { Edit, type EditProps } from "../../settings/edit";
 import { KeepClaims } from "../../settings/keepClaims";
@@ -33,7 +34,7 @@ function Rules({ session, actor, territory: town, refresh }: Scope) {
   const [typed, setTyped] = useState<Typed>({});
   const [last, setLast] = useState<Setting>();
   const [before, setBefore] = useState<Settings>();
-  const [isWritten, setWritten] = useState(false);
+  const [isWritten, setWritten] = useOutcome<boolean>();
   const shown = useRef(now);
   const writing = useWriting(session, actor);
   const wanted = read(now, typed);
@@ -51,7 +52,10 @@ function Rules({ session, actor, territory: town, refresh }: Scope) {
   async function write() {
     const different = Object.entries(wanted).filter(([name, value]) => now[name as Name] !== value);
     const policy = policyOf(territory, now, Object.fromEntries(different));
-    if (!(await writing.send("policies", policy, { seen: now }))) return refresh(); // Somebody else may have been faster.
+    await writing.send("policies", policy, { seen: now }).catch((refusal) => {
+      refresh(); // Somebody else may have been faster.
+      throw refusal;
+    });
     shown.current = wanted;
     setBefore(undefined);
     setTyped({});
@@ -93,7 +97,7 @@ function Rules({ session, actor, territory: town, refresh }: Scope) {
                   {changesQueue && <p class="quiet">{words.kept}</p>}
                   {changesQueue && <Trial key={JSON.stringify(wanted)} session={session} territory={territory} now={now} wanted={wanted} />}
                   <Refused problem={writing.problem} />
-                  <Button filled disabled={writing.isBusy} onClick={write}>
+                  <Button filled disabled={writing.isBusy} onClick={() => writing.run(write)}>
                     {words.write}
                   </Button>
                 </div>
