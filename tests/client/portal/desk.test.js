@@ -15,6 +15,7 @@ import { accepted, created, NUMBER, sections, town, waiting } from "./town.js";
 const read = (folder, language) => JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => Object.assign({}, ...["staff", "desk", "register", "settings"].map((folder) => read(folder, language)));
 const { desk, list, act_step: step, phantom, unsuitable, contact, lost, outcome, deciding, contacts, settings } = wordsOf("en");
+const { network } = read(".", "en");
 const PATH = "/en/staff/desk";
 const TWIN = NUMBER + 1;
 const THIRD = NUMBER + 2;
@@ -384,7 +385,7 @@ test("a clerk neither replaces nor erases a contact that changed after the form 
     await sees(page, contact.erased_meanwhile);
     state.failure = refusal(503, "busy");
     await submit(page);
-    await sees(page, contact.unsure);
+    await sees(page, network.no_notifier);
     state.failure = undefined;
     await submit(page);
     await sees(page, contact.saved);
@@ -422,7 +423,7 @@ test("a new application gets its slip and its list while the notifier hangs, and
     await page.locator(".slip .digits").waitFor();
     await sees(page.locator(".slip"), "Айгөлек");
     fail();
-    await sees(page, contact.unsure);
+    await sees(page, network.no_notifier);
     assert.equal(await page.getByText(desk.contact_who).count(), 0);
     state.failure = undefined;
     await settle(page);
@@ -441,7 +442,7 @@ async function failAdditions(page, { refusals, state }) {
   await page.fill("#paper", "№ 1");
   await settle(page);
   await submit(page);
-  for (const text of [list.not_written, contact.unsure]) await sees(page, text);
+  for (const text of [list.not_written, network.no_notifier]) await sees(page, text);
   await settle(page);
   state.failure = undefined;
 }
@@ -468,7 +469,7 @@ test("an unsent list, an unsent contact and the slip of a mark outlast the next 
 
     await page.locator(".summary", { hasText: list.not_written }).getByRole("button").click();
     await sees(page.locator(".slip"), "Айгөлек");
-    await page.locator(".summary", { hasText: contact.unsure }).getByRole("button").click();
+    await page.locator(".summary", { hasText: network.no_notifier }).getByRole("button").click();
     await sees(page.locator(".slip"), desk.contact_who);
   });
   assert.deepEqual([made.written.at(-1), made.state.contact.phone], [[`${NUMBER}/wish`, 3], CONTACT.phone]);
@@ -482,7 +483,7 @@ test("a newer list or contact replaces only the unsent one of its kind", async (
     await add(page, "Балапан");
     await submit(page);
     await page.getByText(list.not_written).waitFor({ state: "detached" });
-    await sees(page, contact.unsure);
+    await sees(page, network.no_notifier);
 
     await button(page, desk.contact).click();
     await page.fill("#contact-name", CONTACT.name);

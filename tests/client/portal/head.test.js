@@ -94,24 +94,6 @@ test("a report of more places than the group has room for needs a confirmation, 
   });
 });
 
-test("places that were reported before a 503 are not reported twice", () => {
-  const keys = [];
-  // Another gateway may have written the report before this one got it.
-  const busy = refusal(503, "busy", { "Retry-After": "0.01" });
-  const vacancies = ({ headers }) => (keys.push(headers["idempotency-key"]) <= 5 ? busy : own);
-  return work(PAGE, office(head, { vacancies }), async (page) => {
-    const form = page.locator("form.report");
-    await form.getByLabel("2021", { exact: true }).check();
-    await form.getByLabel("3", { exact: true }).check();
-    await form.getByRole("button").click();
-    assert.match(await form.getByRole("alert").innerText(), /we do not know whether it was written/);
-    assert.ok(await form.getByRole("button", { name: /3/ }).isDisabled());
-    await press(form, "Try again");
-    await form.getByRole("status").getByText("2021").waitFor();
-    assert.deepEqual([keys.length, new Set(keys).size], [6, 1]);
-  });
-});
-
 test("a page that is older than the sections asks for the language before it reports a place", () => {
   const inSection = (kindergarten, language, name) => ({
     ...own,

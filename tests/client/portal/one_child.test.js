@@ -15,7 +15,7 @@ import { accepted, created, NUMBER, town, waiting } from "./town.js";
 const read = (folder, language) =>
   JSON.parse(readFileSync(new URL(`../../../client/common/i18n/${folder}/${language}.json`, import.meta.url)));
 const wordsOf = (language) => ({ ...read("work", language), ...read("staff", language), ...read("desk", language) });
-const { desk, act_step: step, attending, identity, kindergarten, lapses, outcome, staff } = wordsOf("en");
+const { desk, act_step: step, attending, identity, kindergarten, lapses, outcome } = wordsOf("en");
 const DESK = "/en/staff/desk";
 const TWIN = NUMBER + 1;
 const THIRD = NUMBER + 2;
@@ -292,7 +292,7 @@ test("a silent write is repeated after 20 seconds with the same bytes, and its l
     const second = delay(answers, "applications");
     await page.clock.fastForward(20_000);
     await second.asked;
-    await page.getByText(staff.repeating).waitFor();
+    await page.locator("[data-write=unknown]").waitFor();
     const sent = ({ requests: [{ headers, body }] }) => [headers["idempotency-key"], body];
     assert.deepEqual(sent(second), sent(first));
     first.release();
@@ -430,8 +430,7 @@ test("a bulk write reports silence, is repeated with the same bytes, and its lat
     await first.asked;
     const second = delay(answers, path);
     await page.clock.fastForward(20_000);
-    await page.locator("#renewals [role=alert]").waitFor();
-    await page.clock.fastForward(3000);
+    await page.locator("[data-write=unknown]").waitFor();
     await second.asked;
     assert.equal(second.requests[0].body, first.requests[0].body);
     first.release();

@@ -232,7 +232,7 @@ test("a confirmation link needs a press but no code, survives a notifier that is
     await page.getByText("Switch on notifications?").waitFor();
     assert.deepEqual(page.requests.filter((request) => request.method() === "POST"), []);
     await press(page, "Switch on");
-    await page.getByText("we do not know whether the link has worked").waitFor();
+    await page.getByText("we do not know whether this is recorded").waitFor();
     assert.equal(await page.getByText("The link did not work").count(), 0);
     state.failure = undefined;
     await press(page, "Try again");

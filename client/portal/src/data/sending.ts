@@ -201,6 +201,7 @@ export function sendKept() {
   }
   convertRefusals();
   keep("drawn");
+  addEventListener("online", () => deliveries.forEach(({ state }, name) => state === "held" && deliver(name, state)));
   addEventListener("storage", ({ key }) => {
     const name = key?.replace(`kezek.${KEPT}`, "") ?? "";
     if (deliveries.has(name)) deliver(name, "unsent");

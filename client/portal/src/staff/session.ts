@@ -103,8 +103,9 @@ export function write<T>(
       return await ask<T>(path, { body: await body, key: request, onSilence });
     } catch (problem) {
       if (!(problem instanceof Problem) || isTemporary(problem)) throw problem;
+      if (isRepeat && problem.status === 429) throw new Problem("busy", problem.title, 503); // It refuses only this one.
       // An earlier attempt may have been written before the device lost its rights, perhaps by this very command.
-      const found = isRepeat && [401, 403, 429].includes(problem.status) && (await findRequest(request, onSilence));
+      const found = isRepeat && [401, 403].includes(problem.status) && (await findRequest(request, onSilence));
       if (found && found.result === "ok") return found as T;
       if (problem.type !== "unauthorized" || !(await wasRestored(session, cluster))) throw problem;
       signed = undefined;
