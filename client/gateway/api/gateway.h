@@ -5,6 +5,7 @@
 #define KZ_API_GATEWAY_H
 
 #include "client/common/i18n/catalogue.h"
+#include "client/gateway/api/state/recent_changes.h"
 #include "client/gateway/base/language.h"
 #include "client/gateway/http/server.h"
 #include "client/gateway/pseudonyms/bulk_share.h"
@@ -72,6 +73,7 @@ struct kz_gateway {
     struct kz_actor_activity *devices;
     struct kz_irregular *irregular;
     struct kz_invitation_store *invitations;
+    struct kz_recent_changes recent_changes;
     struct kz_code_index *codes;
     struct kz_past_positions *past_positions;
     struct kz_wishless_counts *wishless;

@@ -55,6 +55,11 @@ static char *unescape(const char *text, const char *end, char *out)
     return out;
 }
 
+const char *kz_notifier_line_id_member(const json_t *envelope)
+{
+    return json_string_length(json_object_get(envelope, "staff")) > 0 ? "code" : "request_id";
+}
+
 char *kz_notifier_line_encode(const json_t *envelope, const char *body, size_t size)
 {
     const char *brace = memchr(body, '{', size);

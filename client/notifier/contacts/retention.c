@@ -6,6 +6,7 @@
 #include "client/notifier/contacts/contact_store.h"
 #include "client/notifier/contacts/staff_log.h"
 #include "client/notifier/store/decisions.h"
+#include "client/notifier/store/done_requests.h"
 
 #define TICK_MS  1000
 #define SWEEP_MS INT64_C(86400000)
@@ -49,6 +50,7 @@ static void on_tick(uv_timer_t *timer)
     retention->sweep_at = now + SWEEP_MS;
     if (delete_contacts(retention, &view, 1, INT64_MAX, &error) != KZ_OK ||
         kz_staff_log_expire(database, now, &error) != KZ_OK ||
+        kz_done_requests_expire(database, now, &error) != KZ_OK ||
         kz_decisions_expire(database, &view, &error) != KZ_OK) {
         note_failure(retention, &error);
         return;

@@ -28,16 +28,10 @@ static const char *read_contact(const json_t *object, struct kz_family_contact *
     return NULL;
 }
 
-static json_t *respond(const struct kz_notifier_request *request)
-{
-    return request->actor.number != 0 ? kz_response_for_staff(request)
-                                      : kz_response_for_family(request);
-}
-
 /* Returns the error response `changed`, which shows the contact only as a read would. */
 static json_t *refuse_changed(const struct kz_notifier_request *request, const char *detail)
 {
-    json_t *now = respond(request);
+    json_t *now = kz_response_for_sender(request);
 
     if (json_object_get(now, "problem") != NULL) return now;
     return json_pack("{ss ss so}", "problem", "changed", "detail", detail, "now", now);
@@ -80,11 +74,12 @@ static json_t *write_contact(const struct kz_notifier_request *request,
                                     "its contact_revision to replace it"
                                   : "iat: this key has signed a later change of the contact; send "
                                     "seen.contact_revision to replace it");
-    if (contact->phone[0] == '\0' && stored.phone[0] == '\0') return respond(request);
+    if (contact->phone[0] == '\0' && stored.phone[0] == '\0')
+        return kz_response_for_sender(request);
     /* A retry is written too, because the first attempt may have failed to sync. */
     if (kz_contact_write(database, is_outdated ? &stored : contact, 1, &error) != KZ_OK)
         return kz_request_failure(&error);
-    return respond(request);
+    return kz_response_for_sender(request);
 }
 
 json_t *kz_request_set_contact(const struct kz_notifier_request *request)
@@ -221,10 +216,12 @@ json_t *kz_request_look(const struct kz_notifier_request *request)
         return kz_request_failure(&error);
     if (!kz_request_may_call(request, &contact))
         return kz_request_problem("not_found", "this family has left no telephone number");
-    if (today >= LOOKS_A_DAY_MAX)
+    /* A retry is a new look only if it shows another contact than the recorded look did. */
+    bool is_new = contact.at > request->done_at;
+    if (is_new && today >= LOOKS_A_DAY_MAX)
         return kz_request_too_many("a device may look at 300 contacts a day",
                                    kz_request_midnight(request, 1) - request->view.now);
-    if (kz_look_record(database, &look, request->code_hash, &error) != KZ_OK)
+    if (is_new && kz_look_record(database, &look, request->code_hash, &error) != KZ_OK)
         return kz_request_failure(&error);
     return json_pack("{ss ss}", "name", contact.name, "phone", contact.phone);
 }

@@ -9,6 +9,7 @@
 #include "client/notifier/requests/decisions.h"
 #include "client/notifier/requests/reminders.h"
 #include "client/notifier/requests/responses.h"
+#include "client/notifier/requests/retry.h"
 #include "client/notifier/requests/stored.h"
 #include "client/notifier/requests/subscriptions.h"
 #include "client/notifier/requests/unreached.h"
@@ -34,40 +35,47 @@ enum {
 
 struct notifier_action {
     const char *name;
-    json_t *(*run)(const struct kz_notifier_request *request);
+    kz_request_action_fn *run;
     unsigned callers;
     /* The request that staff must have signed: its method, and its path before and after the
      * number. A signature is thus valid for only one action and one number. */
     enum kz_http_method method;
     const char *collection;
     const char *resource;
+    /* Responds to a retry of a write that has succeeded. It is NULL if `run` is idempotent. */
+    kz_request_action_fn *repeat;
 };
 
 static const struct notifier_action actions[] = {
     {"list", kz_response_for_family, .callers = FAMILY},
-    {"add", kz_request_add_address, .callers = FAMILY},
-    {"erase", kz_request_erase_address, .callers = FAMILY},
-    {"confirm", kz_request_confirm_address, .callers = TOKEN},
-    {"renew", kz_request_renew_address, .callers = TOKEN},
+    {"add", kz_request_add_address, .callers = FAMILY, .repeat = kz_request_added_address},
+    {"erase", kz_request_erase_address, .callers = FAMILY, .repeat = kz_response_for_family},
+    {"confirm", kz_request_confirm_address, .callers = TOKEN,
+     .repeat = kz_request_confirmed_address},
+    {"renew", kz_request_renew_address, .callers = TOKEN, .repeat = kz_request_renewed_address},
     {"unsubscribe", kz_request_unsubscribe, .callers = TOKEN},
     {"contact", kz_request_set_contact, FAMILY | CLERK, KZ_HTTP_POST, "applications",
-     "addresses/contact"},
+     "addresses/contact", .repeat = kz_response_for_sender},
     {"erase_contact", kz_request_erase_contact, FAMILY | CLERK, KZ_HTTP_POST, "applications",
-     "addresses/contact/erase"},
+     "addresses/contact/erase", .repeat = kz_response_for_sender},
     {"status", kz_response_for_staff, CLERK | HEAD, KZ_HTTP_GET, "applications",
-     "addresses/status"},
-    {"look", kz_request_look, CLERK | HEAD, KZ_HTTP_POST, "applications", "addresses/look"},
-    {"remind", kz_request_remind, CLERK | HEAD, KZ_HTTP_POST, "applications", "addresses/remind"},
+     .resource = "addresses/status"},
+    {"look", kz_request_look, CLERK | HEAD, KZ_HTTP_POST, "applications", "addresses/look",
+     .repeat = kz_request_look},
+    {"remind", kz_request_remind, CLERK | HEAD, KZ_HTTP_POST, "applications", "addresses/remind",
+     .repeat = kz_response_for_staff},
     {"decisions", kz_request_list_decisions, FAMILY | CLERK, KZ_HTTP_GET, "applications",
-     "decisions"},
-    {"decide", kz_request_add_decision, CLERK, KZ_HTTP_POST, "applications", "decisions"},
+     .resource = "decisions"},
+    {"decide", kz_request_add_decision, CLERK, KZ_HTTP_POST, "applications", "decisions",
+     .repeat = kz_request_list_decisions},
     {"import", kz_request_import_contacts, TERRITORY_ADMINISTRATOR, KZ_HTTP_POST, "territories",
-     "contacts"},
+     .resource = "contacts"},
     {"stored", kz_request_list_stored, TERRITORY_ADMINISTRATOR, KZ_HTTP_GET, "territories",
-     "contacts/stored"},
+     .resource = "contacts/stored"},
     {"unreached", kz_request_list_unreached, TERRITORY_CLERK, KZ_HTTP_GET, "territories",
-     "contacts/unreached"},
-    {"looks", kz_request_list_looks, ACTOR_ADMINISTRATOR, KZ_HTTP_GET, "actors", "looks"},
+     .resource = "contacts/unreached"},
+    {"looks", kz_request_list_looks, ACTOR_ADMINISTRATOR, KZ_HTTP_GET, "actors",
+     .resource = "looks"},
 };
 
 static bool is_family(const struct kz_notifier_request *request)
@@ -180,7 +188,9 @@ static json_t *run(struct kz_notifier_request *request, const struct notifier_ac
         (void)kz_local_read(&request->view, request->application.queue.territory, &request->local);
     }
     json_t *refusal = authorize(request, action);
-    return refusal != NULL ? refusal : action->run(request);
+    if (refusal != NULL) return refusal;
+    return action->repeat == NULL ? action->run(request)
+                                  : kz_retry_run_once(request, action->run, action->repeat);
 }
 
 static json_t *handle(const struct kz_request_handler *handler, const char *line,

@@ -14,6 +14,7 @@
  *   "code"         the family code, or an empty string
  *   "staff"        the JWS of a member of staff, or an empty string
  *   "query"        the query of the URL
+ *   "request_id"   the Idempotency-Key, if any (see retry.h); a signed request has it in "code"
  *
  * client/gateway/ipc/notifier_line.h describes how the line preserves the bytes of a signed body.
  *

@@ -45,7 +45,10 @@ struct kz_notifier_request {
     struct kz_local local;
     /* The actor whose role allows the request. Its number is 0 unless staff signed the request. */
     struct kz_actor_fields actor;
+    int64_t done_at; /* For a retry, the time at which the request took effect. Otherwise 0. */
 };
+
+typedef json_t *kz_request_action_fn(const struct kz_notifier_request *request);
 
 /* Returns the string NAME of the JSON OBJECT, or "" if there is none. */
 const char *kz_request_text(const json_t *object, const char *name);

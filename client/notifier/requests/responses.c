@@ -196,3 +196,9 @@ json_t *kz_response_for_staff(const struct kz_notifier_request *request)
                      instant_or_null(request, is_relevant ? reminder.at : 0), "can_remind",
                      can_remind, "addresses", addresses);
 }
+
+json_t *kz_response_for_sender(const struct kz_notifier_request *request)
+{
+    return request->actor.number != 0 ? kz_response_for_staff(request)
+                                      : kz_response_for_family(request);
+}

@@ -19,4 +19,7 @@ enum kz_reach kz_response_reach(const struct kz_notifier_request *request);
 /* Returns true if the application has a confirmed address that can receive a notification. */
 bool kz_response_is_reachable(const struct kz_notifier_request *request);
 
+/* Returns the response for staff if they signed REQUEST, and otherwise the one for the family. */
+json_t *kz_response_for_sender(const struct kz_notifier_request *request);
+
 #endif

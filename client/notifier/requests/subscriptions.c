@@ -329,7 +329,6 @@ json_t *kz_request_add_address(const struct kz_notifier_request *request)
     enum kz_channel channel = read_channel(request);
     enum kz_language language = read_language(request);
     struct new_address address;
-    char token[2 * KZ_ID_SIZE + 1];
 
     const char *invalid = read_address(request, channel, &address);
     if (invalid != NULL) return kz_request_problem("invalid", invalid);
@@ -341,11 +340,19 @@ json_t *kz_request_add_address(const struct kz_notifier_request *request)
     if (failure == NULL)
         failure = existing == NULL ? add_new(request, &address, language)
                                    : add_again(request, &address, language, existing);
-    if (failure != NULL) return failure;
+    return failure != NULL ? failure : kz_request_added_address(request);
+}
 
+json_t *kz_request_added_address(const struct kz_notifier_request *request)
+{
+    const struct new_address address = {.channel = read_channel(request),
+                                        .text = kz_request_text(request->json, "address")};
+    const struct kz_subscription *subscription = find_by_address(request, &address);
     json_t *response = kz_response_for_family(request);
-    if (channel == KZ_CHANNEL_PUSH) {
-        kz_hex_write(find_by_address(request, &address)->token, KZ_ID_SIZE, token);
+    char token[2 * KZ_ID_SIZE + 1];
+
+    if (address.channel == KZ_CHANNEL_PUSH && subscription != NULL) {
+        kz_hex_write(subscription->token, KZ_ID_SIZE, token);
         (void)json_object_set_new(response, "token", json_string(token));
     }
     return response;
@@ -368,7 +375,13 @@ json_t *kz_request_confirm_address(const struct kz_notifier_request *request)
         clear_outcome(subscription);
         failure = save(request, subscription, &before);
     }
-    return failure != NULL ? failure : json_pack("{sb}", "confirmed", 1);
+    return failure != NULL ? failure : kz_request_confirmed_address(request);
+}
+
+json_t *kz_request_confirmed_address(const struct kz_notifier_request *request)
+{
+    (void)request;
+    return json_pack("{sb}", "confirmed", 1);
 }
 
 json_t *kz_request_renew_address(const struct kz_notifier_request *request)
@@ -394,7 +407,13 @@ json_t *kz_request_renew_address(const struct kz_notifier_request *request)
     if (failure == NULL && duplicate != NULL && duplicate != subscription &&
         kz_subscription_store_erase(request->handler->store, duplicate, &error) != KZ_OK)
         failure = kz_request_failure(&error);
-    return failure != NULL ? failure : json_pack("{sb}", "renewed", 1);
+    return failure != NULL ? failure : kz_request_renewed_address(request);
+}
+
+json_t *kz_request_renewed_address(const struct kz_notifier_request *request)
+{
+    (void)request;
+    return json_pack("{sb}", "renewed", 1);
 }
 
 /* ---- Erasing ---- */

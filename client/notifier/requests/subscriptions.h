@@ -15,4 +15,9 @@ json_t *kz_request_confirm_address(const struct kz_notifier_request *request);
 json_t *kz_request_renew_address(const struct kz_notifier_request *request);
 json_t *kz_request_unsubscribe(const struct kz_notifier_request *request);
 
+/* These return the response to an action that has succeeded, and change nothing. */
+json_t *kz_request_added_address(const struct kz_notifier_request *request);
+json_t *kz_request_confirmed_address(const struct kz_notifier_request *request);
+json_t *kz_request_renewed_address(const struct kz_notifier_request *request);
+
 #endif

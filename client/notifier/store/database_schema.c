@@ -37,5 +37,8 @@ const struct kz_schema_object kz_database_schema[] = {
                       "request BLOB, actor INTEGER, reason TEXT, wants_quiet INTEGER, "
                       "stored_at INTEGER, checksum BLOB)"},
     {NULL, "CREATE INDEX decisions_by_application ON decisions (application)"},
+    {"done_requests", "CREATE TABLE done_requests (id INTEGER PRIMARY KEY, hash BLOB, at INTEGER, "
+                      "checksum BLOB)"},
+    {NULL, "CREATE INDEX done_requests_by_time ON done_requests (at)"},
     {NULL, NULL},
 };

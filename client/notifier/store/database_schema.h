@@ -9,7 +9,8 @@
 
 /* The objects of kz_database_schema from this position on are missing from the stores of earlier
  * releases, and are created when such a store is opened. Those releases ignore them, so the version
- * is the same and an operator can go back. */
+ * is the same and an operator can go back. Each such table is followed by an index, so that a
+ * damaged definition is not mistaken for a missing table. */
 #define KZ_SCHEMA_FIRST_ADDITION 7
 
 /* The rows of the table `counters`. Each may be missing. */

@@ -38,7 +38,7 @@ function(kz_gateway_test name script)
     set_tests_properties(gateway_${name} PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;GOCACHE=${PROJECT_BINARY_DIR}/go;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>;KEZEK_VILLAGE=$<TARGET_FILE:kezek-village>;KEZEK_PAGES=$<$<TARGET_EXISTS:kezek-portal>:${PROJECT_BINARY_DIR}/portal>")
 endfunction()
-foreach(name actor_listing batch budgets bulk_history caching check_config closure contacts demo details disconnections documents events fairness families faults head_rights history history_model http invitations logging lost_keys lost_updates mail_channel mail_confirmation mail_servers messages metrics mounted_keys nginx notifications notifications_year number_ranges opening_hour overview page_paths paging partners past past_places advice population proxies pseudonym_keys published push_channel put_back reassignment register rejections reorganising rush sample second_signal section_notifications sections seen settings staff territories territory_addresses transfer_history transfer_notifications transfers wishes work_list)
+foreach(name actor_listing batch budgets bulk_history caching check_config closure contacts demo details disconnections documents events fairness families faults head_rights history history_model http invitations logging lost_keys lost_updates mail_channel mail_confirmation mail_servers messages metrics mounted_keys nginx notifications notifications_year number_ranges opening_hour overview page_paths paging partners past past_places advice population proxies pseudonym_keys published push_channel put_back reassignment register rejections reorganising repeats rush sample second_signal section_notifications sections seen settings staff territories territory_addresses transfer_history transfer_notifications transfers wishes work_list)
     kz_gateway_test(${name} test_${name}.py)
 endforeach()
 kz_gateway_test(fetch test_fetch.py Fetch)
@@ -114,6 +114,6 @@ kz_suite(quick gateway_families gateway_faults gateway_messages gateway_rights g
 
 # `ops/test client/notifier` also runs these tests, which start a notifier or check its configuration.
 foreach(name budgets check_config contacts lost_keys mail_channel messages notifications paging pseudonym_keys
-        push_channel readiness rights rights_posts sample section_notifications transfer_notifications work_list)
+        push_channel readiness repeats rights rights_posts sample section_notifications transfer_notifications work_list)
     set_property(TEST gateway_${name} APPEND PROPERTY LABELS tests/client/notifier)
 endforeach()

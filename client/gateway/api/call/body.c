@@ -114,6 +114,13 @@ static bool read_request_id(struct kz_call *call)
     return false;
 }
 
+bool kz_body_read_optional_id(struct kz_call *call)
+{
+    const char *key = kz_http_request_header(call->request, "Idempotency-Key");
+
+    return key == NULL || key[0] == '\0' || read_request_id(call);
+}
+
 /* The nodes refuse a record after minutes. This wider bound keeps one whose request id has expired
  * from serving as a credential for the gateway's own comparisons. */
 static bool check_age(struct kz_call *call)

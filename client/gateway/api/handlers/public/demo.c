@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers for the endpoints that exist only in a demonstration. They let any visitor register a
  * staff device and move the clock forward. */
+#include "client/gateway/api/call/body.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/submit.h"
 #include "client/gateway/views/staff/actors.h"
@@ -8,6 +9,7 @@
 #include "log/files/private_keys.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/base64.h"
+#include "statemachine/base/bytes.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -80,6 +82,12 @@ static bool find_same(const struct kz_gateway *gateway, const struct kezek_comma
     return false;
 }
 
+/* A duplicate of a request in flight has another actor number, so the ledger refuses it. */
+static void on_conflict(struct kz_call *call)
+{
+    kz_reply_error(call, "busy", "a request with this Idempotency-Key is being written; retry");
+}
+
 void kz_post_demo_staff(struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
@@ -90,12 +98,16 @@ void kz_post_demo_staff(struct kz_call *call)
         kz_reply_error(call, "not_found", "this endpoint exists only in a demonstration");
         return;
     }
+    if (!kz_body_read_optional_id(call)) return;
     const char *failure = read_device(call->body, &command);
     if (failure != NULL) {
         kz_reply_error(call, "invalid", failure);
     } else if (find_same(gateway, &command, &actor)) {
         kz_reply(call, 201, kz_view_actor(&actor));
+    } else if (kz_has_request(call->write.request) && kz_call_is_in_ledger(call)) {
+        kz_reply_error(call, "conflict", "Idempotency-Key: already used; generate a new key");
     } else {
+        call->write.on_conflict = on_conflict;
         call->write.client = kezek_uv_client(gateway->administrator);
         command.number = call->write.new_actor = next_number(gateway);
         kz_write_submit(call, &command, on_actor_added);
@@ -117,6 +129,20 @@ static enum kz_status write_clock_file(const char *path, const char *instant,
     return status == KZ_OK ? kz_atomic_file_write(path, &file, error) : status;
 }
 
+/* Derives the id of a move from the request's id and arguments. It is all zeros without a key. */
+static void identify_move(const struct kz_call *call, const char *to, uint32_t territory,
+                          uint8_t out_id[static KZ_SHA256_SIZE])
+{
+    uint8_t bytes[KZ_ID_SIZE + 4 + 1];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+
+    kz_write_bytes(&writer, call->write.request, KZ_ID_SIZE);
+    kz_write_u32(&writer, territory);
+    kz_write_u8(&writer, (uint8_t)to[0]);
+    kz_sha256(bytes, sizeof bytes, out_id);
+    if (!kz_has_request(call->write.request)) memset(out_id, 0, KZ_SHA256_SIZE);
+}
+
 void kz_post_demo_clock(struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
@@ -124,6 +150,7 @@ void kz_post_demo_clock(struct kz_call *call)
     const char *to = json_string_value(json_object_get(call->body, "to"));
     json_int_t territory = json_integer_value(json_object_get(call->body, "territory"));
     char instant[KZ_INSTANT_SIZE];
+    uint8_t id[KZ_SHA256_SIZE];
     struct kz_local local;
     struct kz_error error;
 
@@ -131,6 +158,7 @@ void kz_post_demo_clock(struct kz_call *call)
         kz_reply_error(call, "not_found", "this demonstration's clock cannot be moved");
         return;
     }
+    if (!kz_body_read_optional_id(call)) return;
     if (to == NULL || (strcmp(to, "evening") != 0 && strcmp(to, "morning") != 0)) {
         kz_reply_error(call, "invalid", "to: must be evening or morning");
         return;
@@ -146,8 +174,11 @@ void kz_post_demo_clock(struct kz_call *call)
     bool is_evening = strcmp(to, "evening") == 0 || local.next_evening < local.next_morning;
     int64_t wanted = (is_evening ? local.next_evening : local.next_morning) - LEAD_MS;
     if (wanted < view.now) wanted = view.now;
-    kz_instant_write(wanted, local.territory.utc_offset_minutes, instant);
-    if (write_clock_file(gateway->demo_clock_file, instant, &error) == KZ_OK) {
+    identify_move(call, to, (uint32_t)territory, id);
+    int64_t earlier = kz_recent_changes_find(&gateway->recent_changes, id);
+    kz_instant_write(earlier != 0 ? earlier : wanted, local.territory.utc_offset_minutes, instant);
+    if (earlier != 0 || write_clock_file(gateway->demo_clock_file, instant, &error) == KZ_OK) {
+        if (earlier == 0) kz_recent_changes_add(&call->gateway->recent_changes, id, wanted);
         kz_reply(call, 202, json_pack("{ss}", "wanted", instant));
     } else {
         kz_mirror_note_disk_error(gateway->mirror, &error);

@@ -2,6 +2,7 @@
 /* Handlers for the heads of kindergartens who have an invitation's link. The secret arrives only in
  * a request's body, which is never logged. A link causes at most two writes to the disk: one when
  * it is used, and one when another device first opens it after that. */
+#include "client/gateway/api/call/body.h"
 #include "client/gateway/api/call/budget.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/invitation_access.h"
@@ -71,7 +72,13 @@ static void open_link(struct kz_call *call, bool may_use)
     struct kz_invitation *invitation = require_invitation(call, &view, invitations);
     if (invitation == NULL) return;
     json_t *link = kz_view_invitation_link(&view, invitation, key_hash);
-    if (has_state(link, "used") && invitation->tried_again_at == 0) {
+    /* A device has no key when it first opens a link, so a delayed duplicate of that request would
+     * look like another device's. */
+    struct kz_recent_changes *recent = &call->gateway->recent_changes;
+    bool is_repeated = kz_recent_changes_find(recent, call->write.request) != 0;
+    if (has_state(link, "valid") && !is_repeated)
+        kz_recent_changes_add(recent, call->write.request, view.now);
+    if (has_state(link, "used") && invitation->tried_again_at == 0 && !is_repeated) {
         invitation->tried_again_at = view.now;
         /* Even if the warning is lost, this head must learn that somebody has used the link. */
         (void)kz_invitation_store_save(call->gateway->invitations);
@@ -86,7 +93,7 @@ static void open_link(struct kz_call *call, bool may_use)
 
 void kz_post_invitation_open(struct kz_call *call)
 {
-    open_link(call, false);
+    if (kz_body_read_optional_id(call)) open_link(call, false);
 }
 
 void kz_post_invitation_use(struct kz_call *call)

@@ -24,6 +24,7 @@ struct invitation_request {
     struct kz_local local;
     struct kz_actor_fields administrator;
     struct kz_invitations *invitations;
+    struct kz_recent_changes *recent_changes;
     uint32_t last_number; /* The actor number after which to look for a free one. */
 };
 
@@ -56,7 +57,8 @@ static bool find_administrator(const struct kz_call *call, struct invitation_req
 /* Returns true if the invitations could be read. Otherwise sends an error response. */
 static bool begin(struct kz_call *call, struct invitation_request *out_request)
 {
-    *out_request = (struct invitation_request){.view = kz_call_view(call)};
+    *out_request = (struct invitation_request){.view = kz_call_view(call),
+                                               .recent_changes = &call->gateway->recent_changes};
     bool is_authorized =
         find_administrator(call, out_request) &&
         kz_local_read(&out_request->view, (uint32_t)call->numbers[0], &out_request->local);
@@ -133,6 +135,7 @@ static bool is_as_seen(const struct kz_invitation *invitation, const struct invi
 
 /* ---- Changes ---- */
 
+/* The removed secrets are remembered, so that a delayed duplicate cannot create them again. */
 static void remove_of_all_sections(struct invitation_request *request, uint32_t parent)
 {
     const struct kz_view *view = &request->view;
@@ -142,7 +145,9 @@ static void remove_of_all_sections(struct invitation_request *request, uint32_t 
     while (kz_sections_next_part(view->changes, view->machine, parent, &cursor, &part)) {
         struct kz_invitation *invitation =
             kz_invitations_find(request->invitations, part.kindergarten);
-        if (invitation != NULL) kz_invitations_remove(request->invitations, invitation);
+        if (invitation == NULL) continue;
+        kz_recent_changes_add(request->recent_changes, invitation->secret_hash, view->now);
+        kz_invitations_remove(request->invitations, invitation);
     }
 }
 
@@ -164,7 +169,9 @@ static json_t *create(struct invitation_request *request, const struct invitatio
     memcpy(invitation.secret_hash, item->secret_hash, KZ_HASH_SIZE);
     bool is_retry = same != NULL && same == old;
     if (!is_retry) {
-        if (same != NULL || !item->is_open || !is_as_seen(old, item)) return NULL;
+        if (same != NULL || !item->is_open || !is_as_seen(old, item) ||
+            kz_recent_changes_find(request->recent_changes, item->secret_hash) != 0)
+            return NULL;
         remove_of_all_sections(request, item->parent);
         if (!kz_invitations_put(request->invitations, &invitation)) return NULL;
     }
