@@ -205,6 +205,7 @@ class Contacts(TownCase):
         for moved, role in (clerk, "clerk"), (foreign, "administrator"):
             self.town.kezek("actor", "set", moved.number, "--role", role, "--territory", 2,
                             "--key-hash", moved.key_hash)
+        self.town.catch_up()
         self.assertEqual(self.staff(foreign, path)[1]["looks"], [])
 
     def test_nothing_is_shown_if_the_look_cannot_be_recorded(self):
