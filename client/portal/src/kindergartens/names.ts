@@ -38,15 +38,54 @@ const LEGAL_FORM =
 const OWNER = /(^|\s)(при |акимат|отдел|управлени|аппарат)|білім бөлім|басқарма|әкімдіг/i;
 const GENERIC = /^(ясли|детский|сад|бөбекжай\S*|балабақша\S*|kindergarten|[\s-])+$/i;
 
-/** Whether NAME is unsuitable for families, because it is too long or names a legal form. */
-export const isLegalName = (name: string): boolean => excessOf(name) > 0 || name.search(LEGAL_FORM) >= 0;
+/** The legal forms of private owners. In Russian they precede the owner's title, and in Kazakh they follow it. */
+const RUSSIAN_FORM = "тоо|ип|ао|чу|оо|оф|ограниченной ответственностью|предприниматель|общество|фонд|компания";
+const KAZAKH_FORM = "жшс|жк|ақ|жм|llp|жауапкершілігі|серіктестігі\\p{L}*|жеке кәсіпкер\\p{L}*|акционерлік|компаниясы";
+const FORM = `(?:${RUSSIAN_FORM}|${KAZAKH_FORM}|шектеулі)`;
+const RUSSIAN_KIND = "(?:сад|ясли|центр)";
+const KAZAKH_KIND = "(?:бөбекжай|балабақша|шағын орталы|kindergarten)";
+/** The ways to write an owner, whose title is the second group. The first two apply where titles are on both sides of
+ * the form, and the kind of institution shows which of them is the kindergarten's. */
+const COMPANIES = [
+  `(${RUSSIAN_KIND}[^«»]*«[^«»]+»,? ?${FORM} ?)«([^«»]+)»`,
+  `()«([^«»]+)»(?= ?${FORM}\\S* ?«[^«»]+» ?${KAZAKH_KIND})`,
+  `((?:^|\\P{L})(?:${RUSSIAN_FORM}) ?)«([^«»]+)»`,
+  `()«([^«»]+)»(?= ?${FORM}(?!\\p{L}))`,
+  `((?:^|\\P{L})${FORM} ?)«([^«»]+)»`,
+  "()«((?:тоо|ип|жшс) [^«»]+|[^«»]+ (?:тоо|жшс|жк))»",
+].map((source) => new RegExp(source, "iu"));
+/** A title without quotation marks, which is one or two capitalised words beside the kind of institution. */
+const WORDS = "(?!Жеке|Частн|Бөбекжай|Балабақша)\\p{Lu}\\p{Ll}+(?:[ -]\\p{Lu}\\p{Ll}+)?";
+const UNQUOTED = new RegExp(
+  `(${WORDS}) (?:жеке )?${KAZAKH_KIND}|${RUSSIAN_KIND} (${WORDS})(?=$|,| №| \\p{Lu}{2})`,
+  "u",
+);
 
-/** Returns the number and the innermost quoted title of a name, each "" if it has none. */
+/** Returns the kindergarten's title in a name that also has the title of a private owner, or else undefined. */
+function titleBesideCompany(quoted: string): string | undefined {
+  const company = COMPANIES.find((pattern) => pattern.test(quoted));
+  if (!company) return undefined;
+  const rest = quoted.replace(company, "$1");
+  const [, before, after] = UNQUOTED.exec(rest) ?? [];
+  return titlesIn(rest)[0] ?? before ?? after;
+}
+
+const withGuillemets = (name: string): string =>
+  name.replace(/(^|[\s(«\d])["“„](?=[^\s"])/g, "$1«").replace(/["”“]/g, "»");
+
+/** Returns the innermost quoted titles, except for those of state bodies. */
+const titlesIn = (quoted: string): string[] =>
+  [...quoted.matchAll(/«([^«»]+)»/g)].map(([, text]) => oneLine(text)).filter((text) => text && !OWNER.test(text));
+
+/** Whether NAME is unsuitable for families, because it is too long or names a legal form. */
+export const isLegalName = (name: string): boolean =>
+  excessOf(name) > 0 || name.search(LEGAL_FORM) >= 0 || titleBesideCompany(withGuillemets(name)) !== undefined;
+
+/** Returns the number and the kindergarten's own title in a name, each "" if it has none. */
 export function partsOfName(name: string): { number: string; title: string } {
   const number = /(?:№|\bNo?\.?) ?(\d+(?:-?\p{L}(?!\p{L}))?)/u.exec(name);
-  const quoted = name.replace(/(^|[\s(«\d])["“„](?=[^\s"])/g, "$1«").replace(/["”“]/g, "»");
-  const titles = [...quoted.matchAll(/«([^«»]+)»/g)].map(([, text]) => oneLine(text.replace(number?.[0] ?? "", "")));
-  return { number: number?.[1] ?? "", title: titles.find((text) => text && !OWNER.test(text)) ?? "" };
+  const quoted = withGuillemets(name).replace(number?.[0] ?? "", "");
+  return { number: number?.[1] ?? "", title: titleBesideCompany(oneLine(quoted)) ?? titlesIn(quoted)[0] ?? "" };
 }
 
 const bareOf = (name: string): string => oneLine(name.replace(LEGAL_FORM, "$1 ").replace(/[«»"“”„]/g, " "));
