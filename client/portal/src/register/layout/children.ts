@@ -7,7 +7,7 @@ import { birthYears } from "../../data/years";
 import type { Child, Fault, Gone, Role, Unidentified, Wrong } from "../model";
 import { type Asker, keyOf } from "./asking";
 import type { Reading } from "./columns";
-import { type Order, orderOf, readDate, readTime } from "./days";
+import { type Order, orderOf, readDate, readTime, type Time, toLocal } from "./days";
 import { hasLetters } from "./headings";
 import { groupBy } from "./marks";
 import type { Found } from "./numbers";
@@ -56,6 +56,7 @@ export class ChildReader {
   /** For each valid number, a line that has it and another mistake. */
   private readonly faulty = new Map<string, Line>();
   private readonly oldest: number;
+  private readonly now: Required<Time>;
   private readonly serial = new Set<Table>();
 
   constructor(
@@ -64,6 +65,7 @@ export class ChildReader {
     private readonly today: string,
   ) {
     this.oldest = birthYears(today)[0];
+    this.now = { offset_ms: 0, ...readTime(today)! };
     for (const [table, { roles }] of readings) if (isSerialHeading(table.headings[roles.number] ?? "")) this.serial.add(table);
   }
 
@@ -71,9 +73,17 @@ export class ChildReader {
     return cells[this.readings.get(line.table)!.roles[role]] ?? "";
   }
 
-  private dayOf(text: string): string | undefined {
+  /** Returns the day of TEXT and the time of CLOCK in the territory's time, or undefined if either is invalid. */
+  private momentOf(text: string, clock = text): ReturnType<typeof toLocal> | undefined {
     if (!this.days.has(text)) this.days.set(text, readDate(text, this.order));
-    return this.days.get(text);
+    const day = this.days.get(text);
+    const time = clock !== text || /:|^\d{5}[.,]/.test(text) ? readTime(clock) : { time_ms: 0 };
+    return day && time ? toLocal(day, time, this.now.offset_ms) : undefined;
+  }
+
+  /** An invalid time leaves the day as it is written. */
+  private dayOf(text: string): string | undefined {
+    return this.momentOf(text)?.day ?? this.days.get(text);
   }
 
   private note({ line, iin, name }: Pick<Row, "line" | "iin" | "name">, wrong: Wrong, day?: string, other?: Line): undefined {
@@ -169,10 +179,13 @@ export class ChildReader {
     const [applied, hour] = [this.cell(row, "applied"), this.cell(row, "time")];
     const isUndated = !applied && standing.state === "attends";
     if (!applied && !isUndated) return ["no_applied"];
-    const day = isUndated ? today : this.dayOf(applied);
-    const time = /\d/.test(hour) ? readTime(hour) : /:|^\d{5}[.,]/.test(applied) ? readTime(applied) : 0;
-    if (!day || time === undefined) return ["wrong_applied"];
-    if (day > today || (day === today && time > readTime(this.today.slice(11, 19))!)) return ["future", day];
+    // A column of times without offsets is in the territory's time, so only the date beside it may need converting.
+    const isLocalHour = /\d/.test(hour) && readTime(hour)?.offset_ms === undefined;
+    const date = isUndated ? today : isLocalHour ? (this.dayOf(applied) ?? "") : applied;
+    const moment = this.momentOf(date, /\d/.test(hour) ? hour : date);
+    if (!moment) return ["wrong_applied"];
+    const { day, time_ms: time } = moment;
+    if (day > today || (day === today && time > this.now.time_ms)) return ["future", day];
     if (day < OLDEST) return ["ancient", day];
     if (day < born) return ["before_birth", day];
 

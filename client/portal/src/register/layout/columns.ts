@@ -10,7 +10,7 @@ import { REMARKS } from "./remarks";
 import { type Choice, nameColumnsOf, NO_COLUMN, profile, type Profile, proposeRoles } from "./roles";
 import { groupSimilar } from "./similar";
 import { type Line, SMALL_TABLE, type Table } from "./tables";
-import { fromAttendance, hasSign, isLanguageHeading, isPlainHeading, mentionsWishes, type Proposal, proposeForValue, suggestMeaning } from "./vocabulary";
+import { fromAttendance, hasSign, isDoubtful, isLanguageHeading, isPlainHeading, mentionsWishes, type Proposal, proposeForValue, suggestMeaning } from "./vocabulary";
 import { byChoice, remarkInWishes } from "./wishes";
 
 /** What the answers make of a table's columns. */
@@ -98,7 +98,8 @@ export class TableColumns {
 
     const marks = groupSimilar(filled.filter((line) => !isStruck(line)), textOf).map(({ pattern, example, items }) => {
       const { guess, suggestion }: Proposal = proposeForValue(example, heading);
-      const key = isGeneric && /\p{L}{4}/u.test(pattern) ? `${topic}.${pattern}` : keyOf("value", group, pattern);
+      const isLasting = isGeneric && /\p{L}{4}/u.test(pattern) && !isDoubtful(pattern);
+      const key = isLasting ? `${topic}.${pattern}` : keyOf("value", group, pattern);
       return markOf("value", key, example, items, this.isShared ? { ...more, suggestion: guess ?? suggestion } : { ...more, guess, suggestion });
     });
     const struck = groupSimilar(filled.filter(isStruck), textOf).map(({ pattern, example, items }) =>

@@ -9,9 +9,18 @@ const EPOCH = 25569;
 const SERIAL = /^((?:3[6-9]|[4-6]\d|7[0-2])\d{3})([.,]\d+)?$/;
 /** "05/03/2021" is the only spelling in which the first number can be the month. */
 const SLASHES = /^(\d{1,2})\/(\d{1,2})\/\d{2,4}\b/;
-const TIME = /^(\d{1,2})[:.](\d\d)(?::(\d\d))?(?:[.,]\d+)?\s*(?:([ap])m|z|[+-]\d\d:?\d\d)?$/i;
+/** "Z", "UTC", "+05:00", "+0500", "+05" or "GMT+5". */
+const ZONE = /(?:(?:z|utc|gmt)(?![a-z+-])|(?:utc|gmt)?([+-])(\d\d?)(?::?([0-5]\d))?(?!\d))/.source;
+const TIME = new RegExp(
+  String.raw`^(\d{1,2})[:.](\d\d)(?::(\d\d))?(?:[.,](\d+))?\s*(?:([ap])m)?\s*(${ZONE})?$`,
+  "i",
+);
+const OFFSET_HOURS_MAX = 14;
 /** A time after a date, and any text after that time. */
-const AFTER_DATE = /[ T,]+(\d{1,2}:\d\d[\d:.+-]*(?:\s*[ap]m|z)?)(.*)$/i;
+const AFTER_DATE = new RegExp(
+  String.raw`[ T,]+(\d{1,2}:\d\d(?:[\d:.]|,\d)*(?:\s*[ap]m)?(?:\s*${ZONE})?)(?<rest>.*)$`,
+  "i",
+);
 
 /** Whether the first number of "05/03/2021" is the day or the month. */
 export type Order = "day" | "month";
@@ -28,18 +37,38 @@ export function readDate(text: string, order: Order): string | undefined {
 export const isDateLike = (text: string): boolean =>
   /^\d{1,2}([./-])\d{1,2}\1\d{2,4}\b|^\d{4}([./-])\d\d?\2\d/.test(text) || (text.length < 40 && /\d{4}/.test(text) && readDate(text, "day") !== undefined);
 
-/** Returns the milliseconds since midnight of a time, alone or after a date. Returns undefined if TEXT has no valid time. */
-export function readTime(text: string): number | undefined {
-  const fraction = SERIAL.exec(text)?.[2] ?? /^0([.,]\d{3,})$/.exec(text)?.[1];
-  if (fraction) return 1000 * Math.min(Math.round(Number(fraction.replace(",", ".")) * 86_400), 86_399);
-  const [, hours, minutes, seconds = "0", half] = TIME.exec(AFTER_DATE.exec(text)?.[1] ?? text) ?? [];
+export interface Time {
+  /** Since midnight, as it is written. */
+  time_ms: number;
+  /** Its offset from UTC, if it has one. */
+  offset_ms?: number;
+}
+
+/** Reads a time, alone or after a date. Returns undefined if TEXT has no valid time. */
+export function readTime(text: string): Time | undefined {
+  const part = SERIAL.exec(text)?.[2] ?? /^0([.,]\d{3,})$/.exec(text)?.[1];
+  if (part) return { time_ms: 1000 * Math.min(Math.round(Number(part.replace(",", ".")) * 86_400), 86_399) };
+  const [, hours, minutes, seconds, fraction = "", half, zone, sign, zoneHours = 0, zoneMinutes = 0] =
+    TIME.exec(AFTER_DATE.exec(text)?.[1] ?? text) ?? [];
   if (!hours || Number(hours) > 23 || Number(minutes) > 59 || Number(seconds) > 59) return undefined;
+  const isRange = zone?.[0] === "-" && !seconds && !/\dT\d/.test(text); // As in "10:00-11:00".
+  if (isRange || Number(zoneHours) > OFFSET_HOURS_MAX) return undefined;
   const hour = half ? (Number(hours) % 12) + (half.toLowerCase() === "p" ? 12 : 0) : Number(hours);
-  return 1000 * (3600 * hour + 60 * Number(minutes) + Number(seconds));
+  const inMinute_ms = seconds ? Number(seconds + fraction.padEnd(3, "0").slice(0, 3)) : 0;
+  const offset_ms = (sign === "-" ? -60_000 : 60_000) * (60 * Number(zoneHours) + Number(zoneMinutes));
+  return { time_ms: 60_000 * (60 * hour + Number(minutes)) + inMinute_ms, offset_ms: zone ? offset_ms : undefined };
+}
+
+/** Returns DAY and TIME as a clock with the offset LOCAL_MS shows them. A time without an offset is local already. */
+export function toLocal(day: string, time: Time, local_ms: number): { day: string; time_ms: number } {
+  if (time.offset_ms === undefined) return { day, time_ms: time.time_ms };
+  const instant_ms = Date.parse(day) + time.time_ms + local_ms - time.offset_ms;
+  const local = new Date(instant_ms).toISOString().slice(0, 10);
+  return { day: local, time_ms: instant_ms - Date.parse(local) };
 }
 
 /** Returns the text after a date and its time, which `readDate` ignores. */
-export const textAfterTime = (text: string): string => AFTER_DATE.exec(text)?.[2].trim() ?? "";
+export const textAfterTime = (text: string): string => AFTER_DATE.exec(text)?.groups!.rest.trim() ?? "";
 
 /** Returns the order that the dates themselves show, or undefined if they are all ambiguous or contradict each other. */
 export function orderOf(texts: string[]): Order | undefined {

@@ -20,7 +20,8 @@ export function withGrounds(mark: Question, grounds: OwnGround[]): Question {
   const text = wordsOf(mark.text);
   const suggesting = (some: OwnGround[]): Question => ({ ...mark, guess: undefined, suggestion: highestOf(some) });
   const exact = grounds.filter(({ names }) => names.some((name) => wordsOf(name) === text));
-  if (exact.length === 1 && mark.key.startsWith("privilege.")) return { ...mark, guess: exact[0].category, suggestion: undefined };
+  if (exact.length === 1 && mark.key.startsWith("privilege.") && !/[?*!]/.test(mark.text))
+    return { ...mark, guess: exact[0].category, suggestion: undefined };
   if (exact.length > 0) return suggesting(exact);
 
   const proposed = mark.guess ?? mark.suggestion ?? "general";

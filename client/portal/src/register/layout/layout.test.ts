@@ -448,3 +448,67 @@ test("the columns of a table without identity numbers are not taken for those of
   const checked = checkRows(`${HEADINGS};${HEADINGS};Льгота`, child(1, child(2, "сирота").replace(IINS[2], "")));
   assert.deepEqual([openOf(checked).includes("column Льгота: 1"), standingsOf(checked)], [true, ["А general"]]);
 });
+
+const momentsOf = ({ children }: Checked): string[] =>
+  children.map(({ day, order }) => `${day} ${new Date(order).toISOString().slice(11, 23)}`);
+
+test("a time with an offset is converted to the territory's time", () => {
+  const row = (applied: string, born = "01.01.2022"): string => `1;А;${IINS[1]};${born};${applied}`;
+  const read = (applied: string): string[] => {
+    const checked = checkRows(HEADINGS, row(applied));
+    return [...momentsOf(checked), ...wrongsOf(checked), ...openOf(checked)];
+  };
+  for (const applied of [
+    "2025-05-11T19:20:00Z",
+    "2025-05-11 19:20Z",
+    "2025-05-11 19:20:00 UTC",
+    "2025-05-11 19:20:00+00",
+    "2025-05-12T00:20:00+05:00",
+    "2025-05-12T01:20:00.000000+0600",
+    "2025-05-12 01:20:00 +0600",
+    "2025-05-12 00:50:00+05:30",
+    "2025-05-11T15:20-04:00",
+    "11.05.2025 22:20 GMT+3",
+    "11.05.2025 7:20:00 PM +00:00",
+    "12.05.2025 00:20",
+  ])
+    assert.deepEqual(read(applied), ["2025-05-12 00:20:00.000"], applied);
+  assert.deepEqual(read("2025-05-12 00:20:07,25+06"), ["2025-05-11 23:20:07.250"]);
+  assert.deepEqual(read("2026-11-24T06:00:00Z"), ["1 future"]);
+  for (const applied of ["12.05.2025 10:00-11:00", "2025-05-12T10:00:00+25:00"])
+    assert.deepEqual(read(applied), ["1 wrong_applied"]);
+
+  const born = checkRows(HEADINGS, row("01.03.2023", "2021-12-31T19:00:00Z"));
+  assert.deepEqual([born.children[0].birth_year, openOf(born)], [2022, []]);
+  for (const cells of ["11.05.2025;19:20:00Z", "2025-05-11T19:00:00Z;00:20"])
+    assert.deepEqual(momentsOf(checkRows(`${HEADINGS};Время подачи`, row(cells))), ["2025-05-12 00:20:00.000"]);
+});
+
+test("a value with a mark of doubt is asked about in each file, but a lost Kazakh letter is not", () => {
+  const grounds: OwnGround[] = [{ id: "large", category: "first_priority", names: ["Многодетная"] }];
+  for (const [heading, value] of [
+    ...["многодетная?", "многодетная??", "многодетная (?)", "многодетная*", "инвалид!"].map((one) => ["Льгота", one]),
+    ["Группа", "коррекционная?"],
+  ]) {
+    const surveyed = survey([sheetOf("", `${HEADINGS};${heading}`, child(1, value), child(2, ""))], TODAY);
+    for (const own of [undefined, grounds]) {
+      const open = check(surveyed, {}, TODAY, {}, own).questions.filter(({ answer }) => answer === undefined);
+      assert.deepEqual(open.map(({ text, key }) => [text, key.split(".")[0]]), [[value, "value"]]);
+    }
+  }
+  assert.deepEqual(openOf(checkRows(`${HEADINGS};Льгота`, child(1, "к?п балалы"), child(2, "жо?"))), []);
+});
+
+test("a signature or a sum is no child, but a row without an identity number is", () => {
+  for (const closing of [
+    ["Руководитель отдела образования;Мысалова А. Б.;________;;01.09.2026"],
+    [";Исполнитель: Тестова;;;01.09.2026"],
+    ["Исп. Тестова;;87010000000"],
+    ["Бөлім басшысы;Ә. Үлгібаев;(қолы)", ";;;;01.09.2026"],
+    ["Итого;детей;2"],
+  ]) {
+    const checked = checkRows(HEADINGS, child(1), child(2), "3;Директорова Айша;;01.01.2022;", "", ...closing);
+    assert.deepEqual([wrongsOf(checked), checked.unidentified.length, openOf(checked)], [["3 no_iin"], 1, []]);
+    assert.equal(checked.unused.filter(({ what }) => what === "row").length, closing.length);
+  }
+});

@@ -94,7 +94,10 @@ function dateRank({ column, filled }: Profile): Rank {
   const ranks = new Map<string, number>();
   return ({ cells }) => {
     const cell = cells[column.index] ?? "";
-    if (!ranks.has(cell)) ranks.set(cell, Date.parse(readDate(cell, order) ?? "") + (readTime(cell) ?? 0));
+    if (!ranks.has(cell)) {
+      const { time_ms = 0, offset_ms = 0 } = readTime(cell) ?? {};
+      ranks.set(cell, Date.parse(readDate(cell, order) ?? "") + time_ms - offset_ms);
+    }
     return ranks.get(cell)!;
   };
 }

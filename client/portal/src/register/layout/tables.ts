@@ -11,7 +11,7 @@ import { isDateLike, readDate } from "./days";
 import { filledOf, hasLetters, type Heading, headingAt, isColumnCount, isKnownHeading, mayBeHeading, standsAbove } from "./headings";
 import { childColumnsOf, findNumbers, type Found } from "./numbers";
 import { type Pane, splitPanes } from "./panes";
-import { hasSign, isTotal, topicOf } from "./vocabulary";
+import { hasSign, isSignature, isTotal, topicOf } from "./vocabulary";
 
 /** A row that has a child's identity number, or that looks like such a row. */
 export interface Line extends Position {
@@ -257,6 +257,14 @@ class SheetDivider {
     this.addLine(row);
   }
 
+  /** Whether a row with the cells FILLED is a sum, a signature, or the date or name below a signature. It is not if
+   * it has two dates, or if the children's rows in SAMPLES begin with such words too. */
+  private isClosing(filled: string[], samples: string[][]): boolean {
+    if (filled.filter(isDateLike).length > 1 || samples.some((cells) => isSignature(filledOf(cells)[0]))) return false;
+    const isBelowSignature = filled.length === 1 && this.labels.some(({ text }) => isSignature(text));
+    return isBelowSignature || isTotal(filled[0]) || isSignature(filled[0]);
+  }
+
   /** A row without a child's number can be a child's row, a label, or possibly either. In that case it is both. */
   private addOther(row: number, samples: string[][]): void {
     const cells = this.sheet.rows[row];
@@ -267,7 +275,8 @@ class SheetDivider {
     const hasName = hasLetters(cells[this.table?.named ?? -1] ?? "");
     const isWide = filled.length >= WIDE && (this.table !== undefined || this.numbers[row].length > 0) && filled.some(hasLetters);
     const hasNumber = cells.some((cell) => /^\d{9,}$/.test(cell));
-    const isChild = hasDate || isWide || (filled.length > 1 && (hasName || hasNumber));
+    const isLikeChild = hasDate || isWide || (filled.length > 1 && (hasName || hasNumber));
+    const isChild = isLikeChild && !this.isClosing(filled, samples);
     const isMisplaced = (cell: string, i: number): boolean =>
       /\p{L}{3}/u.test(cell) && !this.table?.numbered.has(i) && samples.length > 0 && samples.every((sample) => /^\d+\.?$/.test(sample[i] ?? ""));
     const isLabel = !isChild || (filled.some(hasLetters) && !hasNumber && (!hasDate || filled.length < 3 || cells.some(isMisplaced)));

@@ -120,6 +120,17 @@ export const isPhoneLabel = (text: string): boolean => withoutPhoneWords(text) =
 /** Whether TEXT is only the sum below a table. */
 export const isTotal = (text: string): boolean => /^(итого|всего|барлы.ы|жиыны|total)( детей| бала)?[^\p{L}]*((дет|чел|реб|бала|child)\S*)?$/u.test(plainOf(text));
 
+const SIGNER = anyOf(
+  /руководител[ья]|начальника?|заведующ\p{L}+|директора?|заместитель|специалист|методист|секретарь|аким|исполнитель/u,
+  /исп|ответственн(ый|ая)|(составил|проверил|подготовил|исполнил)а?|утверждаю|согласовано|подпись|м\. ?п/,
+  /басшы(сы(ны.)?)?|басты.ы|ме.геруші(сі)?|директоры|маманы?|.діскер|орындаушы|орында.ан|жауапты|бекітемін|[қ?]олы/,
+  /head of|director|signature|signed|(prepared|checked|approved) by/,
+);
+const SIGNATURE = new RegExp(`(^|[ (/])(${SIGNER})($|[ .,:_)/])`, "u");
+
+/** Whether TEXT names somebody who signs a list, or the place for a signature. */
+export const isSignature = (text: string): boolean => SIGNATURE.test(plainOf(text));
+
 /** Whether HEADING announces a mere count of the rows. */
 export const isSerialHeading = (heading: string): boolean => /п\/?п|по порядку|^р\/[сн]|реттік/.test(plainOf(heading));
 
@@ -153,6 +164,9 @@ export const isAnyKindergarten = (text: string): boolean => ANY.test(plainOf(tex
 /** Returns the ids of the built-in grounds that TEXT names. */
 export const builtInGroundsIn = (text: string): string[] => Object.entries(GROUNDS).flatMap(([id, pattern]) => (pattern.test(plainOf(text)) ? id : []));
 
+/** Whether TEXT has a mark of doubt or of a footnote. A question mark before a letter may be a lost Kazakh letter. */
+export const isDoubtful = (text: string): boolean => /[*!]|\?(?![\p{L}?])/u.test(text);
+
 export const isDenied = (text: string): boolean => DENIED.test(plainOf(text));
 /** Whether TEXT is a denial and nothing else. */
 export const isNo = (text: string): boolean => NO.test(plainOf(text));
@@ -181,7 +195,7 @@ function proposeForPrivilege(plain: string, heading: string): Proposal {
   const own = suggestMeaning(plain);
   if (own === "general") return { guess: own };
   if (YES.test(plain)) return named ? { guess: named } : { suggestion: "first_priority" };
-  const isKnown = own !== undefined && withoutCategory(plain) === "";
+  const isKnown = own !== undefined && withoutCategory(plain) === "" && !isDoubtful(plain);
   if (isKnown && (named ?? own) === own) return { guess: own };
   return { suggestion: plain === "0" ? "general" : isKnown ? named : (own ?? named) };
 }
@@ -193,7 +207,7 @@ export function proposeForValue(value: string, heading: string): Proposal {
   if (topic === "privilege" && isPlainHeading(heading, topic)) return proposeForPrivilege(plain, heading);
   if (topic === "group" && isPlainHeading(heading, topic)) {
     const kind = CORRECTIONAL.test(plain) ? "correctional" : ORDINARY.test(plain) || NOTHING.test(plain) ? "general" : undefined;
-    if (kind) return withoutKind(plain) === "" ? { guess: kind } : { suggestion: kind };
+    if (kind) return withoutKind(plain) === "" && !isDoubtful(plain) ? { guess: kind } : { suggestion: kind };
   }
   if (WAITS.test(plain)) return { guess: "general" };
   // "ул. Специальная" is a street.
