@@ -117,7 +117,7 @@ async function importContacts(page, phone, { stored, kept }) {
   await page.getByText(fill(imports.contacts.done, { stored, kept })).waitFor();
 }
 
-test("a register's contacts are imported, and a second import neither replaces one nor restores an erased one", () =>
+test("a register's contacts are imported, and a second import corrects them, but does not restore an erased one", () =>
   onPhone((administrator) =>
     onPhone(async (clerk) => {
       const { desk } = WORDS.en;
@@ -137,11 +137,13 @@ test("a register's contacts are imported, and a second import neither replaces o
       await press(clerk, deskContact.erase);
       await clerk.getByText(deskContact.erased).waitFor();
 
-      await importContacts(administrator, "8 701 000 00 70", { stored: 0, kept: CHILDREN });
+      await importContacts(administrator, "8 701 000 00 70", { stored: CHILDREN - 1, kept: 1 });
+      await administrator.getByText(fill(imports.contacts.corrected, { n: CHILDREN - 1 })).waitFor();
+      await administrator.getByText(fill(imports.contacts.differing, { n: 1 })).waitFor();
       await find(0);
       await clerk.getByText(reach.no_contact).waitFor();
       await find(CHILDREN - 1);
       await press(clerk, reach.show);
-      await clerk.getByText("Айгүл +7 701 000 00 69").waitFor();
+      await clerk.getByText("Айгүл +7 701 000 00 70").waitFor();
     }),
   ));

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
+import { makeRegister, toCsv, withTitles } from "../client/portal/registers.js";
 import { inspect, press, wordsOf } from "./department.js";
 import { fill, goTo, openPhone, reloadUntil, settle, town, WORDS } from "./story.js";
 
@@ -73,6 +74,37 @@ test("a working town is reminded of its open register, and is led to the setting
   assert.deepEqual(await tasksOf(first), ["close_register"]);
   await first.getByRole("link", { name: reminder.close_register }).click();
   await first.locator("[aria-expanded=true]").waitFor();
+});
+
+test("an interrupted import of a register is listed and counted until a device finishes it", async () => {
+  const { register, unfinished_import: unfinished } = wordsOf("register");
+  const rows = makeRegister(30).filter(([, , , born]) => Number(born.slice(-4)) >= 2022);
+  const file = { name: "queue.csv", mimeType: "text/csv", buffer: Buffer.from(toCsv(withTitles(rows))) };
+  const bring = async (page, n) => {
+    await goTo(page, `/en/staff/register?territory=${TOWN}`);
+    await page.setInputFiles("#file", file);
+    await press(page, register.compare);
+    await page.getByRole("button", { name: fill(register.bring, { n }) }).click();
+  };
+  let cut;
+  const isCut = new Promise((resolve) => (cut = resolve));
+  await first.route("**/api/v1/batch", (route) => route.abort().then(cut));
+  await bring(first, rows.length);
+  await isCut;
+  await first.goto(`${town.url}/icon.svg`);
+  await first.unrouteAll();
+
+  const missing = fill(unfinished.children, { n: rows.length });
+  assert.deepEqual(await tasksOf(first), ["register"]);
+  await sees(first, `${missing} ${fill(unfinished.resume, { names: file.name })}`);
+  for (const [page, text] of [[first, missing], [second, unfinished.elsewhere]]) {
+    await goTo(page, `/en/staff/settings?territory=${TOWN}#register_closed`);
+    await page.check('#register_closed [value="true"]');
+    await sees(page, text);
+  }
+  await bring(second, rows.length);
+  await sees(second, fill(register.done, { n: rows.length }));
+  assert.deepEqual(await tasksOf(first), ["close_register"]);
   await town.write("policy", "set", TOWN, "--register-closed", "true");
   assert.deepEqual(await tasksOf(first), []);
 });

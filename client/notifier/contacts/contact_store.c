@@ -8,7 +8,10 @@
 
 #define DELETIONS_MAX 256 /* The number of contacts that one transaction deletes. */
 
-enum { APPLICATION, CODE_HASH, NAME, PHONE, AT, IS_BY_STAFF, COLUMNS };
+enum { APPLICATION, CODE_HASH, NAME, PHONE, AT, AUTHOR, COLUMNS };
+
+/* The values of the column `is_by_staff`. Release 0.6.0 stored an import's as AUTHOR_STAFF. */
+enum { AUTHOR_FAMILY, AUTHOR_STAFF, AUTHOR_IMPORT };
 
 static bool is_obsolete(const struct kz_view *view, const struct kz_sql_value *columns)
 {
@@ -53,7 +56,8 @@ static void on_contact(void *context, const struct kz_sql_value *columns)
     copy_text(&columns[NAME], contact->name, sizeof contact->name);
     copy_text(&columns[PHONE], contact->phone, sizeof contact->phone);
     contact->at = columns[AT].integer;
-    contact->is_by_staff = columns[IS_BY_STAFF].integer != 0;
+    contact->is_by_staff = columns[AUTHOR].integer != AUTHOR_FAMILY;
+    contact->is_imported = columns[AUTHOR].integer == AUTHOR_IMPORT;
 }
 
 enum kz_status kz_contact_read(struct kz_database *database, const struct kz_view *view,
@@ -77,13 +81,14 @@ enum kz_status kz_contact_write(struct kz_database *database,
 
     for (size_t i = 0; i < count && status == KZ_OK; i++) {
         const struct kz_family_contact *contact = &contacts[i];
+        int author = contact->is_by_staff ? AUTHOR_STAFF : AUTHOR_FAMILY;
         const struct kz_sql_value columns[COLUMNS] = {
             [APPLICATION] = KZ_SQL_INTEGER_OF(contact->application),
             [CODE_HASH] = KZ_SQL_BLOB_OF(contact->code_hash, KZ_ID_SIZE),
             [NAME] = KZ_SQL_TEXT_OF(contact->name),
             [PHONE] = KZ_SQL_TEXT_OF(contact->phone),
             [AT] = KZ_SQL_INTEGER_OF(contact->at),
-            [IS_BY_STAFF] = KZ_SQL_INTEGER_OF(contact->is_by_staff),
+            [AUTHOR] = KZ_SQL_INTEGER_OF(contact->is_imported ? AUTHOR_IMPORT : author),
         };
         status = kz_database_put(database, "contacts", columns, COLUMNS, error);
     }

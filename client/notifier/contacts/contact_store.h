@@ -19,6 +19,7 @@ struct kz_family_contact {
      * serves as the contact's revision. */
     int64_t at;
     bool is_by_staff;
+    bool is_imported; /* An import wrote or erased it, so a later one may too. Implies staff. */
 };
 
 /* Reads the contact of APPLICATION into OUT. OUT is all zeros if there is none, or if it is

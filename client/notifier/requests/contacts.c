@@ -101,7 +101,8 @@ json_t *kz_request_erase_contact(const struct kz_notifier_request *request)
 
 /* ---- Importing ---- */
 
-/* Reads one imported ROW into OUT. Returns why it is refused, or NULL. */
+/* Reads one imported ROW into OUT. Returns why it is refused, or NULL. A row whose `phone` is null
+ * says that the register has no number, and leaves both texts empty. */
 static const char *read_row(const struct kz_notifier_request *request, const json_t *row,
                             struct kz_family_contact *out)
 {
@@ -112,13 +113,14 @@ static const char *read_row(const struct kz_notifier_request *request, const jso
         .application = (uint64_t)json_integer_value(json_object_get(row, "application")),
         .at = request->view.now,
         .is_by_staff = true,
+        .is_imported = true,
     };
     if (!kz_machine_application(machine, out->application, &application) ||
         application.queue.territory != request->number)
         return "application: this territory has no application with this number";
     if (kz_application_has_ended(&application)) return "application: it is enrolled or withdrawn";
     (void)kz_machine_secret(machine, out->application, out->code_hash);
-    return read_contact(row, out);
+    return json_is_null(json_object_get(row, "phone")) ? NULL : read_contact(row, out);
 }
 
 /* The contacts of one import that are to be stored, and the response so far. */
@@ -128,6 +130,16 @@ struct contact_import {
     json_t *response;
 };
 
+static void report(struct contact_import *import, const char *list,
+                   const struct kz_family_contact *contact)
+{
+    (void)json_array_append_new(json_object_get(import->response, list),
+                                json_integer((json_int_t)contact->application));
+}
+
+/* Adds ROW to IMPORT, unless a family or a clerk has saved or erased the contact. One that a family
+ * saved always counts as differing, so that staff cannot confirm a guess without a recorded look.
+ */
 static enum kz_status import_row(const struct kz_notifier_request *request, const json_t *row,
                                  struct contact_import *import, struct kz_error *error)
 {
@@ -144,13 +156,23 @@ static enum kz_status import_row(const struct kz_notifier_request *request, cons
     enum kz_status status = kz_contact_read(request->handler->database, &request->view,
                                             contact->application, &existing, error);
     if (status != KZ_OK) return status;
-    /* A repeated import must not bring back a contact that was erased. */
-    bool is_kept = existing.application != 0;
-    for (size_t i = 0; i < import->count; i++)
-        is_kept = is_kept || import->contacts[i].application == contact->application;
-    if (!is_kept) import->count++;
-    (void)json_array_append_new(json_object_get(import->response, is_kept ? "kept" : "stored"),
-                                json_integer(number));
+    for (size_t i = 0; i < import->count; i++) {
+        if (import->contacts[i].application != contact->application) continue;
+        report(import, "kept", contact);
+        return KZ_OK;
+    }
+    bool has_phone = contact->phone[0] != '\0';
+    bool had_phone = existing.phone[0] != '\0';
+    bool is_same = is_repetition(contact, &existing);
+    if (is_same || (existing.application != 0 && !existing.is_imported)) {
+        if (has_phone) report(import, "kept", contact);
+        if (!is_same && (has_phone || existing.is_by_staff)) report(import, "differing", contact);
+        return KZ_OK;
+    }
+    if (contact->at <= existing.at) contact->at = existing.at + 1;
+    import->count++;
+    if (has_phone) report(import, "stored", contact);
+    if (had_phone) report(import, "corrected", contact);
     return KZ_OK;
 }
 
@@ -163,7 +185,8 @@ json_t *kz_request_import_contacts(const struct kz_notifier_request *request)
     if (!json_is_array(rows) || json_array_size(rows) > IMPORTED_MAX)
         return kz_request_problem("invalid", "contacts: must be an array of at most 20 contacts");
     struct contact_import import = {.response =
-                                        json_pack("{s[] s[] s[]}", "stored", "kept", "refused")};
+                                        json_pack("{s[] s[] s[] s[] s[]}", "stored", "corrected",
+                                                  "kept", "differing", "refused")};
     for (size_t i = 0; i < json_array_size(rows) && status == KZ_OK; i++)
         status = import_row(request, json_array_get(rows, i), &import, &error);
     if (status == KZ_OK && import.count > 0)

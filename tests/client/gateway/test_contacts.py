@@ -340,7 +340,31 @@ class Contacts(TownCase):
         for log in "messages.log", "gateway.log":
             self.assertNotRegex((self.town.directory / log).read_text(), "Parent|1234567")
 
-    def test_an_import_replaces_nothing(self):
+    def test_a_later_import_corrects_only_what_an_import_wrote(self) -> None:
+        moved, dropped, same, own, clerks, erased, empty = families = [self.join() for _ in range(7)]
+        first, second = "+77019999991", "+77019999992"
+
+        def send(*phones: str | None) -> list[list[int]]:
+            rows = [{"application": one.number, "name": "Д", "phone": phone} for one, phone in zip(families, phones)]
+            answer = self.staff(self.administrator, "/api/v1/territories/1/contacts", {"contacts": rows})[1]
+            self.assertEqual(answer["refused"], [])
+            return [answer[name] for name in ("stored", "corrected", "kept", "differing")]
+
+        send(*[first] * 6)
+        self.post(own, "/contact", {"name": "Д", "phone": second})
+        self.assertEqual(self.staff(self.clerk, f"{clerks.path}/contact", {"name": "Д", "phone": first})[0], 200)
+        self.post(erased, "/contact/erase", {})
+        self.restart_notifier()
+        protected = [own.number, clerks.number, erased.number]
+        self.assertEqual(send(second, None, first, second, second, second, None),
+                         [[moved.number], [moved.number, dropped.number], [same.number, *protected], protected])
+        self.assertEqual(send(second, None, first, None, None, None, None)[:2], [[], []])
+        self.assertEqual([self.look(self.clerk, one)[1].get("phone") for one in families],
+                         [second, None, first, second, first, None, None])
+        self.assertIsNone(self.page(empty)["contact_erased"])
+        self.assertEqual(send(second, first)[:2], [[dropped.number], []])
+
+    def test_an_import_keeps_what_a_family_saved_or_erased(self):
         new, known, erased, wrong, foreign = self.join(), self.join(), self.join(), self.join(), self.join(2)
         for family in known, erased:
             self.post(family, "/contact", CONTACT)

@@ -597,7 +597,7 @@ function makeImport() {
     const sent = JSON.parse(body).contacts;
     store.requests++;
     if (sent.length > 20 || store.stored.size >= store.limit) return refusal(429, "too_many");
-    for (const { application, ...one } of sent) {
+    for (const { application, ...one } of sent.filter(({ phone }) => phone)) {
       answer[store.stored.has(application) ? "kept" : "stored"].push(application);
       store.stored.set(application, one);
     }

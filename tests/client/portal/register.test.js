@@ -7,7 +7,7 @@ import { test } from "node:test";
 
 import { findBarriers } from "./browser.js";
 import { actor, office, work } from "./office.js";
-import { importedFrom, makeRegister, to1251, toCsv, withTitles } from "./registers.js";
+import { encode, importedFrom, makeRegister, to1251, toCsv, withTitles } from "./registers.js";
 import { accepted, created } from "./town.js";
 
 const PAGE = "/kk/staff/register";
@@ -51,6 +51,11 @@ const choose = async (page, file) => {
   await page.setInputFiles("#file", file);
 };
 const press = (page, name, options) => page.getByRole("button", { name }).click(options);
+
+const chooseEncoding = async (page, encoding) => {
+  await page.check(`#encoding [value="${encoding}"]`);
+  await press(page, "Жалғастыру");
+};
 
 const bring = async (page, file, count = COUNT) => {
   await choose(page, file);
@@ -266,6 +271,7 @@ test("only the ticked children get new codes, after a question, and a family's o
     Object.assign(known[0], { origin: "new", applied_ms: known[0].applied_ms + 86_400_000 });
     known[0].secret = known[1].secret = known[2].secret = "00".repeat(16);
     await choose(page, to1251Of(file));
+    await chooseEncoding(page, "windows-1251");
     await press(page, "Кезекпен салыстыру");
     assert.equal(await page.isChecked("#date-1000"), false);
     await press(page, "Хаттарға өту");
@@ -281,4 +287,59 @@ test("only the ticked children get new codes, after a question, and a family's o
     await page.getByText("Аты-жөнінде қазақ әріптері жоғалған").waitFor();
   });
   assert.deepEqual(secrets, [1002]);
+});
+
+test("an encoding is asked for, holds for its file, is only preselected for another, and can be changed", async () => {
+  const text = toCsv(withTitles(makeRegister(8)));
+  const encoded = (encoding, own = text) => ({ name: "a.csv", mimeType: "text/csv", buffer: encode(own, encoding) });
+  await open(makeQueue().answers, async (page) => {
+    const isReadAs = async (name, child = "Сыдыққызы Ұлпан") => {
+      await page.locator("#encoding-in-use", { hasText: name }).waitFor();
+      assert.ok((await page.textContent("body")).includes(child));
+    };
+    await choose(page, encoded("kz-1048"));
+    await page.locator("#encoding label", { hasText: "Сыдыќќызы" }).waitFor();
+    assert.equal(await page.locator("#encoding :checked").count(), 0);
+    assert.deepEqual(await findBarriers(page), []);
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+    await chooseEncoding(page, "windows-1251");
+    await isReadAs("Windows-1251", "Сыдыќќызы");
+    await press(page, "Кодтауды өзгерту");
+    await chooseEncoding(page, "kz-1048");
+    await isReadAs("KZ-1048");
+
+    await choose(page, encoded("utf-8"));
+    await isReadAs("UTF-8");
+    await choose(page, encoded("kz-1048"));
+    await isReadAs("KZ-1048");
+    await choose(page, encoded("kz-1048", `${text}\r\n`));
+    assert.equal(await page.inputValue("#encoding :checked"), "kz-1048");
+    await choose(page, encoded("utf-16le", `\ufeff${text}`));
+    await chooseEncoding(page, "utf-16le");
+    await isReadAs("UTF-16");
+    assert.deepEqual(page.faults, []);
+  });
+});
+
+test("removing the codes leaves those of another file, whose list has another name", async () => {
+  const rows = makeRegister(8);
+  const files = [fileOf(rows.slice(0, 3)), fileOf(rows.slice(3))];
+  await open(makeQueue().answers, async (page) => {
+    const save = async () => {
+      const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Excel үшін сақтау")]);
+      return [file.suggestedFilename(), readFileSync(await file.path(), "utf8")];
+    };
+    await bring(page, files[0], 3);
+    const first = await save();
+    await bring(page, files[1], 5);
+    await press(page, "Хаттарға өту");
+    assert.notEqual((await save())[0], first[0]);
+    await press(page, "Кодтарды осы компьютерден өшіру");
+    await page.locator(".notice").getByRole("button", { name: "Кодтарды осы компьютерден өшіру" }).click();
+    await page.getByText("Бұл компьютерде 3 баланың коды сақтаулы.").waitFor();
+    await choose(page, files[0]);
+    await press(page, "Кезекпен салыстыру");
+    await press(page, "Хаттарға өту");
+    assert.deepEqual(await save(), first);
+  });
 });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /* Makes registers as departments have them in Excel, with title rows, empty rows and children who are there twice. Nobody in
  * them is real: no identity number has a month 99. */
+import { execFileSync } from "node:child_process";
 
 const SURNAMES = ["Мысалова", "Сыдыққызы", "Тестов", "Үлгібаев", "Байқауов"];
 const NAMES = ["Жәнібек", "Ұлпан", "Іңкәр", "Нұрлан", "Қасым", "Айша"];
@@ -69,6 +70,21 @@ export function to1251(text) {
   const bytes = new Map(Array.from({ length: 256 }, (_, byte) => [decoder.decode(Uint8Array.of(byte)), byte]));
   return Uint8Array.from(text, (letter) => bytes.get(letter) ?? 63);
 }
+
+/** The name that iconv has for each of the portal's encodings. */
+const ICONV_NAMES = {
+  "utf-8": "UTF-8",
+  "windows-1251": "CP1251",
+  "kz-1048": "RK1048",
+  ibm866: "CP866",
+  "x-mac-cyrillic": "MAC-CYRILLIC",
+  "utf-16le": "UTF-16LE",
+  "utf-16be": "UTF-16BE",
+};
+
+/** Encodes TEXT with iconv, which is independent of the portal's decoder. */
+export const encode = (text, encoding) =>
+  execFileSync("iconv", ["-f", "UTF-8", "-t", ICONV_NAMES[encoding]], { input: text, maxBuffer: Infinity });
 
 const escape = (text) => text.replace(/&/g, "&amp;").replace(/</g, "&lt;");
 const serialOf = ([, day, month, year]) => Date.UTC(year, month - 1, day) / 86_400_000 + 25569;

@@ -11,6 +11,7 @@ import { type Invitations, listPath } from "../invitations/answers";
 import { findInterruptions } from "../kindergartens/interruptions";
 import { type StoredKindergartens, storedPath } from "../kindergartens/stored";
 import { recallPlan } from "../reassigning/writing";
+import { findUnfinished, hasBegunImport } from "../register/unfinished";
 import { countSchoolAge, findMoves } from "../reorganising/unfinished";
 import { useRead } from "../staff/read";
 import { actorIn, territoriesOf } from "../staff/scope";
@@ -54,7 +55,10 @@ export function useProgress(session: Session, last?: number, towns?: Towns): Pro
   const searched = towns?.isAnswered ? town : undefined;
   const schoolAge = useRead(async () => searched && countSchoolAge(session, searched), searched);
   const moves = useRead(async () => searched && findMoves(session, searched, towns!), searched);
-  const searches = town && towns ? [towns, schoolAge, moves] : [];
+  const readImport = async (): Promise<Facts["unfinishedImport"]> =>
+    searched && (hasBegunImport(searched.territory) ? findUnfinished(session, searched.territory) : null);
+  const unfinishedImport = useRead(readImport, searched);
+  const searches = town && towns ? [towns, schoolAge, moves, unfinishedImport] : [];
   const plan = chosen ? recallPlan(chosen) : undefined;
 
   const needed: Omit<Asked<unknown>, "take">[] = chosen ? [territory, calendar, invitations, queues, stored, ...(name ? [clerks] : [])] : number ? [calendar] : towns ? [towns] : [];
@@ -68,6 +72,7 @@ export function useProgress(session: Session, last?: number, towns?: Towns): Pro
     schoolAgeCount: schoolAge.value,
     moves: moves.value,
     isReassigning: plan && !plan.isComplete,
+    unfinishedImport: unfinishedImport.value,
   };
   const closed = territory.value?.contacts.closed;
   const isOpen = Boolean(chosen) && !closed;

@@ -25,7 +25,7 @@ export function remindersOf(facts: Facts, isFirstDay: boolean): Reminder[] {
   const { now, settings, contacts } = territory;
   const lastYear = contacts.birth_years?.to;
 
-  if (!contacts.closed && !isFirstDay && !settings.register_closed) add("close_register");
+  if (!contacts.closed && !isFirstDay && !settings.register_closed && !facts.unfinishedImport) add("close_register");
   if (settings.halted && !contacts.closed?.merged_into) add("publication");
   if ((!contacts.closed || contacts.closed.unopened) && lastYear && isLastYearNear(lastYear, now))
     add("newborns", { year: String(lastYear + 1) });

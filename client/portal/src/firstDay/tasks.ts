@@ -7,6 +7,7 @@ import { forgottenHolidays } from "../calendar/holidays";
 import type { Territory } from "../data/answers";
 import type { Row } from "../invitations/answers";
 import type { Interruptions } from "../kindergartens/interruptions";
+import { describeUnfinished, type Unfinished } from "../register/unfinished";
 import type { Village } from "../reorganising/unfinished";
 import { hasDefaults } from "../settings/defaults";
 import { t } from "../words/say";
@@ -35,6 +36,8 @@ export interface Facts {
   moves?: Village[];
   /** Whether this device has an unfinished reassignment of children between sections. */
   isReassigning?: boolean;
+  /** An import of a register that was interrupted on this device. */
+  unfinishedImport?: Unfinished | null;
 }
 
 export interface Status {
@@ -76,7 +79,7 @@ function wayStatus({ settings, contacts }: NonNullable<Facts["territory"]>, rows
 
 /** Returns the status of TASK. It is `unknown` if a fact that it depends on is missing. */
 export function statusOf(task: Task, facts: Facts): Status {
-  const { territory, calendar, kindergartens, waitingCount, clerkCount, interruptions } = facts;
+  const { territory, calendar, kindergartens, waitingCount, clerkCount, interruptions, unfinishedImport } = facts;
   const unknown = status("unknown");
   switch (task) {
     case "department":
@@ -92,6 +95,7 @@ export function statusOf(task: Task, facts: Facts): Status {
       if (hasDefaults({ ...territory.settings, by_wishes: false })) return status("optional", words.defaults);
       return status("done", words.changed);
     case "register":
+      if (unfinishedImport) return { ...status("todo", words.unfinished), how: describeUnfinished(unfinishedImport) };
       if (territory?.settings.register_closed) return status("done", words.closed);
       if (!territory || !kindergartens || waitingCount === undefined) return unknown;
       if (kindergartens.length === 0) return status("blocked");

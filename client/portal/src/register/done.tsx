@@ -10,9 +10,11 @@ import { groupsOf } from "../data/code";
 import type { Schemas } from "../data/schemas";
 import { titleOf } from "../data/sections";
 import { Button } from "../parts/button";
+import { Pending } from "../parts/failed";
 import { Select } from "../parts/select";
 import { policyOf } from "../staff/policy";
 import { PublicAddress, useSite } from "../staff/publicAddress";
+import { useRead } from "../staff/read";
 import { Refused } from "../staff/refused";
 import { write } from "../staff/session";
 import { useWork, Working } from "../staff/working";
@@ -20,11 +22,12 @@ import { count, t } from "../words/say";
 import { Confirming } from "./confirming";
 import { SaveList } from "./faults";
 import { markLetters } from "./history";
-import { forgetAll } from "./kept";
+import { forgetCodes } from "./kept";
 import type { Present } from "./ledger/known";
 import type { Addressee } from "./letters";
 import type { Job, Ledger } from "./queue";
 import { sheetOf } from "./sheet";
+import { describeUnfinished, endImports, findUnfinished } from "./unfinished";
 
 /** More pages at once are too much for some printers and computers. */
 const LETTERS_MAX = 500;
@@ -40,11 +43,6 @@ interface DoneProps {
 }
 
 export function Done({ children, ledger, reachable, counts, job }: DoneProps) {
-  async function forget() {
-    await forgetAll();
-    markLetters();
-    location.reload();
-  }
   return (
     <div class="columns">
       {children.length > 0 && (
@@ -53,15 +51,31 @@ export function Done({ children, ledger, reachable, counts, job }: DoneProps) {
         </div>
       )}
       <div>
-        {children.length > 0 && <List children={children} ledger={ledger} />}
+        {children.length > 0 && <List children={children} ledger={ledger} job={job} />}
         <Close counts={counts} ledger={ledger} job={job} />
-        {children.length > 0 && <Confirming label={register.forget} question={register.forget} act={register.forget} onYes={forget}>{register.forget_how}</Confirming>}
+        {children.length > 0 && <Forget children={children} job={job} />}
       </div>
     </div>
   );
 }
 
-function List({ children, ledger }: Pick<DoneProps, "children" | "ledger">) {
+/** The lists of different files and towns have different names, so that none overwrites another. */
+const listNameOf = ({ town, mark }: Job): string => `kezek-codes-${town.territory}-${mark.slice(0, 8)}.csv`;
+
+function Forget({ children, job }: Pick<DoneProps, "children" | "job">) {
+  async function forget(): Promise<void> {
+    await forgetCodes(new Set(children.map(({ code }) => code)));
+    markLetters();
+    location.reload();
+  }
+  return (
+    <Confirming label={register.forget} question={register.forget} act={register.forget} onYes={forget}>
+      {t(register.forget_how, { n: children.length, name: listNameOf(job) })}
+    </Confirming>
+  );
+}
+
+function List({ children, ledger, job }: Pick<DoneProps, "children" | "ledger" | "job">) {
   const sheet = () => {
     const headings = [register.number, register.name, register.phone, table.application, register.code, table.kindergarten, table.kindergarten_number];
     const places = new Map(ledger.kindergartens.map((one) => [one.kindergarten, one]));
@@ -73,7 +87,7 @@ function List({ children, ledger }: Pick<DoneProps, "children" | "ledger">) {
     <section>
       <h3>{register.list}</h3>
       <p>{register.list_how}</p>
-      <SaveList file="kezek-codes.csv" sheet={sheet}>{register.save}</SaveList>
+      <SaveList file={listNameOf(job)} sheet={sheet}>{register.save}</SaveList>
     </section>
   );
 }
@@ -129,11 +143,13 @@ function Close({ counts, ledger, job }: Omit<DoneProps, "children" | "reachable"
   const { session, actor, town } = job;
   const [isClosed, setClosed] = useState(ledger.settings.register_closed);
   const work = useWork("register");
+  const unfinished = useRead(() => findUnfinished(session, town.territory), ledger);
 
   async function close() {
     const { settings } = await readAgain(job);
     const policy = policyOf(town.territory, settings, { register_closed: true });
     await write(session, actor, "policies", policy, { seen: settings });
+    endImports(town.territory);
     setClosed(true);
   }
   return (
@@ -143,12 +159,15 @@ function Close({ counts, ledger, job }: Omit<DoneProps, "children" | "reachable"
         <p role="status">{t(register.is_closed, { town: town.name })}</p>
       ) : counts.missing > 0 ? (
         <p>{t(register.close_later, { n: counts.missing })}</p>
+      ) : unfinished.value === undefined ? (
+        <Pending {...unfinished} />
       ) : (
         <>
           <p>{register.close_how}</p>
           <Confirming label={register.close} question={t(register.close_sure, { town: town.name })} act={register.close_yes} onYes={() => work.run(close)}>
             <p>{t(register.close_present, { n: counts.present })}</p>
             {counts.left > 0 && <p class="bold">{t(register.close_left, { n: counts.left })}</p>}
+            {unfinished.value && <p class="bold">{describeUnfinished(unfinished.value)}</p>}
             <p>{register.close_for_ever}</p>
           </Confirming>
         </>

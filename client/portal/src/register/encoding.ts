@@ -1,45 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Decodes a text file in any of the encodings that Excel writes: "CSV UTF-8", "CSV", "CSV (MS-DOS)" and "Unicode text". */
+/** Decodes a text file in a named encoding, and picks the line by which a user can tell the encodings apart. */
 
-const MARKS: [string, number[]][] = [
-  ["utf-8", [0xef, 0xbb, 0xbf]],
-  ["utf-16le", [0xff, 0xfe]],
-  ["utf-16be", [0xfe, 0xff]],
-];
-const SAMPLE_SIZE = 4096;
+/** The encodings in which Excel and other programs save text in Kazakhstan. */
+export const ENCODINGS = [
+  "utf-8", "windows-1251", "kz-1048", "ibm866", "x-mac-cyrillic", "utf-16le", "utf-16be",
+] as const;
+export type Encoding = (typeof ENCODINGS)[number];
 
-/** Recognises UTF-16 without a byte order mark: the high byte of a Latin character is 0, and that of a Cyrillic one is 4. */
-function wideEncoding(bytes: Uint8Array): string | undefined {
-  const sample = bytes.subarray(0, SAMPLE_SIZE);
-  const areHigh = (parity: number) => sample.filter((byte, i) => i % 2 === parity && (byte === 0 || byte === 4)).length > sample.length / 4;
-  return areHigh(1) ? "utf-16le" : areHigh(0) ? "utf-16be" : undefined;
-}
+/** Browsers lack KZ-1048. It is Windows-1251 with the second of these rows of letters in place of the first. */
+const REPLACED = "ЌЋќћЎўЈҐЄЇґєјЅѕї";
+const KAZAKH = "ҚҺқһҰұӘӨҒҮөғәҢңү";
+const ANY_REPLACED = new RegExp(`[${REPLACED}]`, "g");
 
-/** Chooses between the two old Cyrillic encodings. In that of MS-DOS, most Russian letters are where the other has signs. */
-function oldEncoding(bytes: Uint8Array): string {
-  let signs = 0;
-  let letters = 0;
-  for (const byte of bytes) {
-    if (byte >= 0x80 && byte < 0xb0 && byte !== 0xa0) signs++;
-    if (byte >= 0xc0) letters++;
+/** A sample has at most this many characters on each side of its telling letter. */
+const SAMPLE_REACH = 50;
+
+/** Returns undefined if BYTES are not valid in ENCODING. */
+export function decodeText(bytes: Uint8Array, encoding: Encoding): string | undefined {
+  if (encoding === "kz-1048")
+    return decodeText(bytes, "windows-1251")?.replace(ANY_REPLACED, (letter) => KAZAKH[REPLACED.indexOf(letter)]);
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    return undefined;
   }
-  return signs * 2 > letters ? "ibm866" : "windows-1251";
 }
 
-/** Whether TEXT, decoded as UTF-8, has more valid than invalid characters outside ASCII. One damaged letter must not turn all
- * the others into those of another encoding. */
-function isMostlyValid(text: string): boolean {
-  if (!text.includes("\ufffd")) return true;
-  let balance = 0;
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i);
-    if (code >= 0x80) balance += code === 0xfffd ? -4 : 1;
-  }
-  return balance > 0;
+/** Returns the offset of the first of the BYTES that has the most readings. */
+export function findTellingByte(bytes: Uint8Array): number {
+  const readings = Array.from({ length: 256 }, (_, byte) => {
+    return new Set(ENCODINGS.map((encoding) => decodeText(Uint8Array.of(byte), encoding))).size;
+  });
+  return bytes.reduce((best, byte, i) => (readings[byte] > readings[bytes[best]] ? i : best), 0);
 }
 
-export function decodeText(bytes: Uint8Array): string {
-  const known = MARKS.find(([, mark]) => mark.every((byte, i) => bytes[i] === byte))?.[0] ?? wideEncoding(bytes);
-  const text = new TextDecoder(known).decode(bytes);
-  return known || isMostlyValid(text) ? text : new TextDecoder(oldEncoding(bytes)).decode(bytes);
+/** Returns a part of the line of TEXT that has the first character outside ASCII at or after START. */
+export function sampleOf(text: string, start: number): string {
+  const at = start + Math.max(text.slice(start).search(/\P{ASCII}/u), 0);
+  const before = text.slice(Math.max(at - SAMPLE_REACH, 0), at).split(/[\r\n]/).pop();
+  const [after] = text.slice(at, at + SAMPLE_REACH).split(/[\r\n]/);
+  return (before + after).replace(/\p{Cc}/gu, " ").trim();
 }

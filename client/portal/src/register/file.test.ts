@@ -64,12 +64,6 @@ test("the separator is the one that Excel is told, or the one that the table has
   assert.deepEqual(linesOf('a,b\n"1;2;3",4')[1], "1;2;3|4");
 });
 
-test("text is decoded without a byte order mark, and despite a damaged letter", () => {
-  const wide = Buffer.from("ЖСН\tАты\n1\tӘлия", "utf16le");
-  for (const file of [wide, Buffer.from(wide).swap16()]) assert.deepEqual(linesOf(file), ["ЖСН|Аты", "1|Әлия"]);
-  assert.deepEqual(linesOf(Buffer.concat([strToU8("Әлия Қасымова;"), Uint8Array.of(0xd0)])), ["Әлия Қасымова|\ufffd"]);
-});
-
 test("other formats are refused, whatever their extension", () => {
   const texts = ["<html><table><tr><td>1;2", '\ufeff \n<?xml version="1.0"?><Workbook/>', "MIME-Version: 1.0\r\n", "%PDF-1.4", "ID;PWXL;N;E\r\nC;Y1", "a\0\x01\x02bcdefghijk"];
   for (const text of texts) assert.equal(readFile(strToU8(text)), "other", text);

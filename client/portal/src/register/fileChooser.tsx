@@ -9,7 +9,9 @@ import { register } from "words/register";
 
 import { sha256, toHex } from "../bytes";
 import { t } from "../words/say";
-import type { Unreadable } from "./file";
+import type { Encoding } from "./encoding";
+import { EncodingInUse, encodingOf, EncodingQuestion } from "./encodingChoice";
+import type { Sample, Unreadable } from "./file";
 import { FILE_MEGABYTES_MAX, FILE_SIZE_MAX, ROW_COUNT_MAX, type Sheet } from "./grid";
 
 export interface Opened {
@@ -17,22 +19,37 @@ export interface Opened {
   sheets: Sheet[];
   /** The first half of the file's SHA-256, in hexadecimal. */
   mark: string;
+  /** A workbook has none. */
+  encoding?: Encoding;
+}
+
+/** What became of a file: it was opened, it is refused with a sentence, or its encoding is asked for. */
+interface Result {
+  opened?: Opened;
+  refusal?: string;
+  /** The encoding in which it was opened or refused. */
+  encoding?: Encoding;
+  question?: { mark: string; samples: Sample[] };
 }
 
 const LIMITS = { megabytes: FILE_MEGABYTES_MAX, rows: ROW_COUNT_MAX };
 
 const explain = (reason: Unreadable): string => t(reason === "large" ? chooser.too_large : reading[reason], LIMITS);
 
-/** Returns the file's contents, or the sentence that says why it is refused. The readers are loaded with the first file. */
-async function openFile(file: File): Promise<Opened | string> {
-  if (file.size > FILE_SIZE_MAX) return t(chooser.too_large, LIMITS);
+/** With ASKS_ENCODING, the question is asked about a readable file too. The readers are loaded with the first file. */
+async function openFile(file: File, asksEncoding: boolean): Promise<Result> {
+  if (file.size > FILE_SIZE_MAX) return { refusal: explain("large") };
   const [reader, buffer] = await Promise.all([import("./file").catch(() => undefined), file.arrayBuffer().catch(() => undefined)]);
-  if (!reader) return chooser.not_loaded;
-  if (!buffer) return chooser.not_opened;
+  if (!reader) return { refusal: chooser.not_loaded };
+  if (!buffer) return { refusal: chooser.not_opened };
   const bytes = new Uint8Array(buffer);
-  const sheets = reader.readFile(bytes);
-  if (typeof sheets === "string") return explain(sheets);
-  return { file, sheets, mark: toHex((await sha256(bytes)).slice(0, 16)) };
+  const mark = toHex((await sha256(bytes)).slice(0, 16));
+  const encoding = reader.isText(bytes) ? encodingOf(mark) : undefined;
+  const sheets = asksEncoding ? "encoding" : reader.readFile(bytes, encoding);
+  if (typeof sheets !== "string") return { opened: { file, sheets, mark, encoding }, encoding };
+  if (sheets !== "encoding") return { refusal: explain(sheets), encoding };
+  const samples = reader.samplesOf(bytes);
+  return samples.length > 0 ? { question: { mark, samples } } : { refusal: explain("other") };
 }
 
 interface FileChooserProps {
@@ -42,26 +59,29 @@ interface FileChooserProps {
   rowCountMax?: number;
   /** A file to open at once. */
   initial?: File;
+  /** The user wants to change the encoding of `initial`. */
+  asksEncoding?: boolean;
 }
 
-export function FileChooser({ onOpened, rowCountMax = ROW_COUNT_MAX, initial }: FileChooserProps): JSX.Element {
+export function FileChooser(props: FileChooserProps): JSX.Element {
+  const { onOpened, rowCountMax = ROW_COUNT_MAX, initial } = props;
   const [status, setStatus] = useState("");
-  const [refusal, setRefusal] = useState("");
+  const [{ encoding, refusal, question }, setResult] = useState<Result>({});
   const latest = useRef<File>(null);
 
-  async function choose(file?: File): Promise<void> {
+  async function choose(file?: File | null, asksEncoding = false): Promise<void> {
     if (!file) return;
     latest.current = file;
     onOpened(undefined);
-    setRefusal("");
+    setResult({});
     setStatus(register.reading);
-    const opened = await openFile(file);
+    const result = await openFile(file, asksEncoding);
     if (latest.current !== file) return;
     setStatus(t(chooser.chosen, { name: file.name }));
-    if (typeof opened === "string") setRefusal(opened);
-    else onOpened(opened);
+    setResult(result);
+    if (result.opened) onOpened(result.opened);
   }
-  useEffect(() => void choose(initial), []);
+  useEffect(() => void choose(initial, props.asksEncoding), []);
   return (
     <section>
       <div class="field">
@@ -82,6 +102,8 @@ export function FileChooser({ onOpened, rowCountMax = ROW_COUNT_MAX, initial }: 
       <p class="bold note" role="status">
         {status}
       </p>
+      <EncodingInUse encoding={encoding} onChange={() => choose(latest.current, true)} />
+      {question && <EncodingQuestion {...question} onAnswered={() => choose(latest.current)} />}
       {refusal && (
         <p class="error" role="alert">
           {refusal}

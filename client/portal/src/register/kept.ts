@@ -42,11 +42,29 @@ export async function keepAll(name: Store, entries: Iterable<[string, string]>):
   await kept;
 }
 
-export async function forgetAll(): Promise<void> {
-  for (const name of [PSEUDONYMS, CODES] as const) {
-    const store = await open(name, "readwrite");
-    const forgotten = whole(store);
-    store.clear();
-    await forgotten;
-  }
+/** Returns the children of TERRITORY that have a code here, by pseudonym and kind. A browser that forbids storage has
+ * none. */
+export async function listCoded(territory: number): Promise<{ child: string; kind: string }[]> {
+  const codes = await recallAll(CODES).catch(() => []);
+  return [...codes].flatMap(([key, code]) => {
+    const [town, child, kind] = key.split(" ");
+    return code && Number(town) === territory ? { child, kind } : [];
+  });
+}
+
+/** Deletes the entries whose values are obsolete, in one transaction, and returns the keys of the others. */
+async function forgetWhere(name: Store, isObsolete: (value: string) => boolean): Promise<string[]> {
+  const store = await open(name, "readwrite");
+  const forgotten = whole(store);
+  const [keys, values] = await Promise.all([settled(store.getAllKeys()), settled(store.getAll())]);
+  for (const [i, key] of keys.entries()) if (isObsolete(values[i])) store.delete(key);
+  await forgotten;
+  return keys.filter((_, i) => !isObsolete(values[i])) as string[];
+}
+
+/** Deletes exactly these CODES, and then the identity numbers of all children that have no code here. */
+export async function forgetCodes(codes: Set<string>): Promise<void> {
+  const staying = await forgetWhere(CODES, (code) => code === "" || codes.has(code));
+  const children = new Set(staying.map((key) => key.split(" ")[1]));
+  await forgetWhere(PSEUDONYMS, (child) => !children.has(child));
 }

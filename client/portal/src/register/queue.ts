@@ -19,8 +19,7 @@ import type { Comparison } from "./ledger/differences";
 import { appliedAt, type Compared, findApplication, type Known, looksImported } from "./ledger/known";
 import type { Checked, Child } from "./model";
 import { askPseudonyms } from "./pseudonyms";
-
-const CHILDREN_MAX = 1000;
+import { CHILDREN_MAX } from "./unfinished";
 
 /** Whoever brings in a register, where, and who wants to know how far it is. */
 export interface Job {

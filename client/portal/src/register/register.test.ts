@@ -12,7 +12,6 @@ import { readFile, type Sheet } from "./file";
 const TODAY = "2026-11-24T10:00:00+05:00";
 const mark = "\ufeff";
 const bytes = (text: string) => new TextEncoder().encode(text);
-const rowsOf = (file: Uint8Array) => (readFile(file) as Sheet[])[0].rows;
 const checkFile = (file: Uint8Array, answers: Answers = {}): Checked => check(survey(readFile(file) as Sheet[], TODAY), answers, TODAY);
 
 const HEADINGS = "№;ФИО;ИИН;Дата рождения;Дата подачи;Льгота;Группа";
@@ -34,7 +33,7 @@ test(`${ROW_COUNT} rows are the same queue from each kind of file`, () => {
   assert.equal(first.faults.length, ROW_COUNT / 50);
   assert.ok(first.faults.every(({ wrong }) => wrong === "twice"));
   assert.deepEqual(first.unnumbered, []);
-  const lossy = checkFile(to1251(text));
+  const lossy = check(survey(readFile(to1251(text), "windows-1251") as Sheet[], TODAY), {}, TODAY);
   assert.equal(lossy.children[0].name, "Сыды??ызы ?лпан");
   lossy.children.forEach((child, i) => (child.name = first.children[i].name));
   const resultOf = ({ children, faults, questions }: Checked) => [
@@ -65,12 +64,7 @@ test("headings are found below titles, in three languages and in two rows", () =
   assert.equal(rowsName([{ sheet: "A", row: 11 }, { sheet: "B", row: 11 }]), `${rowName({ sheet: "A", row: 11 })}; ${rowName({ sheet: "B", row: 11 })}`);
 });
 
-test("each set of letters that Excel has is read, and old or foreign files are named", () => {
-  const text = `${HEADINGS}\r\n1;Өміржан;${iins[0]};1.1.2022;5.3.2023;;\r\n`;
-  const utf16 = new Uint8Array(new Uint16Array([...`\ufeff${text.replace(/;/g, "\t")}`].map((letter) => letter.charCodeAt(0))).buffer);
-  for (const file of [bytes(text), bytes(mark + text), utf16, bytes(text.replace(/;/g, ","))]) assert.deepEqual(rowsOf(file)[1][1], "Өміржан");
-  const dos = Uint8Array.of(0x88, 0x88, 0x8d, 0x3b, 0x84, 0xa0, 0xe2, 0xa0, 0x20, 0xe0, 0xae, 0xa6, 0xa4, 0xa5, 0xad, 0xa8, 0xef);
-  assert.deepEqual(rowsOf(dos)[0], ["ИИН", "Дата рождения"]);
+test("old or foreign files are named", () => {
   assert.equal(readFile(Uint8Array.of(0xd0, 0xcf, 0x11, 0xe0, 0xa1)), "old");
   assert.equal(readFile(bytes("PK nothing")), "other");
   assert.equal(readFile(zipSync({ "word/document.xml": bytes("<a/>") })), "other");

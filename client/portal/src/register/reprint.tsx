@@ -11,6 +11,8 @@ import type { Scope } from "../staff/territoryGate";
 import { Working } from "../staff/working";
 import { t } from "../words/say";
 import { Letters } from "./done";
+import { EncodingInUse } from "./encodingChoice";
+import type { Opened } from "./fileChooser";
 import type { Sheet } from "./grid";
 import type { Addressee } from "./letters";
 import { listActive, useJob } from "./queue";
@@ -22,7 +24,13 @@ type Saved = Omit<Addressee, "known">;
 export const savedCodesIn = (sheets: Sheet[]): Saved[] =>
   sheets.flatMap(({ rows }) => rows).flatMap(([number = "", name = "", , , code = ""]) => (/^\d{4}(-\d{4}){9}$/.test(code) && readCode(code) ? { number, name, code: readCode(code)! } : []));
 
-export function Reprint({ saved, onBack, ...scope }: Scope & { saved: Saved[]; onBack: () => void }): JSX.Element {
+interface ReprintProps extends Scope, Pick<Opened, "encoding"> {
+  saved: Saved[];
+  onBack: () => void;
+  onEncoding: () => void;
+}
+
+export function Reprint({ saved, encoding, onBack, onEncoding, ...scope }: ReprintProps): JSX.Element {
   const { job, work } = useJob(scope);
   const [children, setChildren] = useState<Addressee[]>();
 
@@ -35,6 +43,7 @@ export function Reprint({ saved, onBack, ...scope }: Scope & { saved: Saved[]; o
   useEffect(() => void work.run(match), []);
   return (
     <Screen step="letters" depth={1} onBack={onBack}>
+      <EncodingInUse encoding={encoding} onChange={onEncoding} />
       <Working {...work} />
       <Refused problem={work.problem} />
       {children && children.length < saved.length && <p class="notice">{t(register.void_codes, { n: saved.length - children.length, town: scope.territory.name })}</p>}

@@ -16,6 +16,7 @@ import type { Scope } from "../staff/territoryGate";
 import { Working } from "../staff/working";
 import { t } from "../words/say";
 import { type Answers, check, survey } from "./check";
+import { EncodingInUse } from "./encodingChoice";
 import type { Opened } from "./fileChooser";
 import type { OwnGround } from "./layout/grounds";
 import { type Act, Outcome } from "./ledger/outcome";
@@ -36,6 +37,8 @@ interface ReviewProps extends Opened, Scope {
   onBack: () => void;
   /** Shows the past imports. */
   onPast: () => void;
+  /** Returns to the file, and asks for its encoding. */
+  onEncoding: () => void;
 }
 
 const groundsIn = ({ content }: StoredDetails): OwnGround[] =>
@@ -54,7 +57,8 @@ export function Review(props: ReviewProps): JSX.Element {
   return <Steps {...props} grounds={asked.value && groundsIn(asked.value)} />;
 }
 
-function Steps({ file, sheets, mark, grounds, isReloaded, onBack, onPast, ...scope }: ReviewProps & { grounds?: OwnGround[] }): JSX.Element {
+function Steps(props: ReviewProps & { grounds?: OwnGround[] }): JSX.Element {
+  const { file, sheets, mark, encoding, grounds, isReloaded, onBack, onPast, onEncoding, ...scope } = props;
   const { territory } = scope;
   const { job, work } = useJob(scope, mark);
   const [remembered, setRemembered] = useState(() => recallAnswers(mark, territory.territory));
@@ -107,6 +111,7 @@ function Steps({ file, sheets, mark, grounds, isReloaded, onBack, onPast, ...sco
       {!compared && !isBusy && (
         <Screen step="questions" depth={isResuming && !work.problem ? undefined : 1} onBack={onBack}>
           <p class="bold">{t(chooser.chosen, { name: file.name })}</p>
+          <EncodingInUse encoding={encoding} onChange={onEncoding} />
           <Refused problem={work.problem} better={{ too_many: register.used_up }} />
           <Questions questions={checked.questions} answers={remembered.answers} onAnswer={answer} />
           <p class={isTooEarly && open > 0 ? "error note" : "note"} role="status">

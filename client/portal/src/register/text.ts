@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads text with separators. Many programs write it without regard to RFC 4180, so the parser has no errors: a quotation mark
  * that does not properly enclose a cell is a character of that cell, and never takes the following rows with it. */
-import { decodeText } from "./encoding";
 import { cleanCell } from "./guard";
 import { Quota, Refusal } from "./refusal";
 
@@ -83,10 +82,15 @@ function valueOf(cell: string): string {
   return text.endsWith(".0") || text.endsWith(",0") ? text.replace(/^(\d+)[.,]0$/, "$1") : text;
 }
 
-/** Returns the rows. Throws a Refusal if BYTES are another format or exceed the limits. */
-export function readText(bytes: Uint8Array): string[][] {
-  const whole = decodeText(bytes).replace(/\r\r\n|\r\n?/g, "\n");
-  if (BINARY.test(whole) || OTHER_FORMAT.test(whole.slice(0, SAMPLE_LENGTH))) throw new Refusal("other");
+const withLineFeeds = (text: string): string => text.replace(/\r\r\n|\r\n?/g, "\n");
+
+export const isOtherFormat = (text: string): boolean =>
+  BINARY.test(text) || OTHER_FORMAT.test(withLineFeeds(text.slice(0, SAMPLE_LENGTH)));
+
+/** Returns the rows. Throws a Refusal if DECODED is another format or exceeds the limits. */
+export function readText(decoded: string): string[][] {
+  const whole = withLineFeeds(decoded);
+  if (isOtherFormat(whole)) throw new Refusal("other");
   // Excel obeys a first line such as "sep=;" and does not show it.
   const [declaration = "", declared] = /^"?sep=(.)"?\n/i.exec(whole) ?? [];
   const text = whole.slice(declaration.length).replace(CONTROL, "");

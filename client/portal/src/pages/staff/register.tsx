@@ -9,7 +9,7 @@ import { Way } from "../../parts/button";
 import { useLater } from "../../parts/later";
 import { FileChooser, type Opened } from "../../register/fileChooser";
 import { takeReloadedFile } from "../../register/history";
-import { recallAll } from "../../register/kept";
+import { listCoded } from "../../register/kept";
 import { Screen } from "../../register/step";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 import { t } from "../../words/say";
@@ -28,14 +28,14 @@ function Register(scope: Scope): JSX.Element {
   const [opened, setOpened] = useState<Opened>();
   const [isListing, setListing] = useState(false);
   const [reloaded, setReloaded] = useState(() => takeReloadedFile(scope.territory.territory));
+  const [recoded, setRecoded] = useState<File>();
   const [kept, setKept] = useState(0);
   // The code that works on a file would make the page too heavy, so it follows. It is null if it could not be loaded.
   const loaded = useLater(() => import("../../register/review"));
   // A failed assertion must not leave a page that looks complete.
   const [failure, reset] = useErrorBoundary();
 
-  const countOwn = (codes: Map<string, string>): number => [...codes.keys()].filter((key) => key.startsWith(`${scope.territory.territory} `)).length;
-  useEffect(() => void recallAll("codes").then((codes) => setKept(countOwn(codes)), () => {}), [opened]);
+  useEffect(() => void listCoded(scope.territory.territory).then(({ length }) => setKept(length)), [opened]);
 
   function open(file?: Opened): void {
     reset();
@@ -44,21 +44,30 @@ function Register(scope: Scope): JSX.Element {
   }
   function close(): void {
     setReloaded(undefined);
+    setRecoded(undefined);
     open();
+  }
+  function changeEncoding(): void {
+    close();
+    setRecoded(opened!.file);
   }
   /** An undo outdates the comparison, so the way back leads to the file's questions. */
   function closeList(): void {
     setReloaded(undefined);
+    setRecoded(undefined);
     setListing(false);
   }
   if (loaded && !failure && isListing) return <loaded.Imports {...scope} depth={opened ? 2 : 1} onBack={closeList} />;
-  if (loaded && !failure && opened) return <loaded.Review {...opened} {...scope} isReloaded={opened.file === reloaded} onBack={close} onPast={() => setListing(true)} />;
+  if (loaded && !failure && opened) {
+    const exits = { onBack: close, onPast: () => setListing(true), onEncoding: changeEncoding };
+    return <loaded.Review {...opened} {...scope} {...exits} isReloaded={opened.file === reloaded} />;
+  }
   return (
     <Screen step="file" depth={reloaded && !failure ? undefined : 0}>
       {kept > 0 && <p class="bold">{t(register.interrupted, { n: kept })}</p>}
       <p>{register.intro}</p>
       <p class="note">{register.file_how}</p>
-      <FileChooser onOpened={open} initial={failure ? undefined : reloaded} />
+      <FileChooser onOpened={open} initial={failure ? undefined : (recoded ?? reloaded)} asksEncoding={!!recoded} />
       {(failure || loaded === null) && (
         <p class="error" role="alert">
           {failure ? t(chooser.failed, { why: String(failure) }) : chooser.not_loaded}

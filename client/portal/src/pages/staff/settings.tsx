@@ -3,18 +3,22 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
+import { unfinished_import } from "words/register";
 import { settings as words } from "words/settings";
 
 import type { Settings } from "../../data/answers";
 import { useFragment } from "../../data/fragment";
 import { useOutcome } from "../../data/write";
 import { Button } from "../../parts/button";
+import { Pending } from "../../parts/failed";
+import { describeUnfinished, endImports, findUnfinished } from "../../register/unfinished";
 import { Edit, type EditProps } from "../../settings/edit";
 import { KeepClaims } from "../../settings/keepClaims";
 import { changesOf, fromTo, type Name, PROTECTION, read, SETTINGS, type Setting, type Typed, WAY, wrongIn } from "../../settings/settings";
 import { Trial } from "../../settings/trial";
 import { WithoutWishes } from "../../settings/withoutWishes";
 import { policyOf } from "../../staff/policy";
+import { useRead } from "../../staff/read";
 import { Refused } from "../../staff/refused";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
 import { useWriting } from "../../staff/writing";
@@ -42,6 +46,9 @@ function Rules({ session, actor, territory: town, refresh }: Scope) {
   const changes = Object.keys(wrong).length === 0 ? changesOf(now, wanted) : [];
   const place = last && changes.includes(last) ? last : changes[0];
   const keepsClaims = !now.by_wishes && !wanted.by_wishes;
+  const isClosing = wanted.register_closed && !now.register_closed;
+  const unfinished = useRead(async () => (isClosing ? findUnfinished(session, territory) : undefined), isClosing);
+  const isCounting = isClosing && unfinished.value === undefined;
   const changesQueue = changes.some(({ isUnsimulated }) => !isUnsimulated);
 
   useEffect(() => {
@@ -56,6 +63,7 @@ function Rules({ session, actor, territory: town, refresh }: Scope) {
       refresh(); // Somebody else may have been faster.
       throw refusal;
     });
+    if (isClosing) endImports(territory);
     shown.current = wanted;
     setBefore(undefined);
     setTyped({});
@@ -94,10 +102,13 @@ function Rules({ session, actor, territory: town, refresh }: Scope) {
                   <h2>{words.changes}</h2>
                   <Changes old={now} now={wanted} />
                   {wanted.by_wishes && !now.by_wishes && <WithoutWishes session={session} territory={territory} />}
+                  {isCounting && <Pending {...unfinished} />}
+                  {isClosing && unfinished.value && <p class="error note">{describeUnfinished(unfinished.value)}</p>}
+                  {isClosing && <p class="note">{unfinished_import.elsewhere}</p>}
                   {changesQueue && <p class="quiet">{words.kept}</p>}
                   {changesQueue && <Trial key={JSON.stringify(wanted)} session={session} territory={territory} now={now} wanted={wanted} />}
                   <Refused problem={writing.problem} />
-                  <Button filled disabled={writing.isBusy} onClick={() => writing.run(write)}>
+                  <Button filled disabled={writing.isBusy || isCounting} onClick={() => writing.run(write)}>
                     {words.write}
                   </Button>
                 </div>

@@ -21,6 +21,7 @@ import type { Checked, Fault } from "../model";
 import { codeKey, type Job, type Ledger } from "../queue";
 import { Reconciliation } from "../reconciliation";
 import { Screen, type Step } from "../step";
+import { beginImport, endImports } from "../unfinished";
 import { Corrections, lineOf } from "./corrections";
 import { type Correction, findCorrections, isUnfinished, isUnrelated } from "./differences";
 import { bring, correct, renew, wish } from "./entries";
@@ -151,7 +152,7 @@ function Reloadable({ territory, file }: { territory: number; file: File }): nul
 }
 
 /** Returns the actions that write entries, and what the ledger refused in the last one. `refused` is undefined before the first. */
-function useWrites({ ledger, job, onAct }: OutcomeProps, places: Places) {
+function useWrites({ ledger, job, file, onAct }: OutcomeProps, places: Places) {
   const [refused, setRefused] = useState<Line[]>();
   const [refusedChildren, setRefusedChildren] = useState(new Set<string>());
   const why = ({ problem }: Refusal<unknown>): string => refusalOf(problem, undefined, { changed: words.changed, duplicate: words.duplicate });
@@ -162,13 +163,20 @@ function useWrites({ ledger, job, onAct }: OutcomeProps, places: Places) {
   // The lists follow when all children are in the queue, because their order depends on the positions.
   const bringAll = (children: Compared[], hasLists: boolean): void =>
     onAct(async (begin, compare) => {
+      const { mark, town: { territory } } = job;
+      const isClosed = ledger.settings.register_closed;
+      const hasMore = hasLists || isClosed || children.some(({ attends }) => attends !== undefined);
       begin(register.bringing);
-      const refusals = await bring(children, places.kindergartenOf, ledger.settings.register_closed, job);
-      if (!hasLists || job.signal.aborted) return report(refusals);
-      begin(register.comparing);
-      const current = await compare();
-      begin(words.wishing);
-      report([...refusals, ...(await wish(current.children, places, job))]);
+      beginImport(territory, { mark, fileName: file.name, hasMore });
+      let refusals = await bring(children, places.kindergartenOf, isClosed, job);
+      if (hasLists && !job.signal.aborted) {
+        begin(register.comparing);
+        const current = await compare();
+        begin(words.wishing);
+        refusals = refusals.concat(await wish(current.children, places, job));
+      }
+      if (!job.signal.aborted) endImports(territory, mark);
+      report(refusals);
     });
   // A family may have begun to use its code while the page was open.
   const renewAll = (children: Present[]): void =>
@@ -195,6 +203,9 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
   const { refused, refusedChildren, bringAll, renewAll, correctAll } = useWrites(props, places);
   const [reachable, setReachable] = useState(new Set<number>());
   const [chosen, setChosen] = useState<{ step: Step; of: Ledger } | undefined>(isResuming ? { step: "letters", of: ledger } : undefined);
+  // Another device may have finished an import that was interrupted here.
+  const isComplete = toBring.length + wishing.length === 0;
+  useEffect(() => void (isComplete && endImports(town.territory, job.mark)), [isComplete]);
   if (isBusy) return null;
 
   const hasNames = places.names.length > 0;

@@ -16,6 +16,7 @@ import { Counted } from "../faults";
 import { recallAll } from "../kept";
 import { listActive, read, useJob } from "../queue";
 import { Screen } from "../step";
+import { endImports } from "../unfinished";
 import { undo } from "./entries";
 import { groupByImport, type Imported } from "./imports";
 import { localTime } from "./known";
@@ -73,6 +74,7 @@ export function Imports({ depth, onBack, ...scope }: Scope & { depth: number; on
       const confirmed = new Set(removable(previewed).map(({ application }) => application));
       const { all, at } = await readImported();
       const refusals = await undo(removable(all, at).filter(({ application }) => confirmed.has(application)), job);
+      endImports(job.town.territory, previewed[0].imported.evidence);
       const refused = new Map(refusals.map(({ item, problem }) => [item.application, refusalOf(problem, undefined, { changed: words.changed })]));
       const staying = (await load(begin)).filter(({ application }) => own.has(application));
       setResult({ count: own.size - staying.length, staying, refused });

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { test } from "node:test";
+
+import { encode, makeRegister, toCsv, withTitles } from "../../../../tests/client/portal/registers.js";
+import { decodeText, ENCODINGS } from "./encoding";
+import { readFile, samplesOf } from "./file";
+
+const KAZAKH = toCsv(withTitles(makeRegister(60)));
+const RUSSIAN = KAZAKH.replace(/[әғқңөұүһі]/gi, "а");
+
+test("KZ-1048 is decoded as iconv decodes it", () => {
+  // The byte 0x98 is unassigned.
+  const bytes = Uint8Array.from({ length: 256 }, (_, byte) => byte).filter((byte) => byte !== 0x98);
+  const expected = execFileSync("iconv", ["-f", "RK1048", "-t", "UTF-8"], { input: bytes, encoding: "utf8" });
+  assert.equal(decodeText(bytes, "kz-1048"), expected);
+});
+
+test("a register reads the same in each encoding that has its letters, and its sample is one of its lines", () => {
+  for (const encoding of ENCODINGS) {
+    const isWide = encoding.startsWith("utf-16");
+    for (const text of /^(utf|kz)/.test(encoding) ? [KAZAKH, RUSSIAN] : [RUSSIAN]) {
+      const bytes = encode((isWide ? "\ufeff" : "") + text, encoding);
+      assert.deepEqual(readFile(bytes, encoding), readFile(Buffer.from(text)), encoding);
+      if (encoding !== "utf-8") assert.equal(readFile(bytes), "encoding", encoding);
+      const correct = samplesOf(bytes).filter(({ line }) => /[а-я]{3}/.test(line) && text.includes(line));
+      assert.ok(correct.some((sample) => sample.encoding === encoding), encoding);
+      for (const sample of correct) assert.equal(decodeText(bytes, sample.encoding), text, encoding);
+    }
+  }
+});
+
+test("the sample has the only Kazakh letter of a long file", () => {
+  const samples = samplesOf(encode(`${RUSSIAN}62;Қарлығаш\r\n`, "kz-1048"));
+  assert.deepEqual(samples.slice(0, 2), [
+    { encoding: "windows-1251", line: "62;Ќарлыєаш" },
+    { encoding: "kz-1048", line: "62;Қарлығаш" },
+  ]);
+});
+
+test("a damaged letter is never replaced silently, and a binary file has no sample", () => {
+  assert.equal(readFile(Buffer.concat([Buffer.from(KAZAKH), Uint8Array.of(0xd0)])), "encoding");
+  assert.deepEqual(samplesOf(Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0, 0, 0, 0)), []);
+});
