@@ -57,6 +57,23 @@ async function checkCodes(page, entered, count) {
   assert.equal(entered.size, count);
 }
 
+test("the form is empty again once another page has completed its application", async () => {
+  const { answers, entered } = enteringTown();
+  const enter = answers.applications;
+  answers.applications = (request) => enter(request) && { status: 504, body: { type: "unknown", title: "?", status: 504 } };
+  await visit("/kk/apply", answers, async (page) => {
+    await fillIn(page, FIRST);
+    await page.click(".sending button");
+    await page.getByText(UNSENT).waitFor();
+    await page.show("/kk/");
+    answers.applications = enter;
+    await page.waitForURL("**/receipt/**");
+    await checkCodes(page, entered, 1);
+    await page.show("/kk/apply");
+    assert.equal(await page.inputValue("#iin"), "");
+  });
+});
+
 test("an application is repeated when the portal has been silent for 20 seconds", async () => {
   const { answers, entered } = enteringTown();
   const enter = answers.applications;

@@ -300,6 +300,44 @@ test("a silent write is repeated after 20 seconds with the same bytes, and its l
   });
 });
 
+test("a search that hangs ends with an error, and so does the read before a write, which then writes nothing", async () => {
+  const answers = makeTown();
+  const search = delay(answers, SEARCH);
+  await work(DESK, answers, async (page) => {
+    await page.clock.install();
+    await type(page, "#find", IIN);
+    await search.asked;
+    await page.clock.fastForward(20_000);
+    await page.getByText("No connection.").waitFor();
+  });
+  const garden = office([actor("kindergarten", { kindergarten: 3 })]);
+  await work("/en/staff/kindergarten", garden, async (page) => {
+    const form = page.locator("form.report");
+    await page.clock.install();
+    for (const label of ["2021", "3"]) await form.getByLabel(label, { exact: true }).check();
+    const reading = delay(garden, "kindergartens/3");
+    await form.getByRole("button").click();
+    await page.locator("[data-write=sending]").waitFor();
+    await reading.asked;
+    await page.clock.fastForward(20_000);
+    await form.locator("[data-write=refused]").waitFor();
+    assert.ok(await form.getByRole("button").isEnabled());
+    assert.deepEqual(page.requests.filter((request) => request.method() === "POST"), []);
+    await form.getByLabel("4", { exact: true }).check();
+    await page.locator("[data-write]").waitFor({ state: "detached" });
+  });
+});
+
+test("the success of an act is not shown above the form of the next", () =>
+  work(DESK, makeTown(), async (page) => {
+    await open(page, NUMBER, desk.secret);
+    await write(page);
+    await page.getByText(desk.written).waitFor();
+    await button(page, desk.secret).click();
+    await page.getByText(desk.written).waitFor({ state: "detached" });
+    assert.equal(await page.locator(".slip .digits").count(), 1);
+  }));
+
 test("an administrator's revocation locks the search too", async () => {
   const referral = { kindergarten: 3, referral: 211630, last_day: "2026-12-01" };
   const answers = makeTown(child(NUMBER, referral, { state: "referred", position: 0 }), "administrator");

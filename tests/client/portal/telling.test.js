@@ -227,6 +227,31 @@ test("an iPhone is told how it gets notifications", () => {
   return open({}, act, { path: BLANK, userAgent: "Mozilla/5.0 (iPhone; CPU iPhone OS 17_0 like Mac OS X)" });
 });
 
+test("the success of a confirmation link ends when its address is switched off", () =>
+  open({ addresses: [MAIL] }, async (page) => {
+    await press(page, "Switch on");
+    const said = page.getByText("Notifications are switched on");
+    await said.waitFor();
+    await page.evaluate(() => (location.hash = "telling"));
+    await press(page, "Switch off");
+    await press(page, "Switch off");
+    await said.waitFor({ state: "detached" });
+  }, { path: `/en/n/${NUMBER}#confirm=${tokenOf(1)}` }));
+
+test("after the notifier was down, the same address is saved under the same request id", () =>
+  open({}, async (page) => {
+    const keys = [];
+    await page.route("**/addresses", (route) => {
+      const key = route.request().headers()["idempotency-key"];
+      return key && keys.push(key) === 1 ? route.fulfill({ status: 504, body: "" }) : route.continue();
+    });
+    await enter(page, "#contact-mail", "ana@example.kz");
+    await page.locator("#telling [data-write=unknown]").waitFor();
+    await press(page, "Save contacts");
+    await page.getByText("We have sent a link there").waitFor();
+    assert.match(keys.join(), /^(\w{32}),\1$/);
+  }));
+
 test("a confirmation link needs a press but no code, survives a notifier that is down, and leaves the address bar", () => {
   const act = async (page, state) => {
     await page.getByText("Switch on notifications?").waitFor();
