@@ -200,10 +200,15 @@ void kz_application_count_unused(struct kz_machine *machine, uint32_t slot)
     if (application->unused < KZ_UNUSED_MAX) application->unused++;
 }
 
+uint8_t kz_state_after_unused(const struct kz_machine *machine,
+                              const struct kz_application *application)
+{
+    int32_t limit = kz_queue_territory(machine, application->queue)->policy.unused_limit;
+    return limit != 0 && application->unused >= limit ? KZ_RESTING : KZ_WAITING;
+}
+
 void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot)
 {
-    const struct kz_application *application = kz_application_at(machine, slot);
-    int32_t limit = kz_queue_territory(machine, application->queue)->policy.unused_limit;
-    bool rests = limit != 0 && application->unused >= limit;
-    kz_application_enter(machine, slot, rests ? KZ_RESTING : KZ_WAITING);
+    kz_application_enter(machine, slot,
+                         kz_state_after_unused(machine, kz_application_at(machine, slot)));
 }

@@ -164,18 +164,22 @@ void kz_bulletin_end(struct kz_machine *machine, uint32_t slot)
     *ended = slot;
 }
 
+bool kz_queue_has_grants(const struct kz_machine *machine, const struct kz_queue *queue)
+{
+    for (uint32_t rank = 0; rank < queue->bulletins.count; rank++) {
+        uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank);
+        if (kz_bulletin_at(machine, slot)->grants.count > 0) return true;
+    }
+    return false;
+}
+
 /* Returns true if the places of the queue's bulletins must wait for their announced hour, because
  * one of its families has to claim a place (R58). Otherwise, whoever ends a bulletin's last grant
  * would choose the moment at which its places open. */
 static bool holds_places(const struct kz_machine *machine, const struct kz_queue *queue)
 {
     if (machine->rules < KZ_RULES_WITH_HOLDING) return false;
-    if (kz_queue_waits_to_claim(machine, queue)) return true;
-    for (uint32_t rank = 0; rank < queue->bulletins.count; rank++) {
-        uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank);
-        if (kz_bulletin_at(machine, slot)->grants.count > 0) return true;
-    }
-    return false;
+    return kz_queue_waits_to_claim(machine, queue) || kz_queue_has_grants(machine, queue);
 }
 
 /* Checks each bulletin (published batch of places) of a queue that has changed (R25a):

@@ -67,8 +67,8 @@ void kz_execute_wish(struct kz_machine *machine, const struct kz_rule_context *c
     if (kz_attends(application) && context->wish_count > 0) application->since = context->index;
     kz_application_link(machine, context->application);
 
-    bool ends_rest = application->state == KZ_RESTING && application->last_day == 0;
-    if (ends_rest && context->wish_count > 0) kz_application_ready(machine, context->application);
+    if (kz_wish_ends_rest(application, context->wish_count))
+        kz_application_ready(machine, context->application);
 }
 
 /* A `twin` entry links an application to a sibling's, so that both children are placed together
