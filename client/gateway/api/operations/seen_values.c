@@ -33,12 +33,11 @@ static bool has_changed_since(const struct kz_view *view, uint64_t number, json_
     return false;
 }
 
-/* Returns CALL's application as its caller may see it. For a family it omits the history, which is
- * not compared and would slow down a claim. */
-static json_t *read_compared(const struct kz_call *call)
+/* Returns application NUMBER as CALL's caller may see it. For a family it omits the history, which
+ * is not compared and would slow down a claim. */
+static json_t *read_compared(const struct kz_call *call, uint64_t number)
 {
     const struct kz_view view = kz_call_view(call);
-    uint64_t number = call->numbers[0];
     struct kz_application_view application;
     struct kz_local local;
     char text[KZ_APPLICATION_TEXT_SIZE];
@@ -55,7 +54,7 @@ static json_t *read_compared(const struct kz_call *call)
 
 /* In a request from staff, `seen` must include the fields that the table below marks as required. A
  * missing one counts as a mismatch. Any other field is compared only if `seen` includes it. */
-static bool is_application_as_seen(const struct kz_call *call)
+bool kz_seen_holds_for(const struct kz_call *call, uint64_t number, const json_t *seen)
 {
     static const struct {
         const char *name;
@@ -66,15 +65,14 @@ static bool is_application_as_seen(const struct kz_call *call)
         {"wishes", false},     {"attends", false},  {"transfer", false},  {"until", false},
         {"last_day", false},   {"lapse", false},    {"code_tag", false},
     };
-    const json_t *seen = json_object_get(call->body, "seen");
     const json_t *index = json_object_get(seen, "index");
     const struct kz_view view = kz_call_view(call);
     bool is_same = true;
 
     if (index != NULL && call->principal.is_family &&
-        has_changed_since(&view, call->numbers[0], json_integer_value(index)))
+        has_changed_since(&view, number, json_integer_value(index)))
         return false;
-    json_t *now = read_compared(call);
+    json_t *now = read_compared(call, number);
     json_t *family = json_object_get(now, "family");
     if (family != NULL) (void)json_object_update_missing(now, family);
     for (size_t i = 0; now != NULL && i < sizeof fields / sizeof fields[0]; i++) {
@@ -131,8 +129,11 @@ static bool are_details_as_seen(const struct kz_call *call, const struct kz_deta
 
 bool kz_seen_holds(const struct kz_call *call)
 {
-    if (json_object_get(call->body, "seen") == NULL) return true;
-    if (call->route->scope == KZ_SCOPE_APPLICATION) return is_application_as_seen(call);
+    const json_t *seen = json_object_get(call->body, "seen");
+
+    if (seen == NULL) return true;
+    if (call->route->scope == KZ_SCOPE_APPLICATION)
+        return kz_seen_holds_for(call, call->numbers[0], seen);
 
     const struct kz_entry *entry = &call->command->entry;
     if (entry->type == KZ_POLICY) return are_settings_as_seen(call, &entry->policy);

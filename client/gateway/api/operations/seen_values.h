@@ -10,6 +10,10 @@
 /* Returns true if the mirror has the values in the `seen` of CALL, or if CALL has no `seen`. */
 bool kz_seen_holds(const struct kz_call *call);
 
+/* Returns true if application NUMBER has the values in SEEN. CALL's caller must have proved its
+ * right to that application. */
+bool kz_seen_holds_for(const struct kz_call *call, uint64_t number, const json_t *seen);
+
 /* Responds with `changed`, and for an application with its present state. */
 void kz_seen_reply_changed(struct kz_call *call);
 

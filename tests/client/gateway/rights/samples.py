@@ -53,6 +53,8 @@ def record_of(scene, row, application):
     match action := action_of(row):
         case _ if action in COMMANDS:
             return action, COMMANDS[action] | {"application": application.number, "child": secrets.token_hex(16)}
+        case "decline/wish" | "ready/twins" | "wish/twins":
+            return action.partition("/")[0], {"application": application.number}
         case "reassign":
             return "leave", {"application": application.number}
         case "applications":
@@ -93,6 +95,8 @@ def body_of(scene, row, application):
             return {"kindergartens": [1]}
         case "wish":
             return {"kindergartens": [3]}
+        case "outlook":
+            return {"action": "wish", "kindergartens": [3]}
         case "postpone":
             return {"until": "2027-03-01"}
         case "addresses":

@@ -2,8 +2,9 @@
 /* Handlers for the commands that change an application. A family authenticates them with its secret
  * code, and staff send them as signed records. Claims of kindergarten places are handled in
  * place_claims.c. */
-#include "client/gateway/api/handlers/family/decline_and_stop.h"
+#include "client/gateway/api/handlers/family/decline_and_wish.h"
 #include "client/gateway/api/handlers/family/place_claims.h"
+#include "client/gateway/api/handlers/family/twins.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/operations/command_pair.h"
 #include "client/gateway/api/operations/section_checks.h"
@@ -98,23 +99,22 @@ void kz_post_decline(struct kz_call *call)
     }
 }
 
+void kz_post_decline_and_wish(struct kz_call *call)
+{
+    kz_decline_and_wish(call, on_changed);
+}
+
+void kz_post_for_twins(struct kz_call *call)
+{
+    kz_twins_submit(call, on_changed);
+}
+
 void kz_post_revoke(struct kz_call *call)
 {
-    struct kz_application_view application = {};
-    struct kz_signed_command wish;
-
-    (void)kz_machine_application(kz_mirror_machine(call->gateway->mirror), call->numbers[0],
-                                 &application);
     if (json_object_get(call->body, "wish") == NULL) {
         kz_post_change(call);
-    } else if (!kz_pair_read_wish(call, "wish", &wish)) {
-        kz_reply_error(call, "invalid",
-                       "wish: must be a signed `wish` for this application, "
-                       "with its own request id");
-    } else if (kz_pair_check(call, KZ_REFERRED, "wish: is only for a child with a referral") &&
-               kz_section_check_kind(call, application.queue.kind, wish.entry.wish.kindergartens,
-                                     KZ_WISHES_MAX)) {
-        kz_pair_submit_signed(call, &wish, on_changed);
+    } else {
+        kz_decline_and_wish(call, on_changed);
     }
 }
 
@@ -163,12 +163,7 @@ void kz_post_wish(struct kz_call *call)
     if (kz_machine_application(view.machine, call->numbers[0], &application) &&
         !kz_section_check_kind(call, application.queue.kind, wishes, KZ_WISHES_MAX))
         return;
-    struct kezek_command command = {
-        .first = wishes[0],
-        .second = wishes[1],
-        .third = wishes[2],
-        .fourth = wishes[3],
-        .fifth = wishes[4],
-    };
+    struct kezek_command command = {.size = 0};
+    kz_pair_set_list(&command, wishes);
     write_change(call, &command);
 }
