@@ -19,6 +19,7 @@ foreach(name
         both_queues
         calendar
         city
+        confirmations
         desk
         dividing
         kindergartens

@@ -23,6 +23,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "client/gateway"), str(TESTS / "statemachine/rules")]
 
 import nginx  # noqa: E402
+import office  # noqa: E402
 import portal  # noqa: E402
 from model import districts, stories  # noqa: E402
 
@@ -82,6 +83,25 @@ class Town(portal.Town):
         self.wait_for(lambda: any(one["state"] == "published" for one in lists()))
         self.set_clock(morning)
         self.wait_for(lambda: all(one["state"] != "published" and not one["calls_due"] for one in lists()))
+
+    def add_children(self, count: int, wishes: list[int]) -> list[dict]:
+        """Applies for COUNT children. With WISHES, they are twins that have this list and are on a break."""
+        children = []
+        for number in range(count):
+            code = portal.Code()
+            form = {"territory": 1, "birth_year": 2022, "kind": "ordinary", "iin": portal.iin(number + 1)}
+            application = self.post("/api/v1/applications", form | {"secret_hash": code.hash})[1]["application"]
+            children.append({"application": application, "code": code.digits})
+            for action, body in [("wish", {"kindergartens": wishes}), ("rest", {})] if wishes else []:
+                self.post(f"/api/v1/applications/{application}/{action}", body, code)
+        clerk = office.Member(self, 20, "clerk")
+        for one, other in zip(children, children[1:] + children[:1]) if wishes else []:
+            clerk.write(f"/api/v1/applications/{one['application']}/twin", "twin", application=one["application"],
+                        twin=other["application"], evidence="5e" * 16)
+        return children
+
+    def read_family(self, application: int, code: str) -> dict:
+        return self.get(f"/api/v1/applications/{application}", Authorization=f"Receipt {code}")[1]["family"]
 
     def back_up(self, name: str) -> None:
         """Saves a snapshot under this name."""

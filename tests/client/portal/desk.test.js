@@ -178,6 +178,7 @@ test("a list is written for both twins, and a failure after the first can be fin
     await open(page, desk.wish);
     await add(page, "Айгөлек");
     await sees(page, `ends the break of this application: ${TWIN}`);
+    await page.locator(".coming[aria-busy=false]").waitFor(); // Like 0.6.0, this gateway takes one list at a time.
     await submit(page);
     assert.match(await page.innerText("#unfinished dl"), new RegExp(`${NUMBER}\\s+Written[^]*${TWIN}\\s+Not written`));
     await button(page, step.finish).click();

@@ -33,7 +33,8 @@ const lists = (page, text) => page.locator(".losses").getByText(text).waitFor();
 
 async function writesOf(page) {
   await settle(page);
-  return page.requests.filter((request) => request.method() === "POST").map((request) => request.url().split("/").pop());
+  const posts = page.requests.filter((request) => request.method() === "POST");
+  return posts.map((request) => request.url().split("/").pop()).filter((name) => name !== "outlook");
 }
 
 test("a referred family is offered declining, and leaving names the place and the list that do not come back", () =>

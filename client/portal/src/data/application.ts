@@ -19,5 +19,5 @@ export const isReachable = (application: Application): boolean =>
   isLive(application) || wishesOf(application).length > 0;
 
 /** Whether a break begins if the family does not use its present referral (R27). */
-export const reachesUnusedLimit = ({ family }: Application, settings?: Settings): boolean =>
+export const reachesUnusedLimit = ({ family }: Application, settings?: Partial<Settings>): boolean =>
   Boolean(family?.by_grant && settings?.unused_limit && family.unused + 1 >= settings.unused_limit);

@@ -5,6 +5,9 @@ import type { Schemas } from "./schemas";
 
 export type Command = "claim" | "decline" | "postpone" | "ready" | "rest" | "wish" | "withdraw";
 
+/** A command, or a request that writes a second entry in the same step. */
+export type Route = Command | "decline/wish" | "ready/twins" | "wish/twins";
+
 /** What a page needs to name a change later, when the application may be different. */
 export interface Change {
   application: number;
@@ -25,7 +28,7 @@ interface Body {
   stop?: boolean;
 }
 
-const PATH = /^applications\/(\d+)\/(\w+)$/;
+const PATH = /^applications\/(\d+)\/(\w+)(?:\/wish|\/twins)?$/;
 
 /** Returns the change that a request makes, or undefined for any other request. */
 export function changeOf(path: string, body: Body): Change | undefined {
@@ -45,6 +48,6 @@ export function describe(change: Change, body: Body, application: Application): 
   const { territory, kind, state, family } = application;
   const place = family?.transfer?.destination ?? family?.kindergarten;
   const lastDay = state === "called" ? application.last_day : (family?.transfer ?? family)?.last_day;
-  const kindergartens = body.kindergartens ?? (place ? [place] : []);
+  const kindergartens = (change.action !== "decline" && body.kindergartens) || (place ? [place] : []);
   return { ...change, shown: { territory, kind, kindergartens, lastDay } };
 }

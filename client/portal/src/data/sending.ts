@@ -7,7 +7,7 @@ import { useCallback, useLayoutEffect, useRef } from "preact/hooks";
 
 import type { Application } from "./answers";
 import { ask, newKey, Problem, WAIT_MAX_S } from "./ask";
-import { type Change, changeOf, type Command, describe, seenOf } from "./change";
+import { type Change, changeOf, describe, type Route, seenOf } from "./change";
 import { childOf, FIND, keepChild } from "./children";
 import { convertRefusals, keepNotice, notices, receiptNoticeName, receiptPath } from "./notices";
 import type { Schemas } from "./schemas";
@@ -235,7 +235,7 @@ export interface Sending {
   /** Why it was refused, unless a notice says that the application has changed. */
   problem?: Problem;
   /** Sends a change that applies only to SHOWN, the application as the caller displays it. */
-  send: (shown: Application, command: Command, body: object, code: string) => void;
+  send: (shown: Application, command: Route, body: object, code: string) => void;
   /** Forgets a refusal that is no longer true. */
   forget: () => void;
 }

@@ -25,12 +25,12 @@ import type { Places } from "./places";
 import type { Adverse } from "./reason";
 import { freePlacesFor } from "./related";
 
-type Simple = "claim" | "decline" | "ready" | "secret" | "withdraw" | "reinstate" | "extend" | "leave" | "renew";
+type Simple = "claim" | "secret" | "withdraw" | "reinstate" | "extend" | "leave" | "renew";
 
 /** What the clerk vouches for, where it is not the child's certificate. */
 const SEEN: Partial<Record<Act, string>> = { extend: desk.seen_extend, leave: words.seen_leave, renew: renewal.seen, withdraw: desk.seen_withdraw };
 
-const ADVERSE: Partial<Record<Act, Adverse>> = { withdraw: "ending", leave: "ending", decline: "change" };
+const ADVERSE: Partial<Record<Act, Adverse>> = { withdraw: "ending", leave: "ending" };
 
 /** One act: what it needs, what the clerk has seen, and one button. */
 export function Acting({ act, ...form }: FormProps & { act: Simple }) {
@@ -38,7 +38,7 @@ export function Acting({ act, ...form }: FormProps & { act: Simple }) {
   const [kindergarten, setKindergarten] = useState<number>();
   const [typed, setTyped] = useState("");
   const day = readDay(typed);
-  const told = useTold(act === "ready" || act === "reinstate" ? moving(application, application, application.category) : undefined);
+  const told = useTold(act === "reinstate" ? moving(application, application, application.category) : undefined);
   const duplicate = act === "reinstate" && application.family?.[`duplicate_${application.kind}`];
   const wrongDay = act === "extend" && whyNotBetween(day, extendedDays(application));
   const calendar = useAsk<Schemas["Calendar"]>(act === "extend" ? `territories/${application.territory}/calendar` : null).value;
@@ -54,7 +54,7 @@ export function Acting({ act, ...form }: FormProps & { act: Simple }) {
       : act === "renew" ? { type: act, application: number, evidence: decided.mark!.evidence }
       : { type: act, application: number };
     const stated = seenOf(application, act === "secret" ? { code_tag: application.family?.code_tag } : {});
-    const besides = act === "claim" || act === "ready" ? {} : stated; // Neither can cost the family anything.
+    const besides = act === "claim" ? {} : stated; // A claim cannot cost the family anything.
     const answer = await writing.send<Schemas["Changed"]>(`applications/${number}/${act}`, command, besides, request);
     const became = act === "renew" && answer.state === "referred" ? renewal.done_referred : told.joining && becameOf(application, answer.position);
     onDone({ ...decided, application: number, code, isReplaced: act === "secret", became });

@@ -11,6 +11,7 @@ import { Moving } from "./moving";
 import { Parting } from "./parting";
 import { Redating } from "./redating";
 import { Resting } from "./resting";
+import { BreakEnding, Declining } from "./returning";
 import { Revoking } from "./revoking";
 import { Together } from "./together";
 import { TransferDeclining, TransferWishing } from "./transferring";
@@ -26,6 +27,8 @@ export function Form({ act, ...props }: FormProps & { act: Act }) {
   if (act === "rest" || act === "postpone") return <Resting {...props} />;
   if (act === "move") return <Moving {...props} />;
   if (act === "wish") return <Wishing {...props} />;
+  if (act === "ready") return <BreakEnding {...props} />;
+  if (act === "decline") return <Declining {...props} />;
   if (act === "contact") return <ContactForm {...props} />;
   if (act === "revoke") return <Revoking {...props} />;
   if (act === "unsuitable") return <Unsuitable {...props} />;

@@ -23,9 +23,9 @@ const REFERRAL = naming(lost.referral, 1);
 const DECLINE: Action = { type: "decline" };
 
 test("a declined kindergarten leaves the list, and its place returns unless it is closed or the territory is halted", () => {
-  assert.deepEqual(say(DECLINE, "referred", { kindergarten: 1, wishes: [1, 2] }), [REFERRAL, naming(lost.wish, 1), outcome.place_returns, then.ready, outcome.from_list]);
-  assert.deepEqual(say(DECLINE, "referred", { kindergarten: 1, wishes: [1] }, { halted: true }), [REFERRAL, naming(lost.list, 1), outcome.place_halted, then.ready, desk.list_first, outcome.halted]);
-  assert.deepEqual(say(DECLINE, "referred", { kindergarten: CLOSED }, { by_wishes: false }), [naming(lost.referral, CLOSED), outcome.place_closed, then.ready]);
+  assert.deepEqual(say(DECLINE, "referred", { kindergarten: 1, wishes: [1, 2] }), [REFERRAL, naming(lost.wish, 1), outcome.place_returns]);
+  assert.deepEqual(say(DECLINE, "referred", { kindergarten: 1, wishes: [1] }, { halted: true }), [REFERRAL, naming(lost.list, 1), outcome.place_halted, desk.list_first, outcome.halted]);
+  assert.deepEqual(say(DECLINE, "referred", { kindergarten: CLOSED }, { by_wishes: false }), [naming(lost.referral, CLOSED), outcome.place_closed]);
 });
 
 test("an unsuitable group leaves the list, and costs no turn", () => {
@@ -36,7 +36,7 @@ test("an unsuitable group leaves the list, and costs no turn", () => {
 test("the decline that reaches the limit of unused turns leads to a rest", () => {
   const family = { kindergarten: 1, by_grant: true, unused: 2 };
   assert.deepEqual(say(DECLINE, "referred", family), [REFERRAL, t(lost.unused_of_limit, { n: 3, limit: 3 }), lost.offers, outcome.place_returns]);
-  assert.deepEqual(say(DECLINE, "referred", family, { unused_limit: 0, by_wishes: false }), [REFERRAL, lost.unused, outcome.place_returns, then.ready]);
+  assert.deepEqual(say(DECLINE, "referred", family, { unused_limit: 0, by_wishes: false }), [REFERRAL, lost.unused, outcome.place_returns]);
 });
 
 test("withdrawing and reinstating say what restoring the application does not bring back", () => {
@@ -78,6 +78,6 @@ test("a break says when it ends, and that it makes a lapse final", () => {
 });
 
 test("a child that waits again is promised no place from a list of closed kindergartens", () => {
-  assert.deepEqual(say({ type: "ready" }, "resting", { wishes: [CLOSED] }), [then.ready, desk.all_closed]);
+  assert.deepEqual(say({ type: "ready" }, "resting", { wishes: [CLOSED] }), [desk.all_closed]);
   assert.deepEqual(say({ type: "revoke" }, "referred", { kindergarten: 1, wishes: [1], by_grant: true }), [REFERRAL, desk.revoke_first, outcome.list_stays, outcome.from_list]);
 });

@@ -22,6 +22,10 @@ function prospects(list: number[], { settings, kindergartens }: Circumstances): 
   return [settings?.by_wishes && byWishes, settings?.halted && outcome.halted];
 }
 
+/** The prospects that the outlook of losses/coming.tsx does not give. */
+const obstacles = (list: number[], circumstances: Circumstances): Sentences =>
+  prospects(list, circumstances).filter((sentence) => sentence !== outcome.from_list);
+
 /** What becomes of the place of a referral that is given back. */
 function returnedPlace({ application, settings, kindergartens }: Circumstances): string | undefined {
   const kindergarten = application.state === "referred" && application.family?.kindergarten;
@@ -52,8 +56,8 @@ function decline(circumstances: Circumstances, action: Action): Sentences {
     const place = settings?.halted ? outcome.place_halted : outcome.place_returns;
     return [presentPlace(circumstances), transfer.single ? place : outcome.others_stay, mayMatch(left, circumstances)];
   }
-  const waiting = reachesUnusedLimit(application, settings) ? [] : [then.ready, ...prospects(left, circumstances)];
-  return [returnedPlace(circumstances), ...waiting];
+  const rests = reachesUnusedLimit(application, settings) && !("list" in action && action.list);
+  return [returnedPlace(circumstances), ...(rests ? [] : obstacles(left, circumstances))];
 }
 
 function revoke(circumstances: Circumstances): Sentences {
@@ -112,7 +116,7 @@ function reinstate(circumstances: Circumstances): Sentences {
 
 const OUTCOMES: Partial<Record<Action["type"], (circumstances: Circumstances, action: Action) => Sentences>> = {
   claim: () => [then.claim],
-  ready: (circumstances) => [then.ready, ...prospects(wishesOf(circumstances.application), circumstances)],
+  ready: (circumstances) => obstacles(wishesOf(circumstances.application), circumstances),
   secret: ({ application, hasNotifier }) => (hasNotifier && isReachable(application) ? [outcome.last_notification, outcome.add_again] : []),
   extend: ({ application: { family } }) => [family?.transfer?.single === false && outcome.extend_all],
   rest: ({ settings }) => [settings?.by_wishes ? outcome.rest_by_wishes : then.rest],
@@ -132,7 +136,7 @@ const OUTCOMES: Partial<Record<Action["type"], (circumstances: Circumstances, ac
 
 /** A family may expect these acts to apply to its twins too. */
 const FOR_ONE_CHILD: Action["type"][] = [
-  "claim", "decline", "ready", "rest", "postpone", "revoke", "unsuitable", "withdraw", "extend", "reclassify", "attend",
+  "claim", "decline", "rest", "postpone", "revoke", "unsuitable", "withdraw", "extend", "reclassify", "attend",
   "renew",
 ];
 

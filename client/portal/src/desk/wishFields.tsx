@@ -29,16 +29,23 @@ export function wishCommand(application: number, list: number[]): Command {
   return { type: "wish", application, first, second, third, fourth, fifth };
 }
 
+function sign({ session, actor }: FormProps, command: Command): Promise<SignedCommand> {
+  const author = { actor: actor.number, cluster: session.cluster, request: newKey(), now: Date.now() + session.ahead };
+  return signCommand(session.key, command, author);
+}
+
 /** Signs LIST for the request that ends a referral or a transfer. In a request of its own, it could come after the
  * child's next offer. */
-export function signWish({ application, session, actor }: FormProps, list: number[]): Promise<SignedCommand> {
-  const author = { actor: actor.number, cluster: session.cluster, request: newKey(), now: Date.now() + session.ahead };
-  return signCommand(session.key, wishCommand(application.application, list), author);
-}
+export const signWish = (form: FormProps, list: number[]): Promise<SignedCommand> =>
+  sign(form, wishCommand(form.application.application, list));
+
+/** Returns the member `twins` of a request that writes the same command for TWINS in one step. */
+export const signForTwins = (form: FormProps, twins: Application[], commandOf: (twin: number) => Command) =>
+  Promise.all(twins.map(async ({ application }) => ({ application, ...(await sign(form, commandOf(application))) })));
 
 /** A child that has LIST already is left out, because the entry would end its rest (R31). A waiting child gets it again if the
  * language of a wish has changed, which records that its family agrees. */
-const recipientsOf = (children: Application[], list: number[]) =>
+export const recipientsOf = (children: Application[], list: number[]) =>
   children.filter((child) => takesWishes(child) && (wishesOf(child).join() !== list.join() || (child.state === "waiting" && child.family?.changed_wishes)));
 
 /** Returns the entries that give LIST to CHILDREN. `seen` omits the twins, which the same act may have just changed. */

@@ -11,8 +11,9 @@ import { isLive, isReachable, reachesUnusedLimit, wishesOf } from "../data/appli
  * the list, `unsuitable` revokes a referral and removes its wish, and `move` corrects the territory. */
 export type Action =
   | { type: "withdraw" | "attend" | "move" | "leave" | "reinstate" | "secret" | "part" }
-  | { type: "decline" | "stop" | "revoke" | "unsuitable" | "claim" | "renew" | "rest" | "postpone" | "ready" }
+  | { type: "stop" | "revoke" | "unsuitable" | "claim" | "renew" | "rest" | "postpone" | "ready" }
   | { type: "extend" | "redate" | "identify" }
+  | { type: "decline"; list?: number[] } // With a list, a `wish` follows in the same step.
   | { type: "wish"; list: number[] }
   | { type: "correct"; changesQueue: boolean; cancels: boolean }
   | { type: "reclassify"; lowers: boolean; cancels: boolean };
@@ -57,13 +58,13 @@ export interface Circumstances {
 export function listAfter(action: Action, application: Application): number[] {
   const { type } = action;
   const offered = application.family?.transfer?.destination ?? application.family?.kindergarten;
-  if (type === "wish") return action.list;
+  if ("list" in action && action.list) return action.list;
   if (type === "decline" || type === "unsuitable") return wishesOf(application).filter((wish) => wish !== offered);
   return ["withdraw", "attend", "move", "leave", "reinstate", "stop"].includes(type) ? [] : wishesOf(application);
 }
 
 /** Returns what ACTION ends if the application holds it, apart from wishes. LEFT is the list that remains. */
-function endedBy(action: Action, application: Application, left: number[]): (LossKind | false)[] {
+function endedBy(action: Action, { application, settings }: Circumstances, left: number[]): (LossKind | false)[] {
   const offer: LossKind[] = ["referral", "call", "owed"];
   const ending: LossKind[] = [...offer, "lapse", "addresses"];
   const stopsWaiting = !isLive(application) && left.length === 0 && "addresses";
@@ -79,6 +80,8 @@ function endedBy(action: Action, application: Application, left: number[]): (Los
       return ["place"];
     case "decline":
     case "stop":
+      // A list ends the break that the decline begins, and the count of unused turns starts again (R31).
+      if ("list" in action && action.list && reachesUnusedLimit(application, settings)) return ["referral"];
       return ["referral", "transfer", "unused", "offers", stopsWaiting];
     case "revoke":
     case "unsuitable":
@@ -141,7 +144,7 @@ function holdingsOf({ application, settings, hasNotifier }: Circumstances, left:
 /** Returns what ACTION ends, provided that the rules accept it. */
 export function lossesOf(action: Action, circumstances: Circumstances): Loss[] {
   const left = listAfter(action, circumstances.application);
-  const ended = ["list", "wish", ...endedBy(action, circumstances.application, left)];
+  const ended = ["list", "wish", ...endedBy(action, circumstances, left)];
   return Object.entries(holdingsOf(circumstances, left))
     .filter(([kind, held]) => held && ended.includes(kind))
     .map(([kind, held]) => ({

@@ -13,12 +13,15 @@ interface SendingListProps {
   application: Application;
   list: number[];
   hasNotifier?: boolean;
+  /** What the rules will do after the list. */
+  coming?: ComponentChildren;
   disabled: boolean;
   onSend: () => void;
   children: ComponentChildren;
 }
 
-export function SendingList({ application, list, hasNotifier, disabled, onSend, children }: SendingListProps): VNode {
+export function SendingList(props: SendingListProps): VNode {
+  const { application, list, hasNotifier, coming, disabled, onSend, children } = props;
   const [isAsking, ask] = useState(false);
   const isEmpty = list.length === 0;
   const losses = <Losses action={{ type: "wish", list }} application={application} hasNotifier={hasNotifier} />;
@@ -30,12 +33,14 @@ export function SendingList({ application, list, hasNotifier, disabled, onSend, 
     return (
       <Confirm question={words.empty_question} act={words.empty_act} onYes={confirm} onNo={() => ask(false)}>
         {losses}
+        {coming}
       </Confirm>
     );
   }
   return (
     <>
       {!isEmpty && losses}
+      {!isEmpty && coming}
       <Button filled disabled={disabled} onClick={isEmpty ? () => ask(true) : confirm}>
         {children}
       </Button>

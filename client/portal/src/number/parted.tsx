@@ -6,8 +6,9 @@ import type { VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { network } from "words";
 import { parted as words, standing } from "words/families";
+import { giving_up } from "words/losses";
 
-import type { Application } from "../data/answers";
+import type { Application, Settings } from "../data/answers";
 import { twinKindergartenOf, wishesOf } from "../data/application";
 import { type Kindergartens, useKindergartens } from "../data/kindergartens";
 import { readTwin, type Twin } from "../wishes/twins";
@@ -27,11 +28,13 @@ export function adviseOnTwin(twin: Application | undefined, own: Application, al
 }
 
 /** Returns the news and the family's options. TWIN is omitted if it could not be read. */
-function describe(own: Application, twin: Application | undefined, how: string, hasTransfers?: boolean): string[] {
+function describe(own: Application, twin: Application | undefined, how: string, settings?: Settings): string[] {
   if (!twin) return [words.unknown, words.ask];
   if (hasPlace(own) && hasPlace(twin)) {
     const mayDecline = own.state === "referred" || twin.state === "referred";
-    return [words.apart, ...(mayDecline ? [words.referred] : []), hasTransfers ? words.transfer : words.ask];
+    const waiting = `${words.referred} ${settings?.by_wishes ? giving_up.wait_by_list : giving_up.wait_by_turn}`;
+    const other = settings?.transfers ? words.transfer : words.ask;
+    return [words.apart, ...(mayDecline && settings ? [waiting] : []), other];
   }
   if (own.birth_year !== twin.birth_year || own.kind !== twin.kind) return [words.queues, words.queues_how];
   return hasPlace(own) ? [words.ahead, twinKindergartenOf(own) ? words.ahead_how : words.ask] : [words.behind, how];
@@ -50,7 +53,7 @@ export function PartedTwin({ application, territory, number }: Situation & { num
   if (!read) return <p>{network.loading}</p>;
 
   const { where, how } = adviseOnTwin(twin, application, kindergartens);
-  const [news, ...options] = describe(application, twin, how, territory?.settings.transfers);
+  const [news, ...options] = describe(application, twin, how, territory?.settings);
   return (
     <section class="notice prose parted">
       <h2>{news}</h2>

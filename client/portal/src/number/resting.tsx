@@ -4,18 +4,12 @@ import type { VNode } from "preact";
 import { button, state } from "words";
 import { next } from "words/families";
 
-import { lossesOf } from "../losses/losses";
 import { Button } from "../parts/button";
 import { BreakUntil } from "./break";
 import type { OwnSituation } from "./situation";
 
-export function Resting({ application, child, sending }: OwnSituation): VNode {
+export function Resting({ application, sending }: OwnSituation): VNode {
   const until = application.family?.until;
-  const ready = (): void => {
-    // If returning now ends something, the family confirms that in a view of its own.
-    if (lossesOf({ type: "ready" }, { application, hasNotifier: false }).length > 0) location.assign("#ready");
-    else sending.send(application, "ready", {}, child.code);
-  };
   return (
     <>
       {until ? (
@@ -26,7 +20,7 @@ export function Resting({ application, child, sending }: OwnSituation): VNode {
           <p>{state.resting}</p>
         </>
       )}
-      <Button filled={!until} disabled={sending.state !== "idle"} onClick={ready}>
+      <Button filled={!until} disabled={sending.state !== "idle"} onClick={() => location.assign("#ready")}>
         {button.ready}
       </Button>
     </>

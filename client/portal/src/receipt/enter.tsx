@@ -33,8 +33,9 @@ export function Enter() {
     if (!code) return;
     try {
       const number = await findChild(code);
-      const twin = /^#for=(\d+)$/.exec(location.hash)?.[1]; // The code was requested below this child's list.
-      location.assign(`/${language}/n/${twin ? `${twin}#wishes` : number}`);
+      // The code was requested in a view of this twin, by default below its list.
+      const [, twin, view = "wishes"] = /^#for=(\d+)(?:&(ready))?$/.exec(location.hash) ?? [];
+      location.assign(`/${language}/n/${twin ? `${twin}#${view}` : number}`);
     } catch (problem) {
       if (!(problem instanceof Problem)) throw problem;
       setError(problem.status === 404 ? receipt.code_other : problem.title);

@@ -5,6 +5,7 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { network } from "words";
 import { moving } from "words/families";
+import { coming } from "words/losses";
 
 import { Losses } from "../losses/list";
 import type { Situation } from "../number/situation";
@@ -24,7 +25,7 @@ export function TransferList({ application, territory, family }: Situation): VNo
       {territory.settings.transfers ? (
         <>
           <p class="bold">{kindergartens.isClosed(attends!) ? moving.closed_list : moving.safe}</p>
-          <p>{moving.any}</p>
+          <p>{moving.any} {!wished.isSent && !territory.settings.halted && coming.may_transfer}</p>
           <p>{moving.twins}</p>
           <ListForm {...family} application={application} />
         </>

@@ -4,10 +4,11 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { moving, views } from "words/families";
-import { giving_up as words } from "words/losses";
+import { coming, giving_up as words } from "words/losses";
 
 import { parentOf } from "../data/sections";
 import { Losses } from "../losses/list";
+import { listAfter } from "../losses/losses";
 import { Deadline, Details, Where } from "../number/place";
 import type { OwnSituation } from "../number/situation";
 import { Button } from "../parts/button";
@@ -55,7 +56,7 @@ export function MoveDetails(own: OwnSituation): VNode {
 }
 
 /** The family declines this kindergarten, or stops altogether. Both are asked once more. */
-function Declining({ application, child, sending, family }: OwnSituation): VNode {
+function Declining({ application, territory, child, sending, family }: OwnSituation): VNode {
   const [asking, ask] = useState<"decline" | "stop">();
   if (!asking) {
     return (
@@ -69,6 +70,8 @@ function Declining({ application, child, sending, family }: OwnSituation): VNode
       </>
     );
   }
+  const left = listAfter({ type: asking }, application);
+  const goesOn = !left.every(family.kindergartens.isClosed) && territory?.settings.transfers !== false;
   const confirm = () => {
     location.hash = "";
     const body = asking === "stop" ? { stop: true } : {};
@@ -77,7 +80,9 @@ function Declining({ application, child, sending, family }: OwnSituation): VNode
   return (
     <Confirm question={moving[`${asking}_question`]} act={moving[`${asking}_act`]} onYes={confirm} onNo={() => ask(undefined)}>
       <Losses action={{ type: asking }} application={application} hasNotifier={family.hasNotifications} />
-      {words.keeps_place} {asking === "decline" && application.family!.wishes!.length > 1 && moving.decline_others}
+      {words.keeps_place} {goesOn && moving.decline_others}{" "}
+      {goesOn && !territory?.settings.halted && coming.may_transfer}{" "}
+      {!!application.family!.twins?.length && moving.twins}
     </Confirm>
   );
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A twin below the family's list: whether it has the same list, and the way to give it that list. */
 import { language } from "calendar";
+import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { button } from "words";
 import { parted, twins } from "words/families";
@@ -8,11 +9,14 @@ import { parted, twins } from "words/families";
 import type { Application } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
 import { useSending } from "../data/sending";
+import { Coming } from "../losses/coming";
 import { Losses } from "../losses/list";
+import { useOutlook } from "../losses/outlook";
 import { placedTwinsOf } from "../number/advice";
 import { adviseOnTwin } from "../number/parted";
 import { Button } from "../parts/button";
 import { Refusal } from "../parts/writes";
+import { labelOf } from "../parts/teaching";
 import { t } from "../words/say";
 import { hasOtherList, lacksCode, takesList, type Twin } from "./twins";
 import type { Wished } from "./wished";
@@ -22,12 +26,18 @@ interface TwinProps {
   twin: Twin;
   wished: Wished;
   kindergartens: Kindergartens;
+  byWishes?: boolean;
+  /** Whether the list can be sent for the twin too, and whether it will be. */
+  isOffered: boolean;
+  isIncluded: boolean;
+  onInclude: (isIncluded: boolean) => void;
   /** The writes that the list's button makes besides its own, by application. */
   writes: Map<number, () => void>;
   again: () => void;
 }
 
-export function TwinList({ own, twin, wished, kindergartens, writes, again }: TwinProps) {
+export function TwinList(props: TwinProps) {
+  const { own, twin, wished, kindergartens, byWishes, isOffered, isIncluded, onInclude, writes, again } = props;
   const { number, child, application, isJoined } = twin;
   const { list, isSent } = wished;
   const [written, setWritten] = useState(0);
@@ -36,16 +46,12 @@ export function TwinList({ own, twin, wished, kindergartens, writes, again }: Tw
     again();
   };
   const sending = useSending(`wish.${number}`, onWritten, again);
-  const isOnWay = sending.state !== "idle" || written > (application?.index ?? written);
+  const latest = Math.max(written, isIncluded ? wished.written : 0);
+  const isOnWay = sending.state !== "idle" || latest > (application?.index ?? latest);
   const differs = hasOtherList(twin, list);
 
-  // A list ends a break, and a child that only shares this device may be a stranger's. For both, the family must tick the box.
-  const isUsual = application?.state === "waiting" && isJoined;
-  const [choice, choose] = useState<boolean>();
-  const isIncluded = choice ?? isUsual;
   const send = () => sending.send(application!, "wish", { kindergartens: list }, child!.code);
-  if (differs && isIncluded) writes.set(number, send);
-  else writes.delete(number); // The checkbox redraws only this component, so the map is still the earlier one.
+  writes.set(number, send);
 
   const name = child?.name || t(twins.name, { n: String(number) });
   const sendLabel = t(isJoined ? twins.both : twins.mine, { name });
@@ -79,9 +85,9 @@ export function TwinList({ own, twin, wished, kindergartens, writes, again }: Tw
         </>
       )}
       {differs && <Refusal problem={sending.problem}>{`${twins.failed} ${sending.problem?.title}`}</Refusal>}
-      {differs && !isOnWay && !isSent && (
+      {isOffered && !isOnWay && !isSent && (
         <label>
-          <input type="checkbox" checked={isIncluded} onChange={() => choose(!isIncluded)} />
+          <input type="checkbox" checked={isIncluded} onChange={() => onInclude(!isIncluded)} />
           <span>{sendLabel}</span>
         </label>
       )}
@@ -91,10 +97,21 @@ export function TwinList({ own, twin, wished, kindergartens, writes, again }: Tw
       {differs && !isOnWay && isSent && list.length > 0 && (
         <>
           {isJoined && <p class="bold">{twins.differs}</p>}
+          <ComingForTwin {...{ list, kindergartens, byWishes }} twin={application!} code={child!.code} />
           <Button onClick={send}>{sendLabel}</Button>
         </>
       )}
       {takesList(twin) && !lacksCode(twin) && !differs && isSent && list.length > 0 && <p role="status">{twins.same}</p>}
     </div>
   );
+}
+
+type ComingProps = Pick<TwinProps, "kindergartens" | "byWishes"> & { twin: Application; code: string; list: number[] };
+
+/** Says what follows if LIST is sent for TWIN alone. */
+function ComingForTwin({ twin, code, list, kindergartens, byWishes }: ComingProps): VNode {
+  const action = { type: "wish", list } as const;
+  const asked = useOutlook(action, twin, [], { code });
+  const label = (kindergarten: number): string => labelOf(kindergartens, kindergarten, twin);
+  return <Coming {...{ action, asked }} application={twin} settings={{ by_wishes: byWishes }} labelOf={label} />;
 }

@@ -6,7 +6,9 @@ import { useEffect, useState } from "preact/hooks";
 
 import type { Application } from "../data/answers";
 import { ask, type Problem } from "../data/ask";
+import { type Change, seenOf } from "../data/change";
 import { type Child, childOf, children, keepSeen } from "../data/children";
+import type { Schemas } from "../data/schemas";
 
 export interface Twin {
   number: number;
@@ -27,6 +29,29 @@ export const lacksCode = (twin: Twin) => takesList(twin) && !twin.application!.f
 
 export const hasOtherList = (twin: Twin, list: number[]) =>
   takesList(twin) && !lacksCode(twin) && twin.application!.family!.wishes?.join() !== list.join();
+
+/** A twin that a clerk has linked, and whose code this phone has. */
+export type OwnTwin = Twin & { application: Application; child: Child };
+
+/** Returns the twins for which the family can act. One that cannot be read now is as this phone last saw it. */
+export const ownTwins = (twins: Twin[]): OwnTwin[] =>
+  twins
+    .map((twin) => ({ ...twin, application: twin.application ?? twin.child?.seen }))
+    .filter((twin): twin is OwnTwin => twin.isJoined && !!twin.child && !!twin.application?.family);
+
+/** Returns the member `twins` of a request. With ACTION, it applies only to the twins as the family sees them. */
+export const nameTwins = (twins: OwnTwin[], action?: Change["action"]): Schemas["NamedTwin"][] =>
+  twins.map(({ number, child, application }) => ({
+    application: number,
+    code: child.code,
+    seen: action && seenOf({ application: number, action }, application),
+  }));
+
+/** Returns the numbers of the linked twins that are on a break. */
+export const restingTwins = (twins: Twin[]): number[] =>
+  twins
+    .filter(({ isJoined, application, child }) => isJoined && (application ?? child?.seen)?.state === "resting")
+    .map(({ number }) => number);
 
 const queueOf = (of?: Application) => `${of?.territory} ${of?.birth_year} ${of?.kind}`;
 

@@ -49,6 +49,15 @@ export function wishesOf(about: Queue | Application): number[] {
   return draft || attends || known.length > 0 ? known : stars;
 }
 
+/** Takes the kindergarten of a declined referral off this phone's stars and draft, as R18 does with the sent list. */
+export function dropDeclined(application: Application): void {
+  const without = (list: number[]): number[] => list.filter((one) => one !== application.family?.kindergarten);
+  const stars = recall<number[]>(starsName(application));
+  const draft = recall<Draft>(draftName(application));
+  if (stars) keep(starsName(application), without(stars));
+  if (draft) keep(draftName(application), { list: without(draft.list), from: without(draft.from) });
+}
+
 /** Returns: what was chosen here before another phone changed the list, and behind it what that phone added; nothing if it
  * is all there. */
 function offerOf(draft: Draft, known: number[]): number[] | undefined {
@@ -63,8 +72,10 @@ export interface Wished {
   /** The town's list was changed by another phone. This is what was chosen here, with that. */
   offer?: number[];
   change: (list: number[]) => void;
-  /** There where the town takes the list. It sends LIST, or else the one that the family sees. */
-  send?: (list?: number[]) => void;
+  /** There where the town takes the list. It sends LIST, or else the one that the family sees, also for TWINS. */
+  send?: (list?: number[], twins?: Schemas["NamedTwin"][]) => void;
+  /** The index of the entry that this page wrote last, or 0. */
+  written: number;
   /** The town has it. */
   isSent: boolean;
   /** On its way, and while there is an offer, it stays as it is. */
@@ -103,11 +114,12 @@ export function useWished(queue: Queue | undefined, child?: Child, application?:
       draw({});
     },
     send: isTaken
-      ? (kindergartens = list) => {
+      ? (kindergartens = list, twins) => {
           keep(draftName(application!), { list: kindergartens, from: known });
-          sending.send(application!, "wish", { kindergartens }, child.code);
+          sending.send(application!, twins ? "wish/twins" : "wish", { kindergartens, twins }, child.code);
         }
       : undefined,
+    written,
     isSent: !!known && isSame(known, list),
     isOnWay: isOnWay || !!offer,
     problem: sending.problem,

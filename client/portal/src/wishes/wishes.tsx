@@ -5,6 +5,7 @@ import { filtering, views, wishes } from "words/families";
 import type { Application } from "../data/answers";
 import type { Kindergartens } from "../data/kindergartens";
 import { isSection } from "../data/sections";
+import { Coming } from "../losses/coming";
 import { SendingList } from "../losses/sendingList";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
@@ -15,8 +16,9 @@ import { t } from "../words/say";
 import { Adding } from "./adding";
 import { useDemand } from "./demand";
 import { Order } from "./order";
+import { useSharing } from "./sharing";
 import { TwinList } from "./twin";
-import type { Twins } from "./twins";
+import { nameTwins, type Twins } from "./twins";
 import { type Wished, WISHES_MAX } from "./wished";
 
 interface WishesProps {
@@ -38,12 +40,12 @@ function useUnsentWarning({ list, isSent, isOnWay }: Wished) {
 }
 
 /** The list, what happens with it, and whether the town has it. */
-export function Wishes({ byWishes, ...props }: WishesProps) {
+export function Wishes(props: WishesProps) {
   const { state, family } = props.application;
   return (
     <section class="screen" id="wishes">
       {props.isBelowPlaces && <h2>{views.wishes}</h2>}
-      <p>{byWishes ? wishes.by_wishes : wishes.by_turn}</p>
+      <p>{props.byWishes ? wishes.by_wishes : wishes.by_turn}</p>
       {state === "resting" && !props.wished.isSent && <p>{family?.until ? wishes.resting_until : wishes.resting}</p>}
       <ListForm {...props} />
     </section>
@@ -52,7 +54,8 @@ export function Wishes({ byWishes, ...props }: WishesProps) {
 
 /** Shows either the picker, or the list with the ways to change and send it. The only button that sends is thus directly
  * below the list. It belongs inside the section #wishes. */
-export function ListForm({ application, wished, kindergartens, twins, hasNotifications, isBelowPlaces }: Omit<WishesProps, "byWishes">) {
+export function ListForm(props: WishesProps) {
+  const { application, wished, kindergartens, twins, hasNotifications, byWishes, isBelowPlaces } = props;
   const { list, offer, change, send, isSent, isOnWay, problem } = wished;
   const { all, find } = kindergartens;
   const nameOf = (number: number) => labelOf(kindergartens, number, application);
@@ -61,6 +64,7 @@ export function ListForm({ application, wished, kindergartens, twins, hasNotific
   const isEmpty = isSent && list.length === 0;
   const [isAdding, setAdding] = useState<boolean>();
   const demand = useDemand(application);
+  const { isOffered, isIncluded, include, tied, resting, asked } = useSharing(application, wished, twins.all);
   useUnsentWarning(wished);
 
   const show = (picker: boolean) => {
@@ -100,10 +104,20 @@ export function ListForm({ application, wished, kindergartens, twins, hasNotific
 
   const twinWrites = new Map<number, () => void>();
   const sendAll = () => {
-    send!();
-    twinWrites.forEach((write) => write());
+    send!(list, tied.length > 0 ? nameTwins(tied, "wish") : undefined);
+    for (const { number } of twins.all.filter(isIncluded)) {
+      if (!tied.some((twin) => twin.number === number)) twinWrites.get(number)!();
+    }
     show(false);
   };
+  const coming = !application.family?.attends && !isOnWay && (
+    <Coming
+      {...{ application, asked, resting }}
+      action={{ type: "wish", list }}
+      settings={{ by_wishes: byWishes }}
+      labelOf={nameOf}
+    />
+  );
   return (
     <>
       {all.length === 0 && <Failed {...kindergartens} />}
@@ -113,7 +127,12 @@ export function ListForm({ application, wished, kindergartens, twins, hasNotific
         <p role="status">{!isSent ? !isOnWay && wishes.here : list.length > 0 && !offer && wishes.sent}</p>
         <Refusal problem={problem} />
         {send && !isSent && (
-          <SendingList {...{ application, list }} hasNotifier={hasNotifications} disabled={isOnWay || list.length > WISHES_MAX} onSend={sendAll}>
+          <SendingList
+            {...{ application, list, coming }}
+            hasNotifier={hasNotifications}
+            disabled={isOnWay || list.length > WISHES_MAX}
+            onSend={sendAll}
+          >
             {wishes.send}
           </SendingList>
         )}
@@ -132,7 +151,16 @@ export function ListForm({ application, wished, kindergartens, twins, hasNotific
         </div>
       )}
       {twins.all.map((twin) => (
-        <TwinList key={twin.number} own={application} writes={twinWrites} again={twins.again} {...{ twin, wished, kindergartens }} />
+        <TwinList
+          key={twin.number}
+          {...{ twin, wished, kindergartens, byWishes }}
+          own={application}
+          isOffered={isOffered(twin)}
+          isIncluded={isIncluded(twin)}
+          onInclude={(value) => include(twin, value)}
+          writes={twinWrites}
+          again={twins.again}
+        />
       ))}
       {!isOnWay && list.length >= WISHES_MAX && (
         <p class="quiet">{list.some((number) => isSection(find(number), application.kind)) ? `${wishes.is_full} ${filtering.each}` : wishes.full}</p>

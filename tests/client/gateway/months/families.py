@@ -16,7 +16,9 @@ from .applications import Application, Subscription, describe, has_ended, offer_
 from .checks import GIVING_UP, check_request
 from .kindergartens import BIRTH_YEARS, Kindergartens
 from .observer import Observer
+from .pages import Pages
 from .processes import Json, Response
+from .promises import STATES, Promise
 
 SUBSCRIPTIONS_MAX = 3
 """The number of confirmation messages that an application may get on one day of real time."""
@@ -40,7 +42,8 @@ class Request:
 
 
 class Families:
-    def __init__(self, observer: Observer, kindergartens: Kindergartens, chance: random.Random) -> None:
+    def __init__(self, observer: Observer, pages: Pages, kindergartens: Kindergartens, chance: random.Random) -> None:
+        self.portal = pages
         self.observer, self.processes, self.kindergartens, self.chance = (
             observer, observer.processes, kindergartens, chance)
         self.pages: dict[tuple[Application, int], Json] = {}
@@ -127,6 +130,9 @@ class Families:
     def deliver(self, request: Request) -> None:
         application = request.application
         before = application.view
+        is_confirmed = not request.accepted and application.state in STATES.get(request.action, ())
+        promise = is_confirmed and Promise(self.observer, self.portal, application, request.action, request.body,
+                                           self.kindergartens.staff.settings(application.territory))
         headers = {"Idempotency-Key": request.key, "Kezek-Index": str(request.view["index"])}
         status, _, text = self.processes.ask("POST", f"{application.path}/{request.action}", request.body,
                                              headers | raw_http.receipt(request.code))
@@ -141,6 +147,8 @@ class Families:
         if status != 401:
             check_request(self.observer, application, request.action, request.view, before, response, request.accepted)
         if status == 200:
+            if promise:
+                promise.check()
             self.observer.exercised["request repeated" if request.accepted else f"family {request.action}"] += 1
             request.accepted = request.accepted or response
         self.pages[application, request.device] = application.view

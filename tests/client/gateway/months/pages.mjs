@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { spoken } from "../../../../client/portal/spoken.js";
 
 const portal = new URL("../../../../client/portal/", import.meta.url);
-const modules = ["data/lists", "data/schedule", "number/advice", "number/latest"];
+const modules = ["data/lists", "data/schedule", "losses/outlook", "number/advice", "number/latest"];
 
 const { outputFiles } = await createRequire(portal)("esbuild").build({
   bundle: true,

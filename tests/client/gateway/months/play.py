@@ -46,7 +46,7 @@ class Play:
         self.observer = observer = Observer(processes)
         self.staff = staff = Staff(observer, chance)
         self.kindergartens = kindergartens = Kindergartens(observer, staff, chance)
-        self.families = Families(observer, kindergartens, chance)
+        self.families = Families(observer, pages, kindergartens, chance)
         self.desk = Desk(observer, staff, kindergartens, chance)
         self.importer = Importer(observer, staff, kindergartens, chance)
         self.reorganiser = Reorganiser(observer, staff, kindergartens)
