@@ -7,7 +7,7 @@ import { allChildren, type Child } from "../data/children";
 import { findSubscription } from "../data/push";
 import { forgetPushToken, keepPushToken, pushTokens } from "../data/pushTokens";
 import { unansweredApplications } from "../data/sending";
-import { countDeletion, keep, namesOf } from "../data/store";
+import { countDeletion, keep, namesOf, recall } from "../data/store";
 import { forgetTyped } from "../data/typed";
 import { starsName } from "../wishes/wished";
 
@@ -85,6 +85,12 @@ export async function forget(owner?: Owner): Promise<void> {
   countDeletion();
   keep("children", staying);
   cleanStorage(staying, stayingNames);
+  // A sibling's unsent request for both twins contains the code too.
+  for (const name of namesOf("sending.")) {
+    if (recall<{ body?: { twins?: { code: string }[] } }>(name)?.body?.twins?.some(({ code }) => isOwners(code))) {
+      keep(name);
+    }
+  }
   forgetTyped();
   // A browser without a service worker refuses these calls, and has stored nothing there.
   const pushing = Promise.allSettled([cleanPush(staying), closeNotifications(staying)]);

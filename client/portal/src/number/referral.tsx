@@ -75,7 +75,7 @@ export function Declining({ application, territory, child, family, changes, send
   return (
     <section>
       <Confirm question={referral.decline} act={button.decline} onYes={confirm} onNo={close}>
-        {followsDecline(changes) && <p class="bold">{words.new_referral}</p>}
+        {followsDecline(changes) && <p class="bold">{words.new_referral} {words.given_back}</p>}
         <p class={application.kind === "correctional" ? "bold" : undefined}>{referral.unsuitable}</p>
         {(list || !asked.isUnsupported) && (
           <WaitingOnly
