@@ -24,7 +24,7 @@ void kz_area_listing_init(struct kz_area_listing *area, const struct kz_listing 
                           const struct kz_territory_filter *territories)
 {
     *area = (struct kz_area_listing){.listing = *whole};
-    area->listing.findings = (struct kz_findings){0};
+    area->listing.findings = (struct kz_findings){.operations = whole->findings.operations};
     if (whole->list == NULL) return;
 
     select_entries(&area->listing.findings, &whole->findings, territories);

@@ -8,21 +8,33 @@
 #include "statemachine/base/xxh3_hash.h"
 #include "statemachine/record/date.h"
 #include "statemachine/record/import_request.h"
+#include "statemachine/record/schema.h"
 
 #include <string.h>
 
 #define MOVE_PREFIX "kezek/moved/"
 
-/* Returns the evidence of ENTRY, or NULL if a move writes no evidence in an entry of its type. */
-static const uint8_t *evidence_of(const struct kz_entry *entry)
+bool kz_operation_read_mark(const struct kz_entry *entry, uint64_t *out_original)
 {
-    if (entry->type == KZ_APPLICATION) return entry->application.evidence;
-    if (entry->type == KZ_REDATE) return entry->redate.evidence;
-    if (entry->type == KZ_RECLASSIFY) return entry->reclassify.evidence;
-    return entry->type == KZ_ATTEND ? entry->attend.evidence : NULL;
+    const uint8_t *evidence = kz_entry_evidence(entry);
+
+    if (evidence == NULL || memcmp(evidence, MOVE_PREFIX, sizeof MOVE_PREFIX - 1) != 0)
+        return false;
+    *out_original = 0;
+    for (size_t i = sizeof MOVE_PREFIX - 1; i < KZ_ID_SIZE; i++)
+        *out_original = *out_original << 8 | evidence[i];
+    return true;
 }
 
-static bool is_by_administrator(const struct kz_machine *machine, const struct kz_entry *entry)
+/* A `twin` of a move has the mark too, but changes no position. */
+static bool may_be_arrival(enum kz_entry_type type)
+{
+    return type == KZ_APPLICATION || type == KZ_REDATE || type == KZ_RECLASSIFY ||
+           type == KZ_ATTEND;
+}
+
+bool kz_operation_is_by_administrator(const struct kz_machine *machine,
+                                      const struct kz_entry *entry)
 {
     struct kz_actor_fields actor;
 
@@ -103,7 +115,7 @@ uint64_t kz_operation_read_successor(const struct kz_machine *machine, const str
     KZ_ASSERT(kz_type_is_ending(entry->type));
     if (kz_machine_author(machine, entry) != KZ_AUTHOR_DEPARTMENT) return 0;
     const struct kz_application_view old = view_of(machine, kz_record_application(entry));
-    bool may_merge = entry->type == KZ_WITHDRAW && is_by_administrator(machine, entry);
+    bool may_merge = entry->type == KZ_WITHDRAW && kz_operation_is_by_administrator(machine, entry);
     return find_successor(machine, &old,
                           may_merge ? admission_of(machine, old.queue.territory).merged_into : 0);
 }
@@ -123,13 +135,12 @@ uint32_t kz_operation_read_file(const struct kz_machine *machine, const struct k
 
 enum kz_operation kz_operation_read(const struct kz_machine *machine, const struct kz_entry *entry)
 {
-    const uint8_t *evidence = evidence_of(entry);
+    uint64_t original = 0;
     bool is_import = kz_import_request_matches(entry->request);
-    bool is_arrival =
-        evidence != NULL && memcmp(evidence, MOVE_PREFIX, sizeof MOVE_PREFIX - 1) == 0;
+    bool is_arrival = may_be_arrival(entry->type) && kz_operation_read_mark(entry, &original);
 
     if (!is_import && !is_arrival && !kz_type_is_ending(entry->type)) return KZ_OPERATION_ORDINARY;
-    bool is_administrator = is_by_administrator(machine, entry);
+    bool is_administrator = kz_operation_is_by_administrator(machine, entry);
     /* Until the first actor is registered, every author has an administrator's rights (R30). */
     if (is_import && (is_administrator || !kz_machine_has_actors(machine)))
         return KZ_OPERATION_IMPORT;

@@ -6,7 +6,7 @@
  * reassigning a child are apparent only from later entries, so readers ask history/classifier.h.
  *
  * Marks are conventions that any author can imitate (docs/reference/ledger-format.md). They count
- * only in an administrator's entry, and the audit's explanations and favours ignore them.
+ * only in an administrator's entry, and the audit also checks what they claim (reorganisation.h).
  */
 #ifndef KZ_EXPLAIN_OPERATION_H
 #define KZ_EXPLAIN_OPERATION_H
@@ -34,9 +34,15 @@ static inline bool kz_type_is_ending(enum kz_entry_type type)
     return type == KZ_WITHDRAW || type == KZ_LEAVE;
 }
 
-/* Returns the operation that ENTRY shows by itself. It must be the last entry that MACHINE applied,
- * and must have been accepted. */
+/* Returns the operation that ENTRY shows by itself. MACHINE must have just accepted it, or accept
+ * it next. */
 enum kz_operation kz_operation_read(const struct kz_machine *machine, const struct kz_entry *entry);
+
+/* Returns true if ENTRY has the mark of a move. OUT_ORIGINAL receives the number in the mark. */
+bool kz_operation_read_mark(const struct kz_entry *entry, uint64_t *out_original);
+
+bool kz_operation_is_by_administrator(const struct kz_machine *machine,
+                                      const struct kz_entry *entry);
 
 /* Returns the application that continues the one that ENTRY has ended in another territory, or 0.
  * It is a copy or, if the territory was merged, the child's own application there. */

@@ -45,6 +45,7 @@ void kz_change_log_finish(struct kz_change_log *log)
     kz_wish_table_finish(&log->wishes);
     kz_section_table_finish(&log->sections);
     kz_section_moves_finish(&log->moves);
+    kz_merged_territories_finish(&log->merged);
     kz_tenures_finish(&log->tenures);
     free(log->provenances.items);
     kz_application_map_finish(&log->children);

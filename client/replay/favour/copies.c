@@ -24,6 +24,42 @@ static struct kz_provenance *provenance_of(struct kz_change_log *log, uint32_t a
     return &log->provenances.items[log->provenances.count - 1];
 }
 
+/* Returns true if nobody answers for a fact that a join copies from FIRST, which may be NULL. A
+ * recent import counts if the town's own import had ended before it. Otherwise a false date could
+ * enter the town through a village that was made up for the purpose. */
+static bool is_inherited(struct kz_change_log *log, const struct kz_act *first)
+{
+    uint32_t import_end = kz_change_log_territory(log, log->part.town)->import_end;
+    return first == NULL || (first->is_import && (!kz_change_log_is_recent(log, first) ||
+                                                  import_end == 0 || first->index < import_end));
+}
+
+bool kz_copies_prepare_join(const struct kz_change_log *log, const struct kz_machine *machine,
+                            struct kz_act *act)
+{
+    struct kz_machine_standing standing;
+    enum kz_entry_type type = act->type;
+
+    if (type == KZ_APPLICATION || type == KZ_REDATE || type == KZ_RECLASSIFY) {
+        act->is_import = true; /* Until give() finds a source that somebody answers for. */
+    } else if (type == KZ_WITHDRAW) {
+        /* A join never ends a call or a referral. */
+        (void)kz_machine_standing(machine, act->application, &standing);
+        if (standing.state == KZ_CALLED || standing.state == KZ_REFERRED)
+            act->reorganising = KZ_REORGANISING_NONE;
+    } else if (type == KZ_TWIN || type == KZ_REST || type == KZ_POSTPONE) {
+        const struct kz_fact_change *change =
+            kz_change_log_last(log, kz_change_log_find(log, &log->applications, log->part.original),
+                               type == KZ_TWIN ? KZ_FACT_TWIN : KZ_FACT_STANDING);
+        if (change == NULL || change->act->is_step) return false;
+        act->original = act->sources[KZ_COPIED_OTHER] = kz_act_original(change->act);
+        act->time = act->original->time;
+    } else {
+        return false;
+    }
+    return true;
+}
+
 /* Records that ACT gives VALUE to FACT of its application, which belongs to CHILD. */
 static void give(struct kz_change_log *log, const struct kz_machine *machine, struct kz_act *act,
                  const uint8_t child[static KZ_ID_SIZE], enum kz_copied_fact fact, int64_t value)
@@ -43,10 +79,17 @@ static void give(struct kz_change_log *log, const struct kz_machine *machine, st
         first = other->firsts[fact];
     }
     provenance_of(log, act->application, child)->firsts[fact] = first;
+    bool is_join = act->reorganising == KZ_REORGANISING_JOIN;
+    if (is_join && is_inherited(log, first)) {
+        act->inherited |= 1U << (fact == KZ_COPIED_DATE ? KZ_FACT_DATE : KZ_FACT_CATEGORY);
+        return;
+    }
     if (first == NULL) return;
     if (first != act) act->sources[fact] = first;
     if (act->original == NULL || act->original->index < first->index) act->original = first;
-    act->is_import &= first->is_import;
+    act->is_import &= first->is_import && !is_join;
+    /* A join does not make a change recent again. */
+    if (is_join) act->time = act->original->time;
 }
 
 /* An `identify` is the first entry that gives the application's facts to the new child. Otherwise

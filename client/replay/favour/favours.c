@@ -60,6 +60,9 @@ bool kz_favours_take(struct kz_favours *favours, const struct kz_machine *machin
     if (result != KZ_RESULT_OK || kz_type_is_cluster(entry->type)) return false;
     kz_attribution_record(&favours->log, machine, entry, favours->act);
     if (entry->type != KZ_APPLICATION) {
+        const struct kz_reorganising *part = &favours->log.part;
+        if (part->successor != 0)
+            kz_outcomes_continue(&favours->outcomes, part->original, part->successor);
         kz_offers_take(&favours->offers, machine);
         kz_outcomes_take(&favours->outcomes, machine, entry->type, favours->compared_at);
         kz_removals_take(&favours->removals, machine, entry, favours->act);

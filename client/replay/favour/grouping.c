@@ -122,13 +122,40 @@ static bool is_first_assignment(const struct kz_difference *difference)
     return act->is_first_assignment && act->index == difference->index;
 }
 
-static bool is_selected(const struct kz_difference *difference,
+/* Returns true if ACT is an ending of a join or a closing that did not single out the child of
+ * GAIN. */
+static bool is_impartial(const struct kz_change_log *log, const struct kz_act *act,
+                         const struct kz_effect *gain)
+{
+    const struct kz_fact_subject *subject =
+        kz_change_log_find(log, &log->applications, gain->child.application);
+
+    if (act->reorganising == KZ_REORGANISING_JOIN)
+        return act->type == KZ_WITHDRAW && gain->was_halted;
+    if (act->reorganising != KZ_REORGANISING_CLOSING) return false;
+    return (act->type == KZ_WITHDRAW && gain->is_unopposed) ||
+           (subject != NULL && subject->leave != NULL &&
+            subject->leave->reorganising == KZ_REORGANISING_CLOSING &&
+            subject->leave->index > gain->child.index &&
+            subject->leave->time - act->time <= KZ_FAVOUR_SOON_MS && subject->facts.attends == 0);
+}
+
+static bool is_reorganisation(const struct kz_change_log *log,
+                              const struct kz_difference *difference, const struct kz_effect *gain)
+{
+    for (uint32_t i = 0; i < difference->acts.count; i++)
+        if (!is_impartial(log, difference->acts.items[i], gain)) return false;
+    return true;
+}
+
+static bool is_selected(const struct kz_change_log *log, const struct kz_difference *difference,
                         const struct kz_favour_options *options)
 {
     if (difference->acts.count == 0) return false;
     if (options->territory != 0 && options->territory != difference->queue.territory) return false;
     for (uint32_t i = 0; i < difference->effects.count; i++)
-        if (kz_effect_is_listed_gain(difference->effects.items[i], options->from))
+        if (kz_effect_is_listed_gain(difference->effects.items[i], options->from) &&
+            !is_reorganisation(log, difference, difference->effects.items[i]))
             return !is_plain_correction(difference) && !is_first_assignment(difference);
     return false;
 }
@@ -255,14 +282,14 @@ static void add_favour(struct list_builder *builder, const struct member *member
                                .named_after = members[0].last_entry,
                                .author_entry = UINT32_MAX};
     for (uint32_t i = 0; i < count; i++) {
-        if (!is_selected(members[i].difference, builder->options)) continue;
+        if (!is_selected(builder->log, members[i].difference, builder->options)) continue;
         const struct kz_act *deciding = kz_ranking_assess(builder->ranking, members[i].difference,
                                                           builder->options->from, &favour);
         if (deciding != NULL) builder->author = kz_act_original(deciding)->author;
     }
     if (favour.deciding.index == 0) return;
     for (uint32_t i = 0; i < count; i++)
-        if (is_selected(members[i].difference, builder->options))
+        if (is_selected(builder->log, members[i].difference, builder->options))
             add_difference(builder, &favour, members[i].difference);
     merge_gains(&favour);
     KZ_ARRAY_SORT(favour.entries, by_index);

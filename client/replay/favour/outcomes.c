@@ -114,6 +114,41 @@ static void follow_loss(struct kz_effect *effect, int64_t now,
     if (gets_offer(change)) effect->stage = KZ_LOSS_FINAL;
 }
 
+void kz_outcomes_continue(struct kz_outcomes *outcomes, uint32_t old, uint32_t successor)
+{
+    uint32_t link = kz_application_map_get(&outcomes->newest, old);
+    struct kz_effect *oldest = newest_of(outcomes, successor);
+    if (link == 0) return;
+
+    while (oldest != NULL && oldest->older != NULL)
+        oldest = oldest->older;
+    if (oldest == NULL)
+        kz_application_map_set(&outcomes->newest, successor, link);
+    else
+        oldest->older = newest_of(outcomes, old);
+    kz_application_map_set(&outcomes->newest, old, 0);
+}
+
+/* Records that the expected gain EFFECT has become real by CHANGE. */
+static void begin_gain(struct kz_effect *effect, const struct kz_machine *machine,
+                       const struct kz_machine_change *change)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    struct kz_queue_view queue = {0};
+
+    (void)kz_machine_territory(machine, change->after.queue.territory, &territory, &policy);
+    (void)kz_machine_queue(machine, change->after.queue, &queue);
+    effect->stage = KZ_GAIN_HELD;
+    effect->child.index = (uint32_t)kz_machine_applied(machine);
+    effect->child.time = kz_machine_time(machine);
+    effect->was_halted = policy.halted == KZ_SETTING_ON;
+    effect->is_unopposed =
+        change->after.transfer != 0 &&
+        queue.owed + queue.out_of_turn + queue.first_priority + queue.general == 0;
+    effect->difference->standing_gains++;
+}
+
 void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine,
                       enum kz_entry_type type, uint32_t compared_at)
 {
@@ -126,12 +161,8 @@ void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *mac
         for (struct kz_effect *effect = newest_of(outcomes, (uint32_t)change.application);
              effect != NULL; effect = effect->older) {
             if (effect->stage == KZ_GAIN_EXPECTED && effect->difference->index == compared_at &&
-                gets_offer(&change)) {
-                effect->stage = KZ_GAIN_HELD;
-                effect->child.index = (uint32_t)kz_machine_applied(machine);
-                effect->child.time = now;
-                effect->difference->standing_gains++;
-            }
+                gets_offer(&change))
+                begin_gain(effect, machine, &change);
             if (effect->stage == KZ_GAIN_LAPSED && change.after.state == KZ_REFERRED) {
                 bool is_new_place = type == KZ_GRANT || type == KZ_CLAIM;
                 effect->stage = is_new_place ? KZ_GAIN_GIVEN_UP : KZ_GAIN_HELD;

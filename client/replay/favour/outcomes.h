@@ -29,6 +29,8 @@ struct kz_effect {
     uint32_t place;    /* A positive number that the gains of one child at one entry share. */
     uint32_t leap;     /* The positions by which the author moved a child that gained. */
     bool is_mover;     /* True if a passed child wanted to leave a kindergarten. */
+    bool was_halted;   /* True for a gain in a territory that had stopped publishing places. */
+    bool is_unopposed; /* True for the gain of a mover in a queue in which nobody waited. */
     bool was_referred; /* True if the author ended a passed child's referral. */
     bool is_direct;    /* True if the author changed a passed child's own application. */
 };
@@ -78,6 +80,9 @@ struct kz_effect *kz_outcomes_add_effect(struct kz_outcomes *outcomes,
  * place, COMPARED_AT is the index of the comparison that it belongs to. */
 void kz_outcomes_take(struct kz_outcomes *outcomes, const struct kz_machine *machine,
                       enum kz_entry_type type, uint32_t compared_at);
+
+/* Lets the gains and losses of the application OLD follow its SUCCESSOR from now on. */
+void kz_outcomes_continue(struct kz_outcomes *outcomes, uint32_t old, uint32_t successor);
 
 /* Finds the ending of each difference that needs one, and drops the acts of those without. */
 void kz_outcomes_conclude(struct kz_outcomes *outcomes);

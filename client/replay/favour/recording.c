@@ -18,8 +18,11 @@ static void set_all(const struct recording *recording, struct kz_fact_subject *s
                     const struct kz_facts *after)
 {
     if (subject->newest != NULL || recording->origin.act != NULL)
-        for (enum kz_fact fact = 0; fact < KZ_FACT_END; fact++)
-            kz_change_log_set(recording->log, subject, fact, after, recording->origin);
+        for (enum kz_fact fact = 0; fact < KZ_FACT_END; fact++) {
+            struct kz_change_origin origin = recording->origin;
+            if (origin.act != NULL && (origin.act->inherited >> fact & 1) != 0) origin.act = NULL;
+            kz_change_log_set(recording->log, subject, fact, after, origin);
+        }
     subject->facts = *after;
 }
 
@@ -223,6 +226,11 @@ static void record_cycles(const struct recording *recording,
     }
 }
 
+static void end_import(const struct kz_change_log *log, struct kz_territory_changes *territory)
+{
+    if (territory->import_end == 0) territory->import_end = (uint32_t)log->index;
+}
+
 static void record_territory(const struct recording *recording)
 {
     const struct kz_entry *entry = recording->entry;
@@ -230,13 +238,13 @@ static void record_territory(const struct recording *recording)
     if (entry->type == KZ_APPLICATION) {
         struct kz_territory_changes *territory =
             kz_change_log_territory(log, entry->application.territory);
-        territory->has_ended_import |= !entry->application.has_applied_at;
+        if (!entry->application.has_applied_at) end_import(log, territory);
         territory->has_applications = true;
         kz_change_log_territory(log, 0)->has_applications = true;
     } else if (entry->type == KZ_GRANT) {
         struct kz_territory_changes *territory = kz_change_log_territory(
             log, kz_machine_application_territory(recording->machine, entry->grant.application));
-        territory->has_ended_import = true;
+        end_import(log, territory);
         record_cycles(recording, territory);
     } else if (entry->type == KZ_POLICY) {
         struct kz_territory_changes *territory =
@@ -280,6 +288,7 @@ static void record_sections(const struct recording *recording)
     struct kz_section_move move;
 
     kz_section_table_take(&log->sections, recording->machine, entry);
+    kz_merged_territories_take(&log->merged, &log->sections, recording->machine, entry);
     if (!kz_section_moves_take(&log->moves, &log->sections, recording->machine, entry, &move))
         return;
     const struct kz_fact_subject *subject =
@@ -292,7 +301,10 @@ void kz_attribution_record(struct kz_change_log *log, const struct kz_machine *m
                            const struct kz_entry *entry, struct kz_act *act)
 {
     struct kz_machine_change change;
-    bool may_reverse = act != NULL || entry->type == KZ_READY || entry->type == KZ_WISH;
+    /* A join or a closing takes nothing back. */
+    bool may_reverse = (act != NULL || entry->type == KZ_READY || entry->type == KZ_WISH) &&
+                       log->part.role != KZ_REORGANISING_JOIN &&
+                       log->part.role != KZ_REORGANISING_CLOSING;
     const struct recording recording = {log, machine, entry, {act, .may_reverse = may_reverse}};
 
     if (act != NULL) act->position_after = kz_facts_real_position(machine, act->application);

@@ -34,6 +34,37 @@ enum kz_operation kz_classify(const struct kz_change_index *changes,
     return kz_classify_at(changes, kz_machine_applied(machine), step);
 }
 
+static bool is_move_ending(const struct kz_change_index *changes, uint64_t to,
+                           const struct kz_step *step)
+{
+    return kz_type_is_ending(step->type) && step->detail != 0 &&
+           kz_classify_at(changes, to, step) == KZ_OPERATION_MOVE;
+}
+
+const struct kz_step *kz_classify_find_move_out(const struct kz_change_index *changes, uint64_t to,
+                                                uint32_t application)
+{
+    const struct kz_step *found = NULL;
+
+    for (const struct kz_step *step = kz_change_index_find(changes, application);
+         step != NULL && step->index <= to; step = kz_change_index_next(changes, step)) {
+        if (step->application != application) continue;
+        if (step->type == KZ_REINSTATE || step->type == KZ_ATTEND) found = NULL;
+        if (is_move_ending(changes, to, step)) found = step;
+    }
+    return found;
+}
+
+const struct kz_step *kz_classify_next_move_in(const struct kz_change_index *changes, uint64_t to,
+                                               uint32_t application, const struct kz_step *after)
+{
+    const struct kz_step *step = after;
+
+    while ((step = kz_change_index_next(changes, step)) != NULL && step->index <= to)
+        if (step->detail == application && is_move_ending(changes, to, step)) return step;
+    return NULL;
+}
+
 bool kz_classify_is_undone(const struct kz_change_index *changes, uint64_t to, uint32_t application)
 {
     return kz_imports_find_undo(&changes->imports, application, to) != 0;

@@ -17,6 +17,16 @@ enum kz_operation kz_classify(const struct kz_change_index *changes,
 enum kz_operation kz_classify_at(const struct kz_change_index *changes, uint64_t to,
                                  const struct kz_step *step);
 
+/* Returns the step in which a move ended APPLICATION, unless it was taken up again by the entry TO.
+ * Its `detail` is the new number. Returns NULL if there is none. The cost is linear in the rows. */
+const struct kz_step *kz_classify_find_move_out(const struct kz_change_index *changes, uint64_t to,
+                                                uint32_t application);
+
+/* Returns the first step after AFTER, up to the entry TO, in which a move ended another application
+ * in favour of APPLICATION, or NULL. */
+const struct kz_step *kz_classify_next_move_in(const struct kz_change_index *changes, uint64_t to,
+                                               uint32_t application, const struct kz_step *after);
+
 /* Returns true if APPLICATION has ended with KZ_OPERATION_UNDO as of the entry TO. */
 bool kz_classify_is_undone(const struct kz_change_index *changes, uint64_t to,
                            uint32_t application);

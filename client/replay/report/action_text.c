@@ -83,7 +83,7 @@ static void write_location(struct kz_csv *csv, const struct kz_machine *machine,
         kz_csv_optional(csv, action->kindergarten);
 }
 
-static void write_findings(struct kz_csv *csv, uint32_t kinds)
+static void write_findings(struct kz_csv *csv, uint64_t kinds)
 {
     char all[KZ_FINDING_END * PHRASE_SIZE] = "";
     size_t size = 0;
@@ -147,7 +147,7 @@ static void translate_name(const struct kz_catalogue *catalogue, const struct kz
 
 void kz_action_text_cells(struct kz_csv *csv, const struct kz_machine *machine,
                           const struct kz_action *action, const struct kz_action *subject,
-                          uint32_t kinds)
+                          uint64_t kinds)
 {
     char author[PHRASE_SIZE];
     char name[PHRASE_SIZE];

@@ -14,7 +14,7 @@
 void kz_action_text_columns(struct kz_csv *csv);
 void kz_action_text_cells(struct kz_csv *csv, const struct kz_machine *machine,
                           const struct kz_action *action, const struct kz_action *subject,
-                          uint32_t kinds);
+                          uint64_t kinds);
 
 /* Writes a CSV cell with a NAME from the ledger, in which control characters are escaped. */
 void kz_action_text_name(struct kz_csv *csv, struct kz_text name);

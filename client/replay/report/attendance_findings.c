@@ -95,18 +95,24 @@ static uint32_t minute_of(const struct kz_finding_check *check)
 /* Remembers the time for each member if the entry completed a pair or a ring. */
 static void check_confirmation(struct kz_finding_check *check)
 {
-    uint32_t members[KZ_SHAPE_END];
+    struct kz_machine_change members[KZ_SHAPE_END];
     uint32_t count = 0;
     uint32_t cursor = 0;
     struct kz_machine_change change;
     while (kz_machine_next_change(check->machine, &cursor, &change)) {
         if (kz_transfer_end_of(&change) != KZ_TRANSFER_COMPLETED) continue;
         KZ_ASSERT(count < sizeof members / sizeof members[0]);
-        members[count++] = (uint32_t)change.application;
+        members[count++] = change;
     }
     if (count < 2) return;
-    for (uint32_t i = 0; i < count; i++)
-        (void)kz_check_replace(check, &check->findings->exchanged, members[i], minute_of(check));
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t member = (uint32_t)members[i].application;
+        (void)kz_check_replace(check, &check->findings->exchanged, member, minute_of(check));
+        for (uint32_t j = 0; j < count; j++)
+            if (members[j].after.attends == members[i].before.attends)
+                kz_application_map_set(&check->findings->partners, member,
+                                       (uint32_t)members[j].application);
+    }
 }
 
 static void check_leave(struct kz_finding_check *check)
@@ -115,6 +121,9 @@ static void check_leave(struct kz_finding_check *check)
     uint32_t application = (uint32_t)action->application;
     uint32_t exchanged = kz_check_replace(check, &check->findings->exchanged, application, 0);
     (void)kz_check_replace(check, &check->findings->exchanged_before, application, exchanged);
+    if (check->part.successor != 0)
+        (void)kz_check_replace(check, &check->findings->exchanged, check->part.successor,
+                               exchanged);
     if (exchanged != 0 && minute_of(check) - exchanged < LEAVE_PERIOD_DAYS * DAY_MINUTES &&
         kz_check_mark_as(check, KZ_FINDING_LEFT_AFTER_EXCHANGE, action))
         (void)kz_check_replace(check, &check->findings->early_leaves, application,

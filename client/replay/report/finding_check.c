@@ -7,15 +7,42 @@
 
 #define QUEUES_PER_ID ((KZ_BIRTH_YEAR_MAX - KZ_BIRTH_YEAR_MIN + 1) * KZ_KIND_END)
 
-static_assert(KZ_FINDING_END <= 32, "`kinds` has one bit for each kind of finding");
+static_assert(KZ_FINDING_END <= 64, "`kinds` has one bit for each kind of finding");
+
+/* A child has two applications from its copy until the end of its original. A place is traded only
+ * if the partner keeps it. */
+static bool defer(struct kz_finding_check *check, enum kz_finding_kind kind,
+                  const struct kz_action *action)
+{
+    const struct kz_deferred_finding deferred = {kind, *action};
+
+    if (kz_findings_keeps(check->findings, action))
+        KZ_ARRAY_PUSH(check->findings->deferred, deferred);
+    return true;
+}
+
+/* Returns true if the operation of the entry of CHECK accounts for a finding of KIND, which ACTION
+ * describes. If that depends on later entries, kz_operation_findings_conclude() decides it. */
+static bool is_absorbed(struct kz_finding_check *check, enum kz_finding_kind kind,
+                        const struct kz_action *action)
+{
+    if (check->part.role == KZ_REORGANISING_CLOSING)
+        return kind == KZ_FINDING_DECLINED ||
+               (kind == KZ_FINDING_LEFT_AFTER_EXCHANGE && defer(check, kind, action));
+    if (check->part.role != KZ_REORGANISING_JOIN) return false;
+    if (kind == KZ_FINDING_WAITS_ELSEWHERE || kind == KZ_FINDING_ATTENDS_TWICE)
+        return action->same_child_territory == check->part.village && defer(check, kind, action);
+    return kind == KZ_FINDING_OLD_DATE || kind == KZ_FINDING_NO_EVIDENCE ||
+           kind == KZ_FINDING_OFF_HOURS || kind == KZ_FINDING_REDATED || kind == KZ_FINDING_TWINS ||
+           kind == KZ_FINDING_ATTEND || kind == KZ_FINDING_LEFT_AFTER_EXCHANGE;
+}
 
 bool kz_check_mark_as(struct kz_finding_check *check, enum kz_finding_kind kind,
                       const struct kz_action *action)
 {
-    uint32_t kept = check->findings->territory;
-    check->kinds |= UINT32_C(1) << kind;
-    if (kept != 0 && kept != action->territory && kept != action->same_child_territory)
-        return false;
+    if (is_absorbed(check, kind, action)) return false;
+    check->kinds |= UINT64_C(1) << kind;
+    if (!kz_findings_keeps(check->findings, action)) return false;
 
     check->findings->counts[kind]++;
     if (check->findings->keeps_actions) KZ_ARRAY_PUSH(check->findings->found[kind], *action);

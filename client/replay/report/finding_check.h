@@ -11,16 +11,23 @@ struct kz_finding_check {
     const struct kz_machine *machine;
     const struct kz_entry *entry;
     const struct kz_action *action;
-    uint32_t kinds;
+    uint64_t kinds;
     bool failed;
+    struct kz_reorganising part; /* The entry's part in a join or a closing. */
 };
+
+static inline bool kz_check_is_in_operation(const struct kz_finding_check *check)
+{
+    return check->part.role == KZ_REORGANISING_JOIN || check->part.role == KZ_REORGANISING_CLOSING;
+}
 
 /* Records the entry as a finding of KIND. */
 void kz_check_mark(struct kz_finding_check *check, enum kz_finding_kind kind);
 
 /* Like kz_check_mark(), but describes the entry by ACTION, which may name other applications than
  * the entry itself does. One entry can be recorded in this way for several applications.
- * Returns false if the findings of ACTION's territory are not kept. */
+ * Returns false if the findings of ACTION's territory are not kept, or if the entry's operation
+ * accounts for it. */
 bool kz_check_mark_as(struct kz_finding_check *check, enum kz_finding_kind kind,
                       const struct kz_action *action);
 

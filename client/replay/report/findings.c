@@ -6,6 +6,7 @@
 #include "client/replay/history/declines.h"
 #include "client/replay/report/attendance_findings.h"
 #include "client/replay/report/early_openings.h"
+#include "client/replay/report/operation_findings.h"
 #include "client/replay/report/section_findings.h"
 #include "statemachine/record/date.h"
 
@@ -56,6 +57,11 @@ static const struct {
     [KZ_FINDING_CLOCK_CHANGED] = {"clock_changed", 29},
     [KZ_FINDING_OPENED_EARLY] = {"opened_early", 30},
     [KZ_FINDING_BY_RESTORE] = {"by_restore", 31},
+    [KZ_FINDING_JOINED] = {"joined", 32},
+    /* A closing keeps its name when a later run completes it. */
+    [KZ_FINDING_CLOSED_YEAR] = {"closed_year", 33},
+    [KZ_FINDING_PARTLY_CLOSED] = {"partly_closed", 33},
+    [KZ_FINDING_FALSE_MOVE] = {"false_move", 34},
 };
 
 const char *kz_finding_name(enum kz_finding_kind kind)
@@ -162,7 +168,7 @@ static void check_decline(struct kz_finding_check *check)
 
 /* Records the entries that an actor writes on its first day after a long silence. A forgotten key
  * is the one that is most likely to be in other hands. A key's actor for a further section does not
- * end its silence. */
+ * end its silence. An operation is listed with its authors, so its further entries are omitted. */
 static void check_idleness(struct kz_finding_check *check)
 {
     struct kz_findings *findings = check->findings;
@@ -173,10 +179,11 @@ static void check_idleness(struct kz_finding_check *check)
     if (action->actor != 0) {
         uint32_t author = kz_section_table_author(sections, check->machine, action->actor);
         uint32_t before = kz_check_replace(check, &findings->last_active, author, now);
-        if (before != 0 && now >= before + IDLE_DAYS * DAY_MINUTES)
-            (void)kz_check_replace(check, &findings->woken, author, now);
+        bool wakes = before != 0 && now >= before + IDLE_DAYS * DAY_MINUTES;
+        if (wakes) (void)kz_check_replace(check, &findings->woken, author, now);
         uint32_t woken = kz_check_read(check, &findings->woken, author);
-        if (woken != 0 && now < woken + DAY_MINUTES) kz_check_mark(check, KZ_FINDING_IDLE_KEY);
+        if (woken != 0 && now < woken + DAY_MINUTES && (wakes || !kz_check_is_in_operation(check)))
+            kz_check_mark(check, KZ_FINDING_IDLE_KEY);
     }
     if (action->type != KZ_ACTOR || action->result != KZ_RESULT_OK) return;
     uint32_t defined = check->entry->actor_entry.number;
@@ -263,6 +270,7 @@ static void check_action(struct kz_finding_check *check)
 {
     const struct kz_action *action = check->action;
     if (action->is_fingerprint) return;
+    if (action->result == KZ_RESULT_OK) kz_operation_findings_check(check);
     check_idleness(check);
     if (action->result == KZ_RESULT_OK)
         check_accepted(check);
@@ -279,12 +287,12 @@ static void check_action(struct kz_finding_check *check)
 bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *machine,
                       const struct kz_entry *entry, enum kz_result result,
                       const struct kz_actor_fields *writer, struct kz_action *out_action,
-                      uint32_t *out_kinds)
+                      uint64_t *out_kinds)
 {
     if (!kz_actions_read(&findings->actions, machine, entry, result, writer, out_action))
         return false;
     if (result == KZ_RESULT_OK) kz_section_findings_take(findings, machine, entry, out_action);
-    struct kz_finding_check check = {findings, machine, entry, out_action, 0, false};
+    struct kz_finding_check check = {findings, machine, entry, .action = out_action};
     check_action(&check);
     *out_kinds = check.kinds;
     return !check.failed;
@@ -302,6 +310,7 @@ void kz_findings_clear(struct kz_findings *findings)
     for (uint32_t i = 0; i < findings->sittings.count; i++)
         free(findings->sittings.items[i].moves.items);
     findings->sittings.count = 0;
+    kz_operation_findings_clear(findings);
     kz_count_map_finish(&findings->early_leaves);
 }
 
@@ -311,6 +320,10 @@ void kz_findings_finish(struct kz_findings *findings)
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
         free(findings->found[kind].items);
     free(findings->sittings.items);
+    free(findings->operations.items);
+    free(findings->deferred.items);
+    kz_merged_territories_finish(&findings->merged);
+    kz_application_map_finish(&findings->partners);
     kz_section_table_finish(&findings->sections);
     kz_section_moves_finish(&findings->moves);
     kz_count_map_finish(&findings->compared);

@@ -5,6 +5,7 @@
 #ifndef KZ_REPORT_FINDINGS_H
 #define KZ_REPORT_FINDINGS_H
 
+#include "client/replay/explain/reorganisation.h"
 #include "client/replay/explain/section_moves.h"
 #include "client/replay/favour/array.h"
 #include "client/replay/report/child_index.h"
@@ -13,6 +14,11 @@
 /* The kinds of findings, in the order in which they are reported. kz_finding_name() returns the
  * catalogue key of each kind's description. */
 enum kz_finding_kind {
+    /* The first three stand for whole operations (operation_findings.h). */
+    KZ_FINDING_JOINED,
+    KZ_FINDING_CLOSED_YEAR,
+    KZ_FINDING_PARTLY_CLOSED, /* A closing that left children waiting in one of its queues. */
+    KZ_FINDING_FALSE_MOVE,    /* See KZ_REORGANISING_FALSE_MOVE. */
     /* An application that was backdated after its territory had finished importing its old waiting
      * list. Imported applications carry their original date in `applied_at`. The first application
      * without that field therefore marks the end of the import. */
@@ -72,6 +78,11 @@ enum kz_finding_kind {
     KZ_FINDING_END,
 };
 
+static inline bool kz_finding_is_operation(enum kz_finding_kind kind)
+{
+    return kind <= KZ_FINDING_PARTLY_CLOSED;
+}
+
 /* Returns the key under which the description of KIND is stored in the message catalogue's group
  * "notice". */
 const char *kz_finding_name(enum kz_finding_kind kind);
@@ -88,6 +99,31 @@ struct kz_sitting {
     uint32_t parent;
     int64_t last_time;
     KZ_ARRAY(struct kz_action) moves; /* Their `attend` entries, if actions are kept. */
+};
+
+struct kz_closed_queue {
+    struct kz_queue_id id;
+    uint32_t waiting_count; /* After the closing's last entry in this queue. */
+};
+
+/* A join or a closing. */
+struct kz_bulk_operation {
+    /* Its first entry. In a join, `territory` is the town and `same_child_territory` the village.
+     */
+    struct kz_action first;
+    int64_t last_time;
+    uint64_t last_index;
+    struct kz_application_map applications; /* The set of those that it moved or ended. */
+    KZ_ARRAY(struct kz_action) authors;     /* Each actor's first entry. */
+    KZ_ARRAY(struct kz_action) entries; /* Each application's first entry, if actions are kept. */
+    KZ_ARRAY(struct kz_closed_queue) queues; /* Only a closing has these. */
+    uint32_t waiting_count;                  /* The sum over `queues`. */
+};
+
+/* A finding that the rest of its operation normally makes void. */
+struct kz_deferred_finding {
+    enum kz_finding_kind kind;
+    struct kz_action action;
 };
 
 /* The places of one kindergarten that one entry opened early. */
@@ -122,8 +158,11 @@ struct kz_findings {
     uint64_t counts[KZ_FINDING_END];
     KZ_ARRAY(struct kz_action) found[KZ_FINDING_END]; /* In the order of the ledger. */
     KZ_ARRAY(struct kz_sitting) sittings; /* One for each finding of KZ_FINDING_REASSIGNED. */
+    KZ_ARRAY(struct kz_bulk_operation) operations; /* In the order of their first entries. */
+    KZ_ARRAY(struct kz_deferred_finding) deferred;
 
     struct kz_actions actions;
+    struct kz_merged_territories merged;
     struct kz_section_table sections;
     struct kz_section_moves moves;
     /* Maps an application to the index of its latest `leave` that is counted as a finding. */
@@ -149,6 +188,7 @@ struct kz_findings {
     struct kz_count_map cancelled;
     /* Maps an application to the time, in minutes, at which its latest exchange was completed. */
     struct kz_count_map exchanged;
+    struct kz_application_map partners;   /* The member that got its place in that exchange. */
     struct kz_count_map exchanged_before; /* The same, as it was before its latest `leave`. */
     /* Maps an author (kz_section_table_author()) to the time, in minutes, of its latest entry or of
      * its latest definition. */
@@ -166,7 +206,15 @@ struct kz_findings {
 bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *machine,
                       const struct kz_entry *entry, enum kz_result result,
                       const struct kz_actor_fields *writer, struct kz_action *out_action,
-                      uint32_t *out_kinds);
+                      uint64_t *out_kinds);
+
+/* Returns true if findings about the territory of ACTION are kept. */
+static inline bool kz_findings_keeps(const struct kz_findings *findings,
+                                     const struct kz_action *action)
+{
+    uint32_t kept = findings->territory;
+    return kept == 0 || kept == action->territory || kept == action->same_child_territory;
+}
 
 /* Returns the number of entries in all findings of KIND. */
 uint64_t kz_findings_count(const struct kz_findings *findings, enum kz_finding_kind kind);

@@ -87,7 +87,7 @@ void kz_section_findings_add_move(struct kz_finding_check *check)
         KZ_ARRAY_PUSH(findings->sittings, begun);
         sitting = &findings->sittings.items[findings->sittings.count - 1];
     }
-    check->kinds |= UINT32_C(1) << KZ_FINDING_REASSIGNED;
+    check->kinds |= UINT64_C(1) << KZ_FINDING_REASSIGNED;
     sitting->last_time = action->time;
     if (findings->keeps_actions) KZ_ARRAY_PUSH(sitting->moves, *action);
 }

@@ -12,7 +12,7 @@ import unittest
 
 import audit
 import honest_year
-from honest_year import times, town
+from honest_year import reorganising, times, town
 
 LEADER = None
 SEED = 1
@@ -69,6 +69,20 @@ class HonestYear(audit.Case):
                 self.assertTrue(ranks)
                 if abuse["name"] not in LIKE_HONEST_WORK:
                     self.assertLessEqual(ranks[0], 20)
+
+    def test_each_join_and_closing_is_one_finding_and_no_favour(self) -> None:
+        self.import_text(0, self.year.ledger)
+        found = self.findings()
+        operations = [one for one in found["entries"] if "applications" in one]
+        self.assertEqual([(one["kind"], one["territory"], one.get("from_territory")) for one in operations], [
+            ("joined", 1, 2), ("joined", 1, 3), ("closed_year", 1, None), ("closed_year", 3, None)])
+        written = {index for one in operations for index in range(one["index"], one["last"]["index"] + 1)
+                   if reorganising.is_written_here(self.entries[index])}
+        self.assertGreater(len(written), 400)
+        self.assertEqual([one for one in found["entries"] if one["index"] in written and one not in operations], [])
+        self.assertEqual([favour["name"] for favour in found["favours"]
+                          if favour["author"]["actor"] == town.CHIEF
+                          and any(entry["index"] in written for entry in favour["entries"])], [])
 
     def test_town_has_5000_children_and_1000_desk_entries(self):
         self.assertGreaterEqual(sum(entry["type"] == "application" for entry in self.honest), 5000)

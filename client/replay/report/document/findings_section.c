@@ -6,8 +6,12 @@
  * 2. It names a kind of finding only if there are at least KZ_PUBLIC_COUNT_MIN of them. In a
  *    village or a short period, the public events would show which entry a rare kind refers to.
  * 3. The other kinds are added up. A small sum is withheld even if it is 0, because the withholding
- *    would otherwise reveal that there is a finding. */
+ *    would otherwise reveal that there is a finding.
+ *
+ * A join or a closing concerns whole queues, so it is listed with its authors and its time. */
 #include "client/replay/report/document/findings_section.h"
+
+#include "client/replay/report/operation_text.h"
 
 /* A published count, with the catalogue's group and name of its label. */
 struct finding_count {
@@ -24,6 +28,7 @@ static size_t select_rows(const struct kz_findings *findings,
     uint64_t rare_count = 0;
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
         uint64_t count = kz_findings_count(findings, kind);
+        if (kz_finding_is_operation(kind)) continue;
         if (count < KZ_PUBLIC_COUNT_MIN)
             rare_count += count;
         else
@@ -48,10 +53,30 @@ static void write_row(const struct kz_html *html, const struct finding_count *ro
     (void)fputs("</tr>\n", html->out);
 }
 
+static void write_operations(const struct kz_html *html, const struct kz_report_data *data)
+{
+    char text[KZ_ACTION_EFFECT_SIZE];
+    if (data->findings->operations.count == 0) return;
+
+    (void)fputs("<section class=\"long\">\n", html->out);
+    kz_html_message(html, "h2", "operations");
+    for (uint32_t i = 0; i < data->findings->operations.count; i++) {
+        const struct kz_bulk_operation *operation = &data->findings->operations.items[i];
+        kz_catalogue_format(html->catalogue, "notice",
+                            kz_finding_name(kz_bulk_operation_kind(operation)), NULL, 0, text,
+                            sizeof text);
+        kz_html_put(html, "h3", text);
+        kz_bulk_operation_format(operation, html->catalogue, data->machine, text);
+        kz_html_put(html, "p", text);
+    }
+    (void)fputs("</section>\n", html->out);
+}
+
 void kz_findings_section_write_html(const struct kz_html *html, const struct kz_report_data *data)
 {
     struct finding_count rows[KZ_FINDING_END + 1];
     size_t row_count = select_rows(data->findings, rows);
+    write_operations(html, data);
     (void)fputs("<section>\n", html->out);
     kz_html_message(html, "h2", "method");
     kz_html_count(html, "p", "method_note", data->window_days);

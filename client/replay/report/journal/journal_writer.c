@@ -78,7 +78,7 @@ static void add_sections(struct kz_phrase sides[static 2], const struct kz_actio
 }
 
 /* Writes a row about SUBJECT, and empties the two sides. */
-static void write_row(struct entry_rows *rows, const struct kz_action *subject, uint32_t kinds)
+static void write_row(struct entry_rows *rows, const struct kz_action *subject, uint64_t kinds)
 {
     struct kz_csv *csv = rows->writer->csv;
     const struct kz_machine *machine = rows->sides[1].machine;
@@ -98,7 +98,7 @@ static void write_row(struct entry_rows *rows, const struct kz_action *subject, 
     rows->writer->row_count++;
 }
 
-static void write_first_row(struct entry_rows *rows, uint32_t kinds)
+static void write_first_row(struct entry_rows *rows, uint64_t kinds)
 {
     const struct kz_action *action = rows->action;
     const struct kz_queue_id queue = {action->territory, action->birth_year, action->kind};
@@ -222,7 +222,7 @@ static bool concerns_every_territory(const struct kz_action *action)
 
 void kz_journal_writer_rows(struct kz_journal_writer *writer, const struct kz_machine *machine,
                             const struct kz_entry *entry, const struct kz_action *action,
-                            uint32_t kinds)
+                            uint64_t kinds)
 {
     const struct kz_phrase side = {writer->csv->catalogue, machine,
                                    .utc_offset_minutes = action->utc_offset_minutes};

@@ -37,7 +37,7 @@ void kz_journal_writer_finish(struct kz_journal_writer *writer);
  * mask of the reasons why an auditor should review it (enum kz_finding_kind). */
 void kz_journal_writer_rows(struct kz_journal_writer *writer, const struct kz_machine *machine,
                             const struct kz_entry *entry, const struct kz_action *action,
-                            uint32_t kinds);
+                            uint64_t kinds);
 
 /* Moves past ENTRY. Call it for every entry of the ledger, after writing its rows, if any. */
 void kz_journal_writer_advance(struct kz_journal_writer *writer, const struct kz_entry *entry,

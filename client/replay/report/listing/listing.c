@@ -3,6 +3,7 @@
 #include "client/replay/report/listing/listing.h"
 
 #include "client/replay/report/attendance_findings.h"
+#include "client/replay/report/operation_findings.h"
 #include "client/replay/report/phrase.h"
 
 #include <inttypes.h>
@@ -27,7 +28,7 @@ bool kz_listing_take(struct kz_listing *listing, const struct kz_machine *machin
                      const struct kz_actor_fields *writer)
 {
     struct kz_action action;
-    uint32_t kinds = 0;
+    uint64_t kinds = 0;
     if (kz_machine_applied(machine) == listing->options.from) kz_findings_clear(&listing->findings);
     if (!kz_findings_take(&listing->findings, machine, entry, result, writer, &action, &kinds))
         return false;
@@ -43,6 +44,7 @@ void kz_listing_conclude(struct kz_listing *listing, const struct kz_machine *ma
     listing->machine = machine;
     listing->catalogue = catalogue;
     if (kz_machine_applied(machine) < listing->options.from) kz_findings_clear(&listing->findings);
+    kz_operation_findings_conclude(&listing->findings, machine);
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
         for (uint32_t i = 0; i < listing->findings.found[kind].count; i++) {
             struct kz_action *action = &listing->findings.found[kind].items[i];

@@ -3,6 +3,7 @@
  * filter by application or author. */
 #include "client/replay/report/action_text.h"
 #include "client/replay/report/listing/listing.h"
+#include "client/replay/report/operation_text.h"
 
 /* The cells that all rows of a finding share. */
 struct finding_rows {
@@ -101,6 +102,13 @@ static void write_sitting(struct finding_rows *rows, const struct kz_sitting *si
         write_entry(rows, "entry", &sitting->moves.items[i]);
 }
 
+static void write_operation(struct finding_rows *rows, const struct kz_bulk_operation *operation)
+{
+    char text[KZ_ACTION_EFFECT_SIZE];
+    kz_bulk_operation_format(operation, rows->csv.catalogue, rows->listing->machine, text);
+    write_action(rows, "summary", rows->first, text);
+}
+
 static void write_child(struct finding_rows *rows, const struct kz_favour_child *child,
                         bool is_passed)
 {
@@ -173,7 +181,10 @@ void kz_listing_write_csv(const struct kz_listing *listing, FILE *out)
             rows.rank++;
             rows.first = &listing->findings.found[kind].items[i];
             kz_finding_format_name(kind, rows.first, rows.name);
-            if (kind == KZ_FINDING_REASSIGNED)
+            if (kz_finding_is_operation(kind))
+                write_operation(&rows,
+                                kz_operation_findings_get(&listing->findings, kind, rows.first));
+            else if (kind == KZ_FINDING_REASSIGNED)
                 write_sitting(&rows, &listing->findings.sittings.items[i]);
             else
                 write_entry(&rows, "entry", rows.first);

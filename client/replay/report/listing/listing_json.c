@@ -4,6 +4,7 @@
 #include "client/common/json/json_writer.h"
 #include "client/replay/report/action_text.h"
 #include "client/replay/report/listing/listing.h"
+#include "client/replay/report/operation_text.h"
 
 #include <inttypes.h>
 
@@ -61,6 +62,37 @@ static void write_entry(const struct kz_listing *listing, enum kz_finding_kind k
     write_last_text(text, out);
 }
 
+/* Writes the member `entries` of a finding that consists of COUNT ACTIONS. */
+static void write_parts(const struct kz_listing *listing, const struct kz_action *actions,
+                        uint32_t count, FILE *out)
+{
+    (void)fputs(",\"entries\":[", out);
+    for (uint32_t i = 0; i < count; i++) {
+        if (i > 0) (void)fputc(',', out);
+        write_entry(listing, KZ_FINDING_END, &actions[i], out);
+    }
+    (void)fputc(']', out);
+}
+
+static void write_operation(const struct kz_listing *listing, enum kz_finding_kind kind,
+                            const struct kz_action *action, FILE *out)
+{
+    char text[KZ_ACTION_EFFECT_SIZE];
+    const struct kz_bulk_operation *operation =
+        kz_operation_findings_get(&listing->findings, kind, action);
+    begin_entry(kind, action, out);
+    (void)fprintf(
+        out, ",\"applications\":%" PRIu32 ",\"last\":{\"index\":%" PRIu64 ",\"time\":%" PRId64 "}",
+        operation->applications.count, operation->last_index, operation->last_time);
+    if (kind == KZ_FINDING_JOINED)
+        (void)fprintf(out, ",\"from_territory\":%" PRIu32, action->same_child_territory);
+    else
+        (void)fprintf(out, ",\"left_waiting\":%" PRIu32, operation->waiting_count);
+    write_parts(listing, operation->entries.items, operation->entries.count, out);
+    kz_bulk_operation_format(operation, listing->catalogue, listing->machine, text);
+    write_last_text(text, out);
+}
+
 /* Writes the finding of KZ_FINDING_REASSIGNED at POSITION. */
 static void write_sitting(const struct kz_listing *listing, uint32_t position, FILE *out)
 {
@@ -68,12 +100,8 @@ static void write_sitting(const struct kz_listing *listing, uint32_t position, F
     const struct kz_sitting *sitting = &listing->findings.sittings.items[position];
     begin_entry(KZ_FINDING_REASSIGNED,
                 &listing->findings.found[KZ_FINDING_REASSIGNED].items[position], out);
-    (void)fprintf(out, ",\"kindergarten\":%" PRIu32 ",\"entries\":[", sitting->parent);
-    for (uint32_t i = 0; i < sitting->moves.count; i++) {
-        if (i > 0) (void)fputc(',', out);
-        write_entry(listing, KZ_FINDING_END, &sitting->moves.items[i], out);
-    }
-    (void)fputc(']', out);
+    (void)fprintf(out, ",\"kindergarten\":%" PRIu32, sitting->parent);
+    write_parts(listing, sitting->moves.items, sitting->moves.count, out);
     kz_listing_format_sitting(listing, sitting, text);
     write_last_text(text, out);
 }
@@ -163,7 +191,9 @@ void kz_listing_write_json(const struct kz_listing *listing, const char *level, 
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
         for (uint32_t i = 0; i < listing->findings.found[kind].count; i++) {
             (void)fputs(separator, out);
-            if (kind == KZ_FINDING_REASSIGNED)
+            if (kz_finding_is_operation(kind))
+                write_operation(listing, kind, &listing->findings.found[kind].items[i], out);
+            else if (kind == KZ_FINDING_REASSIGNED)
                 write_sitting(listing, i, out);
             else
                 write_entry(listing, kind, &listing->findings.found[kind].items[i], out);

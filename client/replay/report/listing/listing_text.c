@@ -2,6 +2,7 @@
 /* The list of findings as text for a terminal. */
 #include "client/replay/report/action_text.h"
 #include "client/replay/report/listing/listing.h"
+#include "client/replay/report/operation_text.h"
 #include "client/replay/report/phrase.h"
 #include "statemachine/record/date.h"
 
@@ -64,8 +65,12 @@ static void write_finding(const struct kz_listing *listing, enum kz_finding_kind
     const struct kz_action *action = &listing->findings.found[kind].items[position];
     const struct kz_sitting *sitting =
         kind == KZ_FINDING_REASSIGNED ? &listing->findings.sittings.items[position] : NULL;
+    const struct kz_bulk_operation *operation =
+        kz_operation_findings_get(&listing->findings, kind, action);
 
-    if (sitting != NULL)
+    if (operation != NULL)
+        kz_bulk_operation_format(operation, listing->catalogue, listing->machine, text);
+    else if (sitting != NULL)
         kz_listing_format_sitting(listing, sitting, text);
     else
         kz_action_text_effect(listing->catalogue, listing->machine, action, text, sizeof text);

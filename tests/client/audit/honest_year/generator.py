@@ -5,7 +5,7 @@ import collections
 import random
 import subprocess
 
-from . import abuses, administration, desk, families, heads, mistakes, offers, register
+from . import abuses, administration, desk, families, heads, mistakes, offers, register, reorganising
 from .ledger import Ledger
 from .plot import PlotError
 from .town import Town
@@ -25,7 +25,7 @@ def generate(leader, seed, honest=False):
     for attempt in range(ATTEMPTS_MAX):
         with subprocess.Popen([leader], stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8") as process:
             town = Town(Ledger(process), random.Random(seed))
-            for participant in (administration, register, offers, heads, families, desk, mistakes):
+            for participant in (administration, register, offers, heads, families, desk, mistakes, reorganising):
                 participant.start(town)
             plots = [] if honest else abuses.start(town, random.Random(f"{seed}/{attempt}"))
             try:

@@ -35,8 +35,9 @@ static void print_application(const struct kz_machine *machine, uint64_t number)
            kz_enum_name(&kz_kind_names, view.queue.kind),
            kz_enum_name(&kz_category_names, view.category),
            kz_enum_name(&kz_application_state_names, view.state), view.applied_at);
-    printf(",%" PRIu64 ",%" PRIu32 ",%" PRIu32 ",%" PRIu64 ",%" PRIu32 ",[", view.referral,
+    printf(",%" PRIu64 ",%" PRIu32 ",%" PRIu32 ",%" PRIu64 ",%" PRIu32, view.referral,
            view.kindergarten, view.attends, view.transfer, view.destination);
+    printf(",%" PRIu64 ",%" PRId32 ",[", view.twin, view.until);
     for (int i = 0; i < KZ_WISHES_MAX && view.wishes[i] != 0; i++)
         printf("%s%" PRIu32, i > 0 ? "," : "", view.wishes[i]);
     puts("]]");

@@ -14,7 +14,7 @@ class Application:
         """Returns whether the application has received a new call, referral or transfer."""
         before = self.offer()
         (self.number, self.birth_year, self.kind, self.category, self.state, self.applied_at, self.referral,
-         self.kindergarten, self.attends, self.transfer, self.destination, self.wishes) = fields
+         self.kindergarten, self.attends, self.transfer, self.destination, self.twin, self.until, self.wishes) = fields
         return self.offer() not in (0, before)
 
     def offer(self):

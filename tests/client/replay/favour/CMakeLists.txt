@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 set(python_path ${PROJECT_SOURCE_DIR}/tests/client/audit:${PROJECT_SOURCE_DIR}/tests/statemachine/rules)
-foreach(name abuses concealment erasure mistakes open_places ranking selection against_model)
+foreach(name abuses concealment erasure mistakes open_places ranking reorganising selection against_model)
     add_test(NAME test_favour_${name}
         COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py $<TARGET_FILE:kezek-audit>)
     set_tests_properties(test_favour_${name} PROPERTIES

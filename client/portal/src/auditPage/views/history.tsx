@@ -6,7 +6,7 @@ import { t } from "../../words/say";
 import { entryName, formatDate, formatTime } from "../format";
 import { language, words } from "../language";
 import { ApplicationForm } from "../parts/applicationForm";
-import { useLedger } from "../parts/ledger";
+import { HistoryLink, useLedger } from "../parts/ledger";
 import { Paged } from "../parts/paged";
 import { Output, TaskStatus, useTask } from "../parts/task";
 
@@ -41,6 +41,8 @@ export function HistoryDialog({ application, onClose }: { application: number; o
 
 /** The columns of `explain`: an entry's index if it has one, the date or time, two positions, and the causes. */
 const COLUMNS = /^ *(\d+ )? *(\S+(?: \S+)?) +(\S+) +(\S+) +(.*)/s;
+/** A row about a move ends with the child's other number. */
+const OTHER_NUMBER = /^(.*)№ (\d+)$/;
 
 function History({ application, day }: { application: number; day?: string }) {
   const { commands } = useLedger();
@@ -63,11 +65,19 @@ function History({ application, day }: { application: number; day?: string }) {
 function Row({ application, row }: { application: number; row: string }) {
   const [isOpen, setOpen] = useState(false);
   const [, index, time, before, after, causes] = COLUMNS.exec(row)!;
+  const [, sentence, other] = OTHER_NUMBER.exec(causes) ?? [];
   return (
     <li>
       <p class="quiet">{index ? `${formatTime(time)}, ${entryName(Number(index))}` : formatDate(time)}</p>
       {before !== after && <b>{`${words.table.position}: ${before} → ${after}`.replace(/ -/g, " —")}</b>}
-      <Output text={causes} />
+      {other ? (
+        <p>
+          {sentence}
+          <HistoryLink application={Number(other)} />
+        </p>
+      ) : (
+        <Output text={causes} />
+      )}
       {!index && (
         <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
           <summary>{words.audit_tables.journal}</summary>
