@@ -13,6 +13,7 @@ struct move_reading {
     const struct kz_section_table *sections;
     const struct kz_machine *machine;
     const struct kz_entry *entry;
+    bool is_applied;
 };
 
 static uint32_t parent_of(const struct kz_section_table *sections, uint32_t kindergarten)
@@ -101,13 +102,31 @@ static bool is_same_child(const struct kz_machine *machine, uint64_t a, uint64_t
            memcmp(one.child, other.child, KZ_ID_SIZE) == 0;
 }
 
+/* Returns the standing of the entry's application before the entry. */
+static struct kz_machine_standing standing_before(const struct move_reading *reading)
+{
+    struct kz_machine_change change = {0};
+    uint64_t number = kz_record_application(reading->entry);
+
+    for (uint32_t cursor = 0;
+         reading->is_applied && kz_machine_next_change(reading->machine, &cursor, &change);)
+        if (change.application == number) return change.before;
+    (void)kz_machine_standing(reading->machine, number, &change.before);
+    return change.before;
+}
+
+/* A child that is in both queues keeps the earlier date and the better category. */
 static bool repeats(const struct move_reading *reading, const struct kz_application_view *old)
 {
     const struct kz_entry *entry = reading->entry;
 
     if (entry->type == KZ_APPLICATION) return repeats_application(reading, old);
-    if (entry->type == KZ_REDATE) return entry->redate.applied_at == old->applied_at;
-    if (entry->type == KZ_RECLASSIFY) return entry->reclassify.category == old->category;
+    if (entry->type == KZ_REDATE)
+        return entry->redate.applied_at == old->applied_at &&
+               old->applied_at <= standing_before(reading).applied_at;
+    if (entry->type == KZ_RECLASSIFY)
+        return entry->reclassify.category == old->category &&
+               old->category <= standing_before(reading).category;
     if (entry->type == KZ_TWIN) return is_same_child(reading->machine, entry->twin.twin, old->twin);
     if (entry->type == KZ_WISH) return repeats_wishes(reading, old->wishes);
     if (entry->type == KZ_ATTEND)
@@ -142,6 +161,8 @@ static struct kz_reorganising read_arrival(const struct move_reading *reading, u
             old.queue.territory == town || old.queue.kind != copy.queue.kind ||
             !repeats(reading, &old))
             continue;
+        /* A family's own application in the town keeps its wishes and its state. */
+        if (marked == 0 && kz_operation_find_copy(reading->machine, &old) != copy.number) continue;
         /* The move of a single application is a decision about one child, like any other. */
         if (kz_application_map_get(&reading->merged->towns, old.queue.territory) != town ||
             !kz_operation_is_by_administrator(reading->machine, entry))
@@ -181,9 +202,9 @@ static struct kz_reorganising read_ending(const struct move_reading *reading)
 struct kz_reorganising kz_reorganising_read(const struct kz_merged_territories *merged,
                                             const struct kz_section_table *sections,
                                             const struct kz_machine *machine,
-                                            const struct kz_entry *entry)
+                                            const struct kz_entry *entry, bool is_applied)
 {
-    const struct move_reading reading = {merged, sections, machine, entry};
+    const struct move_reading reading = {merged, sections, machine, entry, is_applied};
     enum kz_entry_type type = entry->type;
     uint64_t marked = 0;
 

@@ -40,10 +40,11 @@ void kz_merged_territories_take(struct kz_merged_territories *merged,
                                 const struct kz_machine *machine, const struct kz_entry *entry);
 void kz_merged_territories_finish(struct kz_merged_territories *merged);
 
-/* Returns the role of ENTRY, which MACHINE has just accepted or will accept next. */
+/* Returns the role of ENTRY, which MACHINE has just accepted if IS_APPLIED, and otherwise will
+ * accept next. */
 struct kz_reorganising kz_reorganising_read(const struct kz_merged_territories *merged,
                                             const struct kz_section_table *sections,
                                             const struct kz_machine *machine,
-                                            const struct kz_entry *entry);
+                                            const struct kz_entry *entry, bool is_applied);
 
 #endif

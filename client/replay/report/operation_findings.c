@@ -67,8 +67,8 @@ void kz_operation_findings_check(struct kz_finding_check *check)
 
     kz_merged_territories_take(&findings->merged, &findings->sections, check->machine,
                                check->entry);
-    check->part =
-        kz_reorganising_read(&findings->merged, &findings->sections, check->machine, check->entry);
+    check->part = kz_reorganising_read(&findings->merged, &findings->sections, check->machine,
+                                       check->entry, true);
     if (check->part.role == KZ_REORGANISING_FALSE_MOVE) kz_check_mark(check, KZ_FINDING_FALSE_MOVE);
     if (!kz_check_is_in_operation(check)) return;
 

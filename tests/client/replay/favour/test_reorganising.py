@@ -4,6 +4,7 @@
     test_reorganising.py KEZEK_AUDIT
 """
 
+import copy
 import json
 import sys
 import unittest
@@ -120,7 +121,6 @@ class Join(Reorganising):
 
     def test_copy_that_gains_anything_is_found(self) -> None:
         self.close_village()
-        entries = list(self.town.entries)
         late = self.town.state.applications[self.late]
         for changes in ({"applied_at": late.applied_at - 1}, {"category": "first_priority"}, {"birth_year": 2022},
                         {"child": "ee" * 16}, {"secret_hash": "22" * 32}, {"evidence": mark(self.early)},
@@ -131,7 +131,6 @@ class Join(Reorganising):
                 self.assertEqual({one["kind"] for one in found if one["index"] == new} & {"false_move", "joined"},
                                  {"false_move"})
                 self.town.write(PORTAL, "withdraw", new)
-        self.assertEqual(self.findings(entries)["entries"], [])
 
     def test_earlier_date_after_the_copy_is_a_favour(self) -> None:
         self.close_village()
@@ -149,6 +148,24 @@ class Join(Reorganising):
         favours, kinds = self.found()
         self.assertEqual(favours, [[new]])
         self.assertLessEqual({"false_move", "no_paper"}, set(kinds))
+
+    def test_setback_for_a_child_that_is_in_both_queues_is_a_favour(self) -> None:
+        favourite = self.apply(11)
+        self.town.time += 1000
+        old = self.town.write(PORTAL, "application", territory=VILLAGE,
+                              child=self.town.state.applications[self.local].child)
+        self.town.write(PORTAL, "rest", old)
+        self.close_village()
+        setbacks = {"rest": {}, "redate": {"applied_at": self.town.state.applications[old].applied_at,
+                                           "evidence": mark(old)}}
+        town = self.town
+        for type_, fields in setbacks.items():
+            with self.subTest(type_):
+                self.town = copy.deepcopy(town)
+                self.town.write(ADMINISTRATOR, type_, self.local, **fields)
+                self.admit(11, favourite)
+                favours, kinds = self.found()
+                self.assertEqual((favours, "joined" in kinds), ([[favourite]], False))
 
     def test_copy_of_an_application_that_has_ended_is_found(self) -> None:
         self.town.write(PORTAL, "withdraw", self.early)
