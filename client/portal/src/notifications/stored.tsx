@@ -25,7 +25,7 @@ interface StoredProps {
 
 export function Stored({ application, answer: { ways, addresses, contact, contact_erased: erased, looks }, requests, revoked }: StoredProps) {
   const [asked, setAsked] = useState<number>();
-  const act = requests.run;
+  const { run: act, isBusy } = requests;
   const when = (at: string) => ({ when: nearTime(at, nowOf(application)) });
 
   function row(address: Address) {
@@ -33,7 +33,12 @@ export function Stored({ application, answer: { ways, addresses, contact, contac
     const isOwn = address === requests.own || (!!revoked && digest === revoked);
     const isFailed = outcome === "failed";
     const isRenewable = isFailed && way === "push" && ways.includes(way) && canPush() && (isOwn || !requests.own);
-    const erase = () => act(() => requests.erase(address));
+    const erase = (): void => {
+      setAsked(undefined);
+      void act(() => requests.erase(address));
+    };
+    const stop = confirmed && !isOwn && !isFailed ? () => setAsked(number) : erase;
+    const renew = () => act(() => requests.addThisBrowser(Notification.requestPermission(), address));
     return (
       <li key={number}>
         <b>{way === "push" ? telling[isOwn ? "this_phone" : "other_phone"] : address.address}</b>
@@ -41,13 +46,13 @@ export function Stored({ application, answer: { ways, addresses, contact, contac
           {deliveryOf(address, nowOf(application), telling.asked)}
           {isFailed && ` ${ways.includes(way) ? telling[`failed_${way}`] : telling.way_off}`}
         </p>
-        {isRenewable && <Button onClick={() => act(() => requests.addThisBrowser(Notification.requestPermission(), address))}>{telling.renew}</Button>}
+        {isRenewable && <Button disabled={isBusy} onClick={renew}>{telling.renew}</Button>}
         {asked === number ? (
           <Confirm question={telling.stop_question} act={telling.stop} onYes={erase} onNo={() => setAsked(undefined)}>
             {telling.last_message}
           </Confirm>
         ) : (
-          <button type="button" class="plain" onClick={confirmed && !isOwn && !isFailed ? () => setAsked(number) : erase}>
+          <button type="button" class="plain" disabled={isBusy} onClick={stop}>
             {telling.stop}
           </button>
         )}
@@ -62,7 +67,7 @@ export function Stored({ application, answer: { ways, addresses, contact, contac
           <li>
             <b>{contact.name} <span class="whole">{contact.phone}</span></b>
             <p class="quiet">{t(words[`by_${contact.by}`], when(contact.at))}</p>
-            <button type="button" class="plain" onClick={() => act(() => requests.changeContact())}>
+            <button type="button" class="plain" disabled={isBusy} onClick={() => act(() => requests.changeContact())}>
               {words.erase}
             </button>
           </li>

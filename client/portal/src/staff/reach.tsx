@@ -72,8 +72,12 @@ function Family({ session: { authorize }, application, now, isReferred }: ReachP
       {!status && !problem && <p class="quiet">{network.loading}</p>}
       {shown && <Deliveries status={shown} now={now} />}
       {shown && !shown.has_contact && refusal !== reach.no_contact && <p class="small">{reach.no_contact}</p>}
-      {shown?.has_contact && <Look contact={contact} onPress={contact ? () => setContact(undefined) : look} />}
-      {shown && isReferred && <Reminder status={shown} now={now} refusal={refusal} onRemind={remind} />}
+      {shown?.has_contact && (
+        <Look contact={contact} isBusy={write.isBusy} onPress={contact ? () => setContact(undefined) : look} />
+      )}
+      {shown && isReferred && (
+        <Reminder status={shown} now={now} refusal={refusal} isBusy={write.isBusy} onRemind={remind} />
+      )}
       {problem ? <Alert text={refusalOf(problem)} /> : <Refusal problem={write.problem}>{refusal}</Refusal>}
       {problem && <Button onClick={again}>{button.again}</Button>}
     </div>
@@ -96,10 +100,10 @@ function Deliveries({ status: { addresses }, now }: { status: ReachStatus; now: 
 /** Other countries group their numbers differently, so those stay as they are. */
 const groupDigits = (phone: string) => phone.replace(/^\+7(\d{3})(\d{3})(\d\d)(\d\d)$/, "+7 $1 $2 $3 $4");
 
-function Look({ contact, onPress }: { contact?: Contact; onPress: () => void }) {
+function Look({ contact, isBusy, onPress }: { contact?: Contact; isBusy: boolean; onPress: () => void }) {
   return (
     <>
-      <Button icon="call" onClick={onPress}>
+      <Button icon="call" disabled={isBusy} onClick={onPress}>
         {contact ? reach.hide : reach.show}
       </Button>
       <p role="status" translate={contact ? false : undefined}>
@@ -120,17 +124,18 @@ interface ReminderProps {
   now: string;
   /** What the page already shows as an error, and need not repeat. */
   refusal: string;
+  isBusy: boolean;
   onRemind: () => void;
 }
 
-function Reminder({ status: { can_remind, reminded_at, addresses }, now, refusal, onRemind }: ReminderProps) {
+function Reminder({ status: { can_remind, reminded_at, addresses }, now, refusal, isBusy, onRemind }: ReminderProps) {
   const isDoneToday = reminded_at !== null && daysBetween(reminded_at, now) <= 0;
   const obstacle = isDoneToday ? reach.tomorrow : addresses.length > 0 && reach.nowhere;
   const note = can_remind ? reach.remind_how : obstacle;
   return (
     <>
       {can_remind && (
-        <Button icon="mail" onClick={onRemind}>
+        <Button icon="mail" disabled={isBusy} onClick={onRemind}>
           {reach.remind}
         </Button>
       )}
