@@ -118,7 +118,9 @@ function Sending({ imported, job: { session, actor, town }, onSaved }: ContactsP
   return (
     <>
       {contacts.length === 0 && <p class="note">{words.none}</p>}
-      {contacts.length > 0 && work.sentence === undefined && <Button onClick={() => work.run(send)}>{t(words.send, { n: contacts.length })}</Button>}
+      {contacts.length > 0 && !total && work.sentence === undefined && (
+        <Button onClick={() => work.run(send)}>{t(words.send, { n: contacts.length })}</Button>
+      )}
       <Working {...work} />
       <Refused problem={work.problem} />
       <p class="bold note" role="status">
