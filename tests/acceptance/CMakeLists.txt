@@ -13,6 +13,8 @@ endfunction()
 
 kz_acceptance(acceptance beginning)
 kz_acceptance(acceptance_quickstart quickstart)
+kz_acceptance(acceptance_forms forms/chained)
+kz_acceptance(acceptance_forms_separate forms/separate release)
 kz_acceptance(acceptance_long index release)
 foreach(name
         attendance
@@ -40,7 +42,7 @@ foreach(name
         work)
     kz_acceptance(acceptance_${name} ${name} release)
 endforeach()
-set_tests_properties(acceptance_city PROPERTIES TIMEOUT 3600)
+set_tests_properties(acceptance_city acceptance_forms_separate PROPERTIES TIMEOUT 3600)
 
 add_test(NAME acceptance_reorganising COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/reorganising.js)
 get_test_property(acceptance ENVIRONMENT environment)

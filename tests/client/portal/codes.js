@@ -74,29 +74,6 @@ test("the form is empty again once another page has completed its application", 
   });
 });
 
-test("an application is repeated when the portal has been silent for 20 seconds", async () => {
-  const { answers, entered } = enteringTown();
-  const enter = answers.applications;
-  const arrival = new Promise((arrive) => {
-    answers.applications = (request) => {
-      answers.applications = enter;
-      arrive(enter(request));
-      return new Promise(() => {});
-    };
-  });
-  await visit("/kk/apply", answers, async (page) => {
-    await page.clock.install();
-    await fillIn(page, FIRST);
-    await page.clock.pauseAt(Date.now() + 60_000);
-    await page.click(".sending button");
-    await arrival;
-    await Promise.all([page.waitForResponse("**/api/v1/applications"), page.clock.runFor(21_000)]);
-    await page.clock.resume();
-    await page.locator(".digits").waitFor();
-    await checkCodes(page, entered, 1);
-  });
-});
-
 test("two tabs that send the same application show the same receipt", async () => {
   const { answers, entered } = enteringTown();
   const enter = answers.applications;

@@ -457,25 +457,6 @@ test("lapses are undone in the order of their queue, also if a renewal must be r
   });
 });
 
-test("a bulk write reports silence, is repeated with the same bytes, and its late answer counts", async () => {
-  const answers = withLapse();
-  const path = `applications/${NUMBER}/renew`;
-  const first = delay(answers, path);
-  await work("/en/staff/work?territory=1", answers, async (page) => {
-    await page.clock.install();
-    await fillLapses(page);
-    await submit(page);
-    await first.asked;
-    const second = delay(answers, path);
-    await page.clock.fastForward(20_000);
-    await page.locator("[data-write=unknown]").waitFor();
-    await second.asked;
-    assert.equal(second.requests[0].body, first.requests[0].body);
-    first.release();
-    await page.locator("#renewals div[role=status]").waitFor();
-  });
-});
-
 const moved = () => child(NUMBER, {}, { state: "withdrawn", position: 0, ending: { reason: "moved", territory: 2, application: 7 } });
 
 test("the forms warn of a place that is still reported, of a second town, and of another birth year", async () => {

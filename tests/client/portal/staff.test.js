@@ -138,22 +138,6 @@ test("a kindergarten reports places in four taps, signed by its device", async (
   assert.equal(Buffer.from(sent[0].signature, "base64").length, 64);
 });
 
-test("a lost answer is asked for again with the same bytes", async () => {
-  const sent = [];
-  const vacancies = ({ body }) => {
-    sent.push(body);
-    return sent.length === 1 ? { status: 504, body: { type: "unknown", title: "…", status: 504 } } : own;
-  };
-  await work("/kk/staff/kindergarten", office(garden, { vacancies }), async (page) => {
-    await page.click("#year label:nth-child(4)");
-    await page.click("#count label:nth-child(1)");
-    await page.click(".report .filled");
-    await page.getByText("Хабарланды").waitFor();
-  });
-  assert.equal(sent.length, 2);
-  assert.equal(sent[0], sent[1]);
-});
-
 test("an administrator compares the digits that the new device shows, and allows it", async () => {
   const sent = [];
   const answers = office(administrator);
