@@ -139,7 +139,7 @@ static void report(struct contact_import *import, const char *list,
 
 /* Adds ROW to IMPORT, unless a family or a clerk has saved or erased the contact. One that a family
  * saved always counts as differing, so that staff cannot confirm a guess without a recorded look.
- */
+ * A retry adds nothing, and reports as stored what the first attempt stored and nobody changed. */
 static enum kz_status import_row(const struct kz_notifier_request *request, const json_t *row,
                                  struct contact_import *import, struct kz_error *error)
 {
@@ -164,8 +164,11 @@ static enum kz_status import_row(const struct kz_notifier_request *request, cons
     bool has_phone = contact->phone[0] != '\0';
     bool had_phone = existing.phone[0] != '\0';
     bool is_same = is_repetition(contact, &existing);
-    if (is_same || (existing.application != 0 && !existing.is_imported)) {
-        if (has_phone) report(import, "kept", contact);
+    bool is_retry = request->done_at != 0;
+    if (is_retry || is_same || (existing.application != 0 && !existing.is_imported)) {
+        bool is_own =
+            is_retry && is_same && existing.is_imported && existing.at >= request->done_at;
+        if (has_phone) report(import, is_own ? "stored" : "kept", contact);
         if (!is_same && (has_phone || existing.is_by_staff)) report(import, "differing", contact);
         return KZ_OK;
     }

@@ -69,7 +69,7 @@ static const struct notifier_action actions[] = {
     {"decide", kz_request_add_decision, CLERK, KZ_HTTP_POST, "applications", "decisions",
      .repeat = kz_request_list_decisions},
     {"import", kz_request_import_contacts, TERRITORY_ADMINISTRATOR, KZ_HTTP_POST, "territories",
-     .resource = "contacts"},
+     "contacts", .repeat = kz_request_import_contacts},
     {"stored", kz_request_list_stored, TERRITORY_ADMINISTRATOR, KZ_HTTP_GET, "territories",
      .resource = "contacts/stored"},
     {"unreached", kz_request_list_unreached, TERRITORY_CLERK, KZ_HTTP_GET, "territories",

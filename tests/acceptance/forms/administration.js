@@ -192,8 +192,7 @@ export const ADMINISTRATION_FORMS = [
       await page.check("#with-contacts");
     },
     button: one(contacts.send),
-    // A repeat finds the contact stored, and the page counts it as saved earlier.
-    done: /saved:\s1\..*unchanged:\s0|saved:\s0\..*unchanged:\s1/,
+    done: fill(contacts.done, { stored: 1, kept: 0 }),
   },
   {
     name: "an administrator allows a device",

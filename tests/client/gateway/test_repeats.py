@@ -25,7 +25,7 @@ from test_contacts import BROWSER_KEY, SHOWN, Family, TownCase
 OPENAPI = json.loads((pathlib.Path(__file__).resolve().parents[3] / "client/gateway/openapi.json").read_text())
 # These use POST only to keep their arguments out of the URL, or have an id for each of their rows.
 UNKEYED = {"findByCode", "searchChild", "compareChild", "getPseudonyms", "findKnownChildren", "trySettings",
-           "searchKindergarten", "submitBatch", "importContacts"}
+           "searchKindergarten", "submitBatch"}
 INVITATIONS = "/api/v1/territories/1/invitations"
 OTHER = SHOWN | {"phone": "+77017654321"}
 NUMBERS = itertools.count(1)
@@ -156,6 +156,19 @@ class Notifier(TownCase):
         self.assertEqual(len(self.page(family)["looks"]), 2)
         self.post(family, "/contact", OTHER)
         self.assertEqual([look.succeed(), len(self.page(family)["looks"])], [OTHER, 3])
+
+    def test_import_contacts(self) -> None:
+        family = self.join()
+
+        def importing(contact: Json) -> Write:
+            body = {"contacts": [contact | {"application": family.number}]}
+            return Write(self.town, "/api/v1/territories/1/contacts", body, self.administrator)
+
+        first = importing(SHOWN)
+        self.assertEqual(first.twice()["stored"], [family.number])
+        self.assertEqual(importing(OTHER).succeed()["corrected"], [family.number])
+        self.assertEqual(first.succeed()["differing"], [family.number])
+        self.assertEqual(self.write(family, "/look", {}, self.clerk).succeed(), OTHER)
 
     def test_remind_family(self) -> None:
         family = self.join()
