@@ -25,7 +25,7 @@ from test_contacts import BROWSER_KEY, SHOWN, Family, TownCase
 OPENAPI = json.loads((pathlib.Path(__file__).resolve().parents[3] / "client/gateway/openapi.json").read_text())
 # These use POST only to keep their arguments out of the URL, or have an id for each of their rows.
 UNKEYED = {"findByCode", "searchChild", "compareChild", "getPseudonyms", "findKnownChildren", "trySettings",
-           "searchKindergarten", "submitBatch"}
+           "searchKindergarten", "submitBatch", "getOutlook"}
 INVITATIONS = "/api/v1/territories/1/invitations"
 OTHER = SHOWN | {"phone": "+77017654321"}
 NUMBERS = itertools.count(1)
