@@ -3,7 +3,8 @@
  * among the open places.
  *
  * While no grant is due, no waiting application wants an open place of the queue (R25b). The
- * children of the intention are then the only candidates, so their referrals are certain. */
+ * children of the intention are then the only candidates, so their referrals are certain.
+ * tests/statemachine/rules/test_outlook.c compares each claim with what the rules then do. */
 #include "statemachine/rules/outlook.h"
 
 #include "statemachine/rules/internal.h"
@@ -22,7 +23,9 @@ struct outlook_trial {
     const struct kz_queue *queue;
     struct outlook_child children[KZ_SIBLINGS_MAX];
     unsigned count;
-    bool opens_held; /* True if nobody has to claim any more, so that held bulletins end (R58). */
+    /* True if other families may be referred at once too, because grants are due or held bulletins
+     * end. No referral is certain then, and the places in priority can be taken as well. */
+    bool is_contested;
 };
 
 /* ---- The entries ---- */
@@ -64,11 +67,17 @@ static struct outlook_child try_entries(const struct outlook_trial *trial, uint3
     return child;
 }
 
+/* Returns true if held bulletins end, because nobody has to claim any more (R58). */
 static bool opens_held(const struct outlook_trial *trial)
 {
     const struct kz_machine *machine = trial->machine;
+    const struct kz_ranked *bulletins = &trial->queue->bulletins;
     uint32_t without_wishes = kz_waiting_count(trial->queue);
 
+    /* If any bulletin is in priority, the oldest one is. */
+    if (bulletins->count == 0 ||
+        kz_bulletin_at(machine, kz_slot_at(machine, bulletins, 0))->stage != KZ_PRIORITY)
+        return false;
     for (unsigned set = 0; set < KZ_WAITING_SETS; set++)
         without_wishes -= trial->queue->wishing[set].count;
     for (const struct outlook_child *child = trial->children;
@@ -133,7 +142,8 @@ static enum kz_togetherness find_togetherness(const struct outlook_trial *trial)
     for (unsigned i = 0; i < count; i++) {
         const struct kz_application *twin = kz_application_at(trial->machine, slots[i]);
         if (kz_is_in(twin, KZ_IN_ENDED) && !kz_attends(twin)) continue;
-        if (is_undecided(own) || is_undecided(find_child(trial, slots[i])) ||
+        if (trial->is_contested || (kz_attends(twin) && trial->queue->is_transferring) ||
+            is_undecided(own) || is_undecided(find_child(trial, slots[i])) ||
             (is_hidden(trial, slots[i]) && own->outlook.kindergartens[0] != 0))
             return KZ_TWINS_UNCERTAIN;
         if (place_of(standing_of(trial, slots[i])) != place)
@@ -153,7 +163,7 @@ static uint64_t count_free(const struct outlook_trial *trial, uint32_t slot)
     const struct kz_place *place = kz_place_at(trial->machine, slot);
     uint64_t count = place->open;
 
-    if (trial->opens_held) count += kz_place_free(trial->machine, place, KZ_PRIORITY);
+    if (trial->is_contested) count += kz_place_free(trial->machine, place, KZ_PRIORITY);
     for (unsigned i = 0; i < trial->count; i++) {
         const struct kz_application *other = &trial->children[i].application;
         count -= other->state == KZ_REFERRED && other->held == slot;
@@ -170,15 +180,13 @@ static void refer(struct outlook_trial *trial, struct outlook_child *child)
     uint32_t slots[KZ_TWINS_MAX];
     unsigned twin_count = kz_preferences_twins(machine, child->slot, slots);
     unsigned count = 0;
-    bool is_contested = trial->queue->is_calling;
+    bool is_contested = trial->is_contested;
     bool is_secret = false;
 
     for (unsigned i = 0; i < list->count; i++) {
         uint64_t free = count_free(trial, list->places[i]);
         if (free == 0) continue;
         const struct kz_place *place = kz_place_at(machine, list->places[i]);
-        /* Other families may want the places of a held bulletin. */
-        is_contested |= trial->opens_held && kz_place_free(machine, place, KZ_PRIORITY) > 0;
         child->outlook.kindergartens[count] =
             kz_kindergarten_at(machine, place->kindergarten)->number;
         wishes[count++] = (struct kz_wish_choice){list->places[i] + 1, free};
@@ -251,24 +259,65 @@ static uint64_t count_coming(const struct outlook_trial *trial)
     return count;
 }
 
-/* Returns the best position that CHILD can have among the candidates for a call. When places go by
- * wishes, every application with wishes may be skipped (R25c). */
-static uint32_t best_position(const struct outlook_trial *trial, const struct outlook_child *child)
+/* Returns how many applications are certainly called before APPLICATION, which is at SLOT. When
+ * places go by wishes, every application with wishes may be skipped (R25c). The rival category does
+ * not count, because the calls that are owed to twins can save the turns between (R7, R35). */
+static uint32_t count_ahead(const struct outlook_trial *trial,
+                            const struct kz_application *application, uint32_t slot)
 {
     const struct kz_machine *machine = trial->machine;
     const struct kz_queue *queue = trial->queue;
     bool by_wishes = kz_queue_is_by_wishes(machine, queue);
-    struct kz_rank_key key = kz_queue_key(&child->application, child->slot);
-    unsigned own = kz_queue_set(&child->application);
-    uint32_t rank = kz_ranked_rank(machine->ranks, &queue->waiting[own], key);
-    struct kz_calling calling;
+    struct kz_rank_key key = kz_queue_key(application, slot);
+    unsigned own = kz_queue_set(application);
+    uint32_t count = kz_ranked_rank(machine->ranks, &queue->waiting[own], key);
 
-    (void)kz_machine_calling(machine, queue->id, &calling);
-    for (unsigned set = 0; by_wishes && set < KZ_WAITING_SETS; set++)
-        calling.waiting[set] -= queue->wishing[set].count;
-    if (by_wishes) rank -= kz_ranked_rank(machine->ranks, &queue->wishing[own], key);
-    calling.waiting[own]++;
-    return kz_calling_position(&calling, own, rank);
+    if (by_wishes) count -= kz_ranked_rank(machine->ranks, &queue->wishing[own], key);
+    for (unsigned step = 0, set; (set = kz_calling_set_at(0, 1, step)) != own; step++) {
+        if (set == kz_calling_rival(own)) continue;
+        count += queue->waiting[set].count - (by_wishes ? queue->wishing[set].count : 0);
+    }
+    return count;
+}
+
+/* Returns true if APPLICATION is on a rest that the next morning does not end (R51). */
+static bool keeps_resting(const struct outlook_trial *trial,
+                          const struct kz_application *application)
+{
+    int32_t last_morning = kz_queue_territory(trial->machine, application->queue)->last_morning;
+    return application->state == KZ_RESTING &&
+           (application->last_day == 0 || application->last_day > last_morning + 1);
+}
+
+/* Returns true if one of the COMING grants can go to the application at SLOT in its own turn. One
+ * that is called, referred or paused may be waiting again by then (R23). */
+static bool may_get_grant(const struct outlook_trial *trial, uint32_t slot, uint64_t coming)
+{
+    const struct kz_machine *machine = trial->machine;
+    const struct outlook_child *child = find_child(trial, slot);
+    const struct kz_application *application =
+        child != NULL ? &child->application : kz_application_at(machine, slot);
+    const struct kz_preferences *wishes =
+        child != NULL ? &child->wishes : kz_preferences_of(machine, slot);
+
+    if (kz_is_in(application, KZ_IN_ENDED) || keeps_resting(trial, application)) return false;
+    if (kz_queue_is_by_wishes(machine, trial->queue) && wishes->count > 0) return true;
+    return count_ahead(trial, application, slot) < coming;
+}
+
+static bool may_be_called(const struct outlook_trial *trial, const struct outlook_child *child,
+                          uint64_t coming)
+{
+    uint32_t twins[KZ_TWINS_MAX];
+    unsigned count = kz_preferences_twins(trial->machine, child->slot, twins);
+
+    if (coming == 0 || keeps_resting(trial, &child->application) ||
+        (kz_queue_is_by_wishes(trial->machine, trial->queue) && child->wishes.count > 0))
+        return false;
+    /* After a twin's grant, the child is owed the next call (R25). */
+    for (unsigned i = 0; i < count; i++)
+        if (may_get_grant(trial, twins[i], coming)) return true;
+    return may_get_grant(trial, child->slot, coming);
 }
 
 /* ---- The query ---- */
@@ -286,9 +335,8 @@ bool kz_machine_outlook(const struct kz_machine *machine, const struct kz_intent
         if (trial.count == 0) return false;
     }
     trial.queue = kz_queue_at(machine, trial.children[0].application.queue);
-    bool by_wishes = kz_queue_is_by_wishes(machine, trial.queue);
-    if (by_wishes) {
-        trial.opens_held = opens_held(&trial);
+    if (kz_queue_is_by_wishes(machine, trial.queue)) {
+        trial.is_contested = trial.queue->is_calling || opens_held(&trial);
         refer_in_turn(&trial);
     }
 
@@ -299,9 +347,7 @@ bool kz_machine_outlook(const struct kz_machine *machine, const struct kz_intent
         child->outlook.application = child->application.number;
         child->outlook.state = child->application.state;
         child->outlook.unused = child->application.unused;
-        child->outlook.may_be_called = child->application.state == KZ_WAITING &&
-                                       !(by_wishes && child->wishes.count > 0) &&
-                                       best_position(&trial, child) <= coming;
+        child->outlook.may_be_called = may_be_called(&trial, child, coming);
         out_outlook->children[i] = child->outlook;
     }
     return true;

@@ -34,8 +34,9 @@ struct kz_child_outlook {
      * if the choice depends on other families, or on a kindergarten that the caller may not know.
      * Unused elements are 0. */
     uint32_t kindergartens[KZ_WISHES_MAX];
-    /* True if the child has to claim (R58), and the places that have not come into priority yet are
-     * enough to call it. */
+    /* True if the child has to claim (R58), and the places that have not come into priority yet can
+     * be enough to call it, in its own turn or after a twin that it names (R25). If it is false,
+     * the next morning does not call the child, unless other entries change the queue. */
     bool may_be_called;
 };
 
