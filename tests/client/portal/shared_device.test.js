@@ -220,6 +220,27 @@ test("a deletion without a network removes all of one child, and nothing of a si
   }, { serviceWorkers: "allow" });
 });
 
+test("a deletion cancels a sibling's unsent request that contains the child's code, and says so", () => {
+  const path = `applications/${OTHER}/ready/twins`;
+  const key = "a".repeat(32);
+  const { answers } = makeTown({ [path]: refusal(503, "busy"), [`requests/${key}`]: refusal(404, "not_found") });
+  const body = { twins: [{ application: NUMBER, code: CODE }] };
+  const change = { application: OTHER, action: "ready" };
+  const written = { path, body, code: OTHER_CODE, key, change, confirmedAt: Date.now() };
+  return visit(BLANK, answers, async (page) => {
+    await store(page, { "kezek.children": [child, other], [`kezek.sending.next.${OTHER}`]: written });
+    await page.show("/en/delete");
+    await deleteBy(page, NAME);
+    assert.doesNotMatch(await dump(page), TRACES);
+    await page.getByText("This phone will not send the request any more").waitFor();
+
+    // An earlier attempt had arrived.
+    answers[`requests/${key}`] = { request: key, result: "ok", index: 6, type: "ready", application: OTHER };
+    await page.show(`/en/n/${OTHER}`);
+    await page.getByText("It was too late to cancel").waitFor();
+  });
+});
+
 test("a sibling keeps the stars of its queue, and does not inherit those of a deleted child", () =>
   visit(BLANK, makeTown().answers, async (page) => {
     const third = { application: NEW, code: "0".repeat(40), seen: own(NEW, { birth_year: 2023 }) };

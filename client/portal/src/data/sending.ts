@@ -160,8 +160,7 @@ export function giveUp(name: string): Promise<void> {
 }
 
 /** Stops sending a change. It may have arrived all the same, so the page looks for it as giveUp() does. */
-export function cancel(name: string): void {
-  const { key, change } = deliveries.get(name)!.written;
+export function cancel(name: string, { key, change }: Written = deliveries.get(name)!.written): void {
   keepWritten(name, { path: lookupOf(key), key, change, until: Date.now() + 1000 * WAIT_MAX_S });
   keepNotice(name, { type: "cancelled", change: change! });
   deliver(name, "ended");
@@ -184,6 +183,10 @@ export function discard(name: string): void {
   keep(KEPT + name);
   forgetNotice(name);
 }
+
+/** Returns the stored writes by their names. */
+export const storedWrites = (): [string, Written][] =>
+  namesOf(KEPT).map((stored) => [stored.slice(KEPT.length), recall<Written>(stored)!]);
 
 /** Returns the new applications whose outcome is unknown, also those that were given up, with their names in the store. */
 export const unansweredApplications = (): (Written & { stored: string })[] =>

@@ -6,8 +6,9 @@
 import { allChildren, type Child } from "../data/children";
 import { findSubscription } from "../data/push";
 import { forgetPushToken, keepPushToken, pushTokens } from "../data/pushTokens";
-import { unansweredApplications } from "../data/sending";
-import { countDeletion, keep, namesOf, recall } from "../data/store";
+import type { Schemas } from "../data/schemas";
+import { cancel, storedWrites, unansweredApplications } from "../data/sending";
+import { countDeletion, keep, namesOf } from "../data/store";
 import { forgetTyped } from "../data/typed";
 import { starsName } from "../wishes/wished";
 
@@ -86,10 +87,9 @@ export async function forget(owner?: Owner): Promise<void> {
   keep("children", staying);
   cleanStorage(staying, stayingNames);
   // A sibling's unsent request for both twins contains the code too.
-  for (const name of namesOf("sending.")) {
-    if (recall<{ body?: { twins?: { code: string }[] } }>(name)?.body?.twins?.some(({ code }) => isOwners(code))) {
-      keep(name);
-    }
+  for (const [name, written] of storedWrites()) {
+    const { twins } = (written.body ?? {}) as { twins?: Schemas["NamedTwin"][] };
+    if (twins?.some(({ code }) => isOwners(code))) cancel(name, written);
   }
   forgetTyped();
   // A browser without a service worker refuses these calls, and has stored nothing there.
