@@ -34,6 +34,8 @@ struct kz_explainer {
      * change. */
     uint32_t position_before;
     uint8_t state_before; /* The application's state before its own removal. */
+    uint8_t category;     /* The application's category after its latest step. */
+    bool is_later;        /* Whether it last entered a queue with a later date than before. */
     uint32_t twin;        /* The application that the explained one names as its twin, or 0. */
     bool is_confirmed;    /* True if the application was confirmed in its latest transfer. */
     /* The position changes that the current entry has caused so far. */
@@ -230,6 +232,7 @@ void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *en
     memset(&explainer->calling, 0, sizeof explainer->calling);
     memset(explainer->ahead, 0, sizeof explainer->ahead);
     explainer->since = entering->index;
+    explainer->is_later = entering->applied_at > explainer->applied_at;
     explainer->applied_at = entering->applied_at;
     explainer->set = KZ_NOT_WAITING;
 }
@@ -266,6 +269,9 @@ static void add_own_step(struct kz_explainer *explainer, const struct kz_step *s
 {
     add_cancellation(explainer, step);
     move.author = take_author(explainer, step);
+    if (step->type == KZ_REDATE) move.is_down = explainer->is_later;
+    if (step->type == KZ_RECLASSIFY) move.is_down = step->category > explainer->category;
+    explainer->category = step->category;
     explainer->set = step->set_after;
     if (step->state_before == KZ_NOT_HERE) move.before = explainer->position_before;
     explainer->position_before = 0;

@@ -146,6 +146,9 @@ struct kz_move {
     /* The application's new category, if the cause is KZ_CAUSE_OWN_RECLASSIFIED (a change of
      * category). */
     uint8_t category;
+    /* For KZ_CAUSE_OWN_REDATED and KZ_CAUSE_OWN_RECLASSIFIED, whether the new date is later or the
+     * new category is lower. The positions do not show this if the application is not waiting. */
+    bool is_down;
     /* The categories `first_priority` and `general` take turns to be offered places, in a fixed
      * ratio such as 1:3. The two `old_` fields hold that ratio before this position change, and the
      * other two hold it afterwards. */

@@ -105,6 +105,16 @@ class BulkHistory(Department):
                                                ("own_reclassified", 2, 2), ("imported", 2, 3), ("own_redated", 3, 3),
                                                ("own_withdrew", 3, 0)])
 
+    def test_a_new_date_or_category_has_a_direction_without_a_position(self):
+        child = self.enter(5, "out_of_turn")
+        self.change(child, "rest")
+        for category in "first_priority", "general", "first_priority":
+            self.change(child, "reclassify", category=category, evidence=EVIDENCE)
+        for rank in 9, 7:
+            self.change(child, "redate", applied_at=APPLIED_AT + rank, evidence=EVIDENCE)
+        moves = [move for day in self.read(child, "/changes?causes=3")["days"] for move in day["moves"]]
+        self.assertEqual([move.get("direction") for move in moves], [None, None, "down", "down", "up", "down", "up"])
+
     def test_a_move_from_another_territory_is_one_event(self):
         resident = self.enter(9)
         child = self.enter(5, evidence=MOVED)

@@ -31,6 +31,8 @@ static void add_values(const struct kz_move *move, json_t *object)
         const char *ending = kz_ending_name(kz_ending_reason_of(move->operation));
         if (ending != NULL) (void)json_object_set_new(object, "ending", json_string(ending));
     }
+    if (move->cause == KZ_CAUSE_OWN_RECLASSIFIED || move->cause == KZ_CAUSE_OWN_REDATED)
+        (void)json_object_set_new(object, "direction", json_string(move->is_down ? "down" : "up"));
     if (move->cause == KZ_CAUSE_OWN_RECLASSIFIED) {
         (void)json_object_set_new(object, "category",
                                   json_string(kz_enum_name(&kz_category_names, move->category)));

@@ -26,6 +26,15 @@ test("a higher category or an earlier date is not announced as adverse", () => {
   assert.deepEqual(selectRecent(findDecisions(history(...moves), [reason(5, "redate")]), DATE).map(({ index }) => index), [5, 4, 3]);
 });
 
+test("a later date and a lower category are adverse even if no position changes", () => {
+  const count = (cause: string, more: Partial<Move>) =>
+    selectRecent(findDecisions(history(move(cause, 5, more))), DATE).length;
+  const directions = ["down", undefined, "up"] as const;
+  assert.deepEqual(directions.map((direction) => count("own_redated", { direction })), [1, 1, 0]);
+  const category = "first_priority";
+  assert.deepEqual(directions.map((direction) => count("own_reclassified", { direction, category })), [1, 1, 0]);
+});
+
 test("a decision is announced for 30 days, or until the last day to object", () => {
   const count = (now: string, days?: number) => selectRecent(findDecisions(history(move("own_rested", 5))), now, { objections: { days } }).length;
   assert.deepEqual([count("2026-12-24", 3), count("2026-12-25"), count("2026-12-25", 31), count("2026-12-26", 31)], [1, 0, 1, 0]);
