@@ -9,6 +9,7 @@ import { type Problem, type Question, useAsk } from "../data/ask";
 import { save } from "../data/files";
 import type { Schemas } from "../data/schemas";
 import { Button } from "../parts/button";
+import { VerifyElsewhere } from "../proof/elsewhere";
 import { isCommandFor } from "../proof/entry";
 import { Loss, verify } from "../proof/verify";
 import { types } from "../record/fields";
@@ -60,6 +61,7 @@ export function DecisionProof({ credentials, ...subject }: Subject & { credentia
             {check.save}
           </Button>
           <pre class="paper verbatim">{checked.text}</pre>
+          <VerifyElsewhere />
         </>
       )}
     </section>

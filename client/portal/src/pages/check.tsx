@@ -19,12 +19,14 @@ import { Field } from "../parts/field";
 import { Frame } from "../parts/frame";
 import { Icon } from "../parts/icons";
 import { type Finding, mended, type Proof } from "../proof/check";
+import { VerifyElsewhere } from "../proof/elsewhere";
+import { askTime, writtenAt } from "../proof/time";
 import { findTrust, Loss, type Report, verify } from "../proof/verify";
 import type { Sighting } from "../proof/witnessLink";
 import { AboutWitnesses, ForkWarning, isLedgerDisputed, SightingsRow, useWitnesses } from "../witnesses/checkParts";
 import type { Outcome } from "../witnesses/outcome";
 import { RestartNotice } from "../witnesses/restart";
-import { dayAndHour, dayMonth, nearTime, nowOf } from "../words/dates";
+import { dayMonth, fullDate, hour, nearTime, nowOf } from "../words/dates";
 import { begin, count, rich, t } from "../words/say";
 
 export const title = check.title;
@@ -38,8 +40,10 @@ interface Checked {
   report: Report;
   text: string;
   time?: string;
-  /** The application as it is, when its number has changed since the nodes signed. */
+  /** The application as it is, for a file, or when its number has changed since the nodes signed. */
   since?: Application;
+  /** The proof is a saved one, which may be of any age. */
+  isFile?: boolean;
   territory?: number;
   /** The witnesses that saw the checkpoint, once that is known. */
   sightings?: Sighting[];
@@ -65,7 +69,12 @@ async function checkApplication(application: string): Promise<Checked> {
 
 async function checkFile(file: File): Promise<Checked> {
   const text = await file.text();
-  return { report: await verify([text], new Date().toISOString().slice(0, 10)), text };
+  const report = await verify([text], new Date().toISOString().slice(0, 10));
+  const { proof, right } = report;
+  if (!right || proof.kind !== "position") return { report, text, isFile: true };
+  const reading = ask<Application>(`applications/${proof.application}`).catch(() => undefined);
+  const [time, since] = await Promise.all([askTime(proof.checkpoint.size), reading]);
+  return { report, text, time, since, isFile: true };
 }
 
 /** Completes a check with what was found out about witnesses after it. */
@@ -141,6 +150,7 @@ export function Page() {
     <Frame sky={sky} band={band}>
       {lost && <GoOn {...lost} />}
       {checked && <SaveProof {...checked} />}
+      {checked && <VerifyElsewhere />}
       {failed && <Failed {...failed} />}
       {status?.restart && (
         <RestartNotice restart={status.restart} territory={checked && territoryOf(checked)} advice={lost ? undefined : check.lost_what_now} />
@@ -194,13 +204,15 @@ function GoOn({ loss: { seen }, again }: { loss: Loss; again: () => void }) {
   );
 }
 
-function whatIs(proof: Proof) {
+function whatIs(proof: Proof, isFile?: boolean) {
   const bold = (value: number) => <b class="whole">{value}</b>;
   const page = (application: number) => <a href={`/${language}/n/${application}`}>{bold(application)}</a>;
   if (proof.kind === "position") {
-    return rich(check.position, { application: page(proof.application), position: bold(proof.position) });
+    const values = { application: page(proof.application), position: bold(proof.position) };
+    return rich(isFile ? check.position_saved : check.position, values);
   }
-  return proof.called ? rich(check.call, { application: page(proof.called) }) : rich(check.entry, { index: bold(proof.index) });
+  if (proof.called) return rich(isFile ? check.call_saved : check.call, { application: page(proof.called) });
+  return rich(check.entry, { index: bold(proof.index) });
 }
 
 const territoryOf = ({ report: { proof }, territory }: Checked) => (proof.kind === "position" ? proof.queue.territory : territory);
@@ -218,7 +230,7 @@ function verdictOf({ right, hasFormerKeys }: Report, isDisputed: boolean): strin
 }
 
 function Result({ isDisputed, warning, ...checked }: Checked & { isDisputed: boolean; warning: ComponentChildren }) {
-  const { report, time, since, sightings } = checked;
+  const { report, sightings, isFile } = checked;
   const { proof, findings, right } = report;
   const sky = skyOf(report, isDisputed);
   return (
@@ -228,9 +240,9 @@ function Result({ isDisputed, warning, ...checked }: Checked & { isDisputed: boo
       </span>
       <h1 class={right && sky !== "good" ? "verdict" : "huge verdict"}>{verdictOf(report, isDisputed)}</h1>
       <p>
-        {whatIs(proof)} {!right ? check.what_now : !report.hasFormerKeys && check.by_device}
+        {whatIs(proof, isFile)} {!right ? check.what_now : !report.hasFormerKeys && check.by_device}
       </p>
-      {time && since ? <Since time={time} now={since} /> : time && <p class="quiet">{dayAndHour(time)}</p>}
+      {right && <Dates {...checked} />}
       {right && report.hasFormerKeys && <p class="card">{check.former_keys}</p>}
       {warning}
       <ul class="card rows open findings">
@@ -241,6 +253,22 @@ function Result({ isDisputed, warning, ...checked }: Checked & { isDisputed: boo
         ))}
         {sightings && <SightingsRow sightings={sightings} territory={territoryOf(checked)} />}
       </ul>
+    </>
+  );
+}
+
+const dateAndHour = (time: string): string => `${fullDate(time)}, ${hour(time)}`;
+
+/** When the proof was made, whether the proof itself shows that, and what is so now. */
+function Dates({ report: { proof }, time, since, isFile }: Checked) {
+  if (proof.kind === "entry") return <p>{t(check.written, { when: dateAndHour(writtenAt(proof)) })}</p>;
+  return (
+    <>
+      {since && !isFile && <Since time={time!} now={since} />}
+      {since && isFile && (
+        <p class="bold">{since.position > 0 ? t(check.today, { n: since.position }) : check.not_waiting}</p>
+      )}
+      <p class="quiet">{time ? t(check.dated, { when: dateAndHour(time) }) : check.undated}</p>
     </>
   );
 }
