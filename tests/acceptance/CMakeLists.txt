@@ -31,6 +31,7 @@ foreach(name
         overview
         head_sections
         heads
+        offline
         reach
         register
         reconciliation

@@ -5,9 +5,13 @@ const CACHE = "kezek-[build]";
 const ASSETS = /\/assets\/[^"]+/g;
 /** What is shown instead of a page that is not kept. It reads without its script. */
 const OFFLINE = ["/kk/offline", "/ru/offline", "/en/offline"];
+/** How long a navigation waits for the network if the page has a copy, and if it has none. */
+const COPY_WAIT_MS = 4000;
+const OFFLINE_WAIT_MS = 30_000;
 
 self.addEventListener("install", (event) => event.waitUntil(prepare()));
 self.addEventListener("activate", (event) => event.waitUntil(takeOver()));
+self.addEventListener("message", (event) => event.waitUntil(keepFamilyPages(event.data.language)));
 self.addEventListener("push", (event) => event.waitUntil(show(event.data.json())));
 self.addEventListener("pushsubscriptionchange", (event) => event.waitUntil(renewPush(event.newSubscription)));
 self.addEventListener("notificationclick", (event) => event.waitUntil(lead(event.notification)));
@@ -38,8 +42,8 @@ async function takeOver() {
   }
 }
 
-/** Without what its own script reads: the page of every number is /kk/n/#. */
-const pageOf = (url) => new URL(url).pathname.replace(/\/\d.*/, "/#");
+/** Without what its own script reads: the page of every number is /kk/n. */
+const pageOf = (url) => new URL(url).pathname.replace(/\/(\d.*)?$/, "");
 
 /** Returns the language of the page that this phone saw last. A page that is stored again moves to the end of the cache. */
 async function findLastLanguage() {
@@ -47,28 +51,41 @@ async function findLastLanguage() {
   return paths.filter((path) => /^\/(kk|ru|en)\//.test(path) && !OFFLINE.includes(path)).pop()?.slice(1, 3);
 }
 
-/** The page as it is; without a network as it was, or the same page of another number, or one that says so. */
+/** The page as it is; without an answer in time as it was, or the same page of another number, or one that says so. */
 async function open(event) {
   const { request } = event;
   // A text message links to /n/NUMBER. Without a saved language, the gateway chooses one. Both keep the fragment.
   const { pathname, search } = new URL(request.url);
   const language = pathname.startsWith("/n/") && (await findLastLanguage());
   if (language) return Response.redirect(`/${language}${pathname}${search}`);
-  try {
-    const response = await fetch(request);
-    // An overloaded gateway still takes claims, and the stored page can send one.
-    if ([429, 503].includes(response.status)) return (await caches.match(request.url)) ?? response;
-    event.waitUntil(keep(request.url, response.clone()));
-    return response;
-  } catch (error) {
-    const cache = await caches.open(CACHE);
-    const wanted = pageOf(request.url);
-    const known = (await cache.keys()).find(({ url }) => pageOf(url) === wanted);
-    const prefix = pathname.startsWith("/n/") ? `/${navigator.language}` : wanted;
-    const offline = OFFLINE.find((path) => path.startsWith(prefix.slice(0, 3))) ?? OFFLINE[0];
-    const found = (await cache.match(request.url)) ?? (await cache.match(known ?? offline));
-    if (found) return found;
-    throw error;
+  const fetching = fetch(request);
+  event.waitUntil(fetching.then((response) => keep(request.url, response.clone())).catch(() => {}));
+  const cache = await caches.open(CACHE);
+  const wanted = pageOf(request.url) || `/${await findLastLanguage()}`;
+  // The shortest address has no number, if there is such a copy.
+  const similar = (await cache.keys()).map(({ url }) => url).filter((url) => pageOf(url) === wanted).sort()[0];
+  const copy = (await cache.match(request.url)) ?? (similar && (await cache.match(similar)));
+  const silence = new Promise((resolve) => setTimeout(resolve, copy ? COPY_WAIT_MS : OFFLINE_WAIT_MS));
+  const response = await Promise.race([fetching.catch(() => {}), silence]);
+  // An overloaded gateway still takes claims, and the copy can send one. A proxy answers for a stopped gateway.
+  if (response && response.status !== 429 && response.status < 500) return response;
+  const prefix = pathname.startsWith("/n/") ? `/${navigator.language}` : wanted;
+  const offline = OFFLINE.find((path) => path.startsWith(prefix.slice(0, 3))) ?? OFFLINE[0];
+  return copy ?? response ?? (await cache.match(offline)) ?? fetching;
+}
+
+/** Keeps the home page and the position page with all the scripts that they may import, so that a family can read its
+ * referral offline even if it has opened neither. These copies name no child. */
+async function keepFamilyPages(language) {
+  const cache = await caches.open(CACHE);
+  const scripts = new Set();
+  for (const url of ["", "n/"].map((page) => `${location.origin}/${language}/${page}`)) {
+    if (!(await cache.match(url))) await keep(url, await fetch(url));
+    for (const path of (await (await cache.match(url)).text()).match(ASSETS)) scripts.add(new URL(path, url).href);
+  }
+  for (const url of scripts) {
+    const text = await (await fromCache(url)).text();
+    for (const [, path] of text.matchAll(/"(\.\/[\w-]+\.js)"/g)) scripts.add(new URL(path, url).href);
   }
 }
 

@@ -322,7 +322,7 @@ test("without a network a phone shows the last number, and from when it is", asy
     await openView(page, "why");
     await page.locator(".moves").waitFor();
 
-    for (const path of ["/", "/kk/5", "/kk/how"]) {
+    for (const path of ["/kk/help", "/kk/how"]) {
       await page.goto(new URL(path, page.url()).href);
       await page.getByRole("heading", { name: "Байланыс жоқ." }).waitFor();
       assert.equal(await page.evaluate(() => document.styleSheets.length), 1);
@@ -391,7 +391,7 @@ test("the clock's button skips no morning if its page is older than the evening"
 test("an open page says that the queue is being checked, and goes on from the end that the ledger has then", async () => {
   const problem = { type: "checking", title: "Кезек тексеріліп жатыр.", status: 503 };
   const seen = [];
-  let given = { status: 200, body: { ...waiting, family, position: 41 }, headers: { "Kezek-Index": "56" } };
+  let given = { status: 200, body: { ...waiting, family, position: 41, index: 56 }, headers: { "Kezek-Index": "56" } };
   let listen;
   const listening = new Promise((resolve) => (listen = resolve));
   const answer = ({ headers }) => {
@@ -405,12 +405,13 @@ test("an open page says that the queue is being checked, and goes on from the en
     given = { status: 503, body: problem };
     ask();
     await page.locator(".old").getByText(problem.title).waitFor();
-    given = { status: 200, body: { ...waiting, family }, headers: { "Kezek-Index": "13" } };
+    const later = { as_of: "2026-11-24T23:00:00+05:00", index: 13 };
+    given = { status: 200, body: { ...waiting, family, ...later }, headers: { "Kezek-Index": "13" } };
     ask();
     await page.locator(".old").waitFor({ state: "detached" });
     const last = page.waitForResponse(`**/applications/${NUMBER}`);
     ask();
     await last;
     assert.deepEqual(seen.slice(-3), ["56", "56", "13"]);
-  }, { remembers: FAMILY });
+  }, { remembers: { "kezek.children": [{ application: NUMBER, code: CODE }] } });
 });

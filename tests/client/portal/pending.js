@@ -17,7 +17,7 @@ const referredTo = (kindergarten, referral) => ({
   sentence: "referred",
   position: 0,
   ahead: null,
-  index: referral,
+  index: waiting.index + referral,
   family: { ...family, kindergarten, referral, last_day: "2026-12-02" },
 });
 
@@ -61,7 +61,7 @@ test("a delayed decline does not return the next referral, and the home page say
     Object.assign(answers, { [PATH]: referredTo(2, 9), isBusy: false });
     await page.show("/en/");
     await card(page).getByText("was not carried out").waitFor();
-    assert.deepEqual(answers.sent, [{ index: 5, state: "referred", referral: 5 }]);
+    assert.deepEqual(answers.sent, [{ index: waiting.index + 5, state: "referred", referral: 5 }]);
     await page.show("/ru/");
     await card(page).getByText("Заявление изменилось раньше").waitFor();
     await page.show("/en/");

@@ -105,7 +105,9 @@ async function answer(request, response, path, answers, mismatches) {
   const given = isDerived ? fromTerritories(path, answered) : answered;
   const { status = given === undefined ? 404 : 200, headers, body: value = given ?? { type: "not_found", title: "?", status: 404 } } =
     given?.status && given.body ? given : {};
-  const text = JSON.stringify(value);
+  // The gateway waits for the entry that a family has seen, so an application is never older than that.
+  const index = Math.max(value.index, request.headers["kezek-index"] ?? 0);
+  const text = JSON.stringify(value.sentence && !headers ? { ...value, index } : value);
   mismatches.push(...responseMismatches(request, status, text));
   response.writeHead(status, {
     "Content-Type": status < 400 ? "application/json" : "application/problem+json",

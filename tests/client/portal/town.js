@@ -231,6 +231,7 @@ export const town = (changed = {}) => ({
     })),
   },
   config: { version: "0.1.0", cluster: "9f1c27d05ab84e3396107be2d41f08ac", demo: false, clock_rate: 1, rules: RULES },
+  cluster: { cluster: "9f1c27d05ab84e3396107be2d41f08ac", nodes: [] },
   ...changed,
 });
 

@@ -17,6 +17,8 @@ export interface Question {
   key?: string;
   /** What the browser got a moment ago will not do. */
   isAgain?: boolean;
+  /** A ledger entry that an earlier page has seen. The gateway waits for it before it answers a family. */
+  index?: number;
   /** It is called when the time limit has passed, and the request continues. Without it, the request then fails. */
   onSilence?: () => void;
 }
@@ -75,7 +77,8 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
     : question.code && `Receipt ${question.code}`;
   if (authorization) {
     headers.Authorization = authorization;
-    if (newest > 0) headers["Kezek-Index"] = String(newest);
+    const index = Math.max(newest, question.index ?? 0);
+    if (index > 0) headers["Kezek-Index"] = String(index);
   }
   if (question.key) headers["Idempotency-Key"] = question.key;
   if (body !== undefined) headers["Content-Type"] = "application/json";
@@ -148,8 +151,14 @@ function useRetry(problem: Problem | undefined, again: () => void): void {
 }
 
 /** Asks when the page is shown, and again when the path changes. Without a path nothing is asked. FIRST is shown until an
- * answer comes; when it IS_FRESH, only `again` asks. */
-export function useAsk<T>(path: string | null, question: Question = {}, first?: T, isFresh = false): Asked<T> {
+ * answer comes; when it IS_FRESH, only `again` asks. READ makes each request. */
+export function useAsk<T>(
+  path: string | null,
+  question: Question = {},
+  first?: T,
+  isFresh = false,
+  read: (path: string, question: Question) => Promise<T> = ask,
+): Asked<T> {
   const [kept] = useState(first);
   const [value, setValue] = useState<T>();
   const [problem, setProblem] = useState<Problem>();
@@ -165,7 +174,7 @@ export function useAsk<T>(path: string | null, question: Question = {}, first?: 
     const turn = ++last.current;
     const isLatest = () => turn === last.current && path === latestPath.current;
     const onSilence = () => isLatest() && setProblem(new Problem("offline", network.offline));
-    ask<T>(path, { ...latest.current, isAgain: turn > 1, onSilence }).then(
+    read(path, { ...latest.current, isAgain: turn > 1, onSilence }).then(
       (answer) => {
         if (!isLatest()) return;
         setValue(answer);

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The children that this phone keeps with their codes. */
-import { useEffect, useState } from "preact/hooks";
-
 import type { Application } from "./answers";
-import { ask, type Asked, useAsk, usePolling } from "./ask";
+import { ask } from "./ask";
 import { readCode } from "./code";
 import { isOutdated, keep, recall } from "./store";
 
@@ -13,7 +11,7 @@ export interface Child {
   code: string;
   /** What the family calls it. It stays on the phone. */
   name?: string;
-  /** The last answer about it. */
+  /** Its newest state. Only seen.ts changes it. */
   seen?: Application;
 }
 
@@ -37,30 +35,6 @@ export function keepChild(child: Child): boolean {
   if (at < 0) all.push(child);
   else all[at] = { ...all[at], ...child, code: child.code || all[at].code };
   return keep("children", all);
-}
-
-/** Stores the latest answer about a child, unless another tab has forgotten the child. */
-export function keepSeen(seen: Application) {
-  const child = allChildren().find(({ application }) => application === seen.application);
-  if (child) keepChild({ ...child, seen });
-}
-
-export const AGAIN_MS = 60_000;
-
-/** Asks for a child of this phone: it is there at once as it was last seen, then as it is, and anew each minute while the
- * page is seen. When its code is not valid any more, `isRefused` is set, and the answer is the one for everybody. */
-export function useChild(child: Child): Asked<Application> & { isRefused: boolean } {
-  const [isRefused, refuse] = useState(false);
-  const code = isRefused ? undefined : child.code;
-  const asked = useAsk<Application>(`applications/${child.application}`, { code }, child.seen);
-  useEffect(() => {
-    if (asked.value) keepSeen(asked.value);
-  }, [asked.value]);
-  useEffect(() => {
-    if (asked.problem?.status === 401) refuse(true);
-  }, [asked.problem]);
-  usePolling(asked.again, AGAIN_MS);
-  return { ...asked, isRefused };
 }
 
 const IN_ADDRESS = /^#c=(.*)$/;

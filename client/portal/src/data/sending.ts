@@ -11,6 +11,7 @@ import { type Change, changeOf, describe, type Route, seenOf } from "./change";
 import { childOf, FIND, keepChild } from "./children";
 import { convertRefusals, keepNotice, notices, receiptNoticeName, receiptPath } from "./notices";
 import type { Schemas } from "./schemas";
+import { keepOutcome, type Outcome } from "./seen";
 import { isOutdated, keep, namesOf, recall } from "./store";
 import { endOutcomes, isTemporary, repeat, showPending, useOutcome } from "./write";
 
@@ -80,6 +81,7 @@ async function request(written: Written, isLookup: boolean, onSilence: () => voi
     return found.result === "ok" ? found : undefined;
   }
   const answer = await ask(written.path, { ...written, onSilence });
+  if (written.change) keepOutcome(written.change, written.body as object, answer as Outcome);
   if (written.drawn !== undefined) {
     await keepSurely((answer as Schemas["Entered" | "Coded"]).application, written.drawn);
   }

@@ -3,7 +3,9 @@
  *
  * The deletion lists what stays, and removes everything else. It therefore also covers a name that a page begins to
  * store later, and what an earlier release or an earlier number of the child has left. */
+import { destinationOf } from "../data/application";
 import { allChildren, type Child } from "../data/children";
+import { kindergartensCopyName } from "../data/kindergartens";
 import { findSubscription } from "../data/push";
 import { forgetPushToken, keepPushToken, pushTokens } from "../data/pushTokens";
 import type { Schemas } from "../data/schemas";
@@ -81,6 +83,7 @@ export async function forget(owner?: Owner): Promise<void> {
     "children",
     ...unansweredApplications().flatMap(({ stored, code, drawn }) => (isOwners(code) || isOwners(drawn) ? [] : stored)),
     ...staying.flatMap(({ seen }) => (seen ? starsName(seen) : [])),
+    ...staying.flatMap(({ seen }) => (seen && destinationOf(seen) ? kindergartensCopyName(seen.territory) : [])),
     ...(staying.length > 0 ? ["languages", "town", "seen.config"] : []),
   ];
   countDeletion();

@@ -8,7 +8,8 @@ import { guide } from "words/demo";
 
 import type { Application } from "../data/answers";
 import { usePolling } from "../data/ask";
-import { type Child, childOf, children, useChild } from "../data/children";
+import { type Child, childOf, children } from "../data/children";
+import { useChild } from "../data/seen";
 import { useKindergartens } from "../data/kindergartens";
 import { keep, recall } from "../data/store";
 import { useWrite } from "../data/write";

@@ -6,7 +6,6 @@ import { standing } from "words/families";
 
 import type { Application } from "../data/answers";
 import { destinationOf } from "../data/application";
-import { saveReminder } from "../data/files";
 import type { Kindergartens } from "../data/kindergartens";
 import { About } from "../parts/about";
 import { Button } from "../parts/button";
@@ -16,6 +15,7 @@ import { describeTeaching } from "../parts/teaching";
 import { dayWeekday } from "../words/dates";
 import { address, rich } from "../words/say";
 import { LastDays } from "./days";
+import { saveReminder } from "./reminder";
 import type { OwnSituation } from "./situation";
 
 export const Deadline = ({ application, last }: { application: Application; last: string }): VNode => (
@@ -52,7 +52,7 @@ export function Where({ application, kindergarten, kindergartens, isFull }: Wher
 }
 
 /** What to bring where, and by when. Only the slip is printed. */
-export function Details({ application, territory: town, child, family: { kindergartens } }: OwnSituation): VNode {
+export function Details({ application, territory: town, family: { kindergartens } }: OwnSituation): VNode {
   const { transfer, last_day: lastDay } = application.family!;
   return (
     <div class="destination">
@@ -64,7 +64,7 @@ export function Details({ application, territory: town, child, family: { kinderg
           <p>
             {referral.papers_list} {application.kind === "correctional" && referral.papers_special}
           </p>
-          <Button filled icon="calendar" onClick={() => saveReminder(child.application, child.code)}>
+          <Button filled icon="calendar" onClick={() => saveReminder(application)}>
             {position.reminder_last}
           </Button>
         </section>

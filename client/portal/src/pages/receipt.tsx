@@ -7,7 +7,8 @@ import { button, position } from "words";
 import { apply, receipt } from "words/families";
 
 import type { Application, Territory } from "../data/answers";
-import { allChildren, type Child, childOf, keepChild, takeCode, useChild } from "../data/children";
+import { allChildren, type Child, childOf, keepChild, takeCode } from "../data/children";
+import { useChild } from "../data/seen";
 import { keepNotice, receiptNoticeName } from "../data/notices";
 import { useTerritory } from "../data/territories";
 import { DeletionOffer } from "../deleting/offer";

@@ -3,11 +3,11 @@ import { language } from "calendar";
 import { button, places, position } from "words";
 import { filtering } from "words/families";
 
-import type { Kind } from "../data/answers";
+import type { Application, Kind } from "../data/answers";
 import type { Child } from "../data/children";
-import { saveReminder } from "../data/files";
 import type { Kindergartens } from "../data/kindergartens";
 import { isSection } from "../data/sections";
+import { saveReminder } from "../number/reminder";
 import { Button } from "../parts/button";
 import { toggle, type Wished } from "../wishes/wished";
 import { t } from "../words/say";
@@ -17,13 +17,15 @@ interface StarsProps {
   kindergartens: Kindergartens;
   kind: Kind;
   child?: Child;
+  application?: Application;
   isTomorrow: boolean;
   /** Places go by the lists that families have sent. */
   byWishes?: boolean;
 }
 
 /** What the stars are for, and what to do until then. */
-export function Stars({ wished: { list, change }, kindergartens, kind, child, isTomorrow, byWishes }: StarsProps) {
+export function Stars(props: StarsProps) {
+  const { wished: { list, change }, kindergartens, kind, child, application, isTomorrow, byWishes } = props;
   const hasSections = kindergartens.all.some((one) => one.open && isSection(one, kind));
   return (
     <section class="notice screen">
@@ -39,7 +41,7 @@ export function Stars({ wished: { list, change }, kindergartens, kind, child, is
         </p>
       ))}
       {child ? (
-        <Button filled={isTomorrow} icon="calendar" onClick={() => saveReminder(child.application, child.code)}>
+        <Button filled={isTomorrow} icon="calendar" disabled={!application} onClick={() => saveReminder(application!)}>
           {position.reminder}
         </Button>
       ) : (

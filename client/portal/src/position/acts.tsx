@@ -5,7 +5,7 @@ import { apply, help, how, standing } from "words/families";
 
 import type { Application, Changes } from "../data/answers";
 import { isLive } from "../data/application";
-import { saveReminder } from "../data/files";
+import { saveReminder } from "../number/reminder";
 import type { Situation } from "../number/situation";
 import { Way } from "../parts/button";
 import { ReferralSlip } from "../parts/referral";
@@ -39,7 +39,7 @@ export function Acts({ application, territory: town, child, changes, family }: S
         <span role="status">{isCopied ? position.copied : position.share}</span>
       </Way>
       {isInQueue && (
-        <Way icon="calendar" onClick={() => saveReminder(number, child?.code)}>
+        <Way icon="calendar" onClick={() => saveReminder(application)}>
           {state === "called" ? position.reminder_last : position.reminder}
         </Way>
       )}

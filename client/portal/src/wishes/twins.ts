@@ -5,10 +5,11 @@
 import { useEffect, useState } from "preact/hooks";
 
 import type { Application } from "../data/answers";
-import { ask, type Problem } from "../data/ask";
+import type { Problem } from "../data/ask";
 import { type Change, seenOf } from "../data/change";
-import { type Child, childOf, children, keepSeen } from "../data/children";
+import { type Child, childOf, children } from "../data/children";
 import type { Schemas } from "../data/schemas";
+import { readState, stateOf } from "../data/seen";
 
 export interface Twin {
   number: number;
@@ -56,14 +57,11 @@ export const restingTwins = (twins: Twin[]): number[] =>
 const queueOf = (of?: Application) => `${of?.territory} ${of?.birth_year} ${of?.kind}`;
 
 /** Reads an application with its code, or without it if the code is no longer valid. */
-export async function readTwin(number: number, code = childOf(number)?.code): Promise<Partial<Twin>> {
-  try {
-    const application = await ask<Application>(`applications/${number}`, { code, isAgain: true });
-    keepSeen(application);
-    return { application };
-  } catch (problem) {
-    return code && (problem as Problem).status === 401 ? readTwin(number, "") : { problem: problem as Problem };
-  }
+export function readTwin(number: number): Promise<Partial<Twin>> {
+  return readState(number, { isAgain: true }).then(
+    () => ({ application: stateOf(number) }),
+    (problem: Problem) => ({ problem }),
+  );
 }
 
 /** Reads the twins whenever OWN is read. Without OWN there are none. */
