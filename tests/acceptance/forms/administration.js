@@ -84,6 +84,7 @@ export const ADMINISTRATION_FORMS = [
   {
     name: "an administrator enters a territory's day off",
     route: "territories/{t}/calendar",
+    isBulk: true,
     async open(page) {
       await open(page, "/calendar");
       await page.fill("#first", "10.2.2027");
@@ -96,6 +97,7 @@ export const ADMINISTRATION_FORMS = [
   {
     name: "an administrator moves a day off for all territories",
     route: "calendar",
+    isBulk: true,
     async open(page) {
       await open(page, "/calendar?territory=1", "--territory", 0);
       await page.fill("#off", "5.7.2027");
@@ -133,6 +135,7 @@ export const ADMINISTRATION_FORMS = [
   {
     name: "an administrator imports kindergartens",
     route: "kindergartens",
+    isBulk: true,
     async open(page) {
       await open(page, "/kindergartens", "--territory", await addVillage());
       await page.getByRole("button", { name: kindergartens.import }).click();
@@ -145,6 +148,7 @@ export const ADMINISTRATION_FORMS = [
   {
     name: "a clerk reassigns a child to another section",
     route: "applications/{n}/reassign",
+    isBulk: true,
     async open(page) {
       const [parent, section] = [nextNumber(), nextNumber()];
       for (const [number, language] of [[parent, "kk"], [section, "ru"]]) {
@@ -164,6 +168,7 @@ export const ADMINISTRATION_FORMS = [
   {
     name: "an administrator closes a birth year",
     route: "applications/{n}/withdraw",
+    isBulk: true,
     async open(page) {
       const territory = ["--territory", await addVillage()];
       const queue = [...territory, "--birth-year", 2020, "--kind", "ordinary", "--category", "general"];

@@ -20,10 +20,7 @@ export const patternOf = (route) => new RegExp(`/api/v1/${route.replace(/{\w+}/g
 const idOf = (request) =>
   request.headers()["idempotency-key"] ?? request.postDataJSON().requests?.map((entry) => entry.request).join();
 
-const recordOf = (request) => {
-  const body = request.postDataJSON();
-  return (body.requests?.[0].body ?? body).record;
-};
+const recordOf = (request) => request.postDataJSON().record;
 
 export class Connection {
   /** The gateway has processed an attempt. */
@@ -114,13 +111,15 @@ export class Connection {
     };
   }
 
-  /** If the write is a signed record, no attempt is made until its signature has expired. */
+  /** If the write is a signed record, no attempt is made until its signature has expired. Returns whether it is one.
+   * A batch does not count, because it is signed again for each attempt. */
   async outlastSignature() {
     this.#expiredRecord = recordOf(this.#attempts[0].request());
-    if (!this.#expiredRecord) return;
+    if (!this.#expiredRecord) return false;
     this.#taken = this.#attempts.length;
     this.#delayMs = 0;
     await this.#page.clock.fastForward(OUTAGE_MS);
+    return true;
   }
 
   /** The next attempt is answered, and so are the form's further writes. */

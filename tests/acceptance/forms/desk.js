@@ -97,6 +97,7 @@ export const DESK_FORMS = [
   {
     name: "a clerk undoes a morning's lapses",
     route: "applications/{n}/renew",
+    isBulk: true,
     async open(page) {
       await children.lastLapsed();
       await openAsStaff(page, "/work", "clerk");

@@ -3,6 +3,7 @@
  *
  * A form of the tables has these members:
  * - `name`, and `route`: the path in openapi.json whose requests get the faults.
+ * - `isBulk`: it signs a write again whose signature has expired, instead of giving it up.
  * - `open(page)` prepares the town, fills in the form, and returns what the other functions get as SUBJECT.
  * - `button`: what is pressed. It is a label, or a function of the page that returns a locator.
  * - `done`: what shows success. It is a text, or such a function.
@@ -10,7 +11,7 @@
  * - `count(subject)`: how often the notifier or the gateway has the effect, if it is not in the ledger. */
 import assert from "node:assert/strict";
 
-import { onPhone, settle, town } from "../story.js";
+import { onPhone, settle, town, WORDS } from "../story.js";
 import { Connection } from "./connection.js";
 
 /** The nodes write these by themselves. */
@@ -33,7 +34,14 @@ function watchMessages() {
   new MutationObserver(look).observe(document.body, changes);
 }
 
-/** Sends FORM while FAULTS(connection, expectUnknown) decides the fate of its attempts. */
+/** Returns the types of the entries that users have written from FIRST on, with the result of a refused one. */
+async function typesSince(first) {
+  const entries = (await town.entries(first)).filter(({ type }) => !AUTOMATIC.includes(type));
+  return entries.map(({ type, result }) => (result === "ok" ? type : `${type} (${result})`));
+}
+
+/** Sends FORM while FAULTS(connection, expectUnknown) decides the fate of its attempts. FAULTS returns "expired" if the
+ * signature has expired before any attempt arrived. */
 export const drive = (form, faults) =>
   onPhone(async (page) => {
     await page.clock.install();
@@ -59,7 +67,17 @@ export const drive = (form, faults) =>
 
     assert.equal(await done.count(), 0, "the page says done before the press");
     await liveButton.last().click();
-    await faults(connection, expectUnknown);
+    const isExpired = (await faults(connection, expectUnknown)) === "expired";
+    if (isExpired && form.isBulk) {
+      await connection.answer();
+    } else if (isExpired) {
+      await page.getByText(WORDS.en.staff.not_written).first().waitFor();
+      await page.locator("[data-write=unknown]").waitFor({ state: "detached" });
+      assert.equal(await done.count(), 0, "the page says done, although nothing has arrived");
+      const written = await typesSince(first);
+      assert.deepEqual(written, form.entries.slice(0, Math.min(written.length, form.entries.length - 1)));
+      return;
+    }
 
     await done.waitFor();
     await page.locator(UNFINISHED).filter({ visible: true }).first().waitFor({ state: "detached" });
@@ -67,8 +85,6 @@ export const drive = (form, faults) =>
     assert.match(messages[0], /^sending: .*Sending/);
     assert.deepEqual(messages.filter((message) => message.startsWith("refused")), []);
 
-    const entries = (await town.entries(first)).filter(({ type }) => !AUTOMATIC.includes(type));
-    const written = entries.map(({ type, result }) => (result === "ok" ? type : `${type} (${result})`));
-    assert.deepEqual(written, form.entries ?? []);
+    assert.deepEqual(await typesSince(first), form.entries ?? []);
     if (form.count) assert.equal(await form.count(subject), 1);
   });

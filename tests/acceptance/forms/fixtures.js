@@ -64,11 +64,12 @@ export const children = {
     return child;
   },
   called: () => stock.called.pop(),
-  lapsed: () => stock.lapsed.pop(),
-  /** The work list undoes all lapses at once, so this undoes the others. */
+  lapsed: () => stock.lapsed[0],
+  /** The work list undoes all lapses at once, so this undoes the other one. */
   async lastLapsed() {
-    while (stock.lapsed.length > 1) await town.write("renew", stock.lapsed.pop(), ...EVIDENCE);
-    return stock.lapsed.pop();
+    const [other, child] = stock.lapsed;
+    if ((await askAsFamily(other)).family.lapse) await town.write("renew", other, ...EVIDENCE);
+    return child;
   },
   async transferring() {
     const child = await enter(2025, ["attend", 2, ...EVIDENCE], ["wish", 1]);

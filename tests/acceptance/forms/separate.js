@@ -31,6 +31,11 @@ const FAULTS = {
     await expectUnknown();
     await respond();
   },
+  async "the request is lost, and the connection returns after its signature has expired"(connection, expectUnknown) {
+    await connection.loseRequest();
+    await expectUnknown();
+    return (await connection.outlastSignature()) ? "expired" : connection.answer();
+  },
 };
 
 for (const [name, faults] of Object.entries(FAULTS)) {
