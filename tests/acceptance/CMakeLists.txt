@@ -63,7 +63,8 @@ if(TARGET kezek-audit-page)
     get_test_property(acceptance_audit_page_firefox ENVIRONMENT environment)
     set_tests_properties(acceptance_webkit PROPERTIES LABELS release ENVIRONMENT "${environment}")
 
-    add_test(NAME acceptance_reorganising_audit COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/reorganising_audit.js)
+    add_test(NAME acceptance_reorganising_audit
+        COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/reorganising_audit.js)
     set_tests_properties(acceptance_reorganising_audit PROPERTIES LABELS release ENVIRONMENT "${environment}")
 endif()
 

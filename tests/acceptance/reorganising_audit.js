@@ -10,7 +10,7 @@ import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 
 import { findBarriers } from "../client/portal/chromium.js";
-import { fill, goTo, onPhone, town, WORDS } from "./story.js";
+import { fill, goTo, onPhone, pause, town, WORDS } from "./story.js";
 
 const { KEZEK_AUDIT_PAGE, KEZEK_PICTURES } = process.env;
 const [TOWN, VILLAGE, GARDEN] = [1, 2, 201];
@@ -77,7 +77,7 @@ async function reorganise(page, referred) {
   await page.getByText(fill(years.nothing, { year: 2020 })).first().waitFor();
 }
 
-let placed;
+let placed, lastEnding;
 
 test("a join and a closing add two findings and no favour", async () => {
   placed = await fillVillage();
@@ -88,10 +88,15 @@ test("a join and a closing add two findings and no favour", async () => {
   assert.deepEqual(favours, []);
   const added = entries.filter(({ index }) => index > before).map(({ kind, applications }) => [kind, applications]);
   assert.deepEqual(added, [["joined", SIZE], ["closed_year", 99]]);
+  lastEnding = entries.find(({ kind }) => kind === "closed_year").last.index;
 });
 
 test("the audit page shows both operations, and a history leads to the other number", async () => {
   const ledger = join(KEZEK_PICTURES ?? folder, "reorganised.ledger");
+  // The audit of a ledger file covers only the entries that the nodes have signed.
+  const isSigned = ({ type, at }) => type === "checkpoint" && at >= lastEnding;
+  const entries = async () => (await town.audit("export")).trim().split("\n").map((line) => JSON.parse(line));
+  while (!(await entries()).some(isSigned)) await pause();
   await town.audit("pack", "--out", ledger);
   const lines = await town.audit("explain", placed[0], "-o", "json");
   const successor = JSON.parse(lines.trim().split("\n").at(-1)).other;

@@ -3,6 +3,7 @@
 #include "client/replay/report/operation_text.h"
 
 #include "client/replay/report/phrase.h"
+#include "statemachine/record/date.h"
 
 #define AUTHOR_SIZE 256
 
@@ -19,6 +20,15 @@ static void add_field(struct kz_phrase *line, const char *label)
 {
     kz_phrase_add(line, ", ");
     kz_phrase_add_label(line, label);
+}
+
+static void add_minute(struct kz_phrase *line, int64_t time)
+{
+    int32_t minutes = 0;
+
+    kz_phrase_add_value(line, KZ_VALUE_DATE, kz_date_at(time, line->utc_offset_minutes, &minutes));
+    kz_phrase_add(line, " ");
+    kz_phrase_add_value(line, KZ_VALUE_HOUR, minutes);
 }
 
 static void add_birth_years(struct kz_phrase *line, const struct kz_bulk_operation *operation)
@@ -66,8 +76,8 @@ void kz_bulk_operation_format(const struct kz_bulk_operation *operation,
         kz_phrase_add(&line, author);
     }
     add_field(&line, "period");
-    kz_phrase_add_value(&line, KZ_VALUE_TIME, first->time);
+    add_minute(&line, first->time);
     kz_phrase_add(&line, " – ");
-    kz_phrase_add_value(&line, KZ_VALUE_TIME, operation->last_time);
+    add_minute(&line, operation->last_time);
     kz_phrase_finish_as_text(&line, out, KZ_ACTION_EFFECT_SIZE);
 }

@@ -57,7 +57,7 @@ def close_year(town: Town, territory: int, children: list[Application]) -> None:
 
 class Village:
     def __init__(self, town: Town, number: int) -> None:
-        self.town, self.number, self.random = town, number, random.Random(number)
+        self.town, self.number, self.random = town, number, random.Random(f"village {number}")
         self.kindergarten, self.counterpart = 40 + number, 50 + number
         self.children: list[Application] = []
         self.own: dict[Application, Application] = {}
