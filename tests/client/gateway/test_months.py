@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Plays a town's months against a real node, gateway and notifier, and checks invariants after each day.
 
-The case Short plays one fixed seed. The case Seeds reads these variables:
+The case Short plays one fixed seed and one fixed story. The case Seeds reads these variables:
 
     KZ_SEED      the first seed (default: 1)
     KZ_SEEDS     the number of seeds (default: 1 if KZ_SEED is set, and otherwise 5)
@@ -16,6 +16,7 @@ import traceback
 import unittest
 import unittest.mock
 
+from months.confirmations import play_confirmations
 from months.play import play
 
 SHORT_SEED, SHORT_DAYS = 20218, 10
@@ -35,6 +36,8 @@ REQUIRED = {
     "open place is an option with other wishes", "open place is an option before a call",
     "open place is an option for a twin", "wishes changed the advice",
 
+    "promise called", "promise waits_for_list", "unwarned child not called",
+
     "net move back despite calls", "net move of zero",
 
     "late morning", "late evening", "late evening without places", "late morning and evening",
@@ -42,6 +45,11 @@ REQUIRED = {
     "evening came at its new hour",
 }
 """What the short seed must exercise. Any change of the simulation's random draws may need another seed."""
+REQUIRED_PROMISES = {
+    "family ready/twins", "family decline/wish", "promise referred", "promise referred_anew", "promise waits",
+    "promise waits_for_list", "promise called_again", "promise twins_together", "promise twins_apart",
+    "promise twins_one_placed", "warned child called", "unwarned child not called",
+}
 
 
 def setUpModule() -> None:
@@ -53,6 +61,9 @@ class Short(unittest.TestCase):
     def test_the_invariants_hold_through_every_operation(self) -> None:
         exercised = play(SHORT_SEED, SHORT_DAYS).exercised
         self.assertEqual(REQUIRED - set(+exercised), set(), "choose a seed that exercises these too")
+
+    def test_the_rules_do_what_each_kind_of_confirmation_promised(self) -> None:
+        self.assertEqual(REQUIRED_PROMISES - set(play_confirmations().exercised), set())
 
 
 class Seeds(unittest.TestCase):

@@ -89,6 +89,11 @@ class Application:
         return f"/api/v1/applications/{self.number}"
 
     @property
+    def named(self) -> Json:
+        """Returns the element of `twins` with which a sibling's request names it."""
+        return {"application": self.number, "code": self.code.digits}
+
+    @property
     def territory(self) -> int:
         return self.view["territory"]
 

@@ -40,6 +40,12 @@ class Request:
     key: str = dataclasses.field(default_factory=lambda: secrets.token_hex(16))
     accepted: Response | None = None
 
+    @property
+    def route(self) -> str:
+        if "twins" in self.body:
+            return f"{self.action}/twins"
+        return "decline/wish" if self.action == "decline" and "kindergartens" in self.body else self.action
+
 
 class Families:
     def __init__(self, observer: Observer, pages: Pages, kindergartens: Kindergartens, chance: random.Random) -> None:
@@ -50,6 +56,8 @@ class Families:
         self.session = 0
         self.in_transit: dict[int, list[Request]] = collections.defaultdict(list)
         """The requests by the session in which they arrive. A day has two sessions."""
+        self.promises: list[Promise] = []
+        """Those that were made since the last morning to a child that then waited."""
 
     def apply(self, territory: int) -> None:
         """Applies for a new child, or for one that already has an application in the other territory."""
@@ -59,17 +67,21 @@ class Families:
             iin, birth_year = first.iin, first.view["birth_year"]
         else:
             iin, birth_year = self.processes.new_iin(), self.chance.choice(BIRTH_YEARS)
+        if application := self.enter(territory, birth_year, iin):
+            self.subscribe(application)
+            if self.chance.random() < 0.7:
+                self.deliver(self.compose(application, 1, application.view, "wish"))
+
+    def enter(self, territory: int, birth_year: int, iin: str) -> Application | None:
         code = portal.Code()
         status, body = self.processes.post("/api/v1/applications", {
             "territory": territory, "birth_year": birth_year, "kind": "ordinary", "iin": iin, "secret_hash": code.hash})
         if status != 201:
             assert body["type"] in ("duplicate", "birth_year_closed", "territory_closed", "too_many"), body
-            return
+            return None
         application = self.observer.add(body["application"], iin, code, "applied", "the family applies")
         self.observer.observe("application", application)
-        self.subscribe(application)
-        if self.chance.random() < 0.7:
-            self.deliver(self.compose(application, 1, application.view, "wish"))
+        return application
 
     def subscribe(self, application: Application) -> None:
         application.subscription_count += 1
@@ -125,6 +137,12 @@ class Families:
                                      if one.territory == view["territory"]][-5:]
         elif action == "postpone":
             body["until"] = str(self.processes.today + datetime.timedelta(self.chance.randint(400, 420)))
+        elif (twin := application.twin) and twin.number in (view["family"]["twins"] or []):
+            theirs = twin.view["family"]["kindergarten"]
+            if action == "ready" and twin.state == "resting":
+                body["twins"] = [twin.named]
+            elif action == "decline" and view["state"] == "referred" and theirs and view["family"].get("parted_twins"):
+                body["kindergartens"] = [theirs]
         return Request(application, device, action, body, view, application.code)
 
     def deliver(self, request: Request) -> None:
@@ -134,21 +152,28 @@ class Families:
         promise = is_confirmed and Promise(self.observer, self.portal, application, request.action, request.body,
                                            self.kindergartens.staff.settings(application.territory))
         headers = {"Idempotency-Key": request.key, "Kezek-Index": str(request.view["index"])}
-        status, _, text = self.processes.ask("POST", f"{application.path}/{request.action}", request.body,
+        status, _, text = self.processes.ask("POST", f"{application.path}/{request.route}", request.body,
                                              headers | raw_http.receipt(request.code))
         body = json.loads(text)
         response = status, body
-        is_outdated = (status == 401 and request.code is not application.code) or (
+        has_old_code = request.code is not application.code or any(
+            application.twin and named != application.twin.named for named in request.body.get("twins", []))
+        is_outdated = (status == 401 and has_old_code) or (
             status == 400 and application.attends in request.body.get("kindergartens", []))
         assert status in (200, 409, 412) or is_outdated, response
-        self.observer.tell(application, f"`{request.action}` of device {request.device} arrives"
+        self.observer.tell(application, f"`{request.route}` of device {request.device} arrives"
                                         f"{' again' if request.accepted else ''}: {body.get('type', 'ok')}")
         self.observer.observe(request.action, application)
         if status != 401:
             check_request(self.observer, application, request.action, request.view, before, response, request.accepted)
         if status == 200:
-            if promise:
+            if promise and promise.is_made:
                 promise.check()
-            self.observer.exercised["request repeated" if request.accepted else f"family {request.action}"] += 1
+                self.promises += [promise] if application.state == "waiting" else []
+            self.observer.exercised["request repeated" if request.accepted else f"family {request.route}"] += 1
             request.accepted = request.accepted or response
         self.pages[application, request.device] = application.view
+
+    def check_morning(self) -> None:
+        while self.promises:
+            self.promises.pop().check_morning()

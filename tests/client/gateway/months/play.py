@@ -118,6 +118,7 @@ class Play:
         self.observer.observe(name)
         if name == "morning":  # The evening moves nobody, and is checked at the end of the day.
             self.moves.check()
+            self.families.check_morning()
         self.offers.check()
         if incident == "moved":
             self.schedule.move_hour(name)
