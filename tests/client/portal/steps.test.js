@@ -632,6 +632,7 @@ const LAPSE = { kindergarten: 1, date: "2026-11-23", last_day: "2026-12-07", out
 const PASSED_OVER = { date: "2026-11-24", kindergartens: [3, 4, 5, 6, 7, 8, 9] };
 const REFERRAL = { kindergarten: 2, referral: 5, last_day: "2026-12-01" };
 const DECIDED = ["department", "own_referral_cancelled", "own_corrected"];
+const ANEW = ["department", "own_declined", "own_placed"];
 const OPEN_STEP = openPlaces(12, true, "2026-11-27T07:00:00+05:00");
 const OPEN_OPTION = openPlaces(12, false, "2026-11-27T07:00:00+05:00");
 const OPENING = openPlaces(0, false, "2026-11-27T07:00:00+05:00");
@@ -672,6 +673,8 @@ const STATES = [
   ["called-without-list", "called", { wishes: [] }],
   ["called-without-code", "called", null],
   ["referred-after-decision", "referred", REFERRAL, { addresses: [], history: DECIDED }],
+  ["referred-anew", "referred", { ...REFERRAL, parted_twins: [TWIN] }, { addresses: [], history: ANEW }],
+  ["referred-anew-special", "referred", REFERRAL, { own: { kind: "correctional" }, addresses: [], history: ANEW }],
   ["lapsed", "resting", { lapse: LAPSE }, { history: ["rules", "own_lapsed"] }],
   ["break-with-date", "resting", { until: "2027-09-01" }, { history: ["department", "own_postponed"] }],
   ["paused", "paused", { lapse: LAPSE }],
@@ -711,6 +714,7 @@ const STATES_WITH_CARDS = [
   ["transfer-special", "changed"],
   ["called-special", "changed"],
   ["referred-special", "cancelled"],
+  ["referred-anew-special", "cancelled"],
   ["passed-over-after-decision", "cancelled"],
   ["twins-mover", "arrived"],
   ["no-code", "receipt"],
@@ -764,6 +768,7 @@ test("in each state, the position page fits two screens, and has at most eight c
         const controls = await page.locator("main :is(a, button, input, select, summary):visible").count();
         const primary = await page.locator(".filled:visible").count();
         if (height > 1280 || controls > 8 || primary > 1) excesses.push(`${name} in ${language}: ${height} px, ${controls} controls, ${primary} primary`);
+        if (name === "referred-anew") assert.equal(await page.locator(".next > [role=status]").count(), 1);
         if (name === "lapsed" && language === "en") assert.match(await textOf(page, ".band"), /\d Your referral has lapsed 24 November/);
         const { KEZEK_PICTURES } = process.env;
         if (KEZEK_PICTURES) await page.screenshot({ path: `${KEZEK_PICTURES}/state-${name}-${language}.png`, fullPage: true });

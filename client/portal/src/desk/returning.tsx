@@ -29,7 +29,9 @@ export function BreakEnding(form: FormProps): JSX.Element {
   const asked = useOutlook(action, application, named, { authorize: session.authorize });
   const resting = twins.filter(({ state }) => state === "resting");
   const returning = asked.isUnsupported ? [] : resting.filter((twin) => named.includes(twin));
-  const told = useTold(moving(application, application, application.category));
+  // A child that is referred at once has its position only for a moment.
+  const isReferred = asked.value?.children[0].state === "referred";
+  const told = useTold(isReferred ? undefined : moving(application, application, application.category));
 
   async function write({ request, ...decided }: Decided): Promise<void> {
     const number = application.application;
