@@ -195,7 +195,7 @@ test("closing shows whom it affects, and asks again if more would be lost", asyn
   await edit(first, "Renamed");
   await press(first, kindergartens.close);
   await first.locator("#effects").waitFor();
-  assert.deepEqual(await first.locator("#effects b").allInnerTexts(), ["2", "0", "1", "0", "2", "1", "0"]);
+  assert.deepEqual(await first.locator("#effects b").allInnerTexts(), ["2", "0", "0", "1", "0", "2", "1", "0"]);
   await report(1);
   await press(first, closing.do_close);
   await first.getByText(closing.changed).waitFor();

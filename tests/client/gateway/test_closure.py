@@ -47,6 +47,23 @@ class Closure(test_history.Case):
         self.assertEqual({name: found and sorted(map(int, found[1].split(", "))) for name, found in listed.items()},
                          expected)
 
+    def test_the_preview_names_the_called_families_that_lose_their_turn(self) -> None:
+        story = test_history.WishesStory()
+        story.policy(by_wishes=False)
+        called = [story.family() for _ in range(4)]
+        story.offer(17, [1, 2, 2, 3], *called)
+        story.expect("ok", "rest", application=called.pop(0))
+        self.serve(story)
+        clerk = self.allow(10, "clerk")
+
+        # One place is spare at first, so the first closure costs nobody a turn.
+        for kindergarten, losing in (1, []), (2, called[1:]), (3, called[:1]):
+            preview = self.as_staff(clerk, f"kindergartens/{kindergarten}/closure")[1]
+            self.town.kezek("kindergarten", "set", kindergarten, "--open", "false")
+            owed = [number for number in called if self.town.write("show", number)["state"] != "called"]
+            self.assertEqual((preview["called"], owed), (losing, losing))
+            called = [number for number in called if number not in owed]
+
 
 if __name__ == "__main__":
     unittest.main()

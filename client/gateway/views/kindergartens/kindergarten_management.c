@@ -153,20 +153,36 @@ static void classify(const struct closing *closing, const struct kz_application_
     }
 }
 
+/* Adds the called applications for which BULLETIN will have no place left (R20). */
+static void add_called(const struct closing *closing, const struct kz_bulletin_view *bulletin)
+{
+    struct kz_places_view places;
+    uint64_t cursor = 0;
+    uint64_t left = 0;
+
+    while (left < bulletin->grants &&
+           kz_machine_next_places_for(closing->machine, bulletin->queue, &cursor, &places))
+        if (places.bulletin == bulletin->index && !is_closing(closing, places.kindergarten))
+            left += places.free_places;
+    for (uint64_t rank = left; rank < bulletin->grants; rank++)
+        add(closing, "called", kz_machine_grant_holder(closing->machine, bulletin, (uint32_t)rank));
+}
+
 json_t *kz_view_closure(const struct kz_view *view, struct kz_closure_scope scope)
 {
     const struct kz_machine *machine = view->machine;
     struct kz_kindergarten_fields fields;
     struct kz_kindergarten_fields part;
     struct kz_application_view application;
+    struct kz_bulletin_view bulletin;
     uint32_t cursor = 0;
 
     if (!kz_machine_kindergarten(machine, scope.kindergarten, &fields)) return NULL;
     struct closing closing = {.machine = machine, .numbers = json_object()};
-    closing.closure = json_pack("{sI sI si s[] s[] s[] s[] s[] s[]}", "index",
-                                (json_int_t)kz_machine_applied(machine), "kindergarten",
-                                (json_int_t)scope.kindergarten, "free_places", 0, "referred",
-                                "attending", "arriving", "movers", "wishing", "stranded");
+    closing.closure = json_pack(
+        "{sI sI si s[] s[] s[] s[] s[] s[] s[]}", "index", (json_int_t)kz_machine_applied(machine),
+        "kindergarten", (json_int_t)scope.kindergarten, "free_places", 0, "called", "referred",
+        "attending", "arriving", "movers", "wishing", "stranded");
     if (scope.has_all_sections) {
         while (kz_sections_next_part(view->changes, machine, scope.kindergarten, &cursor, &part))
             if (part.open) include(&closing, part.kindergarten, scope.is_ordinary_only);
@@ -180,6 +196,9 @@ json_t *kz_view_closure(const struct kz_view *view, struct kz_closure_scope scop
             kz_machine_application(machine, closing.linked[i], &application) &&
             (!scope.is_ordinary_only || application.queue.kind == KZ_ORDINARY))
             classify(&closing, &application);
+    for (uint64_t next = 0; kz_machine_next_bulletin(machine, fields.territory, &next, &bulletin);)
+        if (!scope.is_ordinary_only || bulletin.queue.kind == KZ_ORDINARY)
+            add_called(&closing, &bulletin);
     free(closing.linked);
     json_decref(closing.numbers);
     return closing.closure;

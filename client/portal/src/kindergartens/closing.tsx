@@ -22,12 +22,15 @@ import { saveKindergarten } from "./saving";
 import type { StoredKindergarten } from "./stored";
 import { partsOf, sectionTitle, type Whole } from "./whole";
 
-const GROUPS = ["referred", "attending", "arriving", "wishing", "stranded", "movers"] as const;
+const GROUPS = ["called", "referred", "attending", "arriving", "wishing", "stranded", "movers"] as const;
 type Closure = Schemas["Closure"];
 const NAMED_MAX = 10;
 
 /** Returns the effects that reopening would not undo. */
-const lossesOf = ({ free_places, arriving }: Closure): unknown => [free_places, arriving];
+const lossesOf = ({ free_places, called, arriving }: Closure): unknown => [free_places, called, arriving];
+
+const firstOf = (numbers: number[]): string =>
+  numbers.slice(0, NAMED_MAX).join(", ") + (numbers.length > NAMED_MAX ? ", …" : "");
 
 interface ClosingProps {
   author: Author;
@@ -84,7 +87,8 @@ export function Closing({ author, whole: first, section, onDone }: ClosingProps)
 }
 
 function Effects({ closure, kindergarten }: { closure: Closure; kindergarten: number }): JSX.Element {
-  const rows = GROUPS.flatMap((group) => closure[group].map((application) => [application, words[group]]));
+  const groups = GROUPS.flatMap((group) => (closure[group] ? { group, numbers: closure[group] } : []));
+  const rows = groups.flatMap(({ group, numbers }) => numbers.map((application) => [application, words[group]]));
   const download = (): void => save(new Blob([sheetOf([[table.application, words.how], ...rows])], { type: "text/csv" }), `kezek-closure-${kindergarten}.csv`);
   return (
     <>
@@ -93,21 +97,21 @@ function Effects({ closure, kindergarten }: { closure: Closure; kindergarten: nu
           <div>{words.free_places}</div>
           <b>{count(closure.free_places)}</b>
         </li>
-        {GROUPS.map((group) => (
+        {groups.map(({ group, numbers }) => (
           <li class="entry" key={group}>
             <div>
               {words[group]}
-              {closure[group].length > 0 && (
+              {numbers.length > 0 && (
                 <p class="quiet">
-                  {words[`${group}_next`]} {t(words.applications, { numbers: closure[group].slice(0, NAMED_MAX).join(", ") + (closure[group].length > NAMED_MAX ? ", …" : "") })}
+                  {words[`${group}_next`]} {t(words.applications, { numbers: firstOf(numbers) })}
                 </p>
               )}
             </div>
-            <b>{count(closure[group].length)}</b>
+            <b>{count(numbers.length)}</b>
           </li>
         ))}
       </ul>
-      {closure.free_places > 0 && <p class="note">{words.called}</p>}
+      {!closure.called && closure.free_places > 0 && <p class="note">{words.called_next}</p>}
       <p class="note">{words.notifies}</p>
       {rows.length > 0 && (
         <Way icon="save" onClick={download}>

@@ -30,6 +30,8 @@ export function MoveEffect({ survey }: { survey: Survey }): JSX.Element {
     const n = moves.filter(applies).length;
     return n > 0 && t(sentence, { n, ...names });
   };
+  const { from = 0, to = Infinity } = town.contacts.birth_years ?? {};
+  const ofClosedYears = moves.filter(({ old, isOwn }) => !isOwn && (old.birth_year < from || old.birth_year > to));
   const created = counterparts.filter(({ there }) => !there);
 
   return (
@@ -54,6 +56,14 @@ export function MoveEffect({ survey }: { survey: Survey }): JSX.Element {
             moves.some(({ old }) => old.attends) && words.attending_told,
           ]}
         />
+        {ofClosedYears.length > 0 && (
+          <div class="notice note" id="closed-years">
+            <Applications
+              sentence={t(words.closed_years, { n: ofClosedYears.length, ...names })}
+              numbers={ofClosedYears.map(({ old }) => old.application)}
+            />
+          </div>
+        )}
       </section>
       {setbacks.length > 0 && (
         <section>

@@ -146,6 +146,14 @@ test("one child with a privilege can move a family back by four", () => {
   assert.deepEqual(setbacksOf(moves, { queues: [], applications }, RATIO), [{ birth_year: 2022, kind: "ordinary", joining: 1, passed: 2, most: 4 }]);
 });
 
+test("a child that is in both queues can move back by its better category", () => {
+  const privileged = [10, 11, 12].map((number) => listed(number, { category: "first_priority" }));
+  const applications = [...privileged, ...[13, 14, 15, 16, 17].map((number) => listed(number))];
+  const village = listed(20, { child: "child 13", category: "first_priority" });
+  const [{ joining, passed, most }] = setbacksOf(planMoves([village], applications, into()), { queues: [], applications }, RATIO);
+  assert.deepEqual({ joining, passed, most }, { joining: 0, passed: 1, most: 6 });
+});
+
 const garden = (kindergarten: number, name: string, content = {}, open = true): StoredKindergarten => ({ kindergarten, name, open, content }) as StoredKindergarten;
 
 test("a counterpart is found again by its mark or its name, and never taken from the town's own", () => {

@@ -40,7 +40,8 @@ export function setbacksOf(moves: Move[], town: Listing<Listed>, ratio: Ratio): 
       const others = (waiting.get(key) ?? []).filter(({ application }) => !numbers.has(application));
       const before = positionsOf(waiting.get(key) ?? [], ratio, cycle);
       const after = positionsOf([...others, ...coming], ratio, cycle);
-      const losses = others.map(({ application }) => after.get(application)! - before.get(application)!).filter((loss) => loss > 0);
+      // A child that is in both queues can move back too, even by its better category (R7).
+      const losses = [...before].map(([number, position]) => after.get(number)! - position).filter((loss) => loss > 0);
       const most = losses.reduce((a, b) => Math.max(a, b), 0);
       return { birth_year: coming[0].birth_year, kind: coming[0].kind, joining: after.size - before.size, passed: losses.length, most };
     });
