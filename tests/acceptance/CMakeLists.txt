@@ -22,6 +22,7 @@ foreach(name
         calendar
         city
         confirmations
+        consequences
         desk
         dividing
         kindergartens

@@ -270,6 +270,7 @@ test("all lapses of a morning are undone once, despite a lost response and a col
   const first = (await town.index()) + 1;
   await submit(fill(lapses.done, { n: 2, referred: 2 }));
   await sees(clerk, fill(lapses.skipped, { applications: children.first }));
+  assert.equal(await clerk.innerText(".slip .bold"), `${children.second}, ${children.third}`);
   const evidence = await clerk.locator(".hex").first().innerText();
   const renewals = (await town.entries(first)).filter(({ type, result }) => type === "renew" && result === "ok");
   assert.deepEqual(renewals.map((entry) => entry.evidence), [evidence, evidence]);

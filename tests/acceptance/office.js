@@ -61,6 +61,7 @@ test("a clerk enters an application, and the printed slip proves the paper's mar
 test("a clerk corrects the birth year, and everybody finds the child in its new place", async () => {
   await clerk.getByRole("button", { name: desk.correct }).click();
   await clerk.locator("#year label", { hasText: "2021" }).click();
+  await clerk.check("#born");
   await clerk.fill("#reason", "Туған жылы қате жазылған.");
   await settle(clerk); // What the act would do appears above the box.
   await clerk.locator("#seen").check();

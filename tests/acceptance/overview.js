@@ -124,9 +124,12 @@ test("every table is shown and saved with the figures of kezek-audit", () =>
       for (const language of ["kk", "ru", "en"]) {
         await goTo(page, `/${language}/staff/overview`);
         await reloadUntil(page.locator("#waiting"));
-        for (const width of [1366, 320]) {
+        for (const width of [1366, 1280, 320]) {
           await page.setViewportSize({ width, height: 800 });
           assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, language);
+          const cut = await page.locator(".figures").evaluateAll((all) =>
+            all.filter((table) => table.scrollWidth > table.clientWidth).map((table) => table.closest("section").id));
+          if (width > 320) assert.deepEqual(cut, [], `tables that are cut off in ${language} at ${width} px`);
           if (process.env.KEZEK_PICTURES) await page.screenshot({ path: `${process.env.KEZEK_PICTURES}/overview-${language}-${width}.png`, fullPage: true });
         }
         assert.doesNotMatch(await page.innerText("body"), /[{}|]|undefined|NaN|Infinity/, language);

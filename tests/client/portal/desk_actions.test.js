@@ -237,6 +237,7 @@ test("what was just done is in the history", async () => {
     await openAct(page, "correct");
     await page.getByText("Бала кезекке тұрды").waitFor();
     await press(page.locator("#year label:nth-child(3)"));
+    await page.check("#born");
     await page.click("#seen");
     await write(page);
     await page.getByText("Туған жылы не тобы түзетілді").waitFor();

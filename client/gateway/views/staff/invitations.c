@@ -79,8 +79,8 @@ static char *number_text(uint32_t number, char out[static NUMBER_TEXT_SIZE])
 }
 
 /* Returns an object that maps the number of a whole kindergarten of TERRITORY to an object whose
- * keys are the hashes of its devices. The rules do not require an actor to have its kindergarten's
- * territory. */
+ * keys are the hashes of its devices. That object is empty if all of them were removed. The rules
+ * do not require an actor to have its kindergarten's territory. */
 static json_t *collect_devices(const struct kz_view *view, uint32_t territory)
 {
     struct kz_actor_fields actor;
@@ -90,13 +90,17 @@ static json_t *collect_devices(const struct kz_view *view, uint32_t territory)
     json_t *all = json_object();
 
     for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
-        if (actor.role != KZ_ROLE_KINDERGARTEN ||
+        bool is_removed = actor.role == KZ_ROLE_NONE && actor.territory == territory;
+        if (is_removed)
+            actor.kindergarten = kz_head_rights_former_kindergarten(view->changes, &actor);
+        if ((actor.role != KZ_ROLE_KINDERGARTEN && !is_removed) ||
             !kz_machine_kindergarten(view->machine, actor.kindergarten, &kindergarten) ||
             kindergarten.territory != territory)
             continue;
         number_text(kz_sections_parent(view->changes, view->machine, actor.kindergarten), number);
         if (json_object_get(all, number) == NULL)
             (void)json_object_set_new(all, number, json_object());
+        if (is_removed) continue;
         (void)json_object_set_new(json_object_get(all, number),
                                   kz_hex_write(actor.key_hash, KZ_HASH_SIZE, hash), json_true());
     }
@@ -180,6 +184,8 @@ json_t *kz_view_invitations(const struct kz_view *view, const struct kz_local *l
                       (json_int_t)json_object_size(devices), "incomplete",
                       list_incomplete(view, number, devices), "invitation",
                       describe(view, local, kz_view_find_invitation(view, invitations, number)));
+        if (devices != NULL && json_object_size(devices) == 0)
+            (void)json_object_set_new(item, "had_device", json_true());
         (void)json_array_append_new(list, item);
     }
     json_decref(all_devices);

@@ -31,6 +31,17 @@ export function planOf(calendar: Calendar, wanted: Change[], isGeneral: boolean)
   return { changes: wanted.filter(({ date, working }) => working === daysOff.includes(date)), isGeneral };
 }
 
+/** Returns whether CHANGE makes a working day of a general day off that borders on the territory's own days off. The
+ * ledger has no entry for a quarantine's weekends, so only the nearest general working days show that there is one. */
+export function interruptsDaysOff({ days_off, general_days_off }: Calendar, { date, working }: Change): boolean {
+  function nearest(step: number): string {
+    let day = date;
+    while (general_days_off.includes(day)) day = addDays(day, step);
+    return day;
+  }
+  return working && general_days_off.includes(date) && [-1, 1].some((step) => days_off.includes(nearest(step)));
+}
+
 /** Returns the plan that makes a period days off in one territory, or else returns it to the general calendar. */
 export function planOfPeriod(calendar: Calendar, first: string, last: string, isOff: boolean): Plan {
   const wanted = datesFrom(first, last).map((date) => ({ date, working: !isOff && !calendar.general_days_off.includes(date) }));

@@ -13,7 +13,7 @@ import { Refused } from "../staff/refused";
 import type { Scope } from "../staff/territoryGate";
 import { useWork, Working } from "../staff/working";
 import { t } from "../words/say";
-import { type Calendar, nameOf, type Plan } from "./days";
+import { type Calendar, interruptsDaysOff, nameOf, type Plan } from "./days";
 import type { FormProps } from "./forms";
 
 interface SectionProps {
@@ -70,6 +70,12 @@ export function Section({ id, title, Form, scope, calendar, reload }: SectionPro
         <Confirm question={t(words.sure, { n: plan.changes.length })} act={words.write} onYes={() => write(plan)} onNo={() => setPlan(undefined)}>
           <p class="bold">{plan.isGeneral ? words.everywhere : t(words.only_here, { town: name })}</p>
           <Facts facts={plan.changes.map(({ date, working }) => [nameOf(date), working ? words.working : words.off])} />
+          {plan.changes.filter((change) => interruptsDaysOff(calendar, change)).map(({ date }) => (
+            <p class="bold note" key={date}>
+              {t(words.interrupts, { town: name, date: nameOf(date) })}
+            </p>
+          ))}
+          {plan.isGeneral && plan.changes.some(({ working }) => working) && <p class="note">{words.overrides}</p>}
           {plan.changes.some(({ working }) => !working) && <p class="note">{words.off_how}</p>}
           {plan.changes.some(({ working }) => working) && <p class="note">{words.working_how}</p>}
         </Confirm>

@@ -58,6 +58,9 @@ const SLOW_PATH = /\/(trial|overview)/;
  * within 20 seconds, even without a leader. Each KiB of the body adds a second, for slow connections. */
 const limitMs = (path: string, body = ""): number => 1000 * ((SLOW_PATH.test(path) ? 70 : 20) + (body.length >> 10));
 
+/** Makes a staff page check whether its device was removed (staff/gate.tsx). */
+export const reportDenial = (): unknown => globalThis.dispatchEvent?.(new Event("denial"));
+
 /** The time of the latest response's data, if its gateway was outdated. */
 export let asOf: string | null = null;
 let onAsOf: ((time: string | null) => void) | undefined;
@@ -111,6 +114,7 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
   const told = Number(response.headers.get("Kezek-Index"));
   if (told > newest || (told > 0 && told < Number(headers["Kezek-Index"]))) newest = told;
   if (!response.ok) {
+    if (response.status === 401 || response.status === 403) reportDenial();
     const wait = Number(response.headers.get("Retry-After")) || 0;
     throw new Problem(value.type ?? "busy", value.title ?? network.busy, response.status, value, wait);
   }

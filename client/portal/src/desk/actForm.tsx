@@ -35,7 +35,7 @@ export function ActForm({ form, sharing, adverse, paper, wrong, then, label, onW
     await onWrite({ ...reasoned, mark: paper ? await markOf(textOf(typed, paper[1], application.as_of)) : undefined });
   }
   const changed = changedOf(sharing ?? [application], writing);
-  if (changed) return <Changed {...changed} onClose={() => onClose(true)} />;
+  if (changed) return <Changed {...changed} onClose={onClose} />;
   return (
     <DeskForm
       {...frame}

@@ -24,7 +24,7 @@ import { type Places, usePlaces } from "./places";
 import { isAttending, isLive, isReachable, wishesOf } from "./related";
 import { markedName, WishList } from "./wishList";
 
-interface CardProps extends Pick<FormProps, "application" | "born" | "session" | "actor" | "writing"> {
+interface CardProps extends Pick<FormProps, "application" | "iin" | "born" | "session" | "actor" | "writing"> {
   forms: Loaded;
   /** Changes each time the application is read again. */
   revision: number;
@@ -42,7 +42,7 @@ interface CardProps extends Pick<FormProps, "application" | "born" | "session" |
 const townName = (town?: Territory): string => (town ? fullName(town.name, town.contacts) : "");
 
 /** All that a clerk sees of an application, what can be done to it, and its history. */
-export function Card({ application, born, session, actor, writing, forms, revision, hasSlips, isAdding, onBegin, onPrinted, onChanged, onOpen }: CardProps) {
+export function Card({ application, iin, born, session, actor, writing, forms, revision, hasSlips, isAdding, onBegin, onPrinted, onChanged, onOpen }: CardProps) {
   const { exists } = useNotifier();
   const hasNotifier = exists === true;
   const [act, setAct] = useState<Act>();
@@ -52,18 +52,18 @@ export function Card({ application, born, session, actor, writing, forms, revisi
   const isOurs = actor.territory === 0 || actor.territory === application.territory;
   const heading = useRef<HTMLHeadingElement>(null);
   const kindergartens = usePlaces(application.territory, application);
-  const close = (again?: boolean) => {
-    if (again || writing.problem) onChanged(); // What was refused may have been begun, or done by somebody else.
+  const close = () => {
+    onChanged(); // What was refused or cancelled may have been begun, or done by somebody else.
     writing.forget();
     setAct(undefined);
     heading.current?.focus({ preventScroll: true });
   };
   const done = (printed: Printed) => {
-    close(true);
+    close();
     onPrinted(printed);
   };
   const common = { application, session, actor, kindergartens, settings: town?.settings, hasNotifier };
-  const form = { ...common, born, town: town?.name, contacts: town?.contacts, lacksNotifier: exists === false, writing, onDone: done, onClose: close, onChanged };
+  const form = { ...common, iin, born, town: town?.name, contacts: town?.contacts, lacksNotifier: exists === false, writing, onDone: done, onClose: close, onChanged };
   const hasList = isLive(application) ? application.family?.wishes : isAttending(application) && wishesOf(application).length > 0;
   const attends = application.family?.attends ?? null;
   const mayReassign = isOurs && !application.family?.transfer && isSection(kindergartens.find(attends), application.kind);

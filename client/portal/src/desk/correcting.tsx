@@ -15,6 +15,7 @@ import { NO_EVIDENCE } from "./evidence";
 import { CategoryChoice, QueueChoice } from "./fields";
 import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
+import { useYearCheck } from "./yearCheck";
 
 export function Correcting({ act, ...form }: FormProps & { act: Correction }): JSX.Element {
   const { application, kindergartens, contacts, writing, onDone } = form;
@@ -22,6 +23,7 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
   const [facts, setFacts] = useState<Facts>(application);
   const { category, birth_year, kind } = facts;
   const { changesQueue, isAdverse, cancels, isRefused } = effectOf(act, application, facts);
+  const yearCheck = useYearCheck(form.iin, birth_year === application.birth_year ? undefined : birth_year);
   const needsPaper = act === "reclassify" && category !== "general";
   const hasOffer = state === "called" || state === "referred";
   const moves = hasOffer ? cancels : changesQueue || category !== application.category;
@@ -41,6 +43,7 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
       adverse={isAdverse ? "change" : undefined}
       wrong={{
         year: isRefused && act === "correct" && words.same_queue,
+        born: yearCheck.wrong,
         category: isRefused && act === "reclassify" && words.not_lower,
       }}
       paper={needsPaper && [desk.paper, categories[category]]}
@@ -61,6 +64,7 @@ export function Correcting({ act, ...form }: FormProps & { act: Correction }): J
           ) : (
             <CategoryChoice value={category} contacts={contacts} onChange={(next) => setFacts({ ...facts, category: next })} error={errorOf("category")} />
           )}
+          {yearCheck.field(errorOf("born"))}
         </>
       )}
     </ActForm>

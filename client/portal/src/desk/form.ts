@@ -52,6 +52,8 @@ export interface Printed {
 
 export interface FormProps {
   application: Application;
+  /** The child's identity number, if the application was found by it. */
+  iin?: string;
   /** The child's day of birth, or its year. */
   born: string;
   session: Session;
@@ -65,8 +67,8 @@ export interface FormProps {
   lacksNotifier: boolean;
   writing: Writing;
   onDone: (printed: Printed) => void;
-  /** `again`: somebody else changed the application meanwhile. */
-  onClose: (again?: boolean) => void;
+  /** Closes the form, and reads the application again. */
+  onClose: () => void;
   /** Reads the application again, and keeps the form open. */
   onChanged: () => void;
 }

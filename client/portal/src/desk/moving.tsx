@@ -19,7 +19,7 @@ import type { FormProps } from "./form";
 import { outcomeOf } from "./outcome";
 
 export function Moving(form: FormProps): JSX.Element {
-  const { application, session, actor, onDone, onClose } = form;
+  const { application, session, actor, onDone } = form;
   const [town, setTown] = useState<Town>();
   const [delay, setDelay] = useState<Problem>();
   const towns = useTowns({ onlyOpen: true });
@@ -32,7 +32,7 @@ export function Moving(form: FormProps): JSX.Element {
   }
   return (
     <ActForm
-      form={{ ...form, onClose: () => onClose(true) }}
+      form={form}
       title={desk.move}
       wrong={{ town: town ? !townActor && t(words.needs_both, { town: town.name }) : words.choose }}
       then={[

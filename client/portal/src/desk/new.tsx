@@ -33,6 +33,7 @@ import { CategoryChoice, Paper, type Queue, QueueChoice, textOf } from "./fields
 import type { Printed } from "./form";
 import { usePlaces } from "./places";
 import { WishFields } from "./wishFields";
+import { useYearCheck } from "./yearCheck";
 
 interface NewProps {
   identity: Identity;
@@ -85,10 +86,7 @@ function Form({ identity, child, existing, town, isLoading, choice, writing, onD
   const seemsAdult = iin !== undefined && isAdult(iin);
   const [isChild, setChild] = useState(false);
   const [queue, setQueue] = useState<Queue>({ birth_year: birthYears(town.now).find((year) => iin && year === birthOf(iin).year), kind: "ordinary" });
-  const isOtherYear =
-    iin !== undefined && !seemsAdult && queue.birth_year !== undefined && queue.birth_year !== birthOf(iin).year;
-  const [confirmedYear, confirmYear] = useState<number>();
-  const isConfirmed = confirmedYear === queue.birth_year;
+  const yearCheck = useYearCheck(iin, queue.birth_year);
   const [category, setCategory] = useState<Category>("general");
   const [paper, setPaper] = useState("");
   const [date, setDate] = useState("");
@@ -107,7 +105,7 @@ function Form({ identity, child, existing, town, isLoading, choice, writing, onD
     unopened: isUnopened && !typed && desk.unopened,
     child: seemsAdult && !isChild && identityWords.adult,
     year: !queue.birth_year && desk.choose_year,
-    born: isOtherYear && !isConfirmed && identityWords.check_year,
+    born: yearCheck.wrong,
     paper: needsPaper && !oneLine(paper) && desk.paper_missing,
     date: wrongDay,
     ...(hasContact && wrongInContact(contact)),
@@ -149,15 +147,7 @@ function Form({ identity, child, existing, town, isLoading, choice, writing, onD
           {choice}
           {isUnopened && <p id="unopened" class="notice note" tabIndex={-1}>{desk.unopened}</p>}
           <QueueChoice value={queue} now={town.now} onChange={(part) => setQueue({ ...queue, ...part })} error={errorOf("year")} />
-          {isOtherYear && (
-            <Checkbox
-              id="born"
-              label={t(identityWords.is_year, { year: String(queue.birth_year) })}
-              isChecked={isConfirmed}
-              onChange={(isTicked) => confirmYear(isTicked ? queue.birth_year : undefined)}
-              error={errorOf("born")}
-            />
-          )}
+          {yearCheck.field(errorOf("born"))}
           <CategoryChoice value={category} contacts={town.contacts} onChange={setCategory} />
           {needsPaper && <Paper label={desk.paper} value={paper} onInput={setPaper} error={errorOf("paper")} />}
           {!town.settings.register_closed && (

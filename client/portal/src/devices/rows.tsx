@@ -8,6 +8,7 @@ import { auditor_access } from "words/download";
 import { invitations } from "words/invitations";
 import { allow } from "words/staff";
 
+import { useAsk } from "../data/ask";
 import { actorsOf, removeHead } from "../invitations/sectionRights";
 import { Button } from "../parts/button";
 import type { Actor, Role } from "../staff/answers";
@@ -19,7 +20,7 @@ import type { Session } from "../staff/session";
 import { useWriting } from "../staff/writing";
 import { fullDate } from "../words/dates";
 import { t } from "../words/say";
-import type { Device } from "./answers";
+import { type Device, type DevicePage, devicesPath } from "./answers";
 import { Where, Who } from "./who";
 
 /** The warnings before a removal, for the roles that programs have. An auditor is either a person or a program. */
@@ -37,6 +38,11 @@ function DeviceLooks({ session, device }: { session: Session; device: Device }):
       ))}
     </>
   );
+}
+
+function OnlyHead({ session: { authorize }, device }: { session: Session; device: Device }): JSX.Element | null {
+  const path = devicesPath({ kindergarten: device.kindergarten, merge_sections: true, limit: 1 });
+  return useAsk<DevicePage>(path, { authorize }).value?.count === 1 ? <p class="bold note">{allow.sure_only}</p> : null;
 }
 
 interface RegisteredProps {
@@ -88,7 +94,9 @@ export function Registered({ session, actor, device, hasLooks, onChanged }: Regi
       </div>
       {isOpen && (
         <div class="opened">
-          {programWarning ? <p>{programWarning}</p> : !other_roles && <p>{allow.sure}</p>}
+          {isOwn && <p class="bold">{allow.sure_own}</p>}
+          {!isOwn && (programWarning ? <p>{programWarning}</p> : !other_roles && <p>{allow.sure}</p>)}
+          {device.role === "kindergarten" && <OnlyHead session={session} device={device} />}
           {!!other_roles && <p>{t(allow.keeps, { n: other_roles })}</p>}
           {isGlobalAdministrator(device) && !isOwn && <p class="note">{allow.sure_server}</p>}
           <Refused problem={problem} better={{ invalid: allow.last_administrator }} />

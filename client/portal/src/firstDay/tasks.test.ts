@@ -61,6 +61,12 @@ test("a head who never registers needs attention, but does not keep a working to
   assert.equal(isFirstDay({ ...READY, kindergartens: [{ devices: 0 }], waitingCount: 300 }), true);
 });
 
+test("removing the only head's device needs attention, but does not bring the first day back", () => {
+  const removed = { ...READY, kindergartens: [{ devices: 0, had_device: true }] };
+  assert.deepEqual([0, 300].map((waitingCount) => isFirstDay({ ...removed, waitingCount })), [false, false]);
+  assert.deepEqual([statusOf("heads", removed).state, statusOf("way", removed).state], ["todo", "optional"]);
+});
+
 test("a head whose device lacks a section needs attention", () => {
   const incomplete = [{ key_hash: "", is_being_removed: false }];
   assert.deepEqual([1, 2].map((devices) => statusOf("heads", { kindergartens: [{ devices, incomplete }] }).state), ["todo", "todo"]);

@@ -19,7 +19,7 @@ export type Task = (typeof TASKS)[number] | "open";
 
 const NAMES_MAX = 5;
 
-type Staffed = Pick<Row, "devices" | "incomplete">;
+type Staffed = Pick<Row, "devices" | "incomplete" | "had_device">;
 
 /** A member is missing if it could not be read. */
 export interface Facts {
@@ -73,7 +73,7 @@ function kindergartensStatus(rows: Staffed[], { divisions, unwrittenCount }: Int
 /** An open territory in which a head can report places already gives them in some way, so it need not answer. */
 function wayStatus({ settings, contacts }: NonNullable<Facts["territory"]>, rows: Staffed[]): Status {
   if (settings.by_wishes || contacts.claims_confirmed) return status("done");
-  const isEstablished = !contacts.closed?.unopened && rows.some(({ devices }) => devices > 0);
+  const isEstablished = !contacts.closed?.unopened && rows.some(({ devices, had_device }) => devices > 0 || had_device);
   return status(isEstablished ? "optional" : "todo");
 }
 
@@ -111,8 +111,11 @@ export function statusOf(task: Task, facts: Facts): Status {
 }
 
 /** Whether a required task is known to be open in a territory that does not work yet. A territory works once it has a
- * head and a waiting child, so one head who never registers does not keep the list open. */
-export function isFirstDay(facts: Facts): boolean {
+ * head and a waiting child, so one head who never registers does not keep the list open. Removing a device does not
+ * bring the first day back. */
+export function isFirstDay(present: Facts): boolean {
+  const kindergartens = present.kindergartens?.map((row) => (row.had_device ? { devices: 1 } : row));
+  const facts = { ...present, kindergartens };
   const isWorking = facts.kindergartens?.some(({ devices }) => devices > 0) && facts.waitingCount !== 0;
   return facts.kindergartens !== undefined && !isWorking && TASKS.some((task) => statusOf(task, facts).state === "todo");
 }

@@ -5,6 +5,7 @@ import { useState } from "preact/hooks";
 import { button, when } from "words";
 import { arrival, kindergarten } from "words/staff";
 
+import type { Problem } from "../data/ask";
 import { useNotifications } from "../data/config";
 import type { Schemas } from "../data/schemas";
 import { useOutcome } from "../data/write";
@@ -41,7 +42,7 @@ export interface SectionProps {
   /** Loads the list again. */
   onChange: () => void;
   /** As `onChange`, but it waits for the list. Throws: a Problem. */
-  reload: () => Promise<unknown>;
+  reload: () => Promise<Whole>;
 }
 
 export function Coming({ session, own, town, writing, onChange, reload, later }: SectionProps & { later?: typeof Later | null }) {
@@ -85,11 +86,21 @@ export function Coming({ session, own, town, writing, onChange, reload, later }:
     setDone();
     setOpen(opened?.application === application && opened.part === part ? { application: 0, part } : { application, part });
   }
+  /** Shows what became of the child if its referral or transfer has ended. Throws: PROBLEM otherwise. */
+  async function explain(problem: Problem, application: number): Promise<void> {
+    if (!["not_allowed", "wrong_state"].includes(problem.type)) throw problem;
+    const now = await reload();
+    if ([...now.referred, ...now.arriving].some((child) => child.application === application)) throw problem;
+    setOpen(undefined);
+    setMatches({ applications: [application] });
+  }
   async function enrol(child: Expected, identity: Identity) {
     const { application } = child;
     const written = await writing
       .sendAs<Schemas["Changed"]>(child.part.actor, `applications/${application}/enrol`, { type: "enrol", application }, identity)
-      .finally(onChange); // After a refusal, the referral or the transfer may have ended.
+      .catch((problem: Problem) => explain(problem, application));
+    if (!written) return;
+    onChange();
     showMatches(undefined);
     setSearchKey(searchKey + 1);
     if (isArriving(child)) setConfirmed({ application, index: written.index });

@@ -18,7 +18,10 @@ import { Alert, refusalOf } from "./refused";
 import type { Session } from "./session";
 
 const REFRESH_MS = 30_000;
+/** A head loses the right to reach a family when its referral ends. */
+const ENDED = { not_allowed: reach.not_referred };
 const REFUSALS = {
+  ...ENDED,
   not_found: reach.no_contact,
   too_many: reach.tomorrow,
   no_address: reach.nowhere,
@@ -78,7 +81,8 @@ function Family({ session: { authorize }, application, now, isReferred }: ReachP
       {shown && isReferred && (
         <Reminder status={shown} now={now} refusal={refusal} isBusy={write.isBusy} onRemind={remind} />
       )}
-      {problem ? <Alert text={refusalOf(problem)} /> : <Refusal problem={write.problem}>{refusal}</Refusal>}
+      {problem && <Alert text={refusalOf(problem, undefined, ENDED)} />}
+      {!problem && <Refusal problem={write.problem}>{refusal}</Refusal>}
       {problem && <Button onClick={again}>{button.again}</Button>}
     </div>
   );

@@ -60,9 +60,11 @@ export function Renewals({ rows, scope, onClose }: RenewalsProps): JSX.Element {
   const heading = useRef<HTMLHeadingElement>(null);
   const isBusy = work.sentence !== undefined;
   const skipped = numbers.filter((number) => !renewed.has(number));
-  const [isPrinted, setPrinted] = useState(false);
+  /** The number of applications on the slip that was printed. */
+  const [printedCount, setPrintedCount] = useState(0);
+  const isPrinted = printedCount === renewed.size;
   const discarding = useDiscarding(!isPrinted);
-  useLeaveWarning(mark !== undefined && !isPrinted);
+  useLeaveWarning(isBusy || !isPrinted);
   useLayoutEffect(() => heading.current?.focus(), [mark]);
 
   async function renewAll(begin: (sentence: string) => void): Promise<void> {
@@ -109,10 +111,12 @@ export function Renewals({ rows, scope, onClose }: RenewalsProps): JSX.Element {
       )}
       <Refused problem={work.problem} />
       {work.problem && <Button onClick={() => work.run(renewAll)}>{button.again}</Button>}
-      <div class="slips">
-        <FileSlip numbers={numbers} mark={mark} />
-        <PrintButton onPrint={() => setPrinted(true)} />
-      </div>
+      {renewed.size > 0 && (
+        <div class="slips">
+          <FileSlip numbers={numbers.filter((number) => renewed.has(number))} mark={mark} />
+          <PrintButton onPrint={() => setPrintedCount(renewed.size)} />
+        </div>
+      )}
       {discarding.question}
       <Button disabled={isBusy} onClick={() => discarding.ask(onClose)}>
         {words.back}

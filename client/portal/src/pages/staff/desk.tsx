@@ -4,7 +4,8 @@
  * Invariants:
  * 1. A result, with its card and forms, is shown only until the search field is edited.
  * 2. While a write is pending, the field is locked and no other child is shown, so its form stays.
- * 3. What is unprinted or unsent is dropped only after a confirmation, and no other child is shown before that. */
+ * 3. What is unprinted or unsent is dropped only after a confirmation, and no other child is shown before that.
+ * 4. Closing a form repeats the search, and the address names no other application than the one that is shown. */
 import { useEffect, useLayoutEffect, useReducer, useRef, useState } from "preact/hooks";
 import { kind, listed } from "words";
 import { desk } from "words/desk";
@@ -50,9 +51,22 @@ const DIGITS_MAX = 9;
 
 const byNumber = (application: number): Typed => ({ text: String(application) });
 
+function readLinked(): Typed {
+  const linked = readNumber(new URLSearchParams(location.search).get("application") ?? "");
+  return linked ? byNumber(linked) : { text: "" };
+}
+
+/** Makes a reload, or a change of language, show APPLICATION. */
+function link(application?: number): void {
+  const url = new URL(location.href);
+  if (application) url.searchParams.set("application", String(application));
+  else url.searchParams.delete("application");
+  if (url.href !== location.href) history.replaceState(history.state, "", url.href);
+}
+
 /** FIRST is the actor that the link named. A device that serves several territories uses another one where FIRST has no rights. */
 function Desk({ session, first }: { session: Session; first: Actor }) {
-  const [typed, setTyped] = useState<Typed>({ text: "" });
+  const [typed, setTyped] = useState<Typed>(readLinked);
   const [lastResult, setResult] = useState<Result>();
   const [error, setError] = useState("");
   const result = lastResult?.typed === typed && !error ? lastResult : undefined;
@@ -135,7 +149,14 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
   function submit(event: Event) {
     event.preventDefault();
     if (result) setStep(undefined);
-    find(typed);
+    if (result && !isNew) find(typed);
+    else findAnew();
+  }
+  /** The last result is hidden, and may be outdated. It stays hidden, because it belongs to the old object. */
+  function findAnew() {
+    const wanted = { ...typed };
+    setTyped(wanted);
+    find(wanted);
   }
   function finish(what: Printed) {
     const wanted = what.isIdentified ? byNumber(what.application) : typed;
@@ -160,10 +181,11 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
   }
   // A refusal belongs to the form that was open.
   useLayoutEffect(writing.forget, [typed, chosen, isNew]);
-  useEffect(() => {
-    const linked = readNumber(new URLSearchParams(location.search).get("application") ?? "");
-    if (linked) open(linked);
-  }, []);
+  useEffect(() => void (typed.text && find(typed)), []);
+  // A linked application stays in the address while it is being read, or cannot be.
+  useLayoutEffect(() => {
+    if (result || typed.text !== readLinked().text) link(isNew ? undefined : shown?.application);
+  });
 
   return (
     <Frame
@@ -226,6 +248,7 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
         <Card
           key={shown.application}
           application={shown}
+          iin={result?.identity?.iin}
           born={bornOn(result?.identity?.iin, shown.birth_year)}
           session={session}
           actor={actor}
@@ -257,7 +280,10 @@ function Desk({ session, first }: { session: Session; first: Actor }) {
                   writing={writing}
                   onTown={chooseTerritory}
                   onDone={finish}
-                  onClose={() => setStep(undefined)}
+                  onClose={() => {
+                    setStep(undefined);
+                    findAnew();
+                  }}
                 />
               )}
             </WithForms>
