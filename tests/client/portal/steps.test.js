@@ -53,7 +53,8 @@ function makeTown(wishes = [], addresses = [MAIL]) {
     answers[`applications/${application}`] = ({ headers }) => (headers.authorization ? child : { ...child, family: undefined });
     answers[`applications/${application}/wish`] = ({ body }) => {
       child.family.wishes = JSON.parse(body).kindergartens;
-      return accepted(child, ++child.index);
+      own.index = twin.index = child.index + 1;
+      return accepted(child, child.index);
     };
     return child;
   });
