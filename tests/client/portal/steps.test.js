@@ -225,7 +225,8 @@ test("an unsent list is marked, has its button directly below it, and outlasts a
     assert.ok(y >= 0 && y < 640, "the button is not on the screen");
     await page.evaluate(() => scrollTo(0, 0));
     const list = await page.locator("#wishes ol").boundingBox();
-    assert.ok((await send.boundingBox()).y - list.y - list.height < 100);
+    const coming = await page.locator(".coming").boundingBox(); // What the list leads to is read before it is sent.
+    assert.ok((await send.boundingBox()).y - list.y - list.height - coming.height < 100);
     assert.doesNotMatch(await textOf(page, "#wishes ol"), /\d №/);
 
     await settle(page);
