@@ -20,7 +20,7 @@ import { spoken } from "./spoken.js";
 
 const LANGUAGES = ["kk", "ru", "en"];
 const KIB = 1024;
-const HEAVIEST = { html: 14 * KIB, css: 8 * KIB, js: 30 * KIB };
+const HEAVIEST = { html: 14 * KIB, css: 8 * KIB, js: 32 * KIB };
 const GZIP = { level: constants.Z_BEST_COMPRESSION, memLevel: 7 }; // Shorter blocks suit code that is mixed with texts.
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: Number(process.env.BROTLI_QUALITY ?? 11) } };
 

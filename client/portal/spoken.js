@@ -50,7 +50,8 @@ function titles(file) {
 /** Groups of the heaviest pages. No code may enumerate their keys. */
 const TREE_SHAKEN = ["about", "apply", "button", "check", "choice", "closure", "date", "decided", "deleting", "demand", "filtering", "form", "frame", "home", "how",
   "network", "objecting", "order", "privacy", "persistence", "places", "position", "receipt", "referral", "refused", "staff", "standing", "state", "table",
-  "task", "teaching", "town", "town_search", "turn", "twins", "views", "wait", "when", "wishes"];
+  "task", "teaching", "town", "town_search", "turn", "twins", "views", "wait", "when", "wishes",
+  "giving_up", "parted"];
 
 const fileOf = (folder, language) => fileURLToPath(new URL(`../common/i18n${folder}/${language}.json`, import.meta.url));
 
