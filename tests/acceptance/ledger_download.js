@@ -131,7 +131,7 @@ test("an administrator of all territories admits an auditor, who gets the same f
       await page.reload();
       await inMidDownload(page, () => revoke(chief, request));
       await press(page, download.start);
-      await inspect(page, "revoked-ru", staff.removed);
+      await inspect(page, "revoked-ru", download_failure.not_allowed);
       await page.reload();
       await page.getByText(staff.other_device).waitFor();
     }, HTTPS),
