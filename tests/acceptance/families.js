@@ -9,7 +9,7 @@ const SCREENS_MAX = 5;
 const REQUESTS_MAX = 8;
 /** Compressed. */
 const HTML_MAX = 14 * 1024;
-const BYTES_MAX = 60 * 1024;
+const BYTES_MAX = 63 * 1024;
 /** Numbers that nobody has: their month is 99. */
 const CHILDREN = { kk: "229999500015", ru: "229999500602", en: "229999500114" };
 

@@ -121,7 +121,10 @@ class Outlook(unittest.TestCase):
                                ([b.named | {"code": a.code.digits}], (401, "unauthorized")),
                                ([outdated], (412, "changed"))):
             self.assertEqual(office.refusal(self.post(a, "ready/twins", twins=twins)), refusal, twins)
-        self.assertEqual(self.post(a, "outlook", action="ready", twins=[{"application": b.number}])[0], 401)
+        status, problem = self.post(a, "outlook", action="ready", twins=[{"application": b.number}])
+        wrong_code = self.town.post(f"{a.path}/outlook", {"action": "ready"}, b.code)[1]
+        self.assertEqual((status, problem["title"]), (401, wrong_code["title"]))
+        self.assertEqual(self.post(a, "ready/twins", twins=[outdated])[1]["now"]["application"], b.number)
         self.assertEqual(self.post(a, "outlook", action="rest")[0], 400)
         self.assertEqual(self.post(a, "outlook", action="decline")[0], 409)
         self.send(b, "ready")

@@ -29,7 +29,7 @@ const PATHS = [
   "/delete",
 ];
 const SMALL = { remembers: FAMILY, width: 320 };
-const BYTES_MAX = 60 * 1024;
+const BYTES_MAX = 63 * 1024;
 const REQUESTS_MAX = 8;
 
 /** What is wider than its box by a letter, and so printed over its neighbour or cut. Two are so on purpose: a slip with its

@@ -115,6 +115,19 @@ test("a cancelled request is sent by no tab, and the family learns if it had arr
   }, { remembers: FAMILY });
 });
 
+test("a decline whose repetition is refused for its code is done if the first attempt arrived", async () => {
+  const answers = referringTown();
+  await visit(`/en/n/${NUMBER}`, answers, async (page) => {
+    await decline(page);
+    answers[`requests/${answers.key}`] = arrived(answers.key);
+    answers[PATH] = waiting;
+    answers[`${PATH}/decline`] = refusal(401, "unauthorized");
+    await page.evaluate(() => dispatchEvent(new Event("online")));
+    await page.locator("[data-write=unknown]").waitFor({ state: "detached" });
+    assert.equal(await page.locator("[data-write=refused]").count(), 0);
+  }, { remembers: FAMILY });
+});
+
 test("a decline that an earlier release stored is never sent, and is forgotten once it is found in the ledger", async () => {
   const answers = Object.assign(referringTown(), { isBusy: false });
   await visit(BLANK, answers, async (page) => {

@@ -144,7 +144,11 @@ bool kz_seen_holds(const struct kz_call *call)
 
 void kz_seen_reply_changed(struct kz_call *call)
 {
-    uint64_t application = call->numbers[0];
+    kz_seen_reply_changed_for(call, call->numbers[0]);
+}
+
+void kz_seen_reply_changed_for(struct kz_call *call, uint64_t application)
+{
     struct kz_problem problem = {.code = "changed"};
 
     if (call->route->scope == KZ_SCOPE_APPLICATION) {

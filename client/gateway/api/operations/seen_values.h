@@ -17,4 +17,7 @@ bool kz_seen_holds_for(const struct kz_call *call, uint64_t number, const json_t
 /* Responds with `changed`, and for an application with its present state. */
 void kz_seen_reply_changed(struct kz_call *call);
 
+/* Like kz_seen_reply_changed(), for another APPLICATION that the request names. */
+void kz_seen_reply_changed_for(struct kz_call *call, uint64_t application);
+
 #endif

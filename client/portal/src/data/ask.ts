@@ -42,6 +42,11 @@ export class Problem extends Error {
 export const isUnanswered = (error: unknown): boolean =>
   error instanceof Problem && (error.type === "offline" || error.status >= 500);
 
+/** Throws PROBLEM again, unless its status is 404. */
+export function unlessNotFound(problem: Problem): undefined {
+  if (problem.status !== 404) throw problem;
+}
+
 /** The newest ledger entry that any answer showed. An answer to a family or to staff is never older, unless the ledger was
  * put back from a backup: then its end is the newest. */
 let newest = 0;
@@ -54,9 +59,13 @@ export const NO_NOTIFIER = "no_notifier";
 /** The paths whose response may take a minute. */
 const SLOW_PATH = /\/(trial|overview)/;
 
+/** The KiB in the bodies of all unanswered requests, which share the connection. */
+let sendingKib = 0;
+
 /** Returns the time limit of a request, because a connection may be dead without an error. A working gateway answers
- * within 20 seconds, even without a leader. Each KiB of the body adds a second, for slow connections. */
-const limitMs = (path: string, body = ""): number => 1000 * ((SLOW_PATH.test(path) ? 70 : 20) + (body.length >> 10));
+ * within 20 seconds, even without a leader. Each KiB that is being sent adds a second, so that repetitions cannot
+ * congest a slow connection. */
+const limitMs = (path: string): number => 1000 * ((SLOW_PATH.test(path) ? 70 : 20) + sendingKib);
 
 /** Makes a staff page check whether its device was removed (staff/gate.tsx). */
 export const reportDenial = (): unknown => globalThis.dispatchEvent?.(new Event("denial"));
@@ -90,7 +99,9 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
   let value;
   const { onSilence } = question;
   const controller = new AbortController();
-  const timer = setTimeout(onSilence ?? (() => controller.abort()), limitMs(path, body));
+  const kib = (body?.length ?? 0) >> 10;
+  sendingKib += kib;
+  const timer = setTimeout(onSilence ?? (() => controller.abort()), limitMs(path));
   try {
     response = await fetch(`/api/v1/${path}`, {
       method,
@@ -105,6 +116,7 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
   } catch {
     throw new Problem("offline", network.offline);
   } finally {
+    sendingKib -= kib;
     clearTimeout(timer);
   }
   if (response.status < 500 && !NOTIFIER_PATH.test(path)) {

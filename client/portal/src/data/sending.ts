@@ -6,7 +6,7 @@
 import { useCallback, useLayoutEffect, useRef } from "preact/hooks";
 
 import type { Application } from "./answers";
-import { ask, newKey, Problem, WAIT_MAX_S } from "./ask";
+import { ask, newKey, Problem, unlessNotFound, WAIT_MAX_S } from "./ask";
 import { type Change, changeOf, describe, type Route, seenOf } from "./change";
 import { childOf, FIND, keepChild } from "./children";
 import { convertRefusals, keepNotice, notices, receiptNoticeName, receiptPath } from "./notices";
@@ -119,7 +119,11 @@ async function attempt(name: string, delivery: Delivery, onSilence: () => void):
   } catch (error) {
     if (!(error instanceof Problem) || isTemporary(error)) throw error;
     if (Date.now() < (written.until ?? 0)) throw new Problem("busy", error.title, 503, {}, WAIT_MAX_S);
-    return isLookup ? {} : { problem: error };
+    if (isLookup) return {};
+    // An earlier attempt may have arrived before the code was replaced, or at a gateway that has the route.
+    const mayHaveArrived = written.change && state === "unsent" && [401, 404].includes(error.status);
+    const answer = mayHaveArrived && (await request(written, true, onSilence).catch(unlessNotFound));
+    return answer ? { answer } : { problem: error };
   }
 }
 

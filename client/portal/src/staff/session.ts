@@ -2,7 +2,7 @@
 /** What a staff member's page does in the name of this device: reads that it signs, and commands that it signs. */
 import { staff } from "words/staff";
 
-import { ask, newKey, Problem } from "../data/ask";
+import { ask, newKey, Problem, unlessNotFound } from "../data/ask";
 import type { Schemas } from "../data/schemas";
 import { isTemporary, persist } from "../data/write";
 import type { Command } from "../record/record";
@@ -62,10 +62,7 @@ export async function wasRestored(session: Session, cluster: string): Promise<bo
 
 /** Returns the ledger's entry for REQUEST, if it has one. Throws: a Problem. */
 const findRequest = (request: string, onSilence: () => void): Promise<Schemas["Request"] | undefined> =>
-  ask<Schemas["Request"]>(`requests/${request}`, { isAgain: true, onSilence }).catch((problem: Problem) => {
-    if (problem.status !== 404) throw problem;
-    return undefined;
-  });
+  ask<Schemas["Request"]>(`requests/${request}`, { isAgain: true, onSilence }).catch(unlessNotFound);
 
 export type Sign = (command: Command, request: string) => Promise<SignedCommand>;
 
@@ -105,7 +102,7 @@ export function write<T>(
       if (!(problem instanceof Problem) || isTemporary(problem)) throw problem;
       if (isRepeat && problem.status === 429) throw new Problem("busy", problem.title, 503); // It refuses only this one.
       // An earlier attempt may have been written before the device lost its rights, perhaps by this very command.
-      const found = isRepeat && [401, 403].includes(problem.status) && (await findRequest(request, onSilence));
+      const found = isRepeat && [401, 403, 404].includes(problem.status) && (await findRequest(request, onSilence));
       if (found && found.result === "ok") return found as T;
       if (problem.type !== "unauthorized" || !(await wasRestored(session, cluster))) throw problem;
       signed = undefined;

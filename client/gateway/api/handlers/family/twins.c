@@ -69,8 +69,12 @@ static bool read_children(struct kz_call *call, struct kz_intention *intention)
         }
         if (call->principal.is_family &&
             !kz_auth_is_family_code(call->gateway, numbers[i], code_at(call, i))) {
-            kz_reply_error(call, "unauthorized",
-                           "twins.code: must be the family code of that application");
+            kz_reply_problem(
+                call, &(struct kz_problem){
+                          .code = "unauthorized",
+                          .title_key = "unauthorized",
+                          .detail = "twins.code: must be the family code of that application",
+                      });
             return false;
         }
     }
@@ -157,7 +161,7 @@ static bool check_children(struct kz_call *call, const struct kz_intention *inte
         uint64_t number = intention->applications[i];
         const json_t *seen = i == 0 ? NULL : json_object_get(twin_at(call, i), "seen");
         if (seen != NULL && !kz_seen_holds_for(call, number, seen)) {
-            kz_seen_reply_changed(call);
+            kz_seen_reply_changed_for(call, number);
             return false;
         }
         (void)kz_machine_application(kz_mirror_machine(call->gateway->mirror), number, &child);
