@@ -29,6 +29,13 @@ export function keepInvited(link?: Invited): void {
 
 type Status = { state: "waiting"; key_hash: string } | { state: "approved" | "partly_approved"; actor: number } | { state: "closed" | "ended" };
 
+interface AwaitingProps {
+  invited: Invited;
+  /** The gateway has just said that the device is waiting. That is shown if the status cannot be read. */
+  wasWaiting?: boolean;
+  onApproved?: () => void;
+}
+
 /** Reads the invitations before the roles, so that an approval between the two is not taken for a rejection. */
 async function readStatus(kindergarten: number): Promise<Status> {
   const first = await openSession();
@@ -44,7 +51,7 @@ async function readStatus(kindergarten: number): Promise<Status> {
   return { state: actor.missing_sections?.length ? "partly_approved" : "approved", actor: actor.number };
 }
 
-export function Awaiting({ invited, onApproved }: { invited: Invited; onApproved?: () => void }): JSX.Element {
+export function Awaiting({ invited, wasWaiting, onApproved }: AwaitingProps): JSX.Element {
   const [status, setStatus] = useState<Status>();
   const [problem, setProblem] = useState<string>();
   const isApproved = status?.state === "approved";
@@ -73,7 +80,7 @@ export function Awaiting({ invited, onApproved }: { invited: Invited; onApproved
     <section class="card">
       <h2>{invited.name}</h2>
       <p role="status" class={isApproved ? "note bold forward" : "note bold"}>
-        {status ? words[status.state] : !problem && words.checking}
+        {status ? words[status.state] : problem ? wasWaiting && words.waiting : words.checking}
       </p>
       <Alert text={problem && `${problem} ${words.retrying}`} />
       {status?.state === "waiting" && (

@@ -10,7 +10,7 @@ import { type Device, type DevicePage, devicesPath } from "../devices/answers";
 import type { Author } from "../kindergartens/create";
 import { actorRequest } from "../record/actorRequest";
 import type { Actor } from "../staff/answers";
-import { write } from "../staff/session";
+import { readBack, write } from "../staff/session";
 
 /** The gateway's largest page. A kindergarten has fewer devices. */
 const DEVICES_MAX = 1000;
@@ -18,8 +18,10 @@ const DEVICES_MAX = 1000;
 /** One key at one kindergarten, which any of its sections can name. */
 export type Head = Pick<Device, "key_hash" | "kindergarten">;
 
-const readHeads = ({ session }: Author, heads: Partial<Head>): Promise<DevicePage> =>
-  ask(devicesPath({ key_hash: heads.key_hash, kindergarten: heads.kindergarten, merge_sections: true, limit: DEVICES_MAX }), { authorize: session.authorize });
+const pathOf = ({ key_hash, kindergarten }: Partial<Head>): string =>
+  devicesPath({ key_hash, kindergarten, merge_sections: true, limit: DEVICES_MAX });
+
+const readHeads = ({ session }: Author, heads: Partial<Head>): Promise<DevicePage> => readBack(session, pathOf(heads));
 
 export const actorsOf = (device: Device): Actor[] => device.section_actors ?? [device];
 
@@ -73,9 +75,9 @@ export async function grantSections(author: Author, territory: number, headOf: n
 
 /** Revokes all actors of HEAD, including any that are granted meanwhile. Throws: a Problem. */
 export async function removeHead(author: Author, head: Head): Promise<void> {
-  for (;;) {
-    const { actors } = await readHeads(author, head);
-    if (actors.length === 0) return;
-    for (const one of actors.flatMap(actorsOf)) await revoke(author, one);
+  let page = await ask<DevicePage>(pathOf(head), { authorize: author.session.authorize });
+  while (page.actors.length > 0) {
+    for (const one of page.actors.flatMap(actorsOf)) await revoke(author, one);
+    page = await readHeads(author, head);
   }
 }

@@ -6,10 +6,11 @@ import { dividing as words } from "words/kindergartens";
 
 import { Problem } from "../data/ask";
 import { grantSections } from "../invitations/sectionRights";
+import { readBack } from "../staff/session";
 import { isLanguageCode, KINDERGARTEN_TEXTS, kindergartenFaults, languagesOf, tidy } from "./content";
 import { type Author, createNext, readKindergartens } from "./create";
 import { saveDetails, saveKindergarten } from "./saving";
-import type { Content, StoredKindergartens } from "./stored";
+import { type Content, type StoredKindergartens, storedPath } from "./stored";
 import { findWhole, sectionName, sectionOf, type Whole } from "./whole";
 
 export interface Addition {
@@ -63,8 +64,8 @@ async function advance(author: Author, list: StoredKindergartens, whole: Whole, 
  * Throws: a Problem. If isTemporary(), call it again. Its type is `other_choice` if the parent's number has another
  * language, and `invalid` if the parent's details are invalid. */
 export async function addSections(author: Author, addition: Addition): Promise<Whole> {
+  let list = await readKindergartens(author.session, addition.territory);
   for (let conflicts = 0; conflicts < CONFLICTS_MAX; ) {
-    const list = await readKindergartens(author.session, addition.territory);
     const whole = findWhole(list.kindergartens, addition.parent);
     if (!whole) break; // The gateway is behind.
     try {
@@ -74,6 +75,7 @@ export async function addSections(author: Author, addition: Addition): Promise<W
       if (problem.type === "busy") await new Promise((resolve) => setTimeout(resolve, 1000 * (problem.wait || 1)));
       conflicts++;
     }
+    list = await readBack(author.session, storedPath(addition.territory));
   }
   throw new Problem("busy", network.busy, 503);
 }

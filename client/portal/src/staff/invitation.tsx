@@ -4,7 +4,7 @@
  * Invariants:
  * 1. Nothing is written before the button is pressed.
  * 2. The device's key is stored before the entry is sent, so a browser that cannot store it does not spend the link.
- * 3. The outcome is read from the ledger and not from the write's response, which may be lost. */
+ * 3. After a refusal, the ledger says what became of the link, because another tab may have spent it. */
 import { useEffect, useState } from "preact/hooks";
 import { network } from "words";
 import { invitation as words } from "words/staff";
@@ -50,14 +50,14 @@ export function Invitation({ fragment, onAdministrator }: { fragment: string; on
   const [state, setState] = useState<State>();
   const [wasSent, setSent] = useState(false);
 
-  async function check() {
-    const found = await findState(fragment);
+  function show(found: State) {
     setState(found);
     if (found === "administrator") onAdministrator();
   }
-  function onSent() {
+  const check = () => findState(fragment).then(show);
+  async function onSent(isWritten: boolean) {
     setSent(true);
-    return check();
+    show(isWritten ? "administrator" : await findState(fragment));
   }
   /** Chromium never repeats a failed import(), so that needs a reload. */
   const again = ({ type }: Problem) => (type === "not_loaded" ? reloadWith(fragment) : void check());
@@ -85,13 +85,23 @@ export function Invitation({ fragment, onAdministrator }: { fragment: string; on
   );
 }
 
-function Offer({ session, actor, fragment, onSent, onUnkept }: Valid & { fragment: string; onSent: () => Promise<void>; onUnkept: () => void }) {
+interface OfferProps extends Valid {
+  fragment: string;
+  onSent: (isWritten: boolean) => Promise<void>;
+  onUnkept: () => void;
+}
+
+function Offer({ session, actor, fragment, onSent, onUnkept }: OfferProps) {
   const writing = useWriting(session, actor);
 
   async function accept() {
     const key = await ensureKey().catch(onUnkept);
     if (!key) return;
-    await writing.send("actors", { type: "actor", ...actor, key_hash: key.hash }).finally(onSent);
+    await writing.send("actors", { type: "actor", ...actor, key_hash: key.hash }).catch(async (problem) => {
+      await onSent(false);
+      throw problem;
+    });
+    await onSent(true);
   }
   return (
     <>

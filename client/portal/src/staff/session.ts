@@ -64,6 +64,11 @@ export async function wasRestored(session: Session, cluster: string): Promise<bo
 const findRequest = (request: string, onSilence: () => void): Promise<Schemas["Request"] | undefined> =>
   ask<Schemas["Request"]>(`requests/${request}`, { isAgain: true, onSilence }).catch(unlessNotFound);
 
+/** Reads PATH for an action that has begun to write. The action's outcome is unknown without the answer, so the read is
+ * repeated like a write. Throws: a Problem. */
+export const readBack = <T>({ authorize }: Session, path: string): Promise<T> =>
+  persist((onSilence) => ask<T>(path, { authorize, onSilence }));
+
 export type Sign = (command: Command, request: string) => Promise<SignedCommand>;
 
 /** Signs COMMAND as ACTOR, and posts it to PATH until it is written or refused. BESIDES has the other members of the body,

@@ -101,7 +101,9 @@ function Link({ fragment, department, onTerritory }: LinkProps): JSX.Element {
     );
   }
   if (!status) return <Pending problem={problem} again={() => void act("open")} />;
-  if (status.state === "waiting" || status.state === "approved") return <Awaiting invited={status} />;
+  if (status.state === "waiting" || status.state === "approved") {
+    return <Awaiting invited={status} wasWaiting={status.state === "waiting"} />;
+  }
   return (
     <section class="card">
       <h2>{status.name}</h2>
