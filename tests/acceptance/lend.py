@@ -20,18 +20,19 @@ import subprocess
 import sys
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TESTS / "client/gateway"), str(TESTS / "statemachine/rules")]
+sys.path[:0] = [str(TESTS / folder) for folder in ("client/gateway", "client/gateway/notify", "statemachine/rules")]
 
 import nginx  # noqa: E402
 import office  # noqa: E402
 import portal  # noqa: E402
+from mail_server import MailServer  # noqa: E402
 from model import districts, stories  # noqa: E402
 
 OWN_TYPES = "barrier", "checkpoint"
 
 
 class Town(portal.Town):
-    def start_notifier(self) -> None:
+    def start_notifier(self, *options: str) -> None:
         """The notifier shares the gateway's key, so the ledger has no actor for it."""
         socket, program, log = (self.directory / name for name in ("messages.socket", "text-messages", "messages.log"))
         program.write_text('#!/bin/sh\ncat >>"$0.jsonl"\n')
@@ -39,7 +40,8 @@ class Town(portal.Town):
         log.write_text("")
         self.start("messages", "messages", "--messages", socket, "--endpoints", self.nodes.endpoints, "--key",
                    self.directory / "gateway/kezek/key", "--data", self.directory / "messages-copy", "--addresses",
-                   self.directory / "addresses", "--portal", f"http://127.0.0.1:{self.port}", "--program", program)
+                   self.directory / "addresses", "--portal", f"http://127.0.0.1:{self.port}", "--program", program,
+                   *options)
         self.wait_for(lambda: " ready" in log.read_text())
 
     def start_gateway(self, says: bytes = b"ready") -> None:
@@ -49,6 +51,11 @@ class Town(portal.Town):
         if "--messages" not in self.options:
             self.options += ["--messages", self.directory / "messages.socket"]
         super().start_gateway(says)
+
+    def offer_mail(self) -> None:
+        """Restarts the notifier with a mail server on loopback."""
+        self.stop("messages")
+        self.start_notifier("--mail-server", MailServer().url, "--mail-from", "kezek@example.kz")
 
     def texts(self, count: int) -> list[dict]:
         """Waits until the department's program has been given COUNT text messages, and returns all."""

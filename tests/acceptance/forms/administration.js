@@ -5,33 +5,34 @@ import { readFileSync } from "node:fs";
 
 import { toCsv, withTitles } from "../../client/portal/registers.js";
 import { press, wordsOf } from "../department.js";
-import { fill, goTo, onPhone, town, WORDS } from "../story.js";
-import { children, nextIin, nextNumber, nextPhone, openAsStaff } from "./fixtures.js";
+import { fill, goTo, onPhone, settle, town, WORDS } from "../story.js";
+import {
+  addKindergarten,
+  addVillage,
+  children,
+  chooseVillage,
+  enterIn,
+  nextIin,
+  nextNumber,
+  nextPhone,
+  openAsStaff,
+} from "./fixtures.js";
 
 const { allow, invitation, staff } = WORDS.en;
 const { days } = wordsOf("calendar");
+const { corrections, undoing } = wordsOf("importing");
 const { awaiting, invitations } = wordsOf("invitations");
-const { kindergartens, reassigning, sheet } = wordsOf("kindergartens");
+const { closing, dividing, kindergartens, reassigning, sheet } = wordsOf("kindergartens");
 const { contacts, register } = wordsOf("register");
-const { years } = wordsOf("reorganising");
+const { move, years } = wordsOf("reorganising");
 const { settings, setting } = wordsOf("settings");
 
 const one = (sentence) => fill(sentence, { n: 1 });
+const randomHash = () => randomBytes(32).toString("hex");
 const open = (page, path, ...options) => openAsStaff(page, path, "administrator", ...options);
 const bringIn = (page) => page.getByRole("button", { name: one(register.bring) });
 const upload = (page, text) =>
   page.setInputFiles("#file", { name: "list.csv", mimeType: "text/csv", buffer: Buffer.from(text) });
-
-const addKindergarten = (number, territory, name) =>
-  town.kezek("kindergarten", "set", number, "--territory", territory, "--name", name, "--open", "true");
-
-/** Adds a territory with one kindergarten, so that a page lists nothing else. Returns the number of both. */
-async function addVillage() {
-  const number = nextNumber();
-  await town.kezek("territory", "set", number, "--name", `Village ${number}`, "--utc-offset-minutes", 300);
-  await addKindergarten(number, number, "Balapan");
-  return number;
-}
 
 async function openInvitations(page) {
   await open(page, "/allow", "--territory", await addVillage());
@@ -58,15 +59,49 @@ async function openWithWaitingHead(page) {
   await press(page, invitations.refresh);
 }
 
-/** Compares a register of one new child with the ledger. */
-async function compareRegister(page) {
-  const child = [1, "Мысалова Аружан", nextIin(2022), "01.02.2022", "01.03.2023", "", "Айгүл", nextPhone()];
-  const rows = withTitles([child]);
+/** Compares a register of one child, who has applied on DATE, with the ledger. */
+async function compareFile(page, iin, date) {
+  const rows = withTitles([[1, "Мысалова Аружан", iin, "01.02.2022", date, "", "Айгүл", nextPhone()]]);
   rows[2].splice(6, 2, "ФИО родителя", "Телефон родителя");
-  await open(page, "/register", "--territory", await addVillage());
   await upload(page, toCsv(rows));
   await page.getByRole("button", { name: register.compare }).last().click();
 }
+
+/** Compares a register of one new child with a new village's ledger. */
+async function compareRegister(page, iin = nextIin(2022)) {
+  await open(page, "/register", "--territory", await addVillage());
+  await compareFile(page, iin, "01.03.2023");
+}
+
+async function importRegister(page, iin) {
+  await compareRegister(page, iin);
+  await bringIn(page).click();
+  await page.getByText(register.close_how).waitFor();
+}
+
+/** Adds a village with a clerk, a head and a bilingual kindergarten, and opens PATH as its administrator. */
+async function openWithStaff(page, path) {
+  const village = await addVillage();
+  for (const role of [["clerk"], ["kindergarten", "--kindergarten", village]]) {
+    await town.kezek("actor", "add", "--territory", village, "--role", ...role, "--key-hash", randomHash());
+  }
+  await town.describe(village, { languages: ["kk", "ru"] }, village);
+  await open(page, path, "--territory", village);
+}
+
+/** Returns the form that removes the device whose row has TEXT. */
+const removal = (name, text, more) => ({
+  name: `an administrator removes ${name}`,
+  route: "actors",
+  async open(page) {
+    await openWithStaff(page, "/allow");
+    await press(page.locator("#devices li", { hasText: text }), allow.remove);
+  },
+  button: (page) => page.locator(".opened .button"),
+  done: allow.removed,
+  entries: ["actor"],
+  ...more,
+});
 
 export const ADMINISTRATION_FORMS = [
   {
@@ -84,6 +119,7 @@ export const ADMINISTRATION_FORMS = [
   {
     name: "an administrator enters a territory's day off",
     route: "territories/{t}/calendar",
+    readsBack: true,
     isBulk: true,
     async open(page) {
       await open(page, "/calendar");
@@ -133,6 +169,32 @@ export const ADMINISTRATION_FORMS = [
     entries: ["kindergarten"],
   },
   {
+    name: "an administrator closes a kindergarten",
+    route: "kindergartens",
+    readsBack: true,
+    async open(page) {
+      await open(page, "/kindergartens", "--territory", await addVillage());
+      await page.locator("#list .button").click();
+      await press(page, kindergartens.close);
+    },
+    button: closing.do_close,
+    done: fill(closing.closed, { name: "Balapan" }),
+    entries: ["kindergarten"],
+  },
+  {
+    name: "an administrator divides a kindergarten",
+    route: "kindergartens",
+    readsBack: true,
+    async open(page) {
+      await openWithStaff(page, "/kindergartens");
+      await page.getByRole("button", { name: dividing.add }).click();
+      await page.check("#keeper [value=kk]");
+    },
+    button: dividing.do_add,
+    done: fill(dividing.added, { name: "Balapan", languages: "Kazakh, Russian" }),
+    entries: ["kindergarten", "details", "details", "actor", "kindergarten"],
+  },
+  {
     name: "an administrator imports kindergartens",
     route: "kindergartens",
     isBulk: true,
@@ -168,12 +230,12 @@ export const ADMINISTRATION_FORMS = [
   {
     name: "an administrator closes a birth year",
     route: "applications/{n}/withdraw",
+    readsBack: true,
     isBulk: true,
     async open(page) {
-      const territory = ["--territory", await addVillage()];
-      const queue = [...territory, "--birth-year", 2020, "--kind", "ordinary", "--category", "general"];
-      await town.write("apply", ...queue, "--child", randomBytes(16).toString("hex"));
-      await open(page, "/years", ...territory);
+      const village = await addVillage();
+      await enterIn(village, 2020);
+      await open(page, "/years", "--territory", village);
       await press(page, fill(years.close, { year: 2020 }));
     },
     button: years.yes,
@@ -181,8 +243,26 @@ export const ADMINISTRATION_FORMS = [
     entries: ["details", "withdraw"],
   },
   {
+    name: "an administrator joins a village to a town",
+    route: "applications",
+    readsBack: true,
+    isBulk: true,
+    isSlow: true,
+    async open(page) {
+      const [from, to] = [await addVillage(), await addVillage()];
+      await enterIn(from);
+      await open(page, `/move?territory=${from}`, "--territory", 0);
+      await chooseVillage(page, "#into", to);
+      await press(page, move.start);
+    },
+    button: move.start,
+    done: move.done,
+    entries: ["details", "policy", "kindergarten", "details", "application", "withdraw", "kindergarten"],
+  },
+  {
     name: "an administrator imports a register",
     route: "batch",
+    readsBack: true,
     open: compareRegister,
     button: bringIn,
     done: register.close_how,
@@ -192,37 +272,96 @@ export const ADMINISTRATION_FORMS = [
     name: "an administrator imports a register's contacts",
     route: "territories/{t}/contacts",
     async open(page) {
-      await compareRegister(page);
-      await bringIn(page).click();
+      await importRegister(page);
       await page.check("#with-contacts");
     },
     button: one(contacts.send),
     done: fill(contacts.done, { stored: 1, kept: 0 }),
   },
   {
-    name: "an administrator allows a device",
+    name: "an administrator corrects an import",
+    route: "batch",
+    isSlow: true,
+    async open(page) {
+      const iin = nextIin(2022);
+      await importRegister(page, iin);
+      await goTo(page, "/en/staff/register");
+      await compareFile(page, iin, "01.02.2023");
+      await press(page, one(corrections.correct));
+    },
+    button: corrections.yes,
+    done: register.close_how,
+    entries: ["redate"],
+  },
+  {
+    name: "an administrator undoes an import",
+    route: "batch",
+    readsBack: true,
+    isSlow: true,
+    async open(page) {
+      await importRegister(page);
+      await goTo(page, "/en/staff/register");
+      await press(page, register.past);
+      await press(page, undoing.undo);
+    },
+    button: (page) => page.getByRole("button", { name: undoing.yes.split("{")[0] }),
+    done: one(undoing.done),
+    entries: ["withdraw"],
+  },
+  {
+    name: "an administrator closes the register",
+    route: "policies",
+    isSlow: true,
+    async open(page) {
+      await importRegister(page);
+      await press(page, register.close);
+    },
+    button: register.close_yes,
+    done: fill(register.is_closed, { town: "" }),
+    entries: ["policy"],
+  },
+  {
+    name: "an administrator allows a head's device",
     route: "actors",
-    open: (page) => open(page, `/allow#${randomBytes(32).toString("hex")}-clerk-1-0`),
+    readsBack: true,
+    async open(page) {
+      const village = await addVillage();
+      await open(page, `/allow#${randomHash()}-kindergarten-${village}-${village}`, "--territory", 0);
+    },
     button: allow.allow,
     done: (page) => page.getByText(allow.allowed, { exact: true }),
     entries: ["actor"],
   },
   {
-    name: "an administrator removes a device",
+    name: "an administrator allows a device",
+    route: "actors",
+    open: (page) => open(page, `/allow#${randomHash()}-clerk-1-0`),
+    button: allow.allow,
+    done: (page) => page.getByText(allow.allowed, { exact: true }),
+    entries: ["actor"],
+  },
+  removal("a head's device", "Balapan", { readsBack: true }),
+  removal("a clerk's device", /clerk/i),
+  {
+    name: "an administrator removes the device in use",
     route: "actors",
     async open(page) {
-      const territory = ["--territory", await addVillage()];
-      await town.kezek("actor", "add", "--role", "clerk", ...territory, "--key-hash", randomBytes(32).toString("hex"));
-      await open(page, "/allow", ...territory);
-      await press(page.locator("#devices li", { hasText: /clerk/i }), allow.remove);
+      await open(page, "/allow?territory=1", "--territory", 0);
+      const row = page.locator("#devices li", { hasText: allow.this_device });
+      while (!(await row.isVisible())) {
+        await page.locator("#devices > .pairs .button").last().click(); // The list's next page.
+        await settle(page);
+      }
+      await press(row, allow.remove);
     },
     button: (page) => page.locator(".opened .button"),
-    done: allow.removed,
+    done: staff.removed,
     entries: ["actor"],
   },
   {
     name: "the first administrator accepts the server's link",
     route: "actors",
+    readsBack: true,
     async open(page) {
       const { publicKey, privateKey } = generateKeyPairSync("ed25519");
       const hash = createHash("sha256").update(publicKey.export({ type: "spki", format: "der" })).digest("hex");
@@ -236,6 +375,7 @@ export const ADMINISTRATION_FORMS = [
   {
     name: "an administrator creates links for heads",
     route: "territories/{t}/invitations",
+    readsBack: true,
     open: openInvitations,
     button: one(invitations.create_needed),
     done: one(invitations.created),
@@ -243,6 +383,7 @@ export const ADMINISTRATION_FORMS = [
   {
     name: "a head uses a link",
     route: "invitations/use",
+    readsBack: true,
     async open(page) {
       let path;
       await onPhone(async (administrator) => (path = await createLink(administrator)));
@@ -264,6 +405,7 @@ export const ADMINISTRATION_FORMS = [
   {
     name: "an administrator approves a head's device",
     route: "territories/{t}/invitations/reserve",
+    readsBack: true,
     open: openWithWaitingHead,
     button: one(invitations.approve),
     done: one(invitations.approved),

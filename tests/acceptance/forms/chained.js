@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/* Every form sends one write through all faults of a connection in a row. */
+/* Every form that is not slow sends one write through all faults of a connection in a row. */
 import { before, describe, test } from "node:test";
 
 import { drive } from "./driver.js";
@@ -7,8 +7,9 @@ import { prepareTown } from "./fixtures.js";
 import { FORMS } from "./routes.js";
 
 async function allFaults(connection, expectUnknown) {
-  await connection.loseRequest();
+  await connection.overload();
   await expectUnknown();
+  await connection.loseRequest();
   await connection.hang();
   await connection.loseResponse();
   await expectUnknown();
@@ -21,5 +22,5 @@ async function allFaults(connection, expectUnknown) {
 
 describe("a page says truthfully what became of a write", () => {
   before(prepareTown);
-  for (const form of FORMS) test(form.name, () => drive(form, allFaults));
+  for (const form of FORMS.filter(({ isSlow }) => !isSlow)) test(form.name, () => drive(form, allFaults));
 });

@@ -13,6 +13,9 @@ const OUTAGE_MS = 340_000;
  * starts this early, and stays within that tolerance while the test moves it forward. */
 const HEAD_START_MS = 200_000;
 
+/** On these paths, a 503 means that the notifier is down, and the page releases the form instead of repeating. */
+const NOTIFIER_PATH = /\d\/(addresses|contacts|decisions)/;
+
 /** Returns a regular expression for the URLs of ROUTE, which is a path of openapi.json without /api/v1/. */
 export const patternOf = (route) => new RegExp(`/api/v1/${route.replace(/{\w+}/g, "\\d+")}(\\?|$)`);
 
@@ -92,6 +95,32 @@ export class Connection {
     const attempt = await this.#next();
     await this.#deliver(attempt);
     await this.#fail(attempt);
+  }
+
+  /** The gateway is overloaded, and refuses the next attempt with Retry-After. */
+  async overload() {
+    const attempt = await this.#next();
+    const status = NOTIFIER_PATH.test(attempt.request().url()) ? 429 : 503;
+    const response = { status, headers: { "Retry-After": "1" }, json: { type: "busy", title: "Busy", status } };
+    const isIt = (request) => request === attempt.request();
+    await Promise.all([this.#page.waitForEvent("requestfinished", isIt), attempt.fulfill(response)]);
+    this.#delayMs = PAUSE_MS;
+  }
+
+  /** Every read fails from now on. Returns a function that ends this, and prompts the page to read again. */
+  async loseReads() {
+    let isOver = false;
+    await this.#page.route("**/api/v1/**", (route) => {
+      const isWrite = route.request().method() === "POST" && idOf(route.request());
+      return isOver || isWrite ? route.fallback() : route.abort();
+    });
+    return () => {
+      isOver = true;
+      return this.#page.evaluate(() => {
+        dispatchEvent(new Event("online"));
+        document.dispatchEvent(new Event("visibilitychange"));
+      });
+    };
   }
 
   /** The next attempt neither arrives nor fails. */

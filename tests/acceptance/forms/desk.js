@@ -3,10 +3,13 @@
 import { press, wordsOf } from "../department.js";
 import { fill, settle, town, WORDS } from "../story.js";
 import {
+  addVillage,
   askAsFamily,
   children,
+  chooseVillage,
   countContacts,
   countErasures,
+  enterIn,
   nextIin,
   nextPhone,
   openAsStaff,
@@ -73,22 +76,36 @@ async function enterContact(page) {
 
 const openAsHead = (page, number) => openAsStaff(page, "/kindergarten", "kindergarten", "--kindergarten", number);
 
-export const DESK_FORMS = [
-  {
-    name: "the desk enters an application",
-    route: "applications",
-    async open(page) {
-      await openAsStaff(page, "/desk", "clerk");
-      await page.fill("#find", nextIin());
-      await page.keyboard.press("Enter");
-      await press(page, desk.new);
-      await page.locator("#seen").waitFor();
-      await complete(page);
-    },
-    button: submit,
-    done: desk.written,
-    entries: ["application"],
+/** Returns the form of a new application. FILL_IN fills in its optional fields. */
+const application = (name, fillIn, more) => ({
+  name: `the desk enters ${name}`,
+  route: "applications",
+  async open(page) {
+    await openAsStaff(page, "/desk", "clerk");
+    await page.fill("#find", nextIin());
+    await page.keyboard.press("Enter");
+    await press(page, desk.new);
+    await page.locator("#seen").waitFor();
+    await fillIn?.(page);
+    await complete(page);
   },
+  button: submit,
+  done: desk.written,
+  entries: ["application"],
+  ...more,
+});
+
+export const DESK_FORMS = [
+  application("an application"),
+  application("an application's first list", addWish, {
+    route: "applications/{n}/wish",
+    done: (page) => page.locator("#list li", { hasText: "№ 2" }),
+    entries: ["application", "wish"],
+  }),
+  application("an application's first contact", enterContact, {
+    route: "applications/{n}/addresses/contact",
+    done: (page) => page.getByRole("button", { name: reach.show }),
+  }),
   action("claim", "called", (page) => page.selectOption("#garden", "1")),
   action("decline", "referred"),
   action("extend", "referred", date("18.12.2026")),
@@ -131,6 +148,23 @@ export const DESK_FORMS = [
     entries: ["decline", "wish"],
   }),
   action("twin", "waiting", findTwin, { entries: ["twin", "twin"] }),
+  action("part", "restingTwin", undefined, { route: "applications/{n}/twin", entries: ["twin", "twin"] }),
+  {
+    name: "the desk moves an application to another territory",
+    route: "applications",
+    isBulk: true,
+    isSlow: true,
+    async open(page) {
+      const [from, to] = [await addVillage(), await addVillage()];
+      await openAsStaff(page, `/desk?application=${await enterIn(from)}`, "administrator", "--territory", 0);
+      await press(page, desk.move);
+      await chooseVillage(page, "#town", to);
+      await complete(page);
+    },
+    button: submit,
+    done: desk.written,
+    entries: ["application", "withdraw"],
+  },
   action("reclassify", "waiting", (page) => page.check("#category [value=general]")),
   action("correct", "waiting", (page) => page.check("#kind [value=correctional]")),
   action("redate", "waiting", date("20.11.2026"), { role: "administrator" }),

@@ -4,6 +4,8 @@
  * A form of the tables has these members:
  * - `name`, and `route`: the path in openapi.json whose requests get the faults.
  * - `isBulk`: it signs a write again whose signature has expired, instead of giving it up.
+ * - `isSlow`: it runs only in the long suite.
+ * - `readsBack`: it reads between or after its writes, and is also tested with those reads lost.
  * - `open(page)` prepares the town, fills in the form, and returns what the other functions get as SUBJECT.
  * - `button`: what is pressed. It is a label, or a function of the page that returns a locator.
  * - `done`: what shows success. It is a text, or such a function.
@@ -18,6 +20,9 @@ import { Connection } from "./connection.js";
 const AUTOMATIC = ["digest", "morning", "evening", "call", "grant", "transfer"];
 
 const UNFINISHED = "[data-write], [role=alert]:not(:empty), .error:not(:empty)";
+
+/** What a bulk action says while it repeats a read. */
+const WAITING = WORDS.en.progress.waiting.replace("{why}", WORDS.en.network.offline);
 
 /** Runs in the page, and reports each visible message about a write, however briefly it is shown. */
 function watchMessages() {
@@ -40,8 +45,8 @@ async function typesSince(first) {
   return entries.map(({ type, result }) => (result === "ok" ? type : `${type} (${result})`));
 }
 
-/** Sends FORM while FAULTS(connection, expectUnknown) decides the fate of its attempts. FAULTS returns "expired" if the
- * signature has expired before any attempt arrived. */
+/** Sends FORM while FAULTS(connection, expectUnknown, expectDoneOrWaiting) decides the fate of its attempts. FAULTS
+ * returns "expired" if the signature has expired before any attempt arrived. */
 export const drive = (form, faults) =>
   onPhone(async (page) => {
     await page.clock.install();
@@ -65,9 +70,15 @@ export const drive = (form, faults) =>
       if (!connection.hasArrived) assert.equal(await done.count(), 0, "the page says done before anything is written");
     }
 
+    async function expectDoneOrWaiting() {
+      const waiting = page.locator("[data-write=unknown]").or(page.getByText(WAITING));
+      await done.or(waiting).first().waitFor();
+      await liveButton.first().waitFor({ state: "detached" });
+    }
+
     assert.equal(await done.count(), 0, "the page says done before the press");
     await liveButton.last().click();
-    const isExpired = (await faults(connection, expectUnknown)) === "expired";
+    const isExpired = (await faults(connection, expectUnknown, expectDoneOrWaiting)) === "expired";
     if (isExpired && form.isBulk) {
       await connection.answer();
     } else if (isExpired) {

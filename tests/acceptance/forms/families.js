@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /* The forms of families. driver.js describes the members. */
 import { press } from "../department.js";
-import { goTo, WORDS } from "../story.js";
+import { goTo, reloadUntil, town, WORDS } from "../story.js";
 import {
   askAsFamily,
   children,
@@ -210,6 +210,21 @@ export const FAMILY_FORMS = [
     button: contact.save,
     done: telling.asked,
     count: async (phone) => (await textsTo(phone, 1)).length,
+  },
+  {
+    name: "a family asks for e-mails",
+    route: "applications/{n}/addresses",
+    isSlow: true,
+    async open(page) {
+      await town.offer_mail();
+      const child = await visit(page, children.waiting(), "telling");
+      await reloadUntil(page.locator("#contact-mail"));
+      await page.fill("#contact-mail", "ana@example.kz");
+      return child;
+    },
+    button: contact.save,
+    done: telling.asked,
+    count: async (child) => (await addressesOf(child)).length,
   },
   {
     name: "a family confirms its number",

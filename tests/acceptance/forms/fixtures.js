@@ -102,6 +102,32 @@ export async function prepareTown() {
   await town.write("policy", "set", 1, "--by-wishes", "true", "--transfers", "true");
 }
 
+export const addKindergarten = (number, territory, name) =>
+  town.kezek("kindergarten", "set", number, "--territory", territory, "--name", name, "--open", "true");
+
+/** Adds a territory with one kindergarten, so that a page lists nothing else. Returns the number of both. */
+export async function addVillage() {
+  const number = nextNumber();
+  await town.kezek("territory", "set", number, "--name", `Village ${number}`, "--utc-offset-minutes", 300);
+  await addKindergarten(number, number, "Balapan");
+  return number;
+}
+
+/** Enters an application in the territory VILLAGE, and returns its number. */
+export async function enterIn(village, year = WAITING) {
+  const queue = ["--territory", village, "--birth-year", year, "--kind", "ordinary", "--category", "general"];
+  return (await town.write("apply", ...queue, "--child", randomBytes(16).toString("hex"))).index;
+}
+
+/** Finds VILLAGE in FIELD, which is a list while there are few territories, and a search otherwise. */
+export async function chooseVillage(page, field, village) {
+  if (await page.locator(field).evaluate((element) => element.matches("select"))) {
+    return page.selectOption(field, String(village));
+  }
+  await page.fill(field, `Village ${village}`);
+  await page.locator(".matches .way", { hasText: `Village ${village}` }).click();
+}
+
 /** Opens PATH below /en/staff on a new device that has ROLE. */
 export async function openAsStaff(page, path, role, ...options) {
   await appoint(page, 10 * nextNumber(), "--role", role, ...options);

@@ -38,11 +38,22 @@ const FAULTS = {
   },
 };
 
-for (const [name, faults] of Object.entries(FAULTS)) {
+async function loseReads(connection, _, expectDoneOrWaiting) {
+  const respond = await connection.delayResponse();
+  const reconnect = await connection.loseReads();
+  await respond();
+  await expectDoneOrWaiting();
+  await reconnect();
+}
+
+function testForms(name, forms, faults) {
   test(name, (t) =>
     inTown("2026-11-23T10:00:00+05:00", async () => {
       await prepareTown();
-      for (const form of FORMS) await t.test(form.name, () => drive(form, faults));
+      for (const form of forms) await t.test(form.name, () => drive(form, faults));
     }),
   );
 }
+
+for (const [name, faults] of Object.entries(FAULTS)) testForms(name, FORMS, faults);
+testForms("the write succeeds, and the reads after it are lost", FORMS.filter((form) => form.readsBack), loseReads);
