@@ -287,7 +287,7 @@ test("an administrator of both towns corrects the town, also after an interrupti
     });
     await page.getByText(/will be number\s1 in/).waitFor();
     await page.route("**/redate", (route) => route.abort());
-    await move(fill(WORDS.en.progress.waiting, { why: WORDS.en.network.offline }));
+    await move(WORDS.en.network.unsent);
     await page.goto(`${town.url}/icon.svg`);
     await page.unrouteAll();
     await open(misplaced);

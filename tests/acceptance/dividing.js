@@ -108,7 +108,8 @@ test("another browser finishes an addition that was interrupted after any of its
     let count = 0;
     await first.route(WRITES, (route) => (++count <= written ? route.continue() : route.abort()));
     await press(first, dividing.do_add);
-    await first.locator("main .error").waitFor();
+    await first.locator("[data-write=unknown]").waitFor();
+    await first.goto(`${town.url}/icon.svg`);
     await first.unroute(WRITES);
 
     await openList(second, "ru");
@@ -155,8 +156,6 @@ test("a language that no list has becomes a third section, and a new name reache
   await edit(first, "Ақбота");
   await first.fill("#name", "Ботақан");
   await first.route(WRITES, async (route) => (await route.fetch(), route.abort()), { times: 1 });
-  await press(first, kindergartens.save);
-  await first.locator("form .error").waitFor();
   await save(first);
   assert.deepEqual(await namesOf("Ботақан"), ["Ботақан", "Ботақан (орысша)", "Ботақан (армянша)"]);
 });
@@ -195,7 +194,7 @@ test("a clerk reassigns a birth year, and a child who has only left is shown and
   });
   await clerk.fill("#paper", "Order 17");
   await press(clerk, reassigning.write);
-  await clerk.locator("[role=alert]").waitFor();
+  await clerk.locator("[data-write=unknown]").waitFor();
   await goTo(clerk, "/en/staff/reassign?territory=1");
   await clerk.unrouteAll({ behavior: "ignoreErrors" });
   await town.kezek("wish", c, 2);

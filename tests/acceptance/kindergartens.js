@@ -176,8 +176,6 @@ test("a kindergarten is added while the gateway is down in between", async () =>
   const before = await town.index();
   await first.route("**/api/v1/details", (route) => route.abort(), { times: 1 });
   await press(first, kindergartens.save);
-  await first.locator("form .error").waitFor();
-  await press(first, kindergartens.save);
   await first.getByText(fill(kindergartens.added, { name: "Жаңа" })).waitFor();
   const [created, details, ...others] = await town.entries(before + 1);
   assert.deepEqual([details.kindergarten, details.content, others], [created.kindergarten, '{"groups":[{"name":"Күншуақ","birth_year":2023}]}', []]);

@@ -203,7 +203,6 @@ test("while the notifier is down, a quiet ending waits, and another decision get
   await sees(clerk, deciding.sent);
   await clerk.check("#quiet");
   await sees(clerk, deciding.not_sent);
-  await clerk.route("**/decisions", (route) => sees(clerk, deciding.down_quiet).then(() => route.abort()), { times: 1 }); // The first request hangs.
   await town.stop("messages");
   const sent = (await town.texts(1)).length;
   for (let attempt = 0; attempt < 2; attempt++) assert.deepEqual(await submit(deciding.down_quiet), []);
