@@ -58,6 +58,7 @@ export type Wrong =
   | "school"
   | "no_applied"
   | "wrong_applied"
+  | "wrong_time"
   | "future"
   | "ancient"
   | "before_birth"

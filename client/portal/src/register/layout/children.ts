@@ -73,17 +73,21 @@ export class ChildReader {
     return cells[this.readings.get(line.table)!.roles[role]] ?? "";
   }
 
+  private writtenDayOf(text: string): string | undefined {
+    if (!this.days.has(text)) this.days.set(text, readDate(text, this.order));
+    return this.days.get(text);
+  }
+
   /** Returns the day of TEXT and the time of CLOCK in the territory's time, or undefined if either is invalid. */
   private momentOf(text: string, clock = text): ReturnType<typeof toLocal> | undefined {
-    if (!this.days.has(text)) this.days.set(text, readDate(text, this.order));
-    const day = this.days.get(text);
+    const day = this.writtenDayOf(text);
     const time = clock !== text || /:|^\d{5}[.,]/.test(text) ? readTime(clock) : { time_ms: 0 };
     return day && time ? toLocal(day, time, this.now.offset_ms) : undefined;
   }
 
   /** An invalid time leaves the day as it is written. */
   private dayOf(text: string): string | undefined {
-    return this.momentOf(text)?.day ?? this.days.get(text);
+    return this.momentOf(text)?.day ?? this.writtenDayOf(text);
   }
 
   private note({ line, iin, name }: Pick<Row, "line" | "iin" | "name">, wrong: Wrong, day?: string, other?: Line): undefined {
@@ -149,11 +153,11 @@ export class ChildReader {
     if ((day || /\d/.test(this.cell(row, "born"))) && !hasSeveral) this.unidentified.push({ sheet: line.sheet, row: line.row, name, day });
   }
 
-  /** Returns the day of birth, or the year alone. */
+  /** Returns the day of birth, or the year alone. It is a day of the calendar, so no offset applies to it. */
   private readBorn(row: Row): string | undefined {
     const text = this.cell(row, "born");
     if (!text) return birthOf(row.iin!).date;
-    const born = /^20\d\d( ?г\.?| ?ж\.?)?$/.test(text) ? text.slice(0, 4) : this.dayOf(text);
+    const born = /^20\d\d( ?г\.?| ?ж\.?)?$/.test(text) ? text.slice(0, 4) : this.writtenDayOf(text);
     if (!born || born.startsWith(`20${row.iin!.slice(0, 2)}`)) return born;
     const { date } = birthOf(row.iin!);
     if (!date || row.number!.isAdult) return born;
@@ -183,7 +187,7 @@ export class ChildReader {
     const isLocalHour = /\d/.test(hour) && readTime(hour)?.offset_ms === undefined;
     const date = isUndated ? today : isLocalHour ? (this.dayOf(applied) ?? "") : applied;
     const moment = this.momentOf(date, /\d/.test(hour) ? hour : date);
-    if (!moment) return ["wrong_applied"];
+    if (!moment) return [this.writtenDayOf(date) ? "wrong_time" : "wrong_applied"];
     const { day, time_ms: time } = moment;
     if (day > today || (day === today && time > this.now.time_ms)) return ["future", day];
     if (day < OLDEST) return ["ancient", day];

@@ -44,24 +44,27 @@ export interface Time {
   offset_ms?: number;
 }
 
-/** Reads a time, alone or after a date. Returns undefined if TEXT has no valid time. */
+/** Reads a time or the start of a range, alone or after a date. Returns undefined if TEXT has no valid time. */
 export function readTime(text: string): Time | undefined {
   const part = SERIAL.exec(text)?.[2] ?? /^0([.,]\d{3,})$/.exec(text)?.[1];
   if (part) return { time_ms: 1000 * Math.min(Math.round(Number(part.replace(",", ".")) * 86_400), 86_399) };
   const [, hours, minutes, seconds, fraction = "", half, zone, sign, zoneHours = 0, zoneMinutes = 0] =
     TIME.exec(AFTER_DATE.exec(text)?.[1] ?? text) ?? [];
   if (!hours || Number(hours) > 23 || Number(minutes) > 59 || Number(seconds) > 59) return undefined;
-  const isRange = zone?.[0] === "-" && !seconds && !/\dT\d/.test(text); // As in "10:00-11:00".
-  if (isRange || Number(zoneHours) > OFFSET_HOURS_MAX) return undefined;
   const hour = half ? (Number(hours) % 12) + (half.toLowerCase() === "p" ? 12 : 0) : Number(hours);
   const inMinute_ms = seconds ? Number(seconds + fraction.padEnd(3, "0").slice(0, 3)) : 0;
-  const offset_ms = (sign === "-" ? -60_000 : 60_000) * (60 * Number(zoneHours) + Number(zoneMinutes));
-  return { time_ms: 60_000 * (60 * hour + Number(minutes)) + inMinute_ms, offset_ms: zone ? offset_ms : undefined };
+  const time_ms = 60_000 * (60 * hour + Number(minutes)) + inMinute_ms;
+  const zone_ms = 60_000 * (60 * Number(zoneHours) + Number(zoneMinutes));
+  // "10:00-11:00" is a range, but "10:00-05:00" would end before it starts.
+  const isRange = zone?.[0] === "-" && !seconds && !/\dT\d/.test(text) && zone_ms >= time_ms;
+  if (!zone || isRange) return { time_ms };
+  return Number(zoneHours) > OFFSET_HOURS_MAX ? undefined : { time_ms, offset_ms: sign === "-" ? -zone_ms : zone_ms };
 }
 
-/** Returns DAY and TIME as a clock with the offset LOCAL_MS shows them. A time without an offset is local already. */
+/** Returns DAY and TIME as a clock with the offset LOCAL_MS shows them. A time without an offset is local already.
+ * Midnight with an offset other than zero is how databases export a plain date, so it stays on its day. */
 export function toLocal(day: string, time: Time, local_ms: number): { day: string; time_ms: number } {
-  if (time.offset_ms === undefined) return { day, time_ms: time.time_ms };
+  if (time.offset_ms === undefined || (time.time_ms === 0 && time.offset_ms !== 0)) return { day, time_ms: time.time_ms };
   const instant_ms = Date.parse(day) + time.time_ms + local_ms - time.offset_ms;
   const local = new Date(instant_ms).toISOString().slice(0, 10);
   return { day: local, time_ms: instant_ms - Date.parse(local) };

@@ -219,7 +219,7 @@ test("the time of day orders the children of one day, and the № breaks ties", 
   assert.deepEqual(timed.children.slice(1).map(({ order }) => order), [63_600_000, 25_260_000, 25_260_001]);
   assert.equal(sequenceOf(checkRows(`${serial};Время`, ...sameDay(";5:40 PM", ";09:00"))), "БА");
   assert.equal(sequenceOf(checkRows(HEADINGS, ...sameDay(" 09:00", "", " 10:00"))), "АБВ");
-  assert.deepEqual(wrongsOf(checkRows(HEADINGS, child(1).replace(/01.03.2023/, "24.11.2026 11:00"), `${child(2)} 25:00`)), ["1 future", "2 wrong_applied"]);
+  assert.deepEqual(wrongsOf(checkRows(HEADINGS, child(1).replace(/01.03.2023/, "24.11.2026 11:00"), `${child(2)} 25:00`)), ["1 future", "2 wrong_time"]);
 
   const disputed = [HEADINGS, ...sameDay(" 17:40", " 07:01")];
   assert.deepEqual(openOf(checkRows(...disputed)), ["within : 1 2"]);
@@ -453,7 +453,7 @@ const momentsOf = ({ children }: Checked): string[] =>
   children.map(({ day, order }) => `${day} ${new Date(order).toISOString().slice(11, 23)}`);
 
 test("a time with an offset is converted to the territory's time", () => {
-  const row = (applied: string, born = "01.01.2022"): string => `1;А;${IINS[1]};${born};${applied}`;
+  const row = (applied: string): string => `1;А;${IINS[1]};01.01.2022;${applied}`;
   const read = (applied: string): string[] => {
     const checked = checkRows(HEADINGS, row(applied));
     return [...momentsOf(checked), ...wrongsOf(checked), ...openOf(checked)];
@@ -475,13 +475,26 @@ test("a time with an offset is converted to the territory's time", () => {
     assert.deepEqual(read(applied), ["2025-05-12 00:20:00.000"], applied);
   assert.deepEqual(read("2025-05-12 00:20:07,25+06"), ["2025-05-11 23:20:07.250"]);
   assert.deepEqual(read("2026-11-24T06:00:00Z"), ["1 future"]);
-  for (const applied of ["12.05.2025 10:00-11:00", "2025-05-12T10:00:00+25:00"])
-    assert.deepEqual(read(applied), ["1 wrong_applied"]);
-
-  const born = checkRows(HEADINGS, row("01.03.2023", "2021-12-31T19:00:00Z"));
-  assert.deepEqual([born.children[0].birth_year, openOf(born)], [2022, []]);
+  assert.deepEqual(read("2025-05-12T00:00:00Z"), ["2025-05-12 05:00:00.000"]);
+  assert.deepEqual(read("2025-05-12 10:00-05:00"), ["2025-05-12 20:00:00.000"]);
+  assert.deepEqual(read("2025-05-12T10:00:00+25:00"), ["1 wrong_time"]);
   for (const cells of ["11.05.2025;19:20:00Z", "2025-05-11T19:00:00Z;00:20"])
     assert.deepEqual(momentsOf(checkRows(`${HEADINGS};Время подачи`, row(cells))), ["2025-05-12 00:20:00.000"]);
+});
+
+test("a date of birth is never converted, and neither is a plain date with an offset", () => {
+  for (const born of ["2022-01-01T00:00:00+06:00", "2022-01-01T00:30:00+06:00", "2022-12-31T23:00:00Z"]) {
+    const checked = checkRows(HEADINGS, `1;А;${IINS[1]};${born};2023-03-01T00:00:00+06:00`);
+    const [{ birth_year, day }] = checked.children;
+    assert.deepEqual([birth_year, day, openOf(checked)], [2022, "2023-03-01", []], born);
+  }
+});
+
+test("a range of times is read as its start", () => {
+  for (const end of ["10:30", "11:00", "18:00"]) {
+    const checked = checkRows(HEADINGS, `1;А;${IINS[1]};01.01.2022;01.03.2023 10:00-${end}`);
+    assert.deepEqual(momentsOf(checked), ["2023-03-01 10:00:00.000"], end);
+  }
 });
 
 test("a value with a mark of doubt is asked about in each file, but a lost Kazakh letter is not", () => {
