@@ -51,12 +51,12 @@ function readContacts(children: Present[]): { contacts: Contact[]; wrong: Skippe
 }
 
 /** Returns the rows that say that a child has no number. A sheet without any usable number says nothing, and neither
- * does a number that Excel has shortened. */
-function readAbsences(children: Present[]): Contact[] {
+ * does a cell with a digit, which may be a mistyped number. */
+export function readAbsences(children: Present[]): Contact[] {
   const hasNumber = ({ phone }: Present): boolean => phonesIn(phone).length > 0;
   const sheets = new Set(children.filter(hasNumber).map(({ sheet }) => sheet));
   return children
-    .filter((child) => sheets.has(child.sheet) && !hasNumber(child) && !isShortened(child.phone))
+    .filter((child) => sheets.has(child.sheet) && !/\d/.test(child.phone))
     .map(({ known }) => ({ application: known.application, phone: null }));
 }
 
