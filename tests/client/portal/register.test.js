@@ -321,6 +321,25 @@ test("an encoding is asked for, holds for its file, is only preselected for anot
   });
 });
 
+test("a damaged UTF-8 file is read after the user has chosen UTF-8, and its damaged row is named", async () => {
+  const file = fileOf(makeRegister(8));
+  const at = file.buffer.indexOf("Ұлпан");
+  const row = file.buffer.toString("utf8", 0, at).split("\n").length;
+  file.buffer[at] = 0xff;
+  await open(makeQueue().answers, async (page) => {
+    await choose(page, file);
+    await page.locator("#encoding label", { hasText: "UTF-8" }).waitFor();
+    assert.equal(await page.locator("#encoding :checked").count(), 0);
+    await chooseEncoding(page, "utf-8");
+    await page.getByRole("button", { name: "Кезекпен салыстыру" }).waitFor();
+    await page.getByText(`Бүлінген таңбалары бар жолдар: ${row}`, { exact: true }).waitFor();
+    assert.deepEqual(await findBarriers(page), []);
+    await press(page, "Кезекпен салыстыру");
+    await press(page, "Кезекке енгізу: 8");
+    await isIn(page, 8);
+  });
+});
+
 test("removing the codes leaves those of another file, whose list has another name", async () => {
   const rows = makeRegister(8);
   const files = [fileOf(rows.slice(0, 3)), fileOf(rows.slice(3))];

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { encode, makeRegister, toCsv, withTitles } from "../../../../tests/client/portal/registers.js";
 import { decodeText, ENCODINGS } from "./encoding";
-import { readFile, samplesOf } from "./file";
+import { findDamagedRows, readFile, samplesOf, type Sheet } from "./file";
 
 const KAZAKH = toCsv(withTitles(makeRegister(60)));
 const RUSSIAN = KAZAKH.replace(/[әғқңөұүһі]/gi, "а");
@@ -33,13 +33,26 @@ test("a register reads the same in each encoding that has its letters, and its s
 
 test("the sample has the only Kazakh letter of a long file", () => {
   const samples = samplesOf(encode(`${RUSSIAN}62;Қарлығаш\r\n`, "kz-1048"));
-  assert.deepEqual(samples.slice(0, 2), [
+  assert.deepEqual(samples.slice(1, 3), [
     { encoding: "windows-1251", line: "62;Ќарлыєаш" },
     { encoding: "kz-1048", line: "62;Қарлығаш" },
   ]);
 });
 
-test("a damaged letter is never replaced silently, and a binary file has no sample", () => {
-  assert.equal(readFile(Buffer.concat([Buffer.from(KAZAKH), Uint8Array.of(0xd0)])), "encoding");
+test("a sample marks where it is cut", () => {
+  const [{ line }] = samplesOf(Buffer.from(`${"a".repeat(60)}қ${"b".repeat(60)}`));
+  assert.match(line, /^…a+қb+…$/);
+});
+
+test("a damaged UTF-8 file is read only if the user chooses so, and its damaged rows are found", () => {
+  const bytes = Buffer.from("ФИО;Тіл\n\nӘли;қазақ\nАян;орыс\n");
+  bytes[bytes.indexOf("ли")] = 0xff;
+  assert.equal(readFile(bytes), "encoding");
+  assert.deepEqual(samplesOf(bytes)[0], { encoding: "utf-8", line: "ФИО;Тіл" });
+  const sheets = readFile(bytes, "utf-8") as Sheet[];
+  assert.deepEqual([sheets[0].rows[3], findDamagedRows(sheets[0])], [["Аян", "орыс"], [3]]);
+});
+
+test("a binary file has no sample", () => {
   assert.deepEqual(samplesOf(Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0, 0, 0, 0)), []);
 });

@@ -15,12 +15,13 @@ const ANY_REPLACED = new RegExp(`[${REPLACED}]`, "g");
 /** A sample has at most this many characters on each side of its telling letter. */
 const SAMPLE_REACH = 50;
 
-/** Returns undefined if BYTES are not valid in ENCODING. */
-export function decodeText(bytes: Uint8Array, encoding: Encoding): string | undefined {
+/** Returns undefined if BYTES are not valid in ENCODING, which is UTF-8 by default. If UTF-8 is named, each invalid
+ * sequence becomes U+FFFD instead, so that one damaged byte does not make a file unreadable. */
+export function decodeText(bytes: Uint8Array, encoding?: Encoding): string | undefined {
   if (encoding === "kz-1048")
     return decodeText(bytes, "windows-1251")?.replace(ANY_REPLACED, (letter) => KAZAKH[REPLACED.indexOf(letter)]);
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return new TextDecoder(encoding, { fatal: encoding !== "utf-8" }).decode(bytes);
   } catch {
     return undefined;
   }
@@ -37,7 +38,9 @@ export function findTellingByte(bytes: Uint8Array): number {
 /** Returns a part of the line of TEXT that has the first character outside ASCII at or after START. */
 export function sampleOf(text: string, start: number): string {
   const at = start + Math.max(text.slice(start).search(/\P{ASCII}/u), 0);
-  const before = text.slice(Math.max(at - SAMPLE_REACH, 0), at).split(/[\r\n]/).pop();
-  const [after] = text.slice(at, at + SAMPLE_REACH).split(/[\r\n]/);
-  return (before + after).replace(/\p{Cc}/gu, " ").trim();
+  const before = text.slice(Math.max(at - SAMPLE_REACH - 1, 0), at).split(/[\r\n]/).pop()!;
+  const [after] = text.slice(at, at + SAMPLE_REACH + 1).split(/[\r\n]/);
+  const head = before.length > SAMPLE_REACH ? `…${before.slice(1)}` : before;
+  const tail = after.length > SAMPLE_REACH ? `${after.slice(0, -1)}…` : after;
+  return (head + tail).replace(/\p{Cc}/gu, " ").trim();
 }

@@ -17,25 +17,35 @@ import type { Sample } from "./file";
 
 const STORED = "register.encodings";
 const FILES_MAX = 50;
+const ROWS_SHOWN_MAX = 50;
+
+/** How a text file was read. */
+export interface Decoding {
+  encoding: Encoding;
+  /** The numbers of the rows in which a character could not be decoded. */
+  damagedRows: number[];
+}
 
 /** The latest answer comes first. */
 const recallAnswers = (): { mark: string; encoding: Encoding }[] => recall(STORED) ?? [];
 
-/** Returns the encoding of the file with this MARK, which is UTF-8 unless the user has chosen another. */
-export const encodingOf = (mark: string): Encoding =>
-  recallAnswers().find((answer) => answer.mark === mark)?.encoding ?? "utf-8";
+/** Returns the encoding that the user has chosen for the file with this MARK. */
+export const encodingOf = (mark: string): Encoding | undefined =>
+  recallAnswers().find((answer) => answer.mark === mark)?.encoding;
 
 const nameOf = (encoding: Encoding): string => names[encoding.replace(/-/g, "_") as keyof typeof names];
 
 interface QuestionProps {
   mark: string;
   samples: Sample[];
+  /** The encoding in which the file has been read, if any. */
+  current?: Encoding;
   onAnswered: () => void;
 }
 
-export function EncodingQuestion({ mark, samples, onAnswered }: QuestionProps): JSX.Element {
+export function EncodingQuestion({ mark, samples, current, onAnswered }: QuestionProps): JSX.Element {
   const isOffered = (wanted?: Encoding): boolean => samples.some(({ encoding }) => encoding === wanted);
-  const [chosen, setChosen] = useState([encodingOf(mark), recallAnswers()[0]?.encoding].find(isOffered));
+  const [chosen, setChosen] = useState([current, recallAnswers()[0]?.encoding].find(isOffered));
   const options = samples.map(({ encoding, line }) => ({
     value: encoding,
     label: (
@@ -60,15 +70,25 @@ export function EncodingQuestion({ mark, samples, onAnswered }: QuestionProps): 
   );
 }
 
-/** Names the encoding in which a file was read. A workbook has none. */
-export function EncodingInUse(props: { encoding?: Encoding; onChange: () => void }): JSX.Element | null {
-  if (!props.encoding) return null;
+/** Names the encoding in which a file was read, and its damaged rows. A workbook has no encoding. */
+export function EncodingInUse(props: { decoding?: Decoding; onChange: () => void }): JSX.Element | null {
+  if (!props.decoding) return null;
+  const { encoding, damagedRows } = props.decoding;
+  const list = damagedRows.slice(0, ROWS_SHOWN_MAX).join(", ") + (damagedRows.length > ROWS_SHOWN_MAX ? ", …" : "");
   return (
-    <p id="encoding-in-use">
-      {t(chooser.encoding, { name: nameOf(props.encoding) })}{" "}
-      <button class="plain" type="button" onClick={props.onChange}>
-        {chooser.change_encoding}
-      </button>
-    </p>
+    <>
+      <p id="encoding-in-use">
+        {t(chooser.encoding, { name: nameOf(encoding) })}{" "}
+        <button class="plain" type="button" onClick={props.onChange}>
+          {chooser.change_encoding}
+        </button>
+      </p>
+      {damagedRows.length > 0 && (
+        <div class="notice" role="alert">
+          <p class="bold">{t(chooser.damaged_rows, { list })}</p>
+          <p>{chooser.damaged_how}</p>
+        </div>
+      )}
+    </>
   );
 }

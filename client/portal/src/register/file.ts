@@ -26,8 +26,8 @@ const beginsWith = (bytes: Uint8Array, signature: number[]): boolean => signatur
 export const isText = (bytes: Uint8Array): boolean => ![ZIP, ...OLD_FORMATS].some((one) => beginsWith(bytes, one));
 
 /** Returns the sheets that contain any text, including the hidden ones, or the reason to refuse the file. The reason is
- * `encoding` for a text file that is not valid in ENCODING. */
-export function readFile(bytes: Uint8Array, encoding: Encoding = "utf-8"): Sheet[] | Unreadable | "encoding" {
+ * `encoding` for a text file that `decodeText` rejects. */
+export function readFile(bytes: Uint8Array, encoding?: Encoding): Sheet[] | Unreadable | "encoding" {
   if (bytes.length > FILE_SIZE_MAX) return "large";
   if (OLD_FORMATS.some((signature) => beginsWith(bytes, signature))) return "old";
   const text = isText(bytes) ? decodeText(bytes, encoding) : "";
@@ -39,6 +39,10 @@ export function readFile(bytes: Uint8Array, encoding: Encoding = "utf-8"): Sheet
     return error instanceof Refusal ? error.reason : "other";
   }
 }
+
+/** Returns the numbers of the rows in which a character could not be decoded, counted from 1. */
+export const findDamagedRows = ({ rows }: Sheet): number[] =>
+  rows.flatMap((row, i) => (row.some((cell) => cell.includes("\ufffd")) ? i + 1 : []));
 
 export interface Sample {
   encoding: Encoding;

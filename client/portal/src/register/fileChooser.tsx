@@ -10,7 +10,7 @@ import { register } from "words/register";
 import { sha256, toHex } from "../bytes";
 import { t } from "../words/say";
 import type { Encoding } from "./encoding";
-import { EncodingInUse, encodingOf, EncodingQuestion } from "./encodingChoice";
+import { type Decoding, EncodingInUse, encodingOf, EncodingQuestion } from "./encodingChoice";
 import type { Sample, Unreadable } from "./file";
 import { FILE_MEGABYTES_MAX, FILE_SIZE_MAX, ROW_COUNT_MAX, type Sheet } from "./grid";
 
@@ -20,16 +20,16 @@ export interface Opened {
   /** The first half of the file's SHA-256, in hexadecimal. */
   mark: string;
   /** A workbook has none. */
-  encoding?: Encoding;
+  decoding?: Decoding;
 }
 
 /** What became of a file: it was opened, it is refused with a sentence, or its encoding is asked for. */
 interface Result {
   opened?: Opened;
   refusal?: string;
-  /** The encoding in which it was opened or refused. */
-  encoding?: Encoding;
-  question?: { mark: string; samples: Sample[] };
+  /** How it was read before it was opened or refused. */
+  decoding?: Decoding;
+  question?: { mark: string; samples: Sample[]; current?: Encoding };
 }
 
 const LIMITS = { megabytes: FILE_MEGABYTES_MAX, rows: ROW_COUNT_MAX };
@@ -44,12 +44,18 @@ async function openFile(file: File, asksEncoding: boolean): Promise<Result> {
   if (!buffer) return { refusal: chooser.not_opened };
   const bytes = new Uint8Array(buffer);
   const mark = toHex((await sha256(bytes)).slice(0, 16));
-  const encoding = reader.isText(bytes) ? encodingOf(mark) : undefined;
-  const sheets = asksEncoding ? "encoding" : reader.readFile(bytes, encoding);
-  if (typeof sheets !== "string") return { opened: { file, sheets, mark, encoding }, encoding };
-  if (sheets !== "encoding") return { refusal: explain(sheets), encoding };
-  const samples = reader.samplesOf(bytes);
-  return samples.length > 0 ? { question: { mark, samples } } : { refusal: explain("other") };
+  const chosen = encodingOf(mark);
+  const encoding = chosen ?? "utf-8";
+  const sheets = asksEncoding ? "encoding" : reader.readFile(bytes, chosen);
+  if (sheets === "encoding") {
+    const question = { mark, samples: reader.samplesOf(bytes), current: asksEncoding ? encoding : undefined };
+    return question.samples.length > 0 ? { question } : { refusal: explain("other") };
+  }
+  const isRefused = typeof sheets === "string";
+  const decoding = reader.isText(bytes)
+    ? { encoding, damagedRows: isRefused ? [] : reader.findDamagedRows(sheets[0]) }
+    : undefined;
+  return isRefused ? { refusal: explain(sheets), decoding } : { opened: { file, sheets, mark, decoding }, decoding };
 }
 
 interface FileChooserProps {
@@ -66,7 +72,7 @@ interface FileChooserProps {
 export function FileChooser(props: FileChooserProps): JSX.Element {
   const { onOpened, rowCountMax = ROW_COUNT_MAX, initial } = props;
   const [status, setStatus] = useState("");
-  const [{ encoding, refusal, question }, setResult] = useState<Result>({});
+  const [{ decoding, refusal, question }, setResult] = useState<Result>({});
   const latest = useRef<File>(null);
 
   async function choose(file?: File | null, asksEncoding = false): Promise<void> {
@@ -102,7 +108,7 @@ export function FileChooser(props: FileChooserProps): JSX.Element {
       <p class="bold note" role="status">
         {status}
       </p>
-      <EncodingInUse encoding={encoding} onChange={() => choose(latest.current, true)} />
+      <EncodingInUse decoding={decoding} onChange={() => choose(latest.current, true)} />
       {question && <EncodingQuestion {...question} onAnswered={() => choose(latest.current)} />}
       {refusal && (
         <p class="error" role="alert">

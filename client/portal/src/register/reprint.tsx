@@ -24,13 +24,13 @@ type Saved = Omit<Addressee, "known">;
 export const savedCodesIn = (sheets: Sheet[]): Saved[] =>
   sheets.flatMap(({ rows }) => rows).flatMap(([number = "", name = "", , , code = ""]) => (/^\d{4}(-\d{4}){9}$/.test(code) && readCode(code) ? { number, name, code: readCode(code)! } : []));
 
-interface ReprintProps extends Scope, Pick<Opened, "encoding"> {
+interface ReprintProps extends Scope, Pick<Opened, "decoding"> {
   saved: Saved[];
   onBack: () => void;
   onEncoding: () => void;
 }
 
-export function Reprint({ saved, encoding, onBack, onEncoding, ...scope }: ReprintProps): JSX.Element {
+export function Reprint({ saved, decoding, onBack, onEncoding, ...scope }: ReprintProps): JSX.Element {
   const { job, work } = useJob(scope);
   const [children, setChildren] = useState<Addressee[]>();
 
@@ -43,7 +43,7 @@ export function Reprint({ saved, encoding, onBack, onEncoding, ...scope }: Repri
   useEffect(() => void work.run(match), []);
   return (
     <Screen step="letters" depth={1} onBack={onBack}>
-      <EncodingInUse encoding={encoding} onChange={onEncoding} />
+      <EncodingInUse decoding={decoding} onChange={onEncoding} />
       <Working {...work} />
       <Refused problem={work.problem} />
       {children && children.length < saved.length && <p class="notice">{t(register.void_codes, { n: saved.length - children.length, town: scope.territory.name })}</p>}

@@ -58,7 +58,7 @@ export function Review(props: ReviewProps): JSX.Element {
 }
 
 function Steps(props: ReviewProps & { grounds?: OwnGround[] }): JSX.Element {
-  const { file, sheets, mark, encoding, grounds, isReloaded, onBack, onPast, onEncoding, ...scope } = props;
+  const { file, sheets, mark, decoding, grounds, isReloaded, onBack, onPast, onEncoding, ...scope } = props;
   const { territory } = scope;
   const { job, work } = useJob(scope, mark);
   const [remembered, setRemembered] = useState(() => recallAnswers(mark, territory.territory));
@@ -111,7 +111,7 @@ function Steps(props: ReviewProps & { grounds?: OwnGround[] }): JSX.Element {
       {!compared && !isBusy && (
         <Screen step="questions" depth={isResuming && !work.problem ? undefined : 1} onBack={onBack}>
           <p class="bold">{t(chooser.chosen, { name: file.name })}</p>
-          <EncodingInUse encoding={encoding} onChange={onEncoding} />
+          <EncodingInUse decoding={decoding} onChange={onEncoding} />
           <Refused problem={work.problem} better={{ too_many: register.used_up }} />
           <Questions questions={checked.questions} answers={remembered.answers} onAnswer={answer} />
           <p class={isTooEarly && open > 0 ? "error note" : "note"} role="status">
