@@ -354,8 +354,9 @@ test("removing the codes leaves those of another file, whose list has another na
     await press(page, "Хаттарға өту");
     assert.notEqual((await save())[0], first[0]);
     await press(page, "Кодтарды осы компьютерден өшіру");
-    await page.locator(".notice").getByRole("button", { name: "Кодтарды осы компьютерден өшіру" }).click();
-    await page.getByText("Бұл компьютерде 3 баланың коды сақтаулы.").waitFor();
+    await press(page, "Иә, кодтарды өшіру");
+    await page.getByText("Файлдың кодтары осы компьютерден өшірілді. Басқа көшірулердің кодтары қалды: 3.").waitFor();
+    assert.doesNotMatch(await textOf(page), /коды сақтаулы/);
     await choose(page, files[0]);
     await press(page, "Кезекпен салыстыру");
     await press(page, "Хаттарға өту");

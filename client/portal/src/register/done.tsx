@@ -21,7 +21,7 @@ import { useWork, Working } from "../staff/working";
 import { count, t } from "../words/say";
 import { Confirming } from "./confirming";
 import { SaveList } from "./faults";
-import { markLetters } from "./history";
+import { reloadAfterRemoval } from "./history";
 import { forgetCodes } from "./kept";
 import type { Present } from "./ledger/known";
 import type { Addressee } from "./letters";
@@ -65,11 +65,10 @@ const listNameOf = ({ town, mark }: Job): string => `kezek-codes-${town.territor
 function Forget({ children, job }: Pick<DoneProps, "children" | "job">) {
   async function forget(): Promise<void> {
     await forgetCodes(new Set(children.map(({ code }) => code)));
-    markLetters();
-    location.reload();
+    reloadAfterRemoval();
   }
   return (
-    <Confirming label={register.forget} question={register.forget} act={register.forget} onYes={forget}>
+    <Confirming label={register.forget} question={register.forget} act={register.forget_yes} onYes={forget}>
       {t(register.forget_how, { n: children.length, name: listNameOf(job) })}
     </Confirming>
   );

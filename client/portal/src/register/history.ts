@@ -8,6 +8,8 @@
 interface HistoryState {
   depth?: number;
   letters?: { territory: number; file: File };
+  /** The page is reloaded because a file's codes were removed. */
+  isRemoved?: boolean;
 }
 
 /** What the page shows. */
@@ -60,11 +62,18 @@ export function markLetters(letters?: HistoryState["letters"]): void {
   synchronize();
 }
 
-/** Returns the file whose letters were shown when the page was reloaded. Each reload returns it once. */
-export function takeReloadedFile(territory: number): File | undefined {
-  const { depth, letters } = readState();
+/** Reloads the page, so that it forgets the file whose codes were removed. */
+export function reloadAfterRemoval(): void {
+  history.replaceState({ depth: current, isRemoved: true } satisfies HistoryState, "");
+  location.reload();
+}
+
+/** Returns the file whose letters were shown when the page was reloaded, or that its codes were removed. Each reload
+ * returns this once. */
+export function takeReload(territory: number): { file?: File; isRemoved?: boolean } {
+  const { depth, letters, isRemoved } = readState();
   const [navigation] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
   history.replaceState({ depth } satisfies HistoryState, "");
   // A link to the same address keeps the entry too, but asks for a new start.
-  return letters?.territory === territory && navigation?.type === "reload" ? letters.file : undefined;
+  return letters?.territory === territory && navigation?.type === "reload" ? { file: letters.file } : { isRemoved };
 }

@@ -8,7 +8,7 @@ import { register } from "words/register";
 import { Way } from "../../parts/button";
 import { useLater } from "../../parts/later";
 import { FileChooser, type Opened } from "../../register/fileChooser";
-import { takeReloadedFile } from "../../register/history";
+import { takeReload } from "../../register/history";
 import { listCoded } from "../../register/kept";
 import { Screen } from "../../register/step";
 import { type Scope, TerritoryGate } from "../../staff/territoryGate";
@@ -27,7 +27,7 @@ export function Page(): JSX.Element {
 function Register(scope: Scope): JSX.Element {
   const [opened, setOpened] = useState<Opened>();
   const [isListing, setListing] = useState(false);
-  const [reloaded, setReloaded] = useState(() => takeReloadedFile(scope.territory.territory));
+  const [{ file: reloaded, isRemoved }, setReload] = useState(() => takeReload(scope.territory.territory));
   const [recoded, setRecoded] = useState<File>();
   const [kept, setKept] = useState(0);
   // The code that works on a file would make the page too heavy, so it follows. It is null if it could not be loaded.
@@ -43,7 +43,7 @@ function Register(scope: Scope): JSX.Element {
     setOpened(file);
   }
   function close(): void {
-    setReloaded(undefined);
+    setReload({});
     setRecoded(undefined);
     open();
   }
@@ -53,7 +53,7 @@ function Register(scope: Scope): JSX.Element {
   }
   /** An undo outdates the comparison, so the way back leads to the file's questions. */
   function closeList(): void {
-    setReloaded(undefined);
+    setReload({});
     setRecoded(undefined);
     setListing(false);
   }
@@ -64,7 +64,12 @@ function Register(scope: Scope): JSX.Element {
   }
   return (
     <Screen step="file" depth={reloaded && !failure ? undefined : 0}>
-      {kept > 0 && <p class="bold">{t(register.interrupted, { n: kept })}</p>}
+      {isRemoved && (
+        <p class="bold" role="status">
+          {register.forgotten} {kept > 0 && t(register.others_kept, { n: kept })}
+        </p>
+      )}
+      {!isRemoved && kept > 0 && <p class="bold">{t(register.interrupted, { n: kept })}</p>}
       <p>{register.intro}</p>
       <p class="note">{register.file_how}</p>
       <FileChooser onOpened={open} initial={failure ? undefined : (recoded ?? reloaded)} asksEncoding={!!recoded} />
