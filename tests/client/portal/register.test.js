@@ -332,8 +332,9 @@ test("a damaged UTF-8 file is read after the user has chosen UTF-8, and its dama
     assert.equal(await page.locator("#encoding :checked").count(), 0);
     await chooseEncoding(page, "utf-8");
     await page.getByRole("button", { name: "Кезекпен салыстыру" }).waitFor();
-    await page.getByText(`Бүлінген таңбалары бар жолдар: ${row}`, { exact: true }).waitFor();
+    await page.getByText(`Файлда бүлінген таңбалар бар: ${row}\u2011жол`, { exact: true }).waitFor();
     assert.deepEqual(await findBarriers(page), []);
+    await page.selectOption(".unanswered select", { index: 1 }); // The damaged name changes nothing.
     await press(page, "Кезекпен салыстыру");
     await press(page, "Кезекке енгізу: 8");
     await isIn(page, 8);

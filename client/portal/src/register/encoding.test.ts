@@ -24,7 +24,8 @@ test("a register reads the same in each encoding that has its letters, and its s
       const bytes = encode((isWide ? "\ufeff" : "") + text, encoding);
       assert.deepEqual(readFile(bytes, encoding), readFile(Buffer.from(text)), encoding);
       if (encoding !== "utf-8") assert.equal(readFile(bytes), "encoding", encoding);
-      const correct = samplesOf(bytes).filter(({ line }) => /[а-я]{3}/.test(line) && text.includes(line));
+      const isCorrect = (line: string): boolean => /[а-я]{3}/.test(line) && text.includes(line.replace(/…/g, ""));
+      const correct = samplesOf(bytes).filter(({ line }) => isCorrect(line));
       assert.ok(correct.some((sample) => sample.encoding === encoding), encoding);
       for (const sample of correct) assert.equal(decodeText(bytes, sample.encoding), text, encoding);
     }

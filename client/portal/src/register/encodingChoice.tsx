@@ -7,6 +7,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { button } from "words";
 import { chooser, encoding as names } from "words/layout";
+import { register } from "words/register";
 
 import { keep, recall } from "../data/store";
 import { Button } from "../parts/button";
@@ -74,7 +75,8 @@ export function EncodingQuestion({ mark, samples, current, onAnswered }: Questio
 export function EncodingInUse(props: { decoding?: Decoding; onChange: () => void }): JSX.Element | null {
   if (!props.decoding) return null;
   const { encoding, damagedRows } = props.decoding;
-  const list = damagedRows.slice(0, ROWS_SHOWN_MAX).join(", ") + (damagedRows.length > ROWS_SHOWN_MAX ? ", …" : "");
+  const shown = damagedRows.slice(0, ROWS_SHOWN_MAX).map((row) => t(register.row, { n: String(row) }));
+  const list = shown.join(", ") + (damagedRows.length > ROWS_SHOWN_MAX ? ", …" : "");
   return (
     <>
       <p id="encoding-in-use">

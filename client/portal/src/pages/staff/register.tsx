@@ -65,12 +65,12 @@ function Register(scope: Scope): JSX.Element {
   return (
     <Screen step="file" depth={reloaded && !failure ? undefined : 0}>
       {isRemoved && (
-        <p class="bold" role="status">
+        <p class="notice" role="status">
           {register.forgotten} {kept > 0 && t(register.others_kept, { n: kept })}
         </p>
       )}
       {!isRemoved && kept > 0 && <p class="bold">{t(register.interrupted, { n: kept })}</p>}
-      <p>{register.intro}</p>
+      <p class="note">{register.intro}</p>
       <p class="note">{register.file_how}</p>
       <FileChooser onOpened={open} initial={failure ? undefined : (recoded ?? reloaded)} asksEncoding={!!recoded} />
       {(failure || loaded === null) && (

@@ -64,7 +64,8 @@ export function readTime(text: string): Time | undefined {
 /** Returns DAY and TIME as a clock with the offset LOCAL_MS shows them. A time without an offset is local already.
  * Midnight with an offset other than zero is how databases export a plain date, so it stays on its day. */
 export function toLocal(day: string, time: Time, local_ms: number): { day: string; time_ms: number } {
-  if (time.offset_ms === undefined || (time.time_ms === 0 && time.offset_ms !== 0)) return { day, time_ms: time.time_ms };
+  const isPlainDate = time.time_ms === 0 && time.offset_ms !== 0;
+  if (time.offset_ms === undefined || isPlainDate) return { day, time_ms: time.time_ms };
   const instant_ms = Date.parse(day) + time.time_ms + local_ms - time.offset_ms;
   const local = new Date(instant_ms).toISOString().slice(0, 10);
   return { day: local, time_ms: instant_ms - Date.parse(local) };

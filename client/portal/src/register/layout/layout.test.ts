@@ -219,7 +219,8 @@ test("the time of day orders the children of one day, and the № breaks ties", 
   assert.deepEqual(timed.children.slice(1).map(({ order }) => order), [63_600_000, 25_260_000, 25_260_001]);
   assert.equal(sequenceOf(checkRows(`${serial};Время`, ...sameDay(";5:40 PM", ";09:00"))), "БА");
   assert.equal(sequenceOf(checkRows(HEADINGS, ...sameDay(" 09:00", "", " 10:00"))), "АБВ");
-  assert.deepEqual(wrongsOf(checkRows(HEADINGS, child(1).replace(/01.03.2023/, "24.11.2026 11:00"), `${child(2)} 25:00`)), ["1 future", "2 wrong_time"]);
+  const impossible = checkRows(HEADINGS, child(1).replace(/01.03.2023/, "24.11.2026 11:00"), `${child(2)} 25:00`);
+  assert.deepEqual(wrongsOf(impossible), ["1 future", "2 wrong_time"]);
 
   const disputed = [HEADINGS, ...sameDay(" 17:40", " 07:01")];
   assert.deepEqual(openOf(checkRows(...disputed)), ["within : 1 2"]);
