@@ -19,6 +19,8 @@ export interface Question {
   isAgain?: boolean;
   /** A ledger entry that an earlier page has seen. The gateway waits for it before it answers a family. */
   index?: number;
+  /** Receives the `Kezek-Index` of the response, also of a refusal, or 0 if it has none. */
+  onIndex?: (index: number) => void;
   /** It is called when the time limit has passed, and the request continues. Without it, the request then fails. */
   onSilence?: () => void;
 }
@@ -125,6 +127,7 @@ export async function ask<T>(path: string, question: Question = {}): Promise<T> 
   }
   const told = Number(response.headers.get("Kezek-Index"));
   if (told > newest || (told > 0 && told < Number(headers["Kezek-Index"]))) newest = told;
+  question.onIndex?.(told);
   if (!response.ok) {
     if (response.status === 401 || response.status === 403) reportDenial();
     const wait = Number(response.headers.get("Retry-After")) || 0;

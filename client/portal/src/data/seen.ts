@@ -37,34 +37,31 @@ export function offer(state: Application): void {
   else if (!["referred", "enrolled"].includes(state.state)) put(state.application, { ...state, family: kept.family });
 }
 
-/** Returns whether the cluster was restored from a backup that lacked the entry INDEX. */
-async function wasDiscarded(index: number): Promise<boolean> {
-  const file = await ask<Schemas["Cluster"]>("cluster", { isAgain: true });
-  const ends = new Map<string, number>();
-  for (const { cluster, until } of file["cluster nodes"] ?? []) {
-    if (cluster !== file.cluster) ends.set(cluster, Math.max(until, ends.get(cluster) ?? 0));
-  }
-  return [...ends.values()].some((end) => end < index);
-}
-
-/** Reads the application NUMBER with its code, or without it if the code is refused, and keeps the answer. The gateway
- * first waits for the kept state's entry. Throws: a Problem. */
+/** Reads the application NUMBER with its code, or without it if the code is refused, and keeps the answer.
+ * Throws: a Problem. */
 export async function readState(number: number, question: Question = {}): Promise<{ isRefused: boolean }> {
-  const { index = 0, as_of: time = "" } = stateOf(number) ?? {};
+  const index = stateOf(number)?.index ?? 0;
   const isUnchanged = (): boolean => (stateOf(number)?.index ?? 0) === index;
-  const read = (code?: string): Promise<Application> => ask(`applications/${number}`, { ...question, code, index });
   let isRefused = false;
+  let isDiscarded = false;
+  let reflected = 0;
+  const read = (code?: string): Promise<Application> => {
+    const onIndex = (told: number): void => {
+      reflected = told;
+      // With a code, the gateway waits for the kept state's entry, unless the cluster's ledger ends before it.
+      if (code) isDiscarded = told > 0 && told < index;
+    };
+    return ask(`applications/${number}`, { ...question, code, index, onIndex });
+  };
   try {
     const state = await read(childOf(number)?.code).catch((problem: Problem) => {
       isRefused = problem.status === 401;
       return isRefused ? read() : Promise.reject(problem);
     });
-    // The gateway has waited for a family's entry, so a later answer without it shows that the ledger has lost it.
-    const isLater = !!state.family && Date.parse(state.as_of) > Date.parse(time);
-    if ((state.index >= index || isLater || (await wasDiscarded(index))) && isUnchanged()) put(number, state);
+    if ((state.index >= index || isDiscarded) && isUnchanged()) put(number, state);
     else offer(state);
   } catch (problem) {
-    if (index > 0 && (problem as Problem).status === 404 && (await wasDiscarded(index)) && isUnchanged()) put(number);
+    if ((problem as Problem).status === 404 && (reflected >= index || isDiscarded) && isUnchanged()) put(number);
     throw problem;
   }
   return { isRefused };
