@@ -12,7 +12,7 @@ import { checkDigit } from "../../client/portal/src/data/code.ts";
 import { ask, childrenOf, onPhone, openView, pause, QUEUE, settle, town, waitForProof, WORDS } from "./story.js";
 
 const LANGUAGE = "en";
-const { button, check, deleting, position, referral, referred, standing, views } = WORDS[LANGUAGE];
+const { button, check, deleting, form, position, referral, referred, standing, views } = WORDS[LANGUAGE];
 const PHONE = { serviceWorkers: "allow", timezoneId: "Etc/GMT-5", viewport: { width: 390, height: 844 } };
 const PLACE = { address: "Абай көшесі, 12", phone: "+7 7187 00 00 00" };
 const YEAR_AND_KIND = ["--birth-year", QUEUE.birth_year, "--kind", QUEUE.kind];
@@ -27,6 +27,8 @@ const FAULTS = {
 function pass(request, response) {
   const { method, headers } = request;
   const onward = forward(town.url + request.url, { method, headers, agent: false }, (answer) => {
+    // A gateway with --origins adds this to every response.
+    answer.headers.vary = [answer.headers.vary ?? [], "Origin"].flat();
     answer.on("error", () => response.destroy()).pipe(response.writeHead(answer.statusCode, answer.headers));
   });
   request.pipe(onward.on("error", () => response.destroy()));
@@ -68,10 +70,15 @@ const press = (page, name) => page.getByRole("button", { name, exact: true }).la
 const like = (sentence) => new RegExp(sentence.replace(/{\w+}/g, ".+"));
 const stateOn = async (page) => (await childrenOf(page))[0].seen?.state;
 
-/** Opens the family's page, and waits until the service worker has a copy of it and of all its scripts. */
+/** Opens the family's page by the link on its receipt. */
 async function arrive(page, { application, code }) {
   handle = pass;
   await visit(page, `n/${application}#c=${code}`);
+  await waitForCopies(page);
+}
+
+/** Waits until the service worker has a copy of the open page, and of the family's pages with all their scripts. */
+async function waitForCopies(page) {
   const isKept = async (language) => {
     const urls = [location.href, `/${language}/`, `/${language}/n/`];
     const pages = await Promise.all(urls.map((url) => caches.match(url)));
@@ -79,7 +86,7 @@ async function arrive(page, { application, code }) {
     const texts = await Promise.all(pages.map((copy) => copy.text()));
     const scripts = new Set(texts.join().match(/\/assets\/[^"]+\.js/g));
     for (const path of scripts) {
-      const text = await (await caches.match(path))?.text();
+      const text = await (await caches.match(path, { ignoreVary: true }))?.text();
       if (!text) return false;
       for (const [, name] of text.matchAll(/"\.\/([\w-]+\.js)"/g)) scripts.add(`/assets/${language}/${name}`);
     }
@@ -154,6 +161,42 @@ test("a referral is readable right after its claim, however the connection fails
   }, PHONE);
 });
 
+test("a phone that began at the home page reaches its referral offline, from there and in any language", async () => {
+  const family = await apply("--applied-at", "2022-01-05");
+  await town.write("vacancy", "--kindergarten", 1, ...YEAR_AND_KIND, "--places", 1);
+  await town.describe(1, PLACE, 1);
+  await town.pass_night("2026-11-24T18:01:00+05:00", "2026-11-25T07:01:00+05:00");
+  await onPhone(async (page, context) => {
+    handle = pass;
+    await visit(page, "");
+    await page.waitForFunction(() => navigator.serviceWorker.controller);
+    await page.fill("#find", String(family.application));
+    await press(page, form.show);
+    await page.locator("a[href*=receipt]:visible").first().click();
+    await page.fill("#code", family.code);
+    await press(page, button.continue);
+    await sees(page, standing.called);
+    await page.getByRole("link", { name: button.places }).click();
+    await page.locator("button", { hasText: button.choose }).first().click();
+    await press(page, button.choose);
+    await sees(page, PLACE.address);
+    await waitForCopies(page);
+
+    handle = FAULTS.dropped;
+    await context.setOffline(true);
+    await visit(page, "");
+    await page.locator(".child").click();
+    await sees(page, PLACE.address);
+    for (const other of ["ru", "kk"]) {
+      await page.locator(`.languages [lang=${other}]`).click();
+      await page.waitForURL(`**/${other}/n/${family.application}`);
+      await sees(page, PLACE.address);
+    }
+    await page.goto(`${origin}/ru/`);
+    await page.locator(".child").waitFor();
+  }, PHONE);
+});
+
 test("a withdrawal stays, in every tab, and against an old page, a lagging gateway and a late answer", async () => {
   const family = await apply();
   const path = `applications/${family.application}`;
@@ -211,13 +254,13 @@ test("a saved proof has its date and today's number, and the page says how to ve
     assert.equal(await page.getByRole("link", { name: check.audit_page }).getAttribute("href"), "/audit-page");
     const { position: then } = (await ask(path)).body;
     await town.write("withdraw", ahead.application);
-    await town.set_clock("2026-11-25T05:00:00+05:00");
+    await town.set_clock("2026-11-26T05:00:00+05:00");
 
     const file = { name: "proof.txt", mimeType: "text/plain", buffer: Buffer.from(proof) };
     await visit(page, "check");
     await page.setInputFiles("input[type=file]", file);
     await sees(page, like(check.position_saved.replace("{position}", then)));
-    await sees(page, like(check.dated.replace("{when}", ".*24.*07:0.")));
+    await sees(page, like(check.dated.replace("{when}", ".*25.*07:0.")));
     await sees(page, check.today.replace("{n}", then - 1));
     await page.reload();
     await settle(page);
@@ -239,7 +282,7 @@ test("a restored ledger wins although its index is lower, and the discarded stat
     await settle(page);
     const [{ seen: discarded }] = await childrenOf(page);
     await town.restore("before");
-    await town.set_clock("2026-11-25T05:10:00+05:00");
+    await town.set_clock("2026-11-26T05:10:00+05:00");
     await visit(page, "");
     await page.waitForFunction(() => {
       const [kept, gone] = JSON.parse(localStorage.getItem("kezek.children"));
@@ -251,4 +294,33 @@ test("a restored ledger wins although its index is lower, and the discarded stat
     await page.locator(".old").waitFor();
     assert.equal(await stateOn(page), "waiting");
   }, PHONE);
+});
+
+test("a state from after a restore stays against a lagging gateway's older state and its 404", async () => {
+  await town.back_up("earlier");
+  await town.restore("earlier");
+  const family = await apply();
+  const path = `applications/${family.application}`;
+  const { body: old } = await ask(path);
+  await town.write("withdraw", family.application);
+  await onPhone(async (page) => {
+    handle = pass;
+    await visit(page, `n/${family.application}#c=${family.code}`);
+    await settle(page);
+    const [child] = await childrenOf(page);
+    const unknown = { type: "not_found", title: "Not found", status: 404 };
+    // Without a code, a gateway does not wait, so a lower index only means that it lags.
+    const lagging = { "Kezek-Index": family.application - 1 };
+    for (const [code, headers] of [[family.code, {}], ["", lagging]]) {
+      const children = JSON.stringify([{ ...child, code }]);
+      await page.evaluate((text) => localStorage.setItem("kezek.children", text), children);
+      for (const [status, body] of [[200, old], [404, unknown]]) {
+        const answer = (response) => response.writeHead(status, headers).end(JSON.stringify(body));
+        handle = (request, response) => (request.url.endsWith(path) ? answer(response) : pass(request, response));
+        await Promise.all([page.waitForResponse(`**/${path}`), visit(page, "")]);
+        await settle(page);
+        assert.equal(await stateOn(page), "withdrawn", `${status} ${code}`);
+      }
+    }
+  }, { ...PHONE, serviceWorkers: "block" });
 });

@@ -3,6 +3,7 @@
  * pages remember the last ones themselves, with their time. */
 const CACHE = "kezek-[build]";
 const ASSETS = /\/assets\/[^"]+/g;
+const LANGUAGE = /^\/(kk|ru|en)/;
 /** What is shown instead of a page that is not kept. It reads without its script. */
 const OFFLINE = ["/kk/offline", "/ru/offline", "/en/offline"];
 /** How long a navigation waits for the network if the page has a copy, and if it has none. */
@@ -51,7 +52,14 @@ async function findLastLanguage() {
   return paths.filter((path) => /^\/(kk|ru|en)\//.test(path) && !OFFLINE.includes(path)).pop()?.slice(1, 3);
 }
 
-/** The page as it is; without an answer in time as it was, or the same page of another number, or one that says so. */
+/** Returns the copy of a page that IS_WANTED accepts. It prefers the shortest address, which has no number. */
+async function findCopy(cache, isWanted) {
+  const url = (await cache.keys()).map(({ url }) => url).filter((url) => isWanted(pageOf(url))).sort()[0];
+  return url && cache.match(url);
+}
+
+/** Returns the page from the network. Without a response in time, it returns the page's copy, or the same page of
+ * another number or in another language, or the offline page. */
 async function open(event) {
   const { request } = event;
   // A text message links to /n/NUMBER. Without a saved language, the gateway chooses one. Both keep the fragment.
@@ -62,16 +70,15 @@ async function open(event) {
   event.waitUntil(fetching.then((response) => keep(request.url, response.clone())).catch(() => {}));
   const cache = await caches.open(CACHE);
   const wanted = pageOf(request.url) || `/${await findLastLanguage()}`;
-  // The shortest address has no number, if there is such a copy.
-  const similar = (await cache.keys()).map(({ url }) => url).filter((url) => pageOf(url) === wanted).sort()[0];
-  const copy = (await cache.match(request.url)) ?? (similar && (await cache.match(similar)));
+  const copy = (await cache.match(request.url)) ?? (await findCopy(cache, (page) => page === wanted));
   const silence = new Promise((resolve) => setTimeout(resolve, copy ? COPY_WAIT_MS : OFFLINE_WAIT_MS));
   const response = await Promise.race([fetching.catch(() => {}), silence]);
   // An overloaded gateway still takes claims, and the copy can send one. A proxy answers for a stopped gateway.
   if (response && response.status !== 429 && response.status < 500) return response;
   const prefix = pathname.startsWith("/n/") ? `/${navigator.language}` : wanted;
   const offline = OFFLINE.find((path) => path.startsWith(prefix.slice(0, 3))) ?? OFFLINE[0];
-  return copy ?? response ?? (await cache.match(offline)) ?? fetching;
+  const isTranslation = (page) => page.replace(LANGUAGE, "") === wanted.replace(LANGUAGE, "");
+  return copy ?? (await findCopy(cache, isTranslation)) ?? response ?? (await cache.match(offline)) ?? fetching;
 }
 
 /** Keeps the home page and the position page with all the scripts that they may import, so that a family can read its
@@ -105,7 +112,8 @@ async function keep(url, response) {
 
 /** These never change. What a page loads with import() is kept too, so that it is there without a network. */
 async function fromCache(request) {
-  const kept = await caches.match(request);
+  // A gateway with --origins sends Vary: Origin. A page requests a script with that header, and this worker without it.
+  const kept = await caches.match(request, { ignoreVary: true });
   if (kept) return kept;
   const response = await fetch(request);
   const copy = response.clone();
