@@ -250,7 +250,7 @@ test("one section closes alone, and the kindergarten closes and reopens with all
 
   await edit(first, "Ботақан");
   await press(first, kindergartens.close);
-  assert.deepEqual(await effectsOf(first), [3, 0, 9, 0, 1, 1, 0]);
+  assert.deepEqual(await effectsOf(first), [3, 0, 0, 9, 0, 1, 1, 0]);
   await press(first, closing.do_close);
   await rowOf(first, "Ботақан · closed").waitFor();
   assert.deepEqual(await namesOf("Ботақан"), ["Ботақан closed", "Ботақан (орысша) closed", "Ботақан (армянша) closed"]);

@@ -48,7 +48,7 @@ test("an administrator gives the child the date that a paper proves, and reads w
     await page.locator(".slip").waitFor();
     await page.getByText(told).waitFor();
     await page.locator(".facts", { hasText: "2023 ж. 20 қыркүйек" }).waitFor();
-    await page.getByText(WORDS.kk.standing.date_down).waitFor();
+    await page.getByRole("heading", { name: WORDS.kk.standing.date_down }).waitFor();
   });
   const entries = await town.entries(before + 1);
   const dates = entries.filter(({ type }) => type === "redate").map(({ applied_at }) => applied_at);

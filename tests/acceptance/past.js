@@ -87,8 +87,11 @@ test("each cause has its sentence in each language, and the moves add up", () =>
           const text = (await linesOf(page)).join("\n");
           assert.doesNotMatch(text, /[{}]|undefined|NaN/);
           for (const cause of causes) {
-            const parts = (words.moved[cause] ?? words.cause[cause]).split(/{\w+}|\[.*?]/).map((part) => plain(part).trim());
-            assert.ok(parts.every((part) => text.includes(part)), `${language} ${cause}: ${text}`);
+            const subject = { own_redated: "date", own_reclassified: "category" }[cause];
+            const directed = subject && ["up", "down"].map((direction) => words.standing[`${subject}_${direction}`]);
+            const isShown = (sentence) => sentence.split(/{\w+}|\[.*?]/).every((part) => text.includes(plain(part).trim()));
+            const sentences = directed ?? [words.moved[cause] ?? words.cause[cause]];
+            assert.ok(sentences.some(isShown), `${language} ${cause}: ${text}`);
           }
         }
         for (const cause of causes) missing.delete(cause);

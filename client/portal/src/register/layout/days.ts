@@ -9,8 +9,8 @@ const EPOCH = 25569;
 const SERIAL = /^((?:3[6-9]|[4-6]\d|7[0-2])\d{3})([.,]\d+)?$/;
 /** "05/03/2021" is the only spelling in which the first number can be the month. */
 const SLASHES = /^(\d{1,2})\/(\d{1,2})\/\d{2,4}\b/;
-/** "Z", "UTC", "+05:00", "+0500", "+05" or "GMT+5". */
-const ZONE = /(?:(?:z|utc|gmt)(?![a-z+-])|(?:utc|gmt)?([+-])(\d\d?)(?::?([0-5]\d))?(?!\d))/.source;
+/** "Z", "UTC", "+05:00", "+0500", "+05" or "GMT+5", but not the start of a telephone number. */
+const ZONE = /(?:(?:z|utc|gmt)(?![a-z+-])|(?:utc|gmt)?(?!\+7[ (-]*\d{3})([+-])(\d\d?)(?::?([0-5]\d))?(?!\d))/.source;
 const TIME = new RegExp(
   String.raw`^(\d{1,2})[:.](\d\d)(?::(\d\d))?(?:[.,](\d+))?\s*(?:([ap])m)?\s*(${ZONE})?$`,
   "i",

@@ -11,6 +11,7 @@ import { type Look, plainSheet, type Sheet } from "../grid";
 import type { Answers, Checked, Question } from "../model";
 import { keepAnswers, recallAnswers } from "../remembered";
 import { totalsOf } from "../totals";
+import { readTime } from "./days";
 import type { OwnGround } from "./grounds";
 
 const TODAY = "2026-11-24T10:00:00+05:00";
@@ -495,6 +496,12 @@ test("a range of times is read as its start", () => {
   for (const end of ["10:30", "11:00", "18:00"]) {
     const checked = checkRows(HEADINGS, `1;А;${IINS[1]};01.01.2022;01.03.2023 10:00-${end}`);
     assert.deepEqual(momentsOf(checked), ["2023-03-01 10:00:00.000"], end);
+  }
+});
+
+test("a telephone number after a time is no offset", () => {
+  for (const phone of ["+7 701 000 00 00", "+7(701)0000000", "+7701 000 00 00"]) {
+    assert.deepEqual(readTime(`01.03.2023 10:00 ${phone}`), { time_ms: 36_000_000 }, phone);
   }
 });
 
