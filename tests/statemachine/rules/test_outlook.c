@@ -230,7 +230,7 @@ static void carry_out(struct outlook_run *run, struct town *town,
     for (unsigned i = 0; i < outlook->count; i++) {
         uint64_t number = outlook->children[i].application;
         struct kz_entry entry = {intention->type, .application_only = {number}};
-        struct kz_entry wish = {KZ_WISH, .wish = {number}};
+        struct kz_entry wish = {KZ_WISH, .wish = {.application = number}};
 
         memcpy(wish.wish.kindergartens, intention->wishes, sizeof intention->wishes);
         if (intention->type != KZ_WISH) EXPECT(run, town_apply(town, entry) == KZ_RESULT_OK);
