@@ -189,7 +189,7 @@ test("doubtful devices are not ticked, and an interrupted approval continues wit
   let sent = 0;
   await page.route("**/api/v1/actors", (route) => (++sent <= 100 ? route.continue() : route.abort()));
   await button(page, words.approve, COUNT - 5).click();
-  await page.getByRole("alert").waitFor();
+  await page.locator("[data-write=unknown]").waitFor();
   await inspect(page, "interrupted-en");
   await page.goto(`${town.url}/icon.svg`);
   await page.unroute("**/api/v1/actors");

@@ -73,7 +73,7 @@ test("each cause has its sentence in each language, and the moves add up", () =>
     const isPrivate = (cause) => /^own_(resting|extended|last_day_moved|\w+_twin|wish\w+|new_code)$/.test(cause);
     // This ledger ends at version 4 of the rules. tests/client/gateway/test_transfer_history.py has the later causes,
     // register.js has an import, and test_section_notifications.py a reassignment.
-    const isLater = (cause) => /^(own_)?(attended|rest_over|postponed|start_date_set|identified|place_recorded|left|enrolled_elsewhere|transfer_\w+|renewed|lapse_undone\w*|\w+_cancelled|outage|imported|moved_in|reassigned)$/.test(cause);
+    const isLater = (cause) => /^(own_)?(attended|rest_over|postponed|start_date_set|identified|place_recorded|left|enrolled_elsewhere|transfer_\w+|renewed|lapse_undone\w*|\w+_cancelled|outage|code_voided|imported|moved_in|reassigned)$/.test(cause);
     const missing = new Set(Object.keys(WORDS.kk.cause).filter((cause) => !isPrivate(cause) && !isLater(cause)));
     await onPhone(async (page) => {
       while (missing.size > 0) {

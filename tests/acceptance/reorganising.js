@@ -58,7 +58,7 @@ async function interrupt(page, count, ...names) {
     return route.abort();
   });
   for (const name of names) await press(page, name);
-  await page.locator(".edged [role=alert], .notice[role=status]").first().waitFor();
+  await page.locator("[data-write=unknown], .edged [role=alert], .notice[role=status]").first().waitFor();
   await settle(page);
   if (isCut) await page.goto(`${town.url}/icon.svg`);
   await page.unrouteAll();
