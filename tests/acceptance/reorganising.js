@@ -150,7 +150,7 @@ test("the effect of a move is shown before anything is written", async () => {
   const before = await town.index();
   await inspect(page, "move", MOVE_PAGE, () => page.selectOption("#into", String(TOWN)));
   await sees(page, obstacle.turn);
-  assert.deepEqual(await page.locator("tbody tr").first().locator("td").allInnerTexts(), ["4", "3", "5"]);
+  assert.deepEqual(await page.locator("tbody tr").first().locator("td").allInnerTexts(), ["4", "4", "5"]);
   assert.deepEqual(await town.entries(before + 1), []);
 });
 
