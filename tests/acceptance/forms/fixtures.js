@@ -110,7 +110,12 @@ export async function addVillage() {
   const number = nextNumber();
   await town.kezek("territory", "set", number, "--name", `Village ${number}`, "--utc-offset-minutes", 300);
   await addKindergarten(number, number, "Balapan");
-  return number;
+  // The gateway caches the list of territories briefly, and a page reads it only once.
+  for (const headers = { "Accept-Language": "en" }; ; await pause()) {
+    const response = await fetch(`${town.url}/api/v1/territories/search?text=`, { headers });
+    const { territories, total } = await response.json();
+    if (territories?.length < total || territories?.some(({ territory }) => territory === number)) return number;
+  }
 }
 
 /** Enters an application in the territory VILLAGE, and returns its number. */
