@@ -12,6 +12,7 @@ endif()
 add_test(NAME docs_installed COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_installed_docs.py)
 
 add_test(NAME dependencies COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_dependencies.py)
+set_tests_properties(dependencies PROPERTIES LABELS release)
 add_test(NAME line_ends COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_line_ends.py)
 add_test(NAME progress COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_progress.py)
 add_test(NAME second_opinion COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_second_opinion.py)

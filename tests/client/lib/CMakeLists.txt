@@ -38,6 +38,7 @@ if(NOT KZ_SANITIZE AND NOT KZ_COVERAGE)
         ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR}/client/include)
     set_tests_properties(library PROPERTIES LABELS processes)
     add_test(NAME library_subproject COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_subproject.py)
+    set_tests_properties(library_subproject PROPERTIES LABELS release)
 endif()
 
 # The ABI is read from gcc's debugging information.

@@ -39,6 +39,8 @@ set_property(TEST portal_push APPEND PROPERTY ENVIRONMENT CHROMIUM_FULL=${CHROMI
 set_tests_properties(portal_staff_country PROPERTIES LABELS release)
 # To keep the default suite short, it checks these actions only through the unit tests of src/desk.
 set_tests_properties(portal_desk_transfers PROPERTIES LABELS release)
+# The default suite sends the forms of these pages in acceptance_forms.
+set_tests_properties(portal_moving portal_settings PROPERTIES LABELS release)
 if(TARGET kezek-audit-page)
     foreach(name portal_audit_page portal_audit_page_long)
         add_test(NAME ${name} COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/audit_page.test.js)
