@@ -13,7 +13,8 @@ import time
 from typing import Any
 
 from nodes import ROOT
-from postgresql import WARM_UP_S, Result, summarize
+from peer_tls import Certificate
+from postgresql import Result, summarize
 
 import cluster
 
@@ -22,6 +23,11 @@ dpkg -x ./*.deb .; install -D usr/sbin/nats-server "$0"
 """
 STREAM = '{"name": "bench", "storage": "file", "num_replicas": 3}'
 TIMEOUT_S = 10
+WARM_UP_S = 1
+TLS = """
+tls {{cert_file: "{0.path}", key_file: "{0.key}", handshake_first: true}}
+cluster {{tls {{cert_file: "{0.path}", key_file: "{0.key}", ca_file: "{0.path}"}}}}
+"""
 
 
 def fetch_server(path: pathlib.Path) -> bool:
@@ -29,8 +35,8 @@ def fetch_server(path: pathlib.Path) -> bool:
     return path.exists() or subprocess.run(["bash", "-ec", DOWNLOAD, path], cwd=ROOT).returncode == 0
 
 
-def connect(port: int, inbox: str) -> socket.socket:
-    connection = socket.create_connection(("127.0.0.1", port), timeout=2)
+def connect(port: int, inbox: str, tls: Certificate | None) -> socket.socket:
+    connection = tls.connect(port) if tls else socket.create_connection(("127.0.0.1", port), timeout=2)
     connection.makefile().readline()  # The server's greeting.
     connection.sendall(f'CONNECT {{"verbose": false}}\r\nSUB {inbox} 1\r\n'.encode())
     connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -41,37 +47,41 @@ def encode(subject: str, inbox: str, body: str) -> bytes:
     return f"PUB {subject} {inbox} {len(body)}\r\n{body}\r\n".encode()
 
 
-def request(port: int, action: str, body: str = "") -> Any:
+def request(port: int, tls: Certificate | None, action: str, body: str = "") -> Any:
     """Repeats a request about the stream until the response names its leader, and returns that response."""
     def attempt() -> Any:
-        with contextlib.suppress(OSError), connect(port, "api") as connection:
+        with contextlib.suppress(OSError), connect(port, "api", tls) as connection:
             connection.sendall(encode(f"$JS.API.STREAM.{action}.bench", "api", body))
             stream: Any = next((json.loads(line) for line in connection.makefile() if line[0] == "{"), {})
             return stream.get("cluster", {}).get("leader") and stream
     return cluster.wait_for(attempt, TIMEOUT_S, "NATS's stream")
 
 
-def start(server: pathlib.Path, directory: pathlib.Path, stack: contextlib.ExitStack) -> int:
+def start(server: pathlib.Path, directory: pathlib.Path, tls: Certificate | None, stack: contextlib.ExitStack) -> int:
     """Runs three servers until `stack` is closed, and returns a client port. A server's name is its port."""
     directory.mkdir()
-    (directory / "settings").write_text("jetstream {sync_interval: always}, ping_max: 1000")
+    (directory / "settings").write_text("jetstream {sync_interval: always}, ping_max: 1000"
+                                        + (TLS.format(tls) if tls else ""))
     ports = cluster.free_ports(6)
     routes = [f"nats://127.0.0.1:{port}" for port in ports[3:]]
     for port, route in zip(map(str, ports), routes):
         stack.callback(stack.enter_context(subprocess.Popen(
             [server, "-c", "settings", "-a", "127.0.0.1", "-p", port, "-n", port, "-sd", port, "-l", "log",
              "--cluster_name", "bench", "--cluster", route, "--routes", ",".join(routes)], cwd=directory)).kill)
-    request(ports[0], "CREATE", STREAM)
+    request(ports[0], tls, "CREATE", STREAM)
+    if tls:
+        for route_port in ports[3:]:
+            tls.connect(route_port).close()
     return ports[0]
 
 
-def publish(port: int, clients: int, in_flight: int, seconds: int) -> Result:
+def publish(port: int, tls: Certificate | None, clients: int, in_flight: int, seconds: int) -> Result:
     """Publishes 128-byte messages to the stream's leader. Debian has no load generator for NATS."""
-    before = request(port, "INFO")
+    before = request(port, tls, "INFO")
     writes = []
     with contextlib.ExitStack() as stack, selectors.DefaultSelector() as selector:
         for inbox in map(str, range(clients)):
-            connection = stack.enter_context(connect(int(before["cluster"]["leader"]), inbox))
+            connection = stack.enter_context(connect(int(before["cluster"]["leader"]), inbox, tls))
             message, sent = encode("bench", inbox, "v" * 128), collections.deque([time.monotonic()] * in_flight)
             selector.register(connection, selectors.EVENT_READ, (connection, message, sent))
             connection.sendall(message * in_flight)
@@ -89,7 +99,7 @@ def publish(port: int, clients: int, in_flight: int, seconds: int) -> Result:
                     connection.sendall(message * count)
                 else:
                     pending -= count
-    stored = request(port, "INFO")["state"]["messages"] - before["state"]["messages"]
+    stored = request(port, tls, "INFO")["state"]["messages"] - before["state"]["messages"]
     if pending or stored != len(writes):
         raise RuntimeError(f"NATS stored {stored} messages, answered {len(writes)} and left {pending} unanswered")
-    return summarize(writes)
+    return summarize(writes, end - seconds, end)

@@ -11,6 +11,7 @@ import runpy
 import select
 import signal
 import socketserver
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -23,6 +24,7 @@ sys.path.insert(0, str(BENCH))
 
 import etcd  # noqa: E402
 import jetstream  # noqa: E402
+import peer_tls  # noqa: E402
 import postgresql  # noqa: E402
 
 compare = runpy.run_path(str(BENCH / "compare"))
@@ -55,6 +57,13 @@ class Options(unittest.TestCase):
         for shape in "0", "-1", "1001", "1x0", "0x1", "8x513", "8x", "x8", "1x2x3", "1.5", "many":
             self.assertRegex(self.refusal(f"--clients {shape}"), f'--clients: must be N or NxM.*not "{shape}"')
 
+    def test_an_unknown_peer_is_refused(self):
+        self.assertIn("--peers: invalid choice: 'Redis'", self.refusal("--peers etcd Redis"))
+
+    def test_only_chosen_peers_that_have_the_load_run(self):
+        for words, peers in (("--peers etcd", ["etcd"]), ("--loads position", ["PostgreSQL"]), ("--peers", [])):
+            self.assertEqual(list(compare["choose_peers"](parse(words), None, None)), peers)
+
     def test_a_missing_build_is_refused_before_any_peer_runs(self):
         self.assertIn("--build: missing has no bin/kezekd", self.refusal("--build missing"))
 
@@ -74,7 +83,14 @@ class Table(unittest.TestCase):
 
     def test_the_ratio_is_to_the_peer_with_the_highest_median(self):
         row = self.last_row((8, 256), etcd=[900, 10, 10], PostgreSQL=[90] * 3, NATS=[100, 200, 100], Kezek=[114] * 3)
-        self.assertRegex(row, r"^\| write \| 8x256 \| Kezek .* 1\.14 \(0\.57 to 1\.14\) times NATS \|$")
+        self.assertRegex(row, r"^\| write \| 8x256 \| Kezek .* 1\.14 \(0\.57 to 1\.14\) times NATS \|  \|  \|$")
+
+    def test_peers_with_tls_and_the_baseline_have_their_own_ratios_within_each_round(self):
+        row = self.last_row((1, 1), **{"NATS": [10, 10, 10], "NATS with TLS": [2, 2, 2], "etcd with TLS": [20, 20, 20],
+                                       "Kezek's baseline": [10, 40, 15], "Kezek": [10, 20, 30]})
+        self.assertEqual(row.removesuffix(" |").split(" | ")[-3:], [
+            "2.00 (1.00 to 3.00) times NATS", "1.00 (0.50 to 1.50) times etcd with TLS",
+            "1.00 (0.50 to 2.00) times Kezek's baseline"])
 
     def test_one_request_in_flight_is_not_written_out(self):
         self.assertIn("| 64 |", self.last_row((64, 1), PostgreSQL=[1], Kezek=[1]))
@@ -89,8 +105,9 @@ class Packages(unittest.TestCase):
 
 class Batches(unittest.TestCase):
     def insert(self, stored):
-        """Three transactions of ten rows, two of them in the second after the warm-up."""
-        peer = mock.Mock(**{"query.return_value": stored, "drive.return_value": [(0, 1), (1.5, 1), (2, 1)]})
+        """Three transactions of ten rows, two of them in the measured second."""
+        result = postgresql.summarize([(0, 1), (1.5, 1), (2, 1)], 1, 2)
+        peer = mock.Mock(**{"query.return_value": stored, "drive.return_value": (result, 3)})
         return postgresql.PostgreSQL.insert(peer, 1, 10, 1, territories=1)
 
     def test_the_rate_counts_rows(self):
@@ -100,14 +117,35 @@ class Batches(unittest.TestCase):
         self.assertRaisesRegex(RuntimeError, "does not have all", self.insert, "29")
 
 
+class WarmUp(unittest.TestCase):
+    REPORTS = [f"progress: {now} s, {rate} tps, lat 1 ms\n"
+               for now, rate in ((11.0, 0.0), (12.1, 90.0), (13.1, 500.0), (14.0, 500.0), (15.0, 500.0))]
+
+    def test_more_clients_get_a_longer_warm_up(self):
+        self.assertEqual(postgresql.await_period(self.REPORTS, 1, 1), (12.1, 13.1))
+        self.assertEqual(postgresql.await_period(self.REPORTS, 64, 2), (13.1, 15.0))
+
+    def test_an_early_exit_fails_the_run_with_its_message(self):
+        self.assertRaisesRegex(RuntimeError, "refused", postgresql.await_period, [*self.REPORTS, "refused"], 64, 3)
+
+
 class FakeNats(socketserver.StreamRequestHandler):
     """Sends each response byte by byte. The server's `fault` applies to every publication."""
 
     disable_nagle_algorithm = True
 
+    def setup(self):
+        if self.server.tls:
+            self.request = self.server.tls.wrap_socket(self.request, server_side=True)
+        super().setup()
+
+    def finish(self):
+        super().finish()
+        self.request.close()
+
     def handle(self):
-        self.wfile.write(b'INFO {"server_name":"fake"}\r\n')
-        with contextlib.suppress(ConnectionError):
+        with contextlib.suppress(OSError):
+            self.wfile.write(b'INFO {"server_name":"fake"}\r\n')
             for line in self.rfile:
                 if line.startswith(b"PUB "):
                     _, subject, inbox, size = line.decode().split()
@@ -130,14 +168,39 @@ class FakeNats(socketserver.StreamRequestHandler):
 
 
 class NatsClient(unittest.TestCase):
-    def publish(self, fault=None):
+    def serve(self, fault=None, tls=None):
+        self.server = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), FakeNats))
+        self.server.stored, self.server.fault, self.server.tls = ["earlier"], fault, tls
+        threading.Thread(target=self.server.serve_forever, args=[0.01]).start()
+        self.addCleanup(self.server.shutdown)
+        return self.server.server_address[1]
+
+    def serve_tls(self, version):
+        """Returns the port and the certificate of a server that has no later version of TLS."""
+        certificate = peer_tls.Certificate(pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())))
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(certificate.path, certificate.key)
+        context.maximum_version = version
+        return self.serve(tls=context), certificate
+
+    def count(self, port, tls):
         """Returns the number of writes that the client counted, and the number that the server stored."""
-        server = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), FakeNats))
-        server.stored, server.fault = ["earlier"], fault
-        threading.Thread(target=server.serve_forever).start()
-        self.addCleanup(server.shutdown)
-        with mock.patch.multiple(jetstream, summarize=len, WARM_UP_S=0, TIMEOUT_S=jetstream.cluster.PATIENCE_S):
-            return jetstream.publish(server.server_address[1], 2, 3, 0.1), len(server.stored) - 1
+        with mock.patch.multiple(jetstream, summarize=lambda writes, *period: len(writes), WARM_UP_S=0,
+                                 TIMEOUT_S=jetstream.cluster.PATIENCE_S):
+            return jetstream.publish(port, tls, 2, 3, 0.1), len(self.server.stored) - 1
+
+    def publish(self, fault=None):
+        return self.count(self.serve(fault), None)
+
+    def test_each_acknowledgment_over_tls_is_counted_once(self):
+        self.assertEqual(*self.count(*self.serve_tls(ssl.TLSVersion.TLSv1_3)))
+
+    def test_older_tls_fails_the_run(self):
+        self.assertRaisesRegex(RuntimeError, "uses TLSv1.2", self.count, *self.serve_tls(ssl.TLSVersion.TLSv1_2))
+
+    def test_a_server_without_tls_is_refused(self):
+        _, certificate = self.serve_tls(ssl.TLSVersion.TLSv1_3)
+        self.assertRaises(OSError, certificate.connect, self.serve())
 
     def test_each_acknowledgment_is_counted_once(self):
         counted, stored = self.publish()
