@@ -23,7 +23,7 @@ from postgresql import Result, unpack
 
 PACKAGES = "etcd-server|nghttp2-client|libnghttp2-14|libev4(t64)?|libjemalloc2|libjansson4|libxml2|libicu72"
 KEY, VALUE = b"application", b"v" * 128
-HANDSHAKE_MS = 4  # h2load's warm-up includes the handshakes, so each one extends it.
+HANDSHAKE_MS = 20  # h2load's warm-up includes the handshakes, so each one extends it.
 
 
 def fetch_tools(directory: pathlib.Path) -> pathlib.Path:
@@ -107,6 +107,8 @@ class Etcd:
              "-d", str(self.directory / "put"), "-H", "content-type: application/grpc", "-H", "te: trailers",
              f"--log-file={log}", f"{self.scheme}://{self.leader}/etcdserverpb.KV/Put"],
             env=environment, check=True, capture_output=True, text=True).stdout
+        if self.tls and not re.search(r"time for connect: +0us +0us ", output):  # It omits those of the warm-up.
+            raise RuntimeError(f"etcd's handshakes outlasted the warm-up; use fewer --clients:\n{output}")
         done = int(re.search(r"(\d+) succeeded", output)[1])
         elapsed = sorted(int(line.split("\t")[2]) for line in log.read_text().splitlines())
         if done == 0 or self.revision() - before < done:
