@@ -41,8 +41,9 @@
 #include <string.h>
 
 /* The size of the in-memory cache of recent entries, from which followers and watching clients are
- * served. */
-#define CACHE_BYTES (UINT64_C(64) << 20)
+ * served. It holds about 50,000 applications, and a reader that is further behind is served from
+ * the disk. Until the cache is full, every batch pays for page faults in fresh memory. */
+#define CACHE_BYTES (UINT64_C(8) << 20)
 
 bool kz_bootstrap_is_empty(const struct kz_core *core)
 {
