@@ -99,7 +99,7 @@ static bool is_ahead(const struct burst_search *search, uint32_t application,
 {
     struct kz_contender child = {application, .real = *facts};
     if (facts->standing.state == KZ_REFERRED)
-        return kz_contenders_places(search->distribution, facts->standing.kindergarten) != NULL;
+        return kz_contenders_is_offered(search->distribution, facts->standing.kindergarten);
     if (facts->standing.state == KZ_CALLED && search->distribution->offer.kind == KZ_OFFER_CLAIM)
         return true;
     if (facts->standing.state == KZ_CALLED) child.real.standing.state = KZ_WAITING;

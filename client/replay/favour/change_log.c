@@ -8,6 +8,26 @@
 
 static_assert(KZ_FACT_END <= 32, "a set of facts is a 32-bit mask");
 
+void kz_subject_list_add(struct kz_subject_list *list, struct kz_fact_subject *subject)
+{
+    if (kz_application_map_get(&list->is_listed, subject->ordinal) != 0) return;
+    kz_application_map_set(&list->is_listed, subject->ordinal, 1);
+    KZ_ARRAY_PUSH(list->subjects, subject);
+}
+
+void kz_subject_list_remove(struct kz_subject_list *list, uint32_t position)
+{
+    KZ_ASSERT(position < list->subjects.count);
+    kz_application_map_set(&list->is_listed, list->subjects.items[position]->ordinal, 0);
+    list->subjects.items[position] = list->subjects.items[--list->subjects.count];
+}
+
+void kz_subject_list_finish(struct kz_subject_list *list)
+{
+    free(list->subjects.items);
+    kz_application_map_finish(&list->is_listed);
+}
+
 void kz_change_log_init(struct kz_change_log *log, uint32_t days)
 {
     const struct kz_allocator *system = &kz_allocator_system;
@@ -19,10 +39,20 @@ void kz_change_log_init(struct kz_change_log *log, uint32_t days)
     (void)kz_table_add(&log->territories);
 }
 
-static void finish_list(struct kz_subject_list *list)
+static void finish_queue(struct kz_queue_changes *queue)
 {
-    free(list->subjects.items);
-    kz_application_map_finish(&list->is_listed);
+    kz_subject_list_finish(&queue->changed);
+    kz_subject_list_finish(&queue->unindexed);
+    kz_subject_list_finish(&queue->rivals_for_any);
+    for (uint32_t i = 0; i < queue->rivals.count; i++)
+        kz_subject_list_finish(&queue->rivals.items[i]);
+    free(queue->rivals.items);
+    kz_application_map_finish(&queue->rival_ordinals);
+    kz_application_map_finish(&queue->shortlist.kindergartens);
+    free(queue->shortlist.applications.items);
+    kz_subject_list_finish(&queue->shortlist.rivals);
+    free(queue->steps.items);
+    free(queue->applications.items);
 }
 
 void kz_change_log_finish(struct kz_change_log *log)
@@ -30,16 +60,10 @@ void kz_change_log_finish(struct kz_change_log *log)
     for (uint32_t slot = 0; slot < log->territories.used; slot++) {
         struct kz_territory_changes *territory = kz_table_at(&log->territories, slot);
         kz_application_map_finish(&territory->queues);
-        finish_list(&territory->changed);
+        kz_subject_list_finish(&territory->changed);
         free(territory->added_days.items);
-        for (uint32_t i = 0; i < territory->by_queue.count; i++) {
-            struct kz_queue_changes *queue = &territory->by_queue.items[i];
-            finish_list(&queue->changed);
-            free(queue->steps.items);
-            free(queue->applications.items);
-            free(queue->shortlist.applications.items);
-            kz_application_map_finish(&queue->shortlist.kindergartens);
-        }
+        for (uint32_t i = 0; i < territory->by_queue.count; i++)
+            finish_queue(&territory->by_queue.items[i]);
         free(territory->by_queue.items);
     }
     kz_wish_table_finish(&log->wishes);
@@ -85,6 +109,18 @@ struct kz_queue_changes *kz_change_log_queue(struct kz_territory_changes *territ
         if (territory->by_queue.items[i].queue == queue) return &territory->by_queue.items[i];
     KZ_ARRAY_PUSH(territory->by_queue, (struct kz_queue_changes){.queue = queue});
     return &territory->by_queue.items[territory->by_queue.count - 1];
+}
+
+struct kz_subject_list *kz_change_log_rivals(struct kz_queue_changes *queue, uint32_t kindergarten)
+{
+    if (kindergarten == KZ_ANY_KINDERGARTEN) return &queue->rivals_for_any;
+    uint32_t ordinal = kz_application_map_get(&queue->rival_ordinals, kindergarten);
+    if (ordinal == 0) {
+        KZ_ARRAY_PUSH(queue->rivals, (struct kz_subject_list){0});
+        ordinal = queue->rivals.count;
+        kz_application_map_set(&queue->rival_ordinals, kindergarten, ordinal);
+    }
+    return &queue->rivals.items[ordinal - 1];
 }
 
 struct kz_fact_subject *kz_change_log_find(const struct kz_change_log *log,
@@ -195,12 +231,19 @@ static void end_old_changes(const struct kz_change_log *log, struct kz_fact_subj
 
 static void add_to_list(struct kz_fact_subject *subject)
 {
-    struct kz_subject_list *list = &subject->territory->changed;
-    if (subject->kind == KZ_SUBJECT_APPLICATION)
-        list = &kz_change_log_queue(subject->territory, subject->facts.queue)->changed;
-    if (kz_application_map_get(&list->is_listed, subject->ordinal) != 0) return;
-    kz_application_map_set(&list->is_listed, subject->ordinal, 1);
-    KZ_ARRAY_PUSH(list->subjects, subject);
+    struct kz_territory_changes *territory = subject->territory;
+    if (subject->kind != KZ_SUBJECT_APPLICATION) {
+        kz_subject_list_add(&territory->changed, subject);
+        return;
+    }
+    struct kz_queue_changes *own = kz_change_log_queue(territory, subject->facts.queue);
+    kz_subject_list_add(&own->changed, subject);
+    kz_subject_list_add(&own->unindexed, subject);
+    for (uint32_t i = 0; subject->has_moved && i < territory->by_queue.count; i++) {
+        struct kz_queue_changes *queue = &territory->by_queue.items[i];
+        if (kz_application_map_get(&queue->changed.is_listed, subject->ordinal) != 0)
+            kz_subject_list_add(&queue->unindexed, subject);
+    }
 }
 
 /* Adds CHANGE to the list of SUBJECT at LINK. */

@@ -4,10 +4,12 @@
 
 #include "client/replay/favour/bursts.h"
 #include "client/replay/favour/contenders.h"
+#include "client/replay/favour/rivals.h"
 #include "client/replay/favour/undoing.h"
 
 struct comparison {
     struct kz_distribution *distribution;
+    struct kz_change_log *log;
     struct kz_outcomes *outcomes;
     struct kz_undone *undone;
     uint32_t undone_count;
@@ -244,6 +246,31 @@ static bool may_matter(struct kz_distribution *distribution, const struct kz_und
            gets_something(kz_distribution_contender(distribution, subject->number));
 }
 
+/* Names all candidates and all decisive applications. Every undone link of twins in the queue makes
+ * a candidate, so the subjects that can affect the offer do not suffice. */
+static void name_all_candidates(const struct comparison *comparison)
+{
+    struct kz_distribution *distribution = comparison->distribution;
+    struct kz_subject_list subjects = {0};
+    struct kz_undone_list all = {0};
+    uint32_t count = 0;
+    kz_rivals_select_all(comparison->log, distribution->offer.queue, &subjects);
+    kz_undoing_collect(&all, &subjects, distribution, comparison->scope);
+    for (uint32_t i = 0; i < all.subjects.count; i++)
+        if (all.subjects.items[i].owner == comparison->undone->owner)
+            all.subjects.items[count++] = all.subjects.items[i];
+
+    kz_distribution_undo(distribution, all.subjects.items, count);
+    for (uint32_t i = 0; i < count; i++) {
+        struct kz_undone *undone = &all.subjects.items[i];
+        if (may_matter(distribution, undone) || matters(distribution, undone))
+            name(comparison, undone, AS_CAUSE);
+    }
+    kz_distribution_undo(distribution, NULL, 0);
+    free(all.subjects.items);
+    kz_subject_list_finish(&subjects);
+}
+
 static void name_other_causes(const struct comparison *comparison)
 {
     struct kz_distribution *distribution = comparison->distribution;
@@ -251,10 +278,7 @@ static void name_other_causes(const struct comparison *comparison)
     for (struct kz_undone *undone = comparison->undone; undone < end; undone++)
         if (!undone->is_named && may_matter(distribution, undone) && matters(distribution, undone))
             name(comparison, undone, AS_CAUSE);
-    if (comparison->difference->acts.count > 0) return;
-    for (struct kz_undone *undone = comparison->undone; undone < end; undone++)
-        if (may_matter(distribution, undone) || matters(distribution, undone))
-            name(comparison, undone, AS_CAUSE);
+    if (comparison->difference->acts.count == 0) name_all_candidates(comparison);
 }
 
 /* Returns the positions by which the undone changes moved CHILD ahead. A child that would have no
@@ -332,8 +356,9 @@ static void compare_each_owner(struct comparison *comparison, const struct kz_un
 void kz_comparison_run(struct kz_distribution *distribution, struct kz_change_log *log,
                        struct kz_outcomes *outcomes)
 {
+    struct kz_subject_list subjects = {0};
     struct kz_undone_list list = {0};
-    struct comparison comparison = {.distribution = distribution, .outcomes = outcomes};
+    struct comparison comparison = {.distribution = distribution, .log = log, .outcomes = outcomes};
     struct kz_place_offer *offer = &distribution->offer;
     kz_distribution_run(distribution, KZ_WORLD_REAL);
     if (offer->kindergarten == 0)
@@ -341,13 +366,15 @@ void kz_comparison_run(struct kz_distribution *distribution, struct kz_change_lo
                                   ->awards[KZ_WORLD_REAL]
                                   .kindergarten;
 
-    struct kz_territory_changes *territory = kz_change_log_territory(log, offer->queue.territory);
     kz_bursts_examine(log, distribution);
     for (; comparison.scope < KZ_SCOPE_END; comparison.scope++) {
-        kz_undoing_collect(&list, territory, distribution, comparison.scope);
+        if (!kz_rivals_may_gain(log, distribution, comparison.scope)) continue;
+        if (subjects.subjects.count == 0) kz_rivals_select(log, distribution, &subjects);
+        kz_undoing_collect(&list, &subjects, distribution, comparison.scope);
         compare_each_owner(&comparison, &list);
         kz_distribution_undo(distribution, NULL, 0);
     }
+    kz_subject_list_finish(&subjects);
     free(list.subjects.items);
     free(comparison.gained.list.items);
     free(comparison.passed.list.items);

@@ -91,59 +91,49 @@ void kz_distribution_finish(struct kz_distribution *distribution)
 void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten,
                                 uint32_t count)
 {
-    const struct kz_offered_places places = {kindergarten, count, count};
-    KZ_ASSERT(distribution->contenders.used == 0);
+    const struct kz_offered_places places = {kindergarten, count, .left = count};
     KZ_ARRAY_PUSH(distribution->places, places);
     kz_application_map_set(&distribution->place_ordinals, kindergarten, distribution->places.count);
 }
 
-static uint32_t queue_length(const struct kz_distribution *distribution)
+struct kz_offered_places *kz_contenders_places(struct kz_distribution *distribution,
+                                               uint32_t kindergarten)
 {
-    uint32_t length = 0;
-    for (int set = 0; set < KZ_WAITING_SETS; set++)
-        length += distribution->calling.waiting[set];
-    return length;
+    uint32_t ordinal = kz_application_map_get(&distribution->place_ordinals, kindergarten);
+    if (ordinal != 0) return &distribution->places.items[ordinal - 1];
+    if (distribution->shortlist == NULL) return NULL;
+
+    uint32_t count = kz_shortlist_places(distribution->shortlist, distribution->machine,
+                                         distribution->offer.queue, kindergarten);
+    if (count == 0) return NULL;
+    kz_distribution_add_places(distribution, kindergarten, count);
+    return &distribution->places.items[distribution->places.count - 1];
 }
 
-void kz_distribution_load_shortlist(struct kz_distribution *distribution,
-                                    const struct kz_shortlist *shortlist)
+void kz_distribution_add_open_places(struct kz_distribution *distribution,
+                                     struct kz_shortlist *shortlist)
 {
     struct kz_queue_reading *reading = &distribution->readings[KZ_READING_FILTERED];
-    KZ_ASSERT(distribution->contenders.used == 0);
-    if (distribution->offer.kind != KZ_OFFER_OPEN) return;
-    for (uint32_t i = 0; i < distribution->places.count; i++)
-        if (kz_application_map_get(&shortlist->kindergartens,
-                                   distribution->places.items[i].kindergarten) == 0)
-            return;
+    uint32_t kept = 0;
+    KZ_ASSERT(distribution->offer.kind == KZ_OFFER_OPEN && distribution->contenders.used == 0);
+    distribution->shortlist = shortlist;
 
     for (uint32_t i = 0; i < shortlist->applications.count; i++) {
         uint32_t number = shortlist->applications.items[i];
-        if (kz_application_map_get(&distribution->contender_ordinals, number) != 0) continue;
+        const struct kz_wish_list *wishes = kz_wish_table_get(&distribution->log->wishes, number);
+        if (!kz_contenders_wish_for_offer(distribution, wishes->kindergartens) ||
+            kz_application_map_get(&distribution->contender_ordinals, number) != 0)
+            continue;
         struct kz_contender *contender = kz_distribution_contender(distribution, number);
-        struct kz_contenders *waiting = &reading->waiting[kz_contenders_set_of(&contender->real)];
-        if (kz_contender_is_waiting(distribution, contender) &&
-            kz_contenders_wish_for_offer(distribution, contender->real.wishes))
-            KZ_ARRAY_PUSH(waiting->list, contender);
+        if (!kz_contender_is_waiting(distribution, contender)) continue;
+        KZ_ARRAY_PUSH(reading->waiting[kz_contenders_set_of(&contender->real)].list, contender);
+        shortlist->applications.items[kept++] = number;
     }
-    for (int set = 0; set < KZ_WAITING_SETS; set++)
+    shortlist->applications.count = kept;
+    for (int set = 0; set < KZ_WAITING_SETS; set++) {
         KZ_ARRAY_SORT(reading->waiting[set].list, kz_contenders_by_date);
-    reading->count = queue_length(distribution);
-}
-
-void kz_distribution_save_shortlist(const struct kz_distribution *distribution,
-                                    struct kz_shortlist *shortlist)
-{
-    const struct kz_queue_reading *reading = &distribution->readings[KZ_READING_FILTERED];
-    if (distribution->offer.kind != KZ_OFFER_OPEN || reading->count < queue_length(distribution))
-        return;
-    kz_application_map_finish(&shortlist->kindergartens);
-    for (uint32_t i = 0; i < distribution->places.count; i++)
-        kz_application_map_set(&shortlist->kindergartens,
-                               distribution->places.items[i].kindergarten, 1);
-    shortlist->applications.count = 0;
-    for (int set = 0; set < KZ_WAITING_SETS; set++)
-        for (uint32_t i = 0; i < reading->waiting[set].list.count; i++)
-            KZ_ARRAY_PUSH(shortlist->applications, reading->waiting[set].list.items[i]->number);
+        reading->count += distribution->calling.waiting[set];
+    }
 }
 
 static void divide_undone(struct kz_distribution *distribution)

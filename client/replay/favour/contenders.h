@@ -4,12 +4,20 @@
 #define KZ_FAVOUR_CONTENDERS_H
 
 #include "client/replay/favour/distribution.h"
+#include "client/replay/favour/shortlist.h"
 
-static inline struct kz_offered_places *
-kz_contenders_places(const struct kz_distribution *distribution, uint32_t kindergarten)
+/* Returns the places of KINDERGARTEN that are on offer, or NULL. The result is valid until the next
+ * call. */
+struct kz_offered_places *kz_contenders_places(struct kz_distribution *distribution,
+                                               uint32_t kindergarten);
+
+static inline bool kz_contenders_is_offered(const struct kz_distribution *distribution,
+                                            uint32_t kindergarten)
 {
-    uint32_t ordinal = kz_application_map_get(&distribution->place_ordinals, kindergarten);
-    return ordinal == 0 ? NULL : &distribution->places.items[ordinal - 1];
+    return kz_application_map_get(&distribution->place_ordinals, kindergarten) != 0 ||
+           (distribution->shortlist != NULL &&
+            kz_shortlist_places(distribution->shortlist, distribution->machine,
+                                distribution->offer.queue, kindergarten) > 0);
 }
 
 static inline bool kz_contenders_wish_for_offer(const struct kz_distribution *distribution,
@@ -17,7 +25,7 @@ static inline bool kz_contenders_wish_for_offer(const struct kz_distribution *di
 {
     if (wishes[0] == 0) return distribution->offer.kind == KZ_OFFER_BULLETIN;
     for (int i = 0; i < KZ_WISHES_MAX && wishes[i] != 0; i++)
-        if (kz_contenders_places(distribution, wishes[i]) != NULL) return true;
+        if (kz_contenders_is_offered(distribution, wishes[i])) return true;
     return false;
 }
 

@@ -35,6 +35,14 @@ enum kz_scope {
     KZ_SCOPE_END,
 };
 
+/* Returns true if CHANGE has the age of the changes that SCOPE undoes. */
+static inline bool kz_scope_covers(const struct kz_change_log *log, enum kz_scope scope,
+                                   const struct kz_fact_change *change)
+{
+    if (kz_change_log_is_recent(log, change->act)) return scope != KZ_SCOPE_OLD_ENTRY;
+    return scope >= KZ_SCOPE_OLD_ENTRY && change->fact != KZ_FACT_OPEN;
+}
+
 /* A subject as it would be without some changes. */
 struct kz_undone {
     struct kz_fact_subject *subject;
@@ -62,6 +70,7 @@ struct kz_contender {
     struct kz_undone *undone;
     struct kz_award awards[KZ_WORLD_END];
     bool is_reported[KZ_WORLD_END]; /* True once a difference has it as better off there. */
+    bool was_consulted;             /* True if the real run depended on its facts. */
 };
 
 struct kz_contenders {
@@ -71,7 +80,10 @@ struct kz_contenders {
 struct kz_offered_places {
     uint32_t kindergarten;
     uint32_t count;
-    uint32_t left;
+    uint32_t left; /* It equals `count` between runs. */
+    /* Whether the real run gave the last one away, and the distribution's `reach` at that turn. */
+    bool is_exhausted;
+    int64_t reach[KZ_WAITING_SETS];
 };
 
 /* The part of the queue that was read. */
@@ -87,13 +99,14 @@ struct kz_distribution {
     const struct kz_machine *machine;
     const struct kz_change_log *log;
     struct kz_place_offer offer;
+    struct kz_shortlist *shortlist;             /* NULL unless the offer is KZ_OFFER_OPEN. */
     struct kz_contenders awarded[KZ_WORLD_END]; /* In the order of their turns. */
 
     /* The other members are private. */
     struct kz_calling calling;
     struct kz_facts settings;
-    int64_t reach[KZ_WAITING_SETS]; /* The latest date that could affect a real turn. */
-    KZ_ARRAY(struct kz_offered_places) places;
+    int64_t reach[KZ_WAITING_SETS];            /* The latest date that could affect a real turn. */
+    KZ_ARRAY(struct kz_offered_places) places; /* Open ones are added when they are needed. */
     struct kz_application_map place_ordinals;
     struct kz_table contenders;
     struct kz_application_map contender_ordinals;
@@ -115,13 +128,10 @@ void kz_distribution_finish(struct kz_distribution *distribution);
 void kz_distribution_add_places(struct kz_distribution *distribution, uint32_t kindergarten,
                                 uint32_t count);
 
-/* While open places are left over, each of their grants would read the whole queue. Before the
- * first run, the first function reads SHORTLIST instead, if it covers the places. After the last
- * run, the second one replaces SHORTLIST, if all families that wish for the places are known. */
-void kz_distribution_load_shortlist(struct kz_distribution *distribution,
-                                    const struct kz_shortlist *shortlist);
-void kz_distribution_save_shortlist(const struct kz_distribution *distribution,
-                                    struct kz_shortlist *shortlist);
+/* Offers all open places instead, before the first run. SHORTLIST must have been refreshed. Its
+ * applications are reduced to those that wait and wish for an open place. */
+void kz_distribution_add_open_places(struct kz_distribution *distribution,
+                                     struct kz_shortlist *shortlist);
 
 /* Makes the following runs use the COUNT subjects at UNDONE, instead of any earlier ones. */
 void kz_distribution_undo(struct kz_distribution *distribution, struct kz_undone *undone,
@@ -138,7 +148,7 @@ struct kz_contender *kz_distribution_contender(struct kz_distribution *distribut
 const struct kz_facts *kz_distribution_facts(const struct kz_contender *contender);
 
 /* Returns false if the real distribution would certainly stay the same with only UNDONE undone. */
-bool kz_distribution_may_change(const struct kz_distribution *distribution,
+bool kz_distribution_may_change(struct kz_distribution *distribution,
                                 const struct kz_undone *undone);
 
 /* Returns true if CONTENDER, as undone, would have been selected at the real turn of WINNER. */

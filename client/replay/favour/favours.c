@@ -7,6 +7,7 @@
 #include "client/replay/favour/grouping.h"
 #include "client/replay/favour/offers.h"
 #include "client/replay/favour/removals.h"
+#include "client/replay/favour/shortlist.h"
 
 struct kz_favours {
     struct kz_favour_options options;
@@ -63,7 +64,7 @@ bool kz_favours_take(struct kz_favours *favours, const struct kz_machine *machin
         const struct kz_reorganising *part = &favours->log.part;
         if (part->successor != 0)
             kz_outcomes_continue(&favours->outcomes, part->original, part->successor);
-        kz_offers_take(&favours->offers, machine);
+        kz_shortlist_take(&favours->log, machine, entry);
         kz_outcomes_take(&favours->outcomes, machine, entry->type, favours->compared_at);
         kz_removals_take(&favours->removals, machine, entry, favours->act);
     }

@@ -3,7 +3,8 @@
 #include "client/replay/favour/offers.h"
 
 #include "client/replay/favour/attribution.h"
-#include "client/replay/favour/undoing.h"
+#include "client/replay/favour/rivals.h"
+#include "client/replay/favour/shortlist.h"
 
 #define MEMBERS_MAX 3
 
@@ -21,10 +22,8 @@ static bool has_changes(const struct examination *examination)
     struct kz_queue_id id = examination->child.queue;
     struct kz_territory_changes *territory = kz_change_log_territory(log, id.territory);
     struct kz_queue_changes *queue = kz_change_log_queue(territory, kz_facts_queue(id));
-    kz_undoing_prune(log, &territory->changed);
-    kz_undoing_prune(log, &queue->changed);
-    return territory->changed.subjects.count + queue->changed.subjects.count + queue->steps.count >
-           0;
+    return queue->steps.count > 0 || kz_rivals_exist(log, &territory->changed) ||
+           kz_rivals_exist(log, &queue->changed);
 }
 
 /* ---- Grants ---- */
@@ -46,10 +45,18 @@ static uint32_t count_turns(const struct examination *examination)
     return queue.open_places;
 }
 
+static void add_bulletin(struct kz_distribution *distribution, uint64_t bulletin)
+{
+    struct kz_places_view places;
+    for (uint64_t cursor = 0; kz_machine_next_places_for(
+             distribution->machine, distribution->offer.queue, &cursor, &places);)
+        if (places.bulletin == bulletin)
+            kz_distribution_add_places(distribution, places.kindergarten, places.free_places);
+}
+
 static void compare_round(const struct examination *examination, struct kz_queue_changes *round)
 {
     struct kz_distribution distribution;
-    struct kz_places_view places;
     struct kz_offers *offers = examination->offers;
     const struct kz_place_offer offer = {.kind = round->bulletin == 0 ? KZ_OFFER_OPEN
                                                                       : KZ_OFFER_BULLETIN,
@@ -57,13 +64,12 @@ static void compare_round(const struct examination *examination, struct kz_queue
                                          .turns = count_turns(examination),
                                          .application = (uint32_t)examination->child.number};
     kz_distribution_init(&distribution, offers->log, examination->machine, &offer);
-    for (uint64_t cursor = 0;
-         kz_machine_next_places_for(examination->machine, offer.queue, &cursor, &places);)
-        if (places.bulletin == round->bulletin && !places.reported)
-            kz_distribution_add_places(&distribution, places.kindergarten, places.free_places);
-    kz_distribution_load_shortlist(&distribution, &round->shortlist);
+    if (offer.kind == KZ_OFFER_OPEN)
+        kz_distribution_add_open_places(
+            &distribution, kz_shortlist_refresh(offers->log, examination->machine, offer.queue));
+    else
+        add_bulletin(&distribution, round->bulletin);
     kz_comparison_run(&distribution, offers->log, offers->outcomes);
-    kz_distribution_save_shortlist(&distribution, &round->shortlist);
 
     const struct kz_contenders *real = &distribution.awarded[KZ_WORLD_REAL];
     KZ_ASSERT(real->list.count > 0 && real->list.items[0]->number == offer.application);
@@ -232,17 +238,4 @@ uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *ma
     else if (!kz_facts_is_claim_by_grant(machine, entry))
         (void)compare_open_places(&examination, KZ_OFFER_CLAIM, entry->claim.kindergarten);
     return (uint32_t)kz_machine_applied(machine) + 1;
-}
-
-void kz_offers_take(struct kz_offers *offers, const struct kz_machine *machine)
-{
-    struct kz_machine_change change;
-    for (uint32_t cursor = 0; kz_machine_next_change(machine, &cursor, &change);) {
-        if (change.after.state != KZ_WAITING) continue;
-        struct kz_queue_id queue = change.after.queue;
-        struct kz_queue_changes *round = kz_change_log_queue(
-            kz_change_log_territory(offers->log, queue.territory), kz_facts_queue(queue));
-        if (round->shortlist.kindergartens.count > 0)
-            KZ_ARRAY_PUSH(round->shortlist.applications, (uint32_t)change.application);
-    }
 }

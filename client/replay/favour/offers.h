@@ -15,8 +15,4 @@ struct kz_offers {
 uint32_t kz_offers_examine(struct kz_offers *offers, const struct kz_machine *machine,
                            const struct kz_entry *entry, const struct kz_act *act);
 
-/* Updates the shortlists after MACHINE has accepted an entry. A new application has no wishes, and
- * needs no call of this function. */
-void kz_offers_take(struct kz_offers *offers, const struct kz_machine *machine);
-
 #endif

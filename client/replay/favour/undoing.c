@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Unwinds the stacks of changes, and selects the subjects that a comparison needs. */
+/* Unwinds the stacks of changes, and groups the results by owner. */
 #include "client/replay/favour/undoing.h"
 
 #include "client/replay/favour/outcomes.h"
@@ -15,9 +15,8 @@ static uint32_t owner_of(const struct kz_act *act, enum kz_scope scope)
 static bool is_in_scope(const struct kz_change_log *log, const struct kz_fact_change *change,
                         const struct kz_undone *undone)
 {
-    if (owner_of(change->act, undone->scope) != undone->owner) return false;
-    if (kz_change_log_is_recent(log, change->act)) return undone->scope != KZ_SCOPE_OLD_ENTRY;
-    return undone->scope >= KZ_SCOPE_OLD_ENTRY && change->fact != KZ_FACT_OPEN;
+    return owner_of(change->act, undone->scope) == undone->owner &&
+           kz_scope_covers(log, undone->scope, change);
 }
 
 /* Returns true if CHANGE is undone. The changes must be passed newest first. STOPPED is the set of
@@ -62,24 +61,6 @@ static bool concerns(const struct kz_fact_subject *subject, const struct kz_fact
     return subject->kind != KZ_SUBJECT_QUEUE || subject->number == queue;
 }
 
-static bool may_compete(const struct kz_facts *facts, uint32_t kindergarten)
-{
-    return facts->standing.state == KZ_CALLED || facts->standing.kindergarten == kindergarten ||
-           facts->twin != 0 || kz_facts_wish_rank(facts, kindergarten) < KZ_WISHES_MAX;
-}
-
-/* Returns false if SUBJECT has no part in OFFER, whichever of its changes are undone. */
-static bool may_affect(const struct kz_fact_subject *subject, const struct kz_place_offer *offer)
-{
-    if (subject->number == offer->application || subject->number == offer->holder ||
-        may_compete(&subject->facts, offer->kindergarten))
-        return true;
-    for (const struct kz_fact_change *change = subject->newest; change != NULL;
-         change = change->older)
-        if (may_compete(&change->before, offer->kindergarten)) return true;
-    return false;
-}
-
 static bool is_collected(const struct kz_undone_list *list, const struct kz_fact_subject *subject,
                          uint32_t owner)
 {
@@ -118,52 +99,11 @@ static int by_owner(const void *left, const void *right)
     return kz_array_order(a->subject->number, b->subject->number);
 }
 
-void kz_undoing_collect(struct kz_undone_list *list, struct kz_territory_changes *territory,
+void kz_undoing_collect(struct kz_undone_list *list, const struct kz_subject_list *subjects,
                         const struct kz_distribution *distribution, enum kz_scope scope)
 {
-    const struct kz_change_log *log = distribution->log;
-    const struct kz_place_offer *offer = &distribution->offer;
-    const struct kz_subject_list *applications =
-        &kz_change_log_queue(territory, kz_facts_queue(offer->queue))->changed;
-    /* Any family may count as wishing for a kindergarten that would be closed. */
-    bool affects_all =
-        offer->kind == KZ_OFFER_BULLETIN || offer->kind == KZ_OFFER_OPEN ||
-        kz_change_log_last(log, kz_change_log_find(log, &log->kindergartens, offer->kindergarten),
-                           KZ_FACT_OPEN) != NULL;
-
     list->subjects.count = 0;
-    for (uint32_t i = 0; i < territory->changed.subjects.count; i++)
-        collect_subject(list, distribution, territory->changed.subjects.items[i], scope);
-    for (uint32_t i = 0; i < applications->subjects.count; i++)
-        if (affects_all || may_affect(applications->subjects.items[i], offer))
-            collect_subject(list, distribution, applications->subjects.items[i], scope);
+    for (uint32_t i = 0; i < subjects->subjects.count; i++)
+        collect_subject(list, distribution, subjects->subjects.items[i], scope);
     KZ_ARRAY_SORT(list->subjects, by_owner);
-}
-
-static bool may_decide(const struct kz_change_log *log, const struct kz_fact_subject *subject)
-{
-    if (subject->has_moved || log->now - subject->changed_at <= log->period_ms)
-        return subject->newest != NULL;
-    if (subject->kind == KZ_SUBJECT_KINDERGARTEN) return false;
-    bool takes_part = subject->kind != KZ_SUBJECT_APPLICATION || subject->facts.is_live ||
-                      subject->facts.wishes[0] != 0 || subject->facts.twin != 0;
-    for (const struct kz_fact_change *change = subject->newest; change != NULL;
-         change = change->older)
-        if ((takes_part || change->fact == KZ_FACT_LIVE || change->fact == KZ_FACT_WISHES) &&
-            (change->spent_by == NULL || !change->spent_by->has_final_gain))
-            return true;
-    return false;
-}
-
-void kz_undoing_prune(const struct kz_change_log *log, struct kz_subject_list *list)
-{
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < list->subjects.count; i++) {
-        struct kz_fact_subject *subject = list->subjects.items[i];
-        if (may_decide(log, subject))
-            list->subjects.items[kept++] = subject;
-        else
-            kz_application_map_set(&list->is_listed, subject->ordinal, 0);
-    }
-    list->subjects.count = kept;
 }

@@ -18,12 +18,8 @@ struct kz_change_list {
 bool kz_undoing_apply(const struct kz_change_log *log, struct kz_undone *undone,
                       struct kz_change_list *out_list);
 
-/* Fills LIST with the subjects that SCOPE changes, and that may affect DISTRIBUTION. Its real world
- * must have been run. */
-void kz_undoing_collect(struct kz_undone_list *list, struct kz_territory_changes *territory,
+/* Fills LIST with those SUBJECTS that SCOPE changes, and that concern the queue of DISTRIBUTION. */
+void kz_undoing_collect(struct kz_undone_list *list, const struct kz_subject_list *subjects,
                         const struct kz_distribution *distribution, enum kz_scope scope);
-
-/* Removes the subjects whose changes can no longer decide a place from LIST. */
-void kz_undoing_prune(const struct kz_change_log *log, struct kz_subject_list *list);
 
 #endif

@@ -8,4 +8,9 @@ foreach(name abuses concealment erasure mistakes open_places ranking reorganisin
 endforeach()
 kz_shorten(test_favour_against_model)
 
+kz_test(test_favour_cost test_cost.c LINKS kz_favour)
+foreach(name application_map_get facts_equal facts_wish_rank machine_next_places_for)
+    target_link_options(test_favour_cost PRIVATE -Wl,--wrap=kz_${name})
+endforeach()
+
 kz_suite(quick test_favour_abuses test_favour_concealment NEEDS kezek-audit)
