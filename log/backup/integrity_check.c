@@ -107,3 +107,12 @@ enum kz_status kz_integrity_check_run_to(struct kz_log *log, uint64_t last, cons
     free(scan);
     return status;
 }
+
+enum kz_status kz_integrity_check_read(struct kz_log *log, uint64_t first, uint64_t last,
+                                       struct kz_batch **out_batch, struct kz_error *error)
+{
+    uint32_t count =
+        last - first < KZ_INTACT_COUNT_MAX ? (uint32_t)(last - first + 1) : KZ_INTACT_COUNT_MAX;
+    enum kz_status status = kz_log_read(log, first, count, SIZE_MAX, out_batch, error);
+    return status == KZ_CORRUPT ? kz_log_read(log, first, 1, SIZE_MAX, out_batch, error) : status;
+}

@@ -26,4 +26,12 @@ enum kz_status kz_integrity_check_run_to(struct kz_log *log, uint64_t last, cons
                                          struct kz_ledger_builder *copy,
                                          struct kz_ledger_end *out_end, struct kz_error *error);
 
+#define KZ_INTACT_COUNT_MAX 64
+
+/* Reads from 1 to KZ_INTACT_COUNT_MAX of the entries FIRST to LAST, which LOG must have. Unlike
+ * kz_log_read(), it does not fail for a corrupted entry after FIRST, so that one hides no other.
+ * Errors: KZ_CORRUPT (entry FIRST is corrupted), KZ_IO, KZ_NO_MEMORY. */
+enum kz_status kz_integrity_check_read(struct kz_log *log, uint64_t first, uint64_t last,
+                                       struct kz_batch **out_batch, struct kz_error *error);
+
 #endif

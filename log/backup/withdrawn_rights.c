@@ -3,13 +3,11 @@
  * the applications whose code was replaced in between. */
 #include "log/backup/withdrawn_rights.h"
 
+#include "log/backup/integrity_check.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <inttypes.h>
-
-#define CHUNK_COUNT 4096
-#define CHUNK_SIZE  (4u << 20)
 
 struct compared_actor {
     uint32_t number;
@@ -152,12 +150,9 @@ static enum kz_status scan_range(struct rights_scan *scan, uint64_t next, uint64
                                  struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
-    /* Discarded entries are read singly, so that a corrupted one hides no other. */
-    uint32_t count_max = next > scan->last ? 1 : CHUNK_COUNT;
     while (status == KZ_OK && next <= end) {
         struct kz_batch *batch = NULL;
-        uint32_t count = end - next < count_max ? (uint32_t)(end - next + 1) : count_max;
-        status = kz_log_read(scan->log, next, count, CHUNK_SIZE, &batch, error);
+        status = kz_integrity_check_read(scan->log, next, end, &batch, error);
         if (status == KZ_CORRUPT && next > scan->last) {
             status = KZ_OK;
             next++;

@@ -6,6 +6,7 @@
 #include "client/cli/cli.h"
 #include "client/common/json/json_lines.h"
 #include "client/replay/history/time_search.h"
+#include "log/backup/integrity_check.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -54,41 +55,50 @@ struct omitted_counts {
     uint64_t unreadable;
 };
 
-/* Prints the only entry of BATCH if it is a command. A result that cannot be read is omitted. */
-static void list_entry(struct kz_log *log, const struct kz_batch *batch,
-                       struct omitted_counts *counts)
+/* Prints the commands of BATCH in one write. A result that cannot be read is omitted. */
+static void list_entries(struct kz_log *log, const struct kz_batch *batch,
+                         struct omitted_counts *counts)
 {
-    uint32_t size = 0;
-    uint8_t result = KZ_RESULT_NONE;
-    struct kz_entry entry;
+    static char lines[KZ_INTACT_COUNT_MAX * KZ_LINE_SIZE_MAX];
+    char *end = lines;
+    uint8_t results[KZ_INTACT_COUNT_MAX];
     struct kz_error ignored;
-    char line[KZ_LINE_SIZE_MAX];
-    const uint8_t *record = kz_batch_record(batch, 0, &size);
-    if (kz_record_decode(record, size, &entry) != KZ_OK) {
-        counts->unreadable++;
-        return;
+    bool has_results =
+        kz_log_read_results(log, batch->first_index, batch->count, results, &ignored) == KZ_OK;
+    for (uint32_t i = 0; i < batch->count; i++) {
+        uint32_t size = 0;
+        uint64_t index = batch->first_index + i;
+        struct kz_entry entry;
+        const uint8_t *record = kz_batch_record(batch, i, &size);
+        if (kz_record_decode(record, size, &entry) != KZ_OK) {
+            counts->unreadable++;
+            continue;
+        }
+        if (!kz_has_request(entry.request)) continue;
+        if (!has_results && kz_log_read_results(log, index, 1, &results[i], &ignored) != KZ_OK)
+            results[i] = KZ_RESULT_NONE;
+        end += kz_line_format(index, kz_batch_term(batch, i), &entry, results[i], end);
+        *end++ = '\n';
+        counts->commands++;
     }
-    if (!kz_has_request(entry.request)) return;
-    if (kz_log_read_results(log, batch->first_index, 1, &result, &ignored) != KZ_OK)
-        result = KZ_RESULT_NONE;
-    (void)kz_line_format(batch->first_index, kz_batch_term(batch, 0), &entry, result, line);
-    (void)fprintf(stderr, "%s\n", line);
-    counts->commands++;
+    (void)fwrite(lines, 1, (size_t)(end - lines), stderr);
 }
 
 enum kz_status kz_restore_point_list_omitted(struct kz_log *log, uint64_t last,
                                              struct kz_error *error)
 {
     struct omitted_counts counts = {0};
-    for (uint64_t index = last + 1; index <= kz_log_last_index(log); index++) {
+    for (uint64_t next = last + 1, end = kz_log_last_index(log); next <= end;) {
         struct kz_batch *batch = NULL;
-        enum kz_status status = kz_log_read(log, index, 1, SIZE_MAX, &batch, error);
+        enum kz_status status = kz_integrity_check_read(log, next, end, &batch, error);
         if (status == KZ_CORRUPT) {
             counts.unreadable++;
+            next++;
             continue;
         }
         if (status != KZ_OK) return status;
-        list_entry(log, batch, &counts);
+        list_entries(log, batch, &counts);
+        next = kz_batch_end(batch);
         kz_batch_release(batch);
     }
     (void)kz_cli_fail(EXIT_OK,
