@@ -8,7 +8,7 @@
 
 #define SLICE_SIZE 32768 /* A turn ends with the row that passes this many bytes. */
 
-struct list_writer {
+struct kz_list_writer {
     struct kz_call *call;
     struct kz_reply_list list;
     uint32_t written_count;
@@ -17,22 +17,24 @@ struct list_writer {
     size_t capacity;
 };
 
-static int append(const char *bytes, size_t size, void *data)
+void kz_list_append_text(struct kz_list_writer *writer, const char *text, size_t size)
 {
-    struct list_writer *writer = data;
-
     if (writer->size + size >= writer->capacity) {
         writer->capacity = writer->size + writer->size / 4 + size + SLICE_SIZE;
         writer->text = kz_alloc_resize(writer->text, writer->capacity);
     }
-    memcpy(writer->text + writer->size, bytes, size);
+    memcpy(writer->text + writer->size, text, size);
     writer->size += size;
     writer->text[writer->size] = '\0';
+}
+
+static int append(const char *text, size_t size, void *writer)
+{
+    kz_list_append_text(writer, text, size);
     return 0;
 }
 
-/* Appends JSON, and releases it. */
-static void append_json(struct list_writer *writer, json_t *json)
+void kz_list_append_json(struct kz_list_writer *writer, json_t *json)
 {
     int failed = json_dump_callback(json, append, writer, JSON_COMPACT);
 
@@ -42,18 +44,18 @@ static void append_json(struct list_writer *writer, json_t *json)
 
 static void write_slice(void *data)
 {
-    struct list_writer *writer = data;
+    struct kz_list_writer *writer = data;
     struct kz_call *call = writer->call;
     const struct kz_reply_list *list = &writer->list;
     size_t size_before = writer->size;
     size_t data_size = writer->written_count == 0 ? list->count * list->row_size : 0;
 
     while (writer->written_count < list->count && writer->size - size_before < SLICE_SIZE) {
-        if (writer->written_count > 0) (void)append(",", 1, writer);
-        append_json(writer, list->describe(call, list->data, writer->written_count++));
+        if (writer->written_count > 0) kz_list_append_text(writer, ",", 1);
+        list->describe(writer, call, list->data, writer->written_count++);
     }
     if (writer->written_count == list->count) {
-        (void)append("]}", 2, writer);
+        kz_list_append_text(writer, "]}", 2);
         kz_reply_text(call, writer->text, writer->size);
     } else if (kz_exchange_reserve_memory(call->exchange, data_size + writer->size - size_before)) {
         kz_exchange_continue(call->exchange, write_slice, writer);
@@ -70,13 +72,13 @@ static void write_slice(void *data)
 
 void kz_reply_list(struct kz_call *call, json_t *head, struct kz_reply_list list)
 {
-    struct list_writer *writer = kz_alloc_zeroed(sizeof *writer);
+    struct kz_list_writer *writer = kz_alloc_zeroed(sizeof *writer);
 
-    *writer = (struct list_writer){.call = call, .list = list};
+    *writer = (struct kz_list_writer){.call = call, .list = list};
     /* Members keep their order, so the text ends with the empty list, which is then reopened. */
     KZ_ASSERT(json_object_get(head, list.key) == NULL);
     (void)json_object_set_new(head, list.key, json_array());
-    append_json(writer, head);
+    kz_list_append_json(writer, head);
     writer->size -= strlen("]}");
     write_slice(writer);
 }

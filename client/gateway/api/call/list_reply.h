@@ -5,12 +5,19 @@
 
 #include "client/gateway/api/call/reply.h"
 
+struct kz_list_writer;
+
+/* These append a row to the response. The second one releases JSON. */
+void kz_list_append_text(struct kz_list_writer *writer, const char *text, size_t size);
+void kz_list_append_json(struct kz_list_writer *writer, json_t *json);
+
 /* The mirror advances between turns, so `data` needs a copy of all that must be as of one entry. */
 struct kz_reply_list {
     const char *key;
     uint32_t count;
-    /* Returns a new reference to the row at POSITION, counted from 0. */
-    json_t *(*describe)(const struct kz_call *call, const void *data, uint32_t position);
+    /* Appends the row at POSITION, counted from 0, to WRITER. */
+    void (*describe)(struct kz_list_writer *writer, const struct kz_call *call, const void *data,
+                     uint32_t position);
     void (*release)(void *data);
     void *data;
     size_t row_size; /* About how many bytes `data` holds for each row. */

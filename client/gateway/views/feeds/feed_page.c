@@ -4,46 +4,14 @@
 #include "client/gateway/views/feeds/feed_page.h"
 
 #include "client/common/json/json_writer.h"
+#include "client/gateway/views/base/json_members.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/infallible_allocation.h"
-#include "statemachine/record/date.h"
 
 #include <string.h>
 
 #define ROW_SIZE_MAX  640
 #define TAIL_SIZE_MAX (KZ_FEED_CURSOR_TEXT_SIZE + 64)
-
-/* Each of these appends one member, which is null if it has no value, and returns the new end. */
-
-static char *put_text(char *out, const char *name, const char *text)
-{
-    out = kz_put_key(out, name);
-    return text == NULL ? stpcpy(out, "null") : kz_put_quoted(out, text);
-}
-
-static char *put_name(char *out, const char *name, const struct kz_enum_names *names, uint8_t value)
-{
-    return put_text(out, name,
-                    kz_enum_name_exists(names, value) ? kz_enum_name(names, value) : NULL);
-}
-
-static char *put_number(char *out, const char *name, uint32_t number)
-{
-    return number == 0 ? put_text(out, name, NULL) : kz_put_unsigned(kz_put_key(out, name), number);
-}
-
-static char *put_date(char *out, const char *name, int32_t date)
-{
-    char text[KZ_DATE_TEXT_SIZE];
-
-    if (date != 0) kz_date_format(date, text);
-    return put_text(out, name, date == 0 ? NULL : text);
-}
-
-static char *put_bool(char *out, const char *name, bool value)
-{
-    return stpcpy(kz_put_key(out, name), value ? "true" : "false");
-}
 
 /* An ITEM without a cause is a present row. */
 static char *put_row(char *out, const struct kz_local *local, const struct kz_feed_item *item)
@@ -53,29 +21,27 @@ static char *put_row(char *out, const struct kz_local *local, const struct kz_fe
     char time[KZ_INSTANT_SIZE];
 
     out = kz_put_unsigned(stpcpy(out, "{\"application\":"), item->application);
-    out = put_text(out, "cause",
-                   item->cause == 0 ? "present" : kz_enum_name(&kz_entry_type_names, item->cause));
-    out = put_number(out, "entry", item->entry);
-    out =
-        put_text(out, "time", item->entry == 0 ? NULL : kz_instant_write(item->time, offset, time));
-    out = put_name(out, "author", &kz_author_names, item->author);
-    out = put_name(out, "state_before", &kz_application_state_names, item->state_before);
-    out = put_name(out, "state", &kz_application_state_names, values->state);
-    out = put_number(out, "territory", local->territory.territory);
-    out = put_number(out, "birth_year", values->queue.birth_year);
-    out = put_name(out, "kind", &kz_kind_names, values->queue.kind);
-    out = put_name(out, "category", &kz_category_names, values->category);
-    out = put_text(out, "applied_at", kz_instant_write(values->applied_at, offset, time));
-    out = put_bool(out, "owed", values->owed);
-    out = put_number(out, "kindergarten", values->kindergarten);
-    out = put_number(out, "destination", values->destination);
-    out = put_bool(out, "confirmed", values->confirmed);
-    out = put_date(out, "last_day", values->last_day);
-    out = put_date(out, "until", values->until);
-    out = stpcpy(kz_put_key(out, "wishes"), "[");
-    for (unsigned i = 0; i < KZ_WISHES_MAX && values->wishes[i] != 0; i++)
-        out = kz_put_unsigned(stpcpy(out, i == 0 ? "" : ","), values->wishes[i]);
-    return stpcpy(out, "]}");
+    out = kz_member_text(out, "cause",
+                         item->cause == 0 ? "present"
+                                          : kz_enum_name(&kz_entry_type_names, item->cause));
+    out = kz_member_number(out, "entry", item->entry);
+    out = kz_member_text(out, "time",
+                         item->entry == 0 ? NULL : kz_instant_write(item->time, offset, time));
+    out = kz_member_name(out, "author", &kz_author_names, item->author);
+    out = kz_member_name(out, "state_before", &kz_application_state_names, item->state_before);
+    out = kz_member_name(out, "state", &kz_application_state_names, values->state);
+    out = kz_member_number(out, "territory", local->territory.territory);
+    out = kz_member_number(out, "birth_year", values->queue.birth_year);
+    out = kz_member_name(out, "kind", &kz_kind_names, values->queue.kind);
+    out = kz_member_name(out, "category", &kz_category_names, values->category);
+    out = kz_member_text(out, "applied_at", kz_instant_write(values->applied_at, offset, time));
+    out = kz_member_bool(out, "owed", values->owed);
+    out = kz_member_number(out, "kindergarten", values->kindergarten);
+    out = kz_member_number(out, "destination", values->destination);
+    out = kz_member_bool(out, "confirmed", values->confirmed);
+    out = kz_member_date(out, "last_day", values->last_day);
+    out = kz_member_date(out, "until", values->until);
+    return stpcpy(kz_member_wishes(out, values->wishes), "}");
 }
 
 char *kz_feed_page_write(const struct kz_machine *machine, const struct kz_local *local,
@@ -102,8 +68,8 @@ char *kz_feed_page_write(const struct kz_machine *machine, const struct kz_local
         KZ_ASSERT(out - row < ROW_SIZE_MAX);
     }
     if (i > 0) cursor.mark = kz_feed_cursor_mark(&items[i - 1]);
-    out = put_text(stpcpy(out, "]"), "next", kz_feed_cursor_encode(&cursor, next));
-    out = stpcpy(put_bool(out, "more", cursor.position < cursor.end), "}");
+    out = kz_member_text(stpcpy(out, "]"), "next", kz_feed_cursor_encode(&cursor, next));
+    out = stpcpy(kz_member_bool(out, "more", cursor.position < cursor.end), "}");
     *out_size = (size_t)(out - text);
     return text;
 }

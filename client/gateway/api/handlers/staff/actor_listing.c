@@ -180,9 +180,8 @@ static struct listed_actor copy_actor(const struct kz_call *call, const struct k
     return listed;
 }
 
-static json_t *describe(const struct kz_call *call, const void *actors, uint32_t position)
+static json_t *row_of(const struct kz_call *call, const struct listed_actor *listed)
 {
-    const struct listed_actor *listed = (const struct listed_actor *)actors + position;
     const struct kz_actor_fields *actor = &listed->fields;
     const struct kz_view view = kz_call_view(call);
     json_t *row = kz_view_actor(actor);
@@ -192,6 +191,12 @@ static json_t *describe(const struct kz_call *call, const void *actors, uint32_t
     (void)json_object_set_new(row, "since", day_of(&view, actor->territory, listed->since));
     (void)json_object_set_new(row, "last_entry", day_of(&view, actor->territory, listed->last));
     return row;
+}
+
+static void describe(struct kz_list_writer *writer, const struct kz_call *call, const void *actors,
+                     uint32_t position)
+{
+    kz_list_append_json(writer, row_of(call, (const struct listed_actor *)actors + position));
 }
 
 /* Returns the parent of the section that ACTOR had before it was removed, or 0. */
@@ -282,13 +287,13 @@ static void merge_sections(const struct kz_view *view, const struct kz_actor_fie
                        "is_being_removed", were_revoked, "other_roles", other_roles));
 }
 
-static json_t *describe_with_names(const struct kz_call *call, const void *actors,
-                                   uint32_t position)
+static void describe_with_names(struct kz_list_writer *writer, const struct kz_call *call,
+                                const void *actors, uint32_t position)
 {
     const struct listed_actor *listed = (const struct listed_actor *)actors + position;
     const struct kz_actor_fields *actor = &listed->fields;
     const struct kz_view view = kz_call_view(call);
-    json_t *row = describe(call, actors, position);
+    json_t *row = row_of(call, listed);
 
     if (listed->merges_sections && actor->role == KZ_ROLE_KINDERGARTEN)
         merge_sections(&view, actor, row);
@@ -299,7 +304,7 @@ static json_t *describe_with_names(const struct kz_call *call, const void *actor
     if (kz_territory_index_is_ambiguous(call->gateway->territory_index, actor->territory,
                                         view.language))
         (void)json_object_set_new(row, "territory_ambiguous", json_true());
-    return row;
+    kz_list_append_json(writer, row);
 }
 
 /* ---- Lists ---- */

@@ -2,18 +2,20 @@
 /* The handler of GET /api/v1/territories/T/applications, which lists a territory's applications for
  * its administrators. A page has a bounded cost, however large the cluster is. It can therefore be
  * empty although more pages follow. */
+#include "client/common/json/json_writer.h"
 #include "client/gateway/api/call/authentication.h"
 #include "client/gateway/api/call/list_reply.h"
 #include "client/gateway/api/call/paging.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/views/applications/ending.h"
+#include "client/gateway/views/base/json_members.h"
 #include "statemachine/base/assert.h"
-#include "statemachine/base/hex.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <string.h>
 
 #define PAGE_EXAMINED_MAX 250000 /* The applications of the territory that one page examines. */
+#define ROW_SIZE_MAX      640
 
 /* A copy of an application, so that its row can be written in a later turn. */
 struct listed_application {
@@ -43,56 +45,52 @@ static const char *read_search(const struct kz_call *call, struct kz_application
     return NULL;
 }
 
-static json_t *number_or_null(uint64_t number)
-{
-    return number == 0 ? json_null() : json_integer((json_int_t)number);
-}
-
 /* Describes a live or attending application with everything that a move to another territory has to
  * preserve. A transfer is only a flag, so that its members cannot be linked. */
-static json_t *describe_current(const struct listed_application *listed)
+static char *put_current(char *out, const struct listed_application *listed)
 {
     const struct kz_application_view *application = &listed->view;
-    char child[2 * KZ_ID_SIZE + 1];
-    char code[2 * KZ_ID_SIZE + 1];
-    json_t *wishes = json_array();
 
-    for (unsigned i = 0; i < KZ_WISHES_MAX && application->wishes[i] != 0; i++)
-        (void)json_array_append_new(wishes, json_integer(application->wishes[i]));
-    return json_pack(
-        "{ss ss ss sI sb so so so sb so so}", "child",
-        kz_hex_write(application->child, KZ_ID_SIZE, child), "secret",
-        kz_hex_write(listed->secret, KZ_ID_SIZE, code), "category",
-        kz_enum_name(&kz_category_names, application->category), "applied_ms",
-        (json_int_t)application->applied_at, "owed", (int)application->owed, "wishes", wishes,
-        "twin", number_or_null(application->twin), "attends", number_or_null(application->attends),
-        "in_transfer", application->destination != 0, "until", kz_json_date(application->until),
-        "paused_until", kz_json_date(application->state == KZ_PAUSED ? application->last_day : 0));
+    out = kz_put_hex(kz_put_key(out, "child"), application->child, KZ_ID_SIZE);
+    out = kz_put_hex(kz_put_key(out, "secret"), listed->secret, KZ_ID_SIZE);
+    out = kz_member_name(out, "category", &kz_category_names, application->category);
+    out = kz_put_signed(kz_put_key(out, "applied_ms"), application->applied_at);
+    out = kz_member_bool(out, "owed", application->owed);
+    out = kz_member_wishes(out, application->wishes);
+    out = kz_member_number(out, "twin", application->twin);
+    out = kz_member_number(out, "attends", application->attends);
+    out = kz_member_bool(out, "in_transfer", application->destination != 0);
+    out = kz_member_date(out, "until", application->until);
+    return kz_member_date(out, "paused_until",
+                          application->state == KZ_PAUSED ? application->last_day : 0);
 }
 
-static json_t *describe_ended(const struct kz_call *call, const struct kz_view *view,
-                              const struct kz_application_view *application)
+static char *put_ended(char *out, const struct kz_call *call,
+                       const struct kz_application_view *application)
 {
-    struct kz_ending ending = kz_ending_find_move(view, application);
+    const struct kz_view view = kz_call_view(call);
+    struct kz_ending ending = kz_ending_find_move(&view, application);
     bool may_see = ending.has_same_code || kz_auth_has_role(call, KZ_CLERK, ending.territory, 0);
 
-    return json_pack("{so}", "moved_to", number_or_null(may_see ? ending.successor : 0));
+    return kz_member_number(out, "moved_to", may_see ? ending.successor : 0);
 }
 
-static json_t *describe(const struct kz_call *call, const void *applications, uint32_t position)
+static void describe(struct kz_list_writer *writer, const struct kz_call *call,
+                     const void *applications, uint32_t position)
 {
     const struct listed_application *listed =
         (const struct listed_application *)applications + position;
     const struct kz_application_view *application = &listed->view;
-    const struct kz_view view = kz_call_view(call);
-    json_t *row = json_pack("{sI si ss ss}", "application", (json_int_t)application->number,
-                            "birth_year", (int)application->queue.birth_year, "kind",
-                            kz_enum_name(&kz_kind_names, application->queue.kind), "state",
-                            kz_enum_name(&kz_application_state_names, application->state));
+    char row[ROW_SIZE_MAX];
+    char *out = kz_put_unsigned(stpcpy(row, "{\"application\":"), application->number);
 
-    (void)json_object_update_new(row, listed->has_ended ? describe_ended(call, &view, application)
-                                                        : describe_current(listed));
-    return row;
+    out = kz_member_number(out, "birth_year", application->queue.birth_year);
+    out = kz_member_name(out, "kind", &kz_kind_names, application->queue.kind);
+    out = kz_member_name(out, "state", &kz_application_state_names, application->state);
+    out = listed->has_ended ? put_ended(out, call, application) : put_current(out, listed);
+    out = stpcpy(out, "}");
+    KZ_ASSERT(out < row + sizeof row);
+    kz_list_append_text(writer, row, (size_t)(out - row));
 }
 
 /* Returns the cycle position (R7) of each queue in SEARCH, which determines its order. */

@@ -89,11 +89,11 @@ static struct kz_call *take_first(struct overview_backlog *backlog)
 
 /* ---- A territory ---- */
 
-static json_t *describe_kindergarten(const struct kz_call *call, const void *overview,
-                                     uint32_t position)
+static void describe_kindergarten(struct kz_list_writer *writer, const struct kz_call *call,
+                                  const void *overview, uint32_t position)
 {
     (void)call;
-    return kz_overview_kindergarten_to_json(overview, position);
+    kz_list_append_json(writer, kz_overview_kindergarten_to_json(overview, position));
 }
 
 static void release_overview(void *overview)
