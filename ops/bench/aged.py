@@ -7,10 +7,12 @@ The town has 8,000 waiting children, and the city has 100,000. Generating the le
 rows:
   audit      `verify`, `findings` and `tables`; needs GNU time
   reads      the pages of families and staff at a gateway that has just restarted, and the auditor's download
-  feeds      a territory's feed of changes
+  feeds      a territory's feed of changes, over HTTP and in Python, and its stream of events
+  listings   the largest queue through `kezek` and over HTTP, and all applications of the territory
   restarts   a restart of the gateway and of the notifier
   resources  a gateway's first start, memory and disk space
   recovery   a new node and a restore
+  rewind     a restore to an earlier entry that voids family codes, and the servers' work after it
 """
 from __future__ import annotations
 
@@ -21,6 +23,7 @@ from collections.abc import Callable
 
 import aged_audit
 import aged_feeds
+import aged_listings
 import aged_reads
 import aged_servers
 import table
@@ -30,9 +33,11 @@ MEASUREMENTS = {
     "audit": aged_audit.commands,
     "reads": aged_reads.reads,
     "feeds": aged_feeds.feeds,
+    "listings": aged_listings.listings,
     "restarts": aged_servers.restarts,
     "resources": aged_servers.resources,
     "recovery": aged_servers.recovery,
+    "rewind": aged_servers.rewind,
 }
 
 

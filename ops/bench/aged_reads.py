@@ -32,21 +32,22 @@ def time_request(site: Site, staff: device.Device, request: Request) -> float:
     raise RuntimeError(f"{path} got the status {status}")
 
 
+def read_list(site: Site, staff: device.Device, first: str) -> int:
+    """Reads all pages of a list, as the portal does. The path `first` ends with its query. Returns their number."""
+    connection, path, pages = site.connect(), first, 0
+    while True:
+        connection.request("GET", path, headers=staff.authorize("GET", path))
+        response = connection.getresponse()
+        page = json.loads(response.read())
+        if response.status != 200:
+            raise RuntimeError(f"{path} got the status {response.status}")
+        path, pages = f"{first}&cursor={page['next']}", pages + 1
+        if page["next"] is None:
+            return pages
+
+
 def read_work_list(site: Site, staff: device.Device) -> int:
-    """Reads all pages, as the portal does. Returns their number."""
-    connection, pages = site.connect(), 0
-    for name in WORK_LISTS:
-        cursor: int | None = 0
-        while cursor is not None:
-            path = f"/api/v1/territories/1/{name}?cursor={cursor}"
-            connection.request("GET", path, headers=staff.authorize("GET", path))
-            response = connection.getresponse()
-            page = json.loads(response.read())
-            if response.status != 200:
-                raise RuntimeError(f"{path} got the status {response.status}")
-            cursor = page["next"]
-            pages += 1
-    return pages
+    return sum(read_list(site, staff, f"/api/v1/territories/1/{name}?limit=1000") for name in WORK_LISTS)
 
 
 def choose_family(site: Site) -> tuple[int, int]:

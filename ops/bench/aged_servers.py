@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures the servers' work that grows with the ledger: starts, memory, disk space, a new node and a restore."""
+"""Measures the servers' work that grows with the ledger: starts, memory, disk space, a new node and restores."""
 from __future__ import annotations
 
+import json
 import pathlib
 import re
 import secrets
@@ -9,7 +10,9 @@ import shutil
 import statistics
 import time
 
-from country_site import TIMEOUT_S, cluster, run
+from aged_listings import print_queue
+from aged_reads import choose_family, read_work_list
+from country_site import NOON, TIMEOUT_S, Site, cluster, run
 from country_store import Store
 from table import Rows
 
@@ -72,3 +75,46 @@ def recovery(store: Store, ledger: pathlib.Path) -> Rows:
                    "--client", joiner.endpoint)
         cluster.wait_for(lambda: joiner.metrics()["kezek_applied_index"] >= last_index, TIMEOUT_S, "the new node")
         yield "A new node, until it has applied all entries", f"{time.monotonic() - begun:.2f} s"
+
+
+def replace_codes(site: Site) -> None:
+    """Gives new codes to the tenth of the largest queue that has the lowest numbers."""
+    rows = print_queue(site, choose_family(site)[1], "-o", "jsonl").splitlines()
+    numbers = sorted(json.loads(row)["application"] for row in rows)[:len(rows) // 10]
+    file = site.directory / "codes.jsonl"
+    file.write_text("".join(json.dumps({"type": "secret", "application": number, "secret_hash": secrets.token_hex(32)})
+                            + "\n" for number in numbers))
+    site.kezek("administrator", "load", file)
+
+
+def rewind(store: Store, ledger: pathlib.Path) -> Rows:
+    with store.site(ledger) as site:
+        site.resume_nodes()
+        staff = site.add_staff()
+        site.start_gateway()
+        site.wait_for_checkpoint()
+        node, last_index = site.nodes[1], site.metric("applied_index")
+        replace_codes(site)
+        site.stop("gateway")
+        site.stop_nodes()
+        for outdated in site.mirror, *site.directory.glob("*/kezek/known"):
+            shutil.rmtree(outdated)
+        best = node.directory.rename(site.directory / "best")
+        for title, to in (("all days of work", NOON), ("only the new codes", last_index)):
+            node.cluster_id = secrets.token_hex(16)
+            shutil.rmtree(node.directory, ignore_errors=True)
+            begun = time.monotonic()
+            report = run(site.program("kezek"), "snapshot", "restore", best, "--to", to, "--data", node.directory,
+                         "--cluster", node.roster, "--cluster-id", node.cluster_id, "-o", "json")
+            elapsed_s = time.monotonic() - begun
+            yield f"A restore that discards {title}", f"{elapsed_s:.2f} s"
+        yield "Voided codes", f"{len(json.loads(report)['voided']):,}"
+
+        begun = time.monotonic()
+        site.resume_nodes()
+        yield "Then the node, until it has signed a checkpoint", f"{time.monotonic() - begun:.2f} s"
+        yield "Then the gateway, which fetches the ledger", f"{site.start_gateway():.2f} s"
+        yield "Then the notifier, which does so too", f"{site.start_notifier():.2f} s"
+        begun = time.monotonic()
+        read_work_list(site, staff)
+        yield "Then the whole work list", f"{(time.monotonic() - begun) * 1000:,.0f} ms"

@@ -128,10 +128,10 @@ class Site:
         cluster.wait_for(lambda: not self.metric("due") and
                          self.metric("digest_at_index") + 1 >= self.metric("last_index"), TIMEOUT_S, "a checkpoint")
 
-    def kezek(self, role: str, *words: object) -> None:
-        """Runs `kezek` with the key of that role."""
-        run(self.program("kezek"), *words, "--endpoints", self.nodes.endpoints,
-            environment={"XDG_CONFIG_HOME": str(self.directory / role)})
+    def kezek(self, role: str, *words: object) -> str:
+        """Runs `kezek` with the key of that role, and returns its output."""
+        return run(self.program("kezek"), *words, "--endpoints", self.nodes.endpoints,
+                   environment={"XDG_CONFIG_HOME": str(self.directory / role)})
 
     def add_staff(self) -> device.Device:
         """Registers an administrator's browser."""
