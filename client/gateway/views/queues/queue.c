@@ -1,13 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds the JSON and CSV listings of queues, with the waiting applications ordered by position. */
+#include "client/common/json/json_writer.h"
+#include "client/gateway/views/base/json_members.h"
 #include "client/gateway/views/queues/wishless_counts.h"
 #include "client/gateway/views/view.h"
 #include "client/replay/report/csv.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
+
+#define HEAD_SIZE_MAX 512
+#define ROW_SIZE_MAX  192
 
 static json_t *waiting(const uint32_t counts[static KZ_WAITING_SETS])
 {
@@ -55,8 +62,21 @@ json_t *kz_view_queues(const struct kz_view *view, struct kz_wishless_counts *wi
                      "territory", (json_int_t)territory, "queues", list);
 }
 
-json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue,
-                      const struct kz_page_request *page)
+static char *put_row(char *out, const struct kz_local *local, uint32_t position,
+                     const struct kz_application_view *application)
+{
+    char time[KZ_INSTANT_SIZE];
+
+    out = kz_put_unsigned(stpcpy(out, "{\"position\":"), position);
+    out = kz_member_number(out, "application", application->number);
+    out = kz_member_name(out, "category", &kz_category_names, application->category);
+    out = kz_member_bool(out, "owed", application->owed);
+    (void)kz_instant_write(application->applied_at, local->territory.utc_offset_minutes, time);
+    return stpcpy(kz_member_text(out, "applied_at", time), "}");
+}
+
+char *kz_view_order(const struct kz_view *view, struct kz_queue_id queue,
+                    const struct kz_page_request *page, size_t *out_size)
 {
     uint64_t numbers[KZ_PAGE_LIMIT_MAX];
     uint32_t first = (uint32_t)page->cursor;
@@ -72,25 +92,30 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue,
     uint32_t count = kz_page_count(page, total);
     KZ_ASSERT(count <= KZ_PAGE_LIMIT_MAX);
     if (count > 0) count = kz_machine_queue_order(view->machine, queue, first, numbers, count);
-    json_t *rows = json_array();
-    for (uint32_t i = 0; i < count; i++) {
-        struct kz_application_view application;
-        if (!kz_machine_application(view->machine, numbers[i], &application)) continue;
-        (void)json_array_append_new(
-            rows, json_pack("{sI sI ss sb so}", "position", (json_int_t)first + i, "application",
-                            (json_int_t)numbers[i], "category",
-                            kz_enum_name(&kz_category_names, application.category), "owed",
-                            (int)application.owed, "applied_at",
-                            kz_json_instant(&local, application.applied_at)));
-    }
     (void)snprintf(ratio, sizeof ratio, "%" PRIi32 ":%" PRIi32, local.policy.first_priority,
                    local.policy.general);
-    return json_pack(
-        "{sI sI si ss so sI ss sI so so}", "index", (json_int_t)kz_machine_applied(view->machine),
+    json_t *head = json_pack(
+        "{sI sI si ss so sI ss sI so}", "index", (json_int_t)kz_machine_applied(view->machine),
         "territory", (json_int_t)queue.territory, "birth_year", (int)queue.birth_year, "kind",
         kz_enum_name(&kz_kind_names, queue.kind), "as_of", kz_json_instant(&local, view->as_of),
         "count", (json_int_t)total, "ratio", ratio, "first", (json_int_t)first, "next",
-        kz_page_next(kz_page_following(page, total)), "rows", rows);
+        kz_page_next(kz_page_following(page, total)));
+    char *text = kz_alloc_resize(NULL, HEAD_SIZE_MAX + (size_t)count * ROW_SIZE_MAX);
+    size_t size = json_dumpb(head, text, HEAD_SIZE_MAX, JSON_COMPACT);
+    json_decref(head);
+    KZ_ASSERT(size > 0 && size + sizeof ",\"rows\":[]" <= HEAD_SIZE_MAX);
+
+    char *out = stpcpy(kz_put_key(text + size - 1, "rows"), "["); /* This reopens the object. */
+    for (uint32_t i = 0; i < count; i++) {
+        struct kz_application_view application;
+        bool exists = kz_machine_application(view->machine, numbers[i], &application);
+        KZ_ASSERT(exists);
+        char *row = stpcpy(out, i == 0 ? "" : ",");
+        out = put_row(row, &local, first + i, &application);
+        KZ_ASSERT(out - row < ROW_SIZE_MAX);
+    }
+    *out_size = (size_t)(stpcpy(out, "]}") - text);
+    return text;
 }
 
 /* The state of an export of one queue as CSV. `csv` is the writer that localizes the file for

@@ -20,6 +20,7 @@
 #include "statemachine/record/date.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define ORDER_ROWS   50 /* The default size of a page of a queue. */
@@ -174,9 +175,23 @@ static void reply_csv(struct kz_call *call, struct kz_queue_id queue,
     kz_reply_file(call, "text/csv; charset=utf-8", name, text, size);
 }
 
-void kz_get_order(struct kz_call *call)
+static void reply_page(struct kz_call *call, struct kz_queue_id queue,
+                       const struct kz_page_request *page)
 {
     const struct kz_view view = kz_call_view(call);
+    size_t size = 0;
+    char *text = kz_view_order(&view, queue, page, &size);
+
+    if (text == NULL) {
+        kz_reply_error(call, "not_found", "no resource has this number");
+        return;
+    }
+    kz_reply_text(call, text, size);
+    free(text);
+}
+
+void kz_get_order(struct kz_call *call)
+{
     struct kz_queue_id queue = {.territory = (uint32_t)call->numbers[0]};
     const struct kz_paging paging = {KZ_CURSOR_FIRST, ORDER_ROWS, KZ_PAGE_LIMIT_MAX};
     char text[KZ_HTTP_HEAD_SIZE_MAX];
@@ -206,7 +221,7 @@ void kz_get_order(struct kz_call *call)
     if (is_csv) {
         reply_csv(call, queue, catalogue);
     } else {
-        kz_reply(call, 200, kz_view_order(&view, queue, &page));
+        reply_page(call, queue, &page);
     }
 }
 
