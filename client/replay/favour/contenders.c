@@ -28,6 +28,42 @@ const struct kz_facts *kz_distribution_facts(const struct kz_contender *contende
     return kz_contender_is_undone(contender) ? &contender->undone->facts : &contender->real;
 }
 
+/* Records the wishes of the contender at RANK in SET of the filtered reading. */
+static void add_wisher(struct kz_distribution *distribution, const uint32_t *wishes, uint32_t set,
+                       uint32_t rank)
+{
+    if (wishes[0] == 0) KZ_ARRAY_PUSH(distribution->without_wishes[set].list, rank);
+    for (int i = 0; i < KZ_WISHES_MAX && wishes[i] != 0; i++) {
+        struct kz_offered_places *places = kz_contenders_places(distribution, wishes[i]);
+        if (places != NULL) KZ_ARRAY_PUSH(places->wishers[set].list, rank);
+    }
+}
+
+/* Returns the least of RANKS from FIRST on, or END if that is less. */
+static uint32_t first_rank(const struct kz_ranks *ranks, uint32_t first, uint32_t end)
+{
+    uint32_t low = 0;
+    for (uint32_t high = ranks->list.count; low < high;) {
+        uint32_t middle = low + (high - low) / 2;
+        if (ranks->list.items[middle] < first)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low < ranks->list.count && ranks->list.items[low] < end ? ranks->list.items[low] : end;
+}
+
+uint32_t kz_contenders_next_accepting(const struct kz_distribution *distribution, uint32_t set,
+                                      uint32_t rank)
+{
+    uint32_t next = first_rank(&distribution->without_wishes[set], rank,
+                               distribution->readings[KZ_READING_FILTERED].waiting[set].list.count);
+    for (uint32_t i = 0; i < distribution->places.count; i++)
+        if (distribution->places.items[i].left > 0)
+            next = first_rank(&distribution->places.items[i].wishers[set], rank, next);
+    return next;
+}
+
 struct kz_contender *kz_contenders_waiting_at(struct kz_distribution *distribution,
                                               enum kz_queue_reading_kind kind, uint32_t set,
                                               uint32_t rank)
@@ -50,8 +86,10 @@ struct kz_contender *kz_contenders_waiting_at(struct kz_distribution *distributi
                     kz_wish_table_get(&distribution->log->wishes, number)->kindergartens))
                 continue;
             struct kz_contender *contender = kz_distribution_contender(distribution, number);
-            struct kz_contenders *waiting =
-                &reading->waiting[kz_contenders_set_of(&contender->real)];
+            uint32_t own_set = kz_contenders_set_of(&contender->real);
+            struct kz_contenders *waiting = &reading->waiting[own_set];
+            if (kind == KZ_READING_FILTERED)
+                add_wisher(distribution, contender->real.wishes, own_set, waiting->list.count);
             KZ_ARRAY_PUSH(waiting->list, contender);
         }
     }
@@ -78,6 +116,9 @@ void kz_distribution_finish(struct kz_distribution *distribution)
         for (int kind = 0; kind < KZ_READING_END; kind++)
             free(distribution->readings[kind].waiting[set].list.items);
         free(distribution->undone_waiting[set].list.items);
+        free(distribution->without_wishes[set].list.items);
+        for (uint32_t i = 0; i < distribution->places.count; i++)
+            free(distribution->places.items[i].wishers[set].list.items);
     }
     free(distribution->undone_referred.list.items);
     free(distribution->places.items);

@@ -94,4 +94,9 @@ struct kz_contender *kz_contenders_waiting_at(struct kz_distribution *distributi
                                               enum kz_queue_reading_kind kind, uint32_t set,
                                               uint32_t rank);
 
+/* Returns the first rank from RANK on, in SET of a bulletin's filtered reading, that accepts one of
+ * the places left or is not read yet. It searches the wishers of each kindergarten. */
+uint32_t kz_contenders_next_accepting(const struct kz_distribution *distribution, uint32_t set,
+                                      uint32_t rank);
+
 #endif

@@ -77,6 +77,11 @@ struct kz_contenders {
     KZ_ARRAY(struct kz_contender *) list;
 };
 
+/* Ascending ranks in one waiting set of a bulletin's filtered reading. */
+struct kz_ranks {
+    KZ_ARRAY(uint32_t) list;
+};
+
 struct kz_offered_places {
     uint32_t kindergarten;
     uint32_t count;
@@ -84,6 +89,7 @@ struct kz_offered_places {
     /* Whether the real run gave the last one away, and the distribution's `reach` at that turn. */
     bool is_exhausted;
     int64_t reach[KZ_WAITING_SETS];
+    struct kz_ranks wishers[KZ_WAITING_SETS];
 };
 
 /* The part of the queue that was read. */
@@ -111,6 +117,7 @@ struct kz_distribution {
     struct kz_table contenders;
     struct kz_application_map contender_ordinals;
     struct kz_queue_reading readings[KZ_READING_END];
+    struct kz_ranks without_wishes[KZ_WAITING_SETS];
     /* The undone applications in order of date, and the other undone subjects. */
     struct kz_contenders undone;
     KZ_ARRAY(const struct kz_undone *) undone_settings;
