@@ -4,6 +4,7 @@
 #include "client/lib/connection.h"
 
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>
@@ -160,6 +161,17 @@ static void set_events(struct kezek_connection *connection, bool is_full)
     (void)epoll_ctl(connection->dials.events, EPOLL_CTL_MOD, connection->socket, &event);
 }
 
+/* A busy program notices late that it is connected, so the kernel knows the distance better. */
+static void correct_distance(struct kezek_connection *connection)
+{
+    struct tcp_info info;
+    socklen_t size = sizeof info;
+
+    if (getsockopt(connection->socket, IPPROTO_TCP, TCP_INFO, &info, &size) == 0 &&
+        info.tcpi_rtt > 0)
+        connection->client->distance_ms = info.tcpi_rtt / 1000;
+}
+
 /* Handles finished connection attempts. The first one that succeeds is kept, because the node that
  * responds fastest is probably the nearest. */
 static void on_dialed(struct kezek_connection *connection)
@@ -177,6 +189,7 @@ static void on_dialed(struct kezek_connection *connection)
         kz_dials_end(&connection->dials);
         set_events(connection, false);
         kezek_client_on_connected_to(connection->client, kezek_now_ms(), dialed.address);
+        correct_distance(connection);
     }
 }
 

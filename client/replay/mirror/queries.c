@@ -2,6 +2,8 @@
 /* The query functions of a mirror: its status, explanations and proofs. */
 #include "client/replay/mirror/mirror_internal.h"
 
+#include "client/lib/near_leader.h"
+
 const struct kz_machine *kz_mirror_machine(const struct kz_mirror *mirror)
 {
     return mirror->replica.state.machine;
@@ -133,6 +135,12 @@ void kz_mirror_wait(struct kz_mirror *mirror, uint64_t index, void (*callback)(v
         return;
     }
     kz_index_waits_add(&mirror->waits, (struct kz_index_wait){index, callback, data});
+}
+
+void kz_mirror_join_writer(struct kz_mirror *mirror, const struct kezek_client *writer)
+{
+    if (mirror->receiver.is_current)
+        kz_link_join_near_leader(kezek_uv_client(mirror->receiver.handle), writer);
 }
 
 void kz_mirror_cancel(struct kz_mirror *mirror, const void *data)

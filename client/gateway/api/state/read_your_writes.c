@@ -97,6 +97,7 @@ void kz_await_written(struct kz_gateway *gateway, const struct kezek_outcome *ou
 {
     struct awaited *awaited = begin(gateway, outcome->index, done, data);
     memcpy(awaited->request, outcome->request, sizeof awaited->request);
+    kz_mirror_join_writer(gateway->mirror, kezek_uv_client(gateway->kezek));
     kz_mirror_wait(gateway->mirror, outcome->index, on_applied, awaited);
 }
 
