@@ -14,6 +14,9 @@ struct kz_entry_subject kz_subject_of_entry(const struct kz_entry *entry)
     uint64_t application = kz_record_application(entry);
 
     if (application != 0) return (struct kz_entry_subject){KZ_APPLICATION, .number = application};
+    if (entry->type == KZ_APPLICATION)
+        return (struct kz_entry_subject){KZ_APPLICATION, .number = entry->application.territory,
+                                         .child = entry->application.child};
     if (entry->type == KZ_TERRITORY)
         return (struct kz_entry_subject){KZ_TERRITORY, .number = entry->territory.territory};
     if (entry->type == KZ_POLICY)
@@ -22,8 +25,8 @@ struct kz_entry_subject kz_subject_of_entry(const struct kz_entry *entry)
         return (struct kz_entry_subject){KZ_KINDERGARTEN,
                                          .number = entry->kindergarten.kindergarten};
     if (entry->type == KZ_DETAILS)
-        return (struct kz_entry_subject){KZ_DETAILS, entry->details.territory,
-                                         entry->details.kindergarten};
+        return (struct kz_entry_subject){KZ_DETAILS, .number = entry->details.territory,
+                                         .kindergarten = entry->details.kindergarten};
     return (struct kz_entry_subject){0};
 }
 
@@ -46,6 +49,15 @@ static uint32_t revision_of_application(const struct kz_machine *machine, uint64
     kz_item_write(&writer, KZ_ITEM_APPLICATION, &view);
     KZ_ASSERT(!writer.failed);
     return fingerprint(bytes, kz_writer_size(&writer));
+}
+
+static uint32_t revision_of_child(const struct kz_machine *machine, struct kz_entry_subject subject)
+{
+    for (unsigned kind = 0; kind < KZ_KIND_END; kind++)
+        if (kz_machine_find_child(machine, (uint32_t)subject.number, (uint8_t)kind, subject.child,
+                                  KZ_CHILD_DUPLICATE) != 0)
+            return KEZEK_REVISION_ABSENT + 1;
+    return KEZEK_REVISION_ABSENT;
 }
 
 /* Hashes a territory's or kindergarten's own fields, or a territory's settings. */
@@ -80,6 +92,7 @@ uint32_t kz_subject_revision(const struct kz_machine *machine, struct kz_entry_s
     struct kz_text content;
 
     KZ_ASSERT(subject.type != 0);
+    if (subject.child != NULL) return revision_of_child(machine, subject);
     if (subject.type == KZ_APPLICATION) return revision_of_application(machine, subject.number);
     if (subject.type != KZ_DETAILS) return revision_of_fields(machine, subject);
     uint64_t index =

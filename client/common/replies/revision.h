@@ -12,15 +12,19 @@
 struct kz_entry_subject {
     /* KZ_APPLICATION, KZ_TERRITORY, KZ_POLICY, KZ_KINDERGARTEN or KZ_DETAILS, or 0 for none. */
     enum kz_entry_type type;
-    /* The number of the application or kindergarten, or else of the territory. */
+    /* The number of an existing application or of the kindergarten, or else of the territory. */
     uint64_t number;
     uint32_t kindergarten; /* For details, the kindergarten, or 0 for those of the territory. */
+    /* For a new application, the pseudonym of the child, whose applications in the territory are
+     * the subject. Otherwise it is NULL. */
+    const uint8_t *child;
 };
 
 struct kz_entry_subject kz_subject_of_entry(const struct kz_entry *entry);
 
 /* Returns the present revision of SUBJECT, which is never 0. It is KEZEK_REVISION_ABSENT if the
- * subject does not exist. An application's revision covers its code, but not its position. */
+ * subject does not exist. An application's revision covers its code, but not its position. That of
+ * a child shows only whether it has an application of any kind that a new one would duplicate. */
 uint32_t kz_subject_revision(const struct kz_machine *machine, struct kz_entry_subject subject);
 
 #endif

@@ -50,7 +50,6 @@ static const struct quota defaults[KZ_LIMIT_END] = {
     [KZ_LIMIT_MIRROR_WAITS] = {512, DAY_MS},
     [KZ_LIMIT_FEED_WAITS] = {512, DAY_MS},
     [KZ_LIMIT_NOTIFIER_WAITS] = {512, DAY_MS},
-    [KZ_LIMIT_APPLICATIONS_IN_FLIGHT] = {1, DAY_MS},
 };
 
 struct counter {

@@ -14,6 +14,7 @@ static uint32_t slot_of(struct kz_entry_subject subject)
 {
     uint64_t key =
         subject.number + ((uint64_t)subject.kindergarten << 24) + ((uint64_t)subject.type << 56);
+    if (subject.child != NULL) key += kz_get_u64(subject.child) + kz_get_u64(subject.child + 8);
     return (uint32_t)(key * UINT64_C(0x9e3779b97f4a7c15) >> 48) % KZ_SUBJECT_SLOTS;
 }
 
@@ -70,7 +71,7 @@ bool kz_preconditions_are_pending(const struct kz_core *core, const struct kz_co
 
     const struct kz_entry_subject subject = kz_subject_of_entry(entry);
     if (is_in_flight(core, subject)) return true;
-    return subject.type == KZ_APPLICATION &&
+    return subject.type == KZ_APPLICATION && subject.child == NULL &&
            kz_machine_application(core->machine, subject.number, &view) &&
            (is_in_flight(core, schedule(view.queue.territory)) ||
             is_in_flight(core, application(view.twin)));

@@ -209,12 +209,14 @@ class Races(unittest.TestCase):
             self.assertEqual(second.post(APPLICATIONS, body, key=key)[1]["type"], "territory_closed")
 
     def test_of_simultaneous_applications_only_one_reaches_the_ledger(self) -> None:
-        for child, kinds in enumerate(list(itertools.product(KINDS, KINDS)) * 5):
+        second, _ = self.enterContext(second_gateway.start(self.town))
+        for child, (other, *kinds) in enumerate(list(itertools.product((self.town, second), KINDS, KINDS)) * 3):
             requests = [wire.Request(APPLICATIONS, form(portal.iin(child), kind)) for kind in kinds]
-            links = [self.enterContext(self.town.connect()) for _ in requests]
+            links = [self.enterContext(town.connect()) for town in (self.town, other)]
             for link, data in zip(links, [request.encode() for request in requests]):
                 link.sendall(data)
             self.assertEqual(sorted(link.recv(12) for link in links), [b"HTTP/1.1 201", b"HTTP/1.1 409"])
+            self.town.catch_up()
             self.assertEqual(sorted(self.town.get(f"/api/v1/requests/{each.id}")[0] for each in requests), [200, 404])
 
     def test_a_key_that_is_about_to_expire_does_not_skip_the_check(self) -> None:

@@ -3,7 +3,9 @@
 """A rush for open places, while the gateway and the leader are killed."""
 import concurrent.futures
 import http.client
+import itertools
 import pathlib
+import re
 import secrets
 import shutil
 import signal
@@ -48,6 +50,23 @@ class Faults(unittest.TestCase):
             self.assertEqual(town.post("/api/v1/applications", body)[0], 503)
             town.start_keys()
             self.assertEqual(self.settle(town, "/api/v1/applications", body)[1]["type"], "duplicate")
+
+    def test_the_mirror_follows_a_near_leader_and_serves_reads_without_a_quorum(self):
+        with portal.Town("2026-11-24T10:00:00+05:00", 3, 0) as town:
+            children = itertools.count(1)
+
+            def watched_node() -> int:
+                self.join(town, next(children))
+                return int(re.findall(r"ledger text=.*connected to node (\d)", (town.directory / "gateway.log").read_text())[-1])
+
+            for _ in range(2):
+                leader = watched_node() % 3 + 1
+                town.kezek("leader", "move", leader)
+                town.wait_for(lambda: watched_node() == leader)
+            number, _ = self.join(town, next(children))
+            for node in leader, leader % 3 + 1:
+                town.nodes[node].kill()
+            self.assertEqual(town.get(f"/api/v1/applications/{number}")[0], 200)
 
     def test_only_of_a_key_file_the_mode_is_to_be_changed(self):
         file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "keys"

@@ -104,6 +104,7 @@ static void compare(void *data, bool is_current)
     } else {
         call->write.precondition.revision =
             kz_subject_revision(kz_mirror_machine(call->gateway->mirror), subject_of(call));
+        call->write.precondition.compare = compare;
         call->route->run(call);
     }
 }
@@ -120,7 +121,7 @@ static void begin(void *data, bool is_current)
 void kz_preconditions_recheck(struct kz_call *call, uint64_t index)
 {
     if (++call->write.precondition.refusal_count < REFUSALS_MAX) {
-        kz_await_entry(call->gateway, index, compare, call);
+        kz_await_entry(call->gateway, index, call->write.precondition.compare, call);
     } else {
         kz_reply_error(call, "busy", "other requests keep changing the same data; retry");
     }

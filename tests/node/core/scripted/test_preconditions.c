@@ -257,8 +257,33 @@ static void a_revision_needs_a_subject(void **state)
     (void)state;
     lead("V");
     assert_reply(submit_if(territory(1), KEZEK_REVISION_ABSENT), KZ_ANSWER_APPLIED);
-    assert_reason(submit_if(application(2), KEZEK_REVISION_ABSENT), KZ_ANSWER_MALFORMED,
-                  KZ_REASON_NO_SUBJECT);
+    assert_reason(submit_if((struct kz_entry){.type = KZ_CALENDAR}, KEZEK_REVISION_ABSENT),
+                  KZ_ANSWER_MALFORMED, KZ_REASON_NO_SUBJECT);
+}
+
+static void of_two_new_applications_of_a_child_the_second_is_refused_in_any_kind(void **state)
+{
+    (void)state;
+    begin_town(0);
+    for (uint8_t kinds = 0; kinds < 4; kinds++) {
+        struct kz_entry first = application(10 + kinds), second = first;
+        first.application.kind = kinds & 1 ? KZ_CORRECTIONAL : KZ_ORDINARY;
+        second.application.kind = kinds & 2 ? KZ_CORRECTIONAL : KZ_ORDINARY;
+        second.request[1]++;
+        uint64_t last = metrics().last_index;
+        hold_peers(true);
+        uint64_t accepted = submit(first);
+        uint64_t refused = submit_if(second, KEZEK_REVISION_ABSENT);
+        submit_if(application(20 + kinds), KEZEK_REVISION_ABSENT);
+        assert_int_equal(metrics().last_index, last + 2); /* The other child does not wait. */
+        release();
+        assert_int_equal(script.replies[accepted].result, KZ_RESULT_OK);
+        assert_reason(refused, KZ_ANSWER_REFUSED, KZ_REASON_CHANGED);
+        assert_int_equal(metrics().last_index, last + 2);
+        assert_reply(submit_if(first, KEZEK_REVISION_ABSENT), KZ_ANSWER_REPEATED);
+        submit(about(KZ_WITHDRAW, last + 1, 30 + kinds));
+        assert_reply(submit_if(second, KEZEK_REVISION_ABSENT), KZ_ANSWER_APPLIED);
+    }
 }
 
 int main(void)
@@ -276,6 +301,7 @@ int main(void)
         SCRIPTED(the_limit_in_flight_does_not_part_a_pair),
         SCRIPTED(a_wrong_number_is_not_reported_as_a_change),
         SCRIPTED(a_revision_needs_a_subject),
+        SCRIPTED(of_two_new_applications_of_a_child_the_second_is_refused_in_any_kind),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

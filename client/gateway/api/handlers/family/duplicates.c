@@ -3,7 +3,6 @@
 #include "client/gateway/api/handlers/family/duplicates.h"
 
 #include "client/gateway/api/call/authentication.h"
-#include "client/gateway/api/call/budget.h"
 
 #include <string.h>
 
@@ -29,11 +28,4 @@ struct kz_problem kz_duplicates_check(const struct kz_call *call,
         if (other.attends != 0) problem.reason = "has_place";
     }
     return problem;
-}
-
-bool kz_duplicates_take_turn(struct kz_call *call, const uint8_t child[static KZ_ID_SIZE])
-{
-    const struct kz_subject subject = kz_subject_of(child, KZ_ID_SIZE, 0);
-
-    return kz_budget_try(call, KZ_LIMIT_APPLICATIONS_IN_FLIGHT, subject, 1) == 0;
 }

@@ -12,12 +12,9 @@
 
 /* Returns the refusal of COMMAND, an application for CALL's child, or a problem without a code.
  * An application of the other kind is no obstacle if CALL has its family code, or comes from a
- * partner of the territory. The mirror must be current, and must not have CALL's request id. */
+ * partner of the territory. A refusal is valid only if the mirror is current, and does not have
+ * CALL's request id. */
 struct kz_problem kz_duplicates_check(const struct kz_call *call,
                                       const struct kezek_command *command);
-
-/* The mirror does not show an application that is in flight. This marks CHILD as having one until
- * CALL ends. It returns false if another call of this gateway has done so already. */
-bool kz_duplicates_take_turn(struct kz_call *call, const uint8_t child[static KZ_ID_SIZE]);
 
 #endif
