@@ -279,7 +279,13 @@ static void begin(struct kz_tls *tls, struct kz_tls_input *input, struct kz_tls_
 {
     tls->input = input;
     tls->output = output;
-    ERR_clear_error(); /* SSL_get_error() requires an empty error queue. */
+}
+
+/* SSL_get_error() requires that the error queue was empty before the call that failed. Clearing an
+ * empty queue takes as long as encrypting a short record, so this looks at it first. */
+static void clear_errors(void)
+{
+    if (ERR_peek_error() != 0) ERR_clear_error();
 }
 
 /* Converts OpenSSL's last error into a message in ERROR, and returns its status. */
@@ -323,6 +329,7 @@ enum kz_status kz_tls_handshake(struct kz_tls *tls, struct kz_tls_input *input,
 {
     KZ_ASSERT(!tls->is_ready);
     begin(tls, input, output);
+    clear_errors();
     int done = SSL_do_handshake(tls->ssl);
     if (done != 1 && SSL_get_error(tls->ssl, done) == SSL_ERROR_WANT_READ) return KZ_OK;
     if (done != 1) return fail(tls, error);
@@ -351,7 +358,9 @@ enum kz_status kz_tls_read(struct kz_tls *tls, struct kz_tls_input *input,
 
     KZ_ASSERT(tls->is_ready);
     begin(tls, input, output);
-    while (size < capacity && (input->size > 0 || SSL_pending(tls->ssl) > 0)) {
+    clear_errors();
+    /* Only the first read can find the rest of a record, for which an earlier call had no room. */
+    while (size < capacity && (input->size > 0 || (size == 0 && SSL_pending(tls->ssl) > 0))) {
         size_t part = 0;
         int got = SSL_read_ex(tls->ssl, out_plain + size, capacity - size, &part);
         int reason = got == 1 ? SSL_ERROR_NONE : SSL_get_error(tls->ssl, got);

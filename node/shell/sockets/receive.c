@@ -82,11 +82,12 @@ void kz_link_receive(struct link *link, const uint8_t *bytes, size_t size)
     struct kz_inbox *inbox = sockets->options.inbox;
     struct kz_tls_input input = {bytes, size};
     struct kz_error error;
-    size_t capacity = size + RECORD_SIZE;
+    size_t capacity = size;
     size_t plain_size = 0;
 
-    if (link->state != LINK_OPEN || link->ignores_input) return;
+    if (size == 0 || link->state != LINK_OPEN || link->ignores_input) return;
     link->active_ms = uv_now(sockets->options.loop);
+    if (kz_tls_is_inside_record(link->tls)) capacity += RECORD_SIZE;
     uint8_t *memory = kz_alloc_resize(NULL, link->rest_size + capacity);
     if (link->rest_size > 0) memcpy(memory, link->rest, link->rest_size);
     enum kz_status status = kz_tls_read(link->tls, &input, &link->tls_control,
