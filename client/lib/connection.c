@@ -228,27 +228,42 @@ static int prepare(struct kezek_connection *connection)
     return deadline - now < TURN_MS ? (int)(deadline - now) : TURN_MS;
 }
 
+/* Returns the time for which prepare() will have no work, unless the client is called or the socket
+ * has an event. A loop with many connections asks each of them in every iteration. */
+static int idle_ms(const struct kezek_client *client)
+{
+    uint64_t until_ms = atomic_load_explicit(&client->guard.idle_until_ms, memory_order_relaxed);
+    uint64_t now_ms = until_ms == 0 ? 0 : kezek_now_ms();
+
+    return now_ms < until_ms && !kz_guard_is_taken(&client->guard) ? (int)(until_ms - now_ms) : 0;
+}
+
 int kezek_connection_pollfd(struct kezek_connection *connection, struct pollfd *out_polled)
 {
     struct kezek_client *client = kezek_connection_client(connection);
     if (client == NULL || out_polled == NULL) return TURN_MS;
 
     *out_polled = (struct pollfd){.fd = connection->dials.events, .events = POLLIN};
+    volatile int wait_ms = idle_ms(client); /* The cleanup macros use setjmp(). */
+    if (wait_ms > 0) return wait_ms;
+
     enum kz_misuse misuse = kz_client_enter_io(client);
     if (misuse == KZ_MISUSE_PROCESS) out_polled->fd = -1; /* The events are the other process's. */
     if (misuse != KZ_MISUSE_NONE) return misuse == KZ_MISUSE_PROCESS ? TURN_MS : 0;
-    volatile int wait_ms; /* The cleanup macros use setjmp(). */
     pthread_cleanup_push(kz_guard_release_all, &client->guard);
     wait_ms = prepare(connection);
     pthread_cleanup_pop(false);
+    if (connection->socket >= 0)
+        atomic_store_explicit(&client->guard.idle_until_ms, client->now_ms + (uint64_t)wait_ms,
+                              memory_order_relaxed);
     kz_guard_leave(&client->guard);
     return wait_ms;
 }
 
-static void turn(struct kezek_connection *connection, uint32_t timeout_ms)
+static void turn(struct kezek_connection *connection, int wait_ms, uint32_t timeout_ms)
 {
     struct pollfd polled = {.fd = connection->dials.events, .events = POLLIN};
-    int wait_ms = prepare(connection);
+    if (wait_ms == 0) wait_ms = prepare(connection);
     if (timeout_ms < (uint32_t)wait_ms) wait_ms = (int)timeout_ms;
     if (wait_ms == 0 || poll(&polled, 1, wait_ms) > 0) {
         if (connection->socket < 0)
@@ -261,11 +276,11 @@ static void turn(struct kezek_connection *connection, uint32_t timeout_ms)
 
 void kezek_connection_turn(struct kezek_connection *connection, uint32_t timeout_ms)
 {
-    if (kezek_connection_client(connection) == NULL ||
-        kz_client_enter_io(connection->client) != KZ_MISUSE_NONE)
-        return;
+    if (kezek_connection_client(connection) == NULL) return;
+    volatile int wait_ms = idle_ms(connection->client);
+    if (kz_client_enter_io(connection->client) != KZ_MISUSE_NONE) return;
     pthread_cleanup_push(kz_guard_release_all, &connection->client->guard);
-    turn(connection, timeout_ms);
+    turn(connection, wait_ms, timeout_ms);
     pthread_cleanup_pop(false);
     kz_guard_leave(&connection->client->guard);
 }

@@ -39,11 +39,13 @@ static bool claim_for_process(struct kz_guard *guard)
 static enum kz_misuse acquire(struct kz_guard *guard, enum kz_guard_need need)
 {
     uintptr_t self = (uintptr_t)pthread_self();
-    uintptr_t holder = 0;
+    uintptr_t holder = atomic_load_explicit(&guard->thread, memory_order_relaxed);
     enum kz_misuse misuse = KZ_MISUSE_NONE;
 
-    if (!atomic_compare_exchange_strong(&guard->thread, &holder, self) && holder != self)
+    if (holder != self &&
+        (holder != 0 || !atomic_compare_exchange_strong(&guard->thread, &holder, self)))
         return KZ_MISUSE_THREAD;
+    atomic_store_explicit(&guard->idle_until_ms, 0, memory_order_relaxed);
     guard->depth++;
     if ((need & KZ_NEED_NO_CALLBACK) != 0 && guard->is_dispatching)
         misuse = KZ_MISUSE_CALLBACK;

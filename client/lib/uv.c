@@ -56,7 +56,10 @@ static void on_prepare(uv_prepare_t *prepare)
     int wait_ms = kezek_connection_pollfd(handle->connection, &polled);
     if (handle->ended) return; /* A callback has closed the handle. */
     if (!handle->is_watched) watch(handle, polled.fd);
-    (void)uv_timer_start(&handle->timer, on_timer, (uint64_t)wait_ms, 0);
+    /* Waking too early is harmless, and cheaper than moving the timer. */
+    uint64_t due_in_ms = uv_timer_get_due_in(&handle->timer);
+    if (due_in_ms == 0 || due_in_ms > (uint64_t)wait_ms)
+        (void)uv_timer_start(&handle->timer, on_timer, (uint64_t)wait_ms, 0);
 }
 
 /* ---- Public functions ---- */
