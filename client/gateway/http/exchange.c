@@ -4,6 +4,7 @@
 #include "client/gateway/http/cors.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -38,7 +39,9 @@ static void feed(struct kz_exchange *exchange, const char *bytes, size_t size)
     size_t used;
 
     if (is_first) {
-        exchange->request = kz_allocator_system.allocate(NULL, sizeof *exchange->request);
+        /* The parser writes the head before it reads it. */
+        exchange->request = kz_alloc_resize(NULL, sizeof *exchange->request);
+        memset(exchange->request, 0, offsetof(struct kz_http_request, head));
         exchange->received_ns = 0;
     }
     struct kz_http_request *request = exchange->request;

@@ -59,22 +59,31 @@ static size_t head_capacity(const struct kz_http_response *response)
     return HEAD_SIZE_MAX + (response->headers == NULL ? 0 : strlen(response->headers));
 }
 
+/* Returns the date and the security headers. Only the loop's thread may call this. */
+static const char *common_headers(void)
+{
+    static char text[50 + sizeof SECURITY_HEADERS];
+    static time_t written;
+    struct tm parts;
+    time_t now = time(NULL);
+
+    if (now != written)
+        strftime(text, sizeof text, "Date: %a, %d %b %Y %H:%M:%S GMT\r\n" SECURITY_HEADERS,
+                 gmtime_r(&now, &parts));
+    written = now;
+    return text;
+}
+
 /* Writes the status line and the headers, except Content-Length and Connection. Returns the number
  * of bytes written. */
 static size_t write_head(char *out, const struct kz_http_response *response,
                          const char *extra_headers)
 {
-    char date[40];
-    struct tm parts;
-    time_t now = time(NULL);
     size_t capacity = head_capacity(response);
     const char *headers = response->headers == NULL ? "" : response->headers;
+    int size = snprintf(out, capacity, "HTTP/1.1 %u %s\r\n%s%s%s", response->status,
+                        status_text(response->status), common_headers(), extra_headers, headers);
 
-    gmtime_r(&now, &parts);
-    strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S GMT", &parts);
-    int size =
-        snprintf(out, capacity, "HTTP/1.1 %u %s\r\nDate: %s\r\n" SECURITY_HEADERS "%s%s",
-                 response->status, status_text(response->status), date, extra_headers, headers);
     if (response->type != NULL) {
         size +=
             snprintf(out + size, capacity - (size_t)size, "Content-Type: %s\r\n", response->type);

@@ -44,13 +44,26 @@ static void on_written(uv_write_t *request, int status)
 bool kz_line_output_flush(struct kz_line_output *output, uv_stream_t *stream)
 {
     if (output->count == 0) return true;
+    /* Most lines fit in the socket. A write request would cost a further system call. */
+    int sent = uv_try_write(stream, output->lines, output->count);
+    size_t skipped = sent > 0 ? (size_t)sent : 0;
+    uint32_t first = 0;
+    while (first < output->count && skipped >= output->lines[first].len)
+        skipped -= output->lines[first++].len;
+    if (first == output->count) {
+        kz_line_output_finish(output);
+        return true;
+    }
+    uv_buf_t *cut = &output->lines[first];
+    cut->len -= skipped;
+    memmove(cut->base, cut->base + skipped, cut->len);
+    explicit_bzero(cut->base + cut->len, skipped);
     struct line_write *write = kz_alloc_zeroed(sizeof *write);
 
     write->request.data = write;
     write->output = *output;
     *output = (struct kz_line_output){.count = 0};
-    int status =
-        uv_write(&write->request, stream, write->output.lines, write->output.count, on_written);
+    int status = uv_write(&write->request, stream, cut, write->output.count - first, on_written);
     if (status != 0) on_written(&write->request, status);
     return status == 0;
 }
