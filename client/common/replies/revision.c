@@ -53,11 +53,12 @@ static uint32_t revision_of_application(const struct kz_machine *machine, uint64
 
 static uint32_t revision_of_child(const struct kz_machine *machine, struct kz_entry_subject subject)
 {
+    uint32_t revision = KEZEK_REVISION_ABSENT;
+
     for (unsigned kind = 0; kind < KZ_KIND_END; kind++)
-        if (kz_machine_find_child(machine, (uint32_t)subject.number, (uint8_t)kind, subject.child,
-                                  KZ_CHILD_DUPLICATE) != 0)
-            return KEZEK_REVISION_ABSENT + 1;
-    return KEZEK_REVISION_ABSENT;
+        revision += kz_machine_find_child(machine, (uint32_t)subject.number, (uint8_t)kind,
+                                          subject.child, KZ_CHILD_DUPLICATE) != 0;
+    return revision;
 }
 
 /* Hashes a territory's or kindergarten's own fields, or a territory's settings. */

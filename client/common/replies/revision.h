@@ -24,7 +24,7 @@ struct kz_entry_subject kz_subject_of_entry(const struct kz_entry *entry);
 
 /* Returns the present revision of SUBJECT, which is never 0. It is KEZEK_REVISION_ABSENT if the
  * subject does not exist. An application's revision covers its code, but not its position. That of
- * a child shows only whether it has an application of any kind that a new one would duplicate. */
+ * a child counts the kinds in which a new application would be a duplicate. */
 uint32_t kz_subject_revision(const struct kz_machine *machine, struct kz_entry_subject subject);
 
 #endif

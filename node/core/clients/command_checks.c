@@ -96,6 +96,7 @@ static struct kz_answer append_command(struct kz_core *core, struct kz_proposal 
         .slot = command->submitted.slot,
         .changed_actor = entry->type == KZ_ACTOR ? entry->actor_entry.number : 0,
         .recoded = entry->type == KZ_SECRET ? (uint32_t)kz_record_application(entry) : 0,
+        .child = entry->type == KZ_APPLICATION ? kz_child_tag(entry->application.child) : 0,
         .intake = kz_intake_set_by(core->machine, entry),
     };
     memcpy(waiter.request, entry->request, KZ_ID_SIZE);

@@ -14,7 +14,7 @@ static uint32_t slot_of(struct kz_entry_subject subject)
 {
     uint64_t key =
         subject.number + ((uint64_t)subject.kindergarten << 24) + ((uint64_t)subject.type << 56);
-    if (subject.child != NULL) key += kz_get_u64(subject.child) + kz_get_u64(subject.child + 8);
+    if (subject.child != NULL) key += kz_child_tag(subject.child);
     return (uint32_t)(key * UINT64_C(0x9e3779b97f4a7c15) >> 48) % KZ_SUBJECT_SLOTS;
 }
 
@@ -70,8 +70,12 @@ bool kz_preconditions_are_pending(const struct kz_core *core, const struct kz_co
                kz_inflight_replaces_code(&core->inflight, kz_record_application(entry));
 
     const struct kz_entry_subject subject = kz_subject_of_entry(entry);
+    /* So is this one, because a new application that waited would lose its place in the queue. */
+    if (subject.child != NULL)
+        return is_in_flight(core, subject) &&
+               kz_inflight_applies_for(&core->inflight, subject.child);
     if (is_in_flight(core, subject)) return true;
-    return subject.type == KZ_APPLICATION && subject.child == NULL &&
+    return subject.type == KZ_APPLICATION &&
            kz_machine_application(core->machine, subject.number, &view) &&
            (is_in_flight(core, schedule(view.queue.territory)) ||
             is_in_flight(core, application(view.twin)));

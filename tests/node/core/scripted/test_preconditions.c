@@ -136,7 +136,7 @@ static void a_command_waits_for_an_entry_about_its_twin(void **state)
         kz_preconditions_are_pending(script.core, &(struct kz_command){.revision = 2}, &rest));
 }
 
-static void a_shared_slot_delays_no_command_without_a_revision(void **state)
+static void a_shared_slot_delays_no_claim_and_no_new_application(void **state)
 {
     (void)state;
     static const uint8_t code[KZ_CODE_SIZE] = {1};
@@ -150,6 +150,8 @@ static void a_shared_slot_delays_no_command_without_a_revision(void **state)
     memset(&script.core->subjects, 0xff, sizeof script.core->subjects);
     for (size_t i = 0; i < COUNT_OF(entries); i++)
         assert_false(kz_preconditions_are_pending(script.core, &coded, &entries[i]));
+    const struct kz_command absent = {.revision = KEZEK_REVISION_ABSENT};
+    assert_false(kz_preconditions_are_pending(script.core, &absent, &entries[1]));
 }
 
 static void an_entry_that_was_lost_with_the_leadership_delays_nothing(void **state)
@@ -283,6 +285,11 @@ static void of_two_new_applications_of_a_child_the_second_is_refused_in_any_kind
         assert_reply(submit_if(first, KEZEK_REVISION_ABSENT), KZ_ANSWER_REPEATED);
         submit(about(KZ_WITHDRAW, last + 1, 30 + kinds));
         assert_reply(submit_if(second, KEZEK_REVISION_ABSENT), KZ_ANSWER_APPLIED);
+        uint32_t seen = revision_of(first);
+        first.application.kind = kinds & 2 ? KZ_ORDINARY : KZ_CORRECTIONAL;
+        first.request[2]++;
+        assert_reply(submit_if(first, seen), KZ_ANSWER_APPLIED);
+        assert_int_not_equal(revision_of(first), seen);
     }
 }
 
@@ -293,7 +300,7 @@ int main(void)
         SCRIPTED(changes_of_other_subjects_neither_delay_nor_refuse_a_command),
         SCRIPTED(a_refused_claim_does_not_wait_behind_a_command_with_a_revision),
         SCRIPTED(a_command_waits_for_an_entry_about_its_twin),
-        SCRIPTED(a_shared_slot_delays_no_command_without_a_revision),
+        SCRIPTED(a_shared_slot_delays_no_claim_and_no_new_application),
         SCRIPTED(a_command_waits_for_a_morning_in_flight),
         SCRIPTED(an_entry_that_was_lost_with_the_leadership_delays_nothing),
         SCRIPTED(only_the_commands_of_a_replaced_code_wait_for_its_replacement),
