@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How Kezek's own programs relax or tighten the order of a client's commands. The gateway relays
- * those of unrelated senders over one client. */
+/* How Kezek's own programs relax or tighten the order of a client's commands, and receive their
+ * entries sooner. The gateway relays the commands of unrelated senders over one client. */
 #ifndef KZ_LIB_RELAY_H
 #define KZ_LIB_RELAY_H
 
@@ -16,5 +16,10 @@ void kz_relay_tie_last(struct kezek_client *client);
 
 /* Returns true if CLIENT is known to be connected to a leader that compares revisions. */
 bool kz_relay_leader_checks_revisions(const struct kezek_client *client);
+
+/* Moves WATCHER, a client with the option `any_node`, from a follower to the leader, if WRITER is
+ * connected to that leader and has found it near. A follower learns of a commit a millisecond or
+ * two after the leader has responded to WRITER. WATCHER may be NULL. */
+void kz_relay_join_near_leader(struct kezek_client *watcher, const struct kezek_client *writer);
 
 #endif

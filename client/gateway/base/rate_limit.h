@@ -39,7 +39,7 @@ enum kz_limit {
     KZ_LIMIT_RETRY_WAITS,
     KZ_LIMIT_MIRROR_WAITS,
     KZ_LIMIT_NOTIFIER_WAITS,
-    KZ_LIMIT_FEED_WAITS,             /* Per key. It is refunded when the request ends. */
+    KZ_LIMIT_FEED_WAITS, /* Per key. It is refunded when the request ends. */
     KZ_LIMIT_END,
 };
 

@@ -2,8 +2,6 @@
 /* The query functions of a mirror: its status, explanations and proofs. */
 #include "client/replay/mirror/mirror_internal.h"
 
-#include "client/lib/near_leader.h"
-
 const struct kz_machine *kz_mirror_machine(const struct kz_mirror *mirror)
 {
     return mirror->replica.state.machine;
@@ -137,10 +135,9 @@ void kz_mirror_wait(struct kz_mirror *mirror, uint64_t index, void (*callback)(v
     kz_index_waits_add(&mirror->waits, (struct kz_index_wait){index, callback, data});
 }
 
-void kz_mirror_join_writer(struct kz_mirror *mirror, const struct kezek_client *writer)
+struct kezek_client *kz_mirror_watcher(struct kz_mirror *mirror)
 {
-    if (mirror->receiver.is_current)
-        kz_link_join_near_leader(kezek_uv_client(mirror->receiver.handle), writer);
+    return mirror->receiver.is_current ? kezek_uv_client(mirror->receiver.handle) : NULL;
 }
 
 void kz_mirror_cancel(struct kz_mirror *mirror, const void *data)

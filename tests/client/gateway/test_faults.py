@@ -53,6 +53,7 @@ class Faults(unittest.TestCase):
 
     def test_the_mirror_follows_a_near_leader_and_serves_reads_without_a_quorum(self):
         with portal.Town("2026-11-24T10:00:00+05:00", 3, 0) as town:
+            town.kezek("actor", "set", 3, "--role", "operator", "--territory", 0, "--key-hash", town.kezek("key", "show").strip())
             children = itertools.count(1)
 
             def watched_node() -> int:

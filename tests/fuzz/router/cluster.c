@@ -17,6 +17,7 @@ WRAP(kezek_client_submit_record_if);
 WRAP(kz_authorship_set);
 WRAP(kz_client_cluster);
 WRAP(kz_relay_enable);
+WRAP(kz_relay_join_near_leader);
 WRAP(kz_relay_leader_checks_revisions);
 WRAP(kz_relay_tie_last);
 
@@ -91,6 +92,12 @@ void __wrap_kz_authorship_set(struct kezek_client *client, enum kz_authorship_mo
 void __wrap_kz_relay_enable(struct kezek_client *client)
 {
     (void)client;
+}
+
+void __wrap_kz_relay_join_near_leader(struct kezek_client *watcher,
+                                      const struct kezek_client *writer)
+{
+    (void)watcher, (void)writer;
 }
 
 /* The commands of a pair get separate faults, as they can from a leader of 0.6.0. */

@@ -4,6 +4,7 @@
 #include "client/gateway/api/state/read_your_writes.h"
 
 #include "client/gateway/base/cluster_clock.h"
+#include "client/lib/relay.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
@@ -97,7 +98,7 @@ void kz_await_written(struct kz_gateway *gateway, const struct kezek_outcome *ou
 {
     struct awaited *awaited = begin(gateway, outcome->index, done, data);
     memcpy(awaited->request, outcome->request, sizeof awaited->request);
-    kz_mirror_join_writer(gateway->mirror, kezek_uv_client(gateway->kezek));
+    kz_relay_join_near_leader(kz_mirror_watcher(gateway->mirror), kezek_uv_client(gateway->kezek));
     kz_mirror_wait(gateway->mirror, outcome->index, on_applied, awaited);
 }
 
