@@ -3,8 +3,8 @@
 """Measures how the CPU time of `kezek-audit findings` and `report` grows with a queue, and prints JSON lines.
 
 For 100 days, families join one queue, and one in seven proves a privilege. Half as many others take an open place.
-In the shape `wishes`, the first wish for three full kindergartens, and the others get their places by grants. In the
-shape `claims`, the others claim their places. Each time is the median of five runs, in seconds.
+In the shape `wishes`, those who wait wish for three full kindergartens, and the others get their places by grants. In
+the shape `claims`, the others claim their places. Each time is the median of five runs, in seconds.
 """
 from __future__ import annotations
 

@@ -142,6 +142,7 @@ class Portals(unittest.TestCase):
         self.addCleanup(node.process.send_signal, signal.SIGCONT)
         status, _, problem = ask(f"{old}/withdraw", old_code | {"Idempotency-Key": secrets.token_hex(16)}, "{}")
         self.assertEqual((status, "request" in problem), (504, True))
+        self.assertNotIn(town.nodes.endpoints, problem["detail"])
         town.wait_for(lambda: as_of(town))
         self.assertEqual(ask(old, old_code)[:2], (200, True))
         # Each portal returns to its own mirror, because the other one may be older.
