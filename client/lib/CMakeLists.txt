@@ -82,7 +82,7 @@ endif()
 foreach(example feed http portal uv)
     install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/examples/${example} DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 endforeach()
-install(FILES ${PROJECT_SOURCE_DIR}/client/gateway/openapi.json DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES ${PROJECT_SOURCE_DIR}/client/services/gateway/openapi.json DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 # The .pc files compute the prefix from their own location, so they work under any installation prefix.
 cmake_path(RELATIVE_PATH CMAKE_INSTALL_PREFIX

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 
 import openapiTS, { astToString } from "openapi-typescript";
 
-const text = readFileSync(new URL("../gateway/openapi.json", import.meta.url), "utf8");
+const text = readFileSync(new URL("../services/gateway/openapi.json", import.meta.url), "utf8");
 // The portal is released with its gateway, so it knows every value of an extensible enum.
 const types = await openapiTS(JSON.parse(text.replaceAll('"x-extensible-enum"', '"enum"')), {
   defaultNonNullable: false,

@@ -21,7 +21,7 @@ from country_site import BIRTH_YEAR, Site, cluster, device, portal
 from country_store import Store
 from table import Rows
 
-OPENAPI = pathlib.Path(__file__).resolve().parents[2] / "client/gateway/openapi.json"
+OPENAPI = pathlib.Path(__file__).resolve().parents[2] / "client/services/gateway/openapi.json"
 SLOWEST_SHOWN = 5
 RETRY_PAUSES_S = (0, 2, 10)
 """A gateway may refuse a costly read that closely follows other work."""

@@ -13,7 +13,7 @@ foreach(page ${pages})
     string(REPLACE "." "\\." root_pattern "${root}")
 
     file(READ ${STAGING}/${page} text)
-    string(REPLACE "](${root}client/gateway/openapi.json" "](@ROOT@openapi.json" text "${text}")
+    string(REPLACE "](${root}client/services/gateway/openapi.json" "](@ROOT@openapi.json" text "${text}")
     string(REPLACE "](${root}client/examples" "](@ROOT@examples" text "${text}")
     string(REGEX REPLACE "!?\\[([^][]*)\\]\\(${root_pattern}([^)#]*)[^)]*\\)" "\\1 (`\\2` in the source tree)"
         text "${text}")

@@ -30,7 +30,7 @@ class Guide(unittest.TestCase):
 
     def test_each_warning_of_the_gateway_is_explained(self):
         guide = "".join(page.read_text() for page in EVENT_PAGES)
-        sources = (ROOT / "client/gateway").rglob("*.c")
+        sources = (ROOT / "client/services").rglob("*.c")
         events = {event for file in sources for event in GATEWAY_EVENT.findall(file.read_text())}
         self.assertGreater(len(events), 10)
         self.assertEqual({event for event in events if f"`{event}`" not in guide}, set())

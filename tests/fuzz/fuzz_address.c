@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the reader of version 1 of the subscription store. The input is read as the body of a file
  * twice: as it is, and as the content of a record with a valid checksum. */
-#include "client/notifier/store/store_v1.h"
+#include "client/services/notifier/store/store_v1.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/xxh3_hash.h"
 

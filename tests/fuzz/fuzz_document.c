@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the folding of documents. A canonical form must fit into one word of the pseudonym
  * server's protocol, and must fold to itself. */
-#include "client/gateway/pseudonyms/document.h"
+#include "client/services/pseudonyms/document.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/utf8.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the cursors of feeds. A cursor that decodes must encode to the same digits, and must
  * not be told that a restore kept more than it did. */
-#include "client/gateway/views/feeds/feed_cursor.h"
+#include "client/services/gateway/views/feeds/feed_cursor.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/hex.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Requests of browsers and of whoever pretends to be one. A request means the same in one piece and
  * byte by byte, and a complete one has all that its readers rely on. */
-#include "client/gateway/http/request.h"
+#include "client/services/gateway/http/request.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/utf8.h"
 

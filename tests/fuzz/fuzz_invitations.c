@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the gateway's file of invitations. A file that decodes must encode to the same bytes. */
-#include "client/gateway/invitations/file_format.h"
+#include "client/services/gateway/invitations/file_format.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/xxh3_hash.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the parser of IP addresses and networks. The name of every parsed address is an address
  * too, and a network of one address contains that address. */
-#include "client/gateway/http/ip_address.h"
+#include "client/services/gateway/http/ip_address.h"
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the text of a key fingerprint, which must have one spelling, and the pseudonym server's
  * status line, which contains it. */
-#include "client/gateway/pseudonyms/client.h"
+#include "client/services/pseudonyms/client.h"
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes a mail server's reply. What is logged must be printable and must have no address. */
-#include "client/notifier/channels/mail_reply.h"
+#include "client/services/notifier/channels/mail_reply.h"
 #include "statemachine/base/assert.h"
 
 #include <stdint.h>

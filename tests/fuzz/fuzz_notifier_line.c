@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the line of a request to the notifier. The input is decoded as a line. If it is a JSON
  * object, it must also survive a round trip as a body. */
-#include "client/gateway/ipc/notifier_line.h"
+#include "client/services/shared/ipc/notifier_line.h"
 #include "statemachine/base/assert.h"
 
 #include <stdint.h>

@@ -15,7 +15,7 @@
  * Other lines are "skip SECONDS", which moves the cluster's clock, "disconnect", "rollback",
  * "diverge" and "stop". The first line may be "minimal", for a gateway without optional services,
  * or "cold", for one that has not read the ledger yet. */
-#include "client/gateway/program/service.h"
+#include "client/services/gateway/program/service.h"
 #include "tests/fuzz/router/harness.h"
 
 #include <sys/stat.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the parsing and scoring of a search. The input is the search, a line break, and a text
  * that serves as a territory's name and as each of its areas. */
-#include "client/gateway/details/search_score.h"
+#include "client/services/gateway/details/search_score.h"
 #include "statemachine/base/assert.h"
 
 #include <string.h>

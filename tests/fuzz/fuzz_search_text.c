@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the folding of search texts. A folded text is UTF-8, folds to itself, and is
  * only cut short by a small buffer. */
-#include "client/gateway/details/search_text.h"
+#include "client/services/gateway/details/search_text.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/utf8.h"
 

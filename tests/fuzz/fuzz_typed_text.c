@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fuzzes the validation of names, reasons and telephone numbers. A normalized text must normalize
  * to itself, and must be maskable. */
-#include "client/notifier/contacts/typed_text.h"
-#include "client/notifier/requests/mask.h"
+#include "client/services/notifier/contacts/typed_text.h"
+#include "client/services/notifier/requests/mask.h"
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>

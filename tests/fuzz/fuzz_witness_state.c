@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses the input as the gateway's file of witness states, and as a witness's response with each
  * status. Nothing here has the witness's private key, so nothing may count as a cosignature. */
-#include "client/gateway/witness/state_file.h"
+#include "client/services/gateway/witness/state_file.h"
 #include "statemachine/base/assert.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

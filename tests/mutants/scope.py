@@ -75,9 +75,9 @@ AREAS = {
             check_signed_part find_intact""",
     },
     "gateway": {
-        "client/gateway/api/call/access.c": "except refuse_role",
-        "client/gateway/api/call/authentication.c": "",
-        "client/gateway/base/jws.c": "matches_request matches_body check_parts kz_jws_check",
+        "client/services/gateway/api/call/access.c": "except refuse_role",
+        "client/services/gateway/api/call/authentication.c": "",
+        "client/services/shared/base/jws.c": "matches_request matches_body check_parts kz_jws_check",
     },
     "rights": {
         "node/core/clients/authorization.c": "except deny kz_authorization_refused counter_of kz_quota_count "

@@ -18,7 +18,7 @@ class InstalledDocs(unittest.TestCase):
                         f"-DDESTINATION={self.installed}", "-P", ROOT / "ops/cmake/install_docs.cmake"],
                        check=True, stdout=subprocess.DEVNULL)
         # client/lib/CMakeLists.txt installs these two.
-        (self.installed / "openapi.json").symlink_to(ROOT / "client/gateway/openapi.json")
+        (self.installed / "openapi.json").symlink_to(ROOT / "client/services/gateway/openapi.json")
         (self.installed / "examples").symlink_to(ROOT / "client/examples")
 
     def test_no_link_is_dead(self):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Copies the notifier's SQLite database for the backup, and refuses one that is damaged or has lost its data.
 
-client/notifier/store/database.h describes the rows' checksums, and database_schema.h the table `counters`.
+client/services/notifier/store/database.h describes the rows' checksums, and database_schema.h the table `counters`.
 """
 import concurrent.futures
 import contextlib

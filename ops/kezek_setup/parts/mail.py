@@ -127,7 +127,7 @@ class MailServer:
 
 
 def read_login(path: Path) -> str:
-    """Returns the first line that is not blank, as client/notifier/channels/mail_login.c does."""
+    """Returns the first line that is not blank, as client/services/notifier/channels/mail_login.c does."""
     login = path.read_text(encoding="utf-8-sig", errors="replace").lstrip(" \t\n").partition("\n")[0]
     if "\0" in login or "\ufffd" in login:
         raise Failure(f"{path} is not in UTF-8; save it again in that encoding")

@@ -30,7 +30,7 @@ const WITHOUT_FORM = {
   "demo/staff": "Only a demonstration has it.",
 };
 
-const { paths } = JSON.parse(readFileSync(new URL("../../../client/gateway/openapi.json", import.meta.url)));
+const { paths } = JSON.parse(readFileSync(new URL("../../../client/services/gateway/openapi.json", import.meta.url)));
 const OPERATIONS = new Map(
   Object.entries(paths).flatMap(([path, { post }]) => (post ? [[path.replace("/api/v1/", ""), post]] : [])),
 );

@@ -22,7 +22,7 @@ from sandbox import BUILD, ROOT, Sandbox, cluster, iin, output_of, run
 import kezek
 from kezek import records
 
-OPENAPI = json.loads((ROOT / "client/gateway/openapi.json").read_text())
+OPENAPI = json.loads((ROOT / "client/services/gateway/openapi.json").read_text())
 SCHEMAS = OPENAPI["components"]["schemas"]
 JSON, HTML = {"Content-Type": "application/json"}, {"Content-Type": "text/html"}
 OK = Reply(200, JSON, b"{}")

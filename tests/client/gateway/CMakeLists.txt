@@ -112,7 +112,7 @@ kz_long_only(gateway_witness_ahead)
 kz_suite(quick gateway_families gateway_faults gateway_messages gateway_rights gateway_staff
     NEEDS kezekd kezek kezek-audit kezek-gateway)
 
-# `ops/test client/notifier` also runs these tests, which start a notifier or check its configuration.
+# `ops/test client/services/notifier` also runs these tests, which start a notifier or check its configuration.
 foreach(name budgets check_config contacts lost_keys mail_channel messages notifications paging pseudonym_keys
         push_channel readiness repeats rights rights_posts sample section_notifications transfer_notifications work_list)
     set_property(TEST gateway_${name} APPEND PROPERTY LABELS tests/client/notifier)

@@ -7,8 +7,8 @@
 #include "tests/statemachine/base/testing.h"
 
 #include "client/common/crypto/ed25519_key.h"
-#include "client/gateway/api/call/access.h"
-#include "client/gateway/api/call/authentication.h"
+#include "client/services/gateway/api/call/access.h"
+#include "client/services/gateway/api/call/authentication.h"
 #include "tests/statemachine/rules/town.h"
 
 #define CODE       "0000052331006062428060509553957313612958"

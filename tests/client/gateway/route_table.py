@@ -3,7 +3,7 @@
 import pathlib
 import re
 
-SOURCE = pathlib.Path(__file__).resolve().parents[3] / "client/gateway/api/routes.c"
+SOURCE = pathlib.Path(__file__).resolve().parents[3] / "client/services/gateway/api/routes.c"
 ROW = re.compile(r'ROUTE\((GET|POST),\s*"([^"]+)"')
 
 

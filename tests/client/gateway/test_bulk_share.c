@@ -2,7 +2,7 @@
 /* Tests the share of bulk requests against a simulated supply of pseudonyms. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/pseudonyms/bulk_share.h"
+#include "client/services/pseudonyms/bulk_share.h"
 
 #define RESERVE KZ_PSEUDONYM_FAMILY_RESERVE
 

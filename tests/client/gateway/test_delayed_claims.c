@@ -2,7 +2,7 @@
 /* Tests the order in which delayed claims are released, and the work that this takes. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/api/state/delayed_claims.h"
+#include "client/services/gateway/api/state/delayed_claims.h"
 
 #define CLAIMS 3000
 

@@ -2,8 +2,8 @@
 /* Tests the guarantee about public demand as properties of random histories. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/views/queues/demand_counts.h"
 #include "client/replay/history/wish_and_place_rows.h"
+#include "client/services/gateway/views/queues/demand_counts.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 /* Tests how the HTTP server divides its resources and its time among addresses. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/http/fair_queue.h"
+#include "client/services/gateway/http/fair_queue.h"
 
 static struct kz_fair_queue queue;
 

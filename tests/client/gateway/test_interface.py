@@ -32,7 +32,7 @@ class Interface(unittest.TestCase):
         if not (folder / "node_modules/@redocly/cli/package.json").exists():
             subprocess.run(["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"], cwd=folder,
                            check=True)
-        done = subprocess.run(["node_modules/.bin/redocly", "lint", HERE.parents[2] / "client/gateway/openapi.json"], cwd=folder,
+        done = subprocess.run(["node_modules/.bin/redocly", "lint", HERE.parents[2] / "client/services/gateway/openapi.json"], cwd=folder,
                               env=os.environ | {"REDOCLY_TELEMETRY": "off", "REDOCLY_SUPPRESS_UPDATE_NOTICE": "true"},
                               capture_output=True, text=True)
         said = done.stdout + done.stderr

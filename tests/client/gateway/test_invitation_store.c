@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests the format of the file of invitations, and the limit on their number. */
-#include "client/gateway/invitations/store.h"
+#include "client/services/gateway/invitations/store.h"
 #include "statemachine/base/bytes.h"
 #include "tests/statemachine/base/testing.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests of IP networks. */
-#include "client/gateway/http/ip_address.h"
+#include "client/services/gateway/http/ip_address.h"
 #include "tests/statemachine/base/testing.h"
 
 #include <string.h>

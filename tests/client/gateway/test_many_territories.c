@@ -2,14 +2,14 @@
 /* Tests that the gateway's work for one territory does not depend on the others. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/api/operations/place_availability_times.h"
-#include "client/gateway/api/state/territory_watch.h"
-#include "client/gateway/details/directory.h"
-#include "client/gateway/whatif/rerun.h"
-#include "client/notifier/territory_pass.h"
 #include "client/replay/history/sections.h"
 #include "client/replay/history/wish_and_place_rows.h"
 #include "client/replay/report/overview/area.h"
+#include "client/services/gateway/api/operations/place_availability_times.h"
+#include "client/services/gateway/api/state/territory_watch.h"
+#include "client/services/gateway/whatif/rerun.h"
+#include "client/services/notifier/territory_pass.h"
+#include "client/services/shared/details/directory.h"
 #include "tests/statemachine/rules/town.h"
 
 /* The town of town.h is territory 1, and territory 2 is OFFSET_MINUTES ahead of it. */

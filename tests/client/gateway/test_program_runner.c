@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests of the runner of operators' programs and of the text message channel, with real scripts. */
-#include "client/gateway/ipc/program_runner.h"
-#include "client/notifier/channels/external_program.h"
+#include "client/services/notifier/channels/external_program.h"
+#include "client/services/shared/ipc/program_runner.h"
 
 #include <fcntl.h>
 #include <setjmp.h>

@@ -22,7 +22,7 @@ from device import Device
 from office import Member, Response
 from test_contacts import BROWSER_KEY, SHOWN, Family, TownCase
 
-OPENAPI = json.loads((pathlib.Path(__file__).resolve().parents[3] / "client/gateway/openapi.json").read_text())
+OPENAPI = json.loads((pathlib.Path(__file__).resolve().parents[3] / "client/services/gateway/openapi.json").read_text())
 # These use POST only to keep their arguments out of the URL, or have an id for each of their rows.
 UNKEYED = {"findByCode", "searchChild", "compareChild", "getPseudonyms", "findKnownChildren", "trySettings",
            "searchKindergarten", "submitBatch", "getOutlook"}

@@ -2,7 +2,7 @@
 /* Tests the limit on the memory of the response cache. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/api/state/response_cache.h"
+#include "client/services/gateway/api/state/response_cache.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #define BODY_SIZE (KZ_CACHE_SIZE_MAX / 16)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests that the usual spellings of a name fold to the same text. */
-#include "client/gateway/details/search_text.h"
+#include "client/services/gateway/details/search_text.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The number of pages of a work list depends on the waiting children, not on the ledger's age. */
-#include "client/gateway/views/staff/work_list.h"
+#include "client/services/gateway/views/staff/work_list.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <setjmp.h>

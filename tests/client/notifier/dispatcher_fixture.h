@@ -5,7 +5,7 @@
 
 #include "tests/statemachine/base/testing.h"
 
-#include "client/notifier/dispatch/dispatcher.h"
+#include "client/services/notifier/dispatch/dispatcher.h"
 #include "tests/statemachine/rules/town.h"
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

@@ -5,7 +5,7 @@
 
 #include "tests/statemachine/base/testing.h"
 
-#include "client/notifier/store/subscription_store.h"
+#include "client/services/notifier/store/subscription_store.h"
 
 /* The store's directory, which the setup creates, and its database. */
 extern char store_directory[64];

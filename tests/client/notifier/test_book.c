@@ -2,7 +2,7 @@
 /* The validation of e-mail addresses and of addresses for the external program. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/notifier/content/subscription.h"
+#include "client/services/notifier/content/subscription.h"
 
 static void only_addresses_are_addresses(void **state)
 {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests the parts of the e-mail and Web Push channels that perform no I/O. */
-#include "client/notifier/channels/mail_format.h"
-#include "client/notifier/channels/mail_reply.h"
-#include "client/notifier/channels/push_services.h"
+#include "client/services/notifier/channels/mail_format.h"
+#include "client/services/notifier/channels/mail_reply.h"
+#include "client/services/notifier/channels/push_services.h"
 #include "tests/statemachine/base/testing.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests that the mail login is the same, whichever editor saved its file. */
-#include "client/notifier/channels/mail_login.h"
+#include "client/services/notifier/channels/mail_login.h"
 #include "tests/statemachine/base/testing.h"
 
 #include <stdio.h>

@@ -2,8 +2,8 @@
 /* Tests an outbox's order, pauses and limits on a simulated clock. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/notifier/pacing/outbox.h"
-#include "client/notifier/store/database_schema.h"
+#include "client/services/notifier/pacing/outbox.h"
+#include "client/services/notifier/store/database_schema.h"
 
 #define HOUR_S    3600
 #define ITEMS_MAX 1000

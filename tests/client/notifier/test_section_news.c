@@ -2,7 +2,7 @@
 /* Tests what a family is told about a kindergarten's language sections. */
 #include "tests/client/notifier/dispatcher_fixture.h"
 
-#include "client/notifier/content/templates.h"
+#include "client/services/notifier/content/templates.h"
 
 /* Makes KINDERGARTEN a section of kindergarten 1. MORE is further members of its details. */
 static void make_section(uint32_t kindergarten, const char *language, const char *more)

@@ -2,7 +2,7 @@
 /* The subscription store on a healthy disk: round trips, erasure, migration and the push key. */
 #include "tests/client/notifier/store_fixture.h"
 
-#include "client/notifier/push_key_check.h"
+#include "client/services/notifier/push_key_check.h"
 #include "tests/log/faulty_disk.h"
 
 #include <stdlib.h>

@@ -3,7 +3,7 @@
  * KZ_EVERY_BYTE in the environment flips a bit in every byte, instead of in a sample. */
 #include "tests/client/notifier/store_fixture.h"
 
-#include "client/notifier/store/store_v1.h"
+#include "client/services/notifier/store/store_v1.h"
 #include "log/files/directory.h"
 
 #include <stdlib.h>

@@ -3,10 +3,10 @@
  * with the table of transitions. Every notification on the way is written in all languages. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/notifier/content/cause.h"
-#include "client/notifier/content/templates.h"
-#include "client/notifier/content/transitions.h"
 #include "client/replay/history/wish_and_place_rows.h"
+#include "client/services/notifier/content/cause.h"
+#include "client/services/notifier/content/templates.h"
+#include "client/services/notifier/content/transitions.h"
 #include "tests/statemachine/rules/town.h"
 
 #include <inttypes.h>

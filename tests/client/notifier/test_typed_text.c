@@ -2,8 +2,8 @@
 /* Tests the validation of names and telephone numbers, and the numbers of an earlier version. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/notifier/contacts/stored_numbers.h"
-#include "client/notifier/contacts/typed_text.h"
+#include "client/services/notifier/contacts/stored_numbers.h"
+#include "client/services/notifier/contacts/typed_text.h"
 
 #include <dirent.h>
 #include <stdlib.h>

@@ -10,7 +10,7 @@ const Ajv = createRequire(new URL("../../../client/portal/package.json", import.
 const EVENT_SCHEMAS = { entry: "EntryEvent", list: "Bulletins", position: "Application" };
 const FORMATS = { date: /^\d{4}-\d\d-\d\d$/, "date-time": /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d[+-]\d\d:\d\d$/ };
 
-const source = readFileSync(new URL("../../../client/gateway/openapi.json", import.meta.url), "utf8");
+const source = readFileSync(new URL("../../../client/services/gateway/openapi.json", import.meta.url), "utf8");
 const { paths, components } = JSON.parse(
   source.replaceAll('"x-extensible-enum"', '"enum"').replaceAll("#/components/schemas/", ""),
   (_name, value) => (value?.properties ? { additionalProperties: false, ...value } : value),

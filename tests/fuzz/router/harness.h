@@ -4,7 +4,7 @@
 #define KZ_FUZZ_ROUTER_HARNESS_H
 
 #include "client/common/crypto/ed25519_key.h"
-#include "client/gateway/api/gateway.h"
+#include "client/services/gateway/api/gateway.h"
 #include "log/batch.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/infallible_allocation.h"

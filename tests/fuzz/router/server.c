@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A stand-in for the HTTP server, without sockets. It asserts that the router keeps the contract of
- * client/gateway/http/server.h, and frees each exchange as early as that contract allows. */
+ * client/services/gateway/http/server.h, and frees each exchange as early as that contract allows.
+ */
 #include "tests/fuzz/router/harness.h"
 
 enum server_condition {
@@ -164,7 +165,7 @@ static void take_response(struct kz_exchange *exchange, const struct kz_http_res
     instance.unanswered_count--;
 }
 
-/* ---- client/gateway/http/server.h ---- */
+/* ---- client/services/gateway/http/server.h ---- */
 
 struct kz_http_server *kz_http_server_create(const struct kz_http_options *options)
 {

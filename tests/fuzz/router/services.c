@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Stand-ins for the pseudonym server, the notifier, the population register's program, the what-if
  * simulation and a witness. */
-#include "client/gateway/ipc/client.h"
-#include "client/gateway/ipc/program_runner.h"
-#include "client/gateway/whatif/launcher.h"
-#include "client/gateway/whatif/process.h"
-#include "client/gateway/witness/add_checkpoint.h"
-#include "client/gateway/witness/submitter.h"
+#include "client/services/gateway/whatif/launcher.h"
+#include "client/services/gateway/whatif/process.h"
+#include "client/services/gateway/witness/add_checkpoint.h"
+#include "client/services/gateway/witness/submitter.h"
+#include "client/services/shared/ipc/client.h"
+#include "client/services/shared/ipc/program_runner.h"
 #include "statemachine/base/base64.h"
 #include "tests/fuzz/router/harness.h"
 

@@ -106,7 +106,7 @@ class DataFiles(unittest.TestCase):
         self.assertIn("evening", self.settings)
 
     def test_the_http_api_describes_every_setting(self) -> None:
-        schemas = json.loads((ROOT / "client/gateway/openapi.json").read_text())["components"]["schemas"]
+        schemas = json.loads((ROOT / "client/services/gateway/openapi.json").read_text())["components"]["schemas"]
         self.assertEqual(list(schemas["Settings"]["properties"]), self.settings, "see Settings in openapi.json")
 
     def test_the_journal_has_a_label_for_every_setting(self) -> None:

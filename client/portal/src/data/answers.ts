@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The answers of client/gateway/openapi.json that the pages read. */
+/** The answers of client/services/gateway/openapi.json that the pages read. */
 import type { Schemas, With } from "./schemas";
 
 export type Kind = Schemas["Kind"];

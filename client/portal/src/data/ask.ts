@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks the gateway. Paths are those of client/gateway/openapi.json, without /api/v1. */
+/** Asks the gateway. Paths are those of client/services/gateway/openapi.json, without /api/v1. */
 import { language } from "calendar";
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
 import { network } from "words";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The types of client/gateway/openapi.json. `npm run check` generates the file that they come from. */
+/** The types of client/services/gateway/openapi.json. `npm run check` generates the file that they come from. */
 import type { components, operations } from "../../generated/openapi";
 
 export type Schemas = components["schemas"];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The pages of `GET actors`, as client/gateway/openapi.json describes them. */
+/** The pages of `GET actors`, as client/services/gateway/openapi.json describes them. */
 import type { Schemas } from "../data/schemas";
 import type { Role } from "../staff/answers";
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The responses of client/gateway/openapi.json about the invitations of heads. */
+/** The responses of client/services/gateway/openapi.json about the invitations of heads. */
 import type { Schemas } from "../data/schemas";
 
 export type InvitedDevice = Schemas["InvitedDevice"];

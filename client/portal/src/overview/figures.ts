@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The schemas `Overview` and `AreaOverview` of client/gateway/openapi.json. */
+/** The schemas `Overview` and `AreaOverview` of client/services/gateway/openapi.json. */
 import type { Schemas } from "../data/schemas";
 
 export type QueueName = Pick<Schemas["OverviewQueue"], "birth_year" | "kind">;

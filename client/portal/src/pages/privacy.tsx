@@ -6,7 +6,7 @@
  *
  *   what the ledger holds      docs/reference/ledger-format.md, desk/evidence.ts
  *   pseudonyms, the register   docs/operating/keys.md, docs/operating/population-register.md
- *   what a refusal reveals     client/gateway/api/handlers/family/new_application.c
+ *   what a refusal reveals     client/services/gateway/api/handlers/family/new_application.c
  *   who sees what              tests/client/gateway/rights/table.txt, the public types in schema.c, `open-entries`
  *   contacts, looks, reasons   docs/reference/notifier.md
  *   backups                    DAYS_KEPT in ops/kezek_setup/backup/store.py

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The answers of client/gateway/openapi.json that only staff get. */
+/** The answers of client/services/gateway/openapi.json that only staff get. */
 import type { Schemas, With } from "../data/schemas";
 
 export type Role = Schemas["Role"];

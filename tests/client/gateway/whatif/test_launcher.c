@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests of the launcher of what-if simulations. The calls that would start and kill a process are
  * replaced. */
-#include "client/gateway/whatif/launcher.h"
+#include "client/services/gateway/whatif/launcher.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

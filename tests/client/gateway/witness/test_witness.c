@@ -2,7 +2,7 @@
 /* The meaning of a witness's responses, the schedule of requests, and the state file. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/gateway/witness/state_file.h"
+#include "client/services/gateway/witness/state_file.h"
 #include "statemachine/base/base64.h"
 
 #include <inttypes.h>

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Converts between UTC and a territory's local time, and formats dates and times for responses. */
+#include "client/services/gateway/views/view.h"
+
+#include "statemachine/record/date.h"
+
+#include <stdlib.h>
+
+#define CALENDAR_DAYS 365
+
+#define MINUTE_MS 60000
+#define DAY_MS    (1440 * (int64_t)MINUTE_MS)
+
+char *kz_instant_write(int64_t time, int32_t utc_offset_minutes, char out[static KZ_INSTANT_SIZE])
+{
+    int32_t minutes = 0;
+    int second = (int)(time % MINUTE_MS / 1000);
+
+    kz_date_format(kz_date_at(time, utc_offset_minutes, &minutes), out);
+    out[10] = 'T';
+    kz_hour_format(minutes, out + 11);
+    out[16] = ':';
+    out[17] = (char)('0' + second / 10);
+    out[18] = (char)('0' + second % 10);
+    out[19] = utc_offset_minutes < 0 ? '-' : '+';
+    kz_hour_format(abs(utc_offset_minutes), out + 20);
+    return out;
+}
+
+int64_t kz_local_time(const struct kz_local *local, int32_t date, int32_t minutes)
+{
+    return date * DAY_MS + (minutes - local->territory.utc_offset_minutes) * (int64_t)MINUTE_MS;
+}
+
+int64_t kz_local_opening(const struct kz_local *local, int32_t last_day)
+{
+    int64_t time = kz_local_time(local, last_day + 1, local->policy.morning);
+    return time > local->due.morning ? time : local->due.morning;
+}
+
+bool kz_local_read(const struct kz_view *view, uint32_t territory, struct kz_local *out_local)
+{
+    struct kz_local *local = out_local;
+
+    if (!kz_machine_territory(view->machine, territory, &local->territory, &local->policy))
+        return false;
+    local->date = kz_date_at(view->now, local->territory.utc_offset_minutes, &local->minutes);
+    local->due = kz_machine_next_hours(view->machine, territory, view->now);
+    local->next_evening = local->due.evening + (local->due.evening > view->now ? 0 : DAY_MS);
+    local->next_morning = local->due.morning + (local->due.morning > view->now ? 0 : DAY_MS);
+    return true;
+}
+
+const char *kz_local_late(const struct kz_local *local)
+{
+    bool is_evening_late = local->due.evening < local->next_evening;
+
+    if (local->due.morning < local->next_morning)
+        return is_evening_late ? "[\"morning\",\"evening\"]" : "[\"morning\"]";
+    return is_evening_late ? "[\"evening\"]" : "[]";
+}
+
+json_t *kz_json_instant(const struct kz_local *local, int64_t time)
+{
+    char text[KZ_INSTANT_SIZE];
+    return json_string(kz_instant_write(time, local->territory.utc_offset_minutes, text));
+}
+
+json_t *kz_json_date(int32_t date)
+{
+    char text[KZ_DATE_TEXT_SIZE];
+
+    if (date == 0) return json_null();
+    kz_date_format(date, text);
+    return json_string(text);
+}
+
+/* Lists the days off of the year from TODAY. TERRITORY 0 has only those of all territories. */
+static json_t *list_days_off(const struct kz_machine *machine, uint32_t territory, int32_t today)
+{
+    json_t *days_off = json_array();
+
+    for (int32_t date = today; date <= today + CALENDAR_DAYS; date++)
+        if (!kz_machine_is_working_day(machine, territory, date))
+            (void)json_array_append_new(days_off, kz_json_date(date));
+    return days_off;
+}
+
+json_t *kz_view_calendar(const struct kz_view *view, uint32_t territory)
+{
+    struct kz_local local;
+
+    if (!kz_local_read(view, territory, &local)) return NULL;
+    return json_pack("{sI sI so so so so}", "index", (json_int_t)kz_machine_applied(view->machine),
+                     "territory", (json_int_t)territory, "from", kz_json_date(local.date), "to",
+                     kz_json_date(local.date + CALENDAR_DAYS), "days_off",
+                     list_days_off(view->machine, territory, local.date), "general_days_off",
+                     list_days_off(view->machine, 0, local.date));
+}

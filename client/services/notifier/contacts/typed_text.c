@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The validation and normalization of names, telephone numbers and reasons. */
+#include "client/services/notifier/contacts/typed_text.h"
+
+#include "statemachine/base/utf8.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define NATIONAL_DIGITS          10 /* The digits after +7. */
+#define INTERNATIONAL_DIGITS_MIN 8
+
+/* Returns the size of the character at the start of TEXT if it is one of CHARACTERS, or else 0.
+ * TEXT must be valid UTF-8 and not empty. */
+static size_t match(const char *text, const char *characters)
+{
+    char character[5] = {text[0]};
+    size_t size = 1;
+
+    for (; size < 4 && (text[size] & 0xc0) == 0x80; size++)
+        character[size] = text[size];
+    return strstr(characters, character) == NULL ? 0 : size;
+}
+
+/* Copies the digits of TEXT to OUT_DIGITS. Returns false if there are too many, or if TEXT has
+ * anything other than digits, separators and one plus before the first digit. */
+static bool read_digits(const char *text, char out_digits[static KZ_PHONE_SIZE - 1],
+                        bool *out_has_plus)
+{
+    /* A number that was copied from a telephone's address book may have typographic spaces and
+     * dashes, and may be enclosed in the invisible marks U+202A to U+202D. */
+    static const char separators[] = " -.()\u00a0\u2009\u202f\u2010\u2011\u2012\u2013\u2014\u2212"
+                                     "\u200e\xe2\x80\xaa\xe2\x80\xac\xe2\x80\xad\xe2\x80\xac";
+    size_t count = 0;
+    bool has_plus = false;
+
+    if (!kz_utf8_is_text(text, strlen(text))) return false;
+    for (size_t size = 0; *text != '\0'; text += size) {
+        size = 1;
+        if (*text >= '0' && *text <= '9' && count < KZ_PHONE_SIZE - 2) {
+            out_digits[count++] = *text;
+        } else if (*text == '+' && count == 0 && !has_plus) {
+            has_plus = true;
+        } else {
+            size = match(text, separators);
+            if (size == 0) return false;
+        }
+    }
+    out_digits[count] = '\0';
+    *out_has_plus = has_plus;
+    return true;
+}
+
+bool kz_phone_normalize(const char *text, char out[static KZ_PHONE_SIZE])
+{
+    char digits[KZ_PHONE_SIZE - 1];
+    bool has_plus = false;
+
+    if (!read_digits(text, digits, &has_plus)) return false;
+    size_t count = strlen(digits);
+    if (has_plus && digits[0] != '7') {
+        /* "+8 701…" is a mistyped "8 701…". No country has such numbers. */
+        bool is_mistyped = count == NATIONAL_DIGITS + 1 && strncmp(digits, "87", 2) == 0;
+        if (count < INTERNATIONAL_DIGITS_MIN || digits[0] == '0' || is_mistyped) return false;
+        (void)snprintf(out, KZ_PHONE_SIZE, "+%s", digits);
+        return true;
+    }
+    bool has_prefix = count == NATIONAL_DIGITS + 1 && (digits[0] == '7' || digits[0] == '8');
+    bool is_national = count == NATIONAL_DIGITS && digits[0] == '7' && !has_plus;
+    const char *national = has_prefix ? digits + 1 : digits;
+    /* No area code under +7 begins with 0, 1, 2 or 5. */
+    if ((!has_prefix && !is_national) || strchr("0125", national[0]) != NULL) return false;
+    (void)snprintf(out, KZ_PHONE_SIZE, "+7%.10s", national);
+    return true;
+}
+
+bool kz_phone_is_meant(const char *text)
+{
+    if (strchr(text, '@') != NULL) return false;
+    if (text[0] == '+') return true;
+    for (; *text != '\0'; text++)
+        if ((*text >= 'a' && *text <= 'z') || (*text >= 'A' && *text <= 'Z')) return false;
+    return true;
+}
+
+/* Returns true if the character at the start of TEXT breaks a line, has no width, or changes the
+ * direction of the text around it. TEXT must be valid UTF-8 and not empty. */
+static bool is_invisible(const char *text)
+{
+    static const char *const ranges[][2] = {
+        {"\xd8\x9c", "\xd8\x9c"},         /* U+061C */
+        {"\xe2\x80\x8b", "\xe2\x80\x8b"}, /* U+200B */
+        {"\xe2\x80\x8e", "\xe2\x80\x8f"}, /* U+200E and U+200F */
+        {"\xe2\x80\xa8", "\xe2\x80\xaf"}, /* U+2028 to U+202F */
+        {"\xe2\x81\xa0", "\xe2\x81\xaf"}, /* U+2060 to U+206F */
+        {"\xef\xbb\xbf", "\xef\xbb\xbf"}, /* U+FEFF */
+    };
+
+    for (size_t i = 0; i < sizeof ranges / sizeof ranges[0]; i++) {
+        size_t size = strlen(ranges[i][0]);
+        if (strncmp(text, ranges[i][0], size) >= 0 && strncmp(text, ranges[i][1], size) <= 0)
+            return true;
+    }
+    return false;
+}
+
+/* Copies TEXT to OUT without the BLANKS at its ends. No other control character is allowed. */
+static bool normalize(const char *text, const char *blanks, unsigned characters_max, char *out)
+{
+    unsigned characters = 0;
+
+    text += strspn(text, blanks);
+    size_t size = strlen(text);
+    while (size > 0 && strchr(blanks, text[size - 1]) != NULL)
+        size--;
+    for (size_t i = 0, word = 0; i < size; i += word + 1) {
+        word = strcspn(text + i, blanks);
+        if (!kz_utf8_is_printable(text + i, word)) return false;
+    }
+    for (size_t i = 0; i < size; i++) {
+        if ((text[i] & 0xc0) == 0x80) continue;
+        if (++characters > characters_max || is_invisible(text + i)) return false;
+    }
+    memcpy(out, text, size);
+    out[size] = '\0';
+    return true;
+}
+
+bool kz_name_normalize(const char *text, char out[static KZ_NAME_SIZE])
+{
+    return normalize(text, " ", KZ_NAME_CHARACTERS_MAX, out);
+}
+
+bool kz_reason_normalize(const char *text, char out[static KZ_REASON_SIZE])
+{
+    return normalize(text, " \t\r\n", KZ_REASON_CHARACTERS_MAX, out) && out[0] != '\0';
+}
