@@ -25,7 +25,7 @@ kz_fuzz(fuzz_signature fuzz_signature.c DECODER client/common/crypto/signature.c
 kz_fuzz(fuzz_tls fuzz_tls.c DECODER client/common/crypto/tls.c LINKS kz_tls_pair)
 kz_fuzz(fuzz_http_request fuzz_http_request.c DECODER client/services/gateway/http/request.c LINKS kz_gateway)
 kz_fuzz(fuzz_ip_networks fuzz_ip_networks.c DECODER client/services/gateway/http/ip_address.c LINKS kz_gateway)
-kz_fuzz(fuzz_jws fuzz_jws.c DECODER client/services/shared/base/jws.c LINKS kz_gateway)
+kz_fuzz(fuzz_jws fuzz_jws.c DECODER client/services/shared/requests/jws.c LINKS kz_gateway)
 kz_fuzz(fuzz_notifier_line fuzz_notifier_line.c DECODER client/services/shared/ipc/notifier_line.c LINKS kz_notifier)
 kz_fuzz(fuzz_address fuzz_address.c DECODER client/services/notifier/store/store_v1.c LINKS kz_notifier)
 kz_fuzz(fuzz_mail_reply fuzz_mail_reply.c DECODER client/services/notifier/channels/mail_reply.c LINKS kz_notifier)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What staff's browsers send as Authorization, of whatever form. No fuzzer finds a right one; only
  * the corpus has one, for GET /api/v1/staff at SIGNED_S. */
-#include "client/services/shared/base/jws.h"
+#include "client/services/shared/requests/jws.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -77,7 +77,7 @@ AREAS = {
     "gateway": {
         "client/services/gateway/api/call/access.c": "except refuse_role",
         "client/services/gateway/api/call/authentication.c": "",
-        "client/services/shared/base/jws.c": "matches_request matches_body check_parts kz_jws_check",
+        "client/services/shared/requests/jws.c": "matches_request matches_body check_parts kz_jws_check",
     },
     "rights": {
         "node/core/clients/authorization.c": "except deny kz_authorization_refused counter_of kz_quota_count "

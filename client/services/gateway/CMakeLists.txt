@@ -16,7 +16,7 @@ kz_library(kz_gateway_base
     invitations/file_format.c invitations/invitation.c invitations/store.c
     views/applications/application.c views/applications/calendar_reminder.c views/applications/code_tag.c
     views/applications/forecast.c views/applications/position_changes.c
-    views/base/json_members.c views/base/local_time.c views/base/queue_map.c
+    views/base/json_members.c views/base/queue_map.c
     views/feeds/feed_cursor.c views/feeds/feed_page.c
     views/kindergartens/children.c views/kindergartens/kindergarten_management.c views/kindergartens/places.c
     views/kindergartens/referrals.c

@@ -17,9 +17,9 @@
 #include "client/services/notifier/requests/handler.h"
 #include "client/services/notifier/requests/signing_order.h"
 #include "client/services/notifier/store/disk_probe.h"
-#include "client/services/shared/base/cluster_clock.h"
-#include "client/services/shared/base/rate_limit.h"
+#include "client/services/shared/cluster_clock.h"
 #include "client/services/shared/ipc/client.h"
+#include "client/services/shared/requests/rate_limit.h"
 #include "log/files/directory.h"
 
 #include <kezek/kezek_uv.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The estimate of the cluster's time, with a node that missed a forward step of the clocks. */
-#include "client/services/shared/base/cluster_clock.h"
+#include "client/services/shared/cluster_clock.h"
 #include "tests/statemachine/base/testing.h"
 
 #define NOW_MS   INT64_C(1800000000000)

@@ -4,7 +4,7 @@
 #include "tests/client/gateway/caller_fixture.h"
 
 #include "client/services/gateway/api/call/signed_commands.h"
-#include "client/services/shared/base/jws.h"
+#include "client/services/shared/requests/jws.h"
 
 /* The hash of the body {}, and the same with a padding bit that is not zero. */
 #define BODY_HASH   "RBNvo1WzZ4oRRq0W9-hknpT7T8If536DEMBg9hyq_4o"

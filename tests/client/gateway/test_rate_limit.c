@@ -2,7 +2,7 @@
 /* Tests that rate limits hold among as many subjects as a country has. */
 #include "tests/statemachine/base/testing.h"
 
-#include "client/services/shared/base/rate_limit.h"
+#include "client/services/shared/requests/rate_limit.h"
 
 #define LIMIT  KZ_LIMIT_APPLICATIONS_OF_CHILD
 #define DAY_MS 86400000

@@ -9,9 +9,9 @@
 #include "client/replay/mirror/mirror.h"
 #include "client/services/gateway/api/state/recent_changes.h"
 #include "client/services/gateway/http/server.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 #include "client/services/pseudonyms/bulk_share.h"
-#include "client/services/shared/base/language.h"
+#include "client/services/shared/language.h"
 
 #include <kezek/kezek_uv.h>
 

@@ -5,8 +5,8 @@
 
 #include "client/common/json/details_content.h"
 #include "client/services/gateway/details/search_score.h"
-#include "client/services/shared/base/language.h"
 #include "client/services/shared/details/directory.h"
+#include "client/services/shared/language.h"
 
 /* What a page shows beside a territory's name. */
 enum kz_territory_label {

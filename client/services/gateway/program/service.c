@@ -32,10 +32,10 @@
 #include "client/services/gateway/whatif/launcher.h"
 #include "client/services/gateway/witness/submitter.h"
 #include "client/services/pseudonyms/client.h"
-#include "client/services/shared/base/cluster_clock.h"
-#include "client/services/shared/base/rate_limit.h"
+#include "client/services/shared/cluster_clock.h"
 #include "client/services/shared/details/directory.h"
 #include "client/services/shared/ipc/client.h"
+#include "client/services/shared/requests/rate_limit.h"
 
 #include <malloc.h>
 #include <signal.h>

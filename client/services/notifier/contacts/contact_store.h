@@ -4,7 +4,7 @@
 #ifndef KZ_NOTIFIER_CONTACTS_CONTACT_STORE_H
 #define KZ_NOTIFIER_CONTACTS_CONTACT_STORE_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 #include "client/services/notifier/contacts/typed_text.h"
 #include "client/services/notifier/store/database.h"
 

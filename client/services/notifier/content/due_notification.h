@@ -13,7 +13,7 @@
 #define KZ_NOTIFIER_CONTENT_DUE_NOTIFICATION_H
 
 #include "client/replay/explain/entry_queue_changes.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 #include "client/services/notifier/content/notification.h"
 
 /* An application as its family would see it now. It is valid until the next entry is applied. */

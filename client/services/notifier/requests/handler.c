@@ -11,8 +11,8 @@
 #include "client/services/notifier/requests/stored.h"
 #include "client/services/notifier/requests/subscriptions.h"
 #include "client/services/notifier/requests/unreached.h"
-#include "client/services/shared/base/jws.h"
 #include "client/services/shared/ipc/notifier_line.h"
+#include "client/services/shared/requests/jws.h"
 #include "log/merkle/sha256.h"
 
 #include <inttypes.h>

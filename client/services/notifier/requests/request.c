@@ -6,7 +6,7 @@
 #include "client/services/notifier/contacts/contact_store.h"
 #include "client/services/notifier/content/due_notification.h"
 #include "client/services/notifier/requests/signing_order.h"
-#include "client/services/shared/base/jws.h"
+#include "client/services/shared/requests/jws.h"
 
 #include <string.h>
 

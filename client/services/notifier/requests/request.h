@@ -4,7 +4,7 @@
 #ifndef KZ_NOTIFIER_REQUESTS_REQUEST_H
 #define KZ_NOTIFIER_REQUESTS_REQUEST_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 #include "client/services/notifier/dispatch/dispatcher.h"
 
 struct kz_database;

@@ -7,7 +7,7 @@
 #include "client/services/notifier/contacts/staff_log.h"
 #include "client/services/notifier/content/due_notification.h"
 #include "client/services/notifier/requests/mask.h"
-#include "client/services/shared/base/language.h"
+#include "client/services/shared/language.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/base64.h"
 #include "statemachine/base/hex.h"

@@ -15,7 +15,7 @@
 #define KZ_NOTIFIER_STORE_DECISIONS_H
 
 #include "client/replay/history/head_rights.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 #include "client/services/notifier/store/database.h"
 
 #define KZ_REASON_CHARACTERS_MAX 500

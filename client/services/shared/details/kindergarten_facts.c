@@ -2,7 +2,7 @@
 /* Builds the public facts of one kindergarten or section. */
 #include "client/services/shared/details/kindergarten_facts.h"
 
-#include "client/services/shared/base/language.h"
+#include "client/services/shared/language.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #ifndef KZ_VIEWS_ENDING_H
 #define KZ_VIEWS_ENDING_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 enum kz_ending_reason {
     KZ_ENDING_NONE,       /* The application has not ended, or not through such an operation. */

@@ -4,8 +4,8 @@
 #include "client/services/gateway/api/call/authentication.h"
 
 #include "client/replay/history/head_rights.h"
-#include "client/services/shared/base/cluster_clock.h"
-#include "client/services/shared/base/jws.h"
+#include "client/services/shared/cluster_clock.h"
+#include "client/services/shared/requests/jws.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/hex.h"
 

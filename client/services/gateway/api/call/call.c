@@ -3,7 +3,7 @@
 #include "client/services/gateway/api/call/call.h"
 
 #include "client/services/gateway/api/state/recent_entries.h"
-#include "client/services/shared/base/cluster_clock.h"
+#include "client/services/shared/cluster_clock.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 

@@ -12,7 +12,7 @@
 
 #include "client/services/gateway/api/call/route.h"
 #include "client/services/gateway/api/gateway.h"
-#include "client/services/shared/base/rate_limit.h"
+#include "client/services/shared/requests/rate_limit.h"
 
 #define KZ_CALL_PARAMETERS_MAX   3
 #define KZ_CALL_RESERVATIONS_MAX 8

@@ -5,7 +5,7 @@
 #include "client/common/json/value_parse.h"
 #include "client/services/gateway/api/call/authentication.h"
 #include "client/services/pseudonyms/client.h"
-#include "client/services/shared/base/rate_limit.h"
+#include "client/services/shared/requests/rate_limit.h"
 #include "client/services/shared/views/date_text.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"

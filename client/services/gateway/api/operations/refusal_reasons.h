@@ -4,7 +4,7 @@
 #ifndef KZ_API_REFUSAL_REASONS_H
 #define KZ_API_REFUSAL_REASONS_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* Returns the reason why the rules gave COMMAND the result RESULT, as a key of the catalogue's
  * group `refusal`. Returns NULL if the result's own message is sufficient, or if the state of

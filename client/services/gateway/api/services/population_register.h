@@ -13,7 +13,7 @@
 #define KZ_API_POPULATION_REGISTER_H
 
 #include "client/services/gateway/options.h"
-#include "client/services/shared/base/rate_limit.h"
+#include "client/services/shared/requests/rate_limit.h"
 
 #include <uv.h>
 

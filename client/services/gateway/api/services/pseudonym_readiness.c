@@ -5,7 +5,7 @@
 #include "client/common/process/logger.h"
 #include "client/services/pseudonyms/client.h"
 #include "client/services/pseudonyms/recorded_fingerprint.h"
-#include "client/services/shared/base/cluster_clock.h"
+#include "client/services/shared/cluster_clock.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/record/date.h"

@@ -5,7 +5,7 @@
 #define KZ_API_PAST_POSITION_CACHE_H
 
 #include "client/replay/mirror/mirror.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 #define KZ_PAST_DAYS 30
 

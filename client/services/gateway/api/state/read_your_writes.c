@@ -4,7 +4,7 @@
 #include "client/services/gateway/api/state/read_your_writes.h"
 
 #include "client/lib/relay.h"
-#include "client/services/shared/base/cluster_clock.h"
+#include "client/services/shared/cluster_clock.h"
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #define KZ_API_RESPONSE_CACHE_H
 
 #include "client/services/gateway/http/request.h"
-#include "client/services/shared/base/language.h"
+#include "client/services/shared/language.h"
 
 #include <stdint.h>
 

@@ -11,7 +11,7 @@
 
 #include "client/services/gateway/api/state/recent_entries.h"
 #include "client/services/gateway/views/base/queue_map.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* The most entries of its territory that a watch remembers. It then forgets the older half. */
 #define KZ_WATCH_ENTRIES_MAX 65536

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Serializes an application as JSON: its position, its state and what happens next. */
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 #include "client/common/json/json_writer.h"
 #include "client/replay/explain/entry_queue_changes.h"

@@ -4,7 +4,7 @@
 #define KZ_VIEWS_CALENDAR_REMINDER_H
 
 #include "client/common/i18n/catalogue.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* Returns an allocated calendar file for APPLICATION, or NULL if the application does not exist.
  * WITH_FAMILY is true if the reader is the application's own family. The file has one event:

@@ -5,7 +5,7 @@
 #define KZ_VIEWS_FORECAST_H
 
 #include "client/replay/explain/entry_queue_changes.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* Returns the facts about APPLICATION as JSON in the schema Forecast of openapi.json. APPLICATION
  * must be in the waiting state. STEPS is the history of its queue. */

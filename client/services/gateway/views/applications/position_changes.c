@@ -2,7 +2,7 @@
 /* Converts the daily summary of an application's position changes to JSON. */
 #include "client/services/gateway/views/applications/position_changes.h"
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 #include "client/services/shared/views/ending.h"
 
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #define KZ_VIEWS_FEED_PAGE_H
 
 #include "client/services/gateway/views/feeds/feed_cursor.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* Returns the allocated text of the page that follows CURSOR, and stores its length in OUT_SIZE.
  * ITEMS are the COUNT items from the cursor's position on, and at most LIMIT of them become rows.

@@ -4,7 +4,7 @@
 #ifndef KZ_VIEWS_CHILDREN_H
 #define KZ_VIEWS_CHILDREN_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* Returns an object with the members `attending`, `arriving` and `wishing` of the schema
  * OwnKindergarten. It is empty before version 5 of the rules. The cost is linear in the number of

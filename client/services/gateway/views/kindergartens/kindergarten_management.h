@@ -3,7 +3,7 @@
 #ifndef KZ_VIEWS_KINDERGARTEN_MANAGEMENT_H
 #define KZ_VIEWS_KINDERGARTEN_MANAGEMENT_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* Returns the kindergartens of TERRITORY with their stored details, and an unused number, in the
  * schema StoredKindergartens. The cost is linear in the number of all kindergartens. */

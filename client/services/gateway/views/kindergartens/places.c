@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds the JSON for free places: the public lists of a territory, and a kindergarten's own
  * overview. */
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 #include "client/services/gateway/views/kindergartens/children.h"
 #include "client/services/gateway/views/kindergartens/referrals.h"

@@ -4,7 +4,7 @@
 #define KZ_VIEWS_REFERRALS_H
 
 #include "client/replay/history/change_index.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* Returns a JSON object with the members `referred` and `ended` of the schema OwnKindergarten, or
  * NULL if KINDERGARTEN does not exist. The cost is linear in the history of the queues of its own

@@ -4,7 +4,7 @@
 #ifndef KZ_VIEWS_DEMAND_H
 #define KZ_VIEWS_DEMAND_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* A cache of what each queue's history yields. That changes only when a day ends, so the first
  * request of a day reads the history, and the others take time linear in the kindergartens. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Computes how the positions in a queue would change if an application joined it or moved within
  * it. */
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 #include "statemachine/record/date.h"
 
 /* A location in a queue: a group of waiting applications (usually a category), and a zero-based

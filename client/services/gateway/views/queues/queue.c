@@ -4,7 +4,7 @@
 #include "client/replay/report/csv.h"
 #include "client/services/gateway/views/base/json_members.h"
 #include "client/services/gateway/views/queues/wishless_counts.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"

@@ -4,7 +4,7 @@
 #define KZ_VIEWS_ACTOR_SEARCH_H
 
 #include "client/services/gateway/details/territory_index.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 struct kz_actor_search;
 

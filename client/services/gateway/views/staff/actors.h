@@ -3,7 +3,7 @@
 #ifndef KZ_VIEWS_ACTORS_H
 #define KZ_VIEWS_ACTORS_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 json_t *kz_view_actor(const struct kz_actor_fields *actor);
 

@@ -4,7 +4,7 @@
 #define KZ_VIEWS_INVITATIONS_H
 
 #include "client/services/gateway/invitations/store.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 #define KZ_INVITATION_VERSION_SIZE 17
 

@@ -10,7 +10,7 @@
 #ifndef KZ_VIEWS_IRREGULAR_APPLICATIONS_H
 #define KZ_VIEWS_IRREGULAR_APPLICATIONS_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 struct kz_irregular;
 

@@ -4,7 +4,7 @@
 #ifndef KZ_VIEWS_WORK_LIST_H
 #define KZ_VIEWS_WORK_LIST_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* A request for one page. */
 struct kz_work_page {

@@ -4,7 +4,7 @@
 #define KZ_VIEWS_ADMISSION_H
 
 #include "client/common/json/admission.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* Returns false if TERRITORY does not exist. */
 bool kz_admission_read(const struct kz_view *view, uint32_t territory,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds the JSON for territories and kindergartens. */
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 #include "client/common/json/field_text.h"
 #include "client/services/shared/details/directory.h"

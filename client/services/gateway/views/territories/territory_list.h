@@ -7,7 +7,7 @@
 #ifndef KZ_VIEWS_TERRITORY_LIST_H
 #define KZ_VIEWS_TERRITORY_LIST_H
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* The list in one language. */
 struct kz_territory_list;

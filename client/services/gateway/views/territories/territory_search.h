@@ -4,7 +4,7 @@
 #define KZ_VIEWS_TERRITORY_SEARCH_H
 
 #include "client/services/gateway/details/territory_index.h"
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 /* The default size of a page. An installation whose open and unopened territories fit on one page
  * is "small": the portal lists them instead of searching, and starts with the first one. */

@@ -2,7 +2,7 @@
 /* Decides what the public may learn about an entry, and formats its event. */
 #include "client/services/gateway/api/handlers/public/entry_events.h"
 
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 #include "statemachine/record/schema.h"
 
 #include <inttypes.h>

@@ -10,7 +10,7 @@
 #include "client/services/gateway/api/services/write_probe.h"
 #include "client/services/gateway/witness/submitter.h"
 #include "client/services/pseudonyms/client.h"
-#include "client/services/shared/base/cluster_clock.h"
+#include "client/services/shared/cluster_clock.h"
 
 #include <inttypes.h>
 #include <stdio.h>

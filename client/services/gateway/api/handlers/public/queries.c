@@ -14,7 +14,7 @@
 #include "client/services/gateway/views/applications/calendar_reminder.h"
 #include "client/services/gateway/views/applications/forecast.h"
 #include "client/services/gateway/views/queues/wishless_counts.h"
-#include "client/services/shared/base/cluster_clock.h"
+#include "client/services/shared/cluster_clock.h"
 #include "client/services/shared/ipc/notifier_line.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses a compact JWS and verifies its signature, the request that it names, and its age. */
-#include "client/services/shared/base/jws.h"
+#include "client/services/shared/requests/jws.h"
 
 #include "client/common/crypto/signature.h"
 #include "log/merkle/sha256.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts between UTC and a territory's local time, and formats dates and times for responses. */
-#include "client/services/gateway/views/view.h"
+#include "client/services/gateway/views/views.h"
 
 #include "statemachine/record/date.h"
 

@@ -3,7 +3,7 @@
  * subject (such as an IP address) hashes to one bucket of counters. In a full bucket, a new subject
  * replaces the one with the lowest count. A subject that is near its limit therefore stays counted,
  * however many others make a single request. */
-#include "client/services/shared/base/rate_limit.h"
+#include "client/services/shared/requests/rate_limit.h"
 
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Estimates the cluster's time by sampling a node's clock periodically and extrapolating from the
  * last sample. */
-#include "client/services/shared/base/cluster_clock.h"
+#include "client/services/shared/cluster_clock.h"
 
 #include "statemachine/base/allocator.h"
 
