@@ -6,7 +6,7 @@ guide.py PACKAGE.deb [RELEASE]
 
 guide_operator.py says which block is typed where. Files are copied between machines only where the manual says so.
 Between its steps keys are lost, the network is cut, a node loses its disk, and then everything fails that
-backup-and-recovery.md has a way back from. The test fails if a block of these pages was never typed.
+recovery-by-hand.md has a way back from. The test fails if a block of these pages was never typed.
 """
 from __future__ import annotations
 

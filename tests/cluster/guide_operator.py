@@ -25,7 +25,8 @@ import cluster
 from machines import Machine, Machines
 
 MANUAL = pathlib.Path(__file__).resolve().parents[2] / "docs/operating"
-PAGES = ("install", "setup", "notifications", "membership", "upgrade", "backup-and-recovery", "keys")
+PAGES = ("install", "setup", "notifications", "membership", "upgrade", "backup-and-recovery", "recovery-by-hand",
+         "keys")
 SECTION = re.compile(r"^(?=(###?) (.*?)\n(.*?)(?:^(?:\1|##) |\Z))", re.MULTILINE | re.DOTALL)
 BLOCK = re.compile(r"^```sh (?!town$)(\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 NODES, NEW, GATEWAY, BACKUP = (1, 2, 3), 4, 5, 6

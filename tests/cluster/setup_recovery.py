@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Scenarios of setup_town.py that follow rows of the table in backup-and-recovery.md, with the page's own commands.
+"""Scenarios of setup_town.py that follow rows of the table in backup-and-recovery.md, with the manual's commands.
 
 Before each step, `check` must name the cause and that step. After each row, a family applies and `check` is clean.
 """

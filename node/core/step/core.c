@@ -169,7 +169,7 @@ static void warn_if_leaderless(struct kz_core *core)
     kz_core_health(core, &health);
     kz_core_log(core, KZ_LEVEL_WARNING,
                 "no_leader since_ms=%llu hint=\"%s. If more than half of the voting nodes are "
-                "lost, see docs/operating/backup-and-recovery.md\"",
+                "lost, see docs/operating/recovery-by-hand.md\"",
                 (unsigned long long)(core->now_ms - core->led_ms), health.text);
 }
 

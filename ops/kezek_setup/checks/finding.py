@@ -50,8 +50,8 @@ def unknown(text: str) -> Finding:
     return Finding("-", text, is_complete=False)
 
 
-def follow(section: str) -> str:
-    return f'follow "{section}" in {paths.MANUAL}/backup-and-recovery.md'
+def follow(section: str, page: str = "recovery-by-hand.md") -> str:
+    return f'follow "{section}" in {paths.MANUAL}/{page}'
 
 
 def advise_on_rollback(report: str) -> list[str]:

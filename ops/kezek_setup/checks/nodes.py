@@ -68,10 +68,11 @@ def check_quorum(machine: Machine) -> Finding:
                                 "If this machine has left the town, erase it: sudo kezek-setup retire"],
                                causes=[disk_failed()]))
     if not machine.has_quorum:
-        section = "When two of three nodes are lost" if machine.responding else "Restore a town"
+        recovery = (follow("When two of three nodes are lost") if machine.responding
+                    else follow("Restore a town", "backup-and-recovery.md"))
         return blocked(no_writes(machine, "the cluster has no quorum, so nothing can be written; nodes that respond: "
                                  f"{', '.join(machine.responding) or 'none'}",
-                                 f"If the nodes that do not respond are lost, {follow(section)}"))
+                                 f"If the nodes that do not respond are lost, {recovery}"))
     members = machine.cluster.rows("member", "list")
     health = machine.cluster.rows_despite_failure("endpoint", "health")
     if not health:

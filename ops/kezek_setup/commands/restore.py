@@ -120,7 +120,7 @@ def surviving_cluster(found: source.Source, backup: Secrets, former: history.His
             raise Failure(f"the nodes {', '.join(responding)} are still running, but have no quorum. If another node "
                           "can be started, start it. Otherwise stop these for good, with `sudo systemctl disable --now "
                           "kezekd`, and restore with a new invitation. Their ledger may be newer than the backup's: "
-                          f"see {paths.MANUAL}/backup-and-recovery.md")
+                          f"see {paths.MANUAL}/recovery-by-hand.md#choose-the-ledger-to-restore")
         return old.describe()
 
 

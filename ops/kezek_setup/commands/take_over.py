@@ -70,7 +70,7 @@ def require_quorum_and_rights(town: first_machine.Secrets) -> None:
                           f"with an administrator's key: {paths.MANUAL}/backup-and-recovery.md")
         if system.attempt(*administrator.command, "actor", "list").returncode != 0:
             raise Failure("this machine reaches no quorum of the nodes, which a takeover needs. Check its network, and "
-                          f"start the other nodes. If they are lost, see {paths.MANUAL}/backup-and-recovery.md")
+                          f"start the other nodes. If they are lost, see {paths.MANUAL}/recovery-by-hand.md")
 
 
 def claim(state: State, town: first_machine.Secrets, abandoned: str | None) -> None:
