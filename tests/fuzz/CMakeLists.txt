@@ -23,7 +23,7 @@ kz_fuzz(fuzz_peer_messages fuzz_peer_messages.c DECODER node/core/peers/peer_mes
 kz_fuzz(fuzz_client fuzz_client.c plain_tls.c DECODER client/lib/pending_requests.c client/lib/submit.c client/lib/answer_decode.c client/lib/queries.c client/lib/membership_changes.c client/lib/watch.c LINKS kezek_client)
 kz_fuzz(fuzz_signature fuzz_signature.c DECODER client/common/crypto/signature.c LINKS kz_crypto)
 kz_fuzz(fuzz_tls fuzz_tls.c DECODER client/common/crypto/tls.c LINKS kz_tls_pair)
-kz_fuzz(fuzz_http_request fuzz_http_request.c DECODER client/services/gateway/http/request.c LINKS kz_gateway)
+kz_fuzz(fuzz_http_request fuzz_http_request.c DECODER client/services/gateway/http/request.c client/services/shared/requests/http_query.c LINKS kz_gateway)
 kz_fuzz(fuzz_ip_networks fuzz_ip_networks.c DECODER client/services/gateway/http/ip_address.c LINKS kz_gateway)
 kz_fuzz(fuzz_jws fuzz_jws.c DECODER client/services/shared/requests/jws.c LINKS kz_gateway)
 kz_fuzz(fuzz_notifier_line fuzz_notifier_line.c DECODER client/services/shared/ipc/notifier_line.c LINKS kz_notifier)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs libcurl transfers to push services and witnesses on a libuv event loop. Connections stay
  * open and are reused for later transfers to the same server. */
-#ifndef KZ_HTTP_CURL_TRANSFERS_H
-#define KZ_HTTP_CURL_TRANSFERS_H
+#ifndef KZ_SERVICES_CURL_TRANSFERS_H
+#define KZ_SERVICES_CURL_TRANSFERS_H
 
 #include <curl/curl.h>
 #include <uv.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The languages of pages, responses and notifications. */
-#ifndef KZ_BASE_LANGUAGE_H
-#define KZ_BASE_LANGUAGE_H
+#ifndef KZ_SERVICES_LANGUAGE_H
+#define KZ_SERVICES_LANGUAGE_H
 
 enum kz_language { KZ_KAZAKH, KZ_RUSSIAN, KZ_ENGLISH, KZ_LANGUAGE_END };
 

@@ -4,9 +4,9 @@
 #ifndef KZ_NOTIFIER_CONTACTS_CONTACT_STORE_H
 #define KZ_NOTIFIER_CONTACTS_CONTACT_STORE_H
 
-#include "client/services/gateway/views/views.h"
 #include "client/services/notifier/contacts/typed_text.h"
 #include "client/services/notifier/store/database.h"
+#include "client/services/shared/views/view.h"
 
 struct kz_family_contact {
     uint64_t application;

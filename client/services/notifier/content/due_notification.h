@@ -13,8 +13,8 @@
 #define KZ_NOTIFIER_CONTENT_DUE_NOTIFICATION_H
 
 #include "client/replay/explain/entry_queue_changes.h"
-#include "client/services/gateway/views/views.h"
 #include "client/services/notifier/content/notification.h"
+#include "client/services/shared/views/view.h"
 
 /* An application as its family would see it now. It is valid until the next entry is applied. */
 struct kz_situation {

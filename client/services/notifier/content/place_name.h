@@ -4,7 +4,7 @@
 #define KZ_NOTIFIER_CONTENT_PLACE_NAME_H
 
 #include "client/common/i18n/catalogue.h"
-#include "client/services/gateway/views/views.h"
+#include "client/services/shared/views/view.h"
 
 #define KZ_PLAIN_NAME_SIZE  128 /* A name in the ledger has at most 120 bytes. */
 #define KZ_PLACE_TITLE_SIZE (2 * KZ_PLAIN_NAME_SIZE + 32)

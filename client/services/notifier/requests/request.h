@@ -4,8 +4,8 @@
 #ifndef KZ_NOTIFIER_REQUESTS_REQUEST_H
 #define KZ_NOTIFIER_REQUESTS_REQUEST_H
 
-#include "client/services/gateway/views/views.h"
 #include "client/services/notifier/dispatch/dispatcher.h"
+#include "client/services/shared/views/view.h"
 
 struct kz_database;
 struct kz_family_contact;

@@ -3,11 +3,11 @@
  * show that a family has subscribed, so a bulk operation reads this list before it writes. */
 #include "client/services/notifier/requests/stored.h"
 
-#include "client/services/gateway/views/staff/work_list.h"
 #include "client/services/notifier/contacts/contact_store.h"
 #include "client/services/notifier/content/due_notification.h"
 #include "client/services/notifier/requests/responses.h"
 #include "client/services/shared/ipc/server.h"
+#include "client/services/shared/views/work_page.h"
 
 #include <assert.h>
 

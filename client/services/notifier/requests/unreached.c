@@ -4,9 +4,9 @@
  * a deadline, because many families never add one. */
 #include "client/services/notifier/requests/unreached.h"
 
-#include "client/services/gateway/views/staff/work_list.h"
 #include "client/services/notifier/content/due_notification.h"
 #include "client/services/notifier/requests/responses.h"
+#include "client/services/shared/views/work_page.h"
 
 #include <assert.h>
 

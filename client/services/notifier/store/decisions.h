@@ -15,8 +15,8 @@
 #define KZ_NOTIFIER_STORE_DECISIONS_H
 
 #include "client/replay/history/head_rights.h"
-#include "client/services/gateway/views/views.h"
 #include "client/services/notifier/store/database.h"
+#include "client/services/shared/views/view.h"
 
 #define KZ_REASON_CHARACTERS_MAX 500
 #define KZ_REASON_SIZE           (4 * KZ_REASON_CHARACTERS_MAX + 1)

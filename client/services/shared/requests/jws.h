@@ -3,10 +3,10 @@
  * Signature (JWS, RFC 7515). Browsers use the algorithm ES256, and keys made by `kezek` use EdDSA
  * (RFC 8037). The JWS header contains the public key, and the payload contains the request's
  * method, path and time, and the hash of its body if it has one. */
-#ifndef KZ_GATEWAY_BASE_JWS_H
-#define KZ_GATEWAY_BASE_JWS_H
+#ifndef KZ_REQUESTS_JWS_H
+#define KZ_REQUESTS_JWS_H
 
-#include "client/services/gateway/http/request.h"
+#include "client/services/shared/requests/http_query.h"
 
 #include <stdint.h>
 

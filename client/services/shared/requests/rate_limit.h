@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Rate limits with fixed time windows. Each limit is counted separately for each subject, such as a
  * client address, a child, an application or a staff device. */
-#ifndef KZ_API_RATE_LIMIT_H
-#define KZ_API_RATE_LIMIT_H
+#ifndef KZ_REQUESTS_RATE_LIMIT_H
+#define KZ_REQUESTS_RATE_LIMIT_H
 
 #include <stddef.h>
 #include <stdint.h>

@@ -4,7 +4,8 @@
 #ifndef KZ_VIEWS_ENDING_H
 #define KZ_VIEWS_ENDING_H
 
-#include "client/services/gateway/views/views.h"
+#include "client/replay/explain/entry_queue_changes.h"
+#include "client/services/shared/views/view.h"
 
 enum kz_ending_reason {
     KZ_ENDING_NONE,       /* The application has not ended, or not through such an operation. */

@@ -2,7 +2,7 @@
 /* Reads the paging parameters of a query, and computes the bounds of a page. */
 #include "client/services/shared/views/page.h"
 
-#include "client/services/gateway/http/request.h"
+#include "client/services/shared/requests/http_query.h"
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts between UTC and a territory's local time, and formats dates and times for responses. */
-#include "client/services/gateway/views/views.h"
+#include "client/services/shared/views/view.h"
 
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
-
-#define CALENDAR_DAYS 365
 
 #define MINUTE_MS 60000
 #define DAY_MS    (1440 * (int64_t)MINUTE_MS)
@@ -75,25 +73,14 @@ json_t *kz_json_date(int32_t date)
     return json_string(text);
 }
 
-/* Lists the days off of the year from TODAY. TERRITORY 0 has only those of all territories. */
-static json_t *list_days_off(const struct kz_machine *machine, uint32_t territory, int32_t today)
+bool kz_view_find_lapse(const struct kz_view *view, uint64_t number,
+                        struct kz_lapse_view *out_lapse)
 {
-    json_t *days_off = json_array();
-
-    for (int32_t date = today; date <= today + CALENDAR_DAYS; date++)
-        if (!kz_machine_is_working_day(machine, territory, date))
-            (void)json_array_append_new(days_off, kz_json_date(date));
-    return days_off;
-}
-
-json_t *kz_view_calendar(const struct kz_view *view, uint32_t territory)
-{
+    struct kz_application_view application;
     struct kz_local local;
 
-    if (!kz_local_read(view, territory, &local)) return NULL;
-    return json_pack("{sI sI so so so so}", "index", (json_int_t)kz_machine_applied(view->machine),
-                     "territory", (json_int_t)territory, "from", kz_json_date(local.date), "to",
-                     kz_json_date(local.date + CALENDAR_DAYS), "days_off",
-                     list_days_off(view->machine, territory, local.date), "general_days_off",
-                     list_days_off(view->machine, 0, local.date));
+    return kz_machine_lapse(view->machine, number, out_lapse) &&
+           kz_machine_application(view->machine, number, &application) &&
+           kz_local_read(view, application.queue.territory, &local) &&
+           local.date <= out_lapse->last_day;
 }

@@ -341,18 +341,6 @@ static char *put_transfer(char *out, const struct kz_machine *machine,
     return end_object(out, brace);
 }
 
-bool kz_view_find_lapse(const struct kz_view *view, uint64_t number,
-                        struct kz_lapse_view *out_lapse)
-{
-    struct kz_application_view application;
-    struct kz_local local;
-
-    return kz_machine_lapse(view->machine, number, out_lapse) &&
-           kz_machine_application(view->machine, number, &application) &&
-           kz_local_read(view, application.queue.territory, &local) &&
-           local.date <= out_lapse->last_day;
-}
-
 static char *put_lapse(char *out, const struct kz_view *view, uint64_t number)
 {
     struct kz_lapse_view lapse;

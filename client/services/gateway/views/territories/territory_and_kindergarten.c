@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the JSON for territories and kindergartens. */
+/* Builds the JSON for territories, their calendars and kindergartens. */
 #include "client/services/gateway/views/views.h"
 
 #include "client/common/json/field_text.h"
 #include "client/services/shared/details/directory.h"
+
+#define CALENDAR_DAYS 365
 
 static json_t *settings(const struct kz_policy_fields *policy)
 {
@@ -60,4 +62,27 @@ json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory)
     }
     return json_pack("{sI sI so}", "index", (json_int_t)kz_machine_applied(view->machine),
                      "territory", (json_int_t)territory, "kindergartens", list);
+}
+
+/* Lists the days off of the year from TODAY. TERRITORY 0 has only those of all territories. */
+static json_t *list_days_off(const struct kz_machine *machine, uint32_t territory, int32_t today)
+{
+    json_t *days_off = json_array();
+
+    for (int32_t date = today; date <= today + CALENDAR_DAYS; date++)
+        if (!kz_machine_is_working_day(machine, territory, date))
+            (void)json_array_append_new(days_off, kz_json_date(date));
+    return days_off;
+}
+
+json_t *kz_view_calendar(const struct kz_view *view, uint32_t territory)
+{
+    struct kz_local local;
+
+    if (!kz_local_read(view, territory, &local)) return NULL;
+    return json_pack("{sI sI so so so so}", "index", (json_int_t)kz_machine_applied(view->machine),
+                     "territory", (json_int_t)territory, "from", kz_json_date(local.date), "to",
+                     kz_json_date(local.date + CALENDAR_DAYS), "days_off",
+                     list_days_off(view->machine, territory, local.date), "general_days_off",
+                     list_days_off(view->machine, 0, local.date));
 }
