@@ -46,8 +46,8 @@ WORKDIR /kezek
 ARG KZ_PACKAGE_VERSION=""
 RUN --mount=type=secret,id=settings --mount=type=secret,id=authorities.pem \
     if [ -f /run/secrets/settings ]; then while read -r line; do export "$line"; done </run/secrets/settings; fi && \
-    cmake --preset release -DKZ_TESTS=OFF -DKZ_REQUIRE_PORTAL=ON && cmake --build --preset release && \
-    DESTDIR=/staging cmake --install build/release --strip >/dev/null
+    cmake --preset release -DKZ_TESTS=OFF -DKZ_REQUIRE_PORTAL=ON -DKZ_JANSSON_SOURCE=/opt/setup/build/jansson && \
+    cmake --build --preset release && DESTDIR=/staging cmake --install build/release --strip >/dev/null
 # kezek-town needs Python, which the image does not have. The packages are those of the libraries that the others link.
 RUN rm /staging/usr/local/bin/kezek-town && \
     objdump -p /staging/usr/local/*bin/* | sed -n "s|^ *NEEDED *|*/$(uname -m)-linux-gnu/|p" | \

@@ -40,3 +40,21 @@ open_suites() {
         >>"$apt_directory/apt.conf"
     private_apt --error-on=any update >&2
 }
+
+# fetch_source SUITE PACKAGE VERSION DIRECTORY: unpacks the upstream part of Debian's source package into DIRECTORY,
+# unless it is already there. The file PACKAGE.dsc comes last, because it marks a complete source. The caller
+# defines `fail`.
+fetch_source() (
+    local suite=$1 package=$2 version=$3 directory
+    directory=$(realpath --canonicalize-missing "$4")
+    [ ! -f "$directory/$package.dsc" ] || exit 0
+    { open_suites deb-src "$suite" && cd "$apt_directory" &&
+        private_apt --only-source --download-only source "$package" >/dev/null; } ||
+        fail "cannot download the source package $package of Debian's $suite. Check the network, that the mirror has" \
+            "this suite with its sources, and that debian-archive-keyring is up to date."
+    [ -f "${package}_$version.orig.tar.gz" ] ||
+        fail "Debian's $suite has $(echo "$package"_*.dsc), but Kezek needs version $version"
+    mkdir -p "$directory"
+    tar xf "${package}_$version.orig.tar.gz" --no-same-owner --strip-components=1 -C "$directory"
+    cp "$package"_*.dsc "$directory/$package.dsc"
+)

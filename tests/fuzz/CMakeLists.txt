@@ -54,7 +54,6 @@ if(TARGET fuzz_router)
         target_link_options(fuzz_router PRIVATE ${wraps})
     endforeach()
 endif()
-kz_fuzz(fuzz_page_json fuzz_page_json.c DECODER client/audit/page/platform/json_parse.c LINKS kz_json_comparison)
 
 if(TARGET kz_fuzz_replay)
     add_test(NAME fuzz_corpus COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/replay_corpus ${PROJECT_BINARY_DIR})

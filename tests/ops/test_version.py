@@ -73,13 +73,15 @@ class Version(unittest.TestCase):
         def record(raft):
             (self.tree / "build/CMakeCache.txt").write_text(
                 f"KZ_RAFT_LIBRARY:INTERNAL={raft}\nlibxxhash_INCLUDEDIR:INTERNAL=/usr/include\n"
-                "KZ_WASI_LIBC:FILEPATH=/usr/include/stdio.h\n")
+                "KZ_WASI_LIBC:FILEPATH=/usr/include/stdio.h\nKZ_JANSSON_SOURCE:PATH=build\n")
             return self.run_in_tree(ROOT / "ops/debian/embedded-libraries")
 
         (self.tree / "build").mkdir()
+        (self.tree / "build/jansson.dsc").write_text("Version: 2.14-2\n")
         (self.tree / "client").symlink_to(ROOT / "client")
         static, npm = record("/usr/bin/dpkg").splitlines()  # Any packaged file can stand for the library.
-        self.assertRegex(static, r"Static-Built-Using=dpkg \(= \S+\), xxhash \(= \S+\), glibc \(= \S+\)$")
+        self.assertRegex(static, r"Static-Built-Using=dpkg \(= \S+\), xxhash \(= \S+\), glibc \(= \S+\), "
+                                 r"jansson \(= 2.14-2\)$")
         self.assertIn("preact (= ", npm)
         self.assertNotIn("typescript", npm)
         self.assertRaises(subprocess.CalledProcessError, record, self.tree / "libraft.a")

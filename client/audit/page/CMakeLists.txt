@@ -5,12 +5,15 @@ find_program(KZ_WASM_CLANG clang-22)
 find_program(KZ_WASM_LINKER wasm-ld-22)
 find_program(NODE node)
 find_file(KZ_WASI_LIBC libc.a PATHS /usr/lib/wasm32-wasi NO_DEFAULT_PATH)
+set(KZ_JANSSON_SOURCE ${PROJECT_SOURCE_DIR}/build/jansson CACHE PATH "Directory with jansson's source")
 # Debian's libraries have the former name of the target wasm32-wasip1.
 set(target --target=wasm32-wasi -Wno-deprecated)
 set(clang ${KZ_WASM_CLANG} ${target})
 execute_process(COMMAND ${clang} -print-libgcc-file-name OUTPUT_VARIABLE runtime OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
-if(NOT (TARGET kz_npm_packages AND NODE AND KZ_WASM_LINKER AND KZ_WASI_LIBC AND EXISTS "${runtime}"))
-    set(advice "Install Node.js 26, and: apt install clang-22 lld-22 wasi-libc libclang-rt-22-dev-wasm32")
+if(NOT (TARGET kz_npm_packages AND NODE AND KZ_WASM_LINKER AND KZ_WASI_LIBC AND EXISTS "${runtime}"
+        AND EXISTS "${KZ_JANSSON_SOURCE}/src/load.c"))
+    set(advice "It needs Node.js 26, the packages clang-22 lld-22 wasi-libc libclang-rt-22-dev-wasm32, and the source \
+of jansson 2.14 in ${KZ_JANSSON_SOURCE}. `ops/setup run` installs the packages and fetches the source.")
     if(KZ_REQUIRE_PORTAL)
         message(FATAL_ERROR "This build must include the audit page. ${advice}")
     endif()
@@ -42,17 +45,26 @@ list(APPEND options -U__wasm_simd128__)
 string(JOIN "\n" lines ${options} ${target})
 file(CONFIGURE OUTPUT options.txt CONTENT "${lines}\n")
 
-include(sources.cmake)
-set(objects "")
-foreach(source ${sources})
+# compile(ROOT SOURCE options...) adds the object of ROOT/SOURCE to `objects`.
+function(compile root source)
     string(REPLACE / - name ${source}.obj)
     set(object ${CMAKE_CURRENT_BINARY_DIR}/${name})
     add_custom_command(OUTPUT ${object}
-        COMMAND ${KZ_WASM_CLANG} ${options} ${target} -MD -MF ${object}.d -c ${PROJECT_SOURCE_DIR}/${source} -o ${object}
-        DEPENDS ${PROJECT_SOURCE_DIR}/${source} ${KZ_WASM_CLANG}
+        COMMAND ${KZ_WASM_CLANG} ${options} ${ARGN} ${target} -MD -MF ${object}.d -c ${root}/${source} -o ${object}
+        DEPENDS ${root}/${source} ${KZ_WASM_CLANG}
         DEPFILE ${object}.d
         COMMENT "Compiling ${source} to WebAssembly" VERBATIM)
-    list(APPEND objects ${name})
+    set(objects ${objects} ${name} PARENT_SCOPE)
+endfunction()
+
+include(sources.cmake)
+set(objects "")
+foreach(source ${sources})
+    compile(${PROJECT_SOURCE_DIR} ${source})
+endforeach()
+file(CONFIGURE OUTPUT include/jansson_private_config.h CONTENT "")
+foreach(name dump error hashtable hashtable_seed load memory pack_unpack strbuffer strconv utf value)
+    compile(${KZ_JANSSON_SOURCE} src/${name}.c -w -DHAVE_STDINT_H)
 endforeach()
 
 # The stack has the 8 MiB of a Linux process. It comes first in memory, so that an overflow traps. There is no -O here,

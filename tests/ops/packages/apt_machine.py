@@ -79,8 +79,9 @@ class Machine(unittest.TestCase):
     def publish(self, repository, suite, origin, records, index="main/binary-amd64/Packages"):
         directory = self.root / repository / "dists" / suite
         self.append(directory / index, records)
+        checksums = "".join(checksum(directory, path.relative_to(directory)) for path in directory.glob("main/*/*"))
         release = (f"Origin: {origin}\nSuite: {suite}\nCodename: {suite}\nComponents: main\n"
-                   f"Date: {email.utils.formatdate(usegmt=True)}\nSHA256:\n{checksum(directory, index)}")
+                   f"Date: {email.utils.formatdate(usegmt=True)}\nSHA256:\n{checksums}")
         (directory / "InRelease").write_bytes(self.gpg("--clearsign", text=release))
 
     def source_line(self, repository, suite):

@@ -20,6 +20,7 @@ class Installation(Machine):
         self.publish("debian", "bookworm", "Debian",
                      package("compiler") + package("linter") + package("libraft-dev", "0.15.0-1"))
         self.append("etc/sources.list", self.source_line("debian", "bookworm"))
+        self.jansson = self.append(self.checkout / "build/jansson/jansson.dsc", "").parent
 
     def publish_backports(self):
         self.publish("debian", "bookworm-backports", "Debian Backports", package("libraft-dev", "0.22.1-1~bpo12+1"))
@@ -28,10 +29,14 @@ class Installation(Machine):
         self.append("raft/include/raft.h.in", header("0.22.1"))
         for name in re.findall(r"\w+\.c\b", (ROOT / "ops/cmake/KezekRaft.cmake").read_text()):
             self.append(f"raft/src/{name}", "")
-        pool = self.append("debian/pool/raft_0.22.1-2.dsc", "Version: 0.22.1-2\n").parent
-        shutil.make_archive(pool / "raft_0.22.1.orig", "gztar", self.root, "raft")
-        self.publish("debian", "trixie", "Debian",
-                     "Package: raft\nBinary: libraft-dev\nVersion: 0.22.1-2\nDirectory: pool\nChecksums-Sha256:\n"
+        self.publish_package("trixie", "raft", "0.22.1")
+
+    def publish_package(self, suite, name, version):
+        """Publishes the directory NAME as a source package."""
+        pool = self.append(f"debian/pool/{name}_{version}-2.dsc", f"Version: {version}-2\n").parent
+        shutil.make_archive(pool / f"{name}_{version}.orig", "gztar", self.root, name)
+        self.publish("debian", suite, "Debian",
+                     f"Package: {name}\nVersion: {version}-2\nDirectory: pool\nChecksums-Sha256:\n"
                      + "".join(checksum(pool, path.name) for path in pool.iterdir()), "main/source/Sources")
 
     def assert_builds_libraft(self):
@@ -78,6 +83,16 @@ class Installation(Machine):
         self.publish_source()
         self.append("debian/pool/raft_0.22.1.orig.tar.gz", "\0")
         self.assertIn("cannot download the source package", self.start("ops/setup", status=1))
+
+    def test_the_source_of_jansson_is_fetched_once_and_only_for_the_audit_page(self):
+        shutil.rmtree(self.jansson)
+        self.append("status", package("compiler", "1", INSTALLED) + package("libraft-dev", "0.22.1-1", INSTALLED))
+        self.assertEqual(self.start("ops/setup", "quick"), "")
+        self.append("jansson/src/load.c", "")
+        self.publish_package("bookworm", "jansson", "2.14")
+        self.assertNotIn("sudo was called", self.start("ops/setup"))
+        self.assertTrue((self.jansson / "src/load.c").exists())
+        self.assertEqual(self.start("ops/setup"), "")
 
     def test_a_conflicting_package_is_named_and_stays(self):
         self.append("status", package("docker-ce", "28", INSTALLED, "Conflicts: compiler"))

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 set(platform ${PROJECT_SOURCE_DIR}/client/audit/page/platform)
-kz_library(kz_json_comparison json_comparison.c ${platform}/json_parse.c ${platform}/json_value.c LINKS kz_base)
 kz_test(test_page_platform test_platform.c ${platform}/sha256.c ${platform}/sort.c
-    LINKS kz_json_comparison PkgConfig::libcrypto)
+    LINKS kz_base PkgConfig::libcrypto)
 kz_program(kz_verify_signatures verify_signatures.c LINKS kz_crypto)
 
 if(NOT TARGET kezek-audit-page)

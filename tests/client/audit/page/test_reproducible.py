@@ -3,6 +3,7 @@
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -18,6 +19,7 @@ class Reproducible(unittest.TestCase):
         source.mkdir()
         for name in ("CMakeLists.txt", "LICENSE", "client", "log", "node", "ops", "statemachine"):
             subprocess.run(["cp", "--recursive", ROOT / name, source], check=True)
+        shutil.copytree(ROOT / "build/jansson", source / "build/jansson")
         (source / "client/portal/node_modules/.package-lock.json").touch()
 
         # The version is that of the first build, as an archive of its commit knows it.
