@@ -3,7 +3,6 @@
  * reasons for which the queue rules refuse a command, into exit codes and messages. */
 #include "client/cli/cli.h"
 
-#include "client/lib/authorship.h"
 #include "client/lib/lookup_wait.h"
 
 #include <errno.h>
@@ -77,7 +76,6 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
         (void)kz_cli_fail(EXIT_USAGE, "%s", error.text);
         return NULL;
     }
-    kz_authorship_set(kezek_connection_client(connection), KZ_AUTHORSHIP_ASK);
     if (new_key != NULL) {
         (void)kz_cli_fail(EXIT_OK, "the key file %s did not exist, so a new key was created",
                           new_key);

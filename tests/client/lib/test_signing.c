@@ -19,7 +19,7 @@ static void begin_as(uint32_t actor, enum kz_role role)
                                  .leader = 1,
                                  .leader_client = {A, 3},
                                  .actor = actor,
-                                 .actors = actor > 0,
+                                 .actors = actor > 0 ? 2 : 0,
                                  .role = (uint8_t)role,
                                  .has_actors = true};
 
@@ -104,6 +104,19 @@ static void staff_sign_and_portals_do_not(void **state)
             fail_msg("case %u: actor %u, %s", i, entry.actor,
                      entry.signature.key_size > 0 ? "signed" : "not signed");
         if (cases[i].is_signed) assert_signed(&entry);
+        scripted_finish(&script);
+    }
+}
+
+static void the_leader_learns_whether_the_program_chose_the_actor(void **state)
+{
+    struct kz_entry entry;
+    uint64_t tag;
+    (void)state;
+    for (uint32_t named = 0; named <= 5; named += 5) {
+        begin_as(5, KZ_CLERK);
+        submit(named, NULL);
+        assert_int_equal(expect(&entry, &tag).has_default_actor, named == 0);
         scripted_finish(&script);
     }
 }
@@ -224,6 +237,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(staff_sign_and_portals_do_not),
+        cmocka_unit_test(the_leader_learns_whether_the_program_chose_the_actor),
         cmocka_unit_test(a_command_that_should_have_been_signed_is_sent_again),
         cmocka_unit_test(a_portal_sends_the_familys_code_beside_the_record),
         cmocka_unit_test(a_token_names_its_request_and_needs_no_node),
