@@ -21,6 +21,9 @@ struct kz_closure {
     /* The children whose transfer to the kindergarten the closure cancels (R50). */
     struct kz_affected_group arriving;
     bool has_arriving; /* True if `arriving` could be read. */
+    /* For each queue with called applications, the set of those that were owed a call already.
+     * It is NULL if it could not be read. */
+    json_t *owed;
 };
 
 /* Returns the state before the `kindergarten` COMMAND. */
@@ -31,5 +34,7 @@ struct kz_closure kz_closure_prepare(struct kezek_connection *connection,
  * application of the territory, and the state of all others. */
 void kz_closure_report(struct kezek_connection *connection, const struct kz_closure *closure,
                        uint64_t index);
+
+void kz_closure_finish(struct kz_closure *closure);
 
 #endif

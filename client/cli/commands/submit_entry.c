@@ -481,6 +481,7 @@ int kz_cli_entry(const struct cli *cli, const struct subcommand *self)
         code = report_outcome(&builder, &outcome);
         if (code == EXIT_OK) warn(&builder, &outcome);
     }
+    kz_closure_finish(&builder.closure);
     kz_actors_finish(&builder.actors);
     kezek_disconnect(builder.connection);
     return code;

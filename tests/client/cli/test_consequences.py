@@ -111,6 +111,16 @@ class Consequences(unittest.TestCase):
             f"2 (applications {stranded}, {resting})", f"1 (application {referred})"])
         self.assertEqual(self.kezek("kindergarten", "set", 1, "--name", "Балапан").stderr, "")
 
+    def test_a_closure_names_the_called_families_that_lose_their_turn(self) -> None:
+        referred, _, second, third = self.family(1), self.family(), self.family(), self.family()
+        for kindergarten in 2, 3:
+            self.kezek("vacancy", kindergarten, 2021, "ordinary", 1)
+        self.refer(referred, 2)
+        cluster.wait_for(lambda: self.show(third, "state") == ["called"], what="the calls")
+        for kindergarten, number in (3, third), (2, second):
+            report = self.kezek("kindergarten", "set", kindergarten, "--open", "false").stderr
+            self.assertIn(f"called first next time: 1 (application {number})\n", report)
+
     def test_a_revoked_place_is_not_given_again(self) -> None:
         number, request = self.family(1), ("--request", "ab" * 16)
         self.refer(number, 3)
