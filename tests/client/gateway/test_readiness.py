@@ -11,6 +11,7 @@ import os
 import pathlib
 import secrets
 import shutil
+import re
 import signal
 import subprocess
 import sys
@@ -107,6 +108,20 @@ class Outages(Case):
             self.expect_unwritable(town, "revoked")
             set_role(town, 2, "gateway", "portal")
             self.expect_recovery(town)
+
+    def test_an_outage_repeats_no_message_and_ends_with_the_connection(self):
+        def messages():
+            return re.findall(r"ledger text=(127\..*)", gateway_log(town)[start:])
+
+        with portal.Town(INSTANT, 3) as town:
+            for number in 1, 2:
+                town.nodes[number].kill()
+            start = len(gateway_log(town))
+            self.expect_unwritable(town, "quorum")
+            self.assertCountEqual(messages(), set(messages()))
+            town.nodes[1].start()
+            self.expect_recovery(town)
+            town.wait_for(lambda: "connected to node" in messages()[-1])
 
     def test_applications_that_a_ready_leader_turns_away_are_reported(self):
         with portal.Town(INSTANT) as town:
