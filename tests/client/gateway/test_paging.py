@@ -125,6 +125,8 @@ class Paging(TownCase):
                     self.assertEqual(self.read(route, query)[1]["detail"],
                                      f"limit: must be a number between 1 and {most}")
                 self.assertRegex(self.read(route, "cursor=-1")[1]["detail"], "^cursor: ")
+                own_name, = {"first", "after", "before"} & parameters_of(f"/api/v1/{route}").keys()
+                self.assertRegex(self.read(route, f"{own_name}=-1")[1]["detail"], f"^{own_name}: must be a number")
 
     def test_a_cursor_continues_a_list_that_began_in_the_middle(self):
         page = self.town.get(f"{QUEUE}?first=2&limit=2")[1]

@@ -22,18 +22,22 @@ static const struct {
 bool kz_page_read(const char *query, struct kz_paging paging, struct kz_page_request *out_page,
                   char out_problem[static KZ_PAGE_PROBLEM_SIZE])
 {
-    /* `cursor` is read last, so that a client can add it to the request for its first page. */
-    const char *const names[] = {cursor_kinds[paging.cursor_kind].name, "cursor"};
+    const char *name = cursor_kinds[paging.cursor_kind].name;
     int64_t min = cursor_kinds[paging.cursor_kind].min;
     int64_t max = cursor_kinds[paging.cursor_kind].max;
     int64_t cursor = -1;
     int64_t limit = -1;
 
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        if (kz_http_query_number(query, names[i], min, max, &cursor)) continue;
+    if (!kz_http_query_number(query, name, min, max, &cursor)) {
         (void)snprintf(out_problem, KZ_PAGE_PROBLEM_SIZE,
-                       "%s: must be the `next` of the previous page; omit it for the first page",
-                       names[i]);
+                       "%s: must be a number between %" PRId64 " and %" PRId64, name, min, max);
+        return false;
+    }
+    /* `cursor` is read last, so that a client can add it to the request for its first page. */
+    if (!kz_http_query_number(query, "cursor", min, max, &cursor)) {
+        (void)snprintf(
+            out_problem, KZ_PAGE_PROBLEM_SIZE,
+            "cursor: must be the `next` of the previous page; omit it for the first page");
         return false;
     }
     if (!kz_http_query_number(query, "limit", 1, paging.limit_max, &limit)) {
