@@ -177,7 +177,7 @@ test("a device gets the number that is free when it is allowed, and other roles 
     free = 43;
     await page.click(".band .filled");
     await page.getByText("Allowed", { exact: true }).waitFor();
-    await page.locator(".entry button").nth(1).click();
+    await page.locator(".entry").nth(1).locator("button").click();
     await page.getByText("other permissions and will keep them: 2").waitFor();
     await page.click(".opened button");
     await page.getByText("the device still has access").waitFor();

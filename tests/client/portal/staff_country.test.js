@@ -106,6 +106,17 @@ test("an administrator of two villages removes the last device of a page with th
   });
 });
 
+test("the administrator of one territory is offered to remove only its clerks and heads", () => {
+  const own = actor("administrator");
+  const others = ["administrator", "portal", "clerk", "kindergarten"].map((role, i) => ({ ...heads[i], role, territory: own.territory }));
+  const devices = [{ ...own, since: "2026-03-11", last_entry: null }, ...others];
+  return work("/en/staff/allow", country([own], { actors: listing(devices) }), async (page) => {
+    await page.getByText("Registered devices: 5").waitFor();
+    const offered = await page.locator("#devices .entry").evaluateAll((rows) => rows.map((row) => !!row.querySelector("button")));
+    assert.deepEqual(offered, [false, false, false, true, true]);
+  });
+});
+
 test("an administrator of the country reaches one of two namesakes, and no page loads all territories", () =>
   work("/en/staff/settings", country(chief, { "applications/search": { child: "00".repeat(16), applications: [] } }), async (page) => {
     await chooseEsil(page);

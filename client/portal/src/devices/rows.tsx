@@ -61,6 +61,8 @@ export function Registered({ session, actor, device, hasLooks, onChanged }: Regi
   const { number, territory, key_hash, other_roles } = device;
   const isOwn = key_hash === session.key.hash;
   const programWarning = PROGRAM_WARNINGS[device.role];
+  // The administrator of one territory manages only its clerks and heads (R30b).
+  const mayRemove = isGlobalAdministrator(actor) || device.role === "clerk" || device.role === "kindergarten";
 
   async function remove(): Promise<void> {
     let said = "";
@@ -88,9 +90,11 @@ export function Registered({ session, actor, device, hasLooks, onChanged }: Regi
           </p>
           {!!device.missing_sections?.length && <p class="error small">{device.is_being_removed ? invitations.half_removed : invitations.half_approved}</p>}
         </div>
-        <button class="plain" type="button" disabled={isBusy} onClick={() => setOpen(!isOpen)} aria-expanded={isOpen}>
-          {isOpen ? button.cancel : allow.remove}
-        </button>
+        {mayRemove && (
+          <button class="plain" type="button" disabled={isBusy} onClick={() => setOpen(!isOpen)} aria-expanded={isOpen}>
+            {isOpen ? button.cancel : allow.remove}
+          </button>
+        )}
       </div>
       {isOpen && (
         <div class="opened">
