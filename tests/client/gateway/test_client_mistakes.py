@@ -38,6 +38,12 @@ class Mistakes(unittest.TestCase):
         self.form["birthyear"] = self.form.pop("birth_year")
         self.assertEqual(self.post("applications", self.form, 400)["unknown_members"], ["birthyear"])
 
+    def test_a_duplicate_asks_for_the_code_only_if_that_was_not_sent(self) -> None:
+        self.post("applications", self.form, 201)
+        self.assertIn("of this kind", self.post("applications", self.form, 409)["detail"])
+        self.code = portal.Code()
+        self.assertIn("send that application's code", self.post("applications", self.form, 409)["detail"])
+
     def test_a_member_of_seen_is_either_compared_or_named(self) -> None:
         path = f"applications/{self.post('applications', self.form, 201)['application']}/rest"
         for name in ("state", "category", "birth_year", "kind", "applied_at", "referral", "extended", "twins", "wishes",

@@ -11,6 +11,7 @@ struct kz_problem kz_duplicates_check(const struct kz_call *call,
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     bool is_partner = kz_auth_is_partner_of(call, command->territory);
+    bool may_know_kind = false;
     struct kz_problem problem = {.code = NULL};
     struct kz_application_view other;
 
@@ -19,13 +20,16 @@ struct kz_problem kz_duplicates_check(const struct kz_call *call,
                                                 call->child, KZ_CHILD_DUPLICATE);
         if (!kz_machine_application(machine, number, &other)) continue;
         bool is_other_kind = strcmp(kz_enum_name(&kz_kind_names, kind), command->kind) != 0;
-        if (is_other_kind &&
-            (is_partner || kz_auth_has_family_code(call->gateway, call->request, number)))
-            continue;
+        bool is_entitled =
+            is_partner || kz_auth_has_family_code(call->gateway, call->request, number);
+        may_know_kind = may_know_kind || is_entitled;
+        if (is_other_kind && is_entitled) continue;
         problem.code = "duplicate";
-        problem.detail = "the child has an application in this territory; to join the other queue, "
-                         "send that application's code as Authorization: Receipt CODE";
         if (other.attends != 0) problem.reason = "has_place";
     }
+    problem.detail = may_know_kind ? "the child has an application of this kind in this territory"
+                                   : "the child has an application in this territory; to join the "
+                                     "other queue, send that application's code as Authorization: "
+                                     "Receipt CODE";
     return problem;
 }
