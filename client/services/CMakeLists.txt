@@ -3,7 +3,7 @@ foreach(part shared pseudonyms gateway notifier)
     add_subdirectory(${part})
 endforeach()
 
-kz_program(kezek-gateway main.c LINKS kz_gateway)
+kz_program(kezek-gateway main.c LINKS kz_gateway kz_notifier kz_pseudonyms)
 install(TARGETS kezek-gateway RUNTIME DESTINATION ${CMAKE_INSTALL_SBINDIR})
 kz_manual(kezek-gateway 8)
 

@@ -32,10 +32,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 WRAP(uv_loop_close);
 WRAP(uv_run);
 
-static struct kz_gateway_options minimal = {
-    .key = "g", .open_entries = true, .pseudonyms_a_day = 1000, .applications_an_hour = 1000};
+static struct kz_gateway_options minimal = {.cluster.key = "g",
+                                            .open_entries = true,
+                                            .pseudonyms_a_day = 1000,
+                                            .applications_an_hour = 1000};
 static struct kz_gateway_options complete = {
-    .key = "g",
+    .cluster.key = "g",
     .demo = true,
     .demo_key = "A",
     .pseudonyms = "pseudonyms",
@@ -158,9 +160,9 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
     credentials_prepare();
     ledger_prepare();
     write_pages();
-    set_path(minimal.data, "data");
+    set_path(minimal.cluster.data, "data");
     set_path(minimal.log_key, "key");
-    set_path(complete.data, "data");
+    set_path(complete.cluster.data, "data");
     set_path(complete.log_key, "key");
     set_path(complete.pages, "pages");
     set_path(complete.demo_clock_file, "clock");

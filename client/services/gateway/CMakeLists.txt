@@ -7,8 +7,8 @@ execute_process(COMMAND ${KZ_PYTHON} ${extractor} ${CMAKE_CURRENT_SOURCE_DIR}/op
     OUTPUT_VARIABLE members COMMAND_ERROR_IS_FATAL ANY)
 file(CONFIGURE OUTPUT request_members.json CONTENT "@members@" @ONLY)
 
-kz_library(kz_gateway_base
-    options.c static_files.c
+kz_library(kz_gateway
+    static_files.c
     details/search_phrase.c details/search_score.c details/search_text.c details/search_typo.c
     details/territory_index.c details/territory_row.c
     http/admission.c http/connection.c http/cors.c http/exchange.c http/fair_queue.c
@@ -29,9 +29,6 @@ kz_library(kz_gateway_base
     whatif/family_model.c whatif/launcher.c whatif/place_statistics.c whatif/process.c whatif/recorded_timelines.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c
     witness/add_checkpoint.c witness/state_file.c witness/submitter.c witness/witness.c
-    LINKS kz_pseudonyms kz_services kz_report kezek_client_uv kz_llhttp m)
-
-kz_library(kz_gateway
     api/router.c api/routes.c
     api/call/access.c api/call/authentication.c api/call/body.c api/call/budget.c api/call/call.c api/call/problem.c
     api/call/list_reply.c api/call/paging.c api/call/reply.c api/call/signed_commands.c api/call/unknown_members.c
@@ -59,10 +56,10 @@ kz_library(kz_gateway
     api/services/voter_probe.c api/services/write_probe.c
     api/state/actor_last_activity.c
     api/state/cluster_identity.c api/state/delayed_claims.c api/state/entry_times.c api/state/family_code_index.c
-    api/state/past_position_cache.c api/state/read_your_writes.c api/state/recent_changes.c api/state/recent_entries.c api/state/response_cache.c
-    api/state/territory_watch.c
-    program/config_check.c program/service.c
-    LINKS kz_gateway_base kz_notifier kz_overview kz_replies)
+    api/state/past_position_cache.c api/state/read_your_writes.c api/state/recent_changes.c api/state/recent_entries.c
+    api/state/response_cache.c api/state/territory_watch.c
+    program/command.c program/service.c
+    LINKS kz_pseudonyms kz_services kz_report kz_overview kz_replies kezek_client_uv kz_llhttp m)
 
 target_compile_options(kz_gateway PRIVATE
     --embed-dir=${CMAKE_CURRENT_SOURCE_DIR} --embed-dir=${CMAKE_CURRENT_BINARY_DIR})

@@ -27,7 +27,7 @@ static bool is_recipient(const char *address)
     return kz_subscription_address_is_valid(KZ_CHANNEL_MAIL, qualified);
 }
 
-static enum kz_status send_mail(const struct kz_gateway_options *options,
+static enum kz_status send_mail(const struct kz_notifier_options *options,
                                 struct kz_mail_outcome *out_outcome, struct kz_error *error)
 {
     const struct kz_mail_options mail = {options->mail_server, options->mail_from,
@@ -48,7 +48,8 @@ static enum kz_status send_mail(const struct kz_gateway_options *options,
     return kz_mail_send_one(&mail, &content, out_outcome, error);
 }
 
-static void explain(const struct kz_gateway_options *options, const struct kz_mail_outcome *outcome)
+static void explain(const struct kz_notifier_options *options,
+                    const struct kz_mail_outcome *outcome)
 {
     bool is_reply = outcome->reason[0] == '4' || outcome->reason[0] == '5';
 
@@ -65,7 +66,7 @@ static void explain(const struct kz_gateway_options *options, const struct kz_ma
     (void)fprintf(stderr, ": %s\n", outcome->reason);
 }
 
-int kz_mail_command_run(const struct kz_gateway_options *options)
+int kz_mail_command_run(const struct kz_notifier_options *options)
 {
     struct kz_mail_outcome outcome = {.result = KZ_DELIVERY_RETRY};
     struct kz_error error = {.text = ""};

@@ -4,9 +4,9 @@
 #ifndef KZ_NOTIFIER_MAIL_COMMAND_H
 #define KZ_NOTIFIER_MAIL_COMMAND_H
 
-#include "client/services/gateway/options.h"
+#include "client/services/notifier/options.h"
 
 /* Returns the exit code of the process. */
-int kz_mail_command_run(const struct kz_gateway_options *options);
+int kz_mail_command_run(const struct kz_notifier_options *options);
 
 #endif

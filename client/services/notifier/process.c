@@ -34,7 +34,7 @@
 #define STOP_WAIT_MS 3000
 
 struct process {
-    const struct kz_gateway_options *options;
+    const struct kz_notifier_options *options;
     uv_loop_t loop;
     uv_signal_t signals[3];
     /* Polls for readiness, and for messages in flight during shutdown. */
@@ -207,10 +207,10 @@ static void on_signal(uv_signal_t *signal, int number)
 
 static bool open_cluster(struct process *process, struct kz_error *error)
 {
-    const struct kz_gateway_options *options = process->options;
+    const struct kz_notifier_options *options = process->options;
     struct kezek_error client_error;
-    const struct kezek_options client = kz_gateway_client_options(options);
-    struct kz_mirror_options mirror_options = kz_gateway_mirror_options(options);
+    const struct kezek_options client = kz_connection_client_options(&options->cluster);
+    struct kz_mirror_options mirror_options = kz_connection_mirror_options(&options->cluster);
 
     mirror_options.on_entry = on_entry;
     mirror_options.on_event = on_event;
@@ -228,7 +228,7 @@ static bool open_cluster(struct process *process, struct kz_error *error)
 static enum kz_status open_channels(struct process *process, struct kz_sender *senders,
                                     struct kz_error *error)
 {
-    const struct kz_gateway_options *options = process->options;
+    const struct kz_notifier_options *options = process->options;
     const struct kz_mail_options mail = {options->mail_server, options->mail_from,
                                          kz_option_or_null(options->mail_login),
                                          kz_option_or_null(options->mail_helo), options->portal};
@@ -319,7 +319,7 @@ static void watch_signals(struct process *process)
     (void)signal(SIGPIPE, SIG_IGN);
 }
 
-int kz_notifier_run(const struct kz_gateway_options *options)
+int kz_notifier_run(const struct kz_notifier_options *options)
 {
     static struct process process;
     struct kz_error error = {.text = ""};

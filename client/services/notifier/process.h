@@ -6,9 +6,9 @@
 #ifndef KZ_NOTIFIER_PROCESS_H
 #define KZ_NOTIFIER_PROCESS_H
 
-#include "client/services/gateway/options.h"
+#include "client/services/notifier/options.h"
 
 /* Runs the notifier until it receives SIGTERM or SIGINT. Returns the exit code of the process. */
-int kz_notifier_run(const struct kz_gateway_options *options);
+int kz_notifier_run(const struct kz_notifier_options *options);
 
 #endif

@@ -18,7 +18,7 @@ foreach(name access credentials)
     target_link_options(test_gateway_${name} PRIVATE -Wl,--wrap=kz_mirror_machine,--wrap=kz_call_view,--wrap=time
         -Wl,--wrap=kz_call_is_retry,--wrap=kz_cluster_clock_is_known,--wrap=kz_cluster_id)
 endforeach()
-kz_test(test_gateway_cluster_clock test_cluster_clock.c LINKS kz_gateway_base)
+kz_test(test_gateway_cluster_clock test_cluster_clock.c LINKS kz_services)
 kz_test(test_gateway_delayed_claims test_delayed_claims.c LINKS kz_gateway)
 kz_test(test_gateway_bulk_share test_bulk_share.c LINKS kz_gateway)
 kz_test(test_gateway_fair_queue test_fair_queue.c LINKS kz_gateway)

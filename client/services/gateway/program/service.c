@@ -23,7 +23,6 @@
 #include "client/services/gateway/api/state/response_cache.h"
 #include "client/services/gateway/details/territory_index.h"
 #include "client/services/gateway/invitations/store.h"
-#include "client/services/gateway/program/config_check.h"
 #include "client/services/gateway/static_files.h"
 #include "client/services/gateway/views/queues/demand.h"
 #include "client/services/gateway/views/queues/wishless_counts.h"
@@ -182,7 +181,7 @@ static void on_event(void *context, enum kz_logger_level level, const char *text
         kz_logger_write(KZ_LEVEL_ERROR,
                         "ledger_damaged help=stop the gateway, empty %s, and start it "
                         "again; it will download the ledger from the nodes",
-                        service->options->data);
+                        service->options->cluster.data);
 }
 
 static void on_client_state(void *data, const struct kezek_state *state)
@@ -195,7 +194,7 @@ static void on_client_state(void *data, const struct kezek_state *state)
  * this client registers visitors' browsers as staff, so that they can try the staff pages. */
 static bool open_administrator(struct service *service)
 {
-    struct kezek_options demo_options = kz_gateway_client_options(service->options);
+    struct kezek_options demo_options = kz_connection_client_options(&service->options->cluster);
     struct kezek_error error;
 
     demo_options.key_file = service->options->demo_key;
@@ -211,8 +210,8 @@ static bool open_cluster(struct service *service)
     struct kz_gateway *gateway = &service->gateway;
     struct kezek_error error;
     struct kz_error mirror_error = {.text = ""};
-    struct kezek_options client = kz_gateway_client_options(options);
-    struct kz_mirror_options mirror = kz_gateway_mirror_options(options);
+    struct kezek_options client = kz_connection_client_options(&options->cluster);
+    struct kz_mirror_options mirror = kz_connection_mirror_options(&options->cluster);
 
     client.on_state = on_client_state;
     client.data = gateway;
@@ -331,6 +330,18 @@ static struct kz_rate_limit *create_limits(const struct kz_gateway_options *opti
     return limits;
 }
 
+enum kz_status kz_log_key_read(const char *path, struct kz_key **out_key, struct kz_error *error)
+{
+    enum kz_status status = kz_key_read(path, out_key, error);
+
+    if (status != KZ_NOT_FOUND && status != KZ_MALFORMED) return status;
+    return kz_error_set(
+        error, status,
+        "the log key %s %s. If witnesses know this ledger, restore the key from the backup. "
+        "Otherwise, create it with `kezek --key FILE key show`",
+        path, status == KZ_NOT_FOUND ? "does not exist" : "is not an Ed25519 key in PEM format");
+}
+
 int kz_serve(const struct kz_gateway_options *options)
 {
     static struct service service;
@@ -369,7 +380,7 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->codes = kz_code_index_create();
     gateway->request_members = json_loadb(request_members, sizeof request_members, 0, NULL);
     gateway->population = kz_population_create(&service.loop, gateway->limits, options);
-    gateway->whatif = kz_whatif_launcher_create(&service.loop, options->data);
+    gateway->whatif = kz_whatif_launcher_create(&service.loop, options->cluster.data);
     watch_signals(&service);
     if (!read_files(&service) || !open_cluster(&service)) return 1;
     gateway->clock = kz_cluster_clock_open(&service.loop, kezek_uv_client(gateway->kezek));
@@ -381,7 +392,7 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->devices = kz_actor_activity_create();
     gateway->irregular = kz_irregular_create();
     gateway->ledger_scan = kz_ledger_scan_create(gateway);
-    gateway->invitations = kz_invitation_store_create(options->data);
+    gateway->invitations = kz_invitation_store_create(options->cluster.data);
     gateway->wishless = kz_wishless_counts_create(kz_mirror_changes(gateway->mirror));
     gateway->demand = kz_demand_cache_create(kz_mirror_changes(gateway->mirror));
     gateway->overviews = kz_overviews_open(&service.loop);

@@ -2,7 +2,7 @@
 /* Sends `add-checkpoint` with libcurl. */
 #include "client/services/gateway/witness/add_checkpoint.h"
 
-#include "client/services/gateway/options.h"
+#include "client/services/shared/options/service_options.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/base64.h"
 #include "statemachine/base/infallible_allocation.h"

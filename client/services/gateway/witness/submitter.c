@@ -421,7 +421,7 @@ struct kz_submitter *kz_submitter_open(uv_loop_t *loop, const struct kz_gateway_
     }
     submitter->saver.work.data = submitter;
     (void)snprintf(submitter->saver.path, sizeof submitter->saver.path, "%s/witnesses",
-                   options->data);
+                   options->cluster.data);
     load_state(submitter);
     kz_logger_write(KZ_LEVEL_INFO, "log_key key=%s witnesses=%u",
                     kz_verifier_key_format(&submitter->verifier, text), submitter->count);
