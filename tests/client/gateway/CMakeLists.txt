@@ -114,6 +114,7 @@ kz_suite(quick gateway_families gateway_faults gateway_messages gateway_rights g
 
 # `ops/test client/services/notifier` also runs these tests, which start a notifier or check its configuration.
 foreach(name budgets check_config contacts lost_keys mail_channel messages notifications paging pseudonym_keys
-        push_channel readiness repeats rights rights_posts sample section_notifications transfer_notifications work_list)
+        push_channel readiness repeats rights rights_posts sample section_notifications swapped_options
+        transfer_notifications work_list)
     set_property(TEST gateway_${name} APPEND PROPERTY LABELS tests/client/notifier)
 endforeach()

@@ -12,7 +12,8 @@ import re
 
 import jsonschema
 
-DESCRIBED = json.loads((pathlib.Path(__file__).resolve().parents[3] / "client/services/gateway/openapi.json").read_text())
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+DESCRIBED = json.loads((ROOT / "client/services/gateway/openapi.json").read_text())
 FORMATS = {"date": r"^\d{4}-\d\d-\d\d$", "date-time": r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d[+-]\d\d:\d\d$"}
 TEXT_PARAMETERS = {"kind": "[^/]+", "key": "[^/]+", "lang": "(kk|ru|en)", "tile": ".+"}
 PATHS = {template: re.compile(re.sub(r"\{(\w+)\}", lambda name: TEXT_PARAMETERS.get(name[1], r"\d+"), template))

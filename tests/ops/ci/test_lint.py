@@ -79,8 +79,8 @@ class Lint(unittest.TestCase):
         for name in ("package.json", "package-lock.json", "tsconfig.json", "generateTypes.js"):
             shutil.copy(ROOT / "client/portal" / name, portal)
         gateway = self.root / "client/services/gateway"
-        gateway.mkdir()
-        self.addCleanup(shutil.rmtree, gateway)
+        gateway.mkdir(parents=True)
+        self.addCleanup(shutil.rmtree, gateway.parent)
         shutil.copy(ROOT / "client/services/gateway/openapi.json", gateway)
         (portal / "src/count.ts").write_text('export const count: number = "one";\n')
         self.assertIn("TS2322", self.lint(1, ["client/portal"], exempt=["client/portal/src/count.ts"]))
