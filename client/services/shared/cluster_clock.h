@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An estimate of the time on the cluster's nodes. Deadlines and opening hours are determined by the
- * nodes' clocks, so the gateway does not use its own clock for them. The estimate also follows the
+ * nodes' clocks, so a service does not use its own clock for them. The estimate also follows the
  * nodes' clocks when a demo runs them faster than real time. */
 #ifndef KZ_SERVICES_CLUSTER_CLOCK_H
 #define KZ_SERVICES_CLUSTER_CLOCK_H

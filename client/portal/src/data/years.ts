@@ -7,7 +7,8 @@ const SCHOOL_AGE = 6;
 export const NO_LAST_YEAR = 2199;
 
 /** Returns the latest birth year whose children have started school. They start in September of the year in which they
- * turn six. NOW is the territory's time. The gateway's counterpart is client/services/gateway/views/territories/admission.c. */
+ * turn six. NOW is the territory's time. The gateway's counterpart is
+ * client/services/gateway/views/territories/admission.c. */
 export const lastSchoolYear = (now: string): number => Number(now.slice(0, 4)) - SCHOOL_AGE - (now.slice(5, 7) < "09" ? 1 : 0);
 
 export const isSchoolAge = (birthYear: number, now: string): boolean => birthYear <= lastSchoolYear(now);
