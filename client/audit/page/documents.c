@@ -3,13 +3,8 @@
  * members of an entry in the findings. */
 #include "client/audit/page/page.h"
 #include "client/audit/replay.h"
-#include "client/common/json/json_writer.h"
-#include "client/replay/report/action_text.h"
-#include "statemachine/base/hex.h"
+#include "client/replay/report/listing/listing.h"
 #include "statemachine/record/schema.h"
-
-#include <inttypes.h>
-#include <string.h>
 
 struct document_search {
     uint64_t application;
@@ -18,38 +13,20 @@ struct document_search {
     const char *separator;
 };
 
-static void print_entry(const struct kz_action *action, const uint8_t *evidence, const char *text)
-{
-    static const uint8_t empty[KZ_ID_SIZE];
-    char hex[2 * KZ_ID_SIZE + 1] = "";
-    (void)printf("{\"index\":%" PRIu64 ",\"time\":%" PRId64
-                 ",\"type\":\"%s\",\"territory\":%" PRIu32 ",\"application\":%" PRIu64,
-                 action->index, action->time, kz_enum_name(&kz_entry_type_names, action->type),
-                 action->territory, action->application);
-    kz_action_text_author_json(action, 0, stdout);
-    (void)kz_hex_write(evidence, KZ_ID_SIZE, hex);
-    if (memcmp(evidence, empty, KZ_ID_SIZE) != 0) (void)printf(",\"evidence\":\"%s\"", hex);
-    (void)fputs(",\"text\":", stdout);
-    kz_json_print_text(text, strlen(text), stdout);
-    (void)putchar('}');
-}
-
 static enum kz_status take_step(void *context, const struct kz_replay_step *step,
                                 struct kz_error *error)
 {
     struct document_search *search = context;
     struct kz_action action;
-    char text[KZ_ACTION_EFFECT_SIZE];
     if (!kz_actions_read(&search->actions, step->machine, step->entry, step->result, step->writer,
                          &action))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the entries");
     if (action.application != search->application || step->result != KZ_RESULT_OK) return KZ_OK;
-    const uint8_t *evidence = kz_entry_evidence(step->entry);
-    if (evidence == NULL) return KZ_OK;
+    if (kz_entry_evidence(step->entry) == NULL) return KZ_OK;
 
-    kz_action_text_effect(search->catalogue, step->machine, &action, text, sizeof text);
+    const struct kz_listing listing = {.machine = step->machine, .catalogue = search->catalogue};
     (void)fputs(search->separator, stdout);
-    print_entry(&action, evidence, text);
+    kz_listing_write_entry(&listing, KZ_FINDING_END, &action, stdout);
     search->separator = ",";
     return KZ_OK;
 }

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Collects the summary during the replay, and prints it. */
+/* Collects the summary during the replay, and prints it. Jansson's constructors cannot fail here,
+ * because names are valid UTF-8, and a lack of memory ends the command (platform/heap.c). */
 #include "client/audit/page/summary.h"
 
 #include "client/common/json/details_content.h"
-#include "client/common/json/json_writer.h"
-
-#include <inttypes.h>
 
 /* A UTC offset that a territory had until a `territory` entry changed it. */
 struct earlier_offset {
@@ -80,95 +78,76 @@ void kz_page_summary_take(const struct kz_replay_step *step, const struct kz_fin
     count_place(step->machine, entry->transfer.second_partner);
 }
 
-/* Prints the name of TERRITORY's region in each language that its details have. */
-static void print_region(const struct kz_machine *machine, uint32_t territory)
+/* Returns the name of TERRITORY's region in each language, or NULL if it has no details. */
+static json_t *describe_region(const struct kz_machine *machine, uint32_t territory)
 {
     static const char *const languages[] = {"kk", "ru", "en"};
     char problem[KZ_DETAILS_PROBLEM_SIZE];
     struct kz_text text;
-    const char *separator = "";
-    if (kz_machine_details(machine, territory, 0, &text) == 0) return;
+    if (kz_machine_details(machine, territory, 0, &text) == 0) return NULL;
     json_t *details = kz_details_parse(text, problem);
-    const json_t *region = json_object_get(details, "region");
+    json_t *region = json_object_get(details, "region");
+    json_t *names = json_object();
 
-    (void)fputs(",\"region\":{", stdout);
     for (size_t i = 0; i < sizeof languages / sizeof languages[0]; i++) {
-        const char *name = json_string_value(
-            json_is_object(region) ? json_object_get(region, languages[i]) : region);
-        if (name == NULL) continue;
-        (void)printf("%s\"%s\":", separator, languages[i]);
-        kz_json_print_text(name, strlen(name), stdout);
-        separator = ",";
+        json_t *name = json_is_object(region) ? json_object_get(region, languages[i]) : region;
+        if (json_is_string(name)) (void)json_object_set(names, languages[i], name);
     }
-    (void)putchar('}');
     json_decref(details);
+    return names;
 }
 
-static void print_offsets(uint32_t territory)
+static json_t *describe_territory(const struct kz_machine *machine,
+                                  const struct kz_territory_fields *territory)
 {
-    const char *separator = "";
-    (void)fputs(",\"earlier_offsets\":[", stdout);
+    uint32_t number = territory->territory;
+    json_t *offsets = json_array();
     for (uint32_t i = 0; i < summary.offsets.count; i++) {
         const struct earlier_offset *offset = &summary.offsets.items[i];
-        if (offset->territory != territory) continue;
-        (void)printf("%s{\"until\":%" PRId64 ",\"utc_offset_minutes\":%" PRId32 "}", separator,
-                     offset->until, offset->minutes);
-        separator = ",";
+        if (offset->territory != number) continue;
+        (void)json_array_append_new(offsets,
+                                    json_pack("{sI si}", "until", (json_int_t)offset->until,
+                                              "utc_offset_minutes", offset->minutes));
     }
-    (void)putchar(']');
+    return json_pack("{sI si ss# so so* sI}", "territory", (json_int_t)number, "utc_offset_minutes",
+                     territory->utc_offset_minutes, "name", territory->name.bytes,
+                     territory->name.size, "earlier_offsets", offsets, "region",
+                     describe_region(machine, number), "given",
+                     (json_int_t)*given_in(number) + count_calls(machine, number));
 }
 
-static void print_territories(const struct kz_machine *machine)
+static void fill_lists(const json_t *json, const struct kz_machine *machine)
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
-    for (uint32_t i = 1; kz_machine_territory_at(machine, i, &territory, &policy); i++) {
-        (void)printf("%s{\"territory\":%" PRIu32 ",\"utc_offset_minutes\":%d,\"name\":",
-                     i == 1 ? "" : ",", territory.territory, (int)territory.utc_offset_minutes);
-        kz_json_print_text(territory.name.bytes, territory.name.size, stdout);
-        print_offsets(territory.territory);
-        print_region(machine, territory.territory);
-        (void)printf(",\"given\":%" PRIu32 "}",
-                     *given_in(territory.territory) + count_calls(machine, territory.territory));
-    }
-}
-
-static void print_queues(const struct kz_machine *machine)
-{
     struct kz_queue_view queue;
-    for (uint32_t i = 1; kz_machine_queue_at(machine, i, &queue); i++)
-        (void)printf("%s{\"territory\":%" PRIu32 ",\"birth_year\":%d,\"kind\":\"%s\"}",
-                     i == 1 ? "" : ",", queue.id.territory, queue.id.birth_year,
-                     kz_enum_name(&kz_kind_names, queue.id.kind));
-}
-
-static void print_kindergartens(const struct kz_machine *machine)
-{
     struct kz_kindergarten_fields kindergarten;
-    for (uint32_t i = 1; kz_machine_kindergarten_at(machine, i, &kindergarten); i++) {
-        (void)printf("%s{\"kindergarten\":%" PRIu32 ",\"name\":", i == 1 ? "" : ",",
-                     kindergarten.kindergarten);
-        kz_json_print_text(kindergarten.name.bytes, kindergarten.name.size, stdout);
-        (void)putchar('}');
+    for (uint32_t i = 1; kz_machine_territory_at(machine, i, &territory, &policy); i++)
+        (void)json_array_append_new(json_object_get(json, "territories"),
+                                    describe_territory(machine, &territory));
+    for (uint32_t i = 1; kz_machine_queue_at(machine, i, &queue); i++) {
+        json_t *item =
+            json_pack("{sI si ss}", "territory", (json_int_t)queue.id.territory, "birth_year",
+                      queue.id.birth_year, "kind", kz_enum_name(&kz_kind_names, queue.id.kind));
+        (void)json_array_append_new(json_object_get(json, "queues"), item);
     }
-}
-
-static void print_list(const struct kz_machine *machine, const char *name,
-                       void (*print_items)(const struct kz_machine *machine))
-{
-    (void)printf(",\"%s\":[", name);
-    if (machine != NULL) print_items(machine);
-    (void)putchar(']');
+    for (uint32_t i = 1; kz_machine_kindergarten_at(machine, i, &kindergarten); i++) {
+        json_t *item = json_pack("{sI ss#}", "kindergarten", (json_int_t)kindergarten.kindergarten,
+                                 "name", kindergarten.name.bytes, kindergarten.name.size);
+        (void)json_array_append_new(json_object_get(json, "kindergartens"), item);
+    }
 }
 
 void kz_page_summary_print(const struct kz_verdict *verdict, const struct kz_machine *machine)
 {
+    json_t *json =
+        json_pack("{sI sI s[] s[] s[]}", "first_time", (json_int_t)summary.first_time, "last_time",
+                  (json_int_t)summary.last_time, "territories", "queues", "kindergartens");
+    if (machine != NULL) fill_lists(json, machine);
     kz_verdict_begin_json(verdict);
-    if (kz_verdict_lacks_cosignatures(verdict)) (void)fputs(",\"lacks_cosignatures\":true", stdout);
-    (void)printf(",\"first_time\":%" PRId64 ",\"last_time\":%" PRId64, summary.first_time,
-                 summary.last_time);
-    print_list(machine, "territories", print_territories);
-    print_list(machine, "queues", print_queues);
-    print_list(machine, "kindergartens", print_kindergartens);
+    (void)fputs(kz_verdict_lacks_cosignatures(verdict) ? ",\"lacks_cosignatures\":true," : ",",
+                stdout);
+    (void)json_dumpf(json, stdout, JSON_COMPACT | JSON_EMBED);
     (void)puts("}");
+    json_decref(json);
 }

@@ -52,6 +52,10 @@ void kz_listing_write_csv(const struct kz_listing *listing, FILE *out);
 void kz_listing_write_json(const struct kz_listing *listing, const char *level, const char *status,
                            FILE *out);
 
+/* Writes ACTION as a JSON object. KIND is KZ_FINDING_END unless ACTION is itself a finding. */
+void kz_listing_write_entry(const struct kz_listing *listing, enum kz_finding_kind kind,
+                            const struct kz_action *action, FILE *out);
+
 /* Returns the summary of the entry INDEX, which a favour names. */
 const struct kz_action *kz_listing_action(const struct kz_listing *listing, uint32_t index);
 

@@ -45,8 +45,8 @@ static void begin_entry(enum kz_finding_kind kind, const struct kz_action *actio
     write_evidence(action->evidence_bytes, out);
 }
 
-static void write_entry(const struct kz_listing *listing, enum kz_finding_kind kind,
-                        const struct kz_action *action, FILE *out)
+void kz_listing_write_entry(const struct kz_listing *listing, enum kz_finding_kind kind,
+                            const struct kz_action *action, FILE *out)
 {
     char text[KZ_ACTION_EFFECT_SIZE];
     kz_action_text_effect(listing->catalogue, listing->machine, action, text, sizeof text);
@@ -69,7 +69,7 @@ static void write_parts(const struct kz_listing *listing, const struct kz_action
     (void)fputs(",\"entries\":[", out);
     for (uint32_t i = 0; i < count; i++) {
         if (i > 0) (void)fputc(',', out);
-        write_entry(listing, KZ_FINDING_END, &actions[i], out);
+        kz_listing_write_entry(listing, KZ_FINDING_END, &actions[i], out);
     }
     (void)fputc(']', out);
 }
@@ -129,7 +129,8 @@ static void write_entries(const struct kz_listing *listing, const uint32_t *inde
 {
     for (uint32_t i = 0; i < count; i++) {
         if (i > 0) (void)fputc(',', out);
-        write_entry(listing, KZ_FINDING_END, kz_listing_action(listing, indexes[i]), out);
+        kz_listing_write_entry(listing, KZ_FINDING_END, kz_listing_action(listing, indexes[i]),
+                               out);
     }
 }
 
@@ -196,7 +197,7 @@ void kz_listing_write_json(const struct kz_listing *listing, const char *level, 
             else if (kind == KZ_FINDING_REASSIGNED)
                 write_sitting(listing, i, out);
             else
-                write_entry(listing, kind, &listing->findings.found[kind].items[i], out);
+                kz_listing_write_entry(listing, kind, &listing->findings.found[kind].items[i], out);
             separator = ",\n";
         }
     }
