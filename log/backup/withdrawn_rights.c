@@ -5,6 +5,7 @@
 
 #include "log/backup/integrity_check.h"
 #include "log/merkle/sha256.h"
+#include "statemachine/base/binary_search.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <inttypes.h>
@@ -31,15 +32,7 @@ struct rights_scan {
 /* Returns the rank of the first actor whose number is at least NUMBER. */
 static uint32_t rank_of(const struct rights_scan *scan, uint32_t number)
 {
-    uint32_t low = 0;
-    for (uint32_t high = scan->count; low < high;) {
-        uint32_t middle = low + (high - low) / 2;
-        if (scan->actors[middle].number < number)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return KZ_PARTITION_POINT(i, scan->count, scan->actors[i].number < number);
 }
 
 static struct compared_actor *find_actor(const struct rights_scan *scan, uint32_t number)

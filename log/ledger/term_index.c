@@ -2,6 +2,7 @@
 /* The term index, implemented as two sorted arrays. A term is found by binary search. */
 #include "log/ledger/term_index.h"
 
+#include "statemachine/base/binary_search.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/record.h"
 
@@ -9,19 +10,8 @@
 
 uint64_t kz_terms_find(const struct kz_term_run *runs, uint32_t count, uint64_t index)
 {
-    /* A binary search. The elements of RUNS before LOW have a first index of at most INDEX, and
-     * those from HIGH on have a greater one. */
-    uint32_t low = 0;
-    uint32_t high = count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (runs[middle].first_index <= index) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low == 0 ? 0 : runs[low - 1].term;
+    uint32_t begun_count = KZ_PARTITION_POINT(i, count, runs[i].first_index <= index);
+    return begun_count == 0 ? 0 : runs[begun_count - 1].term;
 }
 
 void kz_term_index_finish(struct kz_term_index *term_index)

@@ -2,6 +2,8 @@
 /* Sets up a distribution, and reads its contenders from the state machine when they are needed. */
 #include "client/replay/favour/contenders.h"
 
+#include "statemachine/base/binary_search.h"
+
 #define READ_BATCH    16
 #define SEGMENT_SHIFT 5
 
@@ -42,15 +44,9 @@ static void add_wisher(struct kz_distribution *distribution, const uint32_t *wis
 /* Returns the least of RANKS from FIRST on, or END if that is less. */
 static uint32_t first_rank(const struct kz_ranks *ranks, uint32_t first, uint32_t end)
 {
-    uint32_t low = 0;
-    for (uint32_t high = ranks->list.count; low < high;) {
-        uint32_t middle = low + (high - low) / 2;
-        if (ranks->list.items[middle] < first)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low < ranks->list.count && ranks->list.items[low] < end ? ranks->list.items[low] : end;
+    const uint32_t *items = ranks->list.items;
+    uint32_t slot = KZ_PARTITION_POINT(i, ranks->list.count, items[i] < first);
+    return slot < ranks->list.count && items[slot] < end ? items[slot] : end;
 }
 
 uint32_t kz_contenders_next_accepting(const struct kz_distribution *distribution, uint32_t set,

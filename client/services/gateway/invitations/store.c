@@ -8,6 +8,7 @@
 #include "log/files/file_io.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/binary_search.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -151,18 +152,8 @@ bool kz_invitation_store_save(struct kz_invitation_store *store)
 /* Returns the slot of KINDERGARTEN's invitation, or the slot at which to insert it. */
 static uint32_t slot_of(const struct kz_invitations *invitations, uint32_t kindergarten)
 {
-    uint32_t low = 0;
-    uint32_t high = invitations->count;
-
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (invitations->items[middle].kindergarten < kindergarten) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    return KZ_PARTITION_POINT(i, invitations->count,
+                              invitations->items[i].kindergarten < kindergarten);
 }
 
 struct kz_invitation *kz_invitations_find(struct kz_invitations *invitations, uint32_t kindergarten)

@@ -2,6 +2,7 @@
 /* The timelines of applications, stored as one sorted array of events. */
 #include "client/services/gateway/whatif/recorded_timelines.h"
 
+#include "statemachine/base/binary_search.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
@@ -53,18 +54,10 @@ struct kz_timeline_event *kz_timelines_find(const struct kz_timelines *timelines
 {
     const struct kz_timeline_event key = {.application = (uint32_t)application,
                                           .index = (uint32_t)index};
-    uint32_t low = 0;
-    uint32_t high = timelines->count;
-
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (compare(&timelines->events[middle], &key) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    if (low == timelines->count || timelines->events[low].application != application) return NULL;
-    return &timelines->events[low];
+    uint32_t slot =
+        KZ_PARTITION_POINT(i, timelines->count, compare(&timelines->events[i], &key) < 0);
+    if (slot == timelines->count || timelines->events[slot].application != application) return NULL;
+    return &timelines->events[slot];
 }
 
 struct kz_timeline_event *kz_timelines_next(const struct kz_timelines *timelines,

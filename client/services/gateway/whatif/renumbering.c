@@ -2,6 +2,7 @@
 /* The mapping of application numbers, stored as a sorted array with binary search. */
 #include "client/services/gateway/whatif/renumbering.h"
 
+#include "statemachine/base/binary_search.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
@@ -15,19 +16,12 @@ void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t real, uint64_t 
 
 static uint64_t find(const struct kz_renumbering *numbers, uint64_t number, bool is_real)
 {
-    uint32_t low = 0;
-    uint32_t high = numbers->count;
+    const struct kz_number_pair *pairs = numbers->pairs;
+    uint32_t slot = KZ_PARTITION_POINT(i, numbers->count,
+                                       (is_real ? pairs[i].real : pairs[i].simulated) < number);
 
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        const struct kz_number_pair *pair = &numbers->pairs[middle];
-        if ((is_real ? pair->real : pair->simulated) < number)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    if (low == numbers->count) return number;
-    const struct kz_number_pair *pair = &numbers->pairs[low];
+    if (slot == numbers->count) return number;
+    const struct kz_number_pair *pair = &pairs[slot];
     if ((is_real ? pair->real : pair->simulated) != number) return number;
     return is_real ? pair->simulated : pair->real;
 }

@@ -2,19 +2,12 @@
 /* Searches an application's steps backwards, through all queues that it has been in. */
 #include "client/services/shared/views/last_step.h"
 
+#include "statemachine/base/binary_search.h"
+
 /* Returns the number of steps in HISTORY up to the entry TO. */
 static uint32_t count_up_to(struct kz_queue_history history, uint64_t to)
 {
-    uint32_t low = 0;
-
-    for (uint32_t high = history.count; low < high;) {
-        uint32_t middle = low + (high - low) / 2;
-        if (kz_queue_history_at(history, middle)->index <= to)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return KZ_PARTITION_POINT(i, history.count, kz_queue_history_at(history, i)->index <= to);
 }
 
 const struct kz_step *kz_last_step_find_up_to(const struct kz_change_index *changes,

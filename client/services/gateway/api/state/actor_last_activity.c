@@ -3,6 +3,7 @@
 #include "client/services/gateway/api/state/actor_last_activity.h"
 
 #include "statemachine/base/allocator.h"
+#include "statemachine/base/binary_search.h"
 #include "statemachine/base/infallible_allocation.h"
 
 #include <stdlib.h>
@@ -34,18 +35,7 @@ void kz_actor_activity_destroy(struct kz_actor_activity *devices)
 /* Returns the slot of actor NUMBER in `items`, or the slot at which to insert it. */
 static uint32_t slot_of(const struct kz_actor_activity *devices, uint32_t number)
 {
-    uint32_t low = 0;
-    uint32_t high = devices->count;
-
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (devices->items[middle].number < number) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    return KZ_PARTITION_POINT(i, devices->count, devices->items[i].number < number);
 }
 
 static struct device *find_or_add(struct kz_actor_activity *devices, uint32_t number)

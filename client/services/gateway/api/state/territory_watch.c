@@ -3,6 +3,7 @@
  * places. */
 #include "client/services/gateway/api/state/territory_watch.h"
 
+#include "statemachine/base/binary_search.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/base/xxh3_hash.h"
 
@@ -132,17 +133,7 @@ bool kz_watch_update_lists(struct kz_territory_watch *watch, const struct kz_vie
 
 uint64_t kz_watch_next_entry(const struct kz_territory_watch *watch, uint64_t first, uint64_t end)
 {
-    uint32_t low = 0;
-    uint32_t high = watch->entry_count;
-
     KZ_ASSERT(watch->entries_from <= first && first < end);
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (watch->entries[middle] < first) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low == watch->entry_count ? end : watch->entries[low];
+    uint32_t slot = KZ_PARTITION_POINT(i, watch->entry_count, watch->entries[i] < first);
+    return slot == watch->entry_count ? end : watch->entries[slot];
 }

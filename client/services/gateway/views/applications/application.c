@@ -7,6 +7,7 @@
 #include "client/services/gateway/views/applications/code_tag.h"
 #include "client/services/shared/views/ending.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/binary_search.h"
 #include "statemachine/record/date.h"
 
 #include <string.h>
@@ -19,18 +20,8 @@
  * selects the group, which is usually a category. CALLING holds the size of each group. */
 static uint32_t count_before(const struct kz_calling *calling, unsigned set, uint32_t position)
 {
-    uint32_t low = 0;
-    uint32_t high = calling->waiting[set];
-
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (kz_calling_position(calling, set, middle) < position) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    return KZ_PARTITION_POINT(i, calling->waiting[set],
+                              kz_calling_position(calling, set, i) < position);
 }
 
 /* The coming calls and the next opening of the bulletins of one queue. */

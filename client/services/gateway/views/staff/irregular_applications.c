@@ -7,6 +7,7 @@
 #include "client/services/gateway/views/base/queue_map.h"
 #include "client/services/gateway/views/staff/work_list.h"
 #include "client/services/gateway/views/territories/admission.h"
+#include "statemachine/base/binary_search.h"
 #include "statemachine/base/infallible_allocation.h"
 #include "statemachine/record/date.h"
 
@@ -63,18 +64,7 @@ void kz_irregular_destroy(struct kz_irregular *irregular)
 /* Returns the slot of the first item whose number is greater than AFTER. */
 static uint32_t slot_after(const struct kz_irregular *irregular, uint64_t after)
 {
-    uint32_t low = 0;
-    uint32_t high = irregular->count;
-
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (irregular->items[middle].number <= after) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    return KZ_PARTITION_POINT(i, irregular->count, irregular->items[i].number <= after);
 }
 
 /* ---- Following the ledger ---- */
