@@ -38,6 +38,11 @@ class Mistakes(unittest.TestCase):
         self.form["birthyear"] = self.form.pop("birth_year")
         self.assertEqual(self.post("applications", self.form, 400)["unknown_members"], ["birthyear"])
 
+    def test_a_mistyped_identity_number_has_its_own_title(self) -> None:
+        problem = self.post("applications?lang=en", self.form | {"iin": "229999500016"}, 400)
+        self.assertRegex(problem["title"], "mistake in the child’s identity number")
+        self.assertEqual(problem["reason"], "bad_number")
+
     def test_a_duplicate_asks_for_the_code_only_if_that_was_not_sent(self) -> None:
         self.post("applications", self.form, 201)
         self.assertIn("of this kind", self.post("applications", self.form, 409)["detail"])

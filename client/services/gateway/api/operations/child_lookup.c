@@ -108,11 +108,11 @@ void kz_child_lookup_refuse_placeholder(struct kz_call *call)
     kz_reply_problem(call, &problem);
 }
 
-static void refuse_identity(struct kz_call *call)
+void kz_child_lookup_refuse_identity(struct kz_call *call)
 {
     const char *iin = json_string_value(json_object_get(call->body, "iin"));
-    struct kz_problem problem = {.code = "invalid",
-                                 .detail = "iin: is not a valid identity number"};
+    struct kz_problem problem = {
+        .code = "invalid", .reason = "bad_number", .detail = "iin: is not a valid identity number"};
 
     if (iin == NULL) {
         problem.reason = "bad_document";
@@ -133,7 +133,7 @@ static void on_pseudonym(void *data, enum kz_pseudonym_result result,
     struct kz_call *call = data;
 
     if (result == KZ_PSEUDONYM_NONE) {
-        refuse_identity(call);
+        kz_child_lookup_refuse_identity(call);
     } else if (result == KZ_PSEUDONYM_BUSY) {
         kz_reply_error(call, "busy", "the pseudonym server is busy or unavailable");
     } else {
@@ -154,7 +154,7 @@ void kz_child_lookup(struct kz_call *call, void (*done)(struct kz_call *call))
             kz_pseudonyms_request_document(call->gateway->pseudonyms, json_string_value(document),
                                            on_pseudonym, call);
     } else if (document != NULL) {
-        refuse_identity(call);
+        kz_child_lookup_refuse_identity(call);
     } else if (iin == NULL) {
         kz_reply_error(call, "invalid", "iin: must be a string of 12 digits");
     } else if (kz_child_lookup_reserve(call, 1)) {

@@ -18,6 +18,9 @@ const json_t *kz_child_lookup_document(const struct kz_call *call);
 /* Responds that the body's `iin` is a placeholder. */
 void kz_child_lookup_refuse_placeholder(struct kz_call *call);
 
+/* Responds that the identity number or the document of CALL cannot have a pseudonym, and why. */
+void kz_child_lookup_refuse_identity(struct kz_call *call);
+
 /* Reserves COUNT pseudonyms for a caller that requests them itself. On failure, responds and
  * returns false. Call kz_child_lookup_spend() for each pseudonym that arrives. */
 bool kz_child_lookup_reserve(struct kz_call *call, uint16_t count);

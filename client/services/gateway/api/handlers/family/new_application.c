@@ -419,7 +419,6 @@ static const char *read_form(const struct kz_call *call, struct kezek_command *c
     if (!is_parent_acceptable(call))
         return "parent_iin: is required, and must be a string of 12 digits with a valid check "
                "digit";
-    if (!kz_iin_is_valid(iin)) return "iin: is not a valid identity number";
     return read_application(call->body, command);
 }
 
@@ -435,6 +434,10 @@ void kz_post_application(struct kz_call *call)
     }
     if (call->command != NULL) {
         submit_signed(call);
+        return;
+    }
+    if (iin != NULL && !kz_iin_is_valid(iin)) {
+        kz_child_lookup_refuse_identity(call);
         return;
     }
     const char *failure = read_form(call, &command);
