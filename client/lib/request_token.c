@@ -25,18 +25,6 @@ static_assert(KZ_BASE64_SIZE(HEADER_SIZE) + KZ_BASE64_SIZE(PAYLOAD_SIZE) +
                   KEZEK_TOKEN_SIZE,
               "every token fits");
 
-/* Writes unpadded base64url, and returns a pointer to its terminating zero. */
-static char *write_base64url(const void *bytes, size_t size, char *out)
-{
-    (void)kz_base64_write(bytes, size, out);
-    for (; *out != '\0' && *out != '='; out++) {
-        if (*out == '+') *out = '-';
-        if (*out == '/') *out = '_';
-    }
-    *out = '\0';
-    return out;
-}
-
 static void write_payload(const struct kz_token_request *request, int64_t now_s,
                           char out[static PAYLOAD_SIZE])
 {
@@ -46,7 +34,7 @@ static void write_payload(const struct kz_token_request *request, int64_t now_s,
 
     if (request->body != NULL) {
         kz_sha256(request->body, request->body_size, hash);
-        (void)write_base64url(hash, sizeof hash, text);
+        (void)kz_base64url_write(hash, sizeof hash, text);
         (void)snprintf(member, sizeof member, ",\"body_sha256\":\"%s\"", text);
     }
     int size =
@@ -63,18 +51,18 @@ bool kz_request_token_sign(const struct kz_key *key, const struct kz_token_reque
     char payload[PAYLOAD_SIZE];
     uint8_t signature[KZ_SIGNATURE_SIZE];
 
-    (void)write_base64url(kz_key_public(key), KZ_KEY_SIZE, public_key);
+    (void)kz_base64url_write(kz_key_public(key), KZ_KEY_SIZE, public_key);
     (void)snprintf(header, sizeof header,
                    "{\"alg\":\"EdDSA\",\"jwk\":{\"kty\":\"OKP\",\"crv\":\"Ed25519\",\"x\":\"%s\"}}",
                    public_key);
     write_payload(request, now_s, payload);
 
-    char *end = write_base64url(header, strlen(header), out_token);
+    char *end = kz_base64url_write(header, strlen(header), out_token);
     *end++ = '.';
-    end = write_base64url(payload, strlen(payload), end);
+    end = kz_base64url_write(payload, strlen(payload), end);
     if (!kz_key_sign(key, out_token, (size_t)(end - out_token), signature)) return false;
     *end++ = '.';
-    (void)write_base64url(signature, sizeof signature, end);
+    (void)kz_base64url_write(signature, sizeof signature, end);
     return true;
 }
 

@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+#define COMMON_DIGITS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 
-char *kz_base64_write(const uint8_t *bytes, size_t size, char *out)
+static char *encode(const char digits[static 64], const uint8_t *bytes, size_t size, char *out)
 {
     for (size_t i = 0; i < size; i += 3) {
         size_t left = size - i;
@@ -22,18 +22,20 @@ char *kz_base64_write(const uint8_t *bytes, size_t size, char *out)
     return out;
 }
 
-bool kz_base64_read(const char *text, size_t size, uint8_t *out, size_t capacity, size_t *out_size)
+/* Decodes TEXT as if it were padded to a multiple of four characters. */
+static bool decode(const char digits[static 64], const char *text, size_t size, uint8_t *out,
+                   size_t capacity, size_t *out_size)
 {
-    size_t padding = 0;
-    while (padding < 2 && padding < size && text[size - 1 - padding] == '=')
-        padding++;
-    if (size % 4 != 0 || size / 4 * 3 - padding > capacity) return false;
+    size_t padded_size = (size + 3) / 4 * 4;
+    while (size > 0 && text[size - 1] == '=')
+        size--;
+    if (padded_size - size > 2 || size * 3 / 4 > capacity) return false;
 
     size_t written = 0;
     uint32_t bits = 0; /* The lowest COUNT bits have been decoded but not yet written. */
     unsigned count = 0;
-    for (size_t i = 0; i < size - padding; i++) {
-        const char *digit = memchr(digits, text[i], sizeof digits - 1);
+    for (size_t i = 0; i < size; i++) {
+        const char *digit = memchr(digits, text[i], 64);
         if (digit == NULL) return false;
         bits = bits << 6 | (uint32_t)(digit - digits);
         count += 6;
@@ -44,4 +46,28 @@ bool kz_base64_read(const char *text, size_t size, uint8_t *out, size_t capacity
     if (bits % (1U << count) != 0) return false;
     *out_size = written;
     return true;
+}
+
+char *kz_base64_write(const uint8_t *bytes, size_t size, char *out)
+{
+    return encode(COMMON_DIGITS "+/", bytes, size, out);
+}
+
+bool kz_base64_read(const char *text, size_t size, uint8_t *out, size_t capacity, size_t *out_size)
+{
+    return size % 4 == 0 && decode(COMMON_DIGITS "+/", text, size, out, capacity, out_size);
+}
+
+char *kz_base64url_write(const void *bytes, size_t size, char *out)
+{
+    char *end = encode(COMMON_DIGITS "-_", bytes, size, out);
+    while (end > out && end[-1] == '=')
+        *--end = '\0';
+    return end;
+}
+
+bool kz_base64url_read(const char *text, size_t size, uint8_t *out, size_t capacity,
+                       size_t *out_size)
+{
+    return decode(COMMON_DIGITS "-_", text, size, out, capacity, out_size);
 }

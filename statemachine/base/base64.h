@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Base64 encoding and decoding (RFC 4648, section 4), with padding and without line breaks. */
+/* Base64 and base64url (RFC 4648, sections 4 and 5), without line breaks. */
 #ifndef KZ_BASE_BASE64_H
 #define KZ_BASE_BASE64_H
 
@@ -17,5 +17,11 @@ char *kz_base64_write(const uint8_t *bytes, size_t size, char *out);
  * false if TEXT is invalid or decodes to more than CAPACITY bytes; OUT may have been modified in
  * that case. */
 bool kz_base64_read(const char *text, size_t size, uint8_t *out, size_t capacity, size_t *out_size);
+
+/* The same in base64url. The padding is not written, although OUT needs room for it, and is
+ * optional in TEXT. */
+char *kz_base64url_write(const void *bytes, size_t size, char *out);
+bool kz_base64url_read(const char *text, size_t size, uint8_t *out, size_t capacity,
+                       size_t *out_size);
 
 #endif

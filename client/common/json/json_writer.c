@@ -3,6 +3,7 @@
 #include "client/common/json/json_writer.h"
 
 #include "statemachine/base/assert.h"
+#include "statemachine/base/hex.h"
 
 #include <string.h>
 
@@ -43,12 +44,8 @@ char *kz_put_key(char *out, const char *name)
 
 char *kz_put_hex(char *out, const uint8_t *bytes, size_t size)
 {
-    static const char digits[] = "0123456789abcdef";
     *out++ = '"';
-    for (size_t i = 0; i < size; i++) {
-        *out++ = digits[bytes[i] >> 4];
-        *out++ = digits[bytes[i] & 15];
-    }
+    out = kz_hex_write(bytes, size, out) + 2 * size;
     *out++ = '"';
     return out;
 }

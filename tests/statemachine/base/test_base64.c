@@ -57,11 +57,32 @@ static void anything_else_is_refused(void **state)
     assert_false(reads("Zm9v", 2));
 }
 
+static void base64url_has_its_own_digits_and_optional_padding(void **state)
+{
+    (void)state;
+    static const char *const right[] = {"-_8", "-_8="};
+    static const char *const wrong[] = {"+_8", "-/8", "-_9", "-_8==", "A", "-_8A"};
+    char text[5];
+    uint8_t bytes[2];
+    size_t size = 0;
+
+    assert_ptr_equal(kz_base64url_write("\xfb\xff", 2, text), text + 3);
+    assert_string_equal(text, "-_8");
+    for (size_t i = 0; i < COUNT_OF(right); i++) {
+        assert_true(kz_base64url_read(right[i], strlen(right[i]), bytes, sizeof bytes, &size));
+        assert_int_equal(size, 2);
+        assert_memory_equal(bytes, "\xfb\xff", 2);
+    }
+    for (size_t i = 0; i < COUNT_OF(wrong); i++)
+        assert_false(kz_base64url_read(wrong[i], strlen(wrong[i]), bytes, sizeof bytes, &size));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(bytes_have_one_spelling),
         cmocka_unit_test(anything_else_is_refused),
+        cmocka_unit_test(base64url_has_its_own_digits_and_optional_padding),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

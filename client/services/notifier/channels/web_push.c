@@ -47,18 +47,6 @@ struct kz_push {
 
 /* ---- Signing and encrypting the message ---- */
 
-/* Writes SIZE bytes to OUT as base64url without padding. Returns the end of the written text. */
-static char *write_base64url(const void *bytes, size_t size, char *out)
-{
-    char *end = kz_base64_write(bytes, size, out);
-
-    while (end > out && end[-1] == '=')
-        *--end = '\0';
-    for (char *c = out; c < end; c++)
-        *c = (char)(*c == '+' ? '-' : *c == '/' ? '_' : *c);
-    return end;
-}
-
 /* Writes the VAPID Authorization header for the push service at ORIGIN (RFC 8292). */
 static void write_authorization(const struct kz_push *push, const char *origin,
                                 char out[static HEADER_SIZE])
@@ -73,15 +61,15 @@ static void write_authorization(const struct kz_push *push, const char *origin,
     json_decref(json);
     KZ_ASSERT(size <= sizeof claims);
     char *token = stpcpy(out, "Authorization: vapid t=");
-    char *next = write_base64url(head, sizeof head - 1, token);
+    char *next = kz_base64url_write(head, sizeof head - 1, token);
     *next++ = '.';
-    next = write_base64url(claims, size, next);
+    next = kz_base64url_write(claims, size, next);
     bool is_signed = kz_push_key_sign(push->key, token, (size_t)(next - token), signature);
     KZ_ASSERT(is_signed); /* Signing fails only if memory runs out. */
     *next++ = '.';
-    next = write_base64url(signature, sizeof signature, next);
+    next = kz_base64url_write(signature, sizeof signature, next);
     next = stpcpy(next, ",k=");
-    (void)write_base64url(kz_push_key_public(push->key), KZ_POINT_SIZE, next);
+    (void)kz_base64url_write(kz_push_key_public(push->key), KZ_POINT_SIZE, next);
 }
 
 /* Returns the Authorization header for ORIGIN. It is reused for half of its token's lifetime,

@@ -63,16 +63,14 @@ static bool read_key(const struct kz_notifier_request *request, const char *name
                      size_t size)
 {
     const char *text = kz_request_text(json_object_get(request->json, "keys"), name);
-    char standard[KZ_BASE64_SIZE(KZ_POINT_SIZE)];
+    char url[KZ_BASE64_SIZE(KZ_POINT_SIZE)];
     size_t length = strlen(text);
     size_t read = 0;
 
-    if (length > sizeof standard) return false;
+    if (length > sizeof url) return false;
     for (size_t i = 0; i < length; i++)
-        standard[i] = (char)(text[i] == '-' ? '+' : text[i] == '_' ? '/' : text[i]);
-    while (length % 4 != 0)
-        standard[length++] = '=';
-    return kz_base64_read(standard, length, out, size, &read) && read == size;
+        url[i] = (char)(text[i] == '+' ? '-' : text[i] == '/' ? '_' : text[i]);
+    return kz_base64url_read(url, length, out, size, &read) && read == size;
 }
 
 /* Reads the request's address for CHANNEL into OUT. Returns why it is invalid, or NULL. */

@@ -9,7 +9,7 @@
 #include <jansson.h>
 #include <string.h>
 
-#define PART_SIZE_MAX 4096
+#define PART_SIZE_MAX 3072 /* The decoded size of a header or a payload. */
 #define NUMBER_SIZE   32
 
 /* A supported type of public key. The DER encoding of such a key (SubjectPublicKeyInfo) is a fixed
@@ -39,29 +39,12 @@ static const struct key_type key_types[] = {
 
 #define SPKI_SIZE_MAX (27 + 2 * NUMBER_SIZE)
 
-/* Decodes SIZE characters of unpadded base64url. Returns false if they are invalid or do not
- * fit. */
-static bool read_base64url(const char *text, size_t size, uint8_t *out, size_t capacity,
-                           size_t *out_size)
-{
-    char standard[PART_SIZE_MAX + 4];
-
-    if (size > PART_SIZE_MAX) return false;
-    for (size_t i = 0; i < size; i++) {
-        if (text[i] == '+' || text[i] == '/') return false;
-        standard[i] = text[i] == '-' ? '+' : text[i] == '_' ? '/' : text[i];
-    }
-    while (size % 4 != 0)
-        standard[size++] = '=';
-    return kz_base64_read(standard, size, out, capacity, out_size);
-}
-
 static json_t *read_json(const char *text, size_t size)
 {
     uint8_t bytes[PART_SIZE_MAX];
     size_t bytes_size = 0;
 
-    if (!read_base64url(text, size, bytes, sizeof bytes, &bytes_size)) return NULL;
+    if (!kz_base64url_read(text, size, bytes, sizeof bytes, &bytes_size)) return NULL;
     return json_loadb((const char *)bytes, bytes_size, JSON_REJECT_DUPLICATES, NULL);
 }
 
@@ -70,7 +53,7 @@ static bool read_number(const json_t *key, const char *name, uint8_t out[static 
     const char *text = json_string_value(json_object_get(key, name));
     size_t size = 0;
 
-    return text != NULL && read_base64url(text, strlen(text), out, NUMBER_SIZE, &size) &&
+    return text != NULL && kz_base64url_read(text, strlen(text), out, NUMBER_SIZE, &size) &&
            size == NUMBER_SIZE;
 }
 
@@ -140,8 +123,8 @@ static const char *check_parts(const json_t *header, const json_t *payload, cons
 
     if (spki_size == 0)
         return "the JWS header must have alg ES256 or EdDSA, and the public key in jwk";
-    if (!read_base64url(signature_text, strlen(signature_text), signature, sizeof signature,
-                        &size) ||
+    if (!kz_base64url_read(signature_text, strlen(signature_text), signature, sizeof signature,
+                           &size) ||
         size != sizeof signature ||
         !kz_signature_verify(spki, spki_size, token, (size_t)(signature_text - 1 - token),
                              signature))
