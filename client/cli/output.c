@@ -144,10 +144,7 @@ static void write_cell(const json_t *value, char out[static CELL_SIZE])
 /* Returns the number of characters in the UTF-8 string TEXT. */
 static int shown_width(const char *text)
 {
-    int width = 0;
-    for (; *text != '\0'; text++)
-        width += (*text & 0xc0) != 0x80;
-    return width;
+    return (int)kz_utf8_count(text, strlen(text));
 }
 
 static void print_cell(const char *text, int width, bool last)

@@ -2,17 +2,15 @@
 /* The UTF-8 validator, which decodes and checks one character at a time. */
 #include "statemachine/base/utf8.h"
 
-#include <stdint.h>
 #include <string.h>
 
-/* Decodes the first character of the SIZE bytes at TEXT and stores its code point in OUT_CODE. SIZE
- * must be positive. Returns the character's size in bytes, or 0 if it is not valid UTF-8. */
-static size_t read_character(const uint8_t *text, size_t size, uint32_t *out_code)
+size_t kz_utf8_decode(const char *bytes, size_t size, uint32_t *out_code)
 {
     /* The smallest valid code point for each encoded size. A smaller one is an overlong
      * encoding. */
     static const uint32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
 
+    const uint8_t *text = (const uint8_t *)bytes;
     uint8_t first = text[0];
     size_t count = first < 0x80 ? 1 : first < 0xc0 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
     if (count == 0 || first > 0xf4 || count > size) return 0;
@@ -34,11 +32,9 @@ static bool is_control(uint32_t code)
 
 static bool is_text(const char *text, size_t size, bool may_have_controls)
 {
-    const uint8_t *bytes = (const uint8_t *)text;
-
     for (size_t i = 0; i < size;) {
         uint32_t code = 0;
-        size_t count = read_character(bytes + i, size - i, &code);
+        size_t count = kz_utf8_decode(text + i, size - i, &code);
         if (count == 0 || code == 0) return false;
         if (!may_have_controls && is_control(code)) return false;
         i += count;
@@ -56,13 +52,29 @@ bool kz_utf8_is_printable(const char *text, size_t size)
     return is_text(text, size, false);
 }
 
+size_t kz_utf8_count(const char *text, size_t size)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < size; i++)
+        count += (text[i] & 0xc0) != 0x80;
+    return count;
+}
+
+size_t kz_utf8_cut(const char *text, size_t size, size_t size_max)
+{
+    if (size <= size_max) return size;
+    for (size = size_max; size > 0 && size_max - size < 3 && (text[size] & 0xc0) == 0x80;)
+        size--;
+    return size;
+}
+
 char *kz_utf8_repair(char *text)
 {
     char *end = text;
 
     for (const char *next = text; *next != '\0';) {
         uint32_t code;
-        size_t size = read_character((const uint8_t *)next, strnlen(next, 4), &code);
+        size_t size = kz_utf8_decode(next, strnlen(next, 4), &code);
         memmove(end, next, size);
         end += size;
         next += size;

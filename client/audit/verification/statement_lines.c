@@ -3,11 +3,13 @@
 #include "client/audit/verification/statement_lines.h"
 
 #include "log/files/directory.h"
+#include "statemachine/base/utf8.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define LABEL_WIDTH           12
 #define LOCALIZED_LABEL_WIDTH 18
@@ -47,9 +49,8 @@ void kz_statement_format_time(const struct kz_statement_style *style, int64_t ti
 
 void kz_statement_print_padded(const char *text, int width)
 {
-    int continuation_bytes = 0; /* printf() counts bytes, not UTF-8 characters. */
-    for (const char *byte = text; *byte != '\0'; byte++)
-        continuation_bytes += ((unsigned char)*byte & 0xc0) == 0x80;
+    /* printf() counts bytes, not UTF-8 characters. */
+    int continuation_bytes = (int)(strlen(text) - kz_utf8_count(text, strlen(text)));
     (void)printf("%*s", width < 0 ? width - continuation_bytes : width + continuation_bytes, text);
 }
 

@@ -3,6 +3,8 @@
  * so that an affix is a run of whole words at its start or at its end. */
 #include "client/cli/territories/toponym.h"
 
+#include "statemachine/base/utf8.h"
+
 #include <ctype.h>
 #include <string.h>
 
@@ -79,10 +81,9 @@ static bool is_cyrillic(const char *letter)
 
 static size_t character_size(const char *text)
 {
-    size_t size = 1;
-    while (size < 4 && ((unsigned char)text[size] & 0xc0) == 0x80)
-        size++;
-    return size;
+    uint32_t code = 0;
+    size_t size = kz_utf8_decode(text, strnlen(text, 4), &code);
+    return size > 0 ? size : 1;
 }
 
 /* If *NEXT begins with a text in TABLE, skips it and returns its replacement. */

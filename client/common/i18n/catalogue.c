@@ -3,6 +3,7 @@
 #include "client/common/i18n/catalogue.h"
 
 #include "statemachine/base/assert.h"
+#include "statemachine/base/utf8.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -99,10 +100,7 @@ static void append(struct text_output *output, const char *text, size_t size)
 {
     size_t space = output->capacity - output->size;
     if (size > space) {
-        size = space;
-        /* Move back over UTF-8 continuation bytes, so that no character is split. */
-        while (size > 0 && ((unsigned char)text[size] & 0xc0) == 0x80)
-            size--;
+        size = kz_utf8_cut(text, size, space);
         output->capacity = output->size + size; /* Append nothing after a truncation. */
     }
     memcpy(output->bytes + output->size, text, size);

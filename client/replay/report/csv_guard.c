@@ -4,6 +4,7 @@
 #include "client/replay/report/csv_guard.h"
 
 #include "statemachine/base/assert.h"
+#include "statemachine/base/utf8.h"
 
 #include <stdint.h>
 #include <string.h>
@@ -28,18 +29,13 @@ static const char *const months[] = {
     "декабря", "қаңтар",    "ақпан",    "наурыз",   "сәуір",    "мамыр",     "маусым",
     "шілде",   "тамыз",     "қыркүйек", "қазан",    "қараша",   "желтоқсан", NULL};
 
-static bool is_continuation(char byte)
-{
-    return ((uint8_t)byte & 0xc0) == 0x80;
-}
-
 /* Converts the Latin, Russian and Kazakh letters of TEXT to lower case, in place. */
 static void make_lower_case(char *text)
 {
     for (; *text != '\0'; text++) {
         if (*text >= 'A' && *text <= 'Z') *text = (char)(*text - 'A' + 'a');
-        if (((uint8_t)*text & 0xe0) != 0xc0 || !is_continuation(text[1])) continue;
-        uint32_t code = ((uint8_t)text[0] & 0x1fU) << 6 | ((uint8_t)text[1] & 0x3fU);
+        uint32_t code = 0;
+        if (kz_utf8_decode(text, strnlen(text, 2), &code) != 2) continue;
         if (code >= 0x400 && code < 0x410) code += 0x50;
         if (code >= 0x410 && code < 0x430) code += 0x20;
         if (code >= 0x490 && code < 0x4ea) code |= 1;
@@ -59,11 +55,8 @@ static bool is_among(const char *word, size_t size, const char *const *words, bo
 
 static bool is_part_of_value(const char *word, size_t size)
 {
-    size_t letters = 0;
-    for (size_t i = 0; i < size; i++)
-        letters += !is_continuation(word[i]);
     return size == 0 || is_among(word, size, units, false) ||
-           (letters >= MONTH_LETTERS_MIN && is_among(word, size, months, true));
+           (kz_utf8_count(word, size) >= MONTH_LETTERS_MIN && is_among(word, size, months, true));
 }
 
 /* Returns the size of the digits or signs at the start of TEXT, or 0 if a word begins there. */

@@ -4,6 +4,7 @@
 
 #include "statemachine/base/hex.h"
 #include "statemachine/base/infallible_allocation.h"
+#include "statemachine/base/utf8.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
@@ -60,12 +61,10 @@ static bool is_unsafe(uint32_t point)
 
 static void add_escaped(struct kz_phrase *phrase, struct kz_text name, bool is_quoted)
 {
-    const uint8_t *bytes = (const uint8_t *)name.bytes;
     for (size_t begin = 0, end = 0; begin < name.size; begin = end) {
-        uint32_t point = bytes[end++];
-        if (point >= 0xc0) point &= point >= 0xe0 ? 0x0f : 0x1f;
-        while (end < name.size && (bytes[end] & 0xc0) == 0x80)
-            point = point << 6 | (bytes[end++] & 0x3fU);
+        uint32_t point = 0xfffd;
+        size_t size = kz_utf8_decode(name.bytes + begin, name.size - begin, &point);
+        end += size > 0 ? size : 1;
 
         if (is_quoted && (point == '"' || point == '\\')) kz_phrase_add(phrase, "\\");
         if (is_unsafe(point)) {
@@ -244,9 +243,7 @@ void kz_phrase_finish_as_cell(struct kz_phrase *phrase, struct kz_csv *csv)
 void kz_phrase_finish_as_text(struct kz_phrase *phrase, char *out, size_t size)
 {
     KZ_ASSERT(size > 0 && phrase->text != NULL);
-    size_t kept = phrase->size < size ? phrase->size : size - 1;
-    while (kept > 0 && ((unsigned char)phrase->text[kept] & 0xc0) == 0x80)
-        kept--;
+    size_t kept = kz_utf8_cut(phrase->text, phrase->size, size - 1);
     memcpy(out, phrase->text, kept);
     out[kept] = 0;
     kz_phrase_finish(phrase);

@@ -4,6 +4,7 @@
 
 #include "statemachine/base/assert.h"
 #include "statemachine/base/base64.h"
+#include "statemachine/base/utf8.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -18,18 +19,6 @@
 /* The longest URL that fits into a header line of 998 characters (RFC 5322, section 2.1.1). */
 #define HEADER_URL_MAX (998 - (sizeof "List-Unsubscribe: <>" - 1))
 
-/* Returns the size of the longest prefix of TEXT that has at most LIMIT bytes and does not split a
- * UTF-8 character. */
-static size_t prefix_size(const char *text, size_t limit)
-{
-    size_t size = strlen(text);
-
-    if (size <= limit) return size;
-    for (size = limit; size > 1 && ((unsigned char)text[size] & 0xc0) == 0x80; size--) {
-    }
-    return size;
-}
-
 /* Writes the Subject header with TEXT as encoded words (RFC 2047), so that no character in TEXT can
  * terminate the header. */
 static void write_subject(FILE *out, const char *text)
@@ -38,7 +27,7 @@ static void write_subject(FILE *out, const char *text)
 
     (void)fputs("Subject:", out);
     while (*text != '\0') {
-        size_t size = prefix_size(text, WORD_BYTES);
+        size_t size = kz_utf8_cut(text, strlen(text), WORD_BYTES);
         (void)kz_base64_write((const uint8_t *)text, size, word);
         text += size;
         (void)fprintf(out, " =?utf-8?B?%s?=\r\n", word);

@@ -13,6 +13,7 @@
 #include "client/services/shared/views/ending.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/base/utf8.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>
@@ -456,11 +457,9 @@ static void write_push(const struct draft *draft, struct kz_notification_text *m
 /* Returns true if TEXT needs more than one part as a text message. */
 static bool exceeds_one_part(const char *text)
 {
-    size_t count = 0;
-    size_t size = 0;
+    size_t size = strlen(text);
+    size_t count = kz_utf8_count(text, size);
 
-    for (; text[size] != '\0'; size++)
-        count += ((unsigned char)text[size] & 0xC0) != 0x80;
     return count > (count == size ? SMS_ASCII_MAX : SMS_UNICODE_MAX);
 }
 

@@ -2,6 +2,8 @@
 /* Walks a body along its schema. The recursion is only as deep as the schema. */
 #include "client/services/gateway/api/call/unknown_members.h"
 
+#include "statemachine/base/utf8.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -10,11 +12,7 @@
 
 static void add_name(json_t *names, const char *path)
 {
-    size_t size = strnlen(path, NAME_SIZE_MAX);
-
-    while ((path[size] & 0xc0) == 0x80) /* A cut must not split a UTF-8 character. */
-        size--;
-    json_t *name = json_stringn(path, size);
+    json_t *name = json_stringn(path, kz_utf8_cut(path, strlen(path), NAME_SIZE_MAX));
     bool is_new = true;
     for (size_t i = 0; i < json_array_size(names); i++)
         is_new = is_new && !json_equal(name, json_array_get(names, i));
