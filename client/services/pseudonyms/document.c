@@ -7,21 +7,20 @@
 
 #include <stdint.h>
 #include <string.h>
+#include <utf8proc.h>
 
 #define CHARACTERS_MIN 5
 
 /* Returns the code point at *TEXT, which is valid UTF-8, and advances past it. */
 static uint32_t read_character(const char **text)
 {
-    uint32_t character = (uint8_t) * *text;
-
-    if (character >= 0x80) character &= character >= 0xe0 ? 0x0f : 0x1f;
-    for (++*text; (**text & 0xc0) == 0x80; ++*text)
-        character = character << 6 | (uint32_t)(**text & 0x3f);
-    return character;
+    int32_t character = 0;
+    *text += utf8proc_iterate((const uint8_t *)*text, -1, &character);
+    return (uint32_t)character;
 }
 
-/* Returns a digit or a letter in upper case, and 0 for any other CHARACTER. */
+/* Returns a digit or a letter in upper case, and 0 for any other CHARACTER. Stored pseudonyms
+ * depend on the result, so it must not come from a library's version of Unicode. */
 static uint32_t to_upper(uint32_t character)
 {
     if (character >= '0' && character <= '9') return character;
@@ -64,12 +63,7 @@ bool kz_document_fold(const char *text, char out[static KZ_DOCUMENT_SIZE])
 
         if (folded == 0 && is_separator(character)) continue;
         if (folded == 0 || ++count > KZ_DOCUMENT_CHARACTERS_MAX) return false;
-        if (folded < 0x80) {
-            *next++ = (char)folded;
-        } else {
-            *next++ = (char)(0xc0 | folded >> 6);
-            *next++ = (char)(0x80 | (folded & 0x3f));
-        }
+        next += utf8proc_encode_char((int32_t)folded, (uint8_t *)next);
     }
     *next = '\0';
     /* An identity number that is typed as a document would give its child a second pseudonym. */

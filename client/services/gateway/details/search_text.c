@@ -7,6 +7,7 @@
 
 #include <stdint.h>
 #include <string.h>
+#include <utf8proc.h>
 
 #define SEPARATOR ' '
 #define SILENT    1 /* A character that is dropped without ending the word. */
@@ -40,16 +41,11 @@ static const uint16_t before_h[] = {
 /* Returns the character at TEXT, which has SIZE bytes left, and stores its size in OUT_SIZE. */
 static uint32_t decode(const char *text, size_t size, size_t *out_size)
 {
-    uint32_t lead = (uint8_t)text[0];
-    size_t used = lead < 0xc0 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
+    int32_t character = 0;
+    ptrdiff_t used = utf8proc_iterate((const uint8_t *)text, (ptrdiff_t)size, &character);
 
-    *out_size = used <= size ? used : size;
-    if (used > size) return SEPARATOR;
-    if (used == 1) return lead < 0x80 ? lead : SEPARATOR;
-    uint32_t character = lead & (0x7fU >> used);
-    for (size_t i = 1; i < used; i++)
-        character = character << 6 | ((uint8_t)text[i] & 0x3fU);
-    return character;
+    *out_size = used > 0 ? (size_t)used : 1;
+    return used > 0 ? (uint32_t)character : SEPARATOR;
 }
 
 static uint32_t lower(uint32_t character)
@@ -123,8 +119,8 @@ static bool append(struct folded_text *folded, uint32_t letter)
 
     if (folded->size + starts_word + (letter < 0x80 ? 1 : 2) >= folded->capacity) return false;
     if (starts_word) folded->bytes[folded->size++] = ' ';
-    if (letter >= 0x80) folded->bytes[folded->size++] = (char)(0xc0 | letter >> 6);
-    folded->bytes[folded->size++] = (char)(letter < 0x80 ? letter : 0x80 | (letter & 0x3f));
+    uint8_t *end = (uint8_t *)folded->bytes + folded->size;
+    folded->size += (size_t)utf8proc_encode_char((int32_t)letter, end);
     folded->previous = letter;
     return true;
 }

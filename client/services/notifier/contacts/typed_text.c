@@ -6,21 +6,11 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <utf8proc.h>
+#include <wchar.h>
 
 #define NATIONAL_DIGITS          10 /* The digits after +7. */
 #define INTERNATIONAL_DIGITS_MIN 8
-
-/* Returns the size of the character at the start of TEXT if it is one of CHARACTERS, or else 0.
- * TEXT must be valid UTF-8 and not empty. */
-static size_t match(const char *text, const char *characters)
-{
-    char character[5] = {text[0]};
-    size_t size = 1;
-
-    for (; size < 4 && (text[size] & 0xc0) == 0x80; size++)
-        character[size] = text[size];
-    return strstr(characters, character) == NULL ? 0 : size;
-}
 
 /* Copies the digits of TEXT to OUT_DIGITS. Returns false if there are too many, or if TEXT has
  * anything other than digits, separators and one plus before the first digit. */
@@ -29,21 +19,20 @@ static bool read_digits(const char *text, char out_digits[static KZ_PHONE_SIZE -
 {
     /* A number that was copied from a telephone's address book may have typographic spaces and
      * dashes, and may be enclosed in the invisible marks U+202A to U+202D. */
-    static const char separators[] = " -.()\u00a0\u2009\u202f\u2010\u2011\u2012\u2013\u2014\u2212"
-                                     "\u200e\xe2\x80\xaa\xe2\x80\xac\xe2\x80\xad\xe2\x80\xac";
+    static const wchar_t separators[] = L" -.()\u00a0\u2009\u202f\u2010\u2011\u2012\u2013\u2014"
+                                        L"\u2212\u200e\x202a\x202c\x202d";
     size_t count = 0;
     bool has_plus = false;
 
     if (!kz_utf8_is_text(text, strlen(text))) return false;
-    for (size_t size = 0; *text != '\0'; text += size) {
-        size = 1;
-        if (*text >= '0' && *text <= '9' && count < KZ_PHONE_SIZE - 2) {
-            out_digits[count++] = *text;
-        } else if (*text == '+' && count == 0 && !has_plus) {
+    for (int32_t character = 0; *text != '\0';) {
+        text += utf8proc_iterate((const uint8_t *)text, -1, &character);
+        if (character >= '0' && character <= '9' && count < KZ_PHONE_SIZE - 2) {
+            out_digits[count++] = (char)character;
+        } else if (character == '+' && count == 0 && !has_plus) {
             has_plus = true;
-        } else {
-            size = match(text, separators);
-            if (size == 0) return false;
+        } else if (wcschr(separators, (wchar_t)character) == NULL) {
+            return false;
         }
     }
     out_digits[count] = '\0';
@@ -83,25 +72,11 @@ bool kz_phone_is_meant(const char *text)
     return true;
 }
 
-/* Returns true if the character at the start of TEXT breaks a line, has no width, or changes the
- * direction of the text around it. TEXT must be valid UTF-8 and not empty. */
-static bool is_invisible(const char *text)
+/* Returns true if CODE breaks a line, has no width, or changes the direction of text. */
+static bool is_invisible(int32_t code)
 {
-    static const char *const ranges[][2] = {
-        {"\xd8\x9c", "\xd8\x9c"},         /* U+061C */
-        {"\xe2\x80\x8b", "\xe2\x80\x8b"}, /* U+200B */
-        {"\xe2\x80\x8e", "\xe2\x80\x8f"}, /* U+200E and U+200F */
-        {"\xe2\x80\xa8", "\xe2\x80\xaf"}, /* U+2028 to U+202F */
-        {"\xe2\x81\xa0", "\xe2\x81\xaf"}, /* U+2060 to U+206F */
-        {"\xef\xbb\xbf", "\xef\xbb\xbf"}, /* U+FEFF */
-    };
-
-    for (size_t i = 0; i < sizeof ranges / sizeof ranges[0]; i++) {
-        size_t size = strlen(ranges[i][0]);
-        if (strncmp(text, ranges[i][0], size) >= 0 && strncmp(text, ranges[i][1], size) <= 0)
-            return true;
-    }
-    return false;
+    return code == 0x61c || code == 0x200b || code == 0x200e || code == 0x200f || code == 0xfeff ||
+           (code >= 0x2028 && code <= 0x202f) || (code >= 0x2060 && code <= 0x206f);
 }
 
 /* Copies TEXT to OUT without the BLANKS at its ends. No other control character is allowed. */
@@ -117,9 +92,10 @@ static bool normalize(const char *text, const char *blanks, unsigned characters_
         word = strcspn(text + i, blanks);
         if (!kz_utf8_is_printable(text + i, word)) return false;
     }
-    for (size_t i = 0; i < size; i++) {
-        if ((text[i] & 0xc0) == 0x80) continue;
-        if (++characters > characters_max || is_invisible(text + i)) return false;
+    for (size_t i = 0; i < size;) {
+        int32_t code = 0;
+        i += (size_t)utf8proc_iterate((const uint8_t *)text + i, -1, &code);
+        if (++characters > characters_max || is_invisible(code)) return false;
     }
     memcpy(out, text, size);
     out[size] = '\0';

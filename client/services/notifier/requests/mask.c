@@ -5,16 +5,16 @@
 #include "client/services/notifier/contacts/typed_text.h"
 
 #include <string.h>
+#include <utf8proc.h>
 
 #define ORIGIN_SIZE_MAX 270 /* A scheme, a host name and a port. */
 
 json_t *kz_mask_name(const char *name)
 {
-    int size = 1;
+    int32_t initial = 0;
+    int size = (int)utf8proc_iterate((const uint8_t *)name, -1, &initial);
 
-    if (name[0] == '\0') return json_string("");
-    while ((name[size] & 0xc0) == 0x80)
-        size++;
+    if (initial <= 0) return json_string("");
     return json_sprintf("%.*s•••", size, name);
 }
 
