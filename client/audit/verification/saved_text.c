@@ -2,7 +2,7 @@
 /* Reading and normalization of saved text files. */
 #include "client/audit/verification/saved_text.h"
 
-#include "client/common/json/encoding_detection.h"
+#include "client/common/json/text_encoding.h"
 #include "log/files/directory.h"
 
 #include <errno.h>

@@ -5,7 +5,7 @@
 #include "client/cli/territories/csv_reader.h"
 #include "client/cli/territories/toponym.h"
 #include "client/common/json/details_content.h"
-#include "client/common/json/encoding_detection.h"
+#include "client/common/json/text_encoding.h"
 #include "statemachine/base/utf8.h"
 
 #include <stdarg.h>

@@ -3,8 +3,8 @@
  * values. */
 #include "client/common/json/value_parse.h"
 
-#include "client/common/json/encoding_detection.h"
 #include "client/common/json/field_text.h"
+#include "client/common/json/text_encoding.h"
 #include "statemachine/base/base64.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/base/utf8.h"

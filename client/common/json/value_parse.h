@@ -14,7 +14,7 @@
 #include <stdint.h>
 
 /* Parses a JSON document with jansson, and ignores a leading byte order mark. If parsing fails
- * because TEXT has the wrong encoding, OUT_REASON says so (encoding_detection.h). */
+ * because TEXT has the wrong encoding, OUT_REASON says so (text_encoding.h). */
 json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason);
 
 /* Parses the JSON document in the file PATH, and ignores a leading byte order mark. On failure,

@@ -2,7 +2,7 @@
 /* Reads the mail login from its file, or from systemd's copy of that file. */
 #include "client/services/notifier/channels/mail_login.h"
 
-#include "client/common/json/encoding_detection.h"
+#include "client/common/json/text_encoding.h"
 #include "log/files/directory.h"
 
 #include <errno.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Recognizes byte order marks, UTF-16, workbooks and legacy encodings. */
-#include "client/common/json/encoding_detection.h"
+#include "client/common/json/text_encoding.h"
 
 #include "statemachine/base/utf8.h"
 

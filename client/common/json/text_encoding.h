@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Detects the encoding problems of text files that were saved by editors and spreadsheets. The
  * readers of JSON files, proofs and similar input use it. */
-#ifndef KZ_JSON_ENCODING_DETECTION_H
-#define KZ_JSON_ENCODING_DETECTION_H
+#ifndef KZ_JSON_TEXT_ENCODING_H
+#define KZ_JSON_TEXT_ENCODING_H
 
 #include <stddef.h>
 
