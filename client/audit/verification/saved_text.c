@@ -51,8 +51,9 @@ enum kz_status kz_saved_text_read(const char *path, struct kz_saved_text *out_te
                             strerror(code));
     out_text->is_cut = size > KZ_PROOF_TEXT_SIZE;
     if (out_text->is_cut) size = KZ_PROOF_TEXT_SIZE;
-    const char *fault = kz_text_encoding_fault(out_text->bytes, size);
-    if (fault != NULL) return kz_error_set(error, KZ_USAGE, "%s: %s", path, fault);
+    struct kz_text_location fault;
+    if (!kz_text_encoding_check(out_text->bytes, size, &fault))
+        return kz_error_set(error, KZ_USAGE, "%s:%d: " KZ_TEXT_ENCODING_FAULT, path, fault.line);
     size = normalize(out_text->bytes, size);
     if (size == 0) return kz_error_set(error, KZ_CORRUPT, "%s is empty", path);
     out_text->bytes[size] = '\n';

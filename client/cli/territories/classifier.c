@@ -262,10 +262,12 @@ static bool connect_rows(struct kato_decoder *decoder)
 
 static bool decode(struct kato_decoder *decoder, const char *text, size_t size)
 {
-    const char *fault = kz_text_encoding_fault(text, size);
+    struct kz_text_location fault;
 
-    if (fault != NULL)
-        return fail(decoder, 0, "%s (in Excel, save the original file as \"CSV UTF-8\")", fault);
+    if (!kz_text_encoding_check(text, size, &fault)) {
+        return fail(decoder, (unsigned)fault.line,
+                    KZ_TEXT_ENCODING_FAULT " (in Excel, save the original file as \"CSV UTF-8\")");
+    }
     if (!read_header(decoder, text + kz_text_encoding_bom_size(text, size))) return false;
     /* A row has at least the nine bytes of its code. */
     size_t capacity = size / 9 < ROWS_MAX ? size / 9 + 1 : ROWS_MAX;

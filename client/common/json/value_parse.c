@@ -26,9 +26,13 @@ json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason)
     size_t skipped = kz_text_encoding_bom_size(text, size);
     json_t *json = json_loadb(text + skipped, size - skipped,
                               JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, out_reason);
-    const char *fault = json == NULL ? kz_text_encoding_fault(text, size) : NULL;
-    if (fault != NULL) (void)snprintf(out_reason->text, sizeof out_reason->text, "%s", fault);
-    return json;
+    struct kz_text_location fault;
+    if (json != NULL || kz_text_encoding_check(text, size, &fault)) return json;
+    *out_reason = (json_error_t){.line = fault.line,
+                                 .column = fault.column,
+                                 .position = fault.byte,
+                                 .text = KZ_TEXT_ENCODING_FAULT};
+    return NULL;
 }
 
 json_t *kz_value_load_file(const char *path, json_error_t *out_reason)

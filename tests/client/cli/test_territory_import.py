@@ -144,9 +144,9 @@ class TerritoryImport(unittest.TestCase):
                               ('903230500,"с.Ай,Ай а.', "quotation mark"), ("903250100,с.Ай,Ай а.", "okrug 903250000"),
                               (f"903230500,с.Ай,{'я' * 61}", "120 bytes")]:
             self.assertRegex(self.refused(2, text=CLASSIFIER + line), f"line 21: .*{message}")
-        for encoding, message in ("utf-16", "UTF-16"), ("cp1251", "windows-1251"):
+        for encoding, line in ("utf-16", 1), ("cp1251", 2):
             text = CLASSIFIER.encode(encoding, "replace").decode(errors="surrogateescape")
-            self.assertIn(message, self.refused(2, text=text))
+            self.assertIn(f"line {line}: this is not UTF-8 text", self.refused(2, text=text))
 
     def test_a_new_edition_keeps_what_the_department_did(self) -> None:
         self.load()

@@ -44,8 +44,9 @@ static const char *parse(const char *text, size_t size, struct kz_mail_login *ou
     const char *colon = memchr(line, ':', (size_t)(end - line));
     if (end == text + KZ_MAIL_LOGIN_SIZE) return "the line is too long; the limit is 511 bytes";
     if (colon == NULL || colon == line) {
-        const char *fault = kz_text_encoding_fault(text, size);
-        return fault != NULL ? fault : "the first line must be NAME:PASSWORD";
+        struct kz_text_location fault;
+        return kz_text_encoding_check(text, size, &fault) ? "the first line must be NAME:PASSWORD"
+                                                          : KZ_TEXT_ENCODING_FAULT;
     }
     copy_trimmed(line, colon, out_login->name);
     (void)snprintf(out_login->password, KZ_MAIL_LOGIN_SIZE, "%.*s", (int)(end - colon - 1),
