@@ -132,6 +132,15 @@ static bool read_names(struct kato_decoder *decoder, struct kz_kato_row *row)
     return row->details != NULL || fail(decoder, row->line, "out of memory");
 }
 
+/* Returns true if CELL has a line break and a code. Two stray quotation marks then enclose rows. */
+static bool encloses_row(const char *cell)
+{
+    if (strpbrk(cell, "\r\n") == NULL) return false;
+    for (; *cell != '\0'; cell++)
+        if (strspn(cell, "0123456789") >= 9) return true;
+    return false;
+}
+
 static bool read_row(struct kato_decoder *decoder)
 {
     struct kz_csv_reader *csv = &decoder->csv;
@@ -140,6 +149,10 @@ static bool read_row(struct kato_decoder *decoder)
 
     if (problem != NULL) return fail(decoder, csv->line, "%s", problem);
     if (csv->count == 0) return true;
+    for (unsigned i = 0; i < csv->count; i++) {
+        if (encloses_row(csv->cells[i]))
+            return fail(decoder, csv->line, "a quotation mark is not closed in this row");
+    }
     if (csv->count > decoder->header_count) {
         return fail(decoder, csv->line,
                     "the row has %u cells, but the header has %u; put a name that contains the "

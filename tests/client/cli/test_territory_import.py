@@ -142,6 +142,7 @@ class TerritoryImport(unittest.TestCase):
                               ("903230500,с.,Ай а.", "Russian name"), ("903230500,с.Ай,<b>", "Kazakh name"),
                               ("903230500,с.Ай,?ара а.", "lost letters"), ("903230500,с.Ай,Кун,Ай а.", "4 cells"),
                               ('903230500,"с.Ай,Ай а.', "quotation mark"), ("903250100,с.Ай,Ай а.", "okrug 903250000"),
+                              ('903230500,"с.Ай,Ай а.\n903230600,"с.Кун",Күн а.', "quotation mark"),
                               (f"903230500,с.Ай,{'я' * 61}", "120 bytes")]:
             self.assertRegex(self.refused(2, text=CLASSIFIER + line), f"line 21: .*{message}")
         for encoding, line in ("utf-16", 1), ("cp1251", 2):
