@@ -67,15 +67,11 @@ static uint32_t used_of(const uint64_t *line)
  * KZ_NO_SLOT, which the caller takes as the end of the search. */
 static uint32_t matches_of(const uint64_t *line, uint32_t tag)
 {
-    typedef uint32_t halves __attribute__((vector_size(16), aligned(8)));
-    const halves *pairs = (const halves *)line; /* Each has two cells, with tags at 1 and 3. */
-
-    halves low = __builtin_shufflevector(pairs[0], pairs[1], 1, 3, 5, 7);
-    halves high = __builtin_shufflevector(pairs[2], pairs[3], 1, 3, 5, 7);
-    halves bits = ((halves)(low == tag) & (halves){1, 2, 4, 8}) |
-                  ((halves)(high == tag) & (halves){16, 32, 64, 128});
-    bits |= __builtin_shufflevector(bits, bits, 2, 3, 0, 1);
-    return bits[0] | bits[1];
+    uint32_t matches = 0;
+#pragma GCC unroll 8
+    for (uint32_t i = 0; i < LINE; i++)
+        matches |= (uint32_t)(tag_of(line[i]) == tag) << i;
+    return matches;
 }
 
 /* ---- Pages ---- */
@@ -328,15 +324,10 @@ void kz_index_remove(struct kz_index *index, uint64_t hash, uint32_t slot)
 
 void kz_index_prefetch(const struct kz_index *index, uint64_t hash)
 {
-    const struct page *page = page_of(index, (uint32_t)hash);
-    const uint64_t *home = home_of(page, (uint32_t)hash);
+    const uint64_t *home = home_of(page_of(index, (uint32_t)hash), (uint32_t)hash);
 
     kz_prefetch(home);
     kz_prefetch(home + LINE);
-    /* In a page that is nearly full, a search often passes several full lines. */
-    if (page->count < page->homes * (LINE_LOAD_MAX - 1)) return;
-    kz_prefetch(home + 2 * LINE);
-    kz_prefetch(home + 3 * LINE);
 }
 
 struct kz_index_search kz_index_begin_search(const struct kz_index *index, uint64_t hash)

@@ -59,6 +59,14 @@ void kz_index_add_at(struct kz_index *index, const struct kz_index_search *searc
 /* Removes SLOT, which must have been added under HASH. */
 void kz_index_remove(struct kz_index *index, uint64_t hash, uint32_t slot);
 
+/* Prefetches ADDRESS into the CPU cache. The empty asm statement prevents GCC from optimizing away
+ * calls to functions that only prefetch. */
+static inline void kz_prefetch(const void *address)
+{
+    __builtin_prefetch(address);
+    __asm__ volatile("" : : "r"(address));
+}
+
 /* Prefetches the cache lines that a search for HASH will read. */
 void kz_index_prefetch(const struct kz_index *index, uint64_t hash);
 

@@ -122,52 +122,6 @@ void kz_ranked_remove(struct kz_ranked_pool *pool, struct kz_ranked *set, struct
     shrink(pool, set);
 }
 
-/* ---- Prefetching ---- */
-
-/* Starts to load the root of TREE: a leaf's last key and the space after it, or a node's count. */
-static void prefetch_root(const struct kz_ranked_pool *pool, struct kz_ranked tree)
-{
-    if (tree.height > 0) {
-        kz_prefetch(kz_btree_node_inner(pool, tree.root));
-    } else if (tree.count > 0) {
-        const struct kz_rank_key *end = kz_btree_node_leaf(pool, tree.root) + tree.count;
-        kz_prefetch(end - 1);
-        kz_prefetch(end);
-    }
-}
-
-/* Within one tree, each address depends on the previous load. The trees are therefore descended
- * together, one load at a time, so that their cache misses overlap. */
-void kz_ranked_prefetch_ends(const struct kz_ranked_pool *pool, const struct kz_ranked *const *sets,
-                             uint32_t count)
-{
-    struct kz_ranked trees[KZ_RANKED_PREFETCH_MAX]; /* The subtrees that remain to be descended. */
-    const struct kz_btree_inner *roots[KZ_RANKED_PREFETCH_MAX];
-
-    KZ_ASSERT(count <= KZ_RANKED_PREFETCH_MAX);
-    for (uint32_t i = 0; i < count; i++)
-        trees[i] = *sets[i];
-    while (count > 0) {
-        uint32_t kept = 0;
-        for (uint32_t i = 0; i < count; i++) {
-            prefetch_root(pool, trees[i]);
-            if (trees[i].height > 0) trees[kept++] = trees[i];
-        }
-        count = kept;
-        for (uint32_t i = 0; i < count; i++) {
-            roots[i] = kz_btree_node_inner(pool, trees[i].root);
-            kz_prefetch(&roots[i]->weights[roots[i]->count - 1]);
-            kz_prefetch(&roots[i]->entries[roots[i]->count - 1] - 1);
-            kz_prefetch(&roots[i]->entries[roots[i]->count - 1].slot);
-        }
-        for (uint32_t i = 0; i < count; i++) {
-            uint32_t last = roots[i]->count - 1;
-            trees[i] = (struct kz_ranked){roots[i]->entries[last].slot, roots[i]->weights[last],
-                                          trees[i].height - 1};
-        }
-    }
-}
-
 /* ---- Queries ---- */
 
 uint32_t kz_ranked_rank(const struct kz_ranked_pool *pool, const struct kz_ranked *set,

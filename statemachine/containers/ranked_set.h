@@ -47,13 +47,6 @@ void kz_ranked_pool_destroy(struct kz_ranked_pool *pool);
 /* Inserts KEY, which must not be in SET already. Takes O(log n) time. */
 void kz_ranked_insert(struct kz_ranked_pool *pool, struct kz_ranked *set, struct kz_rank_key key);
 
-#define KZ_RANKED_PREFETCH_MAX 32
-
-/* Prefetches the memory that inserting a greatest key into each of the COUNT SETS will access.
- * COUNT is at most KZ_RANKED_PREFETCH_MAX. */
-void kz_ranked_prefetch_ends(const struct kz_ranked_pool *pool, const struct kz_ranked *const *sets,
-                             uint32_t count);
-
 /* Removes KEY, which must be in SET. Takes O(log n) time. */
 void kz_ranked_remove(struct kz_ranked_pool *pool, struct kz_ranked *set, struct kz_rank_key key);
 

@@ -8,7 +8,6 @@
 
 #define HEADER_TAG  UINT32_C(0x4c424154) /* "TABL" */
 #define SEGMENT_TAG UINT32_C(0x4d474553) /* "SEGM" */
-#define SLOTS_AHEAD 4
 
 static uint64_t segment_size(const struct kz_table *table)
 {
@@ -65,15 +64,6 @@ static void add_segment(struct kz_table *table)
     push_segment(table, allocator->allocate(allocator->context, segment_size(table)));
 }
 
-/* Prefetches a record that will be added soon after SLOT. Unused memory is in no CPU cache. */
-static void prefetch_ahead(const struct kz_table *table, uint32_t slot)
-{
-    uint32_t later = slot + SLOTS_AHEAD;
-
-    if (later >> table->segment_shift < table->segment_count)
-        kz_prefetch(kz_table_at(table, later));
-}
-
 uint32_t kz_table_add(struct kz_table *table)
 {
     uint32_t slot = table->free_slot;
@@ -87,7 +77,6 @@ uint32_t kz_table_add(struct kz_table *table)
         KZ_ASSERT(slot != KZ_NO_SLOT);
         if (slot >> table->segment_shift == table->segment_count) add_segment(table);
         table->used++;
-        prefetch_ahead(table, slot);
     }
     table->count++;
     KZ_ASSERT(table->count <= table->used);

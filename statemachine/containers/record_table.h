@@ -62,14 +62,6 @@ void kz_table_save(const struct kz_table *table, struct kz_image_writer *writer)
  * reader's status. After a failure, TABLE is still empty. */
 enum kz_status kz_table_open(struct kz_table *table, struct kz_image_reader *reader);
 
-/* Prefetches ADDRESS into the CPU cache. The empty asm statement prevents GCC from optimizing away
- * calls to functions that only prefetch. */
-static inline void kz_prefetch(const void *address)
-{
-    __builtin_prefetch(address);
-    __asm__ volatile("" : : "r"(address));
-}
-
 /* Returns the record at SLOT, which must be less than `used`. The pointer stays valid until
  * kz_table_finish() is called. */
 static inline void *kz_table_at(const struct kz_table *table, uint32_t slot)

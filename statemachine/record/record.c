@@ -5,9 +5,6 @@
  * covers the fixed-size fields, which come first and therefore have fixed offsets. The cursor
  * `tail` covers the variable-size fields that follow. The encoder and the decoder share their
  * checks, so they accept the same entries.
- *
- * Most entries are applications. For them, the compiler makes a copy of each loop in which the
- * schema is a constant, so that no table is read at run time (see KZ_SPECIALIZED).
  */
 #include "statemachine/record/record.h"
 
@@ -78,8 +75,9 @@ static bool has_keys(const struct kz_membership_fields *membership)
 /* Returns the lowest record version that can represent ENTRY. Fields that newer versions added are
  * listed last in a schema, so the loop runs backwards and stops at the first older field. The one
  * exception is the cluster id of a `membership` entry, which is checked before the loop. */
-static uint8_t version_of(const struct kz_schema *schema, const struct kz_entry *entry)
+static uint8_t version_of(const struct kz_entry *entry)
 {
+    const struct kz_schema *schema = kz_schema_of(entry->type);
     const struct kz_membership_fields *membership = &entry->membership;
     bool needs_version_2 = entry->signature.key_size > 0 ||
                            (entry->type == KZ_MEMBERSHIP &&
@@ -161,30 +159,6 @@ static void write_signature(struct kz_writer *tail, const struct kz_signature *s
     kz_write_bytes(tail, signature->bytes, KZ_SIGNATURE_SIZE);
 }
 
-static size_t encode(const struct kz_schema *schema, const struct kz_entry *entry, uint8_t *out,
-                     size_t capacity)
-{
-    if (capacity < schema->record_size) return 0;
-
-    struct kz_writer fixed = kz_writer_init(out, schema->record_size);
-    struct kz_writer tail =
-        kz_writer_init(out + schema->record_size, capacity - schema->record_size);
-    uint8_t version = version_of(schema, entry);
-    encode_header(entry, version, &fixed);
-#pragma GCC unroll 8
-    for (unsigned i = 0; i < schema->count; i++) {
-        if (!encode_field(&schema->fields[i], entry, version, &fixed, &tail)) return 0;
-    }
-    if (entry->signature.key_size > 0) write_signature(&tail, &entry->signature);
-    return tail.failed ? 0 : schema->record_size + kz_writer_size(&tail);
-}
-
-KZ_SPECIALIZED static size_t encode_application(const struct kz_entry *entry, uint8_t *out,
-                                                size_t capacity)
-{
-    return encode(kz_schema_of(KZ_APPLICATION), entry, out, capacity);
-}
-
 size_t kz_record_encode(const struct kz_entry *entry, uint8_t *out, size_t capacity)
 {
     if (!kz_enum_name_exists(&kz_entry_type_names, entry->type) || entry->time < 0) return 0;
@@ -192,8 +166,19 @@ size_t kz_record_encode(const struct kz_entry *entry, uint8_t *out, size_t capac
     if (entry->type == KZ_CHECKPOINT && entry->checkpoint.count > KZ_MEMBERS_MAX) return 0;
     if (entry->signature.key_size > 0 && entry->signature.signed_at < 0) return 0;
 
-    if (entry->type == KZ_APPLICATION) return encode_application(entry, out, capacity);
-    return encode(kz_schema_of(entry->type), entry, out, capacity);
+    const struct kz_schema *schema = kz_schema_of(entry->type);
+    if (capacity < schema->record_size) return 0;
+
+    struct kz_writer fixed = kz_writer_init(out, schema->record_size);
+    struct kz_writer tail =
+        kz_writer_init(out + schema->record_size, capacity - schema->record_size);
+    uint8_t version = version_of(entry);
+    encode_header(entry, version, &fixed);
+    for (unsigned i = 0; i < schema->count; i++) {
+        if (!encode_field(&schema->fields[i], entry, version, &fixed, &tail)) return 0;
+    }
+    if (entry->signature.key_size > 0) write_signature(&tail, &entry->signature);
+    return tail.failed ? 0 : schema->record_size + kz_writer_size(&tail);
 }
 
 /* ---- Decoding ---- */
@@ -256,9 +241,13 @@ static bool decode_signature(struct kz_reader *tail, struct kz_signature *signat
     return !tail->failed && signature->key_size > 0 && signature->signed_at >= 0;
 }
 
-static enum kz_status decode(enum kz_entry_type type, const uint8_t *record, size_t size,
-                             struct kz_entry *out_entry)
+enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_entry *out_entry)
 {
+    if (size <= TYPE_OFFSET || record[VERSION_OFFSET] == 0) return KZ_MALFORMED;
+    if (record[VERSION_OFFSET] > KZ_RECORD_VERSION) return KZ_NEWER;
+    if (!kz_enum_name_exists(&kz_entry_type_names, record[TYPE_OFFSET])) return KZ_NEWER;
+
+    enum kz_entry_type type = kz_record_type(record);
     const struct kz_schema *schema = kz_schema_of(type);
     if (size < schema->record_size) return KZ_MALFORMED;
 
@@ -278,35 +267,17 @@ static enum kz_status decode(enum kz_entry_type type, const uint8_t *record, siz
     entry.actor = kz_record_actor(record);
     uint16_t flags = kz_get_u16(record + FLAGS_OFFSET);
     if (type == KZ_APPLICATION) entry.application.has_applied_at = (flags & FLAG_APPLIED_AT) != 0;
-#pragma GCC unroll 8
     for (unsigned i = 0; i < schema->count; i++) {
         if (!decode_field(&schema->fields[i], &fixed, &tail, &entry)) return KZ_MALFORMED;
     }
     if ((flags & FLAG_SIGNED) != 0 && !decode_signature(&tail, &entry.signature))
         return KZ_MALFORMED;
     if (!kz_reader_done(&fixed) || !kz_reader_done(&tail)) return KZ_MALFORMED;
-    if (record[VERSION_OFFSET] != version_of(schema, &entry)) return KZ_MALFORMED;
+    if (record[VERSION_OFFSET] != version_of(&entry)) return KZ_MALFORMED;
     if (flags != flags_of(&entry) || entry.time < 0) return KZ_MALFORMED;
 
     memcpy(out_entry, &entry, schema->entry_size);
     return KZ_OK;
-}
-
-KZ_SPECIALIZED static enum kz_status decode_application(const uint8_t *record, size_t size,
-                                                        struct kz_entry *out_entry)
-{
-    return decode(KZ_APPLICATION, record, size, out_entry);
-}
-
-enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_entry *out_entry)
-{
-    if (size <= TYPE_OFFSET || record[VERSION_OFFSET] == 0) return KZ_MALFORMED;
-    if (record[VERSION_OFFSET] > KZ_RECORD_VERSION) return KZ_NEWER;
-    if (!kz_enum_name_exists(&kz_entry_type_names, record[TYPE_OFFSET])) return KZ_NEWER;
-
-    enum kz_entry_type type = kz_record_type(record);
-    if (type == KZ_APPLICATION) return decode_application(record, size, out_entry);
-    return decode(type, record, size, out_entry);
 }
 
 /* ---- Signatures ---- */
@@ -389,7 +360,7 @@ bool kz_record_is_signed(const uint8_t *record)
 
 uint32_t kz_record_rules(const struct kz_entry *entry)
 {
-    uint8_t version = version_of(kz_schema_of(entry->type), entry);
+    uint8_t version = version_of(entry);
     return version <= 2 ? 1 : kz_version_rules(version);
 }
 

@@ -36,10 +36,10 @@ static void fingerprint(const struct kz_entry *entry, uint8_t out[static KZ_FING
     bool has_applied_at = entry->type == KZ_APPLICATION && entry->application.has_applied_at;
     uint32_t seed = 1 | (uint32_t)entry->type << 8 | (uint32_t)has_applied_at << 16;
     struct kz_hash128 hash = kz_hash128_seeded(record + KZ_RECORD_HEADER_SIZE, fields_size, seed);
-    static_assert(KZ_FINGERPRINT_SIZE == 11, "the fingerprint is the first 11 bytes of the hash");
-    kz_put_u64(out, hash.low);
-    kz_put_u16(out + 8, (uint16_t)hash.high);
-    out[10] = (uint8_t)(hash.high >> 16);
+    uint8_t bytes[KZ_ID_SIZE];
+    kz_put_u64(bytes, hash.low);
+    kz_put_u64(bytes + 8, hash.high);
+    memcpy(out, bytes, KZ_FINGERPRINT_SIZE);
 }
 
 static bool is_unexpired(const struct kz_request *request, int64_t now)

@@ -11,13 +11,10 @@
  * 2. Prefetch the record of the named application.
  * 3. If the entry may end that application, prefetch the hash index line from which the child would
  *    be removed.
- *
- * For entries that are about to be applied, it also prefetches the ends of the sets to which new
- * applications will be appended.
  */
 #include "statemachine/rules/internal.h"
 
-#define GROUP_MAX KZ_RANKED_PREFETCH_MAX
+#define GROUP_MAX 32
 
 static void prefetch_application(const struct kz_application *application)
 {
@@ -56,36 +53,9 @@ static void prefetch_group(const struct kz_machine *machine, const struct kz_ent
     }
 }
 
-static void prefetch_queue_ends(const struct kz_machine *machine, const struct kz_entry *entries,
-                                uint32_t count)
-{
-    const struct kz_ranked *sets[GROUP_MAX];
-    uint32_t set_count = 0;
-
-    for (uint32_t i = 0; i < count; i++) {
-        const struct kz_application_fields *fields = &entries[i].application;
-        if (entries[i].type != KZ_APPLICATION || fields->has_applied_at) continue;
-        struct kz_queue_id id = {fields->territory, fields->birth_year, fields->kind};
-        uint32_t slot = kz_queue_guess(machine, id);
-        if (slot == KZ_NO_SLOT) continue;
-        const struct kz_queue *queue = kz_queue_at(machine, slot);
-        kz_prefetch(queue);
-        sets[set_count++] = &queue->waiting[kz_calling_set(false, fields->category)];
-    }
-    kz_ranked_prefetch_ends(machine->ranks, sets, set_count);
-}
-
-void kz_machine_prefetch_lookups(const struct kz_machine *machine, const struct kz_entry *entries,
-                                 uint32_t count)
-{
-    for (uint32_t i = 0; i < count; i += GROUP_MAX)
-        prefetch_group(machine, entries + i, count - i < GROUP_MAX ? count - i : GROUP_MAX);
-}
-
 void kz_machine_prefetch(const struct kz_machine *machine, const struct kz_entry *entries,
                          uint32_t count)
 {
-    kz_machine_prefetch_lookups(machine, entries, count);
     for (uint32_t i = 0; i < count; i += GROUP_MAX)
-        prefetch_queue_ends(machine, entries + i, count - i < GROUP_MAX ? count - i : GROUP_MAX);
+        prefetch_group(machine, entries + i, count - i < GROUP_MAX ? count - i : GROUP_MAX);
 }

@@ -89,9 +89,6 @@ static void check(const struct fixture *it)
 {
     static struct kz_rank_key keys[KEYS_MAX];
 
-    /* A prefetch has no result, but must follow only valid node ids in a tree of any shape. */
-    const struct kz_ranked *sets[] = {&(struct kz_ranked){0}, &it->set, &it->set};
-    kz_ranked_prefetch_ends(it->pool, sets, 3);
     kz_ranked_check(it->pool, &it->set);
     assert_int_equal(it->set.count, it->count);
     assert_int_equal(kz_ranked_read(it->pool, &it->set, 0, keys, KEYS_MAX), it->count);
