@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Merkle leaf and node hashes, computed with OpenSSL or, for groups, with AVX-512.
+/* Merkle leaf and node hashes, computed with OpenSSL.
  *
  * OpenSSL 3 deprecates SHA256_Init() and the related functions in favour of the EVP interface. They
  * are used anyway, because for records of a few hundred bytes EVP takes a third longer, and it can
@@ -7,8 +7,6 @@
  */
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include "log/merkle/hash.h"
-
-#include "log/merkle/sha256_avx512.h"
 
 #include <openssl/sha.h>
 #include <string.h>
@@ -43,11 +41,7 @@ void kz_hash_group(enum kz_hash_prefix prefix, const struct kz_hash_input *input
                    uint8_t (*out_hashes)[KZ_LEAF_HASH_SIZE])
 {
     uint8_t hashes[KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE];
-    bool has_short =
-        count >= KZ_HASH_GROUP / 2 && kz_sha256_avx512_hash((uint8_t)prefix, inputs, count, hashes);
-    for (uint32_t i = 0; i < count; i++) {
-        if (!has_short || inputs[i].size > KZ_SHA256_AVX512_SIZE_MAX)
-            hash_one((uint8_t)prefix, inputs[i].bytes, inputs[i].size, hashes[i]);
-    }
+    for (uint32_t i = 0; i < count; i++)
+        hash_one((uint8_t)prefix, inputs[i].bytes, inputs[i].size, hashes[i]);
     memcpy(out_hashes, hashes, count * sizeof hashes[0]);
 }

@@ -26,8 +26,8 @@ void kz_hash_node(const uint8_t left[static KZ_LEAF_HASH_SIZE],
                   const uint8_t right[static KZ_LEAF_HASH_SIZE],
                   uint8_t out_hash[static KZ_LEAF_HASH_SIZE]);
 
-/* Hashes COUNT ≤ KZ_HASH_GROUP leaves or inner nodes of a Merkle tree. Hashing KZ_HASH_GROUP inputs
- * at once can be faster than hashing them one by one. OUT_HASHES may overlap the inputs. */
+/* Hashes COUNT ≤ KZ_HASH_GROUP leaves or inner nodes of a Merkle tree. The audit page hashes them
+ * in the lanes of a vector, which is faster than one by one. OUT_HASHES may overlap the inputs. */
 void kz_hash_group(enum kz_hash_prefix prefix, const struct kz_hash_input *inputs, uint32_t count,
                    uint8_t (*out_hashes)[KZ_LEAF_HASH_SIZE]);
 

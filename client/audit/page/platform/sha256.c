@@ -3,8 +3,8 @@
  * of messages is hashed four at a time, each in one lane of a 128-bit vector. */
 #include "log/merkle/sha256.h"
 
+#include "client/audit/page/platform/sha256_compression.h"
 #include "log/merkle/hash.h"
-#include "log/merkle/sha256_compression.h"
 #include "statemachine/base/assert.h"
 
 #include <string.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The compression function of SHA-256, with the variable names of FIPS 180-4, for the code that
  * hashes several messages at once in the lanes of a vector. */
-#ifndef KZ_MERKLE_SHA256_COMPRESSION_H
-#define KZ_MERKLE_SHA256_COMPRESSION_H
+#ifndef KZ_PAGE_SHA256_COMPRESSION_H
+#define KZ_PAGE_SHA256_COMPRESSION_H
 
 #include <stdint.h>
 
