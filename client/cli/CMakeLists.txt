@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_cli
-    connection_and_errors.c line_input.c output.c query.c refusal_explanation.c restore_config_update.c result_json.c
+    connection_and_errors.c line_input.c output.c query.c restore_config_update.c result_json.c
     cluster_choice.c file_input.c subcommands.c voter_history_watch.c
     actors/activity.c actors/actors.c actors/add.c actors/list.c actors/revoke.c actors/section_warning.c actors/set.c
     actors/single_administrator_warning.c
@@ -15,7 +15,7 @@ kz_library(kz_cli
     commands/snapshot_save_and_status.c commands/submit_entry.c commands/territory_listing.c commands/watch.c
     commands/closure_report.c commands/free_places.c commands/pseudonyms_accept.c commands/revocation.c
     commands/application_list.c commands/calendar_listing.c commands/section_report.c
-    commands/children.c commands/details.c commands/twin_warnings.c attendance_refusals.c
+    commands/children.c commands/details.c commands/twin_warnings.c
     endpoints/endpoint_set.c endpoints/health_and_status.c endpoints/member_discovery.c
     territories/classifier.c territories/csv_reader.c territories/import.c territories/import_matching.c
     territories/import_writer.c territories/kato_details.c territories/open.c territories/stored_territory.c

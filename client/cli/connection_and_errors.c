@@ -4,6 +4,7 @@
 #include "client/cli/cli.h"
 
 #include "client/lib/lookup_wait.h"
+#include "statemachine/record/record.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -111,6 +112,20 @@ int kz_cli_exit_code(enum kezek_code code, const char *result)
 int kz_cli_fail_answer(const struct kezek_answer *answer)
 {
     return kz_cli_fail(kz_cli_exit_code(answer->code, NULL), "%s", answer->text);
+}
+
+int kz_cli_fail_refused(const struct kezek_outcome *outcome)
+{
+    return kz_cli_fail(kz_cli_exit_code(outcome->code, outcome->result), "%s: %s", outcome->result,
+                       outcome->text);
+}
+
+void kz_cli_warn_of_used_request(const struct cli *cli, const struct kezek_outcome *outcome)
+{
+    if (kz_has_request(cli->request) &&
+        (outcome->repeated || strcmp(outcome->result, "conflict") == 0))
+        (void)kz_cli_fail(EXIT_OK,
+                          "this id was used before (see `kezek request`), and " NEW_REQUEST_HINT);
 }
 
 enum kezek_freshness kz_cli_freshness(const struct cli *cli)

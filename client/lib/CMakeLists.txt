@@ -5,7 +5,7 @@ add_subdirectory(trust)
 kz_library(kezek_client
     answer_decode.c blocking.c buffer.c client.c client_lifecycle.c command_convert.c connection.c dial.c endpoints.c
     errors_and_versioning.c family_code.c guard.c lookup_wait.c membership_changes.c node_link.c pending_requests.c
-    queries.c refusal_explanation.c request_token.c submit.c tls_session.c watch.c
+    queries.c request_token.c submit.c tls_session.c watch.c
     LINKS kz_protocol kz_resolver kz_trust kz_crypto)
 target_include_directories(kezek_client PUBLIC ${PROJECT_SOURCE_DIR}/client/include)
 

@@ -31,10 +31,12 @@ enum kz_result kz_validate_actor(const struct kz_machine *machine, struct kz_rul
     bool is_first = machine->actors.count == 0;
     bool is_for_all = fields->role == KZ_ADMINISTRATOR && fields->territory == 0;
 
-    if (needs_kindergarten != (fields->kindergarten != 0)) return KZ_RESULT_INVALID;
-    if (is_first && !is_for_all) return KZ_RESULT_INVALID;
+    if (needs_kindergarten != (fields->kindergarten != 0))
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_KINDERGARTEN_FIELD);
+    if (is_first && !is_for_all)
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_FIRST_ACTOR);
     if (machine->rules >= 2 && !is_for_all && !has_administrator(machine, fields->number))
-        return KZ_RESULT_INVALID;
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_LAST_ADMINISTRATOR, fields->number);
     return KZ_RESULT_OK;
 }
 

@@ -42,6 +42,20 @@ static bool is_before_birth(const struct kz_machine *machine, uint32_t territory
            kz_local_date(applied_at, offset) < kz_date_from_civil(birth_year, 1, 1);
 }
 
+/* Refuses a further live application of KEY if the child has another one. The search for that one
+ * is kept in CONTEXT. */
+static enum kz_result validate_child(const struct kz_machine *machine,
+                                     struct kz_rule_context *context, struct kz_child_key key)
+{
+    unsigned matches = duplicates_in(machine, key.territory);
+
+    if (kz_child_find(machine, key, matches, &context->child_search) == KZ_NO_SLOT)
+        return KZ_RESULT_OK;
+    if (kz_child_find(machine, key, matches & KZ_MATCH_ATTENDS, NULL) == KZ_NO_SLOT)
+        return KZ_RESULT_DUPLICATE;
+    return KZ_REFUSE(context, KZ_RESULT_DUPLICATE, KZ_BECAUSE_HAS_PLACE);
+}
+
 /* An `application` entry adds a child to a queue (R14). */
 enum kz_result kz_validate_application(const struct kz_machine *machine,
                                        struct kz_rule_context *context)
@@ -49,13 +63,14 @@ enum kz_result kz_validate_application(const struct kz_machine *machine,
     const struct kz_application_fields *fields = &context->entry->application;
 
     int64_t applied_at = fields->has_applied_at ? fields->applied_at : context->entry->time;
-    if (applied_at > context->entry->time) return KZ_RESULT_INVALID;
+    if (applied_at > context->entry->time)
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_FUTURE_DATE);
     if (is_before_birth(machine, context->territory, applied_at, fields->birth_year))
-        return KZ_RESULT_INVALID;
+        return KZ_REFUSE(context, KZ_RESULT_INVALID,
+                         fields->has_applied_at ? KZ_BECAUSE_BEFORE_BIRTH
+                                                : KZ_BECAUSE_FUTURE_BIRTH);
     struct kz_child_key key = {fields->child, context->territory, fields->kind, KZ_NO_SLOT};
-    uint32_t other =
-        kz_child_find(machine, key, duplicates_in(machine, key.territory), &context->child_search);
-    return other == KZ_NO_SLOT ? KZ_RESULT_OK : KZ_RESULT_DUPLICATE;
+    return validate_child(machine, context, key);
 }
 
 void kz_execute_application(struct kz_machine *machine, const struct kz_rule_context *context)
@@ -90,6 +105,17 @@ static void cancel_offer(struct kz_machine *machine, uint32_t slot)
     kz_application_link(machine, slot);
 }
 
+/* Refuses a correction that APPLICATION's state does not allow. IS_ADVERSE is true if the entry may
+ * set `cancel`, with which every live state allows it (R57). */
+static enum kz_result refuse_correction(const struct kz_machine *machine,
+                                        struct kz_rule_context *context,
+                                        const struct kz_application *application, bool is_adverse)
+{
+    if (!is_adverse || machine->rules < KZ_RULES_WITH_RENEWAL || !kz_is_in(application, KZ_IN_LIVE))
+        return KZ_RESULT_WRONG_STATE;
+    return KZ_REFUSE(context, KZ_RESULT_WRONG_STATE, KZ_BECAUSE_NEEDS_CANCEL, application->state);
+}
+
 /* A `reclassify` entry changes an application's category and keeps its date (R15). */
 enum kz_result kz_validate_reclassify(const struct kz_machine *machine,
                                       struct kz_rule_context *context)
@@ -97,10 +123,13 @@ enum kz_result kz_validate_reclassify(const struct kz_machine *machine,
     const struct kz_reclassify_fields *fields = &context->entry->reclassify;
     const struct kz_application *application = kz_application_at(machine, context->application);
     unsigned states = fields->cancel ? KZ_IN_LIVE : KZ_IN_LIVE & ~KZ_IN(KZ_REFERRED);
-
     /* A lower category has a higher number. */
-    if (fields->cancel && fields->category <= application->category) return KZ_RESULT_INVALID;
-    return kz_is_in(application, states) ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
+    bool is_lower = fields->category > application->category;
+
+    if (fields->cancel && !is_lower)
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_NEEDLESS_CANCEL);
+    if (kz_is_in(application, states)) return KZ_RESULT_OK;
+    return refuse_correction(machine, context, application, is_lower);
 }
 
 void kz_execute_reclassify(struct kz_machine *machine, const struct kz_rule_context *context)
@@ -119,20 +148,19 @@ enum kz_result kz_validate_correct(const struct kz_machine *machine,
     const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
     uint32_t territory = queue->territory;
+    bool is_moved = fields->birth_year != queue->id.birth_year || fields->kind != queue->id.kind;
 
     if (fields->birth_year != queue->id.birth_year &&
         is_before_birth(machine, territory, application->applied_at, fields->birth_year))
-        return KZ_RESULT_INVALID;
-    if (fields->cancel && fields->birth_year == queue->id.birth_year &&
-        fields->kind == queue->id.kind)
-        return KZ_RESULT_INVALID;
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_BEFORE_BIRTH);
+    if (fields->cancel && !is_moved)
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_NEEDLESS_CANCEL);
     if (!kz_is_in(application, fields->cancel ? KZ_IN_LIVE : CORRECTABLE_STATES))
-        return KZ_RESULT_WRONG_STATE;
+        return refuse_correction(machine, context, application, is_moved);
     if (fields->kind == queue->id.kind) return KZ_RESULT_OK;
 
     struct kz_child_key key = {application->child, territory, fields->kind, context->application};
-    uint32_t other = kz_child_find(machine, key, duplicates_in(machine, territory), NULL);
-    return other == KZ_NO_SLOT ? KZ_RESULT_OK : KZ_RESULT_DUPLICATE;
+    return validate_child(machine, context, key);
 }
 
 void kz_execute_correct(struct kz_machine *machine, const struct kz_rule_context *context)
@@ -164,10 +192,7 @@ enum kz_result kz_validate_reinstate(const struct kz_machine *machine,
 {
     if (kz_is_in_transfer(kz_application_at(machine, context->application)))
         return KZ_RESULT_WRONG_STATE;
-
-    struct kz_child_key key = kz_child_key_of(machine, context->application);
-    uint32_t other = kz_child_find(machine, key, duplicates_in(machine, key.territory), NULL);
-    return other == KZ_NO_SLOT ? KZ_RESULT_OK : KZ_RESULT_DUPLICATE;
+    return validate_child(machine, context, kz_child_key_of(machine, context->application));
 }
 
 void kz_execute_reinstate(struct kz_machine *machine, const struct kz_rule_context *context)
@@ -211,9 +236,10 @@ enum kz_result kz_validate_redate(const struct kz_machine *machine, struct kz_ru
     const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
 
-    if (fields->applied_at > context->entry->time) return KZ_RESULT_INVALID;
+    if (fields->applied_at > context->entry->time)
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_FUTURE_DATE);
     if (is_before_birth(machine, queue->territory, fields->applied_at, queue->id.birth_year))
-        return KZ_RESULT_INVALID;
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_BEFORE_BIRTH);
     return kz_is_in(application, CORRECTABLE_STATES) ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 
@@ -242,7 +268,9 @@ enum kz_result kz_validate_postpone(const struct kz_machine *machine,
     int32_t today = kz_local_date(context->entry->time, territory->utc_offset_minutes);
     int32_t until = context->entry->postpone.until;
 
-    if (until <= today || until > today + POSTPONED_DAYS_MAX) return KZ_RESULT_INVALID;
+    if (until <= today || until > today + POSTPONED_DAYS_MAX)
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_END_DATE, (uint32_t)today + 1,
+                         (uint32_t)today + POSTPONED_DAYS_MAX);
     if (!kz_is_in(application, KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_RESTING)))
         return KZ_RESULT_WRONG_STATE;
     return KZ_RESULT_OK;

@@ -23,23 +23,57 @@ static uint32_t granted_share(const struct kz_machine *machine,
     return KZ_NO_SLOT;
 }
 
+/* Refuses a claim for PLACE, which has no open place and may be NULL. The cause says when the first
+ * of its free places opens. */
+static enum kz_result refuse_claim(const struct kz_machine *machine,
+                                   struct kz_rule_context *context,
+                                   const struct kz_territory *territory,
+                                   const struct kz_place *place)
+{
+    const struct kz_policy_fields *policy = &territory->policy;
+    int32_t last_day = INT32_MAX;
+
+    if (place == NULL || kz_place_count_free(machine, place) == 0)
+        return KZ_REFUSE(context, KZ_RESULT_NO_PLACE, KZ_BECAUSE_NO_FREE_PLACE, territory->number);
+    for (uint32_t rank = 0; rank < place->shares.count; rank++) {
+        const struct kz_share *share =
+            kz_share_at(machine, kz_slot_at(machine, &place->shares, rank));
+        const struct kz_bulletin *bulletin = kz_bulletin_at(machine, share->bulletin);
+        if (share->free > 0 && bulletin->stage == KZ_PRIORITY && bulletin->last_day < last_day)
+            last_day = bulletin->last_day;
+    }
+    if (last_day != INT32_MAX) {
+        int32_t today = kz_local_date(context->entry->time, territory->utc_offset_minutes);
+        return KZ_REFUSE(context, KZ_RESULT_NO_ACCESS, KZ_BECAUSE_IN_PRIORITY,
+                         (uint32_t)policy->morning,
+                         (uint32_t)(last_day < today ? today : last_day + 1));
+    }
+    if (kz_place_free(machine, place, KZ_PUBLISHED) > 0)
+        return KZ_REFUSE(context, KZ_RESULT_NO_PLACE, KZ_BECAUSE_BEFORE_MORNING,
+                         (uint32_t)policy->morning);
+    if (policy->halted == KZ_SETTING_ON)
+        return KZ_REFUSE(context, KZ_RESULT_NO_PLACE, KZ_BECAUSE_HALTED);
+    return KZ_REFUSE(context, KZ_RESULT_NO_PLACE, KZ_BECAUSE_UNPUBLISHED, (uint32_t)policy->evening,
+                     (uint32_t)policy->morning);
+}
+
 /* A `claim` entry reserves a kindergarten place for an application. The place is either one that
  * was offered to the application in its turn, or one that is open to anybody (R17). */
 enum kz_result kz_validate_claim(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
+    const struct kz_territory *territory = kz_territory_at(machine, queue->territory);
 
     const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, context->kindergarten);
     if (kindergarten->territory != queue->territory) return KZ_RESULT_WRONG_TERRITORY;
     if (!kindergarten->fields.open) return KZ_RESULT_CLOSED;
     context->place = kz_place_find(machine, context->kindergarten, application->queue);
-    if (context->place == KZ_NO_SLOT) return KZ_RESULT_NO_PLACE;
+    if (context->place == KZ_NO_SLOT) return refuse_claim(machine, context, territory, NULL);
     const struct kz_place *place = kz_place_at(machine, context->place);
     context->share = granted_share(machine, application, place);
     if (context->share == KZ_NO_SLOT && place->open == 0)
-        return kz_place_free(machine, place, KZ_PRIORITY) > 0 ? KZ_RESULT_NO_ACCESS
-                                                              : KZ_RESULT_NO_PLACE;
+        return refuse_claim(machine, context, territory, place);
     if (context->share == KZ_NO_SLOT && kz_queue_has_sought_places(machine, queue))
         return KZ_RESULT_NO_ACCESS;
     return KZ_RESULT_OK;
@@ -94,6 +128,15 @@ void kz_execute_decline(struct kz_machine *machine, const struct kz_rule_context
     }
 }
 
+/* Checks that the deadline LAST_DAY of a referral or a transfer can be extended. */
+static enum kz_result validate_extension(struct kz_rule_context *context, int32_t last_day,
+                                         bool is_extended)
+{
+    if (!is_extended && context->entry->extend.last_day > last_day) return KZ_RESULT_OK;
+    return KZ_REFUSE(context, KZ_RESULT_WRONG_STATE,
+                     is_extended ? KZ_BECAUSE_EXTENDED : KZ_BECAUSE_NOT_LATER, (uint32_t)last_day);
+}
+
 /* An `extend` entry postpones the deadline for enrolling at a reserved place, at most once
  * (R36). */
 enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_rule_context *context)
@@ -106,12 +149,11 @@ enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_ru
     if (last_day > today + EXTENDED_DAYS_MAX) return KZ_RESULT_INVALID;
     if (kz_is_in_transfer(application)) {
         const struct kz_transfer *transfer = kz_transfer_of(machine, context->application);
-        bool can_extend = !transfer->is_extended && last_day > transfer->last_day;
-        return can_extend ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
+        return validate_extension(context, transfer->last_day, transfer->is_extended);
     }
-    if ((application->flags & KZ_FLAG_EXTENDED) != 0 || last_day <= application->last_day)
-        return KZ_RESULT_WRONG_STATE;
-    return application->state == KZ_REFERRED ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
+    if (application->state != KZ_REFERRED) return KZ_RESULT_WRONG_STATE;
+    return validate_extension(context, application->last_day,
+                              (application->flags & KZ_FLAG_EXTENDED) != 0);
 }
 
 void kz_execute_extend(struct kz_machine *machine, const struct kz_rule_context *context)

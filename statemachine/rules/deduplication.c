@@ -116,9 +116,10 @@ bool kz_dedup_is_duplicate(const struct kz_machine *machine, const struct kz_ent
     uint8_t incoming[KZ_FINGERPRINT_SIZE];
     fingerprint(entry, incoming);
     bool same = memcmp(incoming, request->fingerprint, KZ_FINGERPRINT_SIZE) == 0;
-    *out_outcome = same ? (struct kz_outcome){KZ_RESULT_REPEATED, (enum kz_result)request->result,
-                                              request->index}
-                        : (struct kz_outcome){KZ_RESULT_CONFLICT, KZ_RESULT_CONFLICT, 0};
+    *out_outcome =
+        same ? (struct kz_outcome){KZ_RESULT_REPEATED, (enum kz_result)request->result,
+                                   .first_index = request->index}
+             : (struct kz_outcome){KZ_RESULT_CONFLICT, .first_result = KZ_RESULT_CONFLICT};
     return true;
 }
 

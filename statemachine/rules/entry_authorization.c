@@ -59,6 +59,22 @@ static bool role_allows(const struct kz_machine *machine, const struct kz_rule *
     return true;
 }
 
+/* Returns the ID of the territory that the entry concerns, or 0 if there is none. The first of
+ * these that exists is used:
+ * 1. The territory of the application that the entry names.
+ * 2. The territory that the entry names.
+ * 3. The territory of the kindergarten that the entry names. */
+static uint32_t scope_of(const struct kz_machine *machine, const struct kz_rule_context *context)
+{
+    if (context->application != KZ_NO_SLOT)
+        return kz_queue_at(machine, kz_application_at(machine, context->application)->queue)
+            ->id.territory;
+    if (context->territory != KZ_NO_SLOT)
+        return kz_territory_at(machine, context->territory)->number;
+    if (context->kindergarten == KZ_NO_SLOT) return 0;
+    return kz_kindergarten_at(machine, context->kindergarten)->fields.territory;
+}
+
 /* Returns true if NUMBER is 0, which means "none", or is the ID of an application. */
 static bool is_none_or_application(const struct kz_machine *machine, uint64_t number)
 {
@@ -82,7 +98,9 @@ static enum kz_result find_others(const struct kz_machine *machine, const struct
         uint32_t number = entry->wish.kindergartens[i];
         if (number == 0) continue;
         uint32_t slot = kz_kindergarten_find(machine, number);
-        if (slot == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_KINDERGARTEN;
+        if (slot == KZ_NO_SLOT)
+            return KZ_REFUSE(context, KZ_RESULT_UNKNOWN_KINDERGARTEN,
+                             KZ_BECAUSE_FOREIGN_KINDERGARTEN, number, scope_of(machine, context));
         context->wishes[context->wish_count++] = slot;
     }
     return KZ_RESULT_OK;
@@ -111,22 +129,6 @@ static enum kz_result find_named(const struct kz_machine *machine, const struct 
             return KZ_RESULT_UNKNOWN_KINDERGARTEN;
     }
     return find_others(machine, entry, context);
-}
-
-/* Returns the ID of the territory that the entry concerns, or 0 if there is none. The first of
- * these that exists is used:
- * 1. The territory of the application that the entry names.
- * 2. The territory that the entry names.
- * 3. The territory of the kindergarten that the entry names. */
-static uint32_t scope_of(const struct kz_machine *machine, const struct kz_rule_context *context)
-{
-    if (context->application != KZ_NO_SLOT)
-        return kz_queue_at(machine, kz_application_at(machine, context->application)->queue)
-            ->id.territory;
-    if (context->territory != KZ_NO_SLOT)
-        return kz_territory_at(machine, context->territory)->number;
-    if (context->kindergarten == KZ_NO_SLOT) return 0;
-    return kz_kindergarten_at(machine, context->kindergarten)->fields.territory;
 }
 
 /* Returns the slot of the place record that an `enrol` or a `leave` entry concerns, or KZ_NO_SLOT
@@ -236,24 +238,38 @@ bool kz_entry_is_covered(const struct kz_machine *machine, const struct kz_rule 
     return kz_kindergarten_at(machine, own)->fields.territory == scope_of(machine, &context);
 }
 
+/* Refuses an entry that ACTOR may not write. ACTOR is NULL for an unknown actor. */
+static enum kz_result refuse_actor(const struct kz_actor_fields *actor,
+                                   struct kz_rule_context *context)
+{
+    if (actor == NULL) return KZ_RESULT_NOT_ALLOWED;
+    if (actor->kindergarten != 0)
+        return KZ_REFUSE(context, KZ_RESULT_NOT_ALLOWED, KZ_BECAUSE_ROLE_IN_KINDERGARTEN,
+                         actor->role, actor->kindergarten);
+    enum kz_because because =
+        actor->territory != 0 ? KZ_BECAUSE_ROLE_IN_TERRITORY : KZ_BECAUSE_ROLE;
+    return KZ_REFUSE(context, KZ_RESULT_NOT_ALLOWED, because, actor->role, actor->territory);
+}
+
 enum kz_result kz_entry_authorize(const struct kz_machine *machine, const struct kz_rule *rule,
                                   const struct kz_entry *entry, struct kz_rule_context *out_context)
 {
-    struct kz_rule_context context = empty_context(entry);
     bool anyone = machine->actors.count == 0;
     const struct kz_actor_fields *actor = NULL;
 
+    *out_context = empty_context(entry);
     if (!anyone) {
         uint32_t slot = kz_actor_find(machine, entry->actor);
         if (slot != KZ_NO_SLOT) actor = &kz_actor_at(machine, slot)->fields;
-        if (!role_allows(machine, rule, entry, actor)) return KZ_RESULT_NOT_ALLOWED;
+        if (!role_allows(machine, rule, entry, actor)) return refuse_actor(actor, out_context);
     }
-    enum kz_result unknown = find_named(machine, rule, entry, &context);
+    enum kz_result unknown = find_named(machine, rule, entry, out_context);
     if (unknown != KZ_RESULT_OK) return unknown;
 
-    if (actor != NULL && !scope_allows(machine, actor, &context)) return KZ_RESULT_NOT_ALLOWED;
-    if (!register_allows(machine, &context)) return KZ_RESULT_NOT_ALLOWED;
-
-    *out_context = context;
+    if (actor != NULL && !scope_allows(machine, actor, out_context))
+        return refuse_actor(actor, out_context);
+    if (!register_allows(machine, out_context))
+        return KZ_REFUSE(out_context, KZ_RESULT_NOT_ALLOWED, KZ_BECAUSE_REGISTER_CLOSED,
+                         entry->application.territory);
     return KZ_RESULT_OK;
 }

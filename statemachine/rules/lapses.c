@@ -88,7 +88,8 @@ enum kz_result kz_validate_renew(const struct kz_machine *machine, struct kz_rul
     const struct kz_lapse *lapse = lapse_of(machine, context->application);
     int32_t today = kz_local_date(context->entry->time, territory->utc_offset_minutes);
 
-    if (lapse == NULL || lapse->is_undone) return KZ_RESULT_WRONG_STATE;
+    if (lapse == NULL) return KZ_RESULT_WRONG_STATE;
+    if (lapse->is_undone) return KZ_REFUSE(context, KZ_RESULT_WRONG_STATE, KZ_BECAUSE_RENEWED);
     return today <= lapse->date + RENEWAL_DAYS ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 

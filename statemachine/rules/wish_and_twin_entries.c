@@ -15,39 +15,37 @@ static bool has_gap_or_duplicate(const uint32_t kindergartens[static KZ_WISHES_M
     return false;
 }
 
-/* Checks the conditions that apply to the `wish` of a child that attends a kindergarten (R47). */
-static enum kz_result validate_mover(const struct kz_machine *machine,
-                                     const struct kz_rule_context *context)
+/* Returns true if the state of APPLICATION allows a list of COUNT wishes (R31, R47). */
+static bool takes_wishes(const struct kz_machine *machine, const struct kz_application *application,
+                         uint32_t count)
 {
-    const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_territory *territory = kz_queue_territory(machine, application->queue);
 
-    for (unsigned i = 0; i < context->wish_count; i++) {
-        if (context->wishes[i] == kz_place_at(machine, application->held)->kindergarten)
-            return KZ_RESULT_INVALID;
-    }
-    if (kz_is_in_transfer(application)) return KZ_RESULT_WRONG_STATE;
-    if (context->wish_count > 0 && territory->policy.transfers != KZ_SETTING_ON)
-        return KZ_RESULT_WRONG_STATE;
-    return KZ_RESULT_OK;
+    if (!kz_attends(application))
+        return kz_is_in(application, KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING));
+    if (kz_is_in_transfer(application)) return false;
+    return count == 0 || territory->policy.transfers == KZ_SETTING_ON;
 }
 
 /* A `wish` entry replaces the list of kindergartens that the family wants (R31). */
 enum kz_result kz_validate_wish(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
-    uint32_t territory = kz_queue_at(machine, application->queue)->territory;
+    const struct kz_queue *queue = kz_queue_at(machine, application->queue);
 
-    if (has_gap_or_duplicate(context->entry->wish.kindergartens)) return KZ_RESULT_INVALID;
-    if (kz_attends(application)) {
-        enum kz_result refusal = validate_mover(machine, context);
-        if (refusal != KZ_RESULT_OK) return refusal;
-    } else if (!kz_is_in(application, KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING))) {
-        return KZ_RESULT_WRONG_STATE;
+    for (unsigned i = 0; i < context->wish_count && kz_attends(application); i++) {
+        if (context->wishes[i] == kz_place_at(machine, application->held)->kindergarten)
+            return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_OWN_KINDERGARTEN,
+                             kz_place_kindergarten(machine, application->held)->number);
     }
+    if (has_gap_or_duplicate(context->entry->wish.kindergartens))
+        return KZ_REFUSE(context, KZ_RESULT_INVALID, KZ_BECAUSE_WISH_LIST);
+    if (!takes_wishes(machine, application, context->wish_count)) return KZ_RESULT_WRONG_STATE;
     for (unsigned i = 0; i < context->wish_count; i++) {
-        if (kz_kindergarten_at(machine, context->wishes[i])->territory != territory)
-            return KZ_RESULT_WRONG_TERRITORY;
+        const struct kz_kindergarten *wished = kz_kindergarten_at(machine, context->wishes[i]);
+        if (wished->territory != queue->territory)
+            return KZ_REFUSE(context, KZ_RESULT_WRONG_TERRITORY, KZ_BECAUSE_FOREIGN_KINDERGARTEN,
+                             wished->number, queue->id.territory);
     }
     return KZ_RESULT_OK;
 }
@@ -81,7 +79,9 @@ enum kz_result kz_validate_twin(const struct kz_machine *machine, struct kz_rule
     if (context->twin != KZ_NO_SLOT) {
         const struct kz_application *twin = kz_application_at(machine, context->twin);
         if (twin == application || twin->queue != application->queue) return KZ_RESULT_INVALID;
-        is_live = is_live && kz_is_in(twin, KZ_IN_LIVE);
+        if (is_live && !kz_is_in(twin, KZ_IN_LIVE))
+            return KZ_REFUSE(context, KZ_RESULT_WRONG_STATE, KZ_BECAUSE_TWIN_ENDED, twin->number,
+                             twin->state);
     }
     return is_live ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }

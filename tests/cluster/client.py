@@ -187,7 +187,7 @@ class Session:
         body = struct.pack("<HH", len(records), 0) + b"".join(struct.pack("<HH", len(r), 0) + r for r in records)
         _, told = self._exchange(SUBMIT, body)
         answers = []
-        for at in range(4, len(told), 24):
+        for at in range(4, 4 + 24 * len(records), 24):
             code, result, reason, _, _, index, moment = struct.unpack_from("<BBBBIQq", told, at)
             answers.append(Answer(code, RESULT_WORDS[result], reason, index, moment))
         return answers

@@ -90,7 +90,8 @@ class Hostile(threading.Thread):
     def hear(self, connection: cluster.Connection) -> int:
         """Takes one message. Returns: its kind."""
         kind, _, body = connection.receive()
-        for at in range(4, len(body) if kind == RESULTS else 0, 24):
+        count = struct.unpack_from("<H", body)[0] if kind == RESULTS else 0
+        for at in range(4, 4 + 24 * count, 24):
             self.told_to_wait += body[at] == BUSY
             self.appended += body[at] == APPLIED
             self.leads = self.leads and body[at] != NOT_LEADER

@@ -19,7 +19,7 @@ AREAS = {
         "node/core/raft/tail_cache.c": "",
     },
     "reads": {
-        "node/core/clients/answers.c": "",
+        "node/core/clients/answers.c": "except kz_answer_add_cause answer_with_cause",
         "node/core/clients/command_checks.c": "decide decide_new",
         "node/core/clients/membership_changes.c": "is_settled evaluate",
         "node/core/clients/membership_checks.c": "check_signed count_others check_majority",
@@ -91,6 +91,6 @@ AREAS = {
         "node/core/step/events.c": "on_peer_frame on_client_frame",
         "node/core/step/peer_admission.c": "is_same_cluster names_key is_admitted check_no_rollback may_admit",
         "node/shell/signature_pool.c": "verify_command verify_commands",
-        "statemachine/rules/entry_authorization.c": "",
+        "statemachine/rules/entry_authorization.c": "except refuse_actor",
     },
 }

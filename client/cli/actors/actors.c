@@ -162,12 +162,11 @@ json_t *kz_actors_row(const struct cli *cli, const struct kezek_actor *actor)
     return row;
 }
 
-int kz_actors_fail(struct kezek_connection *connection, const struct kezek_command *command,
-                   const struct kezek_outcome *outcome)
+int kz_actors_fail(const struct kezek_outcome *outcome)
 {
     int code = kz_cli_exit_code(outcome->code, outcome->result);
 
-    if (outcome->result != NULL) return kz_cli_fail_refused(connection, command, outcome);
+    if (outcome->result != NULL) return kz_cli_fail_refused(outcome);
     if (outcome->code == KEZEK_USAGE) return kz_cli_fail_field(outcome->text);
     if (outcome->code != KEZEK_UNKNOWN) return kz_cli_fail(code, "%s", outcome->text);
     return kz_cli_fail(code,

@@ -65,8 +65,7 @@ const char *kz_actors_describe(const struct kezek_actor *actor, char out[static 
 /* Returns the actor as a row of output. */
 json_t *kz_actors_row(const struct cli *cli, const struct kezek_actor *actor);
 
-/* Reports why the `actor` entry COMMAND failed with OUTCOME, and returns the exit code. */
-int kz_actors_fail(struct kezek_connection *connection, const struct kezek_command *command,
-                   const struct kezek_outcome *outcome);
+/* Reports why an `actor` entry failed with OUTCOME, and returns the exit code. */
+int kz_actors_fail(const struct kezek_outcome *outcome);
 
 #endif

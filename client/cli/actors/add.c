@@ -100,7 +100,7 @@ static int add(const struct cli *cli, struct kezek_connection *connection,
         command.actor = kz_actors_author(actors, cli, connection, command.territory);
         const struct kezek_outcome outcome = *kezek_submit(connection, &command);
         if (outcome.code == KEZEK_OK) return print_added(cli, &command);
-        if (!is_number_spent(&outcome)) return kz_actors_fail(connection, &command, &outcome);
+        if (!is_number_spent(&outcome)) return kz_actors_fail(&outcome);
     }
     return kz_cli_fail(EXIT_CONFLICT,
                        "other entries have used the request ids of %d numbers, up to %u; choose a "

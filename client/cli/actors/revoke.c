@@ -125,7 +125,7 @@ static int revoke_actor(const struct revocation *revocation, const struct kezek_
 
     memcpy(command.key_hash, actor->key_hash, KZ_HASH_SIZE);
     const struct kezek_outcome outcome = *kezek_submit(revocation->connection, &command);
-    if (outcome.code != KEZEK_OK) return kz_actors_fail(revocation->connection, &command, &outcome);
+    if (outcome.code != KEZEK_OK) return kz_actors_fail(&outcome);
     return kz_cli_fail(EXIT_OK, "revoked %s", kz_actors_describe(actor, text));
 }
 

@@ -346,7 +346,7 @@ static void print_outcome(const struct command_builder *builder,
         (void)puts(outcome->repeated ? " repeated" : "");
     }
     if (outcome->code == KEZEK_OK) return;
-    (void)kz_cli_fail_refused(builder->connection, &builder->command, outcome);
+    (void)kz_cli_fail_refused(outcome);
     kz_cli_warn_of_used_request(builder->cli, outcome);
 }
 

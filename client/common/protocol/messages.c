@@ -231,10 +231,15 @@ void kz_results_encode(struct kz_writer *writer, uint64_t tag, const struct kz_a
         slot[0] = answers[i].code;
         slot[1] = answers[i].result;
         slot[2] = answers[i].reason;
-        slot[3] = 0;
+        slot[3] = answers[i].cause.because;
         kz_put_u32(slot + 4, answers[i].retry_ms);
         kz_put_u64(slot + 8, answers[i].index);
         kz_put_u64(slot + 16, (uint64_t)answers[i].time);
+    }
+    for (unsigned i = 0; i < count; i++) {
+        if (answers[i].cause.because == KZ_BECAUSE_NONE) continue;
+        kz_write_u32(writer, answers[i].cause.values[0]);
+        kz_write_u32(writer, answers[i].cause.values[1]);
     }
     kz_wire_seal_frame(writer, frame, KZ_MESSAGE_RESULTS, tag);
 }
@@ -245,21 +250,27 @@ enum kz_status kz_results_decode(const struct kz_frame *frame, struct kz_answer 
     struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_RESULTS);
     uint16_t count = kz_read_u16(&reader);
     uint16_t zero = kz_read_u16(&reader);
+    const uint8_t *outcomes = kz_read_bytes(&reader, (size_t)count * RESULT_SIZE);
     if (reader.failed || zero != 0 || count > capacity) return KZ_MALFORMED;
-    if (kz_reader_left(&reader) != (size_t)count * RESULT_SIZE) return KZ_MALFORMED;
 
     for (unsigned i = 0; i < count; i++) {
-        const uint8_t *bytes = reader.next + (size_t)i * RESULT_SIZE;
+        const uint8_t *bytes = outcomes + (size_t)i * RESULT_SIZE;
         if (bytes[0] >= KZ_ANSWER_CODE_END || bytes[1] >= KZ_RESULT_END ||
-            bytes[2] >= KZ_REASON_END || bytes[3] != 0)
+            bytes[2] >= KZ_REASON_END)
             return KZ_MALFORMED;
         out_answers[i] = (struct kz_answer){.code = bytes[0],
                                             .result = bytes[1],
                                             .reason = bytes[2],
                                             .retry_ms = kz_get_u32(bytes + 4),
                                             .index = kz_get_u64(bytes + 8),
-                                            .time = (int64_t)kz_get_u64(bytes + 16)};
+                                            .time = (int64_t)kz_get_u64(bytes + 16),
+                                            .cause.because = bytes[3]};
+        if (bytes[3] == KZ_BECAUSE_NONE) continue;
+        out_answers[i].cause.values[0] = kz_read_u32(&reader);
+        out_answers[i].cause.values[1] = kz_read_u32(&reader);
     }
+    if (!kz_reader_done(&reader)) return KZ_MALFORMED;
+
     *out_count = count;
     return KZ_OK;
 }

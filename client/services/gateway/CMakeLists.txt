@@ -50,7 +50,7 @@ kz_library(kz_gateway
     api/operations/application_details.c api/operations/child_lookup.c api/operations/ledger_scan.c
     api/operations/command_pair.c
     api/operations/forbidden_commands.c api/operations/invitation_access.c api/operations/place_availability_times.c
-    api/operations/preconditions.c api/operations/refusal_reasons.c api/operations/section_checks.c
+    api/operations/preconditions.c api/operations/section_checks.c
     api/operations/seen_values.c api/operations/submit.c
     api/services/notifier_probe.c api/services/population_register.c api/services/pseudonym_readiness.c
     api/services/voter_probe.c api/services/write_probe.c

@@ -26,7 +26,7 @@ void kz_submission_answer(struct kz_core *core, struct kz_submission *submission
 
     struct kz_link_state *link = kz_links_find(&core->links, submission->link);
     if (link != NULL) {
-        size_t size = KZ_FRAME_HEADER_SIZE + 4 + (size_t)submission->count * 24;
+        size_t size = KZ_FRAME_HEADER_SIZE + 4 + (size_t)submission->count * KZ_OUTCOME_SIZE_MAX;
         struct kz_writer writer = kz_links_writer(link, size);
         kz_results_encode(&writer, submission->tag, submission->answers, submission->count);
         kz_links_written(&core->links, link, &writer);
@@ -34,6 +34,28 @@ void kz_submission_answer(struct kz_core *core, struct kz_submission *submission
     }
     core->metrics.answers += submission->count;
     free(submission);
+}
+
+void kz_answer_add_cause(const struct kz_core *core, struct kz_link_state *link,
+                         const struct kz_entry *entry, const struct kz_refusal_cause *cause,
+                         struct kz_answer *answer)
+{
+    enum kz_because because = cause->because;
+    /* No query finds the other applications of a child. */
+    if (!link->takes_causes || because == KZ_BECAUSE_NONE || because == KZ_BECAUSE_HAS_PLACE)
+        return;
+
+    uint32_t territory =
+        kz_machine_application_territory(core->machine, kz_record_application(entry));
+    if (territory == 0) territory = kz_machine_territory_of(core->machine, entry);
+    /* A head learns only the causes that name its own kindergarten as that of the child. */
+    bool names_kindergarten = because == KZ_BECAUSE_STATE || because == KZ_BECAUSE_IN_TRANSFER ||
+                              because == KZ_BECAUSE_ATTENDS;
+    /* A cause of `not_allowed` describes the command's own author, or a territory in its scope. */
+    if (answer->result == KZ_RESULT_NOT_ALLOWED ||
+        kz_authorization_may_read_children(core, link, territory,
+                                           names_kindergarten ? cause->values[0] : 0))
+        answer->cause = *cause;
 }
 
 static struct kz_answer repeated(const struct kz_outcome *outcome)
@@ -81,6 +103,19 @@ static struct kz_answer answer_of(const struct kz_core *core, uint64_t index,
                               .time = kz_machine_time(core->machine)};
 }
 
+static struct kz_answer answer_with_cause(const struct kz_core *core,
+                                          const struct kz_waiter *waiter,
+                                          const struct kz_entry *entry,
+                                          const struct kz_outcome *outcome)
+{
+    struct kz_answer answer = answer_of(core, waiter->index, outcome);
+    if (outcome->cause.because == KZ_BECAUSE_NONE) return answer;
+
+    struct kz_link_state *link = kz_links_find(&core->links, waiter->submission->link);
+    if (link != NULL) kz_answer_add_cause(core, link, entry, &outcome->cause, &answer);
+    return answer;
+}
+
 void kz_answers_on_applied(struct kz_core *core, uint64_t index, uint64_t term,
                            const struct kz_entry *entry, const struct kz_outcome *outcome)
 {
@@ -91,7 +126,7 @@ void kz_answers_on_applied(struct kz_core *core, uint64_t index, uint64_t term,
     if (waiter == NULL || waiter->index != index) return;
     /* The terms match, because a leader that steps down fails its uncommitted commands. */
     KZ_ASSERT(waiter->term == term);
-    const struct kz_answer answer = answer_of(core, index, outcome);
+    const struct kz_answer answer = answer_with_cause(core, waiter, entry, outcome);
     const struct kz_waiter answered = kz_inflight_pop_front(&core->inflight);
     kz_submission_answer(core, answered.submission, answered.slot, &answer);
 }

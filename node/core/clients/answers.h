@@ -6,12 +6,20 @@
 #include "node/core/clients/inflight.h"
 #include "node/core/core.h"
 
+struct kz_link_state;
+
 #define KZ_RETRY_MS 50 /* The delay after which a client is asked to retry a request. */
 
 /* Stores ANSWER in one slot of SUBMISSION. When all slots are filled, this function sends the
  * answers and frees SUBMISSION. */
 void kz_submission_answer(struct kz_core *core, struct kz_submission *submission, uint16_t slot,
                           const struct kz_answer *answer);
+
+/* Adds CAUSE to the ANSWER for ENTRY, unless the client on LINK cannot read causes, or has no right
+ * to query what this one reveals. */
+void kz_answer_add_cause(const struct kz_core *core, struct kz_link_state *link,
+                         const struct kz_entry *entry, const struct kz_refusal_cause *cause,
+                         struct kz_answer *answer);
 
 /* Handles ENTRY, which was just applied at INDEX in TERM. If the client that submitted ENTRY is
  * waiting on this node, the client is answered with OUTCOME. */

@@ -162,22 +162,25 @@ static struct kz_denial find_denial(struct kz_core *core, const struct kz_propos
     const struct kz_submitted *submitted = &command->submitted;
     if (submitted->command.has_default_actor &&
         kz_authorization_needs_other_actor(core, command->link, entry))
-        return (struct kz_denial){KZ_REASON_OTHER_ACTOR, KZ_RESULT_NOT_ALLOWED, true};
+        return (struct kz_denial){KZ_REASON_OTHER_ACTOR, KZ_RESULT_NOT_ALLOWED,
+                                  .depends_on_state = true};
     struct kz_denial denial = kz_authorization_check_command(core, command->link, submitted, entry);
     if (denial.result != KZ_RESULT_OK) return denial;
     if (kz_intake_binds(core->machine, entry) &&
         kz_intake_excludes(kz_intake_for(&core->intakes, core->machine, entry),
                            &entry->application))
-        return (struct kz_denial){KZ_REASON_NONE, KZ_RESULT_WRONG_STATE, true};
+        return (struct kz_denial){KZ_REASON_NONE, KZ_RESULT_WRONG_STATE, .depends_on_state = true};
     bool is_changed = !kz_preconditions_hold(core, &submitted->command, entry);
     if (!is_changed && !submitted->command.independent) return denial;
-    enum kz_result result = kz_machine_validate(core->machine, entry);
+    struct kz_refusal_cause cause;
+    enum kz_result result = kz_machine_explain(core->machine, entry, &cause);
     /* The author cannot have read such an object, so reading it again would not help. */
     bool is_unreadable = result == KZ_RESULT_NOT_ALLOWED || result == KZ_RESULT_WRONG_TERRITORY ||
                          result == KZ_RESULT_UNKNOWN_APPLICATION;
     if (is_changed && !is_unreadable)
-        return (struct kz_denial){KZ_REASON_CHANGED, KZ_RESULT_WRONG_STATE, true};
-    return (struct kz_denial){KZ_REASON_NONE, result, true};
+        return (struct kz_denial){KZ_REASON_CHANGED, KZ_RESULT_WRONG_STATE,
+                                  .depends_on_state = true};
+    return (struct kz_denial){KZ_REASON_NONE, result, true, cause};
 }
 
 /* Refuses COMMAND with DENIAL, unless that decision could still change. It is then deferred for
@@ -203,10 +206,12 @@ static struct kz_answer refuse(struct kz_core *core, const struct kz_proposal *p
     core->metrics.refused_without_entry++;
     if (denial.reason != KZ_REASON_NONE && denial.reason != KZ_REASON_CHANGED)
         kz_authorization_refused(core, command->link, entry->actor, denial.reason);
-    return (struct kz_answer){.code = KZ_ANSWER_REFUSED,
-                              .result = (uint8_t)denial.result,
-                              .reason = (uint8_t)denial.reason,
-                              .index = core->applied};
+    struct kz_answer answer = {.code = KZ_ANSWER_REFUSED,
+                               .result = (uint8_t)denial.result,
+                               .reason = (uint8_t)denial.reason,
+                               .index = core->applied};
+    kz_answer_add_cause(core, command->link, entry, &denial.cause, &answer);
+    return answer;
 }
 
 /* Returns a BUSY answer. The retry delay grows with the number of commands rejected in this step,
@@ -256,6 +261,20 @@ static struct kz_answer decide_new(struct kz_core *core, struct kz_proposal *pro
     return append_command(core, proposal, command, entry);
 }
 
+/* Returns the ANSWER to a duplicate. Causes are not remembered, and the present state does not
+ * explain an earlier refusal. But a command that is still invalid has a fault of its own. */
+static struct kz_answer explain_retry(const struct kz_core *core,
+                                      const struct kz_proposed_command *command,
+                                      const struct kz_entry *entry, struct kz_answer answer)
+{
+    struct kz_refusal_cause cause;
+
+    if (answer.result == KZ_RESULT_INVALID &&
+        kz_machine_explain(core->machine, entry, &cause) == KZ_RESULT_INVALID)
+        kz_answer_add_cause(core, command->link, entry, &cause, &answer);
+    return answer;
+}
+
 /* Validates COMMAND, and appends it to PROPOSAL if it passes. Returns the answer for the client,
  * `answer_pending` or `answer_deferred`. The table at the top of this file lists the checks. */
 static struct kz_answer decide(struct kz_core *core, struct kz_proposal *proposal,
@@ -285,7 +304,7 @@ static struct kz_answer decide(struct kz_core *core, struct kz_proposal *proposa
         kz_answers_find_duplicate(core, entry, proposal->time, &answer)) {
         const struct kz_denial denial =
             kz_authorization_check_retry(core, command->link, submitted, entry, answer.result);
-        if (denial.result == KZ_RESULT_OK) return answer;
+        if (denial.result == KZ_RESULT_OK) return explain_retry(core, command, entry, answer);
         return refuse(core, proposal, command, entry, denial, REPEATS);
     }
     if (!kz_order_rejects(order, submitted->turn))

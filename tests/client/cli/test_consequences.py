@@ -86,7 +86,7 @@ class Consequences(unittest.TestCase):
         self.assertEqual(self.show(child, "state", "birth_year", "wishes", "unused"), ["waiting", 2022, [1, 2, 3], 0])
         self.assertEqual(sum(row["free_places"] for row in self.query("places", 1)), 3)
 
-        self.refused("kezek help renew", "enrol", child)
+        self.refused(f"application {child} is waiting\n", "enrol", child)
         self.refused("no lapse that can be undone", "renew", child, "--evidence", "ee" * 16)
         self.refused("must not be all zeros", "renew", child, "--evidence", "00" * 16)
 
@@ -145,6 +145,30 @@ class Consequences(unittest.TestCase):
         self.kezek("vacancy", 1, 2021, "ordinary", 4)
         self.assertIn("run: kezek retract 1 2021 ordinary 4\n", self.kezek("revoke", number, who="clerk").stderr)
         self.assertEqual(self.query("show", number)["state"], "waiting")
+
+    def test_a_refused_claim_says_when_the_first_place_opens(self) -> None:
+        self.kezek("policy", "set", 1, "--by-wishes", "false")
+        called, last = [self.family(), self.family()], self.family()
+        self.refused("no free place for this child's birth year and kind; see: kezek places 1\n", "claim", last, 1)
+        for day, number in zip((23, 24), called):
+            self.kezek("vacancy", 1, 2021, "ordinary", 1)
+            self.set_clock(f"2026-11-{day}T18:00:01+05:00")
+            cluster.wait_for(lambda: len(self.query("bulletins", 1)) == day - 22, what="the place to be published")
+            if day == 23:
+                self.refused("have been published, and can be claimed from 07:00\n", "claim", last, 1)
+            self.set_clock(f"2026-11-{day + 1}T07:00:01+05:00")
+            cluster.wait_for(lambda: self.show(number, "state") == ["called"], what="the call")
+        self.assertEqual(sorted(each["last_day"] for each in self.query("bulletins", 1)), ["2026-11-26", "2026-11-27"])
+        self.refused("it can be claimed from 07:00 on 2026-11-27\n", "claim", last, 1)
+
+    def test_a_refused_actor_or_date_is_explained(self) -> None:
+        key = "--key-hash", "ab" * 32
+        self.refused("the first actor must be", "actor", "set", 1, "--role", "clerk", "--territory", 1, *key)
+        self.allow()
+        self.refused("actor 1 is the last administrator", "actor", "set", 1, "--role", "none", "--territory", 0)
+        self.refused("(applied_at) is in the future", "apply", "--territory", 1, "--birth-year", 2021, "--kind",
+                     "ordinary", "--category", "general", "--child", "ab" * 16, "--applied-at", "2027-01-01")
+        self.refused("birth year is later than the application date", "correct", self.family(), 2027, "ordinary")
 
     def test_a_refused_claim_promises_no_publication_in_a_halted_territory(self) -> None:
         number = self.family()

@@ -90,7 +90,7 @@ class OlderRegister(unittest.TestCase):
         code, said = self.type("yes\n")
         self.assertEqual(code, 0)
         self.assertIn("is now closed permanently", said)
-        self.assertIn("register of Алматы is closed, so nobody can", self.apply(6, 2, "--applied-at", "2023-05-10"))
+        self.assertIn("register of territory 3 is closed, so nobody can", self.apply(6, 2, "--applied-at", "2023-05-10"))
         self.assertIn("is closed, and cannot be reopened", self.kezek("policy", "set", "3", "--register-closed", "false", code=1).stderr)
         self.kezek("policy", "set", "3", "--evening", "19:00")  # no question any more
 

@@ -9,6 +9,7 @@ from test_actors import Case, cluster, made_up
 
 EVIDENCE = "--evidence", "ee" * 16
 CHILDREN = itertools.count(1)
+PLAIN = "kezek: wrong_state: the application's state does not allow it\n"
 
 
 class Scopes(Case):
@@ -40,6 +41,14 @@ class Territories(Scopes):
         self.assertEqual(list(copy.glob("*")), [])
         self.grant("portal", "auditor", 0)
         self.kezek("snapshot", "save", copy, by="portal")
+
+    def test_a_refusal_describes_only_the_keys_own_territory(self):
+        own, other = self.enter(), self.enter(territory=2)
+        self.grant("clerk", "clerk", 1)
+        self.assertIn("territory 1 has no kindergarten 9", self.kezek("wish", own, 9, by="clerk", code=4).stderr)
+        self.assertIn("there is no such kindergarten", self.kezek("wish", other, 9, by="clerk", code=4).stderr)
+        self.assertEqual(self.kezek("ready", other, by="clerk", code=6).stderr, "kezek: not_allowed: actor 2 does not "
+                         "have permission for this: its role is clerk, in territory 1\n")
 
     def test_a_configuration_that_names_the_former_option_loads_and_opens_nothing(self):
         other = self.enter(territory=2)
@@ -81,6 +90,13 @@ class Heads(Scopes):
             self.kezek("children", *words, by="head1", code=6)
         self.assertEqual(self.query("children", 2, by="head2"), [{"application": mover}])
 
+    def test_a_refusal_tells_a_head_nothing_about_other_children(self):
+        for number in self.enter(), self.enter(territory=2), self.attend(2):
+            self.assertIn(f"application {number} is ", self.kezek("enrol", number, code=1).stderr)
+            self.assertEqual(self.kezek("enrol", number, by="head1", code=1).stderr, PLAIN)
+        refusal = self.kezek("rest", number, by="head1", code=6)
+        self.assertIn("its role is kindergarten, of kindergarten 1\n", refusal.stderr)
+
     def test_a_head_still_reads_what_is_public_in_its_territory(self):
         waiting = self.enter()
         for words in ("position", waiting), ("queue", 1, 2024, "ordinary"), ("places", 1), ("kindergarten", "list", 1):
@@ -104,6 +120,9 @@ class Heads(Scopes):
         self.assertEqual(read(leaving, "head3"), read(leaving, "chief"))
 
         self.kezek("enrol", arriving, by="head1")
+        self.assertIn("it moves to kindergarten 1 ", self.kezek("enrol", arriving, by="head1", code=1).stderr)
+        self.assertIn("transfer to kindergarten 2 ", self.kezek("leave", leaving, code=1).stderr)
+        self.assertEqual(self.kezek("leave", leaving, by="head1", code=1).stderr, PLAIN)
         self.kezek("enrol", leaving, by="head2")
         self.kezek("show", leaving, by="head1", code=6)
         self.kezek("leave", arriving, by="head1")

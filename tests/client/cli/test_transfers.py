@@ -5,6 +5,7 @@ import datetime
 import json
 import os
 import pathlib
+import struct
 import subprocess
 import sys
 import unittest
@@ -12,6 +13,7 @@ from typing import Any
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "cluster"))
 
+import client  # noqa: E402
 import cluster  # noqa: E402
 
 KEZEK = os.environ.get("KEZEK", "kezek")
@@ -95,11 +97,11 @@ class Transfers(unittest.TestCase):
         self.assertIsNone(self.query("show", first)["destination"])
 
     def test_a_policy_has_transfers_only_if_they_are_given(self) -> None:
-        self.refused("add --by-wishes true", "policy", "set", 1, "--transfers", "true")
+        self.refused("set --by-wishes true", "policy", "set", 1, "--transfers", "true")
         self.assertIs(self.query("policy", "set", 1, "--by-wishes", "true", "--transfers", "true")["transfers"], True)
         self.assertNotIn("transfers", self.query("policy", "set", 1, "--access-days", 2))
         self.assertIs(self.query("territory", "show", 1)["transfers"], True)
-        self.refused("add --transfers false", "policy", "set", 1, "--by-wishes", "false")
+        self.refused("or --transfers false", "policy", "set", 1, "--by-wishes", "false")
 
     def test_refusals_about_attendance_say_what_to_do(self) -> None:
         child, other = self.attend(1), self.apply()
@@ -118,6 +120,30 @@ class Transfers(unittest.TestCase):
         self.refused("under another application", "attend", child, 3, *EVIDENCE, code=5)
         self.refused("there is no kindergarten 9", "children", 9, code=4)
         self.refused("must be one of attending, arriving, wishing", "children", 1, "leaving", code=2)
+
+    def test_a_cause_is_that_of_the_state_which_refused(self) -> None:
+        child = self.apply()
+        lines = "".join(json.dumps({"type": each, "application": child}) + "\n" for each in ("ready", "withdraw"))
+        self.refused(f"application {child} is waiting", "load", "-", text=lines)
+        self.refused(f"application {child} is withdrawn", "ready", child)
+
+    def test_a_retry_gets_a_cause_only_for_a_fault_of_the_command(self) -> None:
+        child = self.apply()
+        self.refused("is waiting", "ready", child, "--request", "01" * 16)
+        self.kezek("withdraw", child)
+        self.refused("state does not allow it", "ready", child, "--request", "01" * 16)
+        for _ in range(2):
+            self.refused("list each kindergarten only once", "wish", child, 1, 1, "--request", "02" * 16)
+
+    def test_only_a_client_of_version_8_gets_causes(self) -> None:
+        child = self.apply()
+        for version, cause, values in (7, 0, b""), (8, 26, bytes(8)):
+            record = client.encode({"type": "ready", "request": f"{version:032x}", "application": child})
+            with self.nodes[1].connect() as connection:
+                connection.send(cluster.HELLO, 0, struct.pack("<16xI", version))
+                connection.send(client.SUBMIT, 1, struct.pack("<HHHH", 1, 0, len(record), 0) + record)
+                body = next(body for kind, _, body in iter(connection.receive, None) if kind == client.RESULTS)
+            self.assertEqual((body[4:8], body[28:]), (bytes([0, 8, 0, cause]), values))
 
     def test_the_birth_year_of_an_attending_child_is_corrected_as_the_refusal_says(self) -> None:
         child = self.attend(1)

@@ -140,7 +140,8 @@ static void a_callback_may_cancel_what_is_answered_next(void **state)
 
 /* ---- Refusals ---- */
 
-static const char *refusal_text(struct kezek_command command, uint8_t result)
+static const char *refusal_text(struct kezek_command command, uint8_t result,
+                                enum kz_because because)
 {
     static struct kezek_outcome outcome;
 
@@ -150,7 +151,7 @@ static const char *refusal_text(struct kezek_command command, uint8_t result)
         kezek_client_submit(script.client, &command, scripted_copy_outcome, &outcome, NULL),
         KEZEK_OK);
     scripted_answer(&script, scripted_expect(&script, KZ_MESSAGE_SUBMIT).tag, 1,
-                    (struct kz_answer){.result = result, .index = 9});
+                    (struct kz_answer){.result = result, .index = 9, .cause.because = because});
     scripted_finish(&script);
     assert_int_equal(outcome.code, KEZEK_REFUSED);
     return outcome.text;
@@ -164,8 +165,9 @@ static void every_refusal_has_a_text(void **state)
         .kind = "ordinary", .category = "general", .child = {1}};
     (void)state;
     for (uint8_t result = KZ_RESULT_CONFLICT; result < KZ_RESULT_END; result++)
-        assert_true(strlen(refusal_text(ready, result)) > 10);
-    assert_non_null(strstr(refusal_text(unborn, KZ_RESULT_INVALID), "birth year"));
+        assert_true(strlen(refusal_text(ready, result, KZ_BECAUSE_NONE)) > 10);
+    assert_non_null(
+        strstr(refusal_text(unborn, KZ_RESULT_INVALID, KZ_BECAUSE_FUTURE_BIRTH), "birth year"));
 }
 
 /* ---- The state of the connection ---- */

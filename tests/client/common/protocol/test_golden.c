@@ -96,6 +96,19 @@ static void add_ordered_commands(void)
     add_line("submit-ordered");
 }
 
+static void add_causes(void)
+{
+    static const struct kz_answer answers[] = {
+        {KZ_ANSWER_APPLIED, KZ_RESULT_WRONG_STATE, .index = 5, .time = TIME_MS,
+         .cause = {KZ_BECAUSE_IN_TRANSFER, {7, 20803}}},
+        {KZ_ANSWER_APPLIED, .index = 6, .time = TIME_MS},
+        {KZ_ANSWER_APPLIED, KZ_RESULT_INVALID, .index = 7, .time = TIME_MS,
+         .cause.because = KZ_BECAUSE_NO_EVIDENCE},
+    };
+    kz_results_encode(&writer, TAG, answers, sizeof answers / sizeof answers[0]);
+    add_line("results-causes");
+}
+
 static void add_watch(void)
 {
     static const uint8_t previous_hash[KZ_HASH_SIZE] = {6, 7};
@@ -225,6 +238,7 @@ static void write_lines(FILE *out)
     add_greetings();
     add_commands();
     add_ordered_commands();
+    add_causes();
     add_watch();
     add_queries();
     add_answers();

@@ -3,7 +3,6 @@
 """Checks that the tests' own client and their fake node speak this build's protocol, as golden/frames.txt has it."""
 import pathlib
 import re
-import struct
 import sys
 import unittest
 
@@ -26,11 +25,13 @@ class Harness(unittest.TestCase):
     def test_its_frames_have_the_golden_bytes(self) -> None:
         results = (fake.applied(5, "not_next"), fake.result(fake.UNAVAILABLE, index=3, reason=3, retry_ms=100),
                    fake.result(fake.REFUSED, "not_allowed", reason=28))
+        causes = fake.refused(5, "wrong_state", 27, 7, 20803), fake.applied(6), fake.refused(7, "invalid", 1)
         changed = fake.changed(fake.UNAVAILABLE, reason=14, index=7, leader=2, sentence="wait")
         for name, kind, body in (
                 ("hello", fake.HELLO, cluster.HELLO_BODY),
                 ("welcome", fake.WELCOME, fake.welcome(3, 2, b"c:2", actor=12, role=2, flags=1)),
-                ("results", fake.RESULTS, struct.pack("<HH", len(results), 0) + b"".join(results)),
+                ("results", fake.RESULTS, fake.results(*results)),
+                ("results-causes", fake.RESULTS, fake.results(*causes)),
                 ("changed", fake.CHANGED, changed)):
             self.assertEqual(cluster.seal(kind, TAG, body).hex(), GOLDEN[name], name)
 

@@ -357,9 +357,15 @@ static void answers_come_back(void **state)
     struct kz_answer again[4];
     uint16_t count;
     const struct kz_answer answers[] = {
-        {KZ_ANSWER_APPLIED, KZ_RESULT_NO_PLACE, 0, 0, 1ull << 40, 1796101200000},
-        {KZ_ANSWER_BUSY, 0, KZ_REASON_REFUSALS, 250, 0, 0},
-        {KZ_ANSWER_UNKNOWN, 0, 0, 0, 0, 0},
+        {KZ_ANSWER_APPLIED,
+         KZ_RESULT_NO_PLACE,
+         0,
+         0,
+         1ull << 40,
+         1796101200000,
+         {KZ_BECAUSE_UNPUBLISHED, {1080, 420}}},
+        {KZ_ANSWER_BUSY, 0, KZ_REASON_REFUSALS, .retry_ms = 250},
+        {KZ_ANSWER_REFUSED, .cause = {KZ_BECAUSE_END, {1, UINT32_MAX}}}, /* From a newer node. */
     };
     struct kz_writer writer = fresh();
     kz_results_encode(&writer, TAG, answers, 3);
@@ -376,6 +382,9 @@ static void answers_come_back(void **state)
         assert_int_equal(again[i].retry_ms, answers[i].retry_ms);
         assert_true(again[i].index == answers[i].index);
         assert_true(again[i].time == answers[i].time);
+        assert_int_equal(again[i].cause.because, answers[i].cause.because);
+        assert_memory_equal(again[i].cause.values, answers[i].cause.values,
+                            sizeof again[i].cause.values);
     }
 }
 

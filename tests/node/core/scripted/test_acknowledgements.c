@@ -109,7 +109,7 @@ static void an_entry_that_turns_out_to_be_a_repeat_is_answered_with_the_original
 {
     (void)state;
     const struct kz_entry entry = territory(1);
-    const struct kz_outcome outcome = {KZ_RESULT_REPEATED, KZ_RESULT_NOT_ALLOWED, 2};
+    const struct kz_outcome outcome = {KZ_RESULT_REPEATED, KZ_RESULT_NOT_ALLOWED, .first_index = 2};
     lead("Vvv");
     hold_peers(true);
     uint64_t tag = submit(entry);

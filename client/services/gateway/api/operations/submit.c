@@ -2,11 +2,11 @@
 /* Submits commands through libkezek, and converts their outcomes to HTTP responses. */
 #include "client/services/gateway/api/operations/submit.h"
 
+#include "client/common/protocol/refusal_text.h"
 #include "client/services/gateway/api/call/authentication.h"
 #include "client/services/gateway/api/call/budget.h"
 #include "client/services/gateway/api/operations/place_availability_times.h"
 #include "client/services/gateway/api/operations/preconditions.h"
-#include "client/services/gateway/api/operations/refusal_reasons.h"
 #include "client/services/gateway/api/services/write_probe.h"
 #include "client/services/gateway/api/state/read_your_writes.h"
 
@@ -14,9 +14,13 @@
 
 /* ---- Responses ---- */
 
+/* Returns the API's reason for a refusal. Its cause comes from the rules of the mirror, so that a
+ * retry, for which a node sends none, has one too. */
 static const char *find_reason(const struct kz_call *call, const struct kezek_outcome *outcome)
 {
     struct kz_entry command;
+    struct kz_refusal_cause cause;
+    uint8_t result = KZ_RESULT_NONE;
 
     if (outcome->record == NULL ||
         kz_record_decode(outcome->record, outcome->record_size, &command) != KZ_OK)
@@ -30,7 +34,11 @@ static const char *find_reason(const struct kz_call *call, const struct kezek_ou
         !kz_auth_is_partner_of(call, command.application.territory))
         return NULL;
     const struct kz_view view = kz_call_view(call);
-    return kz_refusal_reason(&view, &command, outcome->result);
+    (void)kz_enum_name_find(&kz_result_names, outcome->result, strlen(outcome->result), &result);
+    command.time = view.now;
+    if (kz_machine_explain(view.machine, &command, &cause) != result)
+        cause.because = KZ_BECAUSE_NONE;
+    return kz_refusal_name(&command, result, &cause);
 }
 
 static bool has_reason(const struct kezek_outcome *outcome, const char *name)
