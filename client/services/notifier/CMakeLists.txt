@@ -9,7 +9,7 @@ kz_library(kz_notifier
     dispatch/dispatcher.c dispatch/examination.c dispatch/jobs.c dispatch/sending.c
     pacing/outbox.c pacing/pause.c pacing/allowance.c
     requests/contacts.c requests/decisions.c requests/handler.c requests/mask.c requests/reminders.c requests/request.c
-    requests/responses.c requests/retry.c requests/signing_order.c requests/stored.c requests/subscriptions.c
+    requests/responses.c requests/retry.c requests/stored.c requests/subscriptions.c
     requests/unreached.c
     store/database.c store/database_file.c store/database_schema.c store/decisions.c store/disk_probe.c store/store_v1.c
     store/done_requests.c store/subscription_rows.c store/subscription_store.c

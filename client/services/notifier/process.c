@@ -15,7 +15,6 @@
 #include "client/services/notifier/metrics.h"
 #include "client/services/notifier/push_key_check.h"
 #include "client/services/notifier/requests/handler.h"
-#include "client/services/notifier/requests/signing_order.h"
 #include "client/services/notifier/store/disk_probe.h"
 #include "client/services/shared/cluster_clock.h"
 #include "client/services/shared/ipc/client.h"
@@ -53,7 +52,6 @@ struct process {
     struct kz_mail *mail;
     struct kz_push *push;
     struct kz_request_handler requests;
-    struct kz_signing_order signing_order;
     struct kz_retention retention;
     struct kz_ipc_server *server;
     /* True once the mirror has caught up after startup, so that notifications may be sent. */
@@ -288,7 +286,6 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
         .dispatcher = process->dispatcher,
         .push = process->push,
         .limits = kz_rate_limit_create(),
-        .signing_order = &process->signing_order,
         .loop = &process->loop,
         .current_state = current_state,
         .context = process,

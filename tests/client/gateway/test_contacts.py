@@ -291,6 +291,8 @@ class Contacts(TownCase):
         self.assertEqual(self.staff(self.clerk, path, CONTACT)[0], 200)
         self.assertEqual(self.staff(self.clerk, path, mistyped, ago_s=30)[0], 412)
         self.assertEqual(self.staff(self.clerk, f"{path}/erase", {}, ago_s=30)[0], 412)
+        self.restart_notifier()
+        self.assertEqual(self.staff(self.clerk, path, mistyped, ago_s=30)[0], 412)
         self.assertEqual(self.staff(self.clerk, path, CONTACT, ago_s=30)[0], 200)
         self.assertEqual(self.look(self.clerk, family)[1], SHOWN)
         self.assertEqual(self.staff(self.clerk, f"{path}/erase", {})[0], 200)

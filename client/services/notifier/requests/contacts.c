@@ -56,17 +56,18 @@ static json_t *write_contact(const struct kz_notifier_request *request,
     const json_t *revision = json_object_get(seen, "contact_revision");
     struct kz_family_contact stored;
     struct kz_error error;
+    bool is_in_order = true;
 
     if (seen != NULL && !json_is_integer(revision))
         return kz_request_problem("invalid", "seen: must have the integer contact_revision");
-    if (kz_contact_read(database, &request->view, request->number, &stored, &error) != KZ_OK)
+    if (kz_contact_read(database, &request->view, request->number, &stored, &error) != KZ_OK ||
+        kz_request_keep_order(request, NULL, &is_in_order, &error) != KZ_OK)
         return kz_request_failure(&error);
     contact->application = request->number;
     memcpy(contact->code_hash, request->code_hash, KZ_ID_SIZE);
     contact->at = request->view.now > stored.at ? request->view.now : stored.at + 1;
     contact->is_by_staff = request->actor.number != 0;
 
-    bool is_in_order = kz_request_keep_order(request, NULL);
     bool is_outdated = seen != NULL ? json_integer_value(revision) != stored.at : !is_in_order;
     if (is_outdated && !is_repetition(contact, &stored))
         return refuse_changed(

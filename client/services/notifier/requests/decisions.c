@@ -111,8 +111,10 @@ json_t *kz_request_add_decision(const struct kz_notifier_request *request)
     const struct kz_decision *earlier = find_earlier(&stored, &decision);
     json_t *refusal = refuse_late(request->view.machine, &decision, earlier);
     if (refusal != NULL) return refusal;
-    if (!kz_request_keep_order(request, decision.request) && earlier != NULL &&
-        !is_same(earlier, &decision))
+    bool is_in_order = true;
+    if (kz_request_keep_order(request, decision.request, &is_in_order, &error) != KZ_OK)
+        return kz_request_failure(&error);
+    if (!is_in_order && earlier != NULL && !is_same(earlier, &decision))
         return kz_request_problem("conflict", "request: this key has signed a later reason for the "
                                               "command; sign this one again to replace it");
     if (earlier == NULL && stored.count == KZ_DECISIONS_MAX)

@@ -5,8 +5,9 @@
 #include "client/common/process/logger.h"
 #include "client/services/notifier/contacts/contact_store.h"
 #include "client/services/notifier/content/due_notification.h"
-#include "client/services/notifier/requests/signing_order.h"
+#include "client/services/notifier/store/done_requests.h"
 #include "client/services/shared/requests/jws.h"
+#include "statemachine/base/bytes.h"
 
 #include <string.h>
 
@@ -54,16 +55,28 @@ json_t *kz_request_refuse_ended(const struct kz_notifier_request *request)
                               "enrolled child needs wishes for a transfer first");
 }
 
-bool kz_request_keep_order(const struct kz_notifier_request *request, const uint8_t *command)
+enum kz_status kz_request_keep_order(const struct kz_notifier_request *request,
+                                     const uint8_t *command, bool *out_is_in_order,
+                                     struct kz_error *error)
 {
-    if (request->actor.number == 0) return true;
-    struct kz_signed_write write = {
-        .application = request->number,
-        .actor = request->actor.number,
-        .signed_s = kz_jws_issued_s(kz_request_text(request->json, "staff")),
-    };
-    if (command != NULL) memcpy(write.request, command, KZ_ID_SIZE);
-    return kz_signing_order_advance(request->handler->signing_order, &write);
+    struct kz_database *database = request->handler->database;
+    uint8_t subject[8 + 4 + KZ_ID_SIZE];
+    struct kz_writer writer = kz_writer_init(subject, sizeof subject);
+    uint8_t hash[KZ_SHA256_SIZE];
+    int64_t latest_ms = 0;
+
+    *out_is_in_order = true;
+    if (request->actor.number == 0) return KZ_OK;
+    kz_write_u64(&writer, request->number);
+    kz_write_u32(&writer, request->actor.number);
+    if (command != NULL) kz_write_bytes(&writer, command, KZ_ID_SIZE);
+    kz_sha256(subject, kz_writer_size(&writer), hash);
+
+    int64_t signed_ms = 1000 * kz_jws_issued_s(kz_request_text(request->json, "staff"));
+    enum kz_status status = kz_done_requests_find(database, hash, &latest_ms, error);
+    if (status != KZ_OK) return status;
+    *out_is_in_order = signed_ms >= latest_ms;
+    return signed_ms > latest_ms ? kz_done_requests_add(database, hash, signed_ms, error) : KZ_OK;
 }
 
 int64_t kz_request_midnight(const struct kz_notifier_request *request, int32_t days)

@@ -11,7 +11,6 @@ struct kz_database;
 struct kz_family_contact;
 struct kz_push;
 struct kz_rate_limit;
-struct kz_signing_order;
 
 /* The parts of the notifier that requests use. */
 struct kz_request_handler {
@@ -23,7 +22,6 @@ struct kz_request_handler {
     const struct kz_push *push; /* The Web Push channel, or NULL if it is disabled. */
     /* The rate limit for confirmation messages, whose recipients may not have asked for them. */
     struct kz_rate_limit *limits;
-    struct kz_signing_order *signing_order;
     uv_loop_t *loop;
     bool has_channel[KZ_CHANNEL_END];
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
@@ -71,9 +69,13 @@ json_t *kz_request_failure(const struct kz_error *error);
 json_t *kz_request_refuse_ended(const struct kz_notifier_request *request);
 
 /* Records a write of the application's contact or, if COMMAND is not NULL, of the reason for the
- * command with that request id. Returns false if the signer has already made a later one. A
- * family's request has no time, so it is always in order. */
-bool kz_request_keep_order(const struct kz_notifier_request *request, const uint8_t *command);
+ * command with that request id. OUT_IS_IN_ORDER is false if the same actor has signed a later one.
+ * Other actors' times are not compared, because a clock may be wrong by minutes. A family's request
+ * has no time, so it is always in order. The caller's durable write also syncs this record.
+ * Errors: those of database.h. */
+enum kz_status kz_request_keep_order(const struct kz_notifier_request *request,
+                                     const uint8_t *command, bool *out_is_in_order,
+                                     struct kz_error *error);
 
 /* Returns the time at which the local day DAYS after today begins. */
 int64_t kz_request_midnight(const struct kz_notifier_request *request, int32_t days);

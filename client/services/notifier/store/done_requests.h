@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The requests that have taken effect, by which the notifier recognizes a retry.
+/* The recent requests, by which the notifier recognizes a retry or a delayed request.
  *
- * A row has only a time and a hash. The hash covers the request's random id, which is not stored,
- * so it reveals nothing about the request. The functions fail as those of database.h do. */
+ * A row has only a time and a hash. The hash of a request covers its random id, which is not
+ * stored, so it reveals nothing about the request. kz_request_keep_order() adds rows with the time
+ * of an actor's latest signature, whose hashes cover no personal data.
+ *
+ * The functions fail as those of database.h do. */
 #ifndef KZ_NOTIFIER_STORE_DONE_REQUESTS_H
 #define KZ_NOTIFIER_STORE_DONE_REQUESTS_H
 
