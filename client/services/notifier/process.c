@@ -15,6 +15,7 @@
 #include "client/services/notifier/metrics.h"
 #include "client/services/notifier/push_key_check.h"
 #include "client/services/notifier/requests/handler.h"
+#include "client/services/notifier/restored_store.h"
 #include "client/services/notifier/store/disk_probe.h"
 #include "client/services/shared/cluster_clock.h"
 #include "client/services/shared/ipc/client.h"
@@ -119,6 +120,20 @@ static void on_entry(void *context, const struct kz_mirror_entry *entry)
                                    entry->entry);
 }
 
+static void reconcile_store(const struct process *process)
+{
+    const struct kz_machine *machine = kz_mirror_machine(process->mirror);
+    const struct kz_view view = {.machine = machine,
+                                 .now = kz_machine_time(machine),
+                                 .changes = kz_mirror_changes(process->mirror),
+                                 .mirror = process->mirror};
+    struct kz_error error;
+
+    if (kz_restored_store_reconcile(process->store, process->options->addresses, &view, &error) !=
+        KZ_OK)
+        kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
+}
+
 static void on_event(void *context, enum kz_logger_level level, const char *text)
 {
     (void)context;
@@ -177,6 +192,7 @@ static void on_timer(uv_timer_t *timer)
     if (!process->has_begun && kz_mirror_is_confirmed(process->mirror) &&
         kz_cluster_clock_is_known(process->clock)) {
         uv_timer_set_repeat(timer, WATCH_MS);
+        reconcile_store(process);
         process->has_begun = true;
         kz_change_feed_start(process->feed);
         kz_logger_write(KZ_LEVEL_INFO, "ready");

@@ -19,6 +19,8 @@ from kezek_setup.base.system import Failure
 
 NAME = "addresses"
 WAL, WAL_INDEX = f"{NAME}-wal", f"{NAME}-shm"
+RESTORED = f"{NAME}.restored"
+"""Marks a store that lacks recent changes. See client/services/notifier/restored_store.h."""
 VERSION_1 = b"messages\1\0\0\0"
 STORE_ID_COUNTER = 2
 MIGRATED = "migrated"
@@ -151,6 +153,7 @@ def read_loose_copy(directory: Path) -> dict[Path, bytes]:
 
 
 def prepare_restore(directory: Path) -> None:
-    """Removes what belongs to the store that is replaced. SQLite would apply its write-ahead log to the new one."""
+    """Marks the store as restored, and removes the former one's write-ahead log, which SQLite would apply to it."""
+    files.write(directory / RESTORED, b"")
     for path in (directory / WAL, directory / WAL_INDEX, paths.NOTIFIER_STORE_ID):
         path.unlink(missing_ok=True)

@@ -198,6 +198,25 @@ class Lifetime(DeskCase):
         self.act(family, "withdraw")
         self.assertNotIn(ON_THE_PAGE, town.read(family, "withdrawn"))
 
+    def test_a_restored_store_does_not_notify_a_family_that_staff_informed_personally(self) -> None:
+        town, directory = self.town, self.town.directory / "addresses"
+        quiet, own, explained, live = (town.join() for _ in range(4))
+        request = self.explain(explained)
+        backup = notifier_store.copy_in_place(directory / "addresses")
+        self.act(quiet, "withdraw", self.explain(quiet, quiet=True))
+        town.stop("messages")
+        town.act(own, "withdraw")
+        self.act(explained, "withdraw", request)
+        (directory / "addresses").write_bytes(backup.content)
+        (directory / notifier_store.RESTORED).touch()
+        town.start_mailing()
+        town.wait_for(lambda: self.rows("subscriptions", quiet) == 0)
+        self.act(live, "withdraw")
+        for family in own, explained, live:
+            town.read(family, "withdrawn")
+        self.assertEqual(town.names(quiet), [])
+        self.assertFalse((directory / notifier_store.RESTORED).exists())
+
     def test_a_departure_can_be_quiet(self) -> None:
         town, family = self.town, self.town.apply()
         town.write("policy", "set", 1, "--by-wishes", "true", "--transfers", "true")
@@ -219,11 +238,20 @@ class Lifetime(DeskCase):
             town.subscribe("mail", f"{family[0]}@example.kz", family, language="en")
             town.confirm(town.read(family, "confirm"))
         town.read(quiet, "transfer")
+        directory = town.directory / "addresses"
+        backup = notifier_store.copy_in_place(directory / "addresses")
         self.assertEqual(self.act(quiet, "decline", self.explain(quiet, quiet=True)), 200)
         town.read(partner, "transfer_cancelled")
         town.wait_for(lambda: self.rows("subscriptions", quiet) == 0)
         self.assertEqual(town.names(quiet), ["transfer"])
         self.assertTrue(self.listed(quiet)[0]["quiet"])
+
+        town.stop("messages")
+        (directory / "addresses").write_bytes(backup.content)
+        (directory / notifier_store.RESTORED).touch()
+        town.start_mailing()
+        town.wait_for(lambda: self.rows("subscriptions", quiet) == 0)
+        self.assertEqual(set(town.names(quiet)), {"transfer"})
 
         sent = len(town.inbox(quiet))
         town.act(quiet, "wish", kindergartens=[2])

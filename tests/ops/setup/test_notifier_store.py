@@ -110,7 +110,8 @@ class NotifierStore(sandbox.Sandbox):
         self.notifier.close()
         shutil.rmtree(paths.ADDRESSES)
         town_files.put_back(State(), town_files.from_loose_files(None, self.root / "own"), {})
-        self.assertEqual(sorted(os.listdir(paths.ADDRESSES)), ["addresses", "push-key"])
+        self.assertEqual(sorted(os.listdir(paths.ADDRESSES)), ["addresses", "addresses.restored", "push-key"])
+        self.assertEqual(sorted(path.name for path in self.back_up()), ["addresses", "push-key"])
         self.assertEqual(self.count_rows(), 300)
 
     def test_version_1_is_restored_and_its_migration_is_no_loss(self):
