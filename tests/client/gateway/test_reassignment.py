@@ -9,9 +9,11 @@ import unittest
 
 import office
 import portal
+import second_gateway
 from office import refusal
 
 EVIDENCE = "5b" * 16
+SEEN = {"state": "enrolled", "category": "general", "birth_year": 2022, "kind": "ordinary", "attends": 1}
 
 
 class Reassignment(unittest.TestCase):
@@ -71,6 +73,34 @@ class Reassignment(unittest.TestCase):
                                f"Content-Length: {len(text)}\r\n\r\n".encode() + text)
         self.town.wait_for(lambda: self.attendance() == {mover: (2, [3])})
         self.assertEqual(self.post(path, body, key)[0], 200)
+
+    def test_a_gateway_that_fails_after_the_leave_does_not_separate_it_from_the_attend(self):
+        number = self.child(1)
+        path, body, key = self.request(number)
+        text = json.dumps(body | {"seen": SEEN}).encode()
+        with second_gateway.start(self.town) as (second, relay), second.connect() as connection, relay.holding_mirror():
+            connection.sendall(f"POST {path} HTTP/1.1\r\nHost: localhost\r\nIdempotency-Key: {key}\r\n"
+                               f"Content-Length: {len(text)}\r\n\r\n".encode() + text)
+            self.town.wait_for(lambda: self.attendance() != {number: (1, [])})
+            self.town.catch_up()
+            self.assertEqual(self.attendance(), {number: (2, [])})
+
+    def test_a_child_who_has_left_unseen_by_the_gateway_is_not_recorded_in_the_other_section(self):
+        number = self.child(1)
+        path, body, key = self.request(number)
+        with second_gateway.start(self.town) as (second, relay), relay.holding_mirror():
+            self.town.kezek("leave", number)
+            self.assertEqual(second.post(path, body, key=key)[0], 409)
+        self.town.catch_up()
+        self.assertEqual(self.attendance(), {})
+
+    def test_a_request_with_seen_restores_the_wishes_and_can_be_repeated(self):
+        mover = self.child(1, (2, 3))
+        path, body, key = self.request(mover, wish=3)
+        self.assertEqual(self.post(path, body | {"seen": SEEN | {"attends": 3}}, key)[0], 412)
+        for _ in range(2):
+            self.assertEqual(self.post(path, body | {"seen": SEEN}, key)[0], 200)
+            self.assertEqual(self.attendance(), {mover: (2, [3])})
 
     def test_a_retry_finishes_a_child_who_has_only_left(self):
         number = self.child(1)

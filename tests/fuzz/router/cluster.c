@@ -19,6 +19,7 @@ WRAP(kz_client_cluster);
 WRAP(kz_relay_enable);
 WRAP(kz_relay_join_near_leader);
 WRAP(kz_relay_leader_checks_revisions);
+WRAP(kz_relay_node_supports_ties);
 WRAP(kz_relay_tie_last);
 
 enum cluster_fault {
@@ -104,6 +105,12 @@ void __wrap_kz_relay_join_near_leader(struct kezek_client *watcher,
 void __wrap_kz_relay_tie_last(struct kezek_client *client)
 {
     (void)client;
+}
+
+bool __wrap_kz_relay_node_supports_ties(const struct kezek_client *client)
+{
+    (void)client;
+    return true;
 }
 
 bool __wrap_kz_relay_leader_checks_revisions(const struct kezek_client *client)

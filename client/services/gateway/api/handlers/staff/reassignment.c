@@ -3,11 +3,15 @@
  *
  * The rules have no entry for that, so it is a `leave` and an `attend` (R44, R43), and for a mover
  * a `wish` that restores its list. They come in one request, so that a client that disappears
- * cannot leave the child between two sections. A retry writes whichever of them are missing. */
+ * cannot leave the child between two sections. A retry writes whichever of them are missing.
+ *
+ * The `attend` is tied to the `leave`, so that a failure of the gateway cannot separate them. That
+ * needs a revision, because an `attend` would also apply to a child who has just left. */
+#include "client/lib/relay.h"
 #include "client/replay/history/sections.h"
 #include "client/services/gateway/api/call/signed_commands.h"
 #include "client/services/gateway/api/handlers/handlers.h"
-#include "client/services/gateway/api/operations/submit.h"
+#include "client/services/gateway/api/operations/command_pair.h"
 #include "client/services/gateway/views/kindergartens/kindergarten_management.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/actor_request.h"
@@ -69,14 +73,14 @@ static struct kz_problem find_obstacle(const struct kz_call *call, uint32_t targ
     return (struct kz_problem){.code = fields.open ? NULL : "closed"};
 }
 
-static struct kz_problem find_problem(const struct kz_call *call)
+static struct kz_problem find_problem(const struct kz_call *call,
+                                      struct kz_signed_command *out_attend)
 {
     static const uint8_t zeros[KZ_ID_SIZE];
-    struct kz_signed_command attend;
     struct kz_signed_command wish;
 
-    if (!read_follower(call, "attend", KZ_ATTEND, &attend) ||
-        memcmp(attend.entry.attend.evidence, zeros, sizeof zeros) == 0)
+    if (!read_follower(call, "attend", KZ_ATTEND, out_attend) ||
+        memcmp(out_attend->entry.attend.evidence, zeros, sizeof zeros) == 0)
         return (struct kz_problem){.code = "invalid",
                                    .detail = "attend: must be an `attend` with evidence and a new "
                                              "request id, signed together with the `leave`"};
@@ -85,7 +89,7 @@ static struct kz_problem find_problem(const struct kz_call *call)
                                    .detail = "wish: must be a `wish` with a new request id, signed "
                                              "together with the `leave`"};
     if (kz_call_is_in_ledger(call)) return (struct kz_problem){.code = NULL};
-    return find_obstacle(call, attend.entry.attend.kindergarten);
+    return find_obstacle(call, out_attend->entry.attend.kindergarten);
 }
 
 /* Submits the member NAME, which find_problem() has accepted, in place of the previous command. */
@@ -115,10 +119,14 @@ static void on_left(struct kz_call *call)
 
 void kz_post_reassign(struct kz_call *call)
 {
-    const struct kz_problem problem = find_problem(call);
+    struct kz_signed_command attend;
+    const struct kz_problem problem = find_problem(call, &attend);
 
     if (problem.code != NULL) {
         kz_reply_problem(call, &problem);
+    } else if (call->write.precondition.revision != 0 &&
+               kz_relay_node_supports_ties(call->write.client)) {
+        kz_pair_submit_signed(call, &attend, 1, on_attending);
     } else {
         kz_write_submit_signed(call, on_left);
     }
