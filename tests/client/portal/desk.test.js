@@ -604,6 +604,10 @@ function makeImport() {
     }
     return answer;
   };
+  answers["territories/1/contacts/stored"] = () => ({
+    applications: [...store.stored.keys()].map((application) => ({ application, by_family: false, reachable: false, has_contact: true })),
+    next: null,
+  });
   return { answers, store };
 }
 
@@ -615,6 +619,16 @@ async function importRegister(page, { register }, isResumed = false) {
   await button(page, register.compare).click();
   if (!isResumed) await page.getByRole("button", { name: register.bring.replace("{n}", CHILDREN) }).click();
   await page.locator("#with-contacts").waitFor();
+}
+
+/** Returns the number of printed letters, and of those that say that a contact is stored. */
+async function printLetters(page, { register }) {
+  await page.evaluate(() => (window.print = () => {}));
+  await page.getByRole("button", { name: register.print.replace("{n}", CHILDREN) }).click();
+  await page.locator(".letter").first().waitFor({ state: "attached" });
+  const letters = await page.locator(".letter").allTextContents();
+  const { letter } = read("register", "ru");
+  return [letter.wishes, letter.contact].map((text) => letters.filter((one) => one.includes(text)).length);
 }
 
 test("the import sends contacts only if chosen, lists wrong numbers, resumes, and tells the families in its letters", async () => {
@@ -640,13 +654,23 @@ test("the import sends contacts only if chosen, lists wrong numbers, resumes, an
     await sees(page, /saved:\s22\. .*unchanged:\s20\./);
     assert.doesNotMatch(await page.evaluate(() => JSON.stringify({ ...localStorage, ...sessionStorage })), /0000067|Айгүл/);
 
-    await page.evaluate(() => (window.print = () => {}));
-    await page.getByRole("button", { name: words.register.print.replace("{n}", CHILDREN) }).click();
-    await page.locator(".letter").first().waitFor({ state: "attached" });
-    const letters = await page.locator(".letter").allTextContents();
-    const { letter } = read("register", "ru");
-    assert.deepEqual([letter.wishes, letter.contact].map((text) => letters.filter((one) => one.includes(text)).length), [CHILDREN, CHILDREN - 3]);
+    assert.deepEqual(await printLetters(page, words), [CHILDREN, CHILDREN - 3]);
     assert.equal(await countPages(page), CHILDREN);
+
+    await goTo(page, "/en/staff/register");
+    await importRegister(page, words, true);
+    const [list] = await Promise.all([page.waitForEvent("download"), button(page, words.register.save).click()]);
+    assert.deepEqual(await printLetters(page, words), [CHILDREN, CHILDREN - 3]);
+
+    const reprint = async () => {
+      await goTo(page, "/en/staff/register");
+      await page.setInputFiles("#file", { name: "codes.csv", mimeType: "text/csv", buffer: readFileSync(await list.path()) });
+      return printLetters(page, words);
+    };
+    assert.deepEqual(await reprint(), [CHILDREN, CHILDREN - 3]);
+    answers["territories/1/contacts/stored"] = refusal(503, "busy");
+    assert.deepEqual(await reprint(), [CHILDREN, 0]);
+    await sees(page, words.register.contacts_unknown);
   });
   assert.deepEqual([...store.stored.values()], Array(CHILDREN - 3).fill(CONTACT));
 });

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { register } from "words/register";
 
+import { Problem } from "../data/ask";
 import { readCode } from "../data/code";
 import { hashCode } from "../data/secret";
 import { Refused } from "../staff/refused";
@@ -14,6 +15,7 @@ import { Letters } from "./done";
 import { EncodingInUse } from "./encodingChoice";
 import type { Opened } from "./fileChooser";
 import type { Sheet } from "./grid";
+import { addStored, findWithContact } from "./ledger/stored";
 import type { Addressee } from "./letters";
 import { listActive, useJob } from "./queue";
 import { Screen } from "./step";
@@ -33,12 +35,20 @@ interface ReprintProps extends Scope, Pick<Opened, "decoding"> {
 export function Reprint({ saved, decoding, onBack, onEncoding, ...scope }: ReprintProps): JSX.Element {
   const { job, work } = useJob(scope);
   const [children, setChildren] = useState<Addressee[]>();
+  const [isNotifierDown, setNotifierDown] = useState(false);
 
   async function match(begin: (sentence: string) => void): Promise<void> {
     begin(register.comparing);
     const owners = new Map((await listActive(job)).map((known) => [known.secret, known]));
     const hashes = await Promise.all(saved.map(({ code }) => hashCode(code)));
-    setChildren(saved.map((one, i) => ({ ...one, known: owners.get(hashes[i].slice(0, 32))! })).filter(({ known }) => known));
+    const found = saved.map((one, i) => ({ ...one, known: owners.get(hashes[i].slice(0, 32))! })).filter(({ known }) => known);
+    try {
+      await addStored(found.map(({ known }) => known), job);
+    } catch (error) {
+      if (!(error instanceof Problem)) throw error;
+      setNotifierDown(true); // The families need their codes all the same.
+    }
+    setChildren(found);
   }
   useEffect(() => void work.run(match), []);
   return (
@@ -47,7 +57,8 @@ export function Reprint({ saved, decoding, onBack, onEncoding, ...scope }: Repri
       <Working {...work} />
       <Refused problem={work.problem} />
       {children && children.length < saved.length && <p class="notice">{t(register.void_codes, { n: saved.length - children.length, town: scope.territory.name })}</p>}
-      {!!children?.length && <Letters children={children} reachable={new Set()} job={job} />}
+      {isNotifierDown && <p class="notice">{register.contacts_unknown}</p>}
+      {!!children?.length && <Letters children={children} reachable={findWithContact(children)} job={job} />}
     </Screen>
   );
 }

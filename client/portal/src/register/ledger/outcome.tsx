@@ -32,6 +32,7 @@ import { countSpread, countUnanswered } from "./naming";
 import { isPicked, type Picks } from "./picks";
 import { type Places, PlacesForm, usePlaces } from "./places";
 import { Renew } from "./renewing";
+import { findWithContact } from "./stored";
 import { hasOwnList, listToWrite, wishedBy } from "./wishes";
 
 /** Writes entries. BEGIN announces a stage, and COMPARE reads the ledger again. */
@@ -201,7 +202,7 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
   const { toBring, ready, barred, wishing, present, ours, codeless, waiting } = useMemo(() => divide(ledger, places), [places]);
   const corrections = useMemo(() => findCorrections(ledger, places.kindergartenOf), [places]);
   const { refused, refusedChildren, bringAll, renewAll, correctAll } = useWrites(props, places);
-  const [reachable, setReachable] = useState(new Set<number>());
+  const [reachable, setReachable] = useState<Set<number>>();
   const [chosen, setChosen] = useState<{ step: Step; of: Ledger } | undefined>(isResuming ? { step: "letters", of: ledger } : undefined);
   // Another device may have finished an import that was interrupted here.
   const isComplete = toBring.length + wishing.length === 0;
@@ -268,7 +269,7 @@ export function Outcome(props: OutcomeProps): JSX.Element | null {
       <Reloadable territory={town.territory} file={file} />
       {hasNotifier && waiting.length > 0 && <Contacts imported={waiting} job={job} onSaved={(saved) => setReachable(new Set(saved))} />}
       {codeless.length > 0 && <Renew children={codeless} isNotifierDown={ledger.isNotifierDown} onYes={renewAll} />}
-      <Done children={ours} reachable={reachable} counts={counts} ledger={ledger} job={job} />
+      <Done children={ours} reachable={reachable ?? findWithContact(ours)} counts={counts} ledger={ledger} job={job} />
     </Screen>
   );
 }

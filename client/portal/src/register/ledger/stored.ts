@@ -34,6 +34,10 @@ export async function addStored(applications: Known[], job: Job): Promise<void> 
   for (const known of applications) known.stored = stored.get(known.application);
 }
 
+/** Returns the applications of those CHILDREN for which addStored() has found a contact. */
+export const findWithContact = (children: { known: Known }[]): Set<number> =>
+  new Set(children.filter(({ known }) => known.stored?.has_contact).map(({ known }) => known.application));
+
 /** Completes a comparison. Children can be imported while the notifier is down, so that is no error here. */
 export async function withStored(ledger: Ledger, job: Job): Promise<Ledger> {
   const matched = [...ledger.children, ...ledger.gone].flatMap(({ known }) => known ?? []);
