@@ -5,11 +5,11 @@ kz_test(test_gateway_ip_address test_ip_address.c LINKS kz_gateway)
 kz_test(test_gateway_invitation_store test_invitation_store.c LINKS kz_gateway)
 target_compile_definitions(test_gateway_invitation_store PRIVATE
     GOLDEN_PATH="${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/fuzz_invitations/golden")
-kz_test(test_gateway_program_runner test_program_runner.c LINKS kz_gateway)
+kz_test(test_gateway_program_runner test_program_runner.c LINKS kz_notifier)
 kz_test(test_gateway_witness witness/test_witness.c LINKS kz_gateway)
 kz_test(test_gateway_demand_counts test_demand_counts.c LINKS kz_gateway kz_rules_check)
 kz_test(test_gateway_work_pages test_work_pages.c LINKS kz_gateway kz_rules_check)
-kz_test(test_gateway_many_territories test_many_territories.c LINKS kz_gateway kz_rules_check)
+kz_test(test_gateway_many_territories test_many_territories.c LINKS kz_gateway kz_notifier kz_rules_check)
 # The test forbids only the gateway's calls. LLD would also wrap those within the file that defines the function.
 target_link_options(test_gateway_many_territories PRIVATE -fuse-ld=bfd
     -Wl,--wrap=kz_machine_kindergarten_at,--wrap=kz_machine_next_kindergarten)

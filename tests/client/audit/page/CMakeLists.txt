@@ -15,7 +15,8 @@ endforeach()
 add_test(NAME page_limited_memory
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_engine.py ${PROJECT_BINARY_DIR} chromium LimitedMemory)
 add_test(NAME page_reproducible
-    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_reproducible.py ${PROJECT_BINARY_DIR}/kezek-audit.html)
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_reproducible.py ${PROJECT_BINARY_DIR}/kezek-audit.html
+        ${KZ_JANSSON_SOURCE})
 set_tests_properties(page_engine_firefox page_engine_webkit page_limited_memory page_reproducible
     PROPERTIES LABELS release)
 

@@ -19,7 +19,7 @@ class Reproducible(unittest.TestCase):
         source.mkdir()
         for name in ("CMakeLists.txt", "LICENSE", "client", "log", "node", "ops", "statemachine"):
             subprocess.run(["cp", "--recursive", ROOT / name, source], check=True)
-        shutil.copytree(ROOT / "build/jansson", source / "build/jansson")
+        shutil.copytree(JANSSON, source / "build/jansson")
         (source / "client/portal/node_modules/.package-lock.json").touch()
 
         # The version is that of the first build, as an archive of its commit knows it.
@@ -35,5 +35,5 @@ class Reproducible(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    PAGE = pathlib.Path(sys.argv.pop(1))
+    PAGE, JANSSON = pathlib.Path(sys.argv.pop(1)), sys.argv.pop(1)
     unittest.main()
