@@ -151,7 +151,10 @@ static bool read_row(struct kato_decoder *decoder)
     if (csv->count == 0) return true;
     for (unsigned i = 0; i < csv->count; i++) {
         if (encloses_row(csv->cells[i]))
-            return fail(decoder, csv->line, "a quotation mark is not closed in this row");
+            return fail(
+                decoder, csv->line,
+                "a cell has a line break and a code, as if it enclosed other rows; close its "
+                "quotation mark, or remove the line break");
     }
     if (csv->count > decoder->header_count) {
         return fail(decoder, csv->line,
