@@ -51,7 +51,8 @@ fetch_source() (
     { open_suites deb-src "$suite" && cd "$apt_directory" &&
         private_apt --only-source --download-only source "$package" >/dev/null; } ||
         fail "cannot download the source package $package of Debian's $suite. Check the network, that the mirror has" \
-            "this suite with its sources, and that debian-archive-keyring is up to date."
+            "this suite with its sources, and that debian-archive-keyring is up to date. Without a network, unpack" \
+            "version $version into $directory, and copy the package's .dsc file there as $package.dsc."
     [ -f "${package}_$version.orig.tar.gz" ] ||
         fail "Debian's $suite has $(echo "$package"_*.dsc), but Kezek needs version $version"
     mkdir -p "$directory"
