@@ -209,9 +209,10 @@ struct kz_reorganising kz_reorganising_read(const struct kz_merged_territories *
     uint64_t marked = 0;
 
     if (kz_type_is_ending(type)) return read_ending(&reading);
-    if (kz_operation_read_mark(entry, &marked))
-        return marked == 0 ? (struct kz_reorganising){.role = KZ_REORGANISING_FALSE_MOVE}
-                           : read_arrival(&reading, marked);
+    if (kz_operation_read_mark(entry, &marked)) {
+        if (marked != 0) return read_arrival(&reading, marked);
+        return (struct kz_reorganising){.role = KZ_REORGANISING_FALSE_MOVE};
+    }
     if ((type == KZ_WISH || type == KZ_REST || type == KZ_POSTPONE) && merged->towns.count > 0 &&
         kz_operation_is_by_administrator(machine, entry))
         return read_arrival(&reading, 0);
