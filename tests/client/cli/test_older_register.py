@@ -90,7 +90,9 @@ class OlderRegister(unittest.TestCase):
         code, said = self.type("yes\n")
         self.assertEqual(code, 0)
         self.assertIn("is now closed permanently", said)
-        self.assertIn("register of territory 3 is closed, so nobody can", self.apply(6, 2, "--applied-at", "2023-05-10"))
+        late = "--applied-at", "2023-05-10", "--request", "ab" * 16, "--code", "1234" * 10
+        self.assertIn("register of territory 3 is closed, so nobody can", self.apply(6, 2, *late))
+        self.assertIn("which a closed register forbids", self.apply(6, 2, *late))  # A retry gets no cause.
         self.assertIn("is closed, and cannot be reopened", self.kezek("policy", "set", "3", "--register-closed", "false", code=1).stderr)
         self.kezek("policy", "set", "3", "--evening", "19:00")  # no question any more
 
