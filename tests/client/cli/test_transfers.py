@@ -97,7 +97,7 @@ class Transfers(unittest.TestCase):
         self.assertIsNone(self.query("show", first)["destination"])
 
     def test_a_policy_has_transfers_only_if_they_are_given(self) -> None:
-        self.refused("set --by-wishes true", "policy", "set", 1, "--transfers", "true")
+        self.refused("switch by_wishes on", "policy", "set", 1, "--transfers", "true")
         self.assertIs(self.query("policy", "set", 1, "--by-wishes", "true", "--transfers", "true")["transfers"], True)
         self.assertNotIn("transfers", self.query("policy", "set", 1, "--access-days", 2))
         self.assertIs(self.query("territory", "show", 1)["transfers"], True)
