@@ -101,7 +101,7 @@ class Transfers(unittest.TestCase):
         self.assertIs(self.query("policy", "set", 1, "--by-wishes", "true", "--transfers", "true")["transfers"], True)
         self.assertNotIn("transfers", self.query("policy", "set", 1, "--access-days", 2))
         self.assertIs(self.query("territory", "show", 1)["transfers"], True)
-        self.refused("or --transfers false", "policy", "set", 1, "--by-wishes", "false")
+        self.refused("or transfers off", "policy", "set", 1, "--by-wishes", "false")
 
     def test_refusals_about_attendance_say_what_to_do(self) -> None:
         child, other = self.attend(1), self.apply()
