@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The scenario of setup_town.py for a town that was set up by hand with the last release."""
+"""The scenario of setup_town.py for a town that was set up by hand with release 0.6.0."""
 from __future__ import annotations
 
 import os

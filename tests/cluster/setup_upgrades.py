@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The scenario of setup_town.py in which a town of the last release is upgraded in a careless order, and downgraded."""
+"""The scenario of setup_town.py in which a town of release 0.6.0 is upgraded in a careless order, and downgraded."""
 from __future__ import annotations
 
 import subprocess

@@ -48,6 +48,8 @@ class Archive(unittest.TestCase):
         for name, described in self.expected["ledgers"].items():
             with self.subTest(name):
                 self.assertEqual(describe_ledger(self.directory / name), described)
+        if "restored" in self.expected:
+            self.assertEqual(describe_ledger(self.directory / "restored"), self.expected["restored"])
 
     def test_proofs_and_cluster_files_still_verify_the_ledgers(self) -> None:
         for file, proof in ("early.kezek", "early.proof"), ("late.kezek", "late.proof"):
@@ -85,6 +87,14 @@ class Archive(unittest.TestCase):
             self.assertEqual(clerk.read(f"{path}/addresses/look", {}), (200, family["contact"]))
         if "decisions" in family:
             self.assertEqual(read_as_family(town, family, "/decisions"), family["decisions"])
+        if "erased_write" in family:
+            code = portal.Code(int(family["code"][:-1]).to_bytes(16))
+            self.assertEqual(town.post(f"{path}/addresses/contact", code=code, **family["erased_write"])[0], 200)
+            self.assertIsNone(clerk.read(f"{path}/addresses/look", {})[1].get("phone"), "a retry undid the erasure")
+        if "imported" in family:
+            register = {"contacts": [family["imported"] | {"phone": "+77019999999"}]}
+            _, answer = Member(town, 14, "administrator").read("/api/v1/territories/1/contacts", register)
+            self.assertEqual(answer["corrected"], [family["application"]])
 
     def check_next_morning(self, messenger: Messenger) -> None:
         """Every family of this queue is called, and a stored recipient that is refused today gets nothing."""
@@ -109,6 +119,10 @@ class Archive(unittest.TestCase):
         if "witness" in self.expected:  # The witness is unreachable, so this is the stored checkpoint.
             self.assertIn("— witness.example ".encode(), town.get("/witnessed/checkpoint")[1])
         clerk = Member(town, 11, "clerk")
+        if "cursor" in self.expected:
+            status, page = clerk.read(f"/api/v1/territories/1/changes?after={self.expected['cursor']}")
+            self.assertEqual(status, 200, page)
+            self.assertIn(self.expected["last_application"], [row["application"] for row in page["changes"]])
         for family in self.expected["families"]:
             self.check_family(family, clerk)
         run_browser(town, HERE / "browser_open.mjs")

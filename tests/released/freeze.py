@@ -1,14 +1,15 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Makes the archive of the release that ops/released builds, with that release's own package. It needs root.
+"""Makes the archive of a release with that release's own package. It needs root.
 
-    tests/released/freeze.py
+    tests/released/freeze.py PACKAGE.deb
 
 The archive is tests/released/archives/COMMIT.tar.xz. Its keys and people are generated. It holds:
 
     node1, node2, node3          A stopped node, and two killed ones with a later entry in the write-ahead log only.
     copy, messages-copy, mirror  The mirrors of the gateway, the notifier and an auditor.
     snapshot, town.ledger        A snapshot and a ledger file.
+    restored                     A node that was restored to an earlier entry, which took a key and a code away.
     addresses                    The notifier's store.
     chief, gateway, messages     The keys of three actors, and the clusters that they know.
     pseudonym-keys, log-key      The town's other keys.
@@ -16,7 +17,7 @@ The archive is tests/released/archives/COMMIT.tar.xz. Its keys and people are ge
     witnessed.*                  A cosigned checkpoint, and a cluster file that requires it.
     browser.json                 What a browser keeps (browser_freeze.mjs).
     machine                      What kezek-setup keeps, with a backup (freeze_machine.py).
-    expected.json                What the release itself read in these files.
+    expected.json                What the release itself read in these files, and a feed's cursor.
 """
 from __future__ import annotations
 
@@ -40,8 +41,8 @@ from test_witness_client import ORIGIN, ScriptedWitness
 
 EVIDENCE = ("--evidence", "ee" * 16)
 LEDGERS = ("node1", "node2", "node3", "copy", "messages-copy", "mirror", "snapshot", "town.ledger")
-FILES = (*LEDGERS, "addresses", "chief", "gateway", "messages", "pseudonym-keys", "log-key", "early.*", "late.*",
-         "witnessed.*", "browser.json", "machine", "expected.json")
+FILES = (*LEDGERS, "restored", "addresses", "chief", "gateway", "messages", "pseudonym-keys", "log-key", "early.*",
+         "late.*", "witnessed.*", "browser.json", "machine", "expected.json")
 
 
 def queue_options(birth_year: int) -> tuple[object, ...]:
@@ -54,6 +55,8 @@ class Story:
     def __init__(self, town: portal.Town) -> None:
         self.town = town
         self.children = 0
+        self.replacement = 0
+        """The index of an entry that replaces a family's code."""
 
     def write(self, *words: object) -> None:
         self.town.kezek(*words)
@@ -73,6 +76,7 @@ class Story:
         for command in "withdraw", "reinstate", "rest", "ready", "rest":
             self.write(command, numbers[3])
         self.write("secret", numbers[4], "--code", portal.Code().digits)
+        self.replacement = self.town.write("secret", numbers[4], "--code", portal.Code().digits)["index"]
         self.write("redate", numbers[5], "2025-03-01T09:00:00+05:00", *EVIDENCE)
         self.write("identify", numbers[6], "--child", "ab" * 16, *EVIDENCE)
         self.write("postpone", numbers[7], "2027-09-01")
@@ -142,8 +146,8 @@ class Freezer:
         self.story = Story(town)
         self.expected = {"witness": witness.vkey, "families": [], "addresses": [], "told": []}
 
-    def post(self, path: str, body: dict, code: portal.Code | None = None) -> dict:
-        status, answer = self.town.post(path, body, code)
+    def post(self, path: str, body: dict, code: portal.Code | None = None, key: str | None = None) -> dict:
+        status, answer = self.town.post(path, body, code, key)
         assert status in (200, 201), (path, answer)
         return answer
 
@@ -178,6 +182,17 @@ class Freezer:
         self.post(f"{path}/addresses/contact", SHOWN, code)
         family |= {"contact": SHOWN, "addresses": self.read(f"{path}/addresses", code)}
 
+    def add_erased_contact(self, path: str, code: portal.Code, family: dict) -> None:
+        family["erased_write"] = {"body": SHOWN, "key": "c1" * 16}
+        self.post(f"{path}/addresses/contact", code=code, **family["erased_write"])
+        self.post(f"{path}/addresses/contact/erase", {}, code)
+
+    def add_imported_contact(self, family: dict) -> None:
+        family["imported"] = SHOWN | {"application": family["application"]}
+        administrator = Member(self.town, 12, "administrator")
+        _, answer = administrator.read("/api/v1/territories/1/contacts", {"contacts": [family["imported"]]})
+        assert answer["stored"] == [family["application"]], answer
+
     def add_decision(self, path: str, code: portal.Code, family: dict) -> None:
         clerk, request = Member(self.town, 10, "clerk"), "d1" * 16
         assert clerk.read(f"{path}/decisions", {"request": request, "reason": "Отбасы шетелде"})[0] == 200
@@ -200,6 +215,13 @@ class Freezer:
         family["addresses"] = self.post(f"{path}/addresses/erase", {"number": erased}, code)
         self.expected["addresses"].remove("erased@example.kz")
         self.add_decision(path, code, family)
+        self.add_erased_contact(*self.add_family(2023))
+        self.add_imported_contact(self.add_family(2023)[2])
+
+    def save_cursor(self) -> None:
+        _, page = Member(self.town, 13, "clerk").read("/api/v1/territories/1/changes")
+        assert not page["more"], page
+        self.expected["cursor"] = page["next"]
 
     def save_proof(self, name: str) -> None:
         """Replaces the snapshot, and saves a proof from it with the cluster file of that time."""
@@ -263,6 +285,12 @@ class Freezer:
         assert first.stop() == 0
         cluster.wait_for(kill_before_a_commit_of_lmdb, what="an entry that is only in the write-ahead log")
 
+    def restore(self) -> None:
+        node, restored = self.town.nodes[1], self.directory / "restored"
+        run(portal.KEZEK, "snapshot", "restore", self.directory / "snapshot", "--data", restored,
+            "--cluster", f"1={node.host}:{node.peer}", "--to", self.story.replacement - 1, "--stolen", 2)
+        self.expected["restored"] = describe_ledger(restored)
+
     def describe_files(self) -> None:
         self.expected["nodes"] = [((node.client, node.peer, node.admin), node.roster) for node in self.town.nodes]
         self.expected["ledgers"] = {name: describe_ledger(self.directory / name) for name in LEDGERS}
@@ -277,8 +305,10 @@ class Freezer:
         self.grow()
         self.save_proof("late")
         self.save_witnessed_files()
+        self.save_cursor()
         self.stop_services()
         self.end_nodes()
+        self.restore()
         self.describe_files()
 
 
@@ -292,13 +322,16 @@ def pack(directory: pathlib.Path, path: pathlib.Path) -> None:
             archive.add(file, file.name, filter=without_owner)
 
 
-def main() -> None:
-    if len(sys.argv) > 1:
-        sys.exit(__doc__)
-    package = pathlib.Path(subprocess.check_output([ROOT / "ops/released", "--package"], text=True).strip())
-    path = archive_path(package.parent.name)
+def release_of(package: pathlib.Path) -> str:
+    version = run("dpkg-deb", "--field", package, "Version").rpartition("-")[0]
+    commit = run("git", "log", "-1", "--format=%H", "--grep", f"^release: {version}$", cwd=ROOT)
+    return commit[:7] or sys.exit(f'{package} is not a release, because no commit is named "release: {version}"')
+
+
+def main(package: pathlib.Path) -> None:
+    path = archive_path(release_of(package))
     if path.exists():
-        sys.exit(f"{path} exists, and an archive never changes; name the new release in ops/released first")
+        sys.exit(f"{path} exists, and an archive never changes")
     with tempfile.TemporaryDirectory() as root, ScriptedWitness("witness.example") as witness:
         run("dpkg-deb", "--extract", package, root)
         cluster.PROGRAM, portal.KEZEK, portal.AUDIT, portal.GATEWAY = (
@@ -316,4 +349,6 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    if len(sys.argv) != 2 or not sys.argv[1].endswith(".deb"):
+        sys.exit(__doc__)
+    main(pathlib.Path(sys.argv[1]).resolve())

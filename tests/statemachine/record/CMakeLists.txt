@@ -16,7 +16,7 @@ target_compile_definitions(test_format_page
     PRIVATE KZ_FORMAT_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/ledger-format.md")
 
 kz_test(test_record_versions test_versions.c LINKS kz_statemachine)
-target_compile_definitions(test_record_versions PRIVATE KZ_RELEASED_SCRIPT="${PROJECT_SOURCE_DIR}/ops/released")
+target_compile_definitions(test_record_versions PRIVATE KZ_LATEST_RELEASE="${PROJECT_VERSION}")
 
 add_test(NAME record_new_setting COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_new_setting.py ${CMAKE_C_COMPILER})
 kz_suite(unit record_new_setting)

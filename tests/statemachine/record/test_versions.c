@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Compares the schema with the latest release, whose nodes must never be sent a record that they
- * cannot decode. Change the values below only after a release. */
+ * cannot decode. Change the values below only in the commit of a release. */
 #include "tests/statemachine/base/testing.h"
 
 #include "statemachine/record/schema.h"
 #include "statemachine/rules/machine.h"
 
-#include <stdio.h>
+#include <string.h>
 
-#define RELEASE        "5a8ae6b"
+#define RELEASE        "0.6.0"
 #define RELEASED_RULES 8
 
 /* What each released record version introduced. */
@@ -23,14 +23,8 @@ static const struct {
 static void the_values_above_are_those_of_the_latest_release(void **state)
 {
     (void)state;
-    static char script[16384];
-    FILE *file = fopen(KZ_RELEASED_SCRIPT, "r");
-
-    assert_non_null(file);
-    assert_true(fread(script, 1, sizeof script - 1, file) > 0);
-    assert_int_equal(fclose(file), 0);
-    if (strstr(script, "commit=" RELEASE) == NULL)
-        fail_msg("ops/released has a newer release than " RELEASE "; describe it in this file");
+    if (strcmp(KZ_LATEST_RELEASE, RELEASE) != 0)
+        fail_msg("the latest release is " KZ_LATEST_RELEASE "; describe it in this file");
 }
 
 static void a_released_record_version_gains_nothing(void **state)
