@@ -259,7 +259,7 @@ def take_over_after_an_upgrade(admin: Administrator, visitors: Visitors) -> None
         admin.type(machine, f"{admin.invite(first, kind)} --no-portal")
     visitors.subscribe(child := visitors.apply())
     admin.replace_package_file(third)
-    admin.type(third, "sudo kezek-setup upgrade ./kezek_*.deb")
+    admin.type(third, "sudo kezek-setup upgrade ./kezek_*.deb --yes")
     upkeep(first)
     demand_following(first, second, third, backup)
 
