@@ -2,6 +2,8 @@
 /* The UTF-8 validator, which decodes and checks one character at a time. */
 #include "statemachine/base/utf8.h"
 
+#include "statemachine/base/assert.h"
+
 #include <string.h>
 
 size_t kz_utf8_decode(const char *bytes, size_t size, uint32_t *out_code)
@@ -23,6 +25,18 @@ size_t kz_utf8_decode(const char *bytes, size_t size, uint32_t *out_code)
     if (code < smallest[count] || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) return 0;
     *out_code = code;
     return count;
+}
+
+size_t kz_utf8_encode_short(uint32_t code, char *out)
+{
+    KZ_ASSERT(code < 0x800);
+    if (code < 0x80) {
+        out[0] = (char)code;
+        return 1;
+    }
+    out[0] = (char)(0xc0 | code >> 6);
+    out[1] = (char)(0x80 | (code & 0x3f));
+    return 2;
 }
 
 static bool is_control(uint32_t code)

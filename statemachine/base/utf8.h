@@ -11,6 +11,9 @@
  * SIZE must be positive. Returns the character's size in bytes, or 0 if it is not valid UTF-8. */
 size_t kz_utf8_decode(const char *bytes, size_t size, uint32_t *out_code);
 
+/* Writes CODE, which must be below U+0800, to OUT. Returns its size in bytes, which is 1 or 2. */
+size_t kz_utf8_encode_short(uint32_t code, char *out);
+
 /* Returns true if the SIZE bytes at TEXT are valid UTF-8 and contain no NUL. */
 bool kz_utf8_is_text(const char *text, size_t size);
 

@@ -24,9 +24,8 @@ THIS_RELEASE = platform.freedesktop_os_release().get("VERSION_CODENAME", "")
 PREINSTALLED = f"{THIS_RELEASE}-preinstalled"
 USER = "admin"
 INSTALLED = "systemd,systemd-sysv,dbus,sudo,iproute2,ca-certificates,curl"
-# The package of utf8proc has another name in each release, and libutf8proc-dev depends on the right one.
 LIBRARIES = ("libcurl4 libinih1 libjansson4 liblmdb0 libsqlite3-0 libssl3 libuv1 python3 python3-cryptography "
-             "python3-certbot libutf8proc-dev")
+             "python3-certbot")
 AVAILABLE = f"{LIBRARIES} age nginx certbot exim4-daemon-light pebble openssh-client"
 REPOSITORY = "var/local/debian"
 

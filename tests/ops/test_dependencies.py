@@ -11,7 +11,7 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-MODULES = "lmdb libuv libxxhash libcrypto libssl jansson libcurl sqlite3 inih libutf8proc libllhttp".split()
+MODULES = "lmdb libuv libxxhash libcrypto libssl jansson libcurl sqlite3 inih libllhttp".split()
 PROJECT = f"""
 cmake_minimum_required(VERSION 3.25)
 project(probe C)

@@ -7,16 +7,15 @@
 
 #include <stdint.h>
 #include <string.h>
-#include <utf8proc.h>
 
 #define CHARACTERS_MIN 5
 
 /* Returns the code point at *TEXT, which is valid UTF-8, and advances past it. */
 static uint32_t read_character(const char **text)
 {
-    int32_t character = 0;
-    *text += utf8proc_iterate((const uint8_t *)*text, -1, &character);
-    return (uint32_t)character;
+    uint32_t character = 0;
+    *text += kz_utf8_decode(*text, strnlen(*text, 4), &character);
+    return character;
 }
 
 /* Returns a digit or a letter in upper case, and 0 for any other CHARACTER. Stored pseudonyms
@@ -63,7 +62,7 @@ bool kz_document_fold(const char *text, char out[static KZ_DOCUMENT_SIZE])
 
         if (folded == 0 && is_separator(character)) continue;
         if (folded == 0 || ++count > KZ_DOCUMENT_CHARACTERS_MAX) return false;
-        next += utf8proc_encode_char((int32_t)folded, (uint8_t *)next);
+        next += kz_utf8_encode_short(folded, next);
     }
     *next = '\0';
     /* An identity number that is typed as a document would give its child a second pseudonym. */

@@ -8,4 +8,4 @@ kz_library(kz_services
     views/changed_wishes.c views/date_text.c views/ending.c views/last_step.c views/page.c
     views/view.c views/work_page.c
     LINKS kz_process kz_mirror kz_statemachine kz_explain kz_json kz_catalogue kz_crypto
-          PkgConfig::jansson PkgConfig::libcurl PkgConfig::libuv PkgConfig::libutf8proc m)
+          PkgConfig::jansson PkgConfig::libcurl PkgConfig::libuv m)

@@ -94,11 +94,24 @@ static void every_code_point_but_nul_and_surrogates_is_text(void **state)
     assert_int_equal(counts[4], 0x110000 - 0x10000);
 }
 
+static void every_short_character_decodes_to_itself(void **state)
+{
+    (void)state;
+    for (uint32_t code = 0; code < 0x800; code++) {
+        char bytes[2];
+        uint32_t decoded = UINT32_MAX;
+        size_t size = kz_utf8_encode_short(code, bytes);
+        assert_int_equal(kz_utf8_decode(bytes, size, &decoded), size);
+        assert_int_equal(decoded, code);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_example_is_judged_by_rfc_3629),
         cmocka_unit_test(every_code_point_but_nul_and_surrogates_is_text),
+        cmocka_unit_test(every_short_character_decodes_to_itself),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

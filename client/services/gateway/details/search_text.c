@@ -4,10 +4,10 @@
 #include "client/services/gateway/details/search_text.h"
 
 #include "statemachine/base/assert.h"
+#include "statemachine/base/utf8.h"
 
 #include <stdint.h>
 #include <string.h>
-#include <utf8proc.h>
 
 #define SEPARATOR ' '
 #define SILENT    1 /* A character that is dropped without ending the word. */
@@ -41,11 +41,11 @@ static const uint16_t before_h[] = {
 /* Returns the character at TEXT, which has SIZE bytes left, and stores its size in OUT_SIZE. */
 static uint32_t decode(const char *text, size_t size, size_t *out_size)
 {
-    int32_t character = 0;
-    ptrdiff_t used = utf8proc_iterate((const uint8_t *)text, (ptrdiff_t)size, &character);
+    uint32_t character = 0;
+    size_t used = kz_utf8_decode(text, size, &character);
 
-    *out_size = used > 0 ? (size_t)used : 1;
-    return used > 0 ? (uint32_t)character : SEPARATOR;
+    *out_size = used > 0 ? used : 1;
+    return used > 0 ? character : SEPARATOR;
 }
 
 static uint32_t lower(uint32_t character)
@@ -119,8 +119,7 @@ static bool append(struct folded_text *folded, uint32_t letter)
 
     if (folded->size + starts_word + (letter < 0x80 ? 1 : 2) >= folded->capacity) return false;
     if (starts_word) folded->bytes[folded->size++] = ' ';
-    uint8_t *end = (uint8_t *)folded->bytes + folded->size;
-    folded->size += (size_t)utf8proc_encode_char((int32_t)letter, end);
+    folded->size += kz_utf8_encode_short(letter, folded->bytes + folded->size);
     folded->previous = letter;
     return true;
 }

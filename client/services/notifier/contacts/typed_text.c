@@ -6,7 +6,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <utf8proc.h>
 #include <wchar.h>
 
 #define NATIONAL_DIGITS          10 /* The digits after +7. */
@@ -25,8 +24,8 @@ static bool read_digits(const char *text, char out_digits[static KZ_PHONE_SIZE -
     bool has_plus = false;
 
     if (!kz_utf8_is_text(text, strlen(text))) return false;
-    for (int32_t character = 0; *text != '\0';) {
-        text += utf8proc_iterate((const uint8_t *)text, -1, &character);
+    for (uint32_t character = 0; *text != '\0';) {
+        text += kz_utf8_decode(text, strnlen(text, 4), &character);
         if (character >= '0' && character <= '9' && count < KZ_PHONE_SIZE - 2) {
             out_digits[count++] = (char)character;
         } else if (character == '+' && count == 0 && !has_plus) {
@@ -73,7 +72,7 @@ bool kz_phone_is_meant(const char *text)
 }
 
 /* Returns true if CODE breaks a line, has no width, or changes the direction of text. */
-static bool is_invisible(int32_t code)
+static bool is_invisible(uint32_t code)
 {
     return code == 0x61c || code == 0x200b || code == 0x200e || code == 0x200f || code == 0xfeff ||
            (code >= 0x2028 && code <= 0x202f) || (code >= 0x2060 && code <= 0x206f);
@@ -93,8 +92,8 @@ static bool normalize(const char *text, const char *blanks, unsigned characters_
         if (!kz_utf8_is_printable(text + i, word)) return false;
     }
     for (size_t i = 0; i < size;) {
-        int32_t code = 0;
-        i += (size_t)utf8proc_iterate((const uint8_t *)text + i, -1, &code);
+        uint32_t code = 0;
+        i += kz_utf8_decode(text + i, size - i, &code);
         if (++characters > characters_max || is_invisible(code)) return false;
     }
     memcpy(out, text, size);

@@ -3,18 +3,18 @@
 #include "client/services/notifier/requests/mask.h"
 
 #include "client/services/notifier/contacts/typed_text.h"
+#include "statemachine/base/utf8.h"
 
 #include <string.h>
-#include <utf8proc.h>
 
 #define ORIGIN_SIZE_MAX 270 /* A scheme, a host name and a port. */
 
 json_t *kz_mask_name(const char *name)
 {
-    int32_t initial = 0;
-    int size = (int)utf8proc_iterate((const uint8_t *)name, -1, &initial);
+    uint32_t initial = 0;
+    int size = (int)kz_utf8_decode(name, strlen(name) + 1, &initial);
 
-    if (initial <= 0) return json_string("");
+    if (initial == 0) return json_string("");
     return json_sprintf("%.*s•••", size, name);
 }
 
