@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The UTF-8 validator, which decodes and checks one character at a time. */
+/* Decodes, encodes and checks UTF-8, one character at a time. */
 #include "statemachine/base/utf8.h"
 
 #include "statemachine/base/assert.h"

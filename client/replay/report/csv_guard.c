@@ -39,8 +39,7 @@ static void make_lower_case(char *text)
         if (code >= 0x400 && code < 0x410) code += 0x50;
         if (code >= 0x410 && code < 0x430) code += 0x20;
         if (code >= 0x490 && code < 0x4ea) code |= 1;
-        text[0] = (char)(0xc0 | code >> 6);
-        text[1] = (char)(0x80 | (code & 0x3f));
+        (void)kz_utf8_encode_short(code, text);
     }
 }
 
