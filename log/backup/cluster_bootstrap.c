@@ -189,12 +189,15 @@ static enum kz_status find_record(struct kz_log *log, uint64_t index, const uint
     return size == expected_size && memcmp(record, expected, size) == 0 ? KZ_OK : KZ_NOT_FOUND;
 }
 
-static bool has_identity(const char *directory, const uint8_t cluster[static KZ_ID_SIZE])
+/* Returns KZ_NOT_FOUND unless the identity file in DIRECTORY names CLUSTER. */
+static enum kz_status find_identity(const char *directory, const uint8_t cluster[static KZ_ID_SIZE],
+                                    struct kz_error *error)
 {
     struct kz_identity identity;
     struct kz_vote vote;
-    return kz_identity_read(directory, &identity, &vote, NULL) == KZ_OK &&
-           memcmp(identity.cluster, cluster, KZ_ID_SIZE) == 0;
+    enum kz_status status = kz_identity_read_or_blank(directory, &identity, &vote, error);
+    if (status != KZ_OK) return status;
+    return memcmp(identity.cluster, cluster, KZ_ID_SIZE) == 0 ? KZ_OK : KZ_NOT_FOUND;
 }
 
 /* Returns KZ_NOT_FOUND if LOG has a command or a clock entry from entry FIRST on. */
@@ -225,8 +228,9 @@ enum kz_status kz_cluster_bootstrap_find(struct kz_cluster_bootstrap *bootstrap,
     if (status != KZ_OK) return status;
     if (memcmp(cluster + drawn, bootstrap->cluster + drawn, KZ_ID_SIZE - drawn) != 0)
         return KZ_NOT_FOUND;
-    if (end <= kz_log_last_index(log) && (directory == NULL || !has_identity(directory, cluster)))
-        return KZ_NOT_FOUND;
+    if (end <= kz_log_last_index(log))
+        status = directory != NULL ? find_identity(directory, cluster, error) : KZ_NOT_FOUND;
+    if (status != KZ_OK) return status;
 
     status = find_record(log, index, membership, encode(bootstrap, cluster, membership), error);
     for (uint32_t i = 1; i < entry_count(bootstrap) && status == KZ_OK; i++) {
@@ -288,7 +292,8 @@ enum kz_status kz_cluster_bootstrap_write_identity(const struct kz_cluster_boots
 {
     struct kz_vote vote = {.term = bootstrap->term, .voted_for = 0};
     struct kz_identity identity = {.id = 0};
-    if (has_identity(directory, bootstrap->cluster)) return KZ_OK;
+    enum kz_status status = find_identity(directory, bootstrap->cluster, error);
+    if (status != KZ_NOT_FOUND) return status;
     memcpy(identity.cluster, bootstrap->cluster, KZ_ID_SIZE);
     return kz_identity_write(directory, &identity, &vote, error);
 }

@@ -85,12 +85,15 @@ enum kz_status kz_move_aside(const char *directory, char out_path[static KZ_PATH
     return status;
 }
 
-static bool has_run(const char *directory, const uint8_t cluster[static KZ_ID_SIZE])
+static enum kz_status find_run(const char *directory, const uint8_t cluster[static KZ_ID_SIZE],
+                               bool *out_has_run, struct kz_error *error)
 {
     struct kz_identity identity;
     struct kz_vote vote;
-    return kz_identity_read(directory, &identity, &vote, NULL) == KZ_OK && identity.id != 0 &&
-           memcmp(identity.cluster, cluster, KZ_ID_SIZE) == 0;
+    enum kz_status status = kz_identity_read_or_blank(directory, &identity, &vote, error);
+    *out_has_run =
+        status == KZ_OK && identity.id != 0 && memcmp(identity.cluster, cluster, KZ_ID_SIZE) == 0;
+    return status;
 }
 
 enum kz_status kz_move_aside_find_cluster(const char *directory,
@@ -99,17 +102,19 @@ enum kz_status kz_move_aside_find_cluster(const char *directory,
 {
     const char *name = NULL;
     char path[KZ_PATH_SIZE];
-    enum kz_status status = KZ_OK;
     DIR *listing = opendir(directory);
     if (listing == NULL) return kz_file_fail("open", directory, error);
 
-    *out_has_run = has_run(directory, cluster);
+    enum kz_status status = find_run(directory, cluster, out_has_run, error);
     while (status == KZ_OK && !*out_has_run) {
         status = kz_directory_next(listing, directory, &name, error);
         if (status != KZ_OK || name == NULL) break;
         if (strncmp(name, PREFIX, strlen(PREFIX)) != 0) continue;
         status = kz_path_join(directory, name, path, error);
-        *out_has_run = status == KZ_OK && has_run(path, cluster);
+        /* An operator may have packed such a folder into a file with a similar name. */
+        struct stat file;
+        if (status == KZ_OK && (stat(path, &file) != 0 || S_ISDIR(file.st_mode)))
+            status = find_run(path, cluster, out_has_run, error);
     }
     (void)closedir(listing);
     return status;

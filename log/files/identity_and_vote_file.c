@@ -132,6 +132,16 @@ enum kz_status kz_identity_read(const char *directory, struct kz_identity *out_i
     return kz_error_set(error, KZ_CORRUPT, "%s/identity is damaged", directory);
 }
 
+enum kz_status kz_identity_read_or_blank(const char *directory, struct kz_identity *out_identity,
+                                         struct kz_vote *out_vote, struct kz_error *error)
+{
+    enum kz_status status = kz_identity_read(directory, out_identity, out_vote, error);
+    if (status != KZ_NOT_FOUND && status != KZ_CORRUPT && status != KZ_NEWER) return status;
+    *out_identity = (struct kz_identity){};
+    *out_vote = (struct kz_vote){};
+    return KZ_OK;
+}
+
 enum kz_status kz_identity_write(const char *directory, const struct kz_identity *identity,
                                  const struct kz_vote *vote, struct kz_error *error)
 {

@@ -40,4 +40,9 @@ enum kz_status kz_identity_read(const char *directory, struct kz_identity *out_i
 enum kz_status kz_identity_write(const char *directory, const struct kz_identity *identity,
                                  const struct kz_vote *vote, struct kz_error *error);
 
+/* Like kz_identity_read(), but returns zeros for a file that is missing or cannot be decoded. A
+ * restore replaces such a file, but never an unreadable one. Errors: KZ_IO. */
+enum kz_status kz_identity_read_or_blank(const char *directory, struct kz_identity *out_identity,
+                                         struct kz_vote *out_vote, struct kz_error *error);
+
 #endif

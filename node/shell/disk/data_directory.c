@@ -234,7 +234,9 @@ static enum kz_status check_traces(const struct kz_node_options *options, struct
     for (size_t i = 0; i < sizeof traces / sizeof traces[0] && trace == NULL; i++)
         if (may_exist(options->data, traces[i])) trace = traces[i];
     if (trace == NULL && kz_image_files_list(options->data, images, NULL) > 0) trace = "state";
-    if (kz_identity_read(options->data, &identity, &vote, NULL) == KZ_OK) {
+    enum kz_status status = kz_identity_read(options->data, &identity, &vote, error);
+    if (status == KZ_IO && trace == NULL) return status;
+    if (status == KZ_OK) {
         bool is_replacement = options->join && options->id != 0 && options->id != identity.id;
         if (is_replacement) return KZ_OK;
         if (trace == NULL && vote.term > 0) trace = "identity";

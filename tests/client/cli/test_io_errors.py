@@ -193,6 +193,14 @@ class Errors(Traced):
             self.assertEqual(list(self.place.glob("data/before-restore-*")), [], description)
             self.assert_reported(done, description)
 
+    def test_a_repeated_restore_reports_each_identity_that_it_cannot_read(self):
+        data = self.save("data", 3)
+        command = [KEZEK, "snapshot", "restore", self.save("long", 6), "--data", data]
+        self.execute(*command)
+        self.assert_all_reported(command, r"pread.*/data/identity")
+        shutil.copy(data / "identity", data / "before-restore-1")
+        self.assert_all_reported([*command, "--label", "again"], r"pread.*/before-restore-1/identity")
+
     def test_a_restore_reports_files_that_it_cannot_examine_or_read(self):
         self.save("data", 3)
         command = [KEZEK, "snapshot", "restore", self.save("long", 6), "--config", self.configure()]

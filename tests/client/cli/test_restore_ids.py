@@ -88,6 +88,10 @@ class Restores(Case):
             self.restore("--to", self.point, *words, code=1)
             self.assertIn(f"must not share one. Give all nodes a new {words[0]}", self.said)
 
+    def test_a_packed_folder_of_an_earlier_restore_is_no_obstacle(self):
+        (self.node.directory / "before-restore-1.tar").touch()
+        self.restore("--to", self.point)
+
     def test_no_id_of_the_copy_is_taken_again(self):
         self.restore("--cluster-id", "ab" * 16, source=self.copy, data=self.copy)
         self.restore("--cluster-id", cluster.CLUSTER_ID, code=2)

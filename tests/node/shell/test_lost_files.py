@@ -141,6 +141,14 @@ class LostFiles(unittest.TestCase):
             self.assertEqual({path.name for path in self.data.iterdir()}, {name, "lock"})
             shutil.rmtree(self.data)
 
+    def test_an_unreadable_identity_is_not_taken_for_a_first_start(self):
+        self.node.stop()
+        shutil.rmtree(self.data)
+        (self.data / "identity").mkdir(parents=True)
+        self.node.start()
+        self.assert_exits("identity: Is a directory", (1, REFUSED))
+        self.assertEqual({path.name for path in self.data.iterdir()}, {"identity", "lock"})
+
 
 if __name__ == "__main__":
     result = unittest.main(exit=False, verbosity=2).result
