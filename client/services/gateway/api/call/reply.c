@@ -34,8 +34,9 @@ static enum kz_route_caching caching_of(const struct kz_call *call, unsigned sta
  * on the ledger's present state, and a cache would repeat the header after the outage. */
 static bool is_outdated(const struct kz_call *call, unsigned status)
 {
-    bool is_lasting = status == 200 && (call->route->caching == KZ_CACHING_HOUR ||
-                                        call->route->caching == KZ_CACHING_FOREVER);
+    const struct kz_route *route = status == 200 ? call->route : NULL;
+    bool is_lasting = route != NULL &&
+                      (route->caching == KZ_CACHING_HOUR || route->caching == KZ_CACHING_FOREVER);
     return !is_lasting && kz_mirror_outdated_ms(call->gateway->mirror) > 0;
 }
 
