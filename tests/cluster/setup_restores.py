@@ -100,10 +100,12 @@ def fail_rehearsals(admin: Administrator, first: Machine, backup: Machine, child
 
 
 def rehearse(admin: Administrator, visitors: Visitors, first: Machine, backup: Machine) -> None:
-    """The archive is older than a withdrawal, so the copy's notifier has a notification to send."""
+    """The archive is older than a withdrawal, so the copy's notifier has a notification to send. The family withdraws,
+    because a restored notifier does not announce a withdrawal by staff."""
     visitors.subscribe(child := visitors.apply())
     upkeep(first, backup)
-    kezek(first, f"withdraw {child.application}")
+    status, body = visitors.request(f"applications/{child.application}/withdraw", {}, child.code)
+    demand(status == 200, f"the withdrawal got {status}: {body}")
     cluster.wait_for(lambda: len(visitors.mails_to(child.address)) == 2, what="the real notification")
     demand("backup" not in admin.check(backup), "a new backup needs fixing")
     output = admin.answer(backup, "sudo kezek-setup rehearse", ("recovery file", RECOVERY_FILE))
