@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define FOLDERS_MAX 1000
 #define PREFIX      "before-restore-"
@@ -102,6 +103,7 @@ enum kz_status kz_move_aside_find_cluster(const char *directory,
 {
     const char *name = NULL;
     char path[KZ_PATH_SIZE];
+    char file[KZ_PATH_SIZE];
     DIR *listing = opendir(directory);
     if (listing == NULL) return kz_file_fail("open", directory, error);
 
@@ -111,9 +113,9 @@ enum kz_status kz_move_aside_find_cluster(const char *directory,
         if (status != KZ_OK || name == NULL) break;
         if (strncmp(name, PREFIX, strlen(PREFIX)) != 0) continue;
         status = kz_path_join(directory, name, path, error);
-        /* An operator may have packed such a folder into a file with a similar name. */
-        struct stat file;
-        if (status == KZ_OK && (stat(path, &file) != 0 || S_ISDIR(file.st_mode)))
+        if (status == KZ_OK) status = kz_path_join(path, "identity", file, error);
+        /* An operator may have packed such a folder, or given it another owner. */
+        if (status == KZ_OK && (eaccess(file, R_OK) == 0 || kz_file_classify(errno) == KZ_IO))
             status = find_run(path, cluster, out_has_run, error);
     }
     (void)closedir(listing);

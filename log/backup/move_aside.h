@@ -21,7 +21,7 @@ enum kz_status kz_move_aside(const char *directory, char out_path[static KZ_PATH
                              struct kz_error *error);
 
 /* Finds out whether a node has run in DIRECTORY as a member of CLUSTER, according to its identity
- * file and those that were moved aside. Errors: KZ_IO. */
+ * file and the accessible ones that were moved aside. Errors: KZ_IO. */
 enum kz_status kz_move_aside_find_cluster(const char *directory,
                                           const uint8_t cluster[static KZ_ID_SIZE],
                                           bool *out_has_run, struct kz_error *error);

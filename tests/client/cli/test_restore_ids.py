@@ -88,8 +88,9 @@ class Restores(Case):
             self.restore("--to", self.point, *words, code=1)
             self.assertIn(f"must not share one. Give all nodes a new {words[0]}", self.said)
 
-    def test_a_packed_folder_of_an_earlier_restore_is_no_obstacle(self):
+    def test_a_packed_or_inaccessible_folder_of_an_earlier_restore_is_no_obstacle(self):
         (self.node.directory / "before-restore-1.tar").touch()
+        (self.node.directory / "before-restore-2").symlink_to("before-restore-2")
         self.restore("--to", self.point)
 
     def test_no_id_of_the_copy_is_taken_again(self):
