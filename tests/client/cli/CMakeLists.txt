@@ -16,7 +16,11 @@ if(TARGET kezek-audit)
 endif()
 
 if(TARGET kezek-audit AND TARGET kezek-gateway)
-    add_test(NAME client_io_errors COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_io_errors.py)
+    # The test finds a call by its number. A sanitizer first reads the memory map, whose size varies with the addresses.
+    if(KZ_SANITIZE)
+        set(fixed_addresses setarch --addr-no-randomize)
+    endif()
+    add_test(NAME client_io_errors COMMAND ${fixed_addresses} python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_io_errors.py)
     set_tests_properties(client_io_errors PROPERTIES ENVIRONMENT
         "KEZEK=$<TARGET_FILE:kezek>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
     kz_long_only(client_io_errors)
