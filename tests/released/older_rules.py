@@ -47,7 +47,8 @@ class OlderRules(unittest.TestCase):
 
     def commands(self) -> list[str]:
         """Returns the types of the ledger's entries that have a request id."""
-        last = int(self.town.nodes[1].metrics()["kezek_applied_index"])
+        self.town.catch_up()
+        last = self.town.figure("applied_index")
         lines = self.town.kezek("watch", "--from", 1, "--to", last, "-o", "json", who="gateway").splitlines()
         return [entry["type"] for entry in map(json.loads, lines) if "request" in entry]
 
