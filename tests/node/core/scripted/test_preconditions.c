@@ -293,6 +293,19 @@ static void of_two_new_applications_of_a_child_the_second_is_refused_in_any_kind
     }
 }
 
+static void a_new_application_does_not_wait_for_its_child_in_another_territory(void **state)
+{
+    (void)state;
+    const struct kz_command absent = {.revision = KEZEK_REVISION_ABSENT};
+    struct kz_entry entry = application(3);
+    begin_town(0);
+    hold_peers(true);
+    submit(entry);
+    assert_true(kz_preconditions_are_pending(script.core, &absent, &entry));
+    entry.application.territory = 2;
+    assert_false(kz_preconditions_are_pending(script.core, &absent, &entry));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -309,6 +322,7 @@ int main(void)
         SCRIPTED(a_wrong_number_is_not_reported_as_a_change),
         SCRIPTED(a_revision_needs_a_subject),
         SCRIPTED(of_two_new_applications_of_a_child_the_second_is_refused_in_any_kind),
+        SCRIPTED(a_new_application_does_not_wait_for_its_child_in_another_territory),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
