@@ -288,6 +288,41 @@ static void an_identity_with_a_right_checksum_can_still_be_damaged(void **state)
     assert_int_equal(kz_identity_read(directory, &identity, &vote, NULL), KZ_CORRUPT);
 }
 
+static void assert_blank_identity(void)
+{
+    struct kz_identity identity = {.id = 9};
+    struct kz_vote vote = {.term = 9};
+    assert_int_equal(kz_identity_read_or_blank(directory, &identity, &vote, NULL), KZ_OK);
+    assert_int_equal(identity.id | vote.term, 0);
+}
+
+static void only_a_missing_or_undecodable_identity_counts_as_blank(void **state)
+{
+    (void)state;
+    char path[PATH_SIZE + 32];
+    uint8_t copy[KZ_COPY_SIZE];
+    struct kz_identity identity;
+    struct kz_vote vote;
+    (void)snprintf(path, sizeof path, "%s/identity", directory);
+    assert_blank_identity();
+
+    put_bytes(old_content, sizeof old_content);
+    assert_int_equal(rename(path_of_file(), path), 0);
+    assert_blank_identity();
+
+    kz_metadata_file_encode("identity", old_content, copy);
+    copy[8] = 2;
+    kz_put_u64(copy + KZ_COPY_SIZE - 8, kz_checksum(copy, KZ_COPY_SIZE - 8));
+    put_bytes(copy, sizeof copy);
+    assert_int_equal(rename(path_of_file(), path), 0);
+    assert_int_equal(kz_identity_read(directory, &identity, &vote, NULL), KZ_NEWER);
+    assert_blank_identity();
+
+    assert_int_equal(remove(path), 0);
+    assert_int_equal(symlink("identity", path), 0);
+    assert_int_equal(kz_identity_read_or_blank(directory, &identity, &vote, NULL), KZ_IO);
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -303,6 +338,7 @@ int main(void)
         CASE(only_a_file_without_an_intact_copy_needs_new_space),
         CASE(a_file_that_cannot_be_read_is_neither_damaged_nor_replaced),
         CASE(an_identity_with_a_right_checksum_can_still_be_damaged),
+        CASE(only_a_missing_or_undecodable_identity_counts_as_blank),
         CASE(a_file_of_another_name_is_damaged),
     };
     return cmocka_run_group_tests_name("small_file", tests, NULL, NULL);
