@@ -39,6 +39,9 @@ static void a_code_opens_only_its_own_application(void **state)
     assert_false(opens("Voucher " CODE, child));
     assert_false(is_admitted(call_of(&for_families, child, "Accept", "Receipt " CODE)));
     assert_false(kz_auth_has_family_code(&gateway, &request, child));
+    assert_true(kz_auth_is_family_code(&gateway, child, CODE));
+    assert_false(kz_auth_is_family_code(&gateway, other_child, CODE));
+    assert_false(kz_auth_is_family_code(&gateway, child, NULL));
 }
 
 static void a_code_counts_where_a_family_or_a_clerk_is_needed(void **state)

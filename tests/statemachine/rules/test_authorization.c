@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which actor may write which entry. The expectations are those of R30, R30b, R41 and "Results" in
- * docs/reference/rules.md. */
+/* Which actor may write which entry. The expectations are those of R30, R30b, R41, R64 and
+ * "Results" in docs/reference/rules.md. */
 #include "tests/statemachine/base/testing.h"
 
 #include "tests/statemachine/rules/town.h"
@@ -465,6 +465,23 @@ static void a_new_cluster_lets_actor_0_create_one_global_administrator(void **st
     assert_false(may_write(0, entry));
 }
 
+static void a_new_cluster_lets_actor_0_revoke_a_key_and_void_a_code(void **state)
+{
+    const struct kz_entry revocation = appointment(TESTED, KZ_ROLE_NONE, 0, 0);
+    struct kz_entry secret = {KZ_SECRET, .secret = {targets[0].referred}};
+    (void)state;
+
+    name_cluster(1);
+    apply(appointment(TESTED, KZ_CLERK, HOME, 0));
+    assert_false(may_write(0, revocation) || may_write(0, secret));
+    name_cluster(2);
+    assert_true(may_write(0, revocation) && may_write(0, secret));
+    assert_false(may_write(MISSING, revocation) || may_write(MISSING, secret));
+    assert_false(may_write(0, appointment(TESTED, KZ_CLERK, AWAY, 0)));
+    secret.secret.secret_hash[0] = 1;
+    assert_false(may_write(0, secret));
+}
+
 #define WITH_CHILDREN(name) cmocka_unit_test_setup_teardown(name, begin_with_children, end)
 
 int main(void)
@@ -484,6 +501,7 @@ int main(void)
         WITH_CHILDREN(a_local_administrator_appoints_only_the_devices_of_its_territory),
         cmocka_unit_test_teardown(a_local_administrator_appoints_from_version_2, end),
         cmocka_unit_test_teardown(a_new_cluster_lets_actor_0_create_one_global_administrator, end),
+        WITH_CHILDREN(a_new_cluster_lets_actor_0_revoke_a_key_and_void_a_code),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
