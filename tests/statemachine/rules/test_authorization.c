@@ -468,7 +468,7 @@ static void a_new_cluster_lets_actor_0_create_one_global_administrator(void **st
 static void a_new_cluster_lets_actor_0_revoke_a_key_and_void_a_code(void **state)
 {
     const struct kz_entry revocation = appointment(TESTED, KZ_ROLE_NONE, 0, 0);
-    struct kz_entry secret = {KZ_SECRET, .secret = {targets[0].referred}};
+    struct kz_entry secret = {KZ_SECRET, .secret.application = targets[0].referred};
     (void)state;
 
     name_cluster(1);
