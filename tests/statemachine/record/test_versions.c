@@ -8,8 +8,8 @@
 
 #include <string.h>
 
-#define RELEASE        "0.6.0"
-#define RELEASED_RULES 8
+#define RELEASE        "0.7.0"
+#define RELEASED_RULES 9
 
 /* What each released record version introduced. */
 static const struct {
