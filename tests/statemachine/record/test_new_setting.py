@@ -4,7 +4,7 @@
 
 Usage: test_new_setting.py COMPILER
 
-The tests add settings to a copy of the source, as docs/internals/contributing.md describes, and omit one step at a
+The tests add settings to a copy of the source, as CONTRIBUTING.md describes, and omit one step at a
 time.
 """
 from __future__ import annotations
