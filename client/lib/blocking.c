@@ -11,11 +11,8 @@
 
 #include <string.h>
 
-#define USAGE(literal)                          \
-    {                                           \
-        .code = KEZEK_USAGE, .text = "" literal \
-    }
-#define NO_CONNECTION USAGE("the connection is NULL")
+#define USAGE(literal) {.code = KEZEK_USAGE, .text = "" literal}
+#define NO_CONNECTION  USAGE("the connection is NULL")
 
 /* Returns the callback data for a new blocking call. The program does not know this address, so
  * kezek_client_cancel() cannot leave the call without a response. */

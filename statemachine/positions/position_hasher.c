@@ -60,7 +60,7 @@ uint32_t kz_position_hasher_root(struct kz_position_hasher *hasher,
     memset(out_root, 0, KZ_LEAF_HASH_SIZE);
     if (kz_machine_waiting(machine) == 0) return 0;
     add_new_queues(hasher, machine);
-    uint8_t(*leaves)[KZ_LEAF_HASH_SIZE] = kz_alloc_resize(NULL, hasher->count * sizeof *leaves);
+    uint8_t (*leaves)[KZ_LEAF_HASH_SIZE] = kz_alloc_resize(NULL, hasher->count * sizeof *leaves);
     for (uint32_t i = 0; i < hasher->count; i++) {
         const uint8_t *hash = hash_queue(hasher, machine, hasher->slots[i]);
         if (hash != NULL) memcpy(leaves[count++], hash, sizeof *leaves);

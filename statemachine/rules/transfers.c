@@ -100,7 +100,7 @@ static struct kz_transfer dissolve(struct kz_machine *machine, uint32_t slot)
     for (uint32_t i = 0; i < transfer.count; i++) {
         struct kz_application *member = kz_application_unlink(machine, transfer.members[i]);
         KZ_ASSERT(kz_is_in_transfer(member) && member->transfer == slot);
-        member->flags &= (uint8_t) ~(KZ_FLAG_IN_TRANSFER | KZ_FLAG_CONFIRMED);
+        member->flags &= (uint8_t)~(KZ_FLAG_IN_TRANSFER | KZ_FLAG_CONFIRMED);
         member->transfer = 0;
     }
     update_set(machine, slot, false);

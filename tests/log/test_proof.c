@@ -36,7 +36,7 @@ static int set_up(void **state)
 
 static enum kz_status read_subtree(void *data, unsigned level, uint64_t number, uint8_t *out)
 {
-    const uint8_t(*from)[HASH] = data;
+    const uint8_t (*from)[HASH] = data;
     struct kz_tree tree = {0};
     for (uint64_t i = number << level; i < (number + 1) << level; i++)
         kz_tree_add(&tree, from[i]);

@@ -23,13 +23,13 @@ struct kz_sim_node;
 
 struct kz_sim_options {
     uint64_t seed;
-    unsigned nodes;       /* ids 1 … nodes */
-    unsigned founders;    /* ids 1 … founders found the cluster, the others join; 0: all found */
-    unsigned latency_ms;  /* of a message: 1 … this; kz_sim_place() adds to it */
-    uint32_t election_ms; /* --election-timeout; 0: 150 */
-    unsigned disk_ms;     /* of a write or a load: 1 … this */
-    uint32_t demo_rate;   /* 0: no demonstration clock */
-    bool waits_for_schedule;   /* Without it, the faults in a fast run are outages (R55). */
+    unsigned nodes;          /* ids 1 … nodes */
+    unsigned founders;       /* ids 1 … founders found the cluster, the others join; 0: all found */
+    unsigned latency_ms;     /* of a message: 1 … this; kz_sim_place() adds to it */
+    uint32_t election_ms;    /* --election-timeout; 0: 150 */
+    unsigned disk_ms;        /* of a write or a load: 1 … this */
+    uint32_t demo_rate;      /* 0: no demonstration clock */
+    bool waits_for_schedule; /* Without it, the faults in a fast run are outages (R55). */
     uint32_t clock_confirm_ms; /* 0: the core's default */
     uint32_t pending_max;      /* 0: the core's default */
     uint32_t refusals;         /* 0: the core's default */

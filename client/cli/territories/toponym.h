@@ -8,7 +8,7 @@
 #define KZ_TOPONYM_SIZE 512
 
 struct kz_toponym {
-    char name[KZ_TOPONYM_SIZE]; /* Without the affix: "Көктал". */
+    char name[KZ_TOPONYM_SIZE];  /* Without the affix: "Көктал". */
     char label[KZ_TOPONYM_SIZE]; /* With the affix in full: "Көктал ауылдық округі". */
     const char *type; /* The `type` of the territory that the affix stands for, or NULL. */
     bool is_area;     /* True if the affix is that of a district, an okrug or an administration. */

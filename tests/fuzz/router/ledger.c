@@ -93,7 +93,7 @@ static void append_checkpoint(void)
                                                 .version = kz_machine_rules(machine),
                                                 .count = 1,
                                                 .signatures = {{.node = 1}}};
-    uint8_t(*leaves)[KZ_LEAF_HASH_SIZE] = kz_alloc_zeroed(entries->count * sizeof *leaves);
+    uint8_t (*leaves)[KZ_LEAF_HASH_SIZE] = kz_alloc_zeroed(entries->count * sizeof *leaves);
     kz_batch_hash(entries, leaves);
     kz_tree_add_all(&tree, leaves, entries->count);
     free(leaves);

@@ -55,12 +55,12 @@ static struct kz_answer apply(void)
 }
 
 /* Asserts that an application succeeds at once, and is dated OFF_MS after the true time. */
-#define assert_dated(off_ms)                                               \
-    do {                                                                   \
-        const struct kz_answer dated = apply();                            \
-        assert_int_equal(dated.code, KZ_ANSWER_APPLIED);                   \
-        assert_in_range(dated.time, kz_sim_wall(&sim, 0) + (off_ms)-10000, \
-                        kz_sim_wall(&sim, 0) + (off_ms) + 1000);           \
+#define assert_dated(off_ms)                                                 \
+    do {                                                                     \
+        const struct kz_answer dated = apply();                              \
+        assert_int_equal(dated.code, KZ_ANSWER_APPLIED);                     \
+        assert_in_range(dated.time, kz_sim_wall(&sim, 0) + (off_ms) - 10000, \
+                        kz_sim_wall(&sim, 0) + (off_ms) + 1000);             \
     } while (0)
 
 static struct kz_changed change(enum kz_change_what what, uint64_t node)

@@ -195,14 +195,8 @@ static void assert_events(const struct expected_event *events, size_t count)
     assert_int_equal(rig.metrics.waiting, 0);
 }
 
-#define STORED(ticket)                 \
-    {                                  \
-        KZ_EVENT_STORED, ticket, KZ_OK \
-    }
-#define FAILED(ticket, status)                \
-    {                                         \
-        KZ_EVENT_STORE_FAILED, ticket, status \
-    }
+#define STORED(ticket)         {KZ_EVENT_STORED, ticket, KZ_OK}
+#define FAILED(ticket, status) {KZ_EVENT_STORE_FAILED, ticket, status}
 
 #define ASSERT_EVENTS(...)                                       \
     do {                                                         \

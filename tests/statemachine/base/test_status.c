@@ -44,8 +44,8 @@ static void a_sentence_is_valid_utf8(void **state)
     struct kz_error error;
 
     for (int size = 1; size < 4; size++) {
-        (void)kz_error_set(&error, KZ_IO, "a%.*s… b%.*s... c%.*s d%.*s", size, "😀", size, "😀", size,
-                           "😀", size, "😀");
+        (void)kz_error_set(&error, KZ_IO, "a%.*s… b%.*s... c%.*s d%.*s", size, "😀", size, "😀",
+                           size, "😀", size, "😀");
         assert_string_equal(error.text, "a… b... c? d");
         (void)kz_error_set(&error, KZ_IO, "%*s😀", (int)sizeof error.text - 1 - size, "");
         assert_int_equal(strlen(error.text), sizeof error.text - 1 - (size_t)size);

@@ -10,10 +10,7 @@ struct example {
     bool is_printable;
 };
 
-#define EXAMPLE(bytes, is_text, is_printable)           \
-    {                                                   \
-        bytes, sizeof(bytes) - 1, is_text, is_printable \
-    }
+#define EXAMPLE(bytes, is_text, is_printable) {bytes, sizeof(bytes) - 1, is_text, is_printable}
 
 static const struct example examples[] = {
     EXAMPLE("", true, true),

@@ -41,7 +41,7 @@ static void fill(struct random_entry *random, uint8_t *bytes, size_t size)
 /* Returns: up to SIZE_MAX bytes of text, with control characters unless it is to be PRINTABLE. */
 static struct kz_text text(struct random_entry *random, size_t size_max, bool printable)
 {
-    static const char *const pieces[] = {"a",  "Қ",  "€",  "😀",    "\"",   "\\",   "/",
+    static const char *const pieces[] = {"a",  "Қ",  "€",  "😀",   "\"",   "\\",   "/",
                                          "\n", "\b", "\f", "\x01", "\x1f", "\x7f", "\r\t"};
     const size_t printable_count = 7;
     const size_t count = sizeof pieces / sizeof pieces[0];

@@ -17,30 +17,12 @@ struct overview_column {
     size_t element; /* If the value is an array, the element of it. */
 };
 
-#define OWN(key)          \
-    {                     \
-        key, NULL, key, 0 \
-    }
-#define INNER(object, key)  \
-    {                       \
-        key, object, key, 0 \
-    }
-#define WAIT(title, bucket)               \
-    {                                     \
-        title, "waiting", "waits", bucket \
-    }
-#define REFERRALS(key)                        \
-    {                                         \
-        "referrals_" key, "referrals", key, 0 \
-    }
-#define REPORTED(title, bucket)                \
-    {                                          \
-        title, "last_reports", "weeks", bucket \
-    }
-#define END                 \
-    {                       \
-        NULL, NULL, NULL, 0 \
-    }
+#define OWN(key)                {key, NULL, key, 0}
+#define INNER(object, key)      {key, object, key, 0}
+#define WAIT(title, bucket)     {title, "waiting", "waits", bucket}
+#define REFERRALS(key)          {"referrals_" key, "referrals", key, 0}
+#define REPORTED(title, bucket) {title, "last_reports", "weeks", bucket}
+#define END                     {NULL, NULL, NULL, 0}
 
 static const struct overview_column queue[] = {OWN("birth_year"), OWN("kind"), END};
 static const struct overview_column category[] = {OWN("category"), END};

@@ -22,9 +22,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FRESH_MS               1000 /* The maximum age of a cached response. */
-#define STALE_MS               5000 /* Its maximum age for a request that had to wait for its turn. */
-#define SHED_MS                10000 /* A request that has waited this long for its turn is refused. */
+#define FRESH_MS 1000  /* The maximum age of a cached response. */
+#define STALE_MS 5000  /* Its maximum age for a request that had to wait for its turn. */
+#define SHED_MS  10000 /* A request that has waited this long for its turn is refused. */
 #define PRIORITY_BODY_SIZE_MAX 1024 /* It fits an indented claim with every member of `seen`. */
 
 #define OVERLOADED "the gateway is overloaded and gives priority to claims; retry later"

@@ -21,7 +21,7 @@ struct kz_phrase_word {
     size_t size;
     size_t stem_size; /* The size without a Russian adjective's ending, such as "ского". */
     uint64_t number;  /* Its value if it has only digits, or else 0. */
-    bool is_generic; /* True for a word such as "село", unless the phrase has only such words. */
+    bool is_generic;  /* True for a word such as "село", unless the phrase has only such words. */
     enum kz_address_level level; /* The area that a generic word declares it to be, or the end. */
 };
 

@@ -12,9 +12,9 @@
 
 /* The groups in which matches are listed. Within each, the score decides. */
 enum match_group {
-    EXACT_NAME, /* Every word matches, and one is the name or its beginning. */
+    EXACT_NAME,     /* Every word matches, and one is the name or its beginning. */
     CORRECTED_NAME, /* "Асай" is more likely meant as Аксай than as a part of Карасай. */
-    CITY_ADDRESS, /* The words beside a city's name can be its streets and districts. */
+    CITY_ADDRESS,   /* The words beside a city's name can be its streets and districts. */
     OTHER_MATCH,
 };
 

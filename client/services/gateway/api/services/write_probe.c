@@ -13,9 +13,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define INTERVAL_MS    1000
-#define RECHECK_MS     200  /* The interval while a failure is not reported yet. */
-#define GRACE_MS       3000 /* A shorter failure, such as a change of the leader, is not reported. */
+#define INTERVAL_MS 1000
+#define RECHECK_MS  200  /* The interval while a failure is not reported yet. */
+#define GRACE_MS    3000 /* A shorter failure, such as a change of the leader, is not reported. */
 #define EXPLANATION_MS 2000 /* The time to find any node that can say why there is no leader. */
 /* A failed application expires, because a load balancer sends no more to a gateway that is not
  * ready. */
