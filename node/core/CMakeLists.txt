@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_driver
     raft/driver.c raft/driver_append_entries.c raft/driver_receive.c raft/driver_start.c raft/driver_step.c
-    raft/entry_term_history.c raft/member_lookup.c raft/membership_history.c raft/raft_messages.c raft/tail_cache.c
+    raft/libraft_internals.c raft/member_lookup.c raft/membership_history.c raft/raft_messages.c raft/tail_cache.c
     LINKS kz_record kz_protocol kz_log kz_raft)
 kz_library(kz_replacement_hint peers/replacement_hint.c LINKS kz_record)
 kz_library(kz_hashing ledger/checkpoint_merkle_roots.c LINKS kz_log kz_waiting)

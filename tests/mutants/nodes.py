@@ -40,7 +40,7 @@ MUTANTS = [
     return status;
 """),
     ("commit-goes-back: libraft's commit index is believed when it falls",
-     "if (raft_commit_index(&driver->raft) <= driver->commit) return;", ""),
+     "if (raft_commit_index(driver->raft) <= driver->commit) return;", ""),
     ("stale-read: a leader answers reads without asking whether it still is one",
      "return core->role != KZ_LEADER || read->round <= core->reads.confirmed;", "return true;"),
     ("request-forgotten: request ids are remembered for an hour",
@@ -54,7 +54,7 @@ MUTANTS = [
     ("reordered-link: messages are heard in whatever order they come, and late ones are believed",
      "if (frame->tag != link->last_sequence + 1) {", "if (false) {",
      "if (result->rejected == 0 || result->term != driver->led_term) return;", "return;",
-     "if (raft_state(&driver->raft) != RAFT_CANDIDATE) return false;", "return true;"),
+     "if (raft_state(driver->raft) != RAFT_CANDIDATE) return false;", "return true;"),
     ("year-ahead: a leader stamps by its own clock alone",
      "if (leader == 0) return KZ_REASON_NONE;", "return KZ_REASON_NONE;"),
     ("step-believed: a forward step of all clocks takes effect at once",

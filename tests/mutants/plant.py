@@ -77,6 +77,6 @@ class Copy:
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
         for program in programs:
-            library = self.place / "build" / "bin" / f"lib{program}.so"
-            shutil.copy2(library if library.exists() else library.with_name(program), folder)
+            built = (self.place / "build" / path for path in (f"bin/lib{program}.so", f"bin/{program}", f"tests/{program}"))
+            shutil.copy2(next(path for path in built if path.exists()), folder)
         return folder

@@ -37,10 +37,10 @@ static void send_append(struct kz_driver *driver, struct kz_feed *feed, uint64_t
 {
     struct raft_message message = {.type = RAFT_APPEND_ENTRIES, .server_id = feed->peer};
     message.append_entries = (struct raft_append_entries){
-        .term = raft_current_term(&driver->raft),
+        .term = raft_current_term(driver->raft),
         .prev_log_index = first - 1,
-        .prev_log_term = kz_driver_term_at(driver, first - 1),
-        .leader_commit = raft_commit_index(&driver->raft),
+        .prev_log_term = kz_libraft_term_run(driver->raft, first - 1).term,
+        .leader_commit = raft_commit_index(driver->raft),
         .n_entries = (unsigned)(end - first),
     };
     if (first == end) feed->heartbeat_ms = driver->now;
@@ -160,7 +160,7 @@ static void send_pending(struct kz_driver *driver, struct kz_feed *feed,
 
 static bool is_silent(const struct kz_driver *driver, const struct kz_feed *feed)
 {
-    return driver->now - feed->received_ms >= driver->raft.election_timeout;
+    return driver->now - feed->received_ms >= driver->election_ms;
 }
 
 /* A follower responds to entries only once they are durable, but to an empty message at once. A
@@ -169,7 +169,7 @@ static bool needs_heartbeat(const struct kz_driver *driver, const struct kz_feed
 {
     uint64_t last_ms =
         feed->received_ms > feed->heartbeat_ms ? feed->received_ms : feed->heartbeat_ms;
-    return driver->now - last_ms > driver->raft.heartbeat_timeout;
+    return driver->now - last_ms > driver->heartbeat_ms;
 }
 
 void kz_feed_append(struct kz_driver *driver, const struct raft_message *message)
@@ -201,7 +201,7 @@ void kz_feeds_announce_commit(struct kz_driver *driver)
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct kz_feed *feed = &driver->feeds[i];
         if (!is_member(driver, feed->peer) || feed->broken || is_silent(driver, feed)) continue;
-        if (feed->sent_commit < raft_commit_index(&driver->raft))
+        if (feed->sent_commit < raft_commit_index(driver->raft))
             send_append(driver, feed, feed->next, feed->next, 0);
     }
 }
@@ -211,7 +211,8 @@ void kz_feeds_announce_commit(struct kz_driver *driver)
 static bool matches_own_log(struct kz_driver *driver, const struct kz_batch *batch)
 {
     uint64_t term = kz_batch_term(batch, batch->count - 1);
-    return driver->led_term != 0 && kz_driver_term_at(driver, kz_batch_end(batch) - 1) == term;
+    return driver->led_term != 0 &&
+           kz_libraft_term_run(driver->raft, kz_batch_end(batch) - 1).term == term;
 }
 
 void kz_driver_loaded(struct kz_driver *driver, uint64_t now, uint64_t first,

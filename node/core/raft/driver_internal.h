@@ -6,7 +6,8 @@
  *   driver_receive.c         validates the peers' messages and passes them to libraft
  *   driver_step.c            calls raft_step() and processes its update
  *   driver_append_entries.c  sends AppendEntries, with entries from the cache or the disk
- *   entry_term_history.c           accesses libraft's record of the log's terms
+ *
+ * They use libraft's public functions, and libraft_internals.h for what those cannot do.
  *
  * The ownership of memory in raft_step():
  * - RAFT_START, RAFT_CONFIGURATION: The configuration moves into libraft. The entries remain the
@@ -25,6 +26,7 @@
 #define KZ_RAFT_DRIVER_INTERNAL_H
 
 #include "node/core/raft/driver.h"
+#include "node/core/raft/libraft_internals.h"
 #include "node/core/raft/membership_history.h"
 #include "node/core/raft/tail_cache.h"
 #include "statemachine/base/assert.h"
@@ -57,14 +59,17 @@ struct kz_feed {
 };
 
 struct kz_driver {
-    struct raft raft;
+    struct raft *raft;
+    uint64_t id;
     struct kz_driver_sink sink;
     bool is_suspended;
-    uint64_t now;                 /* The time of the latest step. */
-    uint64_t ticked;              /* The time of the last RAFT_TIMEOUT event. */
-    uint32_t election_timeout_ms; /* The minimum election timeout. libraft holds the current one. */
-    uint64_t commit;              /* The highest commit index seen. */
-    uint64_t leader_commit;       /* The commit index in the latest message from a leader. */
+    uint64_t now;             /* The time of the latest step. */
+    uint64_t ticked;          /* The time of the last RAFT_TIMEOUT event. */
+    uint32_t heartbeat_ms;    /* The heartbeat interval. */
+    uint32_t election_min_ms; /* The minimum election timeout. */
+    uint32_t election_ms;     /* The election timeout that libraft was last given. */
+    uint64_t commit;          /* The highest commit index seen. */
+    uint64_t leader_commit;   /* The commit index in the latest message from a leader. */
     /* The time at which a leader sends its commit index to the followers that have not received it
      * with new entries, or 0 if no commit is waiting for that. */
     uint64_t announce_ms;
@@ -110,9 +115,6 @@ static inline void kz_driver_advance(struct kz_driver *driver, uint64_t now)
  */
 int kz_driver_step(struct kz_driver *driver, struct raft_event *event, struct kz_batch *batch);
 
-/* Makes this follower forget its current leader. */
-void kz_driver_forget_leader(struct kz_driver *driver);
-
 /* Completes libraft's startup in three steps:
  * 1. Carries out UPDATE, which libraft returned for the RAFT_START event.
  * 2. If this node is already the leader, appends a barrier (an empty entry that begins its term).
@@ -128,8 +130,7 @@ void kz_driver_settle_start(struct kz_driver *driver, const struct raft_update *
  */
 struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void *placeholder);
 
-/* Increments the term. This is needed when this node is the only voter and is about to elect
- * itself. libraft makes such a node the leader without starting a new term. */
+/* Begins and persists a new term, in which this node, the only voter, is about to elect itself. */
 void kz_driver_raise_own_term(struct kz_driver *driver);
 
 /* ---- driver_append_entries.c ---- */
@@ -151,17 +152,5 @@ void kz_feed_append(struct kz_driver *driver, const struct raft_message *message
 
 /* Sends an empty AppendEntries to each follower that lacks this leader's commit index. */
 void kz_feeds_announce_commit(struct kz_driver *driver);
-
-/* ---- entry_term_history.c ---- */
-
-/* Returns the index at which the term of entry INDEX begins in the log, or 0 if there is no entry
- * INDEX. */
-uint64_t kz_term_history_run_start(const struct raft *raft, uint64_t index);
-
-/* Tells libraft the term of every entry up to LAST_INDEX. RUNS gives these terms as ranges of
- * entries with the same term. libraft can send a follower only entries whose terms it knows, and
- * would otherwise try to send a snapshot. Call this once, directly after the RAFT_START event. */
-void kz_term_history_extend(struct raft *raft, const struct kz_term_run *runs, uint32_t run_count,
-                            uint64_t last_index);
 
 #endif

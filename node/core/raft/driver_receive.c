@@ -120,7 +120,7 @@ static void reject_old_term(struct kz_driver *driver, uint64_t peer,
                             const struct raft_append_entries *append)
 {
     struct raft_message response = {.type = RAFT_APPEND_ENTRIES_RESULT, .server_id = peer};
-    response.append_entries_result.term = raft_current_term(&driver->raft);
+    response.append_entries_result.term = raft_current_term(driver->raft);
     response.append_entries_result.rejected = append->prev_log_index;
     kz_feed_send(driver, &response, 0);
 }
@@ -139,7 +139,7 @@ static enum kz_status receive_append(struct kz_driver *driver, struct raft_messa
                                      struct kz_error *error)
 {
     const struct raft_append_entries *append = &message->append_entries;
-    if (append->term < raft_current_term(&driver->raft)) {
+    if (append->term < raft_current_term(driver->raft)) {
         reject_old_term(driver, message->server_id, append);
         return KZ_OK;
     }
@@ -156,7 +156,7 @@ static enum kz_status receive_append(struct kz_driver *driver, struct raft_messa
         return KZ_OK;
     }
     driver->refused_leader = message->server_id;
-    driver->refused_until = driver->now + REFUSED_ELECTIONS * (uint64_t)driver->election_timeout_ms;
+    driver->refused_until = driver->now + REFUSED_ELECTIONS * (uint64_t)driver->election_min_ms;
     return status;
 }
 
@@ -190,35 +190,25 @@ static void handle_rejection(struct kz_driver *driver, uint64_t peer,
  */
 static void forget_silent_leader(struct kz_driver *driver)
 {
-    const struct raft *raft = &driver->raft;
-    bool waits = raft_state(&driver->raft) == RAFT_FOLLOWER &&
-                 raft->election_timeout > driver->election_timeout_ms;
-    if (waits && driver->now - raft->election_timer_start >= driver->election_timeout_ms)
-        kz_driver_forget_leader(driver);
+    bool waits =
+        raft_state(driver->raft) == RAFT_FOLLOWER && driver->election_ms > driver->election_min_ms;
+    uint64_t silent_ms = driver->now - kz_libraft_election_timer_start_ms(driver->raft);
+    if (waits && silent_ms >= driver->election_min_ms) kz_libraft_forget_leader(driver->raft);
 }
 
-/* Handles a RequestVote.
- *
- * This node must vote even if it believes that it is a standby (a non-voting member). It may have
- * been promoted without knowing it yet, and the candidate's membership decides whose votes count
- * (Raft thesis, section 4.1). libraft does not let a standby vote, so this node is marked as a
- * voter while libraft handles the message.
+/* Handles a RequestVote. A standby (a non-voting member) votes too, because the candidate's
+ * membership decides whose votes count (Raft thesis, section 4.1).
  *
  * A promoted node always finds itself in libraft's list of servers, because a node is promoted only
  * after it has received the entry that added it.
  */
 static void receive_request_vote(struct kz_driver *driver, struct raft_message *message)
 {
-    struct raft_server *self = NULL;
-    struct raft_configuration *configuration = &driver->raft.configuration;
-    for (unsigned i = 0; i < configuration->n; i++) {
-        if (configuration->servers[i].id == driver->raft.id) self = &configuration->servers[i];
-    }
-    bool is_standby = self != NULL && self->role == RAFT_STANDBY;
+    bool is_standby = raft_role(driver->raft) == RAFT_STANDBY;
     forget_silent_leader(driver);
-    if (is_standby) self->role = RAFT_VOTER;
+    if (is_standby) kz_libraft_set_own_role(driver->raft, RAFT_VOTER);
     step_message(driver, message, NULL);
-    if (is_standby) self->role = RAFT_STANDBY;
+    if (is_standby) kz_libraft_set_own_role(driver->raft, RAFT_STANDBY);
 }
 
 /* Returns true if this vote result may be passed to libraft. A node that is not a candidate must
@@ -226,9 +216,9 @@ static void receive_request_vote(struct kz_driver *driver, struct raft_message *
 static bool accepts_vote_result(struct kz_driver *driver,
                                 const struct raft_request_vote_result *result)
 {
-    if (raft_state(&driver->raft) != RAFT_CANDIDATE) return false;
+    if (raft_state(driver->raft) != RAFT_CANDIDATE) return false;
     return !result->pre_vote || !result->vote_granted ||
-           result->term <= raft_current_term(&driver->raft) + 1;
+           result->term <= raft_current_term(driver->raft) + 1;
 }
 
 /* Returns true if the sender recently sent an invalid entry, and now acts as a leader or tries to
@@ -254,8 +244,7 @@ static enum kz_status receive(struct kz_driver *driver, struct raft_message *mes
         if (!accepts_vote_result(driver, &message->request_vote_result)) return KZ_OK;
         break;
     case RAFT_TIMEOUT_NOW:
-        if (kz_membership_is_lone_voter(kz_driver_membership(driver), driver->raft.id))
-            return KZ_OK;
+        if (kz_membership_is_lone_voter(kz_driver_membership(driver), driver->id)) return KZ_OK;
         break;
     case RAFT_REQUEST_VOTE: receive_request_vote(driver, message); return KZ_OK;
     case RAFT_INSTALL_SNAPSHOT: break;
@@ -268,7 +257,7 @@ enum kz_status kz_driver_receive(struct kz_driver *driver, uint64_t now, uint64_
                                  const struct kz_frame *frame, const struct kz_entry_limits *limits,
                                  struct kz_error *error)
 {
-    KZ_ASSERT(peer != 0 && peer != driver->raft.id);
+    KZ_ASSERT(peer != 0 && peer != driver->id);
     kz_driver_advance(driver, now);
     if (driver->is_suspended) return KZ_OK;
 
@@ -283,7 +272,7 @@ enum kz_status kz_driver_receive(struct kz_driver *driver, uint64_t now, uint64_
     struct kz_feed *feed = kz_feed_of(driver, peer);
     if (feed != NULL) feed->received_ms = now;
     uint64_t term = kz_get_u64(frame->body); /* Every Raft message begins with its term. */
-    if (term > raft_current_term(&driver->raft) + KZ_TERMS_AHEAD_MAX)
+    if (term > raft_current_term(driver->raft) + KZ_TERMS_AHEAD_MAX)
         status = malformed(error, peer, "its term is implausibly far ahead of this node's");
     else if (!is_refused(driver, &message))
         status = receive(driver, &message, batch, limits, error);

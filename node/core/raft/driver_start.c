@@ -4,8 +4,7 @@
  *    only an index, a term and a membership, so it must never be sent to another node.
  * 2. The remaining entries are passed as log entries.
  * 3. After libraft has started, the driver gives it the term of every entry, including the applied
- *    ones. libraft can then send old entries to a follower that lacks them. If it did not know
- *    their terms, it would try to send the snapshot instead. */
+ *    ones, so that it can replicate them too. */
 #include "node/core/raft/driver_internal.h"
 
 #include "statemachine/base/infallible_allocation.h"
@@ -54,28 +53,29 @@ struct kz_driver *kz_driver_create(const struct kz_driver_options *options)
 
     struct kz_driver *driver = kz_alloc_resize(NULL, sizeof *driver);
     *driver = (struct kz_driver){
+        .raft = kz_libraft_create(options->id),
+        .id = options->id,
         .sink = options->sink,
-        .election_timeout_ms = options->election_timeout_ms,
+        .heartbeat_ms = options->heartbeat_ms,
+        .election_ms = options->election_timeout_ms,
+        .election_min_ms = options->election_timeout_ms,
         .cache.bytes_max = options->cache_bytes,
         .frame = kz_alloc_resize(NULL, KZ_PEER_FRAME_SIZE_MAX),
     };
 
-    int failed = raft_init(&driver->raft, NULL, NULL, options->id, "");
-    KZ_ASSERT(failed == 0);
-    driver->raft.tracer = NULL;
     uint64_t seed = options->seed ^ options->id * 0x9E3779B97F4A7C15u;
-    raft_seed(&driver->raft, (unsigned)(seed ^ seed >> 32)); /* Seed before setting the timeout. */
-    raft_set_election_timeout(&driver->raft, options->election_timeout_ms);
-    raft_set_heartbeat_timeout(&driver->raft, options->heartbeat_ms);
-    raft_set_pre_vote(&driver->raft, true);
-    raft_set_max_inflight_entries(&driver->raft, KZ_INFLIGHT_ENTRIES_MAX);
+    raft_seed(driver->raft, (unsigned)(seed ^ seed >> 32)); /* Seed before setting the timeout. */
+    raft_set_election_timeout(driver->raft, options->election_timeout_ms);
+    raft_set_heartbeat_timeout(driver->raft, options->heartbeat_ms);
+    raft_set_pre_vote(driver->raft, true);
+    raft_set_max_inflight_entries(driver->raft, KZ_INFLIGHT_ENTRIES_MAX);
     return driver;
 }
 
 void kz_driver_destroy(struct kz_driver *driver)
 {
     if (driver == NULL) return;
-    raft_close(&driver->raft, NULL);
+    kz_libraft_destroy(driver->raft);
     kz_tail_cache_finish(&driver->cache);
     kz_memberships_finish(&driver->memberships);
     free(driver->entries);
@@ -121,6 +121,17 @@ static struct raft_entry *make_entries(const struct kz_driver_start *start, uint
     return entries;
 }
 
+/* Returns the term and the vote with which libraft starts. The only voter becomes the leader during
+ * the RAFT_START event, and libraft would not begin a new term for that. */
+static struct kz_vote starting_vote(struct kz_driver *driver, const struct kz_driver_start *start)
+{
+    if (!kz_membership_is_lone_voter(kz_driver_membership(driver), driver->id)) return start->vote;
+
+    struct kz_vote vote = {.term = start->vote.term + 1, .voted_for = driver->id};
+    driver->sink.vote(driver->sink.context, &vote);
+    return vote;
+}
+
 static void start_libraft(struct kz_driver *driver, const struct kz_driver_start *start,
                           struct raft_update *update)
 {
@@ -131,8 +142,9 @@ static void start_libraft(struct kz_driver *driver, const struct kz_driver_start
         .term = kz_terms_find(start->runs, start->run_count, start->applied),
         .configuration_index = start->membership_index};
     struct raft_event event = {.time = driver->now, .type = RAFT_START, .capacity = 1};
-    event.start.term = driver->raft.current_term;
-    event.start.voted_for = driver->raft.voted_for;
+    struct kz_vote vote = starting_vote(driver, start);
+    event.start.term = vote.term;
+    event.start.voted_for = vote.voted_for;
     event.start.start_index = start->applied + 1;
     event.start.entries = entries;
     event.start.n_entries = (unsigned)count;
@@ -143,13 +155,13 @@ static void start_libraft(struct kz_driver *driver, const struct kz_driver_start
         metadata.configuration = kz_membership_configuration(&applied->fields);
         event.start.metadata = &metadata;
     }
-    int failed = raft_step(&driver->raft, &event, update);
+    int failed = raft_step(driver->raft, &event, update);
     KZ_ASSERT(failed == 0);
 
     for (uint64_t i = 0; i < count; i++)
         raft_free(entries[i].buf.base);
     free(entries);
-    kz_term_history_extend(&driver->raft, start->runs, start->run_count, start->last_index);
+    kz_libraft_restore_terms(driver->raft, start->runs, start->run_count, start->last_index);
 }
 
 enum kz_status kz_driver_start(struct kz_driver *driver, uint64_t now,
@@ -165,14 +177,10 @@ enum kz_status kz_driver_start(struct kz_driver *driver, uint64_t now,
     }
     KZ_ASSERT(kz_tail_cache_end(&driver->cache) == start->last_index + 1);
 
-    driver->raft.current_term = start->vote.term;
-    driver->raft.voted_for = start->vote.voted_for;
-    if (kz_membership_is_lone_voter(kz_driver_membership(driver), driver->raft.id))
-        kz_driver_raise_own_term(driver);
     struct raft_update update = {0};
     start_libraft(driver, start, &update);
-    KZ_ASSERT(raft_last_index(&driver->raft) == start->last_index);
-    KZ_ASSERT(driver->raft.last_stored == start->last_index);
+    KZ_ASSERT(raft_last_index(driver->raft) == start->last_index);
+    KZ_ASSERT(kz_driver_stored_index(driver) == start->last_index);
     kz_driver_settle_start(driver, &update);
     return KZ_OK;
 }

@@ -73,11 +73,9 @@ static void write_batch(struct kz_driver *driver, struct kz_batch *batch)
     bool is_taken = kz_memberships_take(&driver->memberships, batch, 1);
     KZ_ASSERT(is_taken);
     if (drop_from > 0) {
-        /* libraft may have rolled back to an outdated membership, because it ignores the commit of
-         * one that already has a successor. Quorums must be counted in the last one of the log. */
-        raft_configuration_close(&driver->raft.configuration);
-        driver->raft.configuration =
-            kz_membership_configuration(kz_memberships_last(&driver->memberships));
+        /* Quorums must be counted in the last membership of the log. */
+        kz_libraft_replace_configuration(
+            driver->raft, kz_membership_configuration(kz_memberships_last(&driver->memberships)));
     }
     driver->sink.write(driver->sink.context, drop_from, batch);
 }
@@ -107,10 +105,10 @@ static void write_entries(struct kz_driver *driver, const struct raft_update *up
 {
     uint64_t first = update->entries.index;
     struct kz_batch *fresh;
-    if (update->entries.batch == &driver->raft.barrier) {
+    if (update->entries.batch[0].type == RAFT_BARRIER) {
         /* libraft's barrier (the empty entry that begins a leader's term) is eight zero bytes,
          * which is not a valid ledger record. Replace it with a barrier in the ledger's format. */
-        raft_free(driver->raft.barrier.batch);
+        raft_free(update->entries.batch[0].batch);
         fresh = make_barrier(driver);
     } else {
         KZ_ASSERT(batch != NULL);
@@ -135,13 +133,13 @@ static void write_entries(struct kz_driver *driver, const struct raft_update *up
 static void lower_retry_index(struct kz_driver *driver, struct raft_append_entries_result *result)
 {
     /* reject_old_term() sends the responses of leaders and candidates. */
-    KZ_ASSERT(raft_state(&driver->raft) == RAFT_FOLLOWER);
+    KZ_ASSERT(raft_state(driver->raft) == RAFT_FOLLOWER);
     if (result->rejected == 0) return;
 
-    uint64_t run_start = kz_term_history_run_start(&driver->raft, result->rejected);
+    uint64_t run_start = kz_libraft_term_run(driver->raft, result->rejected).first_index;
     uint64_t hint = run_start != 0 ? run_start - 1 : result->last_log_index;
-    uint64_t lowest = driver->commit;
-    if (driver->raft.follower_state.match > lowest) lowest = driver->raft.follower_state.match;
+    uint64_t lowest = kz_libraft_matched_index(driver->raft);
+    if (driver->commit > lowest) lowest = driver->commit;
     if (hint < lowest) hint = lowest;
     if (hint < result->last_log_index) result->last_log_index = hint;
 }
@@ -152,7 +150,7 @@ static void lower_retry_index(struct kz_driver *driver, struct raft_append_entri
  * retry forever (Raft thesis, section 9.6). */
 static void report_own_term(const struct kz_driver *driver, struct raft_request_vote_result *result)
 {
-    uint64_t term = raft_current_term(&driver->raft);
+    uint64_t term = raft_current_term(driver->raft);
     if (result->term < term) result->term = term;
 }
 
@@ -180,8 +178,8 @@ static void send_timeout_now(struct kz_driver *driver)
     if (request->server_id == 0) return;
 
     raft_index match = 0;
-    bool is_due = raft_transferee(&driver->raft) == request->server_id &&
-                  raft_match_index(&driver->raft, request->server_id, &match) == 0;
+    bool is_due = raft_transferee(driver->raft) == request->server_id &&
+                  raft_match_index(driver->raft, request->server_id, &match) == 0;
     if (is_due && match < request->timeout_now.last_log_index) return;
     if (is_due) kz_feed_send(driver, request, 0);
     request->server_id = 0;
@@ -191,22 +189,21 @@ static void send_timeout_now(struct kz_driver *driver)
 
 static void persist_vote(struct kz_driver *driver)
 {
-    struct kz_vote vote = {raft_current_term(&driver->raft), raft_voted_for(&driver->raft)};
+    struct kz_vote vote = {raft_current_term(driver->raft), raft_voted_for(driver->raft)};
     driver->sink.vote(driver->sink.context, &vote);
 }
 
 void kz_driver_raise_own_term(struct kz_driver *driver)
 {
-    driver->raft.current_term++;
-    driver->raft.voted_for = driver->raft.id;
+    kz_libraft_raise_own_term(driver->raft);
     persist_vote(driver);
 }
 
 /* Records that this node has become the leader or has lost its leadership. */
 static void track_leadership(struct kz_driver *driver)
 {
-    bool leads = raft_state(&driver->raft) == RAFT_LEADER;
-    uint64_t term = leads ? raft_current_term(&driver->raft) : 0;
+    bool leads = raft_state(driver->raft) == RAFT_LEADER;
+    uint64_t term = leads ? raft_current_term(driver->raft) : 0;
     if (term == driver->led_term) return;
 
     driver->led_term = term;
@@ -217,9 +214,9 @@ static void track_leadership(struct kz_driver *driver)
 
 static void track_commit(struct kz_driver *driver)
 {
-    if (raft_commit_index(&driver->raft) <= driver->commit) return;
+    if (raft_commit_index(driver->raft) <= driver->commit) return;
 
-    driver->commit = raft_commit_index(&driver->raft);
+    driver->commit = raft_commit_index(driver->raft);
     if (driver->led_term != 0) driver->announce_ms = driver->now + ANNOUNCE_DELAY_MS;
 }
 
@@ -248,7 +245,7 @@ static int step_once(struct kz_driver *driver, struct raft_event *event, struct 
      * the entries to be written, the dummy is freed below. If not, libraft frees it. */
     void *dummy = batch != NULL && event->type == RAFT_RECEIVE ? raft_malloc(1) : NULL;
     if (batch != NULL) attach_entries(driver, event, batch, dummy != NULL ? dummy : batch);
-    int failed = raft_step(&driver->raft, event, &update);
+    int failed = raft_step(driver->raft, event, &update);
     if (batch != NULL) raft_free(driver->entries[0].buf.base);
     if (update.flags & RAFT_UPDATE_ENTRIES) raft_free(dummy);
 
@@ -282,14 +279,6 @@ static void append_barrier(struct kz_driver *driver)
     int failed = step_once(driver, &event, barrier);
     KZ_ASSERT(failed == 0);
     kz_batch_release(barrier);
-}
-
-void kz_driver_forget_leader(struct kz_driver *driver)
-{
-    struct raft *raft = &driver->raft;
-    raft->follower_state.current_leader.id = 0;
-    raft_free(raft->follower_state.current_leader.address);
-    raft->follower_state.current_leader.address = NULL;
 }
 
 int kz_driver_step(struct kz_driver *driver, struct raft_event *event, struct kz_batch *batch)

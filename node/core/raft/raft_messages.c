@@ -6,10 +6,6 @@
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/record.h"
 
-#if RAFT_VERSION_NUMBER != 2201
-#error "the driver needs libraft 0.22.1: it relies on its struct layouts and ownership rules"
-#endif
-
 /* The value of the `version` field in libraft's RequestVote message and in its response. With a
  * lower version, libraft would ignore the message's `pre_vote` field. */
 #define VOTE_VERSION 2

@@ -222,7 +222,7 @@ static void check_leader(struct kz_cluster *cluster, const struct kz_node *node)
 static void check_membership(const struct kz_node *node)
 {
     const struct kz_membership_fields *membership = kz_driver_membership(node->driver);
-    const struct raft_configuration *configuration = &node->driver->raft.configuration;
+    const struct raft_configuration *configuration = &node->driver->raft->configuration;
     KZ_ASSERT(configuration->n == membership->count);
     for (unsigned i = 0; i < membership->count; i++) {
         KZ_ASSERT(configuration->servers[i].id == membership->members[i].id);

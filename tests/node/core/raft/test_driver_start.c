@@ -3,6 +3,10 @@
 #include "tests/node/core/raft/alone.h"
 #include "tests/statemachine/base/testing.h"
 
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
 /* The term of each entry of the log, by index. Entry 5 is a membership, and entry I has the
  * timestamp KZ_TEST_TIME + I from entry 6 on. */
 static const uint64_t terms[] = {0, 1, 2, 2, 4, 5, 5, 5, 7};
@@ -153,6 +157,26 @@ static void a_membership_without_members_is_an_empty_configuration(void **state)
     assert_int_equal(kz_driver_membership(kz_alone.driver)->count, 0);
 }
 
+static void libraft_prints_nothing_even_if_its_tracing_is_requested(void **state)
+{
+    (void)state;
+    FILE *capture = tmpfile();
+    assert_non_null(capture);
+    int original = dup(STDERR_FILENO);
+    assert_true(original >= 0);
+    assert_int_equal(setenv("LIBRAFT_TRACE", "1", true), 0);
+
+    assert_int_equal(dup2(fileno(capture), STDERR_FILENO), STDERR_FILENO);
+    kz_alone_start("vvv", KZ_ALONE_CACHE_BYTES);
+    assert_int_equal(dup2(original, STDERR_FILENO), STDERR_FILENO);
+
+    off_t printed_size = lseek(fileno(capture), 0, SEEK_END);
+    assert_int_equal(unsetenv("LIBRAFT_TRACE"), 0);
+    assert_int_equal(close(original), 0);
+    assert_int_equal(fclose(capture), 0);
+    assert_int_equal(printed_size, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -163,6 +187,7 @@ int main(void)
         KZ_ALONE_TEST(a_malformed_membership_fails_the_start),
         KZ_ALONE_TEST(a_node_without_entries_waits_for_a_leader),
         KZ_ALONE_TEST(a_membership_without_members_is_an_empty_configuration),
+        KZ_ALONE_TEST(libraft_prints_nothing_even_if_its_tracing_is_requested),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

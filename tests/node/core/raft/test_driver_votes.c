@@ -146,6 +146,21 @@ static void a_follower_refuses_votes_while_it_may_have_a_leader(void **state)
     }
 }
 
+/* The round trip to a leader that has failed seems to grow without end. */
+static void the_election_timeout_grows_only_while_the_leader_is_not_silent(void **state)
+{
+    (void)state;
+    follow("vvv");
+    kz_driver_tick(kz_alone.driver, kz_alone.now += 2 * KZ_ALONE_HEARTBEAT_MS);
+    kz_driver_set_round_trips(kz_alone.driver, 200, 0);
+    assert_int_equal(kz_driver_election_ms(kz_alone.driver), KZ_ELECTION_TRIPS * 200);
+    kz_driver_tick(kz_alone.driver, ++kz_alone.now);
+    kz_driver_set_round_trips(kz_alone.driver, 300, 0);
+    assert_int_equal(kz_driver_election_ms(kz_alone.driver), KZ_ELECTION_TRIPS * 200);
+    kz_driver_set_round_trips(kz_alone.driver, 0, 0);
+    assert_int_equal(kz_driver_election_ms(kz_alone.driver), KZ_ALONE_ELECTION_MS);
+}
+
 static void a_leader_refuses_votes_and_keeps_its_term(void **state)
 {
     (void)state;
@@ -388,6 +403,7 @@ int main(void)
         KZ_ALONE_TEST(a_vote_request_changes_the_role_of_no_member),
         KZ_ALONE_TEST(a_spare_and_a_node_that_is_not_a_member_do_not_vote),
         KZ_ALONE_TEST(a_follower_refuses_votes_while_it_may_have_a_leader),
+        KZ_ALONE_TEST(the_election_timeout_grows_only_while_the_leader_is_not_silent),
         KZ_ALONE_TEST(a_leader_refuses_votes_and_keeps_its_term),
         KZ_ALONE_TEST(a_candidate_counts_only_granted_votes_of_its_current_stage),
         KZ_ALONE_TEST(a_candidate_keeps_its_votes_despite_a_rival_and_a_brief_suspension),
