@@ -17,7 +17,7 @@ NOTICE = re.compile(r'KZ_LEVEL_(?:WARNING|ERROR),\s*"([a-z_%]+)')
 GATEWAY_EVENT = re.compile(r'KZ_LEVEL_(?:WARNING|ERROR),\s*"([a-z_]+)')
 EVENT_PAGES = (ROOT / "docs/operating/monitoring.md", ROOT / "docs/reference/alerts.md",
                ROOT / "docs/reference/log-events.md")
-FLAGS_ALONE = {"config", "check-config", "help", "version", "demo-clock", "dev", "speed", "cluster", "confine-reads"}
+FLAGS_ALONE = {"config", "check-config", "help", "version", "demo-clock", "dev", "speed", "cluster"}
 
 
 class Guide(unittest.TestCase):

@@ -33,6 +33,9 @@ enum kz_option_flag {
     KZ_OPTION_POSITIONAL = 1 << 3,
     /* The value is not a path or an address, so quotation marks and `#` are a part of it. */
     KZ_OPTION_VERBATIM = 1 << 4,
+    /* The option has no effect, and is accepted only because stored configuration files name it.
+     * The help omits it. */
+    KZ_OPTION_OBSOLETE = 1 << 5,
 };
 
 struct kz_option {
@@ -46,7 +49,7 @@ struct kz_option {
     /* The default, as text that `parse` accepts, or NULL if there is none. */
     const char *default_value;
     const char *value_name; /* The value's name in the help, as in "DIR". */
-    const char *help;       /* The description, without its final period. It is required. */
+    const char *help;       /* The description, without its final period. NULL only if obsolete. */
 };
 
 struct kz_option_parser {

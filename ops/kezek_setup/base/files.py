@@ -20,7 +20,7 @@ from kezek_setup.base.system import Failure
 
 SERVICE_GROUPS = {"kezek-pseudonyms": "kezek-gateway", "kezek-messages": "kezek-gateway"}
 """The services that run with another group than their user's own; see their units."""
-FLAGS = ("join", "confine-reads", "population-parent", "open-entries", "demo")
+FLAGS = ("join", "population-parent", "open-entries", "demo")
 LISTS = ("origins", "trusted-proxies")
 """The options whose lines add up to one list."""
 

@@ -10,8 +10,7 @@ CLIENT_PORT, PEER_PORT, ADMIN_PORT = 7001, 7002, 7003
 READY_TIMEOUT_S, BOOT_WAIT_S = 60, 180
 FIREWALL_ADVICE = f"All nodes must reach each other on the ports {CLIENT_PORT} and {PEER_PORT}"
 IDENTITY_OPTIONS = ("id", "data", "client", "peer", "admin", "cluster-id", "cluster", "join")
-DOWNGRADE_OPTIONS = {"confine-reads": "yes"}
-"""This version ignores them, but 0.6.0 needs them after a downgrade, or when it restores this machine's archive."""
+OBSOLETE_OPTIONS = ("confine-reads",)
 
 
 def has_data() -> bool:
@@ -41,13 +40,13 @@ def require_room(state: State) -> None:
 
 def configure(state: State, node_id: int, cluster_id: str, address: str, is_joining: bool,
               tuning: dict[str, str]) -> None:
-    """Writes kezekd.conf. TUNING has further options, of which those that identify an earlier node are ignored."""
+    """Writes kezekd.conf. It keeps an earlier node's options from TUNING, except its identity and obsolete ones."""
     peer = network.endpoint(address, PEER_PORT)
     lines = ["# Written by kezek-setup. You may edit this file; kezekd.conf.example explains the options.",
              f"id = {node_id}", f"data = {paths.NODE_DATA}", f"client = {network.endpoint(address, CLIENT_PORT)}",
              f"peer = {peer}", f"admin = 127.0.0.1:{ADMIN_PORT}", f"cluster-id = {cluster_id}",
-             *(f"{name} = {value}" for name, value in (tuning | DOWNGRADE_OPTIONS).items()
-               if name not in IDENTITY_OPTIONS),
+             *(f"{name} = {value}" for name, value in tuning.items()
+               if name not in IDENTITY_OPTIONS + OBSOLETE_OPTIONS),
              *(["join = yes"] if is_joining else ["[cluster]", f"{node_id} = {peer}"])]
     files.make_directory(paths.NODE_DATA, owner=USER)
     with state.applying(paths.NODE_CONFIG):  # The node is not running yet, so it needs no restart.
