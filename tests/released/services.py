@@ -53,7 +53,7 @@ class Services(unittest.TestCase):
                                     Authorization=f"Receipt {self.code.digits}")[1]
             self.assertEqual([move["cause"] for day in history["days"] for move in day["moves"]], ["own_joined"])
 
-    def test_todays_gateway_passes_only_one_of_several_writes_to_the_released_leader(self) -> None:
+    def test_the_released_leader_accepts_only_one_of_several_writes_from_todays_gateway(self) -> None:
         def wish(_: int) -> int:
             body = {"kindergartens": [1], "seen": {"wishes": []}}
             return self.town.post(f"/api/v1/applications/{self.number}/wish", body, self.code)[0]

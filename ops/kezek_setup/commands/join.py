@@ -9,8 +9,8 @@ from kezek_setup.backup import links, rewind, store
 from kezek_setup.base import files, network, paths, system
 from kezek_setup.base.state import State, locked
 from kezek_setup.base.system import Failure, say
-from kezek_setup.parts import (alerts, cluster, erasure, further_gateway, history, introductions, node, portal,
-                               roster, web)
+from kezek_setup.parts import (alerts, cluster, erasure, further_gateway, history, introductions, node, package,
+                               portal, roster, web)
 from kezek_setup.transfer import client, mailbox, ticket
 
 SUMMARY = "Join a town as a node, a further gateway or the backup."
@@ -82,8 +82,8 @@ def prepare_node(state: State, operator: cluster.Cluster, parcel: ticket.Parcel,
 
 def join_as_node(state: State, parcel: ticket.Parcel, arguments: argparse.Namespace) -> str:
     if "is_standby" not in parcel:
-        raise Failure("this invitation was made by a version older than 0.6.0. Upgrade the town, and get a new one on "
-                      "its first machine with `sudo kezek-setup invite node`")
+        raise Failure(f"this invitation was made by a version older than {package.VERSION_MIN}. Upgrade the town, and "
+                      "get a new one on its first machine with `sudo kezek-setup invite node`")
     with cluster.connect(cluster.Key(bytes.fromhex(parcel["operator_key"])), parcel["cluster_file"]) as operator:
         if not operator.responding_nodes():
             troubles = "".join(f"  {row['trouble']}\n" for row in operator.rows_despite_failure("endpoint", "health"))

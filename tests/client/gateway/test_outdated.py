@@ -55,7 +55,7 @@ class CutOff(unittest.TestCase):
         if portal.PAGES:
             self.assertIn(b"This information is from 2026-11-24, ", second.get(old.replace(APPLICATIONS, "/en/n"))[1])
             self.assertEqual(second.get(new.replace(APPLICATIONS, "/en/n"))[0], 503)
-        for attempt, status in ("first", 503), ("1", 200):  # Released sites send 1 at every attempt.
+        for attempt, status in ("first", 503), ("1", 200):  # nginx sends 1 at its later attempts.
             self.assertEqual(second.get(old, Kezek_Has_Fallback=attempt, **old_code)[0], status)
         status, headers, _ = second.ask("GET", "/api/v1/sentences", headers={"If-None-Match": tag})
         self.assertEqual(status, 200)

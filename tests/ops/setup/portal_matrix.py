@@ -229,7 +229,7 @@ def run_row(states: tuple[str, ...], released: int | None = None) -> str:
 def rows() -> list[tuple[tuple[str, ...], int | None]]:
     pairs = list(itertools.product(STATES, repeat=2))
     triples = [(own, *others) for own in STATES for others in itertools.combinations_with_replacement(STATES, 2)]
-    # The site of 0.6.0 must pass requests on and serve those of an upgraded one.
+    # The site of 0.7.0 must pass requests on and serve those of an upgraded one.
     return [*((states, None) for states in pairs + triples), *((states, 1) for states in pairs),
             *(((own, "healthy"), 0) for own in STATES)]
 

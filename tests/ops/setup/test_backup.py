@@ -190,9 +190,9 @@ class Retention(sandbox.Sandbox):
             self.assertRaisesRegex(Failure, "clocks", links.exchange, State(link={"address": "first:7005"}))
 
     def test_a_first_machine_that_is_too_old_is_named(self):
-        parcel = {"written": time.time(), "problem": "", "alert_settings": {}}
+        parcel = {"written": time.time(), "problem": ""}
         self.patch(links, "first_machine", lambda state: mock.Mock(fetch_parcel=lambda: parcel))
-        self.assertRaisesRegex(Failure, "older than 0.6.0", links.exchange, State(link={"address": "first:7005"}))
+        self.assertRaisesRegex(Failure, "older than 0.7.0", links.exchange, State(link={"address": "first:7005"}))
 
 
 class Rehearsals(sandbox.Sandbox):

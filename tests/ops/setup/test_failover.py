@@ -19,7 +19,7 @@ sys.path.append(str(sandbox.OPS.parent / "tests/cluster"))
 import cluster  # noqa: E402
 
 FIRST, SECOND, VISITOR = "127.0.0.2", "127.0.0.3", "127.0.0.9"
-RELEASED_SITE = sandbox.OPS.parent / "tests/ops/setup/released_site.conf"  # FIRST's site, as 0.6.0 wrote it.
+RELEASED_SITE = sandbox.OPS.parent / "tests/ops/setup/released_site.conf"  # FIRST's site, as 0.7.0 wrote it.
 FAMILY_PATHS = ("/kk/", "/api/v1/applications", "/api/v1/applications/7/claim", "/api/v1/events")
 FIRST_MACHINE_PATHS = [f"/api/v1/{path}" for path in (
     "applications/7/decisions",
@@ -126,9 +126,10 @@ class Portals(sandbox.Sandbox):
             self.assert_served(FIRST, "/kk/", SECOND, 504)
             self.assertEqual(self.gateways[SECOND].request_count, count)
 
-    def test_the_upkeep_replaces_a_released_site(self):
+    def test_the_upkeep_replaces_an_outdated_site(self):
         state, site = State(), web.Site("a.kz", proxy="127.0.0.8/32", other_portals=(SECOND,))
-        state.write_configuration(paths.NGINX_SITE, RELEASED_SITE.read_bytes())
+        outdated = RELEASED_SITE.read_bytes().replace(b"Fallback first", b"Fallback 1")
+        state.write_configuration(paths.NGINX_SITE, outdated)
         state.unapplied = []
         self.patch(roster, "is_first", lambda state: True)
         self.patch(roster, "other_portals", lambda state: [mock.Mock(address=SECOND)])

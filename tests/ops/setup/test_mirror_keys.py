@@ -57,7 +57,7 @@ class Mirrors(Town):
 
     def upgrade(self, key: Path | None = None) -> None:
         self.restart = self.patch(upgrade, "restart_pending", mock.Mock())
-        self.patch(package, "installed", lambda: package.Package("0.7.0-1", 8))
+        self.patch(package, "installed", lambda: package.Package("0.7.0-1", 9))
         self.patch(package.Package, "is_older_than", lambda *_: False)
         self.patch(package, "check_configuration", mock.Mock())
         self.patch(versions, "running_services", lambda: {node.UNIT: ""})
@@ -144,7 +144,7 @@ class Script(sandbox.Sandbox):
         script = (sandbox.OPS / "debian/kezek.postinst").read_text().replace("/run/systemd/system", "/")
         for exit_code, has_failed in ((0, False), (1, False), (package_hooks.EXIT_HOLD, True)):
             stubs = f"cd() {{ :; }}; python3() {{ return {exit_code}; }}\n"
-            result = subprocess.run(["sh", "-c", stubs + script, "postinst", "configure", "0.6.0-1"], check=False)
+            result = subprocess.run(["sh", "-c", stubs + script, "postinst", "configure", "0.7.0-1"], check=False)
             self.assertEqual(result.returncode != 0, has_failed)
 
 

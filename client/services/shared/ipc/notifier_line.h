@@ -14,9 +14,8 @@
 /* How long the notifier keeps the reason for a decision, which the gateway tells its clients. */
 #define KZ_REASON_DAYS 400
 
-/* Returns the name of the member of ENVELOPE that holds the request id. A notifier of version 0.6.0
- * would hash an additional member as part of a signed body, so a signed request, which has no
- * family code, carries the id in "code". */
+/* Returns the name of the member of ENVELOPE that holds the request id. A signed request has no
+ * family code, and carries the id in "code", where the notifier of 0.7.0 expects it. */
 const char *kz_notifier_line_id_member(const json_t *envelope);
 
 /* Returns the allocated line for ENVELOPE and the SIZE bytes of BODY, which must be a valid JSON
