@@ -104,8 +104,7 @@ class Administrator:
         code, output = machine.attempt("sudo kezek-setup check", LONG_S)
         self.show(machine, "sudo kezek-setup check", output)
         parts = re.findall(r"^(ok|FIX|-) +(\w+) +(.*(?:\n {20}.*)*)", output, re.MULTILINE)
-        count = sum(part[1] != "lists" for part in parts)  # The released version lacks that check.
-        demand(count == 19 and code == any(part[0] == "FIX" for part in parts), "check's output is malformed")
+        demand(len(parts) == 20 and code == any(part[0] == "FIX" for part in parts), "check's output is malformed")
         return {name: text for status, name, text in parts if status == "FIX" and "not synchronized" not in text}
 
     def demand_clean(self) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The scenario of setup_town.py for a town that was set up by hand with release 0.6.0."""
+"""The scenario of setup_town.py for a town that was set up by hand with release 0.7.0."""
 from __future__ import annotations
 
 import os
@@ -11,11 +11,13 @@ import stock_witness
 from attack import demand
 from setup_actors import (DOMAIN, EMAIL, LONG_S, WAIT_FOR_GATEWAY, Administrator, Visitors, let_time_pass,
                           printed_command, upkeep)
-from setup_upgrades import GRANT, PARTNER_KEY, released_package
+from setup_upgrades import PARTNER_KEY, released_package
+
+GRANT = "kezek actor add --role auditor --key-hash"
 
 
 def set_up_by_hand(first: machines.Machine, backup: machines.Machine, acme_url: str) -> None:
-    """Sets up one node, a portal and a backup. Their keys, and a partner's, have roles for only one territory."""
+    """Sets up one node, a portal and a backup, and a partner's key for one territory."""
     first.run(f"""
         printf '%s\\n' 'id = 1' 'data = /var/lib/kezek' 'client = {first.address}:7001' 'peer = {first.address}:7002' \\
             'admin = 127.0.0.1:7003' 'cluster-id = {os.urandom(16).hex()}' '[cluster]' '1 = {first.address}:7002' |
@@ -32,9 +34,9 @@ def set_up_by_hand(first: machines.Machine, backup: machines.Machine, acme_url: 
         sed 's/kezek.example.kz/{DOMAIN}/' /etc/kezek/messages.conf.example | sudo tee /etc/kezek/messages.conf
         printf 'mail-server = smtp://mail.test\\nmail-from = kezek@{DOMAIN}\\n' | sudo tee -a /etc/kezek/messages.conf
         sudo systemctl enable --now kezek-pseudonyms kezek-messages kezek-gateway
-        kezek actor set 4 --role portal --territory 1 \\
+        kezek actor set 4 --role portal --territory 0 \\
             --key-hash "$(sudo kezek --key /var/lib/kezek-gateway/key key show)"
-        kezek actor set 6 --role auditor --territory 1 \\
+        kezek actor set 6 --role auditor --territory 0 \\
             --key-hash "$(sudo kezek --key /var/lib/kezek-messages/key key show)"
         kezek actor set 7 --role portal --territory 1 --key-hash {PARTNER_KEY}
         sudo apt install nginx certbot
@@ -49,7 +51,16 @@ def set_up_by_hand(first: machines.Machine, backup: machines.Machine, acme_url: 
     backup.put(first.get("kezek.cluster"), "kezek.cluster")
     key_hash = backup.run("""sudo cp kezek.cluster /etc/kezek/cluster.kezek; sudo systemctl -q enable --now kezek-backup
         sudo kezek --key /var/lib/kezek-backup/key key show""").strip()
-    first.run(f"kezek --cluster-file kezek.cluster actor set 5 --role auditor --territory 1 --key-hash {key_hash}")
+    first.run(f"kezek --cluster-file kezek.cluster actor set 5 --role auditor --territory 0 --key-hash {key_hash}")
+
+
+def confine_the_services(first: machines.Machine, backup: machines.Machine) -> None:
+    """Leaves their keys with roles for only one territory, so that they can no longer mirror the ledger."""
+    for number, role, machine, name in ((4, "portal", first, "gateway"), (5, "auditor", backup, "backup"),
+                                        (6, "auditor", first, "messages")):
+        key_hash = machine.run(f"sudo kezek --key /var/lib/kezek-{name}/key key show").strip()
+        first.run(f"kezek --cluster-file kezek.cluster actor set {number} --role {role} --territory 1 "
+                  f"--key-hash {key_hash}")
 
 
 def install_and_grant(admin: Administrator, first: machines.Machine, backup: machines.Machine) -> None:
@@ -62,8 +73,9 @@ def install_and_grant(admin: Administrator, first: machines.Machine, backup: mac
     first.run(WAIT_FOR_GATEWAY)
     upgrade = "sudo kezek-setup upgrade ./kezek_*.deb"
     command = f"{GRANT} {backup.run('sudo kezek --key /var/lib/kezek-backup/key key show').strip()}"
-    for _ in ("the released command", "the new one"):
-        admin.mistype(backup, upgrade, command)
+    admin.mistype(backup, upgrade, command)  # The released command installs nothing.
+    admin.mistype(backup, "sudo apt install ./kezek_*.deb", command, 100)
+    admin.mistype(backup, upgrade, command)  # This is already the new command.
     demand(command in admin.check(backup)["reads"], "check overlooks the backup's role")
     admin.type(first, command)
     admin.type(backup, upgrade)
@@ -95,6 +107,7 @@ def adopt_a_released_town(admin: Administrator, visitors: Visitors) -> None:
     set_up_by_hand(first, backup, visitors.outside.acme_url)
     child = visitors.apply()
     visitors.subscribe(child)
+    confine_the_services(first, backup)
     install_and_grant(admin, first, backup)
     configuration = "cat /etc/kezek/*.conf /etc/nginx/sites-enabled/kezek.conf"
     before = first.run(configuration)

@@ -48,14 +48,14 @@ def demand_refusal(admin: Administrator, machine: Machine, command: str, units: 
     before = machine.run(DESCRIBE_MACHINE)
     code, output = machine.attempt(command, LONG_S)
     admin.show(machine, command, output)
-    demand(code != 0 and f"older than 0.6.0: {units}\n" in output, f"the package did not refuse to replace {units}")
+    demand(code != 0 and f"older than 0.7.0: {units}\n" in output, f"the package did not refuse to replace {units}")
     demand(re.findall(r"^ +\d\. (.*)$", output, re.MULTILINE) == STEPS, "the refusal has other steps than the manual")
     after = machine.run(DESCRIBE_MACHINE)
     demand(after.startswith("ii ") and after == before, f"the refusal changed the machine from\n{before}\nto\n{after}")
 
 
 def upgrade_with_a_full_stop(admin: Administrator, visitors: Visitors) -> None:
-    old = disguise(admin, "0.5.0")
+    old = disguise(admin, "0.6.0")
     first, second, third, backup = (old.new_machine() for _ in range(4))
     visitors.outside.point(DOMAIN, first.address)
     admin.type(first, TOWN)
@@ -63,7 +63,7 @@ def upgrade_with_a_full_stop(admin: Administrator, visitors: Visitors) -> None:
     for machine, kind in ((second, "node"), (third, "node"), (backup, "backup")):
         admin.type(machine, admin.invite(first, kind))
     visitors.subscribe(child := visitors.apply())
-    disguise(admin, "0.6.0").replace_package_file(third)
+    disguise(admin, "0.7.0").replace_package_file(third)
     third.run(STEPS[1], LONG_S)  # The node keeps running its old version.
     for machine in admin.town:
         admin.replace_package_file(machine)
@@ -141,7 +141,7 @@ def restore_frozen_backup(admin: Administrator, visitors: Visitors, frozen: dict
 
 def thaw_each_release(admin: Administrator, visitors: Visitors) -> None:
     """Upgrades the machines that each release's kezek-setup made, and restores their backup."""
-    old, towns = disguise(admin, "0.5.0"), dict(frozen_towns())
+    old, towns = disguise(admin, "0.6.0"), dict(frozen_towns())
     demand(towns, "no archive has the folder machine")
     for commit, frozen in towns.items():
         print(f"-- release {commit}", flush=True)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The scenario of setup_town.py in which a town that release 0.6.0 made goes through a year of changes."""
+"""The scenario of setup_town.py in which a town that release 0.7.0 made goes through a year of changes."""
 from __future__ import annotations
 
 import cluster

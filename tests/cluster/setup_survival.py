@@ -249,7 +249,7 @@ def end_late_invitations(admin: Administrator, visitors: Visitors) -> None:
 
 
 def take_over_after_an_upgrade(admin: Administrator, visitors: Visitors) -> None:
-    """An upgraded plain node takes over in a town of release 0.6.0, and then its own successor does."""
+    """An upgraded plain node takes over in a town of release 0.7.0, and then its own successor does."""
     released = Administrator(admin.town, released_package())
     first, second, third, backup = (released.new_machine() for _ in range(4))
     visitors.outside.point(DOMAIN, first.address)

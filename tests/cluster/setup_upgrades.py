@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The scenario of setup_town.py in which a town of release 0.6.0 is upgraded in a careless order, and downgraded."""
+"""The scenario of setup_town.py in which a town of release 0.7.0 is upgraded in a careless order, and downgraded."""
 from __future__ import annotations
 
 import subprocess
@@ -7,13 +7,12 @@ from concurrent import futures
 
 from attack import NOT_RUN, ROOT, Skip, demand
 from machines import Machine
-from setup_actors import DOMAIN, LONG_S, TOWN, WAIT_FOR_GATEWAY, Administrator, Child, Visitors, kezek, upkeep
+from setup_actors import DOMAIN, LONG_S, TOWN, Administrator, Child, Visitors, upkeep
 
 UPGRADE = "sudo kezek-setup upgrade --yes"
 INSTALL = "sudo apt install ./new.deb"
 UPGRADE_TO_NEW = f"{UPGRADE} new.deb"
 DOWNGRADE = f"{UPGRADE} kezek_*.deb"
-GRANT = "kezek actor add --role auditor --key-hash"
 PARTNER_KEY = "5b" * 32
 
 
@@ -59,28 +58,11 @@ def demand_service(admin: Administrator, visitors: Visitors, child: Child) -> No
     first, second, *others = admin.town
     upkeep(first, second, *others)
     for machine in admin.town:
-        demand(admin.check(machine).keys() <= {"versions", "holidays"}, f"check finds faults on {machine.name}")
+        demand(admin.check(machine).keys() <= {"versions"}, f"check finds faults on {machine.name}")
     for machine in (second, first):
         visitors.outside.addresses[DOMAIN] = machine.address
         visitors.demand_duplicate(child)
         visitors.subscribe(visitors.apply())
-
-
-def upgrade_with_confined_services(admin: Administrator, first: Machine, second: Machine) -> None:
-    """The released command upgrades the first machine while both gateways and the notifier have one territory."""
-    own = {machine.run(f"sudo kezek --key /var/lib/kezek-{name}/key key show").strip()
-           for machine, name in ((first, "gateway"), (first, "messages"), (second, "gateway"))}
-    kezek(first, f"actor add --role portal --territory 1 --key-hash {PARTNER_KEY}")
-    for row in kezek(first, "actor list"):
-        if row["key_hash"] in own:
-            kezek(first, f"actor set {row['number']} --role {row['role']} --territory 1 --key-hash {row['key_hash']}")
-    admin.type(first, UPGRADE_TO_NEW)
-    second.run(WAIT_FOR_GATEWAY)
-    auditors = {row["key_hash"] for row in kezek(first, "actor list")
-                if (row["role"], row["territory"]) == ("auditor", 0)}
-    demand(own <= auditors and PARTNER_KEY not in auditors, "the upgrade has granted the role to the wrong keys")
-    output = admin.type(first, UPGRADE)
-    demand("Granted" not in output and f"{GRANT} {PARTNER_KEY}" in output, "a repetition names the wrong keys")
 
 
 def refuse_an_unknown_option(admin: Administrator, machine: Machine) -> None:
@@ -108,24 +90,25 @@ def upgrade_and_downgrade(admin: Administrator, visitors: Visitors) -> None:
     for machine in admin.town:
         machine.put(admin.package, "new.deb")
 
+    second.run("grep -x 'confine-reads = yes' /etc/kezek/kezekd.conf")  # Today's node must accept this obsolete line.
     keep_the_quorum(admin, second, third)
     demand_service(admin, visitors, child)
     refuse_an_unknown_option(admin, second)
     admin.type(second, DOWNGRADE)
-    second.run("curl -sf 127.0.0.1:7003/metrics | grep -x 'kezek_reads_confined 1'")
-    admin.type(backup, UPGRADE_TO_NEW)  # New rules would stop it, so the first machine waits for it.
+    second.run("curl -sf 127.0.0.1:7003/metrics | grep -F 'version=\"0.7.0\"'")
+    admin.type(backup, UPGRADE_TO_NEW)  # If this version has new rules, the first machine waits for the backup.
     upkeep(backup)
-    upgrade_with_confined_services(admin, first, second)
+    admin.type(first, UPGRADE_TO_NEW)
     demand_service(admin, visitors, child)
     for steps in (((backup, DOWNGRADE),), ((backup, UPGRADE_TO_NEW), (first, DOWNGRADE)),
                   ((first, UPGRADE_TO_NEW), (second, UPGRADE_TO_NEW))):
         for machine, command in steps:
             admin.type(machine, command)
         demand_service(admin, visitors, child)
-    admin.demand_clean()  # The upgraded upkeep has also entered the holidays.
+    admin.demand_clean()
 
     repack(first, "older", "/^Kezek-Rules:/d")
-    admin.mistype(first, f"{UPGRADE} older.deb", "the oldest supported version is 0.6.0")
+    admin.mistype(first, f"{UPGRADE} older.deb", "the oldest supported version is 0.7.0")
     repack(first, "later", "/^Version:/s/$/+1/; /^Kezek-Rules:/s/$/0/")
     admin.mistype(first, f"{UPGRADE} later.deb", f"would stop the backup at {backup.address}")
     repack(first, "newer", "/^Version:/s/$/+1/")
