@@ -1,45 +1,70 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the user's trial node, and waits for it to start. */
+/* Finds the user's trial node for `kezek` and `kezek-audit`, and waits for it to start. */
 #include "client/cli/cli.h"
 
 #include <string.h>
-#include <sys/file.h>
 #include <unistd.h>
 
-/* A script may run `kezek` directly after `kezekd --dev &`. The wait is short if no cluster is
- * named, because the user may only have forgotten to name one. */
-#define NAMED_WAIT_MS   10000
-#define UNNAMED_WAIT_MS 1000
-#define POLL_MS         20
+/* A command may directly follow `kezekd --dev &`. That process locks its directory almost at once,
+ * and then needs several syncs to write its cluster file. */
+#define LAUNCH_WAIT_MS 2000
+#define START_WAIT_MS  10000
+#define POLL_MS        20
 
-static bool is_running(struct kz_trial_directory *trial)
+static struct kz_trial_directory trial;
+
+/* Waits for the trial node: up to LAUNCH_MS for the first sign of it, and up to START_MS in all.
+ * Reports an error and returns false if it does not run by then. */
+static bool wait_for_node(uint32_t launch_ms, uint32_t start_ms)
 {
-    if (kz_trial_directory_open(trial, false, NULL) != KZ_OK) return false;
-    bool is_locked = flock(trial->descriptor, LOCK_SH | LOCK_NB) != 0;
-    (void)close(trial->descriptor);
-    return is_locked;
+    struct kz_error error;
+
+    for (uint32_t waited_ms = 0;; waited_ms += POLL_MS) {
+        enum kz_status status = kz_trial_directory_probe(&trial, &error);
+        if (status == KZ_OK) return true;
+        if (status == KZ_IO || waited_ms >= (status == KZ_NOT_FOUND ? launch_ms : start_ms)) break;
+        (void)usleep(POLL_MS * 1000);
+    }
+    (void)kz_cli_fail(EXIT_USAGE, "%s", error.text);
+    return false;
 }
 
-bool kz_cli_choose_cluster(const struct cli *cli, const char **cluster_file)
+const struct kz_trial_directory *kz_cli_find_trial_node(uint32_t timeout_ms)
 {
-    static struct kz_trial_directory trial;
-    bool is_ready = is_running(&trial);
-    bool is_named = *cluster_file != NULL && strcmp(*cluster_file, trial.cluster_file) == 0;
-    uint32_t wait_ms = cli->timeout_ms != 0 ? cli->timeout_ms : NAMED_WAIT_MS;
+    bool is_running = timeout_ms != 0 ? wait_for_node(timeout_ms, timeout_ms)
+                                      : wait_for_node(LAUNCH_WAIT_MS, START_WAIT_MS);
+    return is_running ? &trial : NULL;
+}
 
-    if (!is_named) {
-        if (!cli->is_cluster_implied || kz_configured_cluster() != NULL) return true;
-        wait_ms = UNNAMED_WAIT_MS;
-    }
-    for (uint32_t waited_ms = 0; !is_ready && waited_ms < wait_ms; waited_ms += POLL_MS) {
-        (void)usleep(POLL_MS * 1000);
-        is_ready = is_running(&trial);
-    }
-    if (is_ready) *cluster_file = trial.cluster_file;
-    if (is_ready || !is_named) return true;
+bool kz_cli_refuse_with_dev(const char *option)
+{
     (void)kz_cli_fail(EXIT_USAGE,
-                      "no trial node is running in %s; start it with `kezekd --dev`, and read its "
-                      "log if it exits",
-                      trial.path);
+                      "%s cannot be combined with --dev, which uses only the trial node; omit one "
+                      "of them",
+                      option);
     return false;
+}
+
+bool kz_cli_choose_cluster(const struct cli *cli, const char **out_cluster_file,
+                           const char **out_key_file)
+{
+    const char *cluster_file = cli->cluster_file;
+    const char *key_file = cli->key_file;
+
+    if (cli->dev) {
+        if (kz_cli_find_trial_node(cli->timeout_ms) == NULL) return false;
+        cluster_file = trial.cluster_file;
+        if (key_file == NULL) key_file = trial.client_key;
+    } else if (cluster_file != NULL) {
+        bool is_trial = kz_trial_directory_locate(&trial, NULL) == KZ_OK &&
+                        strcmp(cluster_file, trial.cluster_file) == 0;
+        uint32_t wait_ms = cli->timeout_ms != 0 ? cli->timeout_ms : START_WAIT_MS;
+        if (is_trial && !wait_for_node(wait_ms, wait_ms)) return false;
+    } else if (cli->is_cluster_implied && kz_configured_cluster() == NULL &&
+               kz_trial_directory_probe(&trial, NULL) == KZ_OK) {
+        cluster_file = trial.cluster_file;
+    }
+    *out_cluster_file = cluster_file;
+    *out_key_file = key_file;
+    return true;
 }

@@ -41,7 +41,7 @@ int kz_cli_fail_field(const char *message)
  * that. */
 static const char *find_new_key(const struct cli *cli)
 {
-    const char *named = cli->key_file != NULL ? cli->key_file : getenv("KEZEK_KEY");
+    const char *named = cli->key_file != NULL || cli->dev ? cli->key_file : getenv("KEZEK_KEY");
     bool is_new = named != NULL && named[0] != '\0' && access(named, F_OK) != 0 && errno == ENOENT;
     return is_new ? named : NULL;
 }
@@ -52,8 +52,6 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
     struct kezek_options options = {
         sizeof options,
         .endpoints = cli->endpoints,
-        .cluster_file = cli->cluster_file,
-        .key_file = cli->key_file,
         .timeout_ms = cli->timeout_ms != 0 ? cli->timeout_ms : default_timeout_ms,
         .any_node = any_node,
         .on_state = cli->on_state,
@@ -62,13 +60,14 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
     struct kezek_error error;
 
     if (cli->connect != NULL) return cli->connect(cli->connect_data);
-    if (!kz_cli_choose_cluster(cli, &options.cluster_file)) return NULL;
+    if (!kz_cli_choose_cluster(cli, &options.cluster_file, &options.key_file)) return NULL;
     if (options.cluster_file == NULL && (cli->endpoints == NULL || cli->endpoints[0] == '\0')) {
         (void)kz_cli_fail(
             EXIT_USAGE,
             "no endpoint: specify --cluster-file FILE or --endpoints HOST:PORT,…, or set "
             "KEZEK_CLUSTER_FILE or KEZEK_ENDPOINTS, or install a cluster file "
-            "as " DEFAULT_CLUSTER_FILE ". To start a trial node, run `kezekd --dev`");
+            "as " DEFAULT_CLUSTER_FILE
+            ". For a trial node, run `kezekd --dev`, and add --dev here");
         return NULL;
     }
     const char *new_key = find_new_key(cli);

@@ -97,13 +97,15 @@ enum kz_status kz_trial_node_open(struct kz_trial_node *trial, struct kz_node_op
         return kz_error_set(error, status, "a trial node is already running; %s by setting TMPDIR",
                             cause.text);
     }
-    status = complete_options(directory, options, error);
+    /* A node that was killed has left its cluster file and its ledger. */
+    remove_tree(directory->cluster_file);
+    if (flock(directory->descriptor, LOCK_EX) != 0)
+        status = kz_file_fail("lock", directory->path, error);
+    if (status == KZ_OK) status = complete_options(directory, options, error);
     if (status == KZ_OK) {
-        remove_tree(options->data); /* A node that was killed has left its ledger. */
+        remove_tree(options->data);
         status = write_cluster_file(options, error);
     }
-    if (status == KZ_OK && flock(directory->descriptor, LOCK_EX) != 0)
-        status = kz_file_fail("lock", directory->path, error);
     if (status != KZ_OK) kz_trial_node_close(trial);
     return status;
 }
@@ -111,12 +113,10 @@ enum kz_status kz_trial_node_open(struct kz_trial_node *trial, struct kz_node_op
 void kz_trial_node_announce(const struct kz_node_options *options)
 {
     printf("\nThe trial node is ready at %s. Stopping it deletes its data.\n"
-           "Its cluster file is %s.\n"
-           "Next, create a territory:\n\n  kezek --cluster-file '",
+           "`kezek --dev` and `kezek-audit --dev` use it. Other programs need its cluster file:\n"
+           "%s\n\nNext, create a territory:\n\n"
+           "  kezek --dev territory set 1 --name Алматы --utc-offset-minutes 300\n\n",
            options->client.text, options->trial_cluster_file);
-    for (const char *next = options->trial_cluster_file; *next != '\0'; next++)
-        printf(*next == '\'' ? "'\\%c'" : "%c", *next);
-    puts("' territory set 1 --name Алматы --utc-offset-minutes 300\n");
     (void)fflush(stdout);
 }
 

@@ -73,6 +73,13 @@ static bool read_request(struct cli *cli, const char *text)
     return false;
 }
 
+static bool set_dev(struct cli *cli, const char *text)
+{
+    (void)text;
+    cli->dev = true;
+    return true;
+}
+
 static bool set_local(struct cli *cli, const char *text)
 {
     (void)text;
@@ -103,6 +110,10 @@ const struct common_option kz_common_options[] = {
      "File with the nodes' addresses and keys (default: $KEZEK_CLUSTER_FILE, "
      "or " DEFAULT_CLUSTER_FILE " if no nodes are named, or else the file of `kezekd --dev`).",
      read_cluster_file},
+    {"dev", NULL,
+     "Use the trial node of `kezekd --dev`, whichever cluster is configured. Unless --key is "
+     "given, use a key that is deleted with that node.",
+     set_dev},
     {"key", "FILE",
      "File with your private key. It is created if it does not exist (default: $KEZEK_KEY, or "
      "~/.config/kezek/key).",

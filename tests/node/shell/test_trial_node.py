@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests `kezekd --dev`, and how `kezek` chooses between that node and a configured cluster."""
+"""Tests `kezekd --dev`, and how `kezek` and `kezek-audit` choose between that node and a configured cluster."""
 
+import fcntl
 import json
 import os
 import pathlib
@@ -133,7 +134,8 @@ class TrialNode(unittest.TestCase):
             self.assertIn("is not a private directory", terminal.run("kezekd --dev", 1).stderr)
             self.assertIn("no endpoint", terminal.run(CREATE, 2).stderr)
             named = f'{CREATE} --timeout 100ms --cluster-file "$TMPDIR/{terminal.directory.name}/cluster.kezek"'
-            self.assertIn("no trial node is running", terminal.run(named, 2).stderr)
+            for command in named, f"{CREATE} --dev", "kezek --dev key show", "kezek-audit --dev verify --data copy":
+                self.assertIn("is not a private directory", terminal.run(command, 2).stderr)
 
         self.user.directory.symlink_to(town.directory)
         check_refusal(self.user)
@@ -169,9 +171,82 @@ class TrialNode(unittest.TestCase):
         self.user.run(command)
         self.assertEqual(town.territories(), [7])
 
+        self.user.run(command.replace("set 7", "set 8 --dev"))
+        self.assertEqual((self.user.territories(), town.territories()), ([8], [7]))
+
         town.cluster_file.unlink()
         self.user.run(command, 2)
-        self.assertEqual(self.user.territories(), [])
+        self.assertEqual(self.user.territories(), [8])
+
+    def test_dev_ignores_the_configured_cluster_and_keys(self) -> None:
+        town = self.start_town()
+        self.user.start()
+        self.user.environment |= {"KEZEK_CLUSTER_FILE": str(town.cluster_file), "KEZEK_KEY": "real.key",
+                                  "KEZEK_ENDPOINTS": json.loads(town.cluster_file.read_text())["nodes"][0]["client"]}
+        for command in f"{CREATE} --dev", "kezek --dev endpoint health", "kezek key --dev show":
+            self.assertEqual(self.user.run(command).stderr, "")
+        self.user.run("kezek-audit --dev follow --data mirror --to 1")
+        self.assertEqual({file.name for file in self.user.home.iterdir()}, {self.user.directory.name, "mirror"})
+        self.assertEqual((self.user.territories(), town.territories()), ([7], []))
+
+    def test_dev_keeps_one_key_unless_an_option_names_another(self) -> None:
+        self.user.start()
+        self.user.run("kezek --dev actor add --role administrator --key-hash $(kezek --dev key show)")
+        self.user.run(f"{CREATE} --dev")
+        self.user.run(f"{CREATE} --dev --key stranger.key", 6)
+
+    def test_dev_is_refused_with_an_option_that_names_a_cluster(self) -> None:
+        for option, command in (("--endpoints", "kezek territory list"), ("--cluster-file", "kezek territory list"),
+                                ("--cluster-file", "kezek-audit verify --data copy"),
+                                ("--cluster-file", "kezek-audit show 1 --data copy"),
+                                ("--endpoints", "kezek-audit follow --data copy"),
+                                ("--from", "kezek-audit fetch --out copy"),
+                                ("--cluster", "kezek-audit bootstrap --data copy --cluster-id 1")):
+            for line in f"{command} --dev {option}=other", f"{command.replace(' ', ' --dev ', 1)} {option} other":
+                self.assertIn(f"{option} cannot be combined with --dev", self.user.run(line, 2).stderr)
+
+    def test_dev_says_how_to_start_a_node_that_is_missing_or_was_killed(self) -> None:
+        advice = "no trial node is running.*start it with `kezekd --dev`"
+        self.assertRegex(self.user.run(f"{CREATE} --dev", 2).stderr, advice)
+        self.user.start()
+        self.user.node.kill()
+        self.user.node.wait()
+        for command in f"{CREATE} --dev", "kezek-audit --dev verify --data copy":
+            self.assertRegex(self.user.run(command, 2).stderr, advice)
+        self.assertIn("usage:", self.user.run("kezek --dev help apply && kezek-audit --dev help verify").stdout)
+
+    def test_dev_waits_for_a_node_that_is_starting(self) -> None:
+        self.user.run(f"kezekd --dev & {CREATE} --dev --timeout {int(cluster.PATIENCE_S)}; code=$?; "
+                      "kill $!; wait; exit $code")
+
+        self.user.directory.mkdir(0o700)
+        descriptor = os.open(self.user.directory, os.O_RDONLY)
+        self.addCleanup(os.close, descriptor)
+        fcntl.flock(descriptor, fcntl.LOCK_EX)
+        self.assertIn("is still starting", self.user.run(f"{CREATE} --dev --timeout 100ms", 2).stderr)
+
+    def test_the_audit_with_dev_accepts_only_the_trial_nodes_ledger(self) -> None:
+        def has_signed_copy(terminal: Terminal) -> bool:
+            return "Алматы" in terminal.run("rm -rf copy; kezek --dev snapshot save copy; "
+                                            "kezek-audit --dev territory list --data copy || true").stdout
+
+        town = Terminal(self)
+        for terminal in town, self.user:
+            terminal.run(terminal.start())
+        cluster.wait_for(lambda: has_signed_copy(town) and has_signed_copy(self.user))
+        (self.user.home / "town").symlink_to(town.home)
+        self.user.environment["KEZEK_CLUSTER_FILE"] = str(town.cluster_file)
+
+        self.assertIn(str(self.user.cluster_file), self.user.run("kezek-audit --dev verify --data copy").stdout)
+        for terminal in town, self.user:
+            terminal.run("kezek-audit --dev proof --data copy --index 1 > copy.proof && "
+                         "kezek-audit --dev export --data copy --out copy.jsonl")
+        for command in ("verify --data X", "journal --data X", "findings --data X", "territory show 1 --data X",
+                        "compare X X", "check X.proof", "import --from X.jsonl --data new"):
+            for line in f"rm -rf new; kezek-audit --dev {command}", f"rm -rf new; kezek-audit {command} --dev":
+                with self.subTest(line):
+                    self.assertNotIn("kezek-audit:", self.user.run(line.replace("X", "copy")).stderr)
+                    self.user.run(line.replace("X", "town/copy"), 7)
 
 
 if __name__ == "__main__":
