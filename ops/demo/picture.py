@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Draws a command's output as a terminal, for the README: picture.py < OUTPUT > demonstration.svg"""
+"""Draws a command's output as a terminal, for the quickstart: picture.py < OUTPUT > demonstration.svg"""
 import html
 import sys
 

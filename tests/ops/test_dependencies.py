@@ -118,7 +118,7 @@ class Dependencies(unittest.TestCase):
 
 
 class PlainBuild(unittest.TestCase):
-    """Configures the real project as the README does. The long suite also builds it, and runs its tests."""
+    """Configures the real project as CONTRIBUTING.md does. The long suite also builds it, and runs its tests."""
 
     def test_it_is_optimized_and_has_only_the_unit_tests_until_all_are_wanted(self):
         build = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Follows docs/quickstart.md: runs the whole demonstration, and the page's commands. Usage: test_quickstart.py BUILD"""
+"""Runs the demonstration, and the examples of README.md and docs/quickstart.md. Usage: test_quickstart.py BUILD"""
 
 import contextlib
 import os
@@ -22,7 +22,23 @@ import cluster  # noqa: E402
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 cluster.PROGRAM = str(BUILD / "bin/kezekd")
-README_EXAMPLE = re.search(r"```console\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1].splitlines()
+README_SCRIPT, README_OUTPUT = re.findall(
+    r"```(?:sh|text)\n(.*?)```", (ROOT / "README.md").read_text().split("\n## From an application")[1], re.DOTALL)[:2]
+
+# The examples sleep until the node has signed the enrolment. A slow machine needs longer, so this waits for the event.
+WAIT_FOR_SIGNATURE = """
+sleep() {
+    if [ "$1" -le 5 ]; then command sleep "$1"; return; fi
+    until rm -rf probe; kezek --dev snapshot save probe && kezek-audit --dev export --data probe | grep '"enrol"'; do
+        command sleep 1
+    done &> /dev/null
+}"""
+# A reader may pause for any time between two commands, so no place may then be free, or held until a deadline.
+CHECK_PAUSE = """
+pause() {
+    local log=$(kezek --dev snapshot save pause &> /dev/null && kezek-audit export --data pause; rm -rf pause)
+    [[ $log != *'"vacancy"'* || $log == *'"enrol"'* ]] || { echo "a deadline runs while the reader types"; exit 1; }
+}"""
 
 
 def code_blocks(heading):
@@ -32,17 +48,20 @@ def code_blocks(heading):
 
 
 def quickstart_script() -> str:
-    path = re.search(r"`(export PATH.*?)`", (ROOT / "docs/quickstart.md").read_text())[1]
+    path = re.search(r"`(PATH=.*?)`", (ROOT / "docs/quickstart.md").read_text())[1]
     return "\n".join([path, *code_blocks("Run a queue on one node")])
 
 
-def readme_script() -> str:
-    return "\n".join(line[2:] for line in README_EXAMPLE if line.startswith("$ "))
+def with_pauses(script: str) -> str:
+    """Calls `pause` wherever the shell would prompt for a new command after one for the node."""
+    script = re.sub(r" +# .*", "", script)
+    return re.sub(r"(?m)^(.*kezek --dev .*)(?<!&&)(?<!\\)$", r"\1; pause", script)
 
 
 class Quickstart(unittest.TestCase):
     def setUp(self):
         self.checkout = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="менің жобам " * 6)))
+        self.temporary = self.enterContext(tempfile.TemporaryDirectory(prefix="уақытша қалта "))
         (self.checkout / "build").mkdir()
         (self.checkout / "build/release").symlink_to(BUILD)
 
@@ -100,27 +119,32 @@ class Quickstart(unittest.TestCase):
         file = town.directory / "real.kezek"
         file.write_text(self.shell(f"{real} cluster describe"))
         output = self.shell(
-            f'export TMPDIR="$PWD" KEZEK_ENDPOINTS={town.endpoints} KEZEK_CLUSTER_FILE={file}; unset KEZEK_KEY',
+            f'export TMPDIR="{self.temporary}" KEZEK_ENDPOINTS={town.endpoints} KEZEK_CLUSTER_FILE={file}',
             f'kezek() {{ command kezek --timeout {"50ms" if has_failed else int(cluster.PATIENCE_S)} "$@"; }}',
-            "set +e; kezekd() { false; }; sleep() { :; }" if has_failed else "",
-            script, 'test -z "$KEZEK_CLUSTER_FILE"')
+            "set +e; kezekd() { false; }; sleep() { :; }" if has_failed else WAIT_FOR_SIGNATURE + CHECK_PAUSE,
+            script if has_failed else with_pauses(script))
         self.assertEqual(self.shell(f"{real} territory list -o json").strip(), "[]")
+        self.assertEqual([file.name for file in self.checkout.iterdir()], ["build"])
         return output
 
-    def test_one_node_takes_a_child_from_application_to_enrolment(self):
+    def test_the_quickstart_takes_the_second_child_past_the_first_to_enrolment(self):
         output = self.run_beside_a_town(quickstart_script())
-        self.assertRegex(output, r"(?s)The child joined the queue.*enrolled")
-        self.assertEqual({file.name for file in self.checkout.iterdir()}, {"build", "config"})
+        self.assertRegex(output, r"(?s)position\t2\n.*served out of turn joined: 1.*enrolled.*entries verified")
+        self.assertNotRegex(output, r"(?m)^kezek(-audit)?: ")
 
     def test_the_examples_leave_a_town_alone_if_the_trial_node_does_not_start(self) -> None:
-        for script in readme_script(), quickstart_script().replace("do sleep 1;", "do break;"):
+        for script in README_SCRIPT, quickstart_script():
             self.assertIn("no trial node is running", self.run_beside_a_town(script, has_failed=True))
 
-    def test_the_readmes_example_prints_what_it_shows(self):
-        output = self.run_beside_a_town(readme_script().replace("kezek position", "kezek -o table position"))
-        for line in README_EXAMPLE:
-            if not line.startswith("$ "):  # Indexes and times vary, but the positions have one digit.
-                self.assertRegex(output, " +".join(re.sub(r"\d\d+", r"\\d+", line).split()))
+    def test_the_readmes_example_prints_what_it_shows_twice_in_a_row(self):
+        def without_indexes_and_times(text: str) -> str:
+            return re.sub(r"(?m)^ *\d+(  \d{4}-\d\d-\d\d \d\d:\d\d)?", "N", text)
+
+        marked = re.sub(r"(?m)^kezek-audit (?:.*\nkezek-audit )*.*", r"echo MARK\n\g<0>\necho MARK", README_SCRIPT)
+        output = self.run_beside_a_town(marked * 2)
+        self.assertEqual(list(map(without_indexes_and_times, output.split("MARK\n")[1::2])),
+                         [without_indexes_and_times(README_OUTPUT)] * 2)
+        self.assertNotRegex(output, r"(?m)^kezek(-audit)?: |trial node")
 
 
 if __name__ == "__main__":
